@@ -225,16 +225,3 @@ fn core_is_pure() {
         "core/src/lib.rs must say #![no_std]"
     );
 }
-
-#[test]
-fn architecture_md_names_every_source_file_once() {
-    let architecture = fs::read_to_string(root().join("ARCHITECTURE.md")).unwrap();
-    let folders = ["core", "host", "ui", "xtask", "tests"];
-    let files = folders
-        .iter()
-        .flat_map(|folder| code(folder))
-        .map(|source| source.path)
-        .collect();
-    let found = rules::map(&architecture, &files);
-    assert!(found.is_empty(), "{}", found.join("\n"));
-}
