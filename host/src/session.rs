@@ -357,7 +357,7 @@ impl Session {
         let listing = match found {
             Ok(Found::Directory(listing)) => listing,
             Ok(Found::File(_) | Found::New) => {
-                notices.push(format!("{directory} is no directory"));
+                notices.push(format!("{directory} is not a directory"));
                 String::new()
             }
             Err(error) => {
@@ -370,7 +370,7 @@ impl Session {
         let name = format!("{directory}{slash}");
         if let Err(error) = self.authority.node_mut().init_session(&name, first) {
             let session = &self.config.label;
-            tracing::error!(session, "cannot lay it out: {error}");
+            tracing::error!(session, "cannot create the initial layout: {error}");
         }
         match settings {
             Ok(settings) => {
@@ -381,7 +381,7 @@ impl Session {
                     });
                 }
             }
-            Err(error) => notices.push(format!("no settings are used: {error}")),
+            Err(error) => notices.push(format!("ignoring the settings file: {error}")),
         }
         for text in notices {
             self.notify(2, text);
@@ -687,7 +687,7 @@ impl Session {
             .downcast_ref::<&str>()
             .map(|words| (*words).to_owned())
             .or_else(|| panic.downcast_ref::<String>().cloned())
-            .unwrap_or_else(|| "a panic without words".into());
+            .unwrap_or_else(|| "a panic with no message".into());
         let message = format!("the session failed ({words})");
         Stop {
             reason: ErrorMessage::new(ErrorCode::System, message),
@@ -709,7 +709,7 @@ impl Session {
             // It is told in the diary when it fails.
             drop(removing.await);
         }
-        let mut place = String::from("it is kept, and comes back");
+        let mut place = String::from("it will be restored from its journal");
         if !stop.is_deleted && !is_kept {
             let texts = rescue::texts(self.authority.node().state());
             let dirs = self.config.rescue_dirs.clone();
@@ -717,8 +717,8 @@ impl Session {
             let writing = tokio::task::spawn_blocking(move || rescue::write(&dirs, &texts));
             written = writing.await.unwrap_or_default();
             place = match written.first().and_then(|file| file.parent()) {
-                Some(dir) => format!("its modified texts are in {}", dir.display()),
-                None => "it has no modified texts that could be kept".into(),
+                Some(dir) => format!("its modified buffers are in {}", dir.display()),
+                None => "it has no modified buffers that could be saved".into(),
             };
         }
         if stop.panic.is_some() {

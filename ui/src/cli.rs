@@ -80,25 +80,25 @@ mod tutor;
 /// The session that is meant when none is named.
 const SESSION_DEFAULT: &str = "main";
 
-/// Opens a session in the terminal, and files in it; or runs a command on sessions.
+/// A text editor with persistent sessions, modelled on acme.
 ///
-/// Without a command, apex starts its daemon if none runs, takes the session over from whoever
-/// leads it, and shows each FILE, at ADDR: a line `12`, line and column `3:5` or a position `#34`.
-/// A file that is named like a command opens as `apex ./ls` or `apex -- ls`.
+/// Without a command, apex starts its daemon if needed, takes over the session from any other UI,
+/// and opens each FILE. ADDR is a line (`12`), a line and column (`3:5`) or a character offset
+/// (`#34`). To open a file that has the name of a command, use `apex ./ls` or `apex -- ls`.
 ///
-/// The daemon is the program `apexd` beside apex, or the one that $APEXD names; $APEX_PLUGINS
-/// names further directories of tools for it, with colons between them. Its socket is in
-/// $APEX_RUNTIME_DIR, else $XDG_RUNTIME_DIR/apex, else /tmp/apex-UID.
+/// The daemon is $APEXD, or the `apexd` in the same directory as apex. $APEX_PLUGINS is a
+/// colon-separated list of extra tool directories. The daemon's socket is in $APEX_RUNTIME_DIR, or
+/// else in $XDG_RUNTIME_DIR/apex, or else in /tmp/apex-UID.
 ///
-/// With --ssh the daemon, its files and its commands are those of another machine, which has apex
-/// too. The program that connects is `ssh`, or the one that $APEX_SSH names.
+/// With --ssh, the daemon, files and commands are on another machine, which must have apex
+/// installed. Set $APEX_SSH to connect with a program other than `ssh`.
 #[derive(Debug, Parser)]
 #[command(name = "apex", version, after_help = EXIT_CODES)]
 struct Arguments {
-    /// The session; $APEX_SESSION or `main` if not given.
+    /// The session to use (default: $APEX_SESSION, or `main`).
     #[arg(long, global = true, value_name = "NAME")]
     session: Option<String>,
-    /// The machine whose sessions and files are meant; a relative FILE begins at home there.
+    /// Uses the sessions and files of another machine; relative paths start at its home directory.
     #[arg(
         long,
         global = true,
@@ -106,14 +106,13 @@ struct Arguments {
         allow_hyphen_values = true
     )]
     ssh: Option<Destination>,
-    /// Shows the session without leading it.
+    /// Opens the session without taking it over from the leading UI.
     #[arg(long, conflicts_with = "steal")]
     watch: bool,
-    /// Takes the session over without asking whoever leads it.
+    /// Takes over the session without waiting for the leading UI to hand it over.
     #[arg(long)]
     steal: bool,
-    /// Shows the files where a screen is already, and returns when their windows are closed: for
-    /// $EDITOR.
+    /// Opens the files in a running UI and waits until their windows are closed (for $EDITOR).
     #[arg(long, conflicts_with_all = ["watch", "steal"])]
     wait: bool,
     /// Files and directories to open.
@@ -172,7 +171,7 @@ pub fn main() -> ExitCode {
 async fn run(arguments: Arguments) -> Result<(), CliError> {
     if arguments.command.is_some() && (arguments.watch || arguments.steal || arguments.wait) {
         return Err(CliError::Usage(
-            "--watch, --steal and --wait are for the screen alone".into(),
+            "--watch, --steal and --wait cannot be used with a command".into(),
         ));
     }
     let is_local = matches!(
@@ -181,7 +180,7 @@ async fn run(arguments: Arguments) -> Result<(), CliError> {
     );
     if is_local && let Some(destination) = &arguments.ssh {
         return Err(CliError::Usage(format!(
-            "this command is for the machine that it runs on; say `ssh {destination} apex ...`"
+            "this command does not support --ssh; run `ssh {destination} apex ...` instead"
         )));
     }
     let session = session_label(arguments.session, std::env::var_os("APEX_SESSION"))?;
@@ -257,7 +256,7 @@ fn session_label(given: Option<String>, inherited: Option<OsString>) -> Result<S
         let label = inherited.filter(|label| !label.is_empty())?;
         Some(label.into_string().map_err(|label| {
             CliError::Usage(format!(
-                "APEX_SESSION is {}, which is not UTF-8",
+                "APEX_SESSION is not valid UTF-8: {}",
                 label.display()
             ))
         }))
@@ -269,14 +268,15 @@ fn session_label(given: Option<String>, inherited: Option<OsString>) -> Result<S
             .unwrap_or_else(|| SESSION_DEFAULT.into()),
     };
     if label.is_empty() {
-        return Err(CliError::Usage("the name of the session is empty".into()));
+        return Err(CliError::Usage("the session name is empty".into()));
     }
     Ok(label)
 }
 
 fn working_directory() -> Result<PathBuf, CliError> {
-    std::env::current_dir()
-        .map_err(|error| CliError::Usage(format!("there is no working directory: {error}")))
+    std::env::current_dir().map_err(|error| {
+        CliError::Usage(format!("cannot determine the working directory: {error}"))
+    })
 }
 
 #[cfg(test)]

@@ -199,12 +199,12 @@ pub const BINDINGS: &[Binding] = &[
     key(
         KeyCode::F(2),
         Action::TakeOver,
-        "take the session over from another UI",
+        "take over the session from another UI",
     ),
     key(
         KeyCode::F(3),
         Action::Command("Notices"),
-        "Notices: list what tools and apexd said",
+        "Notices: list messages from tools and apexd",
     ),
     key(
         KeyCode::F(5),
@@ -216,13 +216,13 @@ pub const BINDINGS: &[Binding] = &[
     key(
         KeyCode::F(6),
         Action::Look,
-        "look the selection, or the word at the cursor, up (B3)",
+        "open or search for the selection or word (B3)",
     ),
     alt(KeyCode::Char('l'), Action::Look, ""),
     shift(
         KeyCode::F(6),
         Action::LookBack,
-        "look for the same text before it",
+        "search backwards for the same text",
     ),
     key(
         KeyCode::F(8),
@@ -233,17 +233,17 @@ pub const BINDINGS: &[Binding] = &[
     key(
         KeyCode::F(9),
         Action::TakeOffered,
-        "let a program have the clipboard that wants to copy",
+        "allow a program's request to set the clipboard",
     ),
     key(
         KeyCode::F(7),
         Action::ExecuteWithArgument,
-        "execute with the last selection (2-1)",
+        "execute, passing the last selection (2-1 chord)",
     ),
     ctrl(
         KeyCode::Char('f'),
         Action::Find,
-        "search while you type; Enter stays there, Esc goes back",
+        "search as you type; Enter accepts, Esc cancels",
     ),
     ctrl(KeyCode::Char('s'), Action::Command("Put"), "Put"),
     ctrl(KeyCode::Char('z'), Action::Command("Undo"), "Undo"),
@@ -263,20 +263,24 @@ pub const BINDINGS: &[Binding] = &[
     alt(
         KeyCode::Char('2'),
         Action::Command("Zerox"),
-        "Zerox: a second window on the same text",
+        "Zerox: open a second window on the same buffer",
     ),
-    key(KeyCode::F(4), Action::TagOrBody, "between tag and body"),
+    key(
+        KeyCode::F(4),
+        Action::TagOrBody,
+        "switch between tag and body",
+    ),
     alt(KeyCode::Char('t'), Action::TagOrBody, ""),
     alt(
         KeyCode::Char('k'),
         Action::ColumnTag,
-        "to the tag of the column",
+        "go to the column's tag",
     ),
-    alt(KeyCode::Char('o'), Action::TopRow, "to the top row"),
+    alt(KeyCode::Char('o'), Action::TopRow, "go to the top row"),
     alt(
         KeyCode::Up,
         Action::Focus(Direction::Up),
-        "to another window, another column",
+        "go to another window or column",
     ),
     alt(KeyCode::Down, Action::Focus(Direction::Down), ""),
     alt(KeyCode::Left, Action::Focus(Direction::Left), ""),
@@ -292,42 +296,50 @@ pub const BINDINGS: &[Binding] = &[
     alt(
         KeyCode::Char('g'),
         Action::Grow(Button::First),
-        "a larger window (box with B1)",
+        "enlarge the window (B1 on its box)",
     ),
     alt(
         KeyCode::Char('m'),
         Action::Grow(Button::Second),
-        "the largest window (box with B2)",
+        "maximize the window (B2 on its box)",
     ),
     alt(
         KeyCode::Char('f'),
         Action::Grow(Button::Third),
-        "the window alone (box with B3)",
+        "hide the column's other windows (B3 on its box)",
     ),
     key(KeyCode::Up, Action::Move(Motion::Up), "move"),
     key(KeyCode::Down, Action::Move(Motion::Down), ""),
     key(KeyCode::Left, Action::Move(Motion::Left), ""),
     key(KeyCode::Right, Action::Move(Motion::Right), ""),
-    ctrl(KeyCode::Left, Action::Move(Motion::WordLeft), "by words"),
+    ctrl(
+        KeyCode::Left,
+        Action::Move(Motion::WordLeft),
+        "move by word",
+    ),
     ctrl(KeyCode::Right, Action::Move(Motion::WordRight), ""),
     key(
         KeyCode::Home,
         Action::Move(Motion::LineStart),
-        "to the start of the line",
+        "go to the start of the line",
     ),
     ctrl(KeyCode::Char('a'), Action::Move(Motion::LineStart), ""),
     key(
         KeyCode::End,
         Action::Move(Motion::LineEnd),
-        "to the end of the line",
+        "go to the end of the line",
     ),
     ctrl(KeyCode::Char('e'), Action::Move(Motion::LineEnd), ""),
-    key(KeyCode::PageUp, Action::Move(Motion::PageUp), "by windows"),
+    key(
+        KeyCode::PageUp,
+        Action::Move(Motion::PageUp),
+        "move by page",
+    ),
     key(KeyCode::PageDown, Action::Move(Motion::PageDown), ""),
     ctrl(
         KeyCode::Home,
         Action::Move(Motion::Start),
-        "to the start and the end of the text",
+        "go to the start or end of the buffer",
     ),
     ctrl(KeyCode::End, Action::Move(Motion::End), ""),
     shift(KeyCode::Up, Action::Extend(Motion::Up), "select"),
@@ -337,7 +349,7 @@ pub const BINDINGS: &[Binding] = &[
     shift(
         KeyCode::Home,
         Action::Extend(Motion::LineStart),
-        "select to the ends of the line, by windows",
+        "select to the line's start or end, or by page",
     ),
     shift(KeyCode::End, Action::Extend(Motion::LineEnd), ""),
     shift(KeyCode::PageUp, Action::Extend(Motion::PageUp), ""),
@@ -345,79 +357,76 @@ pub const BINDINGS: &[Binding] = &[
     ctrl_shift(
         KeyCode::Left,
         Action::Extend(Motion::WordLeft),
-        "select by words",
+        "select by word",
     ),
     ctrl_shift(KeyCode::Right, Action::Extend(Motion::WordRight), ""),
     ctrl_shift(
         KeyCode::Home,
         Action::Extend(Motion::Start),
-        "select to the ends of the text",
+        "select to the start or end of the buffer",
     ),
     ctrl_shift(KeyCode::End, Action::Extend(Motion::End), ""),
     alt(KeyCode::Char('a'), Action::SelectAll, "select all"),
     key(
         KeyCode::Esc,
         Action::Escape,
-        "select what was typed; cut what is selected",
+        "select the text just typed, or cut the selection",
     ),
     key(
         KeyCode::Backspace,
         Action::Erase(Erase::Char),
-        "erase the character before",
+        "delete the previous character",
     ),
     ctrl(KeyCode::Char('h'), Action::Erase(Erase::Char), ""),
     shift(KeyCode::Backspace, Action::Erase(Erase::Char), ""),
     ctrl(
         KeyCode::Char('w'),
         Action::Erase(Erase::Word),
-        "erase the word before",
+        "delete the previous word",
     ),
     alt(KeyCode::Backspace, Action::Erase(Erase::Word), ""),
     ctrl(
         KeyCode::Char('u'),
         Action::Erase(Erase::Line),
-        "erase to the start of the line",
+        "delete to the start of the line",
     ),
     key(
         KeyCode::Delete,
         Action::Erase(Erase::Next),
-        "erase the character after",
+        "delete the next character",
     ),
-    key(
-        KeyCode::Insert,
-        Action::Complete,
-        "complete the name of a file",
-    ),
+    key(KeyCode::Insert, Action::Complete, "complete a file name"),
     ctrl(KeyCode::Char(' '), Action::Complete, ""),
-    ctrl(KeyCode::Char('l'), Action::Redraw, "draw the screen anew"),
-    key(KeyCode::Enter, Action::Insert('\n'), "a new line"),
+    ctrl(KeyCode::Char('l'), Action::Redraw, "redraw the screen"),
+    key(KeyCode::Enter, Action::Insert('\n'), "insert a line break"),
     shift(KeyCode::Enter, Action::Insert('\n'), ""),
     ctrl(KeyCode::Char('j'), Action::Insert('\n'), ""),
-    key(KeyCode::Tab, Action::Insert('\t'), "a tab"),
+    key(KeyCode::Tab, Action::Insert('\t'), "insert a tab"),
     ctrl(KeyCode::Char('i'), Action::Insert('\t'), ""),
 ];
 
 /// What the help says before and behind the keys.
 const HELP_HEAD: &str = "\
 Any word can be executed (B2, F5) or looked up (B3, F6): put the cursor on it,
-or select what is meant. Commands stand in the tag, the line over each text.
-To give another one: F4, type it, Esc (selects what was typed), F5.
+or select it. Commands appear in the tag, the line at the top of each window.
+To run another command, press F4, type it, press Esc to select it, then F5.
 
 ";
-const HELP_TAIL: &str = "
-Mouse: left selects, middle (or Ctrl and left) executes, right (or Alt and
-left) looks up. While left is down, middle cuts and right pastes. The box at
-the left of a tag grows its window, and moves it when dragged.
+const HELP_TAIL: &str = "\
+
+Mouse: left (B1) selects, middle (B2, or Ctrl-left) executes, right (B3, or
+Alt-left) looks up. While left is held, middle cuts and right pastes. Click
+the box at the left of a tag to enlarge the window, or drag it to move it.
 
 Commands: Cut Del Delcol Delete Dump Edit Exit Get ID Incl Indent Keys Kill
 Load Local Look New Newcol Notices Paste Put Put! Putall Redo Send Snarf Sort
-Tab Term Theme Undo Zerox. Any other word runs in the shell; its output comes
-to +Errors. `Term vi` runs vi in a window, Term a shell. In a shell, `apex
---help` tells the rest.
+Tab Term Theme Undo Zerox. Any other word runs in the shell, and its output
+appears in +Errors. Term opens a shell in a window; `Term vi` runs vi there.
+Run `apex --help` in a shell for the command-line interface.
 
-A program in a window gets all keys, but Alt-arrows and the F keys with Shift:
-they do there what they do elsewhere without. Shift-PageUp scrolls back, and
-Ctrl-Shift-Up to the prompt before.
+A program in a terminal window receives every key except Alt-arrows and the
+shifted F keys, which act as the plain F keys do elsewhere. Shift-PageUp
+scrolls back, and Ctrl-Shift-Up scrolls to the previous prompt.
 ";
 /// Cells that the names of keys take in the help.
 const HELP_NAMES_WIDTH: usize = 21;

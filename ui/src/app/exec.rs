@@ -262,7 +262,7 @@ impl App {
     fn on_text(&mut self, order: &Order, act: impl FnOnce(&mut Self, ViewId)) {
         match self.window_for(order.view) {
             Some(window) => act(self, ViewId::Body(window)),
-            None => self.say("no window has the keyboard: click into one, or Alt-arrows"),
+            None => self.say("no window has the focus; click in one or press Alt and an arrow key"),
         }
     }
 
@@ -313,7 +313,7 @@ impl App {
             .last()
             .map_or(u16::MAX, |column| column.area.width);
         if last < COLUMN_WIDTH_MIN {
-            return self.complain(&"the last column is too narrow to divide");
+            return self.complain(&"the last column is too narrow to split");
         }
         match self.node_mut().new_column() {
             Ok(column) => self.new_window(Placement::Column(column)),
@@ -326,12 +326,12 @@ impl App {
             return;
         }
         let Some(window) = self.window_for(order.view) else {
-            return self.say("no window has the keyboard: click into one, or Alt-arrows");
+            return self.say("no window has the focus; click in one or press Alt and an arrow key");
         };
         let body = ViewId::Body(window);
         let kind = self.text(body).map(|(_, buffer, _)| buffer.kind());
         if kind == Some(BufferKind::Directory) {
-            return self.complain(&"a directory is not shown twice");
+            return self.complain(&"Zerox does not work on a directory");
         }
         if self.terminal(body).is_none() && !self.may_command(body, "Zerox") {
             return;
@@ -350,7 +350,7 @@ impl App {
             return;
         }
         let Some(window) = self.window_for(order.view) else {
-            return self.say("no window has the keyboard: click into one, or Alt-arrows");
+            return self.say("no window has the focus; click in one or press Alt and an arrow key");
         };
         let body = ViewId::Body(window);
         let command = if is_forced { "Delete" } else { "Del" };
@@ -401,9 +401,9 @@ impl App {
                 name
             };
             let words = if *version == RUNNING {
-                format!("{name} runs a program that fills it; a second {command} ends that\n")
+                format!("{name} is running a full-screen program; {command} again to kill it\n")
             } else {
-                format!("{name} modified; Put keeps it, a second {command} drops it\n")
+                format!("{name} modified; Put to save it, or {command} again to discard it\n")
             };
             self.report(Some(*view), &words);
         }
@@ -434,7 +434,7 @@ impl App {
         if let Some(shard) = foreign {
             let leader = self.leader_of(shard);
             return self.complain(&format!(
-                "attachment {leader} leads a window of this column"
+                "cannot close the column: client {leader} leads one of its windows"
             ));
         }
         if !self.warn("Delcol", &windows) {
@@ -512,17 +512,19 @@ impl App {
             self.warned.extend(fresh);
             let names = names.join(", ");
             let words = if self.client.is_away() {
-                format!("Exit again leaves; offline, and modified: {names}")
+                format!("Exit again to quit; offline with unsaved changes: {names}")
             } else {
-                format!("Exit again leaves, the session keeps what is modified: {names}")
+                format!("Exit again to quit; unsaved changes stay in the session: {names}")
             };
             return self.complain(&words);
         }
         let label = &self.node().state().meta().label;
         let words = if self.client.is_away() {
-            format!("apexd was away; `apex --session {label}` shows the session that it has")
+            format!(
+                "apexd was disconnected; `apex --session {label}` opens its copy of the session"
+            )
         } else {
-            format!("session {label} goes on; `apex --session {label}` shows it again")
+            format!("session {label} is still running; reopen it with `apex --session {label}`")
         };
         self.effects.push(Effect::Leave(words));
     }
@@ -538,7 +540,7 @@ impl App {
             + if own.is_empty() {
                 ""
             } else {
-                "\nYour own keys:\n"
+                "\nYour key bindings:\n"
             }
             + &own;
         let known = self.node().state().buffer_named(name);

@@ -208,7 +208,7 @@ impl Asker {
     /// # Errors
     /// As [`Self::ask`].
     pub async fn figures(&mut self) -> Result<BTreeMap<String, String>, CliError> {
-        let what = "the question how it is";
+        let what = "the status request";
         let Answer::Lines(lines) = self.query(what, None, Query::Status).await? else {
             return Err(CliError::Unexpected(what));
         };
@@ -224,7 +224,7 @@ impl Asker {
     /// # Errors
     /// As [`Self::ask`].
     pub async fn sessions(&mut self) -> Result<Vec<SessionInfo>, CliError> {
-        let what = "the question for sessions";
+        let what = "the session list request";
         match self.query(what, None, Query::Sessions).await? {
             Answer::Sessions(sessions) => Ok(sessions),
             _ => Err(CliError::Unexpected(what)),
@@ -240,7 +240,7 @@ impl Asker {
         &mut self,
         mut tell: impl FnMut(&RegistryOp, &str) -> Result<(), CliError>,
     ) -> Result<(), CliError> {
-        let what = "the question for the registry";
+        let what = "the registry request";
         let request = self.begin(|request| ClientMessage::Query {
             request,
             session: None,
@@ -297,7 +297,7 @@ impl Asker {
     /// [`CliError::NoSession`], or as [`Self::ask`].
     pub async fn buffers(&mut self, context: &Context) -> Result<Vec<BufferInfo>, CliError> {
         self.check_session(context).await?;
-        let what = "the question for buffers";
+        let what = "the buffer list request";
         match self
             .query(what, Some(context.session_name()), Query::Session)
             .await?

@@ -15,12 +15,12 @@ use crate::run::UiError;
 /// Exit codes, as the help text tells them.
 pub const EXIT_CODES: &str = "\
 Exit codes:
-  0  done
-  1  it failed; the message says why
-  2  the command line is wrong
+  0  success
+  1  failure; the message says why
+  2  invalid command line
   3  no such session, buffer, tool, shard or attachment
-  4  refused: a conflict, a file that changed on disk, a missing right
-  5  no daemon, or none that this program can talk to";
+  4  refused: a conflict, a file that changed on disk, or a missing permission
+  5  the daemon is not running, unreachable or incompatible";
 
 /// Why a command did not do what it should.
 #[derive(Debug)]
@@ -159,24 +159,27 @@ impl CliError {
     fn hint(&self) -> Option<String> {
         match self {
             Self::Link(error) => error.hint(),
-            Self::Usage(_) => Some("`apex --help` tells the commands".into()),
+            Self::Usage(_) => Some("run `apex --help` for usage".into()),
             Self::NoSession { labels, .. } if labels.is_empty() => {
-                Some("there is none; make one with `apex new NAME`".into())
+                Some("no sessions exist; create one with `apex new NAME`".into())
             }
-            Self::NoSession { labels, .. } => Some(format!("there are: {}", labels.join(", "))),
-            Self::NoBuffer(_) => {
-                Some("`apex ls --buffers` lists ids and names, `apex open FILE` opens one".into())
+            Self::NoSession { labels, .. } => {
+                Some(format!("available sessions: {}", labels.join(", ")))
             }
+            Self::NoBuffer(_) => Some(
+                "list buffers with `apex ls --buffers`, or open one with `apex open FILE`".into(),
+            ),
             Self::ManyBuffers { ids, .. } => {
-                Some(format!("name one by its id: {}", ids.join(", ")))
+                Some(format!("use one of these ids instead: {}", ids.join(", ")))
             }
             Self::Silent { .. } | Self::Unexpected(_) => {
-                Some("apexd may hang; look at apexd.log beside its socket".into())
+                Some("apexd may be stuck; see apexd.log in the directory of its socket".into())
             }
-            Self::NoAddress { .. } => {
-                Some("an address is a line `12`, line and column `3:5` or a position `#34`".into())
-            }
-            Self::Exists(_) => Some("`--force` writes over it".into()),
+            Self::NoAddress { .. } => Some(
+                "an address is a line (`12`), a line and column (`3:5`) or an offset (`#34`)"
+                    .into(),
+            ),
+            Self::Exists(_) => Some("use `--force` to overwrite it".into()),
             Self::Answer(_)
             | Self::Refused(_)
             | Self::Screen(_)
@@ -208,20 +211,20 @@ impl fmt::Display for CliError {
                 let lines = if *line_count == 1 { "line" } else { "lines" };
                 write!(
                     f,
-                    "{name} has no place {address}: it has {line_count} {lines}"
+                    "cannot find address {address} in {name}, which has {line_count} {lines}"
                 )
             }
             Self::Silent { what, seconds } => {
                 write!(f, "the daemon did not answer {what} within {seconds} s")
             }
             Self::Unexpected(what) => {
-                write!(f, "the daemon answered {what} with something else")
+                write!(f, "the daemon sent an unexpected reply to {what}")
             }
             Self::Screen(error) => fmt::Display::fmt(error, f),
-            Self::Exists(path) => write!(f, "{} is there already", path.display()),
+            Self::Exists(path) => write!(f, "{} already exists", path.display()),
             Self::File { doing, path, .. } => write!(f, "cannot {doing} {}", path.display()),
             Self::Output(_) => f.write_str("cannot write the output"),
-            Self::System(_) => f.write_str("the system refused"),
+            Self::System(_) => f.write_str("system error"),
         }
     }
 }

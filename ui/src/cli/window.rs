@@ -24,13 +24,13 @@ use crate::cli::output::{Output, table};
 /// The variable in which a command finds the window where it was executed.
 const WINDOW: &str = "winid";
 
-/// Reads and changes windows, executes commands and looks texts up in them.
+/// Reads, edits and runs commands in windows, for scripts.
 ///
-/// ADDRESS is one of sam's, as Edit takes them: `12`, `#34`, `/word/`, `3,7`, `.` for the
-/// selection, `,` for all, `$` for the end.
+/// ADDRESS is a sam address, as in the Edit command: `12`, `#34`, `/word/`, `3,7`, `.` for the
+/// selection, `,` for the whole buffer, `$` for its end.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// Its number; that of the window where the script was executed if not given.
+    /// The window number (default: $winid, the window that the script was started from).
     #[arg(long, short, value_name = "NUMBER", global = true)]
     window: Option<u64>,
     #[command(subcommand)]
@@ -45,45 +45,45 @@ enum Deed {
         #[arg(long)]
         json: bool,
     },
-    /// Prints its text, or the part at an address.
+    /// Prints the window's text, or the range at an address.
     Read {
-        /// Which part.
+        /// The range (default: the whole buffer).
         #[arg(allow_hyphen_values = true)]
         address: Option<String>,
     },
-    /// Puts standard input in the place of its text, or of the part at an address.
+    /// Replaces the window's text, or the range at an address, with standard input.
     Write {
-        /// Which part.
+        /// The range (default: the whole buffer).
         #[arg(allow_hyphen_values = true)]
         address: Option<String>,
     },
-    /// Selects what is at an address; without one prints what is selected, as `#FROM,#TO`.
+    /// Selects the range at an address, or prints the current selection as `#FROM,#TO`.
     Select {
-        /// What.
+        /// The range to select.
         #[arg(allow_hyphen_values = true)]
         address: Option<String>,
     },
-    /// Prints its tag; with a text, puts that behind the bar.
+    /// Prints the window's tag, or replaces the part after the `|` with TEXT.
     Tag {
         /// The text.
         text: Option<String>,
     },
-    /// Executes a command in it, as the middle button does; needs a screen that leads the session.
+    /// Executes a command in the window, like a middle click; requires a leading UI.
     Exec {
-        /// The command with its arguments.
+        /// The command and its arguments.
         #[arg(required = true, trailing_var_arg = true, allow_hyphen_values = true)]
         command: Vec<String>,
     },
-    /// Looks a text up in it, as the right button does.
+    /// Opens or searches for TEXT from the window, like a right click.
     Look {
         /// The text.
         text: String,
     },
-    /// Closes it, unless that would lose something.
+    /// Closes the window unless it has unsaved changes.
     Del,
-    /// Prints what happens to windows from now on: new, del, put, get, exec and look.
+    /// Prints window events as they happen: new, del, put, get, exec and look.
     Events {
-        /// Prints JSON, a line each.
+        /// Prints one JSON object per line.
         #[arg(long)]
         json: bool,
     },
@@ -165,8 +165,9 @@ async fn act(
 fn window_of(node: &Node, given: Option<u64>) -> Result<WindowId, CliError> {
     let inherited = || std::env::var(WINDOW).ok()?.parse().ok();
     let number = given.or_else(inherited).ok_or_else(|| {
-        let words =
-            format!("which window? Give its number with -w, or execute this in one ({WINDOW})");
+        let words = format!(
+            "no window given; use -w NUMBER, or run this from a window, which sets ${WINDOW}"
+        );
         CliError::Usage(words)
     })?;
     let window = WindowId::new(number);
@@ -186,7 +187,7 @@ fn part<'a>(
     let state = node.state();
     let found = state.buffer_of(view);
     let found = found.and_then(|id| Some((id, state.buffer(id)?)));
-    let (id, buffer) = found.ok_or(CliError::Unexpected("the question for a text"))?;
+    let (id, buffer) = found.ok_or(CliError::Unexpected("the buffer request"))?;
     let dot = buffer
         .view(view)
         .map_or(Span::default(), |View { dot, .. }| dot);
@@ -221,7 +222,7 @@ fn tag_of(node: &Node, window: WindowId) -> String {
 async fn execute(following: &mut Following, view: ViewId, command: &str) -> Result<(), CliError> {
     let leader = following.node().log().lease(Shard::Layout);
     if leader.is_none_or(|lease| lease.holder == SERVER) {
-        let words = "no screen leads the session, and executing is its work; `apex` opens one";
+        let words = "cannot execute the command: no UI leads the session; start one with `apex`";
         let error = ErrorMessage::new(ErrorCode::NotFound, words);
         return Err(CliError::Answer(error));
     }
