@@ -26,6 +26,8 @@ mod run;
 
 mod bench;
 
+mod quick;
+
 mod checks;
 
 use files::FileError;
@@ -37,6 +39,7 @@ use say::say;
 const CHORES: &str = "the chores are
   run [FILE[:ADDR]...]   build apex and its tools, start apexd if none runs, open the files
   test [--long]          all checks: format, lints, tests, documentation
+  test --quick [FILTER]  incremental build and tests; FILTER is [core:|host:|ui:|all:]NAME
   vectors FILE.jsonl...  run cases of the Edit command language, and name those that fail
   sim [--seeds N] [--from S] [--seed S] [--tell] [--off KIND] [--only KIND] [--shrink] [--canaries]
                          run worlds of the simulator, and show those that fail
@@ -77,6 +80,8 @@ fn chore(args: &[OsString]) -> Result<(), ChoreError> {
         ("run", files) => run::run(files),
         ("test", []) => checks::run(false),
         ("test", [long]) if long == "--long" => checks::run(true),
+        ("test", [flag]) if flag == "--quick" => quick::run(""),
+        ("test", [flag, filter]) if flag == "--quick" => quick::run(&filter.to_string_lossy()),
         ("vectors", files @ [_, ..]) => checks::vectors(files),
         ("sim", words) => checks::sim(words),
         ("bench", names) => bench::run(names),

@@ -3,7 +3,7 @@
 //! They read code as rustfmt leaves it, and nothing else: no parser is needed to see where a
 //! function ends when its closing brace stands below its first letter.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// The widest line of code.
 const COLUMNS_MAX: usize = 100;
@@ -142,49 +142,6 @@ pub(crate) fn dependencies(manifest: &str) -> BTreeSet<String> {
         }
     }
     keys
-}
-
-/// What is wrong with the map in ARCHITECTURE.md: a line of the map begins, after a list or table
-/// mark, with the path of a file in backticks. Each of `files` has one such line, and every path
-/// anywhere in the text exists.
-pub(crate) fn map(architecture: &str, files: &BTreeSet<String>) -> Vec<String> {
-    let mut lines: BTreeMap<&str, usize> = BTreeMap::new();
-    let mut found = Vec::new();
-    for (number, line) in numbered(architecture) {
-        let start = line.trim_start_matches([' ', '-', '*', '|']);
-        let first = start
-            .strip_prefix('`')
-            .and_then(|rest| rest.split('`').next());
-        if let Some(path) = first.filter(|path| is_source(path)) {
-            *lines.entry(path).or_default() += 1;
-        }
-        let named = line
-            .split('`')
-            .skip(1)
-            .step_by(2)
-            .filter(|path| is_source(path));
-        for path in named.filter(|path| !files.contains(*path)) {
-            found.push(format!("ARCHITECTURE.md:{number}: there is no {path}"));
-        }
-    }
-    for file in files {
-        match lines.get(file.as_str()).copied().unwrap_or(0) {
-            0 => found.push(format!("ARCHITECTURE.md: {file} has no line in the map")),
-            1 => {}
-            count => found.push(format!(
-                "ARCHITECTURE.md: {file} has {count} lines in the map"
-            )),
-        }
-    }
-    found
-}
-
-/// Whether this is written like the path of a source file of the workspace.
-fn is_source(path: &str) -> bool {
-    let roots = ["core/", "host/", "ui/", "xtask/", "tests/"];
-    path.ends_with(".rs")
-        && !path.contains([' ', '*', '<'])
-        && roots.iter().any(|root| path.starts_with(root))
 }
 
 /// The name of the function that begins on this line.
@@ -444,21 +401,5 @@ mod tests {
                         [dev-dependencies]\nh = \"1\"\n";
         let keys: Vec<String> = dependencies(manifest).into_iter().collect();
         assert_eq!(keys, ["c", "d-e", "f", "g"]);
-    }
-
-    #[test]
-    fn the_map_names_each_file_once_and_no_other() {
-        let files: BTreeSet<String> = names(&["core/src/a.rs", "ui/src/b.rs"])
-            .into_iter()
-            .collect();
-        let whole = "- `core/src/a.rs`: A.\n| `ui/src/b.rs` | B |\nRead `core/src/a.rs` first.\n";
-        assert_eq!(map(whole, &files), names(&[]));
-        assert_eq!(map("- `core/src/a.rs`\n", &files).len(), 1);
-        assert_eq!(map(&format!("{whole}- `ui/src/b.rs`\n"), &files).len(), 1);
-        assert_eq!(
-            map(&format!("{whole}see `host/src/c.rs`\n"), &files).len(),
-            1
-        );
-        assert_eq!(map("", &files).len(), 2);
     }
 }

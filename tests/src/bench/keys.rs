@@ -193,10 +193,11 @@ pub fn is_installed(name: &str) -> bool {
 /// Returns a program that was built beside this one.
 pub(super) fn built(name: &str) -> Result<PathBuf, BenchError> {
     let here = std::env::current_exe().map_err(|error| BenchError::Read(name.into(), error))?;
-    let mut folders = here
-        .ancestors()
-        .skip(1)
-        .take(2)
+    let chosen = std::env::var_os("APEX_BIN").map(PathBuf::from);
+    let mut folders = chosen
+        .as_deref()
+        .into_iter()
+        .chain(here.ancestors().skip(1).take(2))
         .map(|folder| folder.join(name));
     folders.find(|path| path.is_file()).ok_or_else(|| {
         BenchError::Terminal(format!("{name} is not built; run `cargo xtask bench`"))

@@ -329,14 +329,20 @@ impl Ended {
     }
 }
 
-/// A built program, beside this executable or beside the directory of the test executables.
+/// A built program: in `$APEX_BIN`, beside this executable, or in its parent directory.
 ///
 /// # Panics
 /// When it is not built.
 #[must_use]
 pub fn program(name: &str) -> PathBuf {
     let here = std::env::current_exe().unwrap();
-    let mut programs = here.ancestors().skip(1).take(2).map(|at| at.join(name));
+    let chosen = std::env::var_os("APEX_BIN").map(PathBuf::from);
+    let nearby = here.ancestors().skip(1).take(2);
+    let mut programs = chosen
+        .as_deref()
+        .into_iter()
+        .chain(nearby)
+        .map(|at| at.join(name));
     let program = programs.find(|program| program.is_file());
     program.unwrap_or_else(|| panic!("{name} is not built; run `cargo xtask test`"))
 }
@@ -357,6 +363,7 @@ pub fn built(tool: &str, end: &str) -> Vec<u8> {
         root.join("target/guests"),
         // Where a target folder of another place has them.
         programs.join("../guests"),
+        programs.join("../../guests"),
     ];
     let found = dirs.iter().find_map(|dir| fs::read(dir.join(&file)).ok());
     found.unwrap_or_else(|| panic!("{file} is not built; run `cargo xtask test`"))

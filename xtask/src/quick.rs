@@ -1,0 +1,80 @@
+//! `cargo xtask test --quick [FILTER]`: tests on an incremental, unoptimized build.
+//!
+//! A filter is a part of a test's name. The prefix `core:`, `host:`, `ui:` or `all:` limits the
+//! run to one suite, so that only that suite is built. Without a filter, the unit tests run.
+
+use crate::ChoreError;
+use crate::files;
+use crate::guests;
+use crate::process::Step;
+
+/// The cargo arguments that select each suite. See xtask's Cargo.toml for why xtask is selected.
+const SUITES: [(&str, &str); 4] = [
+    ("core", "-p apex-core -p xtask --lib"),
+    ("host", "-p apex-host -p xtask --lib"),
+    ("ui", "-p apex-ui -p xtask --lib"),
+    ("all", "-p apex-tests -p xtask --test all"),
+];
+
+/// Builds and runs the tests that match a filter.
+pub(crate) fn run(filter: &str) -> Result<(), ChoreError> {
+    let (suites, name) = select(filter);
+    if suites.iter().any(|suite| ["host", "all"].contains(suite)) {
+        guests::build()?;
+    }
+    let mut has_run = false;
+    for (suite, arguments) in SUITES.iter().filter(|(suite, _)| suites.contains(suite)) {
+        let tests = || cargo("test").words(arguments).arg("--").arg(name);
+        if !tests().arg("--list").output()?.contains(": test") {
+            continue;
+        }
+        if *suite == "all" {
+            cargo("build -p apex-host -p apex-ui --bins").run()?;
+        }
+        tests().run()?;
+        has_run = true;
+    }
+    if has_run {
+        return Ok(());
+    }
+    Err(ChoreError::Words(format!("no test matches `{filter}`")))
+}
+
+/// Splits a filter into the suites to search and the test name to search for.
+fn select(filter: &str) -> (Vec<&str>, &str) {
+    let suites = SUITES.map(|(suite, _)| suite);
+    match filter.split_once(':') {
+        Some((suite, name)) if suites.contains(&suite) && !name.starts_with(':') => {
+            (vec![suite], name)
+        }
+        _ if filter.is_empty() => (vec!["core", "host", "ui"], filter),
+        _ => (suites.into(), filter),
+    }
+}
+
+fn cargo(command: &str) -> Step {
+    let target = files::target();
+    Step::new("cargo")
+        .words(command)
+        .words("--release --config .cargo/quick.toml --target-dir")
+        .arg(target.join("quick"))
+        .arg("--config")
+        .arg(format!("build.build-dir={target:?}"))
+        .env("APEX_BIN", target.join("quick/release"))
+        .folder(&files::root())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_prefix_selects_one_suite_and_a_module_path_does_not() {
+        let every = vec!["core", "host", "ui", "all"];
+        assert_eq!(select("ui:app::mouse"), (vec!["ui"], "app::mouse"));
+        assert_eq!(select("all:"), (vec!["all"], ""));
+        assert_eq!(select("host::put"), (every.clone(), "host::put"));
+        assert_eq!(select("mouse"), (every, "mouse"));
+        assert_eq!(select(""), (vec!["core", "host", "ui"], ""));
+    }
+}
