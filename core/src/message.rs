@@ -16,6 +16,7 @@ use crate::proposal::{Outcome, Proposal};
 use crate::registry::{Registry, RegistryEntry};
 use crate::text::Span;
 
+pub mod extension;
 mod figures;
 
 pub use self::figures::{

@@ -16,6 +16,7 @@ use serde::de::DeserializeOwned;
 use crate::bytes::Bytes;
 use crate::entry::{APPLY_VERSION, Entry};
 use crate::limits;
+use crate::message::extension::{ClientFrame, Request};
 use crate::message::{ClientMessage, ServerMessage};
 
 /// What every stream begins with; chosen so that no text or shell noise contains it.
@@ -34,6 +35,8 @@ const KIND_CLIENT: u16 = MUST_UNDERSTAND | 1;
 /// Kind of a frame with a [`ServerMessage`]. Without [`MUST_UNDERSTAND`], as with those of clients,
 /// it has one that a peer may skip which does not know its variant.
 const KIND_SERVER: u16 = MUST_UNDERSTAND | 2;
+/// Kind of a frame with a request id and a [`Request`]. Older daemons skip it.
+const KIND_EXTENSION: u16 = 3;
 /// Number of the variant [`ServerMessage::Snapshot`].
 const SNAPSHOT_VARIANT: u32 = 1;
 /// Bytes of a frame's length and kind.
@@ -239,6 +242,15 @@ pub fn encode_client(message: &ClientMessage) -> Vec<u8> {
     frame(KIND_CLIENT, message)
 }
 
+/// Returns the whole frame of a client's message or extension request.
+#[must_use]
+pub fn encode_client_frame(sent: &ClientFrame) -> Vec<u8> {
+    match sent {
+        ClientFrame::Message(message) => encode_client(message),
+        ClientFrame::Extension(id, request) => frame(KIND_EXTENSION, &(id, request)),
+    }
+}
+
 /// Returns the whole frame of the daemon's message.
 #[must_use]
 pub fn encode_server(message: &ServerMessage) -> Vec<u8> {
@@ -315,7 +327,24 @@ impl Frames {
     /// # Errors
     /// The bytes are no such message.
     pub fn next_client(&mut self) -> Result<Option<ClientMessage>, WireError> {
-        self.next(KIND_CLIENT)
+        self.next(|kind, payload| decode_kind(KIND_CLIENT, kind, payload))
+    }
+
+    /// Returns a client's next message or extension request, if all of it has arrived.
+    ///
+    /// # Errors
+    /// The bytes are not a valid frame from a client.
+    pub fn next_client_frame(&mut self) -> Result<Option<ClientFrame>, WireError> {
+        self.next(|kind, payload| {
+            if kind != KIND_EXTENSION {
+                return Ok(decode_kind(KIND_CLIENT, kind, payload)?.map(ClientFrame::Message));
+            }
+            Ok(postcard::take_from_bytes(payload)
+                .ok()
+                .map(|(id, request)| {
+                    ClientFrame::Extension(id, decode(request).unwrap_or(Request::Unknown))
+                }))
+        })
     }
 
     /// Returns the next message of the daemon, if all of it is there.
@@ -323,10 +352,14 @@ impl Frames {
     /// # Errors
     /// The bytes are no such message.
     pub fn next_server(&mut self) -> Result<Option<ServerMessage>, WireError> {
-        self.next(KIND_SERVER)
+        self.next(|kind, payload| decode_kind(KIND_SERVER, kind, payload))
     }
 
-    fn next<T: DeserializeOwned>(&mut self, wanted: u16) -> Result<Option<T>, WireError> {
+    /// Returns the first complete frame that `decode` does not skip.
+    fn next<T>(
+        &mut self,
+        decode: impl Fn(u16, &[u8]) -> Result<Option<T>, WireError>,
+    ) -> Result<Option<T>, WireError> {
         loop {
             let rest = &self.bytes[self.start..];
             let Some((len, _)) = rest.split_first_chunk::<4>() else {
@@ -342,18 +375,27 @@ impl Frames {
             }
             let kind = u16::from_le_bytes([rest[4], rest[5]]);
             self.start += whole;
-            if kind == wanted {
-                return decode(&rest[HEADER_LEN..whole]).map(Some);
-            }
-            if kind == wanted & !MUST_UNDERSTAND
-                && let Ok(message) = decode(&rest[HEADER_LEN..whole])
-            {
+            if let Some(message) = decode(kind, &rest[HEADER_LEN..whole])? {
                 return Ok(Some(message));
             }
-            if kind & MUST_UNDERSTAND != 0 {
-                return Err(WireError::Kind(kind));
-            }
         }
+    }
+}
+
+/// Decodes a frame of the `wanted` kind. Returns `None` for a frame that may be skipped.
+fn decode_kind<T: DeserializeOwned>(
+    wanted: u16,
+    kind: u16,
+    payload: &[u8],
+) -> Result<Option<T>, WireError> {
+    if kind == wanted {
+        decode(payload).map(Some)
+    } else if kind == wanted & !MUST_UNDERSTAND {
+        Ok(decode(payload).ok())
+    } else if kind & MUST_UNDERSTAND == 0 {
+        Ok(None)
+    } else {
+        Err(WireError::Kind(kind))
     }
 }
 
@@ -361,8 +403,27 @@ impl Frames {
 mod tests {
     use super::*;
 
-    use crate::ids::{Shard, TermId};
+    use crate::ids::{RequestId, Shard, TermId};
     use alloc::vec;
+
+    #[test]
+    fn a_future_extension_keeps_its_id_and_a_released_reader_skips_it() {
+        let ping = ClientMessage::Ping(1);
+        let mut bytes = vec![5, 0, 0, 0, 3, 0, 7, 127, 42];
+        bytes.extend(encode_client(&ping));
+        assert_eq!(
+            Frames::new(bytes.clone()).next_client(),
+            Ok(Some(ping.clone()))
+        );
+        let mut frames = Frames::new(bytes);
+        let unknown = ClientFrame::Extension(RequestId::new(7), Request::Unknown);
+        assert_eq!(encode_client_frame(&unknown), [4, 0, 0, 0, 3, 0, 7, 0]);
+        assert_eq!(frames.next_client_frame(), Ok(Some(unknown)));
+        assert_eq!(
+            frames.next_client_frame(),
+            Ok(Some(ClientFrame::Message(ping)))
+        );
+    }
 
     #[test]
     fn a_preamble_is_found_past_noise_byte_by_byte() {

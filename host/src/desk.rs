@@ -4,6 +4,7 @@ use apex_core::ids::RequestId;
 use apex_core::message::{ErrorCode, ErrorMessage, Query, SessionName, ToolOrder};
 use tokio::sync::{mpsc, oneshot};
 
+use crate::extensions;
 use crate::seam::{Asker, ConnectionIds, SessionInput};
 
 /// Most questions that wait for the daemon; past it whoever asks waits.
@@ -110,6 +111,7 @@ pub struct Desk {
     inputs: mpsc::Sender<DaemonInput>,
     /// Where connection ids come from.
     pub connections: ConnectionIds,
+    pub(crate) extensions: extensions::Queues,
 }
 
 impl Desk {
@@ -121,6 +123,7 @@ impl Desk {
             Self {
                 inputs,
                 connections: ConnectionIds::default(),
+                extensions: extensions::Queues::default(),
             },
             receiver,
         )

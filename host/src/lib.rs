@@ -28,6 +28,8 @@ pub mod seam;
 
 pub mod registry;
 
+mod extensions;
+
 pub mod desk;
 
 pub mod journal;

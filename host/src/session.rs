@@ -7,6 +7,7 @@
 mod delivery;
 mod diverged;
 mod export;
+mod extension;
 mod feed;
 mod figures;
 mod get;
@@ -44,6 +45,7 @@ use self::feed::Feed;
 use self::keeping::Keeping;
 use crate::clock::Clock;
 use crate::desk::{Desk, SessionDoor};
+use crate::extensions::SessionRequest;
 use crate::files::known::KnownFiles;
 use crate::files::{self, Found};
 use crate::journal::Progress;
@@ -109,6 +111,7 @@ struct Stop {
 /// What wakes the task.
 enum Wake {
     Input(SessionInput),
+    Extension(SessionRequest),
     Deadline,
     FeedRoom,
     FeedWish,
@@ -134,6 +137,7 @@ pub(crate) struct Session {
     config: SessionConfig,
     /// For tasks that report back.
     inputs: mpsc::Sender<SessionInput>,
+    extensions: mpsc::UnboundedReceiver<SessionRequest>,
     peers: BTreeMap<ConnectionId, PeerState>,
     questions: query::Questions,
     decisions: BTreeMap<ProposalId, OnDecided>,
@@ -253,6 +257,7 @@ impl Session {
         let state = Self {
             authority,
             keeping: Keeping::default(),
+            extensions: config.desk.extensions.open(session),
             config,
             inputs,
             peers: BTreeMap::new(),
@@ -325,6 +330,7 @@ impl Session {
                     timer.as_mut().reset(far);
                     Wake::Deadline
                 }
+                Some(request) = self.extensions.recv() => Wake::Extension(request),
                 wake = self.feed.wake() => wake,
                 progress = self.keeping.progress() => Wake::Kept(progress),
             };
@@ -441,6 +447,10 @@ impl Session {
         }
         let mut next = match wake {
             Wake::Input(input) => Some(input),
+            Wake::Extension(request) => {
+                self.take_extension(request);
+                None
+            }
             Wake::Deadline => {
                 let now = self.now();
                 self.authority.tick(now, &mut self.out);

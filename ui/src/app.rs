@@ -15,6 +15,7 @@ use apex_core::entry::{Body, BufferKind};
 use apex_core::ids::{
     BufferId, GroupId, Millis, ProposalId, RequestId, Seq, Shard, Version, ViewId, WindowId,
 };
+use apex_core::message::extension::Request;
 use apex_core::message::{ClientMessage, ErrorMessage, Hello, ServerMessage};
 use apex_core::node::Node;
 use apex_core::node::client::Client;
@@ -258,6 +259,8 @@ pub struct App {
     effects: Vec<Effect>,
     /// What is to be said to the daemon, in order.
     outbox: Vec<ClientMessage>,
+    /// Extension requests, sent after the outbox.
+    extensions: Vec<(RequestId, Request)>,
 }
 
 impl App {
@@ -310,6 +313,7 @@ impl App {
             contact: offline::Contact::Here,
             effects: Vec::new(),
             outbox: Vec::new(),
+            extensions: Vec::new(),
         }
     }
 
@@ -558,6 +562,20 @@ impl App {
         self.client.flush(&mut self.outbox);
         self.drop_unheard();
         std::mem::take(&mut self.outbox)
+    }
+
+    /// Queues an extension request, unless the UI is disconnected. Returns the id of its reply.
+    fn send_extension(&mut self, request: Request) -> RequestId {
+        let id = self.client.next_request();
+        if !self.client.is_away() {
+            self.extensions.push((id, request));
+        }
+        id
+    }
+
+    /// Returns the extension requests to send after the messages of [`Self::flush`].
+    pub(crate) fn take_extensions(&mut self) -> Vec<(RequestId, Request)> {
+        std::mem::take(&mut self.extensions)
     }
 
     /// Returns what was typed into programs, if nothing else was said before it.

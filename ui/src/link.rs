@@ -14,6 +14,8 @@ use std::io;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use apex_core::ids::RequestId;
+use apex_core::message::extension::{self, ClientFrame, Request};
 use apex_core::message::{ClientMessage, ErrorMessage, ServerMessage};
 use apex_core::wire::{self, Frames, Preamble, PreambleReader, WireError};
 use tokio::io::Interest;
@@ -61,7 +63,9 @@ pub struct Link {
     /// Empty only if nothing waits at all.
     out: VecDeque<u8>,
     /// What comes behind that.
-    waiting: VecDeque<ClientMessage>,
+    waiting: VecDeque<ClientFrame>,
+    /// Extension requests that an older daemon would skip, and that are refused here instead.
+    unsupported: VecDeque<RequestId>,
     write_error: Option<io::Error>,
 }
 
@@ -112,6 +116,7 @@ impl Link {
             chunk: vec![0; READ_LEN].into_boxed_slice(),
             out: VecDeque::new(),
             waiting: VecDeque::new(),
+            unsupported: VecDeque::new(),
             write_error: None,
         };
         let mut reader = PreambleReader::default();
@@ -167,6 +172,10 @@ impl Link {
     /// # Errors
     /// As [`Self::receive`].
     pub fn try_receive(&mut self) -> Result<Option<ServerMessage>, LinkError> {
+        if let Some(request) = self.unsupported.pop_front() {
+            let answer = Err(extension::unsupported());
+            return Ok(Some(ServerMessage::Reply { request, answer }));
+        }
         loop {
             if let Some(message) = self.frames.next_server()? {
                 return Ok(Some(message));
@@ -188,14 +197,8 @@ impl Link {
         if self.write_error.is_some() {
             return Ok(());
         }
-        let count = self.waiting.len();
-        if count >= OUT_COUNT_MAX {
-            return Err(LinkError::Stalled { count });
-        }
-        if count > 0 || self.out.len() > OUT_LEN_MAX {
-            self.waiting.push_back(message.clone());
-            self.write_queued();
-            return Ok(());
+        if !self.waiting.is_empty() || self.out.len() > OUT_LEN_MAX {
+            return self.enqueue(ClientFrame::Message(message.clone()));
         }
         let bytes = wire::encode_client(message);
         let mut rest = bytes.as_slice();
@@ -210,6 +213,33 @@ impl Link {
             }
         }
         self.out.extend(rest);
+        self.write_queued();
+        Ok(())
+    }
+
+    /// Sends an extension request. It gets a reply even if the daemon is too old to know it.
+    pub(crate) fn send_extension(
+        &mut self,
+        id: RequestId,
+        request: Request,
+    ) -> Result<(), LinkError> {
+        if !self.peer.build.ends_with(extension::BUILD_SUFFIX) {
+            self.unsupported.push_back(id);
+            return Ok(());
+        }
+        self.enqueue(ClientFrame::Extension(id, request))
+    }
+
+    fn enqueue(&mut self, frame: ClientFrame) -> Result<(), LinkError> {
+        let count = self.waiting.len();
+        if count >= OUT_COUNT_MAX {
+            return Err(LinkError::Stalled { count });
+        }
+        if self.out.is_empty() {
+            self.out.extend(wire::encode_client_frame(&frame));
+        } else {
+            self.waiting.push_back(frame);
+        }
         self.write_queued();
         Ok(())
     }
@@ -253,7 +283,7 @@ impl Link {
             if self.out.is_empty()
                 && let Some(message) = self.waiting.pop_front()
             {
-                self.out.extend(wire::encode_client(&message));
+                self.out.extend(wire::encode_client_frame(&message));
             }
         }
     }

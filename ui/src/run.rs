@@ -280,6 +280,9 @@ impl Running {
             self.is_changed = true;
         }
         self.send(&messages);
+        for (id, request) in self.app.take_extensions() {
+            self.line.send_extension(id, request);
+        }
     }
 
     fn act(

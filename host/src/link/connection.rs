@@ -6,6 +6,7 @@ use std::io::Write as _;
 use std::time::Duration;
 
 use apex_core::ids::{ConnectionId, RequestId, SessionId};
+use apex_core::message::extension::{self, ClientFrame, Request};
 use apex_core::message::{
     ClientMessage, ErrorCode, ErrorMessage, Hello, Query, ServerMessage, SessionName,
 };
@@ -13,11 +14,12 @@ use apex_core::wire::{self, Frames, Preamble, PreambleReader, WireError};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::UnixStream;
 use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
-use tokio::sync::{Notify, mpsc};
+use tokio::sync::{Notify, mpsc, oneshot};
 use tokio::time::timeout;
 
 use crate::config::{HANDSHAKE_TIMEOUT_MS, READ_LEN};
 use crate::desk::{Ask, Desk, SessionDoor};
+use crate::extensions::SessionRequest;
 use crate::outlet::{Next, Outlet};
 use crate::seam::{Asker, Peer, SessionInput};
 
@@ -58,7 +60,7 @@ pub fn refuse(stream: UnixStream, error: ErrorMessage) {
 pub async fn serve(stream: UnixStream, desk: Desk) {
     let id = desk.connections.next();
     let outlet = Outlet::new();
-    outlet.send_bytes(Preamble::new(BUILD).encode());
+    outlet.send_bytes(Preamble::new(&[BUILD, extension::BUILD_SUFFIX].concat()).encode());
     let (reader, writer) = stream.into_split();
     let asked = Notify::new();
     let mut connection = Connection {
@@ -184,17 +186,22 @@ impl Connection {
     async fn take_messages(&mut self) -> Result<(), End> {
         let mut batch = Vec::new();
         loop {
-            let next = self.frames.next_client();
+            let next = self.frames.next_client_frame();
             self.has_spoken |= matches!(next, Ok(Some(_)));
             match next {
-                Ok(Some(message)) if self.joined.is_some() && is_for_session(&message) => {
+                Ok(Some(ClientFrame::Message(message)))
+                    if self.joined.is_some() && is_for_session(&message) =>
+                {
                     batch.push(message);
                     continue;
                 }
                 _ => self.pass_on(std::mem::take(&mut batch)).await?,
             }
-            let Some(message) = next? else { return Ok(()) };
-            self.take(message).await?;
+            match next? {
+                None => return Ok(()),
+                Some(ClientFrame::Message(message)) => self.take(message).await?,
+                Some(ClientFrame::Extension(id, request)) => self.take_extension(id, request).await,
+            }
             // A peer that asks and does not read is not listened to meanwhile.
             self.outlet.room().await;
         }
@@ -242,6 +249,37 @@ impl Connection {
             message => self.pass_on(vec![message]).await?,
         }
         Ok(())
+    }
+
+    /// Answers the requests that need no session, and forwards the others.
+    async fn take_extension(&self, id: RequestId, request: Request) {
+        let taken = match request {
+            Request::Unknown => Err(extension::unsupported()),
+            request => self.forward_extension(id, request).await,
+        };
+        if let Err(error) = taken {
+            self.asker().reply(id, Err(error));
+        }
+    }
+
+    async fn forward_extension(&self, id: RequestId, request: Request) -> Result<(), ErrorMessage> {
+        let Some(door) = &self.joined else {
+            let message = "this request needs a session; send Hello first";
+            return Err(ErrorMessage::new(ErrorCode::Protocol, message));
+        };
+        // Requests have their own queue, so wait until the session has taken earlier messages.
+        let (reply, drained) = oneshot::channel();
+        drop(door.inputs.send(SessionInput::Kept { reply }).await);
+        drained.await.map_err(|_| ended())?;
+        let (taken, done) = oneshot::channel();
+        let request = SessionRequest {
+            connection: self.id,
+            id,
+            request,
+            taken,
+        };
+        self.desk.extensions.send(door.session, request);
+        done.await.map_err(|_| ended())
     }
 
     fn asker(&self) -> Asker {

@@ -78,6 +78,7 @@ impl App {
     pub(super) fn drop_unheard(&mut self) {
         if matches!(self.contact, Contact::Gone(_)) {
             self.outbox.clear();
+            self.extensions.clear();
         }
     }
 

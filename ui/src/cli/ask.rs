@@ -9,6 +9,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use apex_core::ids::RequestId;
+use apex_core::message::extension::Request;
 use apex_core::message::{
     Answer, BufferInfo, ClientMessage, Query, ServerMessage, SessionInfo, SessionName,
 };
@@ -167,6 +168,17 @@ impl Asker {
     ) -> Result<Answer, CliError> {
         let request = self.begin(message)?;
         within(seconds, what, self.answer(request)).await
+    }
+
+    /// Sends an extension request and waits for its answer.
+    pub(crate) async fn ask_extension(
+        &mut self,
+        what: &'static str,
+        request: Request,
+    ) -> Result<Answer, CliError> {
+        self.last_request = self.last_request.next();
+        self.link.send_extension(self.last_request, request)?;
+        within(ANSWER_SECONDS, what, self.answer(self.last_request)).await
     }
 
     /// Asks something of a session, or of the daemon.

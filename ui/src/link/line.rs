@@ -9,6 +9,8 @@ use std::fmt;
 use std::pin::Pin;
 use std::time::Duration;
 
+use apex_core::ids::RequestId;
+use apex_core::message::extension::Request;
 use apex_core::message::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
 use tokio::time::{Instant, sleep};
 
@@ -108,6 +110,15 @@ impl Line {
             && self.failed.is_none()
         {
             self.failed = link.send(message).err();
+        }
+    }
+
+    /// Sends an extension request, or drops it while disconnected.
+    pub(crate) fn send_extension(&mut self, id: RequestId, request: Request) {
+        if let State::Up(link) = &mut self.state
+            && self.failed.is_none()
+        {
+            self.failed = link.send_extension(id, request).err();
         }
     }
 

@@ -1,0 +1,39 @@
+//! Messages added after the first release of protocol 2.
+//!
+//! They have their own frame kind, which older peers skip, so the released message enums never
+//! change. The daemon answers each request with an ordinary [`super::ServerMessage::Reply`].
+//! Variants are encoded by index: add new ones at the end only.
+
+use serde::{Deserialize, Serialize};
+
+use super::{ClientMessage, ErrorCode, ErrorMessage};
+use crate::ids::RequestId;
+
+/// Suffix of the build string in the preamble of a daemon that answers extension requests.
+pub const BUILD_SUFFIX: &str = "+ext";
+
+/// A request to the daemon.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Request {
+    /// A request from a newer client that this build cannot decode. It is always refused.
+    Unknown,
+}
+
+/// One frame from a client.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ClientFrame {
+    /// A message that every daemon understands.
+    Message(ClientMessage),
+    /// An extension request and the id for its reply.
+    Extension(RequestId, Request),
+}
+
+/// Returns the error for a request that the daemon does not know.
+#[must_use]
+pub fn unsupported() -> ErrorMessage {
+    ErrorMessage::new(
+        ErrorCode::Protocol,
+        "the running daemon is too old for this request; upgrade it with `apexd --replace`",
+    )
+}
