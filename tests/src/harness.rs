@@ -19,6 +19,8 @@ pub mod home;
 
 pub mod disk;
 
+mod skipped;
+
 pub mod ordinary;
 
 pub mod screen;
@@ -33,6 +35,7 @@ pub use home::{Ended, Home};
 pub use peer::{Peer, Raw};
 pub use proxy::{Proxy, Way};
 pub use pty::Pty;
+pub use skipped::skip;
 
 /// How long nothing may happen before a test has failed.
 pub const PATIENCE: Duration = Duration::from_secs(60);

@@ -159,8 +159,7 @@ fn a_put_of_a_file_of_two_names_writes_the_name_that_it_was_given() {
 #[test]
 fn another_user_is_refused_by_the_daemon_whatever_the_directory_lets_through() {
     if !is_root() {
-        // Only root gets past the mode of somebody else's directory.
-        return;
+        return apex_tests::harness::skip("needs root to enter another user's directory");
     }
     let home = Home::new();
     for path in [

@@ -151,7 +151,7 @@ fn what_a_full_disk_did_not_take_is_elsewhere_when_the_daemon_is_told_to_end() {
     let narrow = Narrow::new();
     let Some(disk) = &narrow.disk else {
         // What keeps a daemon from writing long files does so on every disk.
-        return;
+        return apex_tests::harness::skip("needs permission to mount a tmpfs");
     };
     let home = &narrow.home;
     let path = home.file("a.txt", b"");

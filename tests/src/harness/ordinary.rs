@@ -26,11 +26,19 @@ pub fn is_ordinary(test: &str) -> bool {
     }
     let ended = Command::new(std::env::current_exe().unwrap())
         .args(["--exact", test])
+        .env_remove("APEX_SKIPPED")
         .uid(NOBODY)
         .gid(NOBODY)
         .stdin(Stdio::null())
-        .output()
-        .unwrap();
+        .output();
+    let ended = match ended {
+        Err(error) if error.kind() == std::io::ErrorKind::PermissionDenied => {
+            super::skip("the user nobody cannot run the tests from this directory");
+            return false;
+        }
+        ended => ended.unwrap(),
+    };
+    super::skipped::relay(&ended.stderr);
     let said = String::from_utf8_lossy(&ended.stdout);
     assert!(ended.status.success(), "as nobody: {said}");
     // Not one by a name that is no longer right.
