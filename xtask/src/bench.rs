@@ -4,7 +4,6 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 
 use crate::ChoreError;
-use crate::dist;
 use crate::files;
 use crate::guests;
 use crate::process::Step;
@@ -23,7 +22,10 @@ pub(crate) fn run(names: &[OsString]) -> Result<(), ChoreError> {
             .run()?;
         "core-bench"
     } else {
-        dist::build_programs()?;
+        Step::new("cargo")
+            .words("build --release --workspace --bins")
+            .folder(&files::root())
+            .run()?;
         guests::build()?;
         "bench"
     };
