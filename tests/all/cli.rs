@@ -40,7 +40,7 @@ fn a_session_is_made_listed_renamed_and_killed_by_its_name() {
     let missing = home.run(&["kill", "one"]);
     assert_eq!(missing.code, Some(3));
     assert!(
-        missing.stderr.contains("there are: two words"),
+        missing.stderr.contains("available sessions: two words"),
         "{}",
         missing.stderr
     );
@@ -227,7 +227,7 @@ fn open_and_put_fail_when_the_file_cannot_be_shown_there_or_written() {
     let beyond = home.run(&["open", "a:5"]);
     assert_eq!(beyond.code, Some(1), "{}", beyond.stderr);
     assert!(
-        beyond.stderr.contains("no place 5: it has 1 line\n"),
+        beyond.stderr.contains("which has 1 line\n"),
         "{}",
         beyond.stderr
     );
@@ -405,7 +405,7 @@ fn what_cannot_be_done_says_why_and_what_to_do() {
     let name = std::ffi::OsStr::from_bytes(b"caf\xe9");
     let ended = home.run(&[std::ffi::OsStr::new("open"), name]);
     assert_eq!(ended.code, Some(2));
-    assert!(ended.stderr.contains("not UTF-8"), "{}", ended.stderr);
+    assert!(ended.stderr.contains("not valid UTF-8"), "{}", ended.stderr);
 }
 
 #[test]

@@ -743,10 +743,10 @@ mod tests {
         for line in [
             "Ctrl-S                Put\n",
             "F5 Alt-Enter/E        execute the selection, or the word at the cursor (B2)\n",
-            "Alt-arrows            to another window, another column\n",
+            "Alt-arrows            go to another window or column\n",
             "arrows                move\n",
             "Shift-arrows          select\n",
-            "Backspace Ctrl-H Shift-Backspace erase the character before\n",
+            "Backspace Ctrl-H Shift-Backspace delete the previous character\n",
         ] {
             assert!(help.contains(line), "{line}: {help}");
         }

@@ -167,7 +167,7 @@ fn what_a_screen_typed_that_ended_without_its_daemon_is_shown_by_the_next_one_on
             proxy.cut();
             pty.wait_for("offline, trying again");
             pty.keys(EXIT);
-            pty.wait_for("offline, and modified");
+            pty.wait_for("offline with unsaved changes");
             pty.keys(EXIT);
             let (code, last) = pty.end();
             assert_eq!(code, 1, "{last}");
@@ -181,7 +181,7 @@ fn what_a_screen_typed_that_ended_without_its_daemon_is_shown_by_the_next_one_on
             pty.wait_for("+Recovered Del");
             // The first Exit warns that a file is modified, the second one leaves.
             pty.keys(EXIT);
-            pty.wait_for("Exit again leaves");
+            pty.wait_for("Exit again to quit");
             pty.keys(EXIT);
             assert_eq!(pty.end().0, 0);
             let spool = home.path().join("state/apex/spool");

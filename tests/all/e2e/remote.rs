@@ -262,7 +262,7 @@ fn what_was_typed_and_did_not_arrive_is_shown_on_its_own_machine_only() {
     pty.wait_for("offline, trying again");
     pty.keys("lost");
     pty.keys(EXIT);
-    pty.wait_for("offline, and modified");
+    pty.wait_for("offline with unsaved changes");
     pty.keys(EXIT);
     let (code, last) = pty.end();
     assert_eq!(code, 1, "{last}");

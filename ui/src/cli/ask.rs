@@ -510,7 +510,8 @@ mod tests {
         let many = find_buffer(&buffers, "twice", &context).unwrap_err();
         assert_eq!(
             many.words(),
-            "apex: 2 buffers have the name \"/src/twice\"\napex: name one by its id: 4, 5\n"
+            "apex: 2 buffers have the name \"/src/twice\"\napex: use one of these ids instead: \
+             4, 5\n"
         );
         for wanted in ["b", "9", ""] {
             let error = find_buffer(&buffers, wanted, &context).unwrap_err();

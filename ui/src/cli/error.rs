@@ -305,7 +305,7 @@ mod tests {
         };
         assert_eq!(
             error.words(),
-            "apex: there is no session \"b\"\napex: there are: a, main\n"
+            "apex: there is no session \"b\"\napex: available sessions: a, main\n"
         );
         assert_eq!(error.exit_code(), 3);
     }

@@ -259,7 +259,7 @@ fn what_was_typed_behind_a_put_is_warned_about() {
     assert_eq!(world.uis[0].left, None);
     assert_eq!(
         world.status(0),
-        "Exit again leaves, the session keeps what is modified: /t/f"
+        "Exit again to quit; unsaved changes stay in the session: /t/f"
     );
 }
 

@@ -65,7 +65,7 @@ fn del_warns_once_of_a_modified_file() {
     assert_eq!(names(&world), [vec!["/t/", "/t/f", "/t/+Errors"]]);
     assert_eq!(
         world.text_of("/t/+Errors").unwrap(),
-        "/t/f modified; Put keeps it, a second Del drops it\n"
+        "/t/f modified; Put to save it, or Del again to discard it\n"
     );
     world.act(0, "b1 x\ntype y\nkey Alt-D");
     assert_eq!(names(&world)[0].len(), 3, "an edit arms the warning again");
