@@ -52,7 +52,10 @@ fn dir(state_home: Option<OsString>, home: Option<OsString>) -> Option<PathBuf> 
 fn write(dir: &Path, name: &str, bytes: &[u8]) -> io::Result<PathBuf> {
     DirBuilder::new().recursive(true).mode(0o700).create(dir)?;
     if read_dir(dir)?.count() >= FILE_COUNT_MAX {
-        let words = format!("{} holds enough of them already", dir.display());
+        let words = format!(
+            "{} already has the maximum number of diagnostic dumps",
+            dir.display()
+        );
         return Err(io::Error::other(words));
     }
     let path = dir.join(name);

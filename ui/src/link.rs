@@ -409,22 +409,23 @@ impl LinkError {
             Self::Start(error) => Some(error.hint()),
             Self::Remote(error) => error.hint(),
             Self::NoDaemon { .. } => {
-                Some("start one with `apex`, or with `apex new NAME` without a screen".into())
+                Some("start it with `apex`, or with `apex new NAME` if you do not need a UI".into())
             }
             Self::Mismatch { .. } => Some(
-                "put what is modified, end the old apexd with the program it belongs to, and try \
-                 again"
+                "use the apex that matches the running daemon to save your changes and stop it, \
+                 then try again"
                     .into(),
             ),
-            Self::Silent { .. } | Self::Stalled { .. } => {
-                Some("apexd may be stopped or hang; look at apexd.log beside its socket".into())
-            }
+            Self::Silent { .. } | Self::Stalled { .. } => Some(
+                "apexd may be suspended or stuck; see apexd.log in the directory of its socket"
+                    .into(),
+            ),
             Self::NotApexd { socket } => Some(format!(
-                "end what listens there, then remove {}",
+                "stop the program that is listening there, then remove {}",
                 socket.display()
             )),
             Self::Closed(_) | Self::Wire(_) => {
-                Some("look at apexd.log beside its socket for the reason".into())
+                Some("for the cause, see apexd.log in the directory of the daemon's socket".into())
             }
             Self::Connect { .. } | Self::Io(_) | Self::Refused(_) => None,
         }
@@ -440,18 +441,22 @@ impl fmt::Display for LinkError {
             Self::NoDaemon { socket } => {
                 write!(
                     f,
-                    "no daemon runs (nothing listens at {})",
+                    "no daemon is running (nothing is listening at {})",
                     socket.display()
                 )
             }
             Self::Connect { socket, .. } => write!(f, "cannot connect to {}", socket.display()),
             Self::Silent { socket } => write!(
                 f,
-                "the daemon at {} did not say who it is within {CONNECT_MS} ms",
+                "the daemon at {} did not respond within {CONNECT_MS} ms",
                 socket.display()
             ),
             Self::NotApexd { socket } => {
-                write!(f, "what listens at {} is not apexd", socket.display())
+                write!(
+                    f,
+                    "the program listening at {} is not apexd",
+                    socket.display()
+                )
             }
             Self::Mismatch { ours, theirs } => {
                 write!(
@@ -459,12 +464,15 @@ impl fmt::Display for LinkError {
                     "versions differ: the running daemon is {theirs}, this program is {ours}"
                 )
             }
-            Self::Closed(_) => f.write_str("the connection to the daemon ended"),
+            Self::Closed(_) => f.write_str("the connection to the daemon was closed"),
             Self::Io(_) => f.write_str("the connection to the daemon failed"),
-            Self::Wire(_) => f.write_str("the daemon sent bytes that are no message"),
+            Self::Wire(_) => f.write_str("the daemon sent an invalid message"),
             Self::Refused(error) => fmt::Display::fmt(error, f),
             Self::Stalled { count } => {
-                write!(f, "the daemon does not read; {count} messages wait for it")
+                write!(
+                    f,
+                    "the daemon has stopped reading; {count} messages are waiting to be sent"
+                )
             }
         }
     }

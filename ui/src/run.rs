@@ -57,9 +57,9 @@ impl fmt::Display for UiError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::NotATerminal => f.write_str(
-                "the screen needs a terminal; `apex open`, `apex cat` and `apex ls` do not",
+                "the UI needs a terminal; in scripts, use `apex open`, `apex cat` or `apex ls`",
             ),
-            Self::Terminal(error) => write!(f, "the terminal failed: {error}"),
+            Self::Terminal(error) => write!(f, "terminal error: {error}"),
             Self::Lost(words) => f.write_str(words),
         }
     }
@@ -109,7 +109,10 @@ pub async fn run_ui(
         .end(screen.app.client(), &screen.app.held_texts());
     let Some(path) = kept else { return ended };
     let path = path.display();
-    let words = format!("what apexd does not keep yet is in {path}; the next screen shows it");
+    let words = format!(
+        "edits that apexd has not stored are in {path}; they will appear the next time you start \
+         apex"
+    );
     match ended {
         Ok(before) | Err(UiError::Lost(before)) => Err(UiError::Lost(
             format!("{before}\n{words}").trim_start().into(),
@@ -271,11 +274,11 @@ impl Running {
         if let Err(error) = self.spool.follow(self.app.client(), &self.app.held_texts()) {
             let advice = match error.kind() {
                 io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => {
-                    "the disk is full, make room: "
+                    "the disk is full, free some space: "
                 }
                 _ => "",
             };
-            let words = format!("{advice}what you type is nowhere but here and in apexd: {error}");
+            let words = format!("{advice}cannot write the local recovery file: {error}");
             self.app.update(now(), Event::Failed(words));
             self.is_changed = true;
         }
@@ -440,7 +443,7 @@ impl Running {
         // A daemon that takes nothing more keeps what it has.
         let flushed = tokio::time::timeout_at(deadline, self.line.flush()).await;
         let stalled = flushed.err();
-        let stalled = stalled.map(|_| "the daemon does not take the last changes".to_owned());
+        let stalled = stalled.map(|_| "the daemon has not accepted the latest changes".to_owned());
         let wrong: Vec<String> = [stalled, owed.or(complaint)]
             .into_iter()
             .flatten()
@@ -472,7 +475,9 @@ impl Running {
     fn forget_left(&mut self) {
         for left in self.left.drain(..) {
             if let Err(error) = left.remove() {
-                let words = format!("the next screen shows it again: {error}");
+                let words = format!(
+                    "cannot remove the recovery file, so its text will appear again: {error}"
+                );
                 self.app.update(now(), Event::Failed(words));
             }
         }
@@ -483,7 +488,7 @@ impl Running {
 fn lost(error: &LinkError) -> Event {
     let why = match error {
         // It was told to end; else one would have been started.
-        LinkError::NoDaemon { .. } => "`apex daemon start` starts apexd".to_owned(),
+        LinkError::NoDaemon { .. } => "start apexd with `apex daemon start`".to_owned(),
         error => error.to_string(),
     };
     if !error.is_final() {

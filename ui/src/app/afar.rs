@@ -108,7 +108,8 @@ impl App {
             return;
         };
         if self.held.len() >= HELD_COUNT_MAX {
-            return self.complain(&"too many keys wait for this text; wait for its leader");
+            return self
+                .complain(&"too many queued keystrokes; wait for this buffer's leader to respond");
         }
         // The view's own selection is the leader's now.
         self.local.entry(view).or_insert(old);
@@ -219,7 +220,9 @@ impl App {
         let again = |act| (buffer, Held::afar(view, at, act));
         match outcome {
             Ok(_) if matches!(act, Afar::Recover(_)) => {
-                self.complain(&"what you typed met a change; it is in +Recovered");
+                self.complain(
+                    &"your edit conflicted with another change; the text is in +Recovered",
+                );
                 self.propose_afar();
             }
             Ok(_) => {
@@ -249,11 +252,13 @@ impl App {
                         self.take_typed(index, view, &mut text);
                         self.held.insert(index, again(Afar::Recover(text)));
                     }
-                    Afar::Erase(_) => self
-                        .complain(&"what you erased was changed meanwhile; look, then erase again"),
+                    Afar::Erase(_) => self.complain(
+                        &"your deletion conflicted with another change; check the text and try \
+                          again",
+                    ),
                     // Nothing else can be done with it: the text is shown here.
                     Afar::Recover(text) => {
-                        self.complain(&format!("not in +Recovered ({refusal}): {text}"));
+                        self.complain(&format!("cannot add to +Recovered ({refusal}): {text}"));
                     }
                 }
                 self.propose_afar();
@@ -316,17 +321,17 @@ impl App {
             .collect();
         let leader = self.name_of(self.leader_of(Shard::Buffer(buffer)));
         if typed.is_empty() {
-            return self.complain(&format!("{leader} keeps this text"));
+            return self.complain(&format!("{leader} did not release this buffer"));
         }
         let name = self.node().state().buffer(buffer).map_or("", |b| b.name());
         let directory = directory_of(name);
         let target = format!("{directory}+Recovered");
-        let text = format!("typed in {name}, which {leader} keeps:\n{typed}\n");
+        let text = format!("typed in {name}, which {leader} did not release:\n{typed}\n");
         if let Err(error) = self.node_mut().append_scratch(&target, &text) {
             return self.complain(&error);
         }
         self.complain(&format!(
-            "{leader} keeps this text; what you typed is in +Recovered"
+            "{leader} did not release this buffer; what you typed is in +Recovered"
         ));
     }
 
@@ -368,17 +373,17 @@ impl App {
         let typed = self.held_text();
         let mut words = Vec::new();
         if !typed.is_empty() {
-            words.push(format!("typed, and taken by nobody yet:\n{typed}"));
+            words.push(format!("typed but not yet applied:\n{typed}"));
         }
         words.extend(self.unkept_words());
         if self.client.is_recovering() {
-            words.push("what you typed before another UI led is not back yet".into());
+            words.push("edits made before another UI took over have not been recovered yet".into());
         }
         for pending in self.pending.values() {
             if let Pending::Put(buffer, ..) = pending {
                 let buffer = self.node().state().buffer(*buffer);
                 let name = buffer.map_or("a file", |buffer| buffer.name());
-                words.push(format!("{name}: apexd has not said that it is written"));
+                words.push(format!("{name}: apexd has not confirmed the save"));
             }
         }
         (!words.is_empty()).then(|| words.join("\n"))

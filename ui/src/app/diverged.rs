@@ -24,12 +24,11 @@ impl App {
             return;
         }
         let end = match place {
-            Ok(path) => format!("what it had is in {path}"),
-            Err(error) => format!("what it had is not kept: {error}"),
+            Ok(path) => format!("a diagnostic dump is in {path}"),
+            Err(error) => format!("the diagnostic dump could not be written: {error}"),
         };
         let text = format!(
-            "this screen's state went wrong, a fault of apex; it goes on from the daemon's, and \
-             {end}"
+            "this UI went out of sync (a bug in apex) and reloaded the daemon's state; {end}"
         );
         // The daemon chooses the id, and says whose it is.
         let op = MetaOp::Notify {

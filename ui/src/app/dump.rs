@@ -172,7 +172,8 @@ impl App {
         let dump = match Dump::parse(text) {
             Ok(dump) => dump,
             Err(line) => {
-                let words = format!("Load: line {line} is not as acme writes it; nothing was done");
+                let words =
+                    format!("Load: line {line} is not in acme's dump format; nothing was loaded");
                 return self.report_in(directory, &words);
             }
         };
@@ -255,7 +256,9 @@ impl App {
                 let directory = join(&dump.directory, &format!("{directory}/"));
                 let words = format!("{command}\n");
                 self.print_in(&directory, &words);
-                self.say("programs of the dump are listed in +Errors: execute them there");
+                self.say(
+                    "the dump's programs are listed in +Errors; execute them there to start them",
+                );
             }
         }
     }

@@ -34,7 +34,7 @@ impl App {
             return false;
         }
         if self.held.len() >= HELD_COUNT_MAX {
-            self.complain(&"too many keys wait for this text; wait for its leader");
+            self.complain(&"too many queued keystrokes; wait for this buffer's leader to respond");
             return false;
         }
         let is_asked = self.held.iter().any(|(of, _)| *of == buffer);
@@ -48,9 +48,9 @@ impl App {
         }
         let leader = self.leader_of(Shard::Buffer(buffer));
         if leader == SERVER {
-            self.say("this file is being read; what you do to it waits for its end");
+            self.say("this file is being read; your edits will be applied when it has loaded");
         } else {
-            self.say(format!("asking {} for this text", self.name_of(leader)));
+            self.say(format!("asking {} for this buffer", self.name_of(leader)));
         }
         false
     }
@@ -93,7 +93,7 @@ impl App {
     /// Asks for the lead of the session.
     pub(super) fn take_over(&mut self) {
         if self.client.is_leading() {
-            return self.say("this UI leads already");
+            return self.say("this UI already leads the session");
         }
         if self.client.is_away() {
             return self.complain(&offline::NOT_NOW);
@@ -142,7 +142,7 @@ impl App {
                 "this file is being read".into()
             } else {
                 let leader = self.name_of(leader);
-                format!("this text is led by {leader}; a key asks for it")
+                format!("this buffer is led by {leader}; type to request it")
             };
             return Status {
                 text,
@@ -301,8 +301,8 @@ impl App {
         let mut words = error.message.clone();
         if error.code == ErrorCode::Protocol {
             words.push_str(
-                "\napexd and apex may be of different builds: put what is modified with the apex \
-                 that belongs to this apexd, end apexd, and try again",
+                "\napexd and apex may be different builds; use the apex that matches this apexd \
+                 to save your changes and stop it, then try again",
             );
         }
         self.complain(&words);
@@ -446,8 +446,8 @@ impl App {
 fn program_words(term: &Term) -> String {
     match term.exit {
         None => term.title.clone(),
-        Some(0) => "the program has ended; Del closes its window".into(),
-        Some(code @ 129..=192) => format!("the program was ended by signal {}", code - 128),
-        Some(code) => format!("the program has ended with exit status {code}"),
+        Some(0) => "the program has exited; Del closes its window".into(),
+        Some(code @ 129..=192) => format!("the program was killed by signal {}", code - 128),
+        Some(code) => format!("the program has exited with status {code}"),
     }
 }

@@ -78,9 +78,9 @@ impl App {
             }
             let name = &missing.name;
             let target = format!("{}+Recovered", directory_of(name));
-            let text = format!("was in {name}, and apexd has lost it:\n{lines}\n");
+            let text = format!("text that apexd lost from {name}:\n{lines}\n");
             match self.node_mut().append_scratch(&target, &text) {
-                Ok(_) => self.complain(&"apexd has lost what another screen typed: see +Recovered"),
+                Ok(_) => self.complain(&"apexd lost edits made in another UI; see +Recovered"),
                 Err(error) => self.complain(&error),
             }
         }

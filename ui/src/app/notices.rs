@@ -93,7 +93,7 @@ impl App {
             return "apexd".into();
         }
         let attached = self.node().state().meta().attachments.get(&id);
-        attached.map_or_else(|| format!("attachment {id}"), |party| party.name.clone())
+        attached.map_or_else(|| format!("client {id}"), |party| party.name.clone())
     }
 
     /// Returns what a tool says of the place where the cursor is.
@@ -135,7 +135,7 @@ impl App {
             return;
         }
         if self.notices.told.is_empty() {
-            return self.say("no tool has said anything, nor has apexd");
+            return self.say("there are no notices");
         }
         let made = self
             .node_mut()

@@ -37,7 +37,7 @@ impl App {
                 .is_ok_and(|width: u16| (1..=64).contains(&width))
         };
         if !is_width(argument) {
-            return self.complain(&"Tab takes the cells of a tab, 1 to 64");
+            return self.complain(&"Tab takes a width from 1 to 64");
         }
         if self.may_command(view, format!("Tab {argument}")) {
             self.set_buffer(buffer, "tab", Some(argument));
@@ -101,7 +101,7 @@ impl App {
     /// Adds directories to those where a window looks for `<name>`; without an argument tells them.
     pub(super) fn include(&mut self, order: &Order) {
         let Some(window) = self.window_for(order.view) else {
-            return self.say("no window has the keyboard: click into one, or Alt-arrows");
+            return self.say("no window has the focus; click in one or press Alt and an arrow key");
         };
         let view = ViewId::Body(window);
         let known = self.included(view);
@@ -179,7 +179,7 @@ impl App {
         if let Some((view, buffer)) = self.body_of(order)
             && let Some(window) = view.window()
         {
-            self.tell(view, &format!("window {window}, text {buffer}"));
+            self.tell(view, &format!("window {window}, buffer {buffer}"));
         }
     }
 
@@ -188,7 +188,7 @@ impl App {
         let view = self.window_for(order.view).map(ViewId::Body);
         let found = view.and_then(|view| Some((view, self.text(view)?.0)));
         if found.is_none() {
-            self.say("no window has the keyboard: click into one, or Alt-arrows");
+            self.say("no window has the focus; click in one or press Alt and an arrow key");
         }
         found
     }

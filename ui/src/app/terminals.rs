@@ -150,7 +150,9 @@ impl App {
         match found {
             Some(start) => self.set_origin(view, start.min(screen)),
             None if is_down => self.set_origin(view, screen),
-            None => self.say("no prompt above; shells that tell where theirs are send OSC 133"),
+            None => {
+                self.say("no earlier prompt found; the shell must mark its prompts with OSC 133")
+            }
         }
     }
 
@@ -169,7 +171,7 @@ impl App {
                 let count = text.chars().count();
                 self.terminals.offered = Some(text);
                 self.say(format!(
-                    "{program} copies {count} characters: Shift-F9 puts them on the clipboard"
+                    "{program} wants to copy {count} characters; press Shift-F9 to allow it"
                 ));
             }
         }
@@ -179,7 +181,7 @@ impl App {
     pub(super) fn take_offered(&mut self) {
         match self.terminals.offered.take() {
             Some(text) => self.snarf(text),
-            None => self.say("no program wants to copy anything"),
+            None => self.say("no program has asked to set the clipboard"),
         }
     }
 
@@ -211,7 +213,7 @@ impl App {
                 let bytes = encode::paste(text, shown.modes);
                 self.send_to(view, term, &bytes);
             }
-            None => self.complain(&"the program has ended; Del closes its window"),
+            None => self.complain(&"the program has exited; Del closes its window"),
         }
         true
     }
@@ -220,7 +222,7 @@ impl App {
     pub(super) fn is_printed(&mut self, view: ViewId) -> bool {
         let is_printed = self.terminal(view).is_some();
         if is_printed {
-            self.complain(&"what a program printed is not edited; Snarf takes a copy");
+            self.complain(&"terminal output is read-only; use Snarf to copy it");
         }
         is_printed
     }
@@ -298,7 +300,7 @@ impl App {
     /// Sends the selection, else what was snarfed last, to the program of a window, as a line.
     pub(super) fn send_line(&mut self, order: &Order) {
         let Some(window) = self.window_for(order.view) else {
-            return self.say("no window has the keyboard: click into one, or Alt-arrows");
+            return self.say("no window has the focus; click in one or press Alt and an arrow key");
         };
         let body = ViewId::Body(window);
         let term = self.program(body).map(|(term, _)| term);
@@ -316,7 +318,7 @@ impl App {
         ];
         let text = text.into_iter().find(|text| !text.is_empty());
         let Some(text) = text else {
-            return self.say("nothing is selected, and nothing was snarfed");
+            return self.say("nothing to send; select or copy some text first");
         };
         match term {
             Some(term) => self.send_to(body, term, &line_of(&text)),

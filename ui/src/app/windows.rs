@@ -40,7 +40,7 @@ impl App {
     /// Returns the view that has the keyboard; if none has it, says how to give it to one.
     pub(super) fn keyboard(&mut self) -> Option<ViewId> {
         if self.focus.is_none() {
-            self.say("no text has the keyboard: click into one, or Alt-arrows");
+            self.say("no window has the focus; click in one or press Alt and an arrow key");
         }
         self.focus
     }
@@ -204,7 +204,7 @@ impl App {
     pub(super) fn grow_focused(&mut self, button: Button) {
         match self.focus.and_then(|view| self.window_for(view)) {
             Some(window) => self.grow(window, button),
-            None => self.say("no window has the keyboard: click into one, or Alt-arrows"),
+            None => self.say("no window has the focus; click in one or press Alt and an arrow key"),
         }
     }
 
@@ -378,7 +378,7 @@ impl App {
     /// Moves the window that has the keyboard past its neighbour, or into the next column.
     pub(super) fn move_focused(&mut self, direction: Direction) {
         let Some(window) = self.focus.and_then(ViewId::window) else {
-            return self.say("no window has the keyboard: click into one, or Alt-arrows");
+            return self.say("no window has the focus; click in one or press Alt and an arrow key");
         };
         if !self.may_arrange() {
             return;
@@ -399,7 +399,7 @@ impl App {
             Direction::Up | Direction::Down | Direction::Left | Direction::Right => None,
         };
         let Some((column, index)) = to else {
-            return self.say("nothing there to move to");
+            return self.say("cannot move further in that direction");
         };
         let column = columns[column].id;
         self.leave_rows_to_neighbour(window, column);

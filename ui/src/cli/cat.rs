@@ -6,10 +6,10 @@ use crate::cli::ask::{Asker, Context, Missing, find_buffer};
 use crate::cli::error::CliError;
 use crate::cli::output::Output;
 
-/// Prints a buffer's bytes, exactly.
+/// Prints the exact contents of a buffer.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// Its id, or its name: absolute, or from the working directory.
+    /// The buffer's id or name (an absolute path, or relative to the working directory).
     buffer: String,
 }
 
@@ -27,6 +27,6 @@ pub(super) async fn run(
     let buffer = find_buffer(&buffers, &arguments.buffer, context)?;
     let query = Query::Text(buffer.id.to_string());
     asker
-        .copy("the question for a text", context, query, output)
+        .copy("the buffer contents request", context, query, output)
         .await
 }

@@ -9,10 +9,10 @@ use crate::cli::status;
 use crate::link::LinkError;
 use crate::link::runtime::{RuntimeDir, Surroundings};
 
-/// Starts and ends the daemon, and tells how it is.
+/// Starts, stops and inspects the daemon.
 ///
-/// Nobody has to: apex starts it when it is needed. Sessions outlive it: the next one has them, as
-/// they were, but for the commands that ran in them.
+/// apex starts the daemon automatically when it is needed. Sessions survive a daemon restart, but
+/// the commands running in them do not.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     #[command(subcommand)]
@@ -21,12 +21,12 @@ pub(super) struct Arguments {
 
 #[derive(Debug, clap::Subcommand)]
 enum Order {
-    /// Starts it, if none runs.
+    /// Starts the daemon if it is not running.
     Start,
-    /// Ends it, and waits until it has ended.
+    /// Stops the daemon and waits for it to exit.
     Stop,
     Status(status::Arguments),
-    /// Prints what it said of itself: the newest of it, and of those that ran before it.
+    /// Prints the recent daemon log, including that of earlier runs.
     Logs,
 }
 
@@ -61,7 +61,8 @@ pub(super) async fn run(
             let path = runtime.log();
             let bytes = std::fs::read(&path).map_err(|error| {
                 CliError::Usage(format!(
-                    "cannot read {}: {error}; apexd writes there unless it was started by hand",
+                    "cannot read {}: {error}; an apexd that was started manually logs to \
+                     standard error instead",
                     path.display()
                 ))
             })?;
@@ -72,7 +73,7 @@ pub(super) async fn run(
 
 /// Ends the daemon, and returns when it has closed the connection: its sessions are kept then.
 async fn stop(context: &Context) -> Result<(), CliError> {
-    let what = "the question for its process";
+    let what = "the process id request";
     let mut asker = Asker::connect(context, Missing::Fail).await?;
     let figures = asker.figures().await?;
     let process = figures.get("process").and_then(|id| id.parse().ok());

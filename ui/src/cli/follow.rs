@@ -97,7 +97,7 @@ impl Following {
             }
             Ok(())
         };
-        within(ANSWER_SECONDS, "the hello", welcome).await?;
+        within(ANSWER_SECONDS, "the attach request", welcome).await?;
         Ok(following)
     }
 
@@ -153,7 +153,7 @@ impl Following {
     /// # Errors
     /// Why the daemon cannot open it.
     pub async fn open(&mut self, path: &str) -> Result<Opened, CliError> {
-        let what = "the order to open";
+        let what = "the open request";
         let message = |request| ClientMessage::FileOpen {
             request,
             directory: "/".into(),
@@ -198,13 +198,13 @@ impl Following {
             if let Some(failure) = self.failure(name) {
                 return Err(failure);
             }
-            within(DECIDE_SECONDS, "the order to open", self.step()).await?;
+            within(DECIDE_SECONDS, "the open request", self.step()).await?;
         }
         self.failure(name).map_or(Ok(()), Err)
     }
 
     async fn wait_for_text(&mut self, buffer: BufferId) -> Result<(), CliError> {
-        let what = "the question for the text";
+        let what = "the buffer contents request";
         let query = Query::Text(buffer.to_string());
         self.asker.skip(what, query).await?;
         self.catch_up()

@@ -8,20 +8,20 @@ use clap_complete::Shell;
 use crate::cli::error::CliError;
 use crate::cli::output::Output;
 
-/// Prints what a shell needs to complete apex's command line.
+/// Prints a shell completion script.
 ///
 /// For bash: `apex completions bash >~/.local/share/bash-completion/completions/apex`; for fish:
 /// `apex completions fish >~/.config/fish/completions/apex.fish`.
 #[derive(Debug, clap::Args)]
 pub(super) struct Completions {
-    /// Which one.
+    /// The shell to generate the script for.
     shell: Shell,
 }
 
 /// Writes the manual pages, one for each command.
 #[derive(Debug, clap::Args)]
 pub(super) struct Manual {
-    /// Where to, as `~/.local/share/man/man1`.
+    /// The output directory, such as `~/.local/share/man/man1`.
     directory: PathBuf,
 }
 

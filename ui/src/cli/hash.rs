@@ -8,14 +8,14 @@ use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
 use crate::cli::output::{Output, table};
 
-/// Prints where each log stands and the hash of the state that it makes.
+/// Prints hashes of the session's logs and state, to compare replicas.
 ///
-/// A line for each shard: its name, its last seq, the chain hash of its entries, the hash of its
-/// part of the state. Then the hash of the whole state. Equal seqs make equal hashes, whoever
-/// computed them.
+/// Each line shows a shard's name, its last sequence number, the chain hash of its entries and the
+/// hash of its state. The last line shows the hash of the whole state. Replicas at the same
+/// sequence numbers have the same hashes.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// Asks this attachment for its own figures, instead of the daemon.
+    /// Prints the hashes computed by this client instead of the daemon's.
     #[arg(long, value_name = "ID")]
     attachment: Option<u64>,
     /// Prints JSON.
@@ -32,7 +32,7 @@ pub(super) async fn run(
     arguments: &Arguments,
     output: &mut Output,
 ) -> Result<(), CliError> {
-    let what = "the question for hashes";
+    let what = "the hash request";
     let mut asker = Asker::connect(context, Missing::Fail).await?;
     asker.check_session(context).await?;
     let query = Query::Hash(arguments.attachment.map(AttachmentId::new));

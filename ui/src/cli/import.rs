@@ -10,16 +10,16 @@ use crate::cli::place::absolute;
 /// How long the daemon may take to read a file and to keep what is in it, in seconds.
 const IMPORT_SECONDS: u64 = 600;
 
-/// Makes a session of a file that `apex export` wrote, and prints its name.
+/// Creates a session from a file written by `apex export`, and prints its name.
 ///
-/// It has the text, the windows and the undo history that the other one had then; nobody is in it,
-/// and no command runs. Each import makes another session.
+/// The new session has the exported buffers, windows and undo history, but no clients or running
+/// commands. Each import creates a separate session.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// The file.
+    /// The exported file.
     file: String,
-    /// The session's name, which no other has. If not given, it is the one that it had, or that
-    /// with a number behind it.
+    /// An unused name for the session (default: its original name, with a number added if that is
+    /// in use).
     #[arg(long)]
     name: Option<String>,
 }
@@ -36,7 +36,7 @@ pub(super) async fn run(
     let path = absolute(&arguments.file, &context.directory)?;
     let label = arguments.name.clone();
     let mut asker = Asker::connect(context, Missing::Start).await?;
-    let what = "the order to import";
+    let what = "the import request";
     let import = |request| ClientMessage::SessionImport {
         request,
         path,

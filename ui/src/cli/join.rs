@@ -36,7 +36,7 @@ impl Joined {
                 }
             }
         };
-        let attachment = within(ANSWER_SECONDS, "the hello", welcome).await?;
+        let attachment = within(ANSWER_SECONDS, "the attach request", welcome).await?;
         Ok(Self { asker, attachment })
     }
 

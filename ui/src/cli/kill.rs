@@ -7,12 +7,12 @@ use crate::cli::error::CliError;
 use crate::keep::spool_dir;
 use crate::spool::Orphan;
 
-/// Ends a session and throws away what is in it, also what is not put.
+/// Deletes a session, including its unsaved changes.
 ///
-/// Leaving a session with Exit, or closing the terminal, never does that.
+/// Leaving with Exit or closing the terminal never deletes a session.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// Its name, spelled out; --session and $APEX_SESSION do not count here.
+    /// The session to delete; --session and $APEX_SESSION are ignored.
     #[arg(value_name = "SESSION")]
     name: String,
 }
@@ -35,7 +35,7 @@ pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), 
         .map(|of| of.id)
         .next();
     asker
-        .order("the order to end", |request| ClientMessage::SessionDelete {
+        .order("the kill request", |request| ClientMessage::SessionDelete {
             request,
             label,
         })

@@ -17,24 +17,23 @@ use crate::link::LinkError;
 /// Longest operation that a line for people shows, in characters; JSON has all of it.
 const OP_LEN_MAX: usize = 400;
 /// What the daemon is asked.
-const WHAT: &str = "the question for entries";
+const WHAT: &str = "the log request";
 
-/// Prints the entries of a shard, as they are or as they come.
+/// Prints or follows the log entries of a shard.
 ///
-/// A line for each entry: its seq, who sequenced it under which epoch, the author and number of
-/// the proposal behind it if there is one, and the operation.
+/// Each line shows an entry's sequence number, the leader and epoch that recorded it, the author
+/// and id of its proposal (if any), and the operation.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// Which: meta, layout, buffer/ID, window/ID or term/ID.
+    /// The shard: meta, layout, buffer/ID, window/ID or term/ID.
     shard: Shard,
-    /// Begins at this seq instead of the first one that is kept.
+    /// Starts at this sequence number instead of the oldest retained entry.
     #[arg(long, value_name = "SEQ", default_value_t = 1)]
     from: u64,
-    /// Goes on with new entries as they come, until the shard ends; the command is an attachment
-    /// meanwhile.
+    /// Attaches to the session and prints new entries until the shard is deleted.
     #[arg(long, short)]
     follow: bool,
-    /// Prints a line of JSON for each entry, with nothing left out.
+    /// Prints each entry in full as one line of JSON.
     #[arg(long)]
     json: bool,
 }
@@ -98,7 +97,7 @@ impl Printer<'_> {
             };
             if self.next < floor {
                 complain(&format!(
-                    "apex: entries {} to {floor} are not kept\n",
+                    "apex: entries {} to {floor} are no longer available\n",
                     self.next
                 ));
                 self.next = floor;
@@ -126,7 +125,7 @@ impl Printer<'_> {
             }
             Ok(false)
         };
-        let mut is_end = within(ANSWER_SECONDS, "the hello", welcome).await?;
+        let mut is_end = within(ANSWER_SECONDS, "the attach request", welcome).await?;
         while !is_end {
             is_end = self.step(&mut client, asker, context).await?;
             self.output.flush()?;

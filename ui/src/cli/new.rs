@@ -6,10 +6,10 @@ use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
 use crate::cli::follow::Following;
 
-/// Makes a session that shows the working directory; no screen is needed.
+/// Creates a session that shows the working directory, without starting a UI.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// Its name, which no session has yet.
+    /// An unused name for the session.
     name: String,
 }
 
@@ -21,7 +21,7 @@ pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), 
     let mut asker = Asker::connect(context, Missing::Start).await?;
     let label = arguments.name.clone();
     asker
-        .order("the order for a session", |request| {
+        .order("the new session request", |request| {
             ClientMessage::SessionNew { request, label }
         })
         .await?;

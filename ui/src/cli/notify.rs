@@ -7,26 +7,26 @@ use crate::cli::ask::Context;
 use crate::cli::error::CliError;
 use crate::cli::join::Joined;
 
-/// Tells whoever uses the session something.
+/// Shows a notice in the session's UIs.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// What.
+    /// The message.
     text: String,
-    /// How urgent it is.
+    /// The severity.
     #[arg(long, value_enum, default_value = "information")]
     level: Level,
 }
 
-/// How urgent a notice is.
+/// The severity of a notice.
 #[derive(Clone, Copy, Debug, clap::ValueEnum)]
 enum Level {
-    /// For whoever looks for it.
+    /// Debugging detail.
     Debug,
-    /// Good to know.
+    /// General information.
     Information,
-    /// Something may be wrong.
+    /// A possible problem.
     Warning,
-    /// Something is wrong.
+    /// A failure.
     Error,
 }
 

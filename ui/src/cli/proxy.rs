@@ -13,10 +13,10 @@ use crate::link::{LinkError, connect_bare};
 /// Bytes read at once: what a pipe holds.
 const READ_LEN: usize = 64 << 10;
 
-/// Joins standard input and output with the daemon of this machine; `apex --ssh` runs it there.
+/// Connects standard input and output to the local daemon (used by `apex --ssh`).
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// Fails if no daemon runs, instead of starting one.
+    /// Fails if the daemon is not running, instead of starting it.
     #[arg(long)]
     no_start: bool,
 }

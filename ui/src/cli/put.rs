@@ -14,10 +14,10 @@ use crate::cli::ask::{Asker, Context, Missing, find_buffer};
 use crate::cli::error::CliError;
 use crate::cli::follow::Following;
 
-/// Writes a buffer to its file, unless somebody edits it at the same moment.
+/// Saves a buffer to its file; fails if the buffer is edited at the same time.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// Its id, or its name: absolute, or from the working directory.
+    /// The buffer's id or name (an absolute path, or relative to the working directory).
     buffer: String,
 }
 

@@ -5,12 +5,12 @@ use apex_core::message::ClientMessage;
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
 
-/// Gives a session another name.
+/// Renames a session.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// Its name.
+    /// The current name.
     old: String,
-    /// Its new name, which no session has.
+    /// The new name, which must not be in use.
     new: String,
 }
 
@@ -27,7 +27,7 @@ pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), 
     asker.check_session(&named).await?;
     let (label, new_label) = (named.session, arguments.new.clone());
     asker
-        .order("the order to rename", |request| {
+        .order("the rename request", |request| {
             ClientMessage::SessionRename {
                 request,
                 label,

@@ -15,18 +15,18 @@ use crate::cli::error::CliError;
 use crate::cli::hash::Hashes;
 use crate::cli::output::Output;
 
-/// Replays a session that `apex export` wrote, and prints what `apex hash` did then.
+/// Replays an exported session and prints its hashes, as `apex hash` does.
 ///
-/// Needs no daemon. With `--until` it stops behind an entry, as `apex log` numbers them, and with
-/// `--text` it prints the text of that time.
+/// No daemon is needed. Use `--until` to stop after an entry, numbered as in `apex log`, and
+/// `--text` to print the buffer's contents at that point.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// The file; or the directory of a session that a daemon keeps.
+    /// A file written by `apex export`, or a session's journal directory.
     file: PathBuf,
-    /// Stops behind this entry: `buffer/7:42`.
+    /// Stops after this entry, such as `buffer/7:42`.
     #[arg(long, value_name = "SHARD:SEQ", value_parser = entry)]
     until: Option<(Shard, Seq)>,
-    /// Prints the bytes of that buffer as they were then, and no hashes.
+    /// Prints the contents of the --until buffer instead of hashes.
     #[arg(long, requires = "until", conflicts_with = "json")]
     text: bool,
     /// Prints JSON.
@@ -42,7 +42,7 @@ pub(super) fn run(arguments: &Arguments, output: &mut Output) -> Result<(), CliE
     let buffer = match arguments.until {
         Some((Shard::Buffer(id), _)) if arguments.text => Some(id),
         _ if arguments.text => {
-            let words = "--text is for buffers: `--until buffer/ID:SEQ`";
+            let words = "--text requires a buffer: use `--until buffer/ID:SEQ`";
             return Err(CliError::Usage(words.into()));
         }
         _ => None,
@@ -77,7 +77,7 @@ fn entry(text: &str) -> Result<(Shard, Seq), String> {
     let shard = shard.parse::<Shard>().map_err(|error| error.to_string())?;
     let seq = seq
         .parse()
-        .map_err(|_| format!("the number of an entry follows behind a colon, as in {shard}:42"))?;
+        .map_err(|_| format!("expected a colon and a sequence number, as in {shard}:42"))?;
     Ok((shard, Seq::new(seq)))
 }
 

@@ -70,7 +70,9 @@ impl Keymap {
             } else {
                 let (code, modifiers) = key_of(&other)?;
                 let found = action(KeyEvent::new(code, modifiers));
-                Meaning::Action(found.ok_or_else(|| format!("the key {other} does nothing"))?)
+                Meaning::Action(
+                    found.ok_or_else(|| format!("the key {other} has no default binding"))?,
+                )
             };
             let (code, modifiers) = key_of(&name)?;
             own.push((code, modifiers, meaning));
@@ -145,7 +147,7 @@ fn key_of(name: &str) -> Result<(KeyCode, KeyModifiers), String> {
         _ => NAMED.into_iter().find(|code| key_name(*code) == rest),
     };
     let code = code.ok_or_else(|| {
-        format!("{name} is no key; names are like Ctrl-G, Alt-Shift-Up, F9 and PageDown")
+        format!("unknown key {name}; use a name such as Ctrl-G, Alt-Shift-Up, F9 or PageDown")
     })?;
     Ok((code, modifiers))
 }

@@ -55,7 +55,7 @@ impl FromStr for Destination {
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         // ssh would take it for an option, and there are options that run programs.
         if text.is_empty() || text.starts_with('-') {
-            return Err("it is [USER@]HOST, and does not begin with `-`");
+            return Err("expected [USER@]HOST, which cannot start with `-`");
         }
         Ok(Self(text.to_owned()))
     }
@@ -309,13 +309,15 @@ impl RemoteError {
     #[must_use]
     pub fn hint(&self) -> Option<String> {
         match self {
-            Self::Spawn { .. } => Some("install OpenSSH, or name its ssh in APEX_SSH".into()),
+            Self::Spawn { .. } => {
+                Some("install OpenSSH, or set APEX_SSH to the path of ssh".into())
+            }
             Self::NoApex { destination } => Some(format!(
-                "install apex and apexd there, where `ssh {destination} apex --version` finds them"
+                "install apex and apexd there, so that `ssh {destination} apex --version` works"
             )),
             Self::Mismatch { destination, .. } => Some(format!(
-                "install the same version here and on {destination}; an apexd of an older one may \
-                 still run there"
+                "install the same version here and on {destination}, and stop any older apexd \
+                 running there"
             )),
             Self::Ended { .. } | Self::Silent { .. } => None,
         }
@@ -326,7 +328,7 @@ impl fmt::Display for RemoteError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Spawn { program, .. } => write!(f, "cannot start {}", program.display()),
-            Self::NoApex { destination } => write!(f, "there is no apex on {destination}"),
+            Self::NoApex { destination } => write!(f, "apex was not found on {destination}"),
             Self::Ended {
                 destination,
                 status,
@@ -337,9 +339,12 @@ impl fmt::Display for RemoteError {
                     (Some(reason), _) => f.write_str(reason)?,
                     (None, Some(status)) => write!(
                         f,
-                        "no connection to apexd on {destination}: ssh ended ({status})"
+                        "cannot connect to apexd on {destination}: ssh exited ({status})"
                     )?,
-                    (None, None) => write!(f, "what answers on {destination} is not apexd")?,
+                    (None, None) => write!(
+                        f,
+                        "the program that responded on {destination} is not apexd"
+                    )?,
                 }
                 if !printed.is_empty() {
                     f.write_str("; it printed:")?;
@@ -352,7 +357,7 @@ impl fmt::Display for RemoteError {
                 let seconds = CONNECT_MS / 1_000;
                 write!(
                     f,
-                    "apexd on {destination} did not say who it is within {seconds} s"
+                    "apexd on {destination} did not respond within {seconds} s"
                 )
             }
             Self::Mismatch {

@@ -215,7 +215,7 @@ impl RuntimeDirError {
         let own = "set APEX_RUNTIME_DIR to a directory of your own with a short path";
         match self {
             Self::Open { .. } => {
-                format!("{own}, or give this one the mode 0700 if nobody else uses it")
+                format!("{own}, or run `chmod 700` on this one if nobody else uses it")
             }
             Self::TooLong { .. }
             | Self::NotADirectory { .. }
@@ -230,13 +230,13 @@ impl fmt::Display for RuntimeDirError {
         match self {
             Self::TooLong { path } => write!(
                 f,
-                "the runtime directory {} has too long a path for a socket in it (at most \
-                 {SOCKET_PATH_LEN_MAX} bytes with the socket's name)",
+                "the path of the runtime directory {} is too long (a socket path is limited to \
+                 {SOCKET_PATH_LEN_MAX} bytes)",
                 path.display()
             ),
             Self::NotADirectory { path } => write!(
                 f,
-                "the runtime directory {} is no directory (a symbolic link is not followed)",
+                "the runtime directory {} is not a directory (symbolic links are not followed)",
                 path.display()
             ),
             Self::Foreign { path, owner } => write!(
@@ -246,7 +246,8 @@ impl fmt::Display for RuntimeDirError {
             ),
             Self::Open { path, mode } => write!(
                 f,
-                "the runtime directory {} is open to others (mode {mode:04o} instead of 0700)",
+                "the runtime directory {} is accessible to other users (mode {mode:04o} instead \
+                 of 0700)",
                 path.display()
             ),
             Self::Io { path, .. } => {

@@ -286,12 +286,14 @@ impl StartError {
     pub fn hint(&self) -> String {
         match self {
             Self::NoProgram { .. } | Self::Spawn { .. } => {
-                "install apexd beside apex, or name it in APEXD".into()
+                "install apexd in the same directory as apex, or set APEXD to its path".into()
             }
-            Self::Surroundings(_) => "name the daemon's program in APEXD".into(),
-            Self::Log { .. } => "make room and access there, or set APEX_RUNTIME_DIR".into(),
+            Self::Surroundings(_) => "set APEXD to the path of apexd".into(),
+            Self::Log { .. } => {
+                "check the free space and permissions there, or set APEX_RUNTIME_DIR".into()
+            }
             Self::Ended { log, .. } | Self::NotReady { log, .. } => {
-                format!("all of its log: {}", log.display())
+                format!("full log: {}", log.display())
             }
         }
     }
@@ -303,28 +305,28 @@ impl fmt::Display for StartError {
             Self::NoProgram { program } => {
                 return write!(
                     f,
-                    "no daemon runs, and {} does not exist",
+                    "cannot start the daemon: {} does not exist",
                     program.display()
                 );
             }
-            Self::Surroundings(_) => return f.write_str("cannot find the daemon's program"),
+            Self::Surroundings(_) => return f.write_str("cannot find the apexd executable"),
             Self::Log { path, .. } => {
                 return write!(f, "cannot write the daemon's log {}", path.display());
             }
             Self::Spawn { program, .. } => {
                 return write!(f, "cannot start the daemon {}", program.display());
             }
-            Self::Ended { status, lines, .. } => (lines, format!("the daemon ended ({status})")),
+            Self::Ended { status, lines, .. } => (lines, format!("the daemon exited ({status})")),
             Self::NotReady { socket, lines, .. } => (
                 lines,
-                format!("the daemon does not listen at {}", socket.display()),
+                format!("the daemon is not listening at {}", socket.display()),
             ),
         };
         f.write_str(&what)?;
         if lines.is_empty() {
-            return f.write_str(" without a word");
+            return f.write_str(" and logged nothing");
         }
-        f.write_str("; it said:")?;
+        f.write_str("; it logged:")?;
         lines.iter().try_for_each(|line| write!(f, "\n    {line}"))
     }
 }
