@@ -42,11 +42,13 @@ pub enum OpError {
 impl core::fmt::Display for OpError {
     fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
         match self {
-            Self::Create => f.write_str("a shard has exactly one Create, and it comes first"),
+            Self::Create => {
+                f.write_str("Create must be a shard's first entry and cannot be repeated")
+            }
             Self::Edit(error) => error.fmt(f),
             Self::OutOfRange => f.write_str("a position is outside the text"),
             Self::Missing(what) => write!(f, "{what} does not exist"),
-            Self::Exists(what) => write!(f, "{what} exists already"),
+            Self::Exists(what) => write!(f, "{what} already exists"),
             Self::Limit(what) => write!(f, "{what}: limit reached"),
         }
     }
@@ -389,12 +391,12 @@ impl Buffer {
 
     fn undo(&mut self, group: GroupId, view: Option<ViewId>) -> Result<Effect, OpError> {
         if self.undo_group() != Some(group) && !canary::is_on(Canary::UndoOfOthers) {
-            return Err(OpError::Missing("the undo group on top"));
+            return Err(OpError::Missing("the latest undo group"));
         }
         let group = self
             .history
             .pop()
-            .ok_or(OpError::Missing("the undo group on top"))?;
+            .ok_or(OpError::Missing("the latest undo group"))?;
         let (before, after) = group.content();
         let is_known = self.content == after;
         let (steps, effect) = self.take_back(&group, view);
@@ -406,12 +408,12 @@ impl Buffer {
 
     fn redo(&mut self, group: GroupId, view: Option<ViewId>) -> Result<Effect, OpError> {
         if self.redo_group() != Some(group) {
-            return Err(OpError::Missing("the redo group on top"));
+            return Err(OpError::Missing("the latest redo group"));
         }
         let group = self
             .history
             .pop_undone()
-            .ok_or(OpError::Missing("the redo group on top"))?;
+            .ok_or(OpError::Missing("the latest redo group"))?;
         let (before, after) = group.content();
         let is_known = self.content == before;
         let (steps, effect) = self.take_back(&group, view);

@@ -188,7 +188,7 @@ impl fmt::Display for EditError {
             Self::TooMany { count } => {
                 write!(
                     f,
-                    "{count} changes are more than {} in one edit",
+                    "too many changes in one edit: {count} (the limit is {})",
                     limits::SPLICE_COUNT_MAX
                 )
             }

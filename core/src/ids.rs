@@ -245,7 +245,7 @@ pub struct ParseShardError;
 
 impl fmt::Display for ParseShardError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("no shard of that name: use meta, layout, buffer/ID, window/ID or term/ID")
+        f.write_str("invalid shard name; use meta, layout, buffer/ID, window/ID or term/ID")
     }
 }
 

@@ -94,9 +94,9 @@ impl fmt::Display for LogError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::UnknownShard(shard) => write!(f, "no shard {shard}"),
-            Self::ShardExists(shard) => write!(f, "shard {shard} exists already"),
+            Self::ShardExists(shard) => write!(f, "shard {shard} already exists"),
             Self::NotLeader { shard, holder } => {
-                write!(f, "{shard} is led by attachment {holder}")
+                write!(f, "{shard} is led by client {holder}")
             }
             Self::Fenced {
                 shard,
@@ -105,7 +105,7 @@ impl fmt::Display for LogError {
             } => {
                 write!(
                     f,
-                    "fenced: {shard} is at epoch {current}, the append is of epoch {found}"
+                    "fenced: {shard} is at epoch {current}, but the append has epoch {found}"
                 )
             }
             Self::WrongSeq {
@@ -115,10 +115,10 @@ impl fmt::Display for LogError {
             } => {
                 write!(
                     f,
-                    "entry {found} of {shard} came where entry {expected} must follow"
+                    "received entry {found} of {shard}, expected entry {expected}"
                 )
             }
-            Self::DoesNotFit(shard) => write!(f, "the operation does not fit {shard}"),
+            Self::DoesNotFit(shard) => write!(f, "the operation is not valid for {shard}"),
         }
     }
 }

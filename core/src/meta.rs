@@ -359,7 +359,7 @@ impl Meta {
             _ => return Ok(()),
         };
         if shard.is_pinned() {
-            return Err(OpError::Limit("a pinned shard is not leased"));
+            return Err(OpError::Limit("a pinned shard cannot be leased"));
         }
         if by.is_some_and(|by| by != SERVER && !self.attachments.contains_key(&by)) {
             return Err(OpError::Missing("the attachment"));

@@ -71,13 +71,16 @@ impl fmt::Display for NodeError {
         match self {
             Self::Log(error) => error.fmt(f),
             Self::Apply(shard, error) => write!(f, "{shard}: {error}"),
-            Self::Bytes => f.write_str("bytes that are no entry"),
+            Self::Bytes => f.write_str("cannot decode the entry"),
             Self::Missing(what) => write!(f, "{what} does not exist"),
-            Self::Withdrawn => f.write_str("entries of a proposal that was withdrawn"),
+            Self::Withdrawn => f.write_str("the entries belong to a withdrawn proposal"),
             Self::Limit(what, most) => write!(f, "{what}: more than {most}"),
             Self::TooLong => {
                 let most = limits::PROPOSAL_LEN_MAX >> 20;
-                write!(f, "more than {most} MiB at once; ask for less at a time")
+                write!(
+                    f,
+                    "more than {most} MiB at once; split the change into smaller parts"
+                )
             }
         }
     }
@@ -339,7 +342,7 @@ impl Node {
         if self.state.shard_count() < most as u64 {
             return Ok(());
         }
-        Err(NodeError::Limit("texts and windows", most))
+        Err(NodeError::Limit("buffers and windows", most))
     }
 
     fn log_done(&mut self, done: Done) {

@@ -378,27 +378,28 @@ impl fmt::Display for Refusal {
                 at,
             } => write!(
                 f,
-                "the edit of #{},#{} overlaps a later change of buffer {buffer} (now version \
-                 {version}); compute it again",
+                "the edit of #{},#{} conflicts with a later change to buffer {buffer} (now \
+                 version {version}); read the buffer and try again",
                 at.q0, at.q1
             ),
             Self::Stale { buffer, version } => write!(
                 f,
-                "computed on a version of buffer {buffer} that is not kept (now version \
-                 {version}); read it again"
+                "the request is based on an outdated version of buffer {buffer} (now version \
+                 {version}); read the buffer and try again"
             ),
             Self::NotFound(what) => write!(f, "{what} does not exist"),
             Self::OutOfRange(what) => write!(f, "out of range: {what}"),
-            Self::SplitLeadership => {
-                f.write_str("several parties lead what it changes; propose for each")
-            }
+            Self::SplitLeadership => f.write_str(
+                "the proposal changes shards that have different leaders; send a separate \
+                 proposal for each",
+            ),
             Self::Retry(why) => write!(f, "{why}; try again"),
             Self::NotGranted(what) => write!(f, "not granted: {what}"),
             Self::Refused(why) => f.write_str(why),
             Self::Diverged { buffer, version } => {
                 write!(
                     f,
-                    "buffer {buffer} was changed since (now version {version})"
+                    "buffer {buffer} has changed in the meantime (now version {version})"
                 )
             }
             Self::Several(all) => {

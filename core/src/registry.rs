@@ -56,8 +56,8 @@ pub enum RegistryError {
 impl fmt::Display for RegistryError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::Gap => "entries of the registry are missing; ask for it again",
-            Self::Exists => "there is such a session already",
+            Self::Gap => "updates to the session list were missed; request it again",
+            Self::Exists => "the session already exists",
             Self::Missing => "there is no such session",
         })
     }

@@ -64,7 +64,7 @@ impl core::fmt::Display for SnapshotError {
             Self::Version(version) => {
                 write!(
                     f,
-                    "a snapshot of apply version {version}, this is {APPLY_VERSION}"
+                    "the snapshot has apply version {version}, but this build uses {APPLY_VERSION}"
                 )
             }
             Self::Bytes => f.write_str("damaged snapshot"),

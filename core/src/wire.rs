@@ -135,7 +135,7 @@ impl fmt::Display for WireError {
         match self {
             Self::Magic(noise) => write!(
                 f,
-                "the peer does not speak apex; it said {:?}",
+                "the peer is not using the apex protocol; it sent {:?}",
                 String::from_utf8_lossy(&noise[..noise.len().min(80)])
             ),
             Self::Version { ours, theirs } => {
@@ -143,11 +143,11 @@ impl fmt::Display for WireError {
             }
             Self::Length(len) => write!(
                 f,
-                "a frame of {len} bytes; frames have {HEADER_LEN} to {} bytes",
+                "invalid frame of {len} bytes; the length must be {HEADER_LEN} to {} bytes",
                 limits::FRAME_LEN_MAX
             ),
-            Self::Kind(kind) => write!(f, "a frame of unknown kind {kind:#06x}"),
-            Self::Payload => f.write_str("a frame whose payload is no message"),
+            Self::Kind(kind) => write!(f, "received a frame of unknown kind {kind:#06x}"),
+            Self::Payload => f.write_str("received a frame with an invalid message"),
         }
     }
 }

@@ -94,7 +94,7 @@ pub enum ConfigError {
 impl fmt::Display for ConfigError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::NoHome => f.write_str("HOME is not an absolute path; set it"),
+            Self::NoHome => f.write_str("HOME must be set to an absolute path"),
             Self::SocketPathTooLong(path) => write!(
                 f,
                 "the socket path {} is longer than {SOCKET_PATH_LEN_MAX} bytes; set \
@@ -112,7 +112,7 @@ impl fmt::Display for ConfigError {
             Self::Syntax(path, why) => write!(f, "{}: {why}", path.display()),
             Self::Value(path, key) => write!(
                 f,
-                "{}: the value of \"{key}\" is no string, number or truth value",
+                "{}: the value of \"{key}\" must be a string, number or boolean",
                 path.display()
             ),
         }

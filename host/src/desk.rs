@@ -170,6 +170,6 @@ impl Desk {
 fn ending() -> ErrorMessage {
     ErrorMessage::new(
         ErrorCode::Retry,
-        "the daemon is ending; start it again with apex",
+        "the daemon is shutting down; run apex to start it again",
     )
 }

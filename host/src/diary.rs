@@ -97,8 +97,8 @@ impl Diary {
         std::panic::set_hook(Box::new(|panic| {
             let place = panic.location().map(ToString::to_string);
             let words = panic.payload().downcast_ref::<&str>().copied();
-            let words = words.unwrap_or("words that may quote a text are left out");
-            tracing::error!(place, "a panic: {words}");
+            let words = words.unwrap_or("message omitted because it may contain buffer text");
+            tracing::error!(place, "panic: {words}");
         }));
         Ok(Self { lines })
     }
@@ -135,7 +135,7 @@ fn write(lines: &Receiver<Line>, lost_count: &AtomicU64, file: Option<&Path>) {
         if count > 0 {
             drop(writeln!(
                 stderr,
-                "{count} lines are missing here: writing took too long"
+                "{count} log lines were dropped because writing the log was too slow"
             ));
         }
         drop(stderr.write_all(&text));

@@ -61,14 +61,14 @@ impl fmt::Display for LinkError {
             Self::Serving { socket, pid, .. } => {
                 write!(
                     f,
-                    "apexd (process {pid}) serves {} already",
+                    "apexd (process {pid}) is already serving {}",
                     socket.display()
                 )
             }
             Self::Managed(pid) => write!(
                 f,
-                "a service manager runs apexd (process {pid}) and keeps its socket: let it start \
-                 the new one, with systemctl --user restart apexd"
+                "apexd (process {pid}) is run by a service manager; restart it with `systemctl \
+                 --user restart apexd`"
             ),
             Self::Directory(path, why) => write!(
                 f,
@@ -77,8 +77,8 @@ impl fmt::Display for LinkError {
             ),
             Self::HandedOver(path, why) => write!(
                 f,
-                "cannot serve on the socket that was handed over: {why}; it must be one stream \
-                 socket that listens at {}",
+                "cannot use the inherited socket: {why}; expected one stream socket listening at \
+                 {}",
                 path.display()
             ),
             Self::System(path, error) => write!(f, "cannot use {}: {error}", path.display()),
@@ -228,10 +228,13 @@ impl Listener {
         let socket = self.paths.socket();
         if !self.has_lock() || !self.has_socket() {
             if let Err(error) = self.put_back() {
-                tracing::error!("{} was removed: {error}", socket.display());
+                tracing::error!(
+                    "{} was removed and cannot be recreated: {error}",
+                    socket.display()
+                );
                 return false;
             }
-            tracing::warn!("{} was removed and is back", socket.display());
+            tracing::warn!("{} was removed and has been recreated", socket.display());
         }
         self.renew_times(&socket);
         true
@@ -280,7 +283,7 @@ impl Listener {
         if rustix::fs::utimensat(rustix::fs::CWD, socket, &now, flags).is_err()
             || rustix::fs::futimens(&self.lock, &now).is_err()
         {
-            tracing::debug!("cannot renew the times of {}", socket.display());
+            tracing::debug!("cannot update the timestamps of {}", socket.display());
         }
     }
 
@@ -358,7 +361,7 @@ fn prepare_dir(dir: &Path, uid: u32) -> Result<(), LinkError> {
     let metadata = std::fs::symlink_metadata(dir).map_err(fail)?;
     let refuse = |why: &str| Err(LinkError::Directory(dir.to_owned(), why.to_owned()));
     if !metadata.is_dir() {
-        return refuse("is no directory");
+        return refuse("is not a directory");
     }
     if metadata.uid() != uid {
         return refuse("belongs to another user");
@@ -420,10 +423,10 @@ fn check_socket(listener: StdListener, socket: &Path) -> Result<UnixListener, Li
     let refuse = |why: &str| Err(LinkError::HandedOver(socket.to_owned(), why.to_owned()));
     let address = listener.local_addr();
     if !address.is_ok_and(|address| address.as_pathname() == Some(socket)) {
-        return refuse("it has another address");
+        return refuse("it has a different address");
     }
     if !socket_acceptconn(&listener).unwrap_or(false) {
-        return refuse("it does not listen");
+        return refuse("it is not listening");
     }
     let fail = |error| LinkError::System(socket.to_owned(), error);
     listener.set_nonblocking(true).map_err(fail)?;
@@ -515,7 +518,7 @@ mod tests {
         std::fs::remove_dir_all(&paths.runtime_dir).unwrap();
         std::os::unix::fs::symlink(dir.path(), &paths.runtime_dir).unwrap();
         let error = run(async { Listener::bind(&paths).unwrap_err() });
-        assert!(error.to_string().contains("no directory"), "{error}");
+        assert!(error.to_string().contains("not a directory"), "{error}");
     }
 
     #[test]

@@ -39,7 +39,7 @@ impl fmt::Display for ProcessError {
         match self {
             Self::Directory(path, error) => write!(
                 f,
-                "cannot run a command in {}: {error}; make the directory or rename the window",
+                "cannot run a command in {}: {error}; create the directory or rename the window",
                 path.display()
             ),
             Self::BadText(what) => write!(f, "{what} cannot be passed to a command"),
@@ -208,7 +208,7 @@ pub fn start(job: &Job, environment: &[(&str, &OsStr)]) -> Result<Running, Proce
     let mut child = command.spawn().map_err(ProcessError::System)?;
     // The command holds the writing ends too; the outputs would never end.
     drop(command);
-    let gone = || ProcessError::System(io::Error::other("it has no id"));
+    let gone = || ProcessError::System(io::Error::other("the process has no id"));
     let group = Group::of(&child).ok_or_else(gone)?;
     if let (Some(stdin), Some((text, at))) = (child.stdin.take(), &job.input) {
         tokio::spawn(feed(stdin, text.clone(), *at));
@@ -227,7 +227,7 @@ fn system(error: rustix::io::Errno) -> ProcessError {
 
 fn check(job: &Job) -> Result<(), ProcessError> {
     if job.command.contains('\0') {
-        return Err(ProcessError::BadText("a command with a zero byte".into()));
+        return Err(ProcessError::BadText("text containing a NUL byte".into()));
     }
     for (name, value) in &job.environment {
         if name.is_empty() || name.contains(['=', '\0']) || value.contains('\0') {

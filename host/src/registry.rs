@@ -39,7 +39,8 @@ impl Register {
                 return false;
             }
             if !asker.has_room() {
-                let words = "the list of sessions was not read; ask for it again";
+                let words =
+                    "the client fell behind on session list updates; request the list again";
                 asker.close(ErrorMessage::new(ErrorCode::Limit, words));
                 return false;
             }

@@ -20,7 +20,7 @@ pub const NOTIFY_VARIABLE: &str = "NOTIFY_SOCKET";
 pub fn handed_over() -> io::Result<Option<UnixListener>> {
     let mut sockets = ListenFd::from_env();
     if sockets.len() > 1 {
-        return Err(io::Error::other("there are several of them"));
+        return Err(io::Error::other("more than one socket was passed"));
     }
     sockets.take_unix_listener(0)
 }

@@ -376,7 +376,7 @@ fn what_cannot_be_done_says_why_and_what_to_do() {
     let no_daemon = home.run(&["ls"]);
     assert_eq!(no_daemon.code, Some(5));
     assert!(
-        no_daemon.stderr.contains("no daemon runs"),
+        no_daemon.stderr.contains("no daemon is running"),
         "{}",
         no_daemon.stderr
     );

@@ -135,7 +135,7 @@ fn status_tells_of_sessions_who_is_in_them_and_how_fast_they_are_kept() {
     let missing = home.run(&["status"]);
     assert_eq!(missing.code, Some(5));
     assert!(
-        missing.stderr.contains("no daemon runs"),
+        missing.stderr.contains("no daemon is running"),
         "{}",
         missing.stderr
     );

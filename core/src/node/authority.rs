@@ -372,7 +372,12 @@ impl Authority {
                 self.attach(now, (connection, secret), &hello, out);
             }
             (ClientMessage::Hello(_), Some(_)) => {
-                refuse(connection, ErrorCode::Protocol, "a second hello", out);
+                refuse(
+                    connection,
+                    ErrorCode::Protocol,
+                    "Hello was already sent on this connection",
+                    out,
+                );
             }
             (ClientMessage::Query { request, query, .. }, _) => {
                 self.query(connection, request, query, out);
@@ -381,7 +386,12 @@ impl Authority {
                 out.push(Output::Send(connection, ServerMessage::Pong(n)));
             }
             (message, Some(peer)) => self.receive_from(now, (connection, peer), message, out),
-            (_, None) => refuse(connection, ErrorCode::Protocol, "say hello first", out),
+            (_, None) => refuse(
+                connection,
+                ErrorCode::Protocol,
+                "the first message must be Hello",
+                out,
+            ),
         }
         self.settle(now, out);
     }
@@ -616,7 +626,7 @@ impl Authority {
             return Ok(());
         }
         let words = alloc::format!(
-            "not written: attachment {} leads the buffer now (epoch {}, the put is of {epoch})",
+            "not written: client {} now leads the buffer (epoch {}, but the Put has epoch {epoch})",
             lease.holder,
             lease.epoch
         );

@@ -69,7 +69,7 @@ impl Node {
     pub fn decide(&mut self, proposal: &Proposal) -> (Outcome, Vec<FollowUp>) {
         if !self.is_attached(proposal.author) {
             // What it owns has gone with it; nobody would forget what comes later.
-            let refusal = Refusal::Refused(String::from("who asked for it has left"));
+            let refusal = Refusal::Refused(String::from("the proposal's author has disconnected"));
             return (Err(refusal), Vec::new());
         }
         self.done_len = 0;
@@ -216,7 +216,7 @@ impl Node {
         if known.contains(&proposal.id) {
             return Some(Ok(self.places_of(proposal)));
         }
-        let words = "a later proposal of the same author came first; propose it anew";
+        let words = "a later proposal from the same author arrived first; propose this one again";
         let is_late = known.iter().any(|known| *known > proposal.id);
         is_late.then(|| Err(Refusal::Refused(String::from(words))))
     }

@@ -27,13 +27,17 @@ impl<E: fmt::Display> fmt::Display for ReplayError<E> {
             Self::Recover(error) => write!(f, "{error}"),
             Self::Passed(shard, seq, kept) => write!(
                 f,
-                "{shard}:{seq} is not kept; the next state of it that is kept is {shard}:{kept}"
+                "{shard}:{seq} is no longer available; the next available state is {shard}:{kept}"
             ),
             Self::Missing(shard, seq, Some(last)) => {
                 write!(f, "there is no {shard}:{seq}; the last is {shard}:{last}")
             }
             Self::Missing(shard, seq, None) => {
-                write!(f, "there is no {shard}:{seq}, and no {shard} at the end")
+                write!(
+                    f,
+                    "there is no {shard}:{seq}, and {shard} does not exist at the end of the \
+                     session"
+                )
             }
         }
     }

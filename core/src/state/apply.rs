@@ -38,9 +38,9 @@ impl From<OpError> for ApplyError {
 impl core::fmt::Display for ApplyError {
     fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
         match self {
-            Self::DoesNotFit => f.write_str("the operation is of another kind of shard"),
+            Self::DoesNotFit => f.write_str("the operation is for a different kind of shard"),
             Self::WrongSeq { expected, found } => {
-                write!(f, "entry {found} came where entry {expected} must follow")
+                write!(f, "received entry {found}, expected entry {expected}")
             }
             Self::UnknownShard => f.write_str("no such shard"),
             Self::Op(error) => error.fmt(f),

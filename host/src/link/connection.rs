@@ -133,7 +133,8 @@ impl Connection {
         tokio::pin!(late);
         let greeted = tokio::select! {
             greeted = self.greet() => greeted,
-            () = &mut late => Err(protocol("no first frame came in time: is it an apex program?")),
+            () = &mut late => Err(protocol("timed out waiting for the first frame; is the client \
+                                            an apex program?")),
         };
         if let Err(end) = greeted {
             return end;
@@ -152,7 +153,7 @@ impl Connection {
                 },
                 () = asked.notified() => self.tell_room().await,
                 () = &mut late, if !self.has_spoken => {
-                    return protocol("no message came in time behind the first frame");
+                    return protocol("timed out waiting for a message after the first frame");
                 }
             }
         }
@@ -240,7 +241,7 @@ impl Connection {
             }
             ClientMessage::Tool { request, order } => self.ask(request, Ask::Tool(order)).await,
             ClientMessage::Hello(_) if self.joined.is_some() => {
-                return Err(protocol("a second Hello; open another connection"));
+                return Err(protocol("received a second Hello; open another connection"));
             }
             ClientMessage::Hello(hello) => {
                 self.join(hello).await?;
@@ -304,7 +305,7 @@ impl Connection {
             (None, Some(door)) => Ok(door.clone()),
             (None, None) => Err(ErrorMessage::new(
                 ErrorCode::NotFound,
-                "the question names no session, and none was joined",
+                "the query does not name a session, and the client has not attached to one",
             )),
             (Some(name), _) => self.desk.find(name, false).await,
         };
@@ -352,7 +353,7 @@ impl Connection {
             return Ok(());
         }
         let Some(door) = &self.joined else {
-            return Err(protocol("the first message must be Hello, or a question"));
+            return Err(protocol("the first message must be Hello or a query"));
         };
         let input = SessionInput::Messages {
             connection: self.id,
@@ -411,5 +412,5 @@ const fn nil() -> SessionId {
 }
 
 fn ended() -> ErrorMessage {
-    ErrorMessage::new(ErrorCode::NotFound, "the session has ended")
+    ErrorMessage::new(ErrorCode::NotFound, "the session has been closed")
 }

@@ -51,8 +51,8 @@ impl Gate {
             return Ok(());
         }
         let words = format!(
-            "{count} connections are open, and apexd takes no more: end some of their programs, or \
-             let it open more files (ulimit -n)"
+            "{count} connections are open, which is apexd's limit; close some clients or raise \
+             its open file limit (ulimit -n)"
         );
         self.tell(&words);
         Err(ErrorMessage::new(ErrorCode::Limit, words))
@@ -67,8 +67,8 @@ impl Gate {
             return Ok(());
         }
         let words = format!(
-            "{count} sessions exist, and apexd takes no more: end some with apex kill, or let it \
-             open more files (ulimit -n)"
+            "{count} sessions exist, which is apexd's limit; delete some with `apex kill` or \
+             raise its open file limit (ulimit -n)"
         );
         Err(ErrorMessage::new(ErrorCode::Limit, words))
     }
@@ -76,7 +76,7 @@ impl Gate {
     /// Closes it for a moment: the system had no room for a connection, and who comes waits there.
     pub fn close(&mut self, error: &io::Error) {
         self.opens_at = self.clock.now().after(CLOSED_MS);
-        self.tell(&format!("whoever comes has to wait: {error}"));
+        self.tell(&format!("cannot accept new connections for now: {error}"));
     }
 
     /// Waits until it is open.

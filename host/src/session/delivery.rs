@@ -44,7 +44,7 @@ impl Session {
                         Peer::Socket(outlet) => outlet.close(),
                         Peer::Tool(_) => peer.asker.close(ErrorMessage::new(
                             ErrorCode::NotFound,
-                            "the attachment left, or came back on another connection",
+                            "the client detached or reconnected on another connection",
                         )),
                     }
                 }

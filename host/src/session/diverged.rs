@@ -21,14 +21,14 @@ impl Session {
             match write(&dir, &divergence) {
                 Ok(path) => tracing::error!(
                     session,
-                    "the leader of {shard} computed another state than apexd; what apexd computed \
-                     is in {}",
+                    "the state of {shard} differs between its leader and apexd; a diagnostic \
+                     dump is in {}",
                     path.display()
                 ),
                 Err(error) => tracing::error!(
                     session,
-                    "the leader of {shard} computed another state than apexd; it is not kept in \
-                     {}: {error}",
+                    "the state of {shard} differs between its leader and apexd; cannot write a \
+                     diagnostic dump to {}: {error}",
                     dir.display()
                 ),
             }
@@ -43,7 +43,9 @@ impl Session {
 fn write(dir: &Path, divergence: &Divergence) -> io::Result<PathBuf> {
     DirBuilder::new().recursive(true).mode(0o700).create(dir)?;
     if std::fs::read_dir(dir)?.count() >= DIVERGED_FILE_COUNT_MAX {
-        return Err(io::Error::other("there are enough of them already"));
+        return Err(io::Error::other(
+            "the maximum number of dumps has been reached",
+        ));
     }
     let shard = divergence.ours.shard.to_string().replace('/', "-");
     let path = dir.join(format!("{}-apexd-{shard}", clock::unix_seconds()));

@@ -68,11 +68,11 @@ impl Session {
             HostRequest::Tool(order) => self.ask_desk(asker, Ask::Tool(order)),
             HostRequest::Query(query) => match Ask::from_query(&query) {
                 Some(ask) => self.ask_desk(asker, ask),
-                None => tracing::error!("the authority did not answer a question"),
+                None => tracing::error!("the authority did not answer a query"),
             },
             HostRequest::Registry(message) => match ask_of(message) {
                 Some(ask) => self.ask_desk(asker, ask),
-                None => tracing::error!("a message out of place reached the registry"),
+                None => tracing::error!("the registry received an unexpected message"),
             },
         }
     }

@@ -96,7 +96,7 @@ impl Session {
             }
             Err(CarryError::Stale | CarryError::Conflict(_)) => {
                 let name = buffer.name();
-                let words = format!("{name} was changed meanwhile; nothing was done, do it again");
+                let words = format!("{name} changed before the command could start; run it again");
                 return Err(ErrorMessage::new(ErrorCode::Retry, words));
             }
         };
@@ -105,7 +105,10 @@ impl Session {
 
     pub(super) fn run_command(&mut self, asker: Asker, job: &Job) {
         if self.commands.running.len() >= PROCESS_COUNT_MAX {
-            let words = format!("{PROCESS_COUNT_MAX} commands run already; kill some");
+            let words = format!(
+                "the limit of {PROCESS_COUNT_MAX} running commands has been reached; stop some \
+                 with Kill"
+            );
             return self.answer(asker, Err(ErrorMessage::new(ErrorCode::Limit, words)));
         }
         let label = self.config.label.clone();
@@ -151,7 +154,7 @@ impl Session {
             if self.terminals.kill(process) {
                 return Ok(Answer::Done);
             }
-            let words = format!("no process {process} runs");
+            let words = format!("process {process} is not running");
             return Err(ErrorMessage::new(ErrorCode::NotFound, words));
         };
         command.kill.notify_one();
@@ -179,12 +182,13 @@ impl Session {
                 return self.answer_piece(asker, text, permit);
             }
             Some(Event::Cut(Way::Window)) => Some(format!(
-                "\n{name}: what it writes past {OUTPUT_LEN_MAX} bytes is not kept\n"
+                "\n{name}: output truncated after {OUTPUT_LEN_MAX} bytes\n"
             )),
             Some(Event::Cut(Way::Answer)) => {
                 command.group.kill();
                 if let Some(asker) = command.asker.take() {
-                    let words = format!("{name} prints more than {YIELD_LEN_MAX} bytes");
+                    let words =
+                        format!("{name} printed more than the limit of {YIELD_LEN_MAX} bytes");
                     self.answer(asker, Err(ErrorMessage::new(ErrorCode::Limit, words)));
                 }
                 None
@@ -233,7 +237,7 @@ fn status_line(command: &str, code: i32) -> Option<String> {
     let first_line = command.lines().next().unwrap_or_default();
     match code {
         0 => None,
-        129..=192 => Some(format!("{first_line}: ended by signal {}\n", code - 128)),
+        129..=192 => Some(format!("{first_line}: killed by signal {}\n", code - 128)),
         code => Some(format!("{first_line}: exit status {code}\n")),
     }
 }
@@ -245,8 +249,9 @@ fn late_tools(loads: &[ToolLoad]) -> Option<String> {
     let late = loads.iter().filter(is_late).map(|load| load.name.as_str());
     let late: Vec<&str> = late.collect();
     let names = late.join(", ");
-    (!late.is_empty())
-        .then(|| format!("not ready yet: {names}; the commands of these tools come soon\n"))
+    (!late.is_empty()).then(|| {
+        format!("tools still starting: {names}; their commands will be available shortly\n")
+    })
 }
 
 /// Reads a command to its end, one event at a time as the session takes them.
@@ -304,7 +309,7 @@ mod tests {
     fn an_exit_is_told_when_it_is_no_success() {
         assert_eq!(status_line("true", 0), None);
         assert_eq!(status_line("a\nb", 3).unwrap(), "a: exit status 3\n");
-        assert_eq!(status_line("a", 137).unwrap(), "a: ended by signal 9\n");
+        assert_eq!(status_line("a", 137).unwrap(), "a: killed by signal 9\n");
     }
 
     #[test]

@@ -76,7 +76,10 @@ impl Session {
     ) -> Result<TermId, ErrorMessage> {
         let refused = |code, words: String| ErrorMessage::new(code, words);
         if self.commands.count() + self.terminals.count() >= PROCESS_COUNT_MAX {
-            let words = format!("{PROCESS_COUNT_MAX} commands run already; kill some");
+            let words = format!(
+                "the limit of {PROCESS_COUNT_MAX} running commands has been reached; stop some \
+                 with Kill"
+            );
             return Err(refused(ErrorCode::Limit, words));
         }
         let label = self.config.label.clone();
@@ -133,7 +136,7 @@ impl Session {
         match event {
             TerminalEvent::Frame(frame) => {
                 if let Err(error) = self.authority.node_mut().show_frame(term, &frame) {
-                    tracing::warn!("a terminal shows less than it has: {error}");
+                    tracing::warn!("cannot record a terminal's screen update: {error}");
                 }
             }
             TerminalEvent::Copied(text) => return self.tell_copied(term, text),
@@ -149,7 +152,7 @@ impl Session {
                     .append_term(term, TermOp::Exit { code });
                 if let Err(error) = ended {
                     // Its last window was closed.
-                    tracing::debug!("the end of a terminal is not told: {error}");
+                    tracing::debug!("cannot record that a terminal exited: {error}");
                 }
             }
         }

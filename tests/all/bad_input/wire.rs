@@ -55,8 +55,11 @@ fn bytes_that_are_no_protocol_end_their_own_connection_with_a_typed_error() {
         (greeted(&[&too_long[..], &[1, 0x80]].concat()), "a frame of"),
         (greeted(&[0xff; 64]), "a frame of"),
         (greeted(&[1, 0, 0, 0, 0, 0]), "a frame of"),
-        (greeted(&[4, 0, 0, 0, 1, 0x80, 0xff, 0xff]), "no message"),
-        (greeted(&cut), "no message"),
+        (
+            greeted(&[4, 0, 0, 0, 1, 0x80, 0xff, 0xff]),
+            "invalid message",
+        ),
+        (greeted(&cut), "invalid message"),
         (greeted(&[2, 0, 0, 0, 0x33, 0x80]), "0x8033"),
         (greeted(&encode_client(&ClientMessage::Resync)), "Hello"),
     ] {

@@ -136,7 +136,7 @@ fn a_daemon_that_was_told_to_end_is_not_started_by_a_screen() {
     let mut pty = screen(&home, &path);
     pty.keys("one ");
     home.ok(&["daemon", "stop"]);
-    pty.wait_for("offline, trying again: `apex daemon start` starts apexd");
+    pty.wait_for("start apexd with `apex daemon start`");
     pty.keys("two ");
     home.ok(&["daemon", "start"]);
     pty.wait_gone("offline");
@@ -171,7 +171,7 @@ fn what_a_screen_typed_that_ended_without_its_daemon_is_shown_by_the_next_one_on
             pty.keys(EXIT);
             let (code, last) = pty.end();
             assert_eq!(code, 1, "{last}");
-            assert!(last.contains("the next screen shows it"), "{last}");
+            assert!(last.contains("the next time you start apex"), "{last}");
         }
         let recovered = home.files().join("+Recovered");
         let words = format!("typed in {} and overtaken:\nlost\n", text(&path));
@@ -248,7 +248,7 @@ fn what_another_screen_typed_and_the_daemon_has_lost_is_kept_by_the_one_that_sho
     let _daemon = home.daemon();
     let recovered = home.files().join("+Recovered");
     let words = format!(
-        "was in {}, and apexd has lost it:\ntyped by another\n\n",
+        "text that apexd lost from {}:\ntyped by another\n\n",
         text(&path)
     );
     let mut peer = Peer::follow(&home);

@@ -155,7 +155,7 @@ fn a_screen_over_ssh_looks_files_of_there_up_and_starts_no_daemon_that_was_told_
     wait_window(&pty, &other);
     pty.wait_for("the other one");
     machines.there.ok(&["daemon", "stop"]);
-    pty.wait_for("offline, trying again: there: no daemon runs");
+    pty.wait_for("there: no daemon is running");
     machines.there.ok(&["daemon", "start"]);
     pty.wait_gone("offline");
 }
@@ -204,7 +204,11 @@ fn a_proxy_passes_each_byte_on_at_once_and_ends_with_its_input() {
     home.ok(&["daemon", "stop"]);
     let none = home.run(&["proxy", "--no-start"]);
     assert_eq!(none.code, Some(5));
-    assert!(none.stderr.contains("no daemon runs"), "{}", none.stderr);
+    assert!(
+        none.stderr.contains("no daemon is running"),
+        "{}",
+        none.stderr
+    );
 }
 
 #[test]
@@ -295,7 +299,10 @@ fn a_machine_without_apex_is_told_with_what_to_do() {
     let nothing = Home::new();
     let machines = Machines::with("exec sh -c \"exec $command\"", nothing.path());
     let words = refused(&machines);
-    assert!(words.contains("apex: there is no apex on there"), "{words}");
+    assert!(
+        words.contains("apex: apex was not found on there"),
+        "{words}"
+    );
     assert!(words.contains("`ssh there apex --version`"), "{words}");
 }
 

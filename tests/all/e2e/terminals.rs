@@ -66,7 +66,7 @@ fn a_shell_outlives_its_screen_and_ends_with_its_window() {
     pty.keys("echo $x.2\r");
     pty.wait_for("kept.2");
     pty.keys("exit 3\r");
-    pty.wait_for("the program has ended with exit status 3");
+    pty.wait_for("the program has exited with status 3");
     // Its window is closed from its tag, as any other.
     pty.keys(DEL);
     pty.wait_gone("kept.2");

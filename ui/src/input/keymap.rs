@@ -183,7 +183,10 @@ mod tests {
         for (text, words) in [
             ("[same]\nx = \"Up\"", "x is no key"),
             ("[same]\n\"Ctrl-P\" = \"Hyper-X\"", "Hyper-X is no key"),
-            ("[same]\n\"Ctrl-P\" = \"F12\"", "the key F12 does nothing"),
+            (
+                "[same]\n\"Ctrl-P\" = \"F12\"",
+                "the key F12 has no default binding",
+            ),
             ("[keys]\n", "unknown field"),
             ("same", "TOML"),
         ] {

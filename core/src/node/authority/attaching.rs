@@ -86,12 +86,15 @@ impl Authority {
     fn new_attachment(&mut self, hello: &Hello) -> Result<AttachmentId, (ErrorCode, &'static str)> {
         let (id, kind) = (self.next_attachment(), hello.kind);
         if id >= self.journaling.reserved().attachment {
-            return Err((ErrorCode::Retry, "the disk is slow; come again"));
+            return Err((
+                ErrorCode::Retry,
+                "the daemon is waiting for the disk; try again",
+            ));
         }
         let mut name = hello.name.clone();
         name.truncate(floor_boundary(&name, limits::NAME_LEN_MAX));
         let attached = self.node.append_meta(MetaOp::Attach { id, kind, name });
-        let refusal = (ErrorCode::Limit, "no attachment id is left");
+        let refusal = (ErrorCode::Limit, "the session has run out of client ids");
         attached.map(|_| id).map_err(|_| refusal)
     }
 

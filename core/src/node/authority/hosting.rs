@@ -17,7 +17,7 @@ impl Authority {
         out: &mut Vec<Output>,
     ) {
         let Some((request, wish)) = wish_of(message) else {
-            let words = "a message out of place";
+            let words = "unexpected message";
             return refuse(connection, ErrorCode::Protocol, words, out);
         };
         if let HostRequest::Put { buffer, epoch, .. } | HostRequest::Write { buffer, epoch, .. } =
@@ -27,7 +27,7 @@ impl Authority {
             return self.reply(connection, request, Err(error), out);
         }
         if self.is_watcher(from) {
-            let words = "a watching UI changes nothing; take over first";
+            let words = "a watching UI cannot make changes; take over first";
             let error = ErrorMessage::new(ErrorCode::Denied, words);
             return self.reply(connection, request, Err(error), out);
         }

@@ -346,7 +346,8 @@ impl Authority {
         let allowed = self.parties.get(&from).and_then(|party| party.lease_ms);
         let allowed = allowed.or_else(unasked);
         let Some(ms) = allowed else {
-            let words = "this tool was not granted the right to lead; propose instead";
+            let words =
+                "this tool does not have permission to lead buffers; use a proposal instead";
             return Err(ErrorMessage::new(ErrorCode::Denied, words));
         };
         let is_text = |shard: &Shard| match shard {
@@ -357,12 +358,12 @@ impl Authority {
             Shard::Meta | Shard::Layout | Shard::Window(_) | Shard::Term(_) => false,
         };
         if shards.is_empty() || !shards.iter().all(is_text) {
-            let words = "a tool leads texts that are there, each by its name, and nothing else";
+            let words = "a tool can only lead existing buffers, and must list each one";
             return Err(ErrorMessage::new(ErrorCode::Denied, words));
         }
         let is_taken = |shard: &Shard| self.loading.contains(shard) || self.is_moving(*shard);
         if shards.iter().any(is_taken) {
-            let words = "the text is being read, or about to go to a user; ask later";
+            let words = "the buffer is loading or being handed to a UI; try again later";
             return Err(ErrorMessage::new(ErrorCode::Retry, words));
         }
         for shard in shards {

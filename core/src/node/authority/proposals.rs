@@ -164,14 +164,16 @@ impl Authority {
         }
         let refusal = if proposal.author != from {
             Some(Refusal::Refused(String::from(
-                "a proposal names its own author",
+                "a proposal's author must be the client that sends it",
             )))
         } else if self.is_watcher(from) && !is_recovery(&proposal) {
             Some(Refusal::NotGranted(String::from(
-                "a watching UI changes nothing",
+                "a watching UI cannot make changes",
             )))
         } else if self.waiting.len() >= limits::PROPOSAL_QUEUE_COUNT_MAX {
-            Some(Refusal::Retry(String::from("too many proposals wait")))
+            Some(Refusal::Retry(String::from(
+                "too many proposals are pending",
+            )))
         } else {
             None
         };
@@ -528,7 +530,8 @@ impl Authority {
         let mut places = self.node.places_of(&part.proposal);
         for (place, change) in places.iter_mut().zip(&part.proposal.changes) {
             if change.is_follow_up() {
-                let words = "the leader has left; it may have been done";
+                let words =
+                    "the leader disconnected before replying; check whether the change was applied";
                 place.refusal = Some(Refusal::Refused(String::from(words)));
             }
         }
@@ -625,7 +628,7 @@ impl Authority {
                 let landed = self.landed(&routed.part);
                 self.finish(&routed.part, Ok(landed), out);
             } else {
-                let refusal = Refusal::Retry(String::from("the leading UI does not answer"));
+                let refusal = Refusal::Retry(String::from("the leading UI is not responding"));
                 self.finish(&routed.part, Err(refusal), out);
             }
         }
@@ -639,7 +642,7 @@ impl Authority {
                 self.insert_waiting(waiting);
                 continue;
             }
-            let refusal = Refusal::Retry(String::from("the leader is away"));
+            let refusal = Refusal::Retry(String::from("the leader is disconnected"));
             self.finish(&waiting.part, Err(refusal), out);
         }
     }

@@ -218,7 +218,7 @@ impl Authority {
     ) -> Result<(), ErrorMessage> {
         let party = self.parties.get(&of).and_then(|party| party.connection);
         let Some(asked) = party else {
-            let words = alloc::format!("attachment {of} is not connected; `apex ls` lists them");
+            let words = alloc::format!("client {of} is not connected; `apex ls` lists the clients");
             return Err(ErrorMessage::new(ErrorCode::NotFound, words));
         };
         self.last_request = self.last_request.next();

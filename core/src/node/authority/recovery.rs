@@ -46,13 +46,13 @@ pub enum RecoverError {
 impl fmt::Display for RecoverError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Gap(place) => write!(f, "item {place} of the journal does not follow"),
-            Self::Entry(place, error) => write!(f, "item {place} of the journal: {error}"),
+            Self::Gap(place) => write!(f, "journal record {place} is out of sequence"),
+            Self::Entry(place, error) => write!(f, "journal record {place}: {error}"),
             Self::Chain(place, shard, seq) => write!(
                 f,
-                "item {place} of the journal: entry {seq} of {shard} has another chain hash"
+                "journal record {place}: chain hash mismatch at entry {seq} of {shard}"
             ),
-            Self::NoRun => f.write_str("the checkpoint names no run of the session"),
+            Self::NoRun => f.write_str("the checkpoint does not identify a run of the session"),
         }
     }
 }

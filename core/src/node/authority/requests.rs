@@ -66,7 +66,7 @@ impl Authority {
             }
             MetaOp::Claim { exec, ms, .. } => self.claim(from, exec, ms)?,
             _ => {
-                let words = "only the daemon writes this to the metalog";
+                let words = "only the daemon can write this entry to the metalog";
                 return Err(ErrorMessage::new(ErrorCode::Denied, words));
             }
         };
@@ -90,18 +90,20 @@ impl Authority {
         let meta = self.node.state().meta();
         let party = self.parties.get(&from);
         if party.is_none_or(|party| party.kind != AttachmentKind::Tool) {
-            return denied("only a tool claims what is offered");
+            return denied("only a tool can claim an offered command");
         }
         let is_own = |exec: &Exec| {
             let mut takers = plumb::takers(meta, exec).into_iter();
             exec.is_look || takers.any(|(taker, _)| taker == from)
         };
         if !meta.execs.iter().any(|exec| exec.id == id && is_own(exec)) {
-            return denied("nothing was offered to it under this number, or long ago");
+            return denied(
+                "no command with this id was offered to the tool, or the offer has expired",
+            );
         }
         let claimed = meta.claims.get(&id);
         if claimed.is_some_and(|(_, ms)| *ms != plumb::DECLINED_MS) {
-            return denied("another tool has taken it");
+            return denied("another tool has claimed the command");
         }
         let by = from;
         Ok(MetaOp::Claim { exec: id, by, ms })

@@ -19,16 +19,16 @@ impl Authority {
             return;
         };
         let refusal = if shard.is_pinned() || shard == Shard::Layout {
-            Some((ErrorCode::Denied, "only the daemon makes this shard"))
+            Some((ErrorCode::Denied, "only the daemon can create this shard"))
         } else if self.chief != Some(from) && !self.is_giving_way(from) {
             Some((ErrorCode::NotLeader, "another UI leads; take over first"))
         } else if shard.issuer() != from {
-            Some((ErrorCode::BadOp, "the id is not one of this attachment's"))
+            Some((ErrorCode::BadOp, "the id is outside this client's range"))
         } else if self.node.check_shard_count().is_err() {
-            let words = "the session has as many texts and windows as it may; close some";
+            let words = "the session has reached its limit of buffers and windows; close some";
             Some((ErrorCode::Limit, words))
         } else if self.node.append_meta(MetaOp::ShardNew(shard)).is_err() {
-            Some((ErrorCode::Exists, "the shard exists"))
+            Some((ErrorCode::Exists, "the shard already exists"))
         } else {
             None
         };
@@ -68,10 +68,10 @@ impl Authority {
             } else if is_led {
                 ErrorMessage::new(
                     ErrorCode::Withdrawn,
-                    "ended behind entries that were refused",
+                    "cannot delete the shard because earlier entries were refused",
                 )
             } else {
-                ErrorMessage::new(ErrorCode::NotLeader, "only its leader ends a shard")
+                ErrorMessage::new(ErrorCode::NotLeader, "only a shard's leader can delete it")
             };
             let shards = Vec::from([shard]);
             return out.push(Output::Send(

@@ -277,7 +277,8 @@ impl Client {
             self.tails.push(tail.into_conflict());
         }
         for id in core::mem::take(&mut self.unconfirmed.asked).into_keys() {
-            let words = "the connection was gone for too long; look whether it was done";
+            let words =
+                "the connection was down for too long; check whether the request was carried out";
             let outcome = Err(Refusal::Refused(String::from(words)));
             events.push(ClientEvent::Decided { id, outcome });
         }

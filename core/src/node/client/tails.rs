@@ -92,7 +92,7 @@ impl Tail {
         let Self { name, text, .. } = self;
         if self.is_name && !self.is_conflict {
             return alloc::format!(
-                "{text}, typed as the name of {name}, arrived late and is its name"
+                "the rename of {name} to {text} arrived late and has been applied"
             );
         }
         let place = if self.is_conflict {
@@ -599,7 +599,7 @@ const fn step_of(entry: &Entry) -> Option<GroupId> {
 #[must_use]
 pub fn recovery(directory: &str, name: &str, text: &str) -> Change {
     let place = if name.is_empty() {
-        "a tag or a text without a name"
+        "a tag or an unnamed buffer"
     } else {
         name
     };

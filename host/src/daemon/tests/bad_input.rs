@@ -73,7 +73,7 @@ fn bad_frames_are_refused() {
     test(refused(
         &[6, 0, 0, 0, 1, 0x80, 0xFF, 0xFF, 0xFF, 0xFF],
         true,
-        "no message",
+        "invalid message",
     ));
 }
 

@@ -310,7 +310,7 @@ fn a_command_writes_to_the_error_window_and_can_be_killed() {
             .ask(|request| ClientMessage::Kill { request, process })
             .await;
         assert_eq!(answer, Ok(Answer::Done));
-        tool.until(|tool| errors(tool).ends_with("ended by signal 15\n"))
+        tool.until(|tool| errors(tool).ends_with("killed by signal 15\n"))
             .await;
         let missing = Run {
             directory: "/no/such".into(),

@@ -119,7 +119,7 @@ fn output_may_be_long_but_not_endless() {
         let endless = run(&mut ui, pipe(&daemon, "yes", None)).await.unwrap_err();
         assert_eq!(endless.code, ErrorCode::Limit);
         assert!(endless.message.contains(&YIELD_LEN_MAX.to_string()));
-        ui.until(|ui| errors(ui, &daemon).contains("ended by signal 9"))
+        ui.until(|ui| errors(ui, &daemon).contains("killed by signal 9"))
             .await;
     });
 }

@@ -219,7 +219,7 @@ fn a_ui_that_leaves_waits_until_its_file_is_written() {
     assert!(world.uis[0].app.is_owing());
     assert_eq!(
         world.uis[0].app.owed().unwrap(),
-        "/t/f: apexd has not said that it is written"
+        "/t/f: apexd has not confirmed the save"
     );
     world.update(0, Event::Input(Input::Action(Action::Command("Exit"))));
     assert!(
@@ -320,7 +320,7 @@ fn the_first_key_in_a_text_that_a_tool_leads_takes_it_back() {
     assert!(!world.uis[0].app.leads_text(view), "he was elsewhere");
     world.act(0, "b1 text");
     assert!(
-        world.status(0).ends_with("(repl); a key asks for it"),
+        world.status(0).ends_with("(repl); type to request it"),
         "{}",
         world.status(0)
     );
@@ -377,9 +377,9 @@ fn go_wrong(text: &str) {
     let notices = &world.authority.node().state().meta().notices;
     let texts: Vec<&str> = notices.values().map(|n| n.text.as_str()).collect();
     assert_eq!(texts.len(), 1);
-    assert!(texts[0].ends_with(&format!("what it had is in /state/{}", names[0])));
+    assert!(texts[0].ends_with(&format!("a diagnostic dump is in /state/{}", names[0])));
     assert!(
-        world.status(0).contains("went wrong"),
+        world.status(0).contains("went out of sync"),
         "{}",
         world.status(0)
     );

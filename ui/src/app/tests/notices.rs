@@ -38,7 +38,7 @@ fn the_window_of_notices_goes_on_and_is_made_again_when_it_was_closed() {
     let mut world = World::new(100, 40);
     world.open("/t/f", "|");
     world.act(0, "key F3");
-    assert_eq!(world.status(0), "no tool has said anything, nor has apexd");
+    assert_eq!(world.status(0), "there are no notices");
     world.notify(1, "one");
     world.act(0, "key F3");
     world.notify(3, "two");

@@ -37,7 +37,7 @@ impl commands::Guest for Tool {
     fn list_commands() -> Vec<Command> {
         vec![Command {
             name: "{{Word}}".into(),
-            summary: "lists the most frequent words of a text".into(),
+            summary: "lists the most frequent words in a buffer".into(),
         }]
     }
 
