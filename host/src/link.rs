@@ -558,7 +558,7 @@ mod tests {
             std::fs::create_dir(&paths.runtime_dir).unwrap();
             let other = StdListener::bind(dir.path().join("other")).unwrap();
             let error = Listener::adopt(&paths, other).unwrap_err().to_string();
-            assert!(error.contains("another address"), "{error}");
+            assert!(error.contains("a different address"), "{error}");
             assert!(error.contains("apexd.sock"), "{error}");
             let socket = StdListener::bind(paths.socket()).unwrap();
             let listener = Listener::adopt(&paths, socket).unwrap();

@@ -52,7 +52,7 @@ fn the_place_of_a_daemon_with_a_managers_socket_is_taken_by_the_next_one_of_that
     let mut by_hand = home.program(&program("apexd"), &["--no-tools", "--replace"]);
     let refused = Ended::new(by_hand.output().unwrap());
     assert_eq!(refused.code, Some(1));
-    let words = format!("(process {}) and keeps its socket", old.pid());
+    let words = format!("(process {}) is run by a service manager", old.pid());
     assert!(refused.stderr.contains(&words), "{}", refused.stderr);
     assert!(refused.stderr.contains("systemctl --user restart apexd"));
     let mut next = home.daemon_on(socket);
@@ -69,7 +69,7 @@ fn what_is_handed_over_and_no_listening_socket_is_refused_in_words() {
     let datagrams = UnixDatagram::bind(home.socket()).unwrap();
     let ended = Ended::new(home.daemon_on(datagrams).output().unwrap());
     assert_eq!(ended.code, Some(1));
-    let words = format!("one stream socket that listens at {}", text(&home.socket()));
+    let words = format!("one stream socket listening at {}", text(&home.socket()));
     assert!(ended.stderr.contains(&words), "{}", ended.stderr);
 }
 
@@ -87,7 +87,7 @@ fn a_runtime_directory_that_was_removed_is_made_again_with_all_in_it() {
     let status = home.json(&["status", "--json"]);
     assert_eq!(status["process"], daemon.pid());
     assert_eq!(status["sessions"][0]["label"], "one");
-    wait_logged(&home, "was removed and is back");
+    wait_logged(&home, "was removed and has been recreated");
 }
 
 #[test]

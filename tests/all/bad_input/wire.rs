@@ -47,14 +47,17 @@ fn bytes_that_are_no_protocol_end_their_own_connection_with_a_typed_error() {
     for (bytes, words) in [
         (
             b"GET / HTTP/1.1\r\nHost: x\r\n\r\n".repeat(4000),
-            "does not speak apex",
+            "not using the apex protocol",
         ),
-        (b"hello\n".to_vec(), "does not speak apex"),
+        (b"hello\n".to_vec(), "not using the apex protocol"),
         (other_version.encode(), "protocol 7 to 9"),
         (other_apply.encode(), "apply 99"),
-        (greeted(&[&too_long[..], &[1, 0x80]].concat()), "a frame of"),
-        (greeted(&[0xff; 64]), "a frame of"),
-        (greeted(&[1, 0, 0, 0, 0, 0]), "a frame of"),
+        (
+            greeted(&[&too_long[..], &[1, 0x80]].concat()),
+            "invalid frame of",
+        ),
+        (greeted(&[0xff; 64]), "invalid frame of"),
+        (greeted(&[1, 0, 0, 0, 0, 0]), "invalid frame of"),
         (
             greeted(&[4, 0, 0, 0, 1, 0x80, 0xff, 0xff]),
             "invalid message",
@@ -159,8 +162,8 @@ fn append(leader: &mut Peer, shard: Shard, change: impl FnOnce(&mut Entry)) -> E
 fn an_append_that_may_not_be_is_refused_by_its_reason_and_changes_nothing() {
     for (reason, code, words) in [
         ("stale epoch", ErrorCode::Fenced, "fenced"),
-        ("wrong seq", ErrorCode::WrongSeq, "must follow"),
-        ("other kind", ErrorCode::BadOp, "does not fit"),
+        ("wrong seq", ErrorCode::WrongSeq, "expected entry"),
+        ("other kind", ErrorCode::BadOp, "is not valid for"),
         ("no such place", ErrorCode::BadOp, ""),
     ] {
         let (home, path, mut peer) = session();

@@ -104,7 +104,7 @@ fn on_a_full_disk_typing_goes_on_and_all_of_it_is_kept_once_there_is_room() {
     wait_end(&mut peer, &path, &typed);
     peer.wait(|peer| (told_count(peer, NOT_KEPT) > 0).then_some(()));
     if narrow.disk.is_some() {
-        pty.wait_for("the disk is full, make room");
+        pty.wait_for("the disk is full");
     }
     // What nobody could keep is with the screen when the daemon is killed.
     drop(daemon);

@@ -119,7 +119,7 @@ fn without_a_file_left_who_comes_waits_and_is_served_once_there_is_one() {
         raw.say(&ClientMessage::Ping(7));
     }
     let patience = Patience::new();
-    while !home.log().contains("whoever comes has to wait") {
+    while !home.log().contains("cannot accept new connections") {
         patience.check(|| format!("all are served:\n{}", home.log()));
     }
     for process in commands {
@@ -130,5 +130,9 @@ fn without_a_file_left_who_comes_waits_and_is_served_once_there_is_one() {
         assert_eq!(raw.hear(), Some(ServerMessage::Pong(7)));
     }
     let log = home.log();
-    assert_eq!(log.matches("has to wait").count(), 1, "{log}");
+    assert_eq!(
+        log.matches("cannot accept new connections").count(),
+        1,
+        "{log}"
+    );
 }

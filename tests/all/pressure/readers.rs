@@ -98,7 +98,7 @@ fn a_screen_that_is_stopped_delays_nobody_and_watches_when_it_goes_on() {
     let refused = home.run(&["open", text(&home.file("b.txt", b""))]);
     assert_eq!(refused.code, Some(1), "{}", refused.stderr);
     assert!(
-        refused.stderr.contains("does not answer"),
+        refused.stderr.contains("is not responding"),
         "{}",
         refused.stderr
     );

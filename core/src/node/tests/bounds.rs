@@ -135,7 +135,7 @@ const ROWS: [Row; 10] = [
         "splices",
         limits::SPLICE_COUNT_MAX,
         |node, id, n| append(node, id, edit(vec![Splice::new(Span::at(0), "x"); n])),
-        "262145 changes are more than 262144 in one edit",
+        "too many changes in one edit: 262145 (the limit is 262144)",
     ),
     (
         "annotations",
@@ -212,7 +212,7 @@ fn a_session_has_so_many_shards_and_no_more() {
     }
     let before = node.log.marks();
     let refused = node.new_buffer(BufferKind::File, "/a").unwrap_err();
-    assert_eq!(refused.to_string(), "texts and windows: more than 80000");
+    assert_eq!(refused.to_string(), "buffers and windows: more than 80000");
     assert!(node.log.marks() == before);
     assert_eq!(node.state.shard_count(), limits::SHARD_COUNT_MAX as u64);
 }

@@ -63,7 +63,7 @@ fn bad_frames_are_refused() {
     test(refused(
         &[&oversized[..], &[1, 0x80]].concat(),
         true,
-        "a frame of 8388612 bytes",
+        "invalid frame of 8388612 bytes",
     ));
     test(refused(
         &[2, 0, 0, 0, 0x55, 0x80],
