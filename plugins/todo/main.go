@@ -57,7 +57,7 @@ func start([]wit.Tuple2[string, string]) wit.Result[interest.Interest, failed] {
 }
 
 func listCommands() []command.Command {
-	return []command.Command{{Name: "Todo", Summary: "lists the lines that say TODO, FIXME or XXX"}}
+	return []command.Command{{Name: "Todo", Summary: "lists the lines that contain TODO, FIXME or XXX"}}
 }
 
 func run(string, types.Executed) wit.Result[bool, failed] {

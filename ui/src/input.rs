@@ -412,8 +412,7 @@ or select it. Commands appear in the tag, the line at the top of each window.
 To run another command, press F4, type it, press Esc to select it, then F5.
 
 ";
-const HELP_TAIL: &str = "\
-
+const HELP_TAIL: &str = "
 Mouse: left (B1) selects, middle (B2, or Ctrl-left) executes, right (B3, or
 Alt-left) looks up. While left is held, middle cuts and right pastes. Click
 the box at the left of a tag to enlarge the window, or drag it to move it.

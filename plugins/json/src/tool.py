@@ -60,7 +60,7 @@ class Lifecycle(exports.Lifecycle):
 
 class Commands(exports.Commands):
     def list_commands(self) -> list[Command]:
-        return [Command("Json", "Formats JSON, the selection or all of it; checks a .toml file")]
+        return [Command("Json", "Formats the selection or buffer as JSON; checks a .toml file")]
 
     def run(self, name: str, call: Executed) -> bool:
         info = body_of(call.window)
@@ -152,7 +152,7 @@ def body_of(window: int) -> BufferInfo:
     for info in session.windows():
         if info.id == window and info.body:
             return session.buffer(info.body)
-    raise failure(NOT_FOUND, "execute it in a window that shows a text")
+    raise failure(NOT_FOUND, "run this command in a text window")
 
 
 def read(info: BufferInfo) -> str:

@@ -41,14 +41,14 @@ export const lifecycle = {
 
 export const commands = {
   listCommands() {
-    return [{ name: 'Outline', summary: 'lists the headings of a Markdown text, and follows it' }];
+    return [{ name: 'Outline', summary: 'shows a live outline of a Markdown file' }];
   },
 
   run(_name, { call, window }) {
     const body = windows().find(({ id }) => id === window)?.body;
     const text = buffers().find(({ id, name }) => id === body && MARKDOWN.test(name));
     if (!text) {
-      const message = 'Outline is for windows on Markdown, which are named *.md or *.markdown';
+      const message = 'Outline only works in Markdown files (*.md or *.markdown)';
       throw { code: FAILED, message, retry: false };
     }
     const board = { name: text.name + SUFFIX, text: outline(text), column: 0n };

@@ -1,4 +1,4 @@
-// The command {{Word}} lists the most frequent words of a text in the window +{{name}}.
+// The command {{Word}} lists the most frequent words in a buffer in the window +{{name}}.
 //
 // This file talks with apex. The counting is in package words, which knows nothing of it.
 package main
@@ -48,7 +48,7 @@ func start([]wit.Tuple2[string, string]) wit.Result[interest.Interest, types.Err
 func listCommands() []command.Command {
 	return []command.Command{{
 		Name:    "{{Word}}",
-		Summary: "lists the most frequent words of a text",
+		Summary: "lists the most frequent words in a buffer",
 	}}
 }
 

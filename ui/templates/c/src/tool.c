@@ -1,4 +1,4 @@
-/// The command `{{Word}}` lists the most frequent words of a text in the window `+{{name}}`.
+/// The command `{{Word}}` lists the most frequent words in a buffer in the window `+{{name}}`.
 ///
 /// This file talks with apex, as build/apex.h has it. What apex hands over is freed here, by the
 /// functions whose names end in `_free`.
@@ -94,7 +94,7 @@ void exports_commands_list_commands(exports_commands_list_command_t *commands) {
   commands->len = 1;
   commands->ptr = malloc(sizeof *commands->ptr);
   apex_string_dup(&commands->ptr->name, "{{Word}}");
-  apex_string_dup(&commands->ptr->summary, "lists the most frequent words of a text");
+  apex_string_dup(&commands->ptr->summary, "lists the most frequent words in a buffer");
 }
 
 bool exports_commands_run(apex_string_t *name, types_executed_t *call, bool *is_done,

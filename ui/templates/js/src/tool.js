@@ -1,5 +1,5 @@
 /**
- * The command `{{Word}}` lists the most frequent words of a text in the window `+{{name}}`.
+ * The command `{{Word}}` lists the most frequent words in a buffer in the window `+{{name}}`.
  *
  * This file talks with apex. The counting is in words.js, which knows nothing of it.
  */
@@ -25,7 +25,7 @@ export const lifecycle = {
 
 export const commands = {
   listCommands() {
-    return [{ name: '{{Word}}', summary: 'lists the most frequent words of a text' }];
+    return [{ name: '{{Word}}', summary: 'lists the most frequent words in a buffer' }];
   },
 
   run(_name, { window }) {

@@ -1,4 +1,4 @@
-"""The command `{{Word}}` lists the most frequent words of a text in the window `+{{name}}`.
+"""The command `{{Word}}` lists the most frequent words in a buffer in the window `+{{name}}`.
 
 This file talks with apex. The counting is in `words`, which knows nothing of it.
 """
@@ -30,7 +30,7 @@ class Lifecycle(exports.Lifecycle):
 
 class Commands(exports.Commands):
     def list_commands(self) -> list[Command]:
-        return [Command("{{Word}}", "lists the most frequent words of a text")]
+        return [Command("{{Word}}", "lists the most frequent words in a buffer")]
 
     def run(self, name: str, call: Executed) -> bool:
         words = most_frequent(selected_text(call.window))

@@ -1,4 +1,4 @@
-//! The command `{{Word}}` lists the most frequent words of a text in the window `+{{name}}`.
+//! The command `{{Word}}` lists the most frequent words in a buffer in the window `+{{name}}`.
 //!
 //! This file talks with apex. The counting is in [`words`], which knows nothing of it.
 
