@@ -1,0 +1,66 @@
+#!/bin/sh
+# Runs cargo for the wasm32-wasip2 target: rust.sh FOLDER build|clippy [ARGUMENT...]
+#
+# It prefers the Rust on PATH, and adds the target with rustup if necessary. Where rustup cannot,
+# it uses the distribution's packages. Debian's have no standard library for this target, so cargo
+# builds one from source. APEX_GUESTS=own or APEX_GUESTS=debian allows only one of the two.
+#
+# `apex tool install --bundled` embeds this script and packages.sh. It must need no other file.
+set -eu
+here=$(dirname "$0")
+folder=$1
+action=$2
+shift 2
+target=wasm32-wasip2
+choice=${APEX_GUESTS-}
+
+fail() {
+  echo "$*" >&2
+  exit 1
+}
+
+own_is_ready() {
+  [ "$choice" != debian ] && [ -d "$(rustc --print sysroot)/lib/rustlib/$target/lib" ]
+}
+
+debian_is_ready() {
+  [ "$choice" != own ] || return 1
+  for file in bin/rustc bin/cargo bin/wasm-ld-22 lib/wasm32-wasi/libc.a; do
+    [ -e "/usr/$file" ] || return 1
+  done
+  [ -e "$(/usr/bin/rustc --print sysroot)/lib/rustlib/src/rust/library/std/Cargo.toml" ]
+}
+
+install_target() {
+  if [ "$choice" != debian ] && command -v rustup >/dev/null; then
+    if rustup target add $target && own_is_ready; then return; fi
+    echo "rustup cannot add $target." >&2
+    # Other distributions package the target for their own compiler, which is not the one in use.
+    command -v apt-get >/dev/null || return 1
+  fi
+  [ "$choice" != own ] && sh "$here/packages.sh" --missing rust-wasm &&
+    { own_is_ready || debian_is_ready; }
+}
+
+case $choice in
+'' | own | debian) ;;
+*) fail "APEX_GUESTS is \"$choice\"; set it to own or debian, or unset it." ;;
+esac
+command -v cargo >/dev/null || fail "cargo is not on PATH; install Rust from https://rustup.rs"
+own_is_ready || debian_is_ready || install_target ||
+  fail "Cannot build tools without Rust's $target target. With rustup: rustup target add $target"
+
+unset RUSTFLAGS CARGO_ENCODED_RUSTFLAGS CARGO_BUILD_TARGET CARGO_TARGET_DIR
+if own_is_ready; then exec cargo "$action" --target $target "$@"; fi
+
+PATH=$(rustc --print sysroot)/lib/rustlib/$(rustc --print host-tuple)/bin:$folder/bin:$PATH
+command -v wasm-component-ld >/dev/null || cargo install --locked --root "$folder" wasm-component-ld
+cargo=/usr/bin/cargo
+if [ "$action" = clippy ]; then
+  # `cargo clippy` would find rustup's clippy, which belongs to another compiler.
+  cargo=/usr/bin/cargo-clippy
+  [ -x $cargo ] || sh "$here/packages.sh" --missing rust-web-clippy
+fi
+export CARGO=/usr/bin/cargo RUSTC=/usr/bin/rustc RUSTC_BOOTSTRAP=1
+export RUSTFLAGS=-Lnative=/usr/lib/wasm32-wasi
+exec $cargo "$action" -Z build-std=std,panic_abort --target $target "$@"
