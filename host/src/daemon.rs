@@ -121,7 +121,7 @@ pub async fn run(config: DaemonConfig, listener: Listener, shutdown: impl Future
             }
             Wake::Idle => {
                 if daemon.is_quiet().await {
-                    tracing::info!("nobody is connected and nothing happens: ending");
+                    tracing::info!("idle with no clients: exiting");
                     break;
                 }
             }
@@ -266,7 +266,7 @@ impl Daemon {
         if self.labelled(label).is_none() {
             return Ok(());
         }
-        let words = format!("a session {label} exists already; choose another label");
+        let words = format!("session {label} already exists; choose another label");
         Err(ErrorMessage::new(ErrorCode::Exists, words))
     }
 
@@ -313,7 +313,7 @@ impl Daemon {
     /// Notes what happened to a session.
     fn note(&mut self, op: RegistryOp) {
         if let Err(error) = self.register.append(op) {
-            tracing::error!("the registry lacks what happened to a session: {error}");
+            tracing::error!("cannot update the session registry: {error}");
         }
     }
 
@@ -380,10 +380,10 @@ impl Daemon {
                 ..
             }) => {
                 let count = files.len();
-                let words = format!("failed; {count} texts are rescued");
+                let words = format!("failed; {count} buffers were rescued");
                 tracing::error!(session = label, id = %session, "{words}");
             }
-            Err(_) => tracing::error!(session = label, id = %session, "failed at its end"),
+            Err(_) => tracing::error!(session = label, id = %session, "failed while stopping"),
         }
         // One that fails at once when it comes back would go on so for ever.
         let is_old = since.is_some_and(|since| since.after(FAILED_WAIT_MS) <= self.clock.now());
@@ -428,7 +428,7 @@ impl Daemon {
             Ask::SessionNew(label) => match self.labelled(&label) {
                 Some(_) => Err(ErrorMessage::new(
                     ErrorCode::Exists,
-                    format!("a session {label} exists already; `apex --session {label}` joins it"),
+                    format!("session {label} already exists; `apex --session {label}` joins it"),
                 )),
                 None => self.make(label).map(|_| Answer::Done),
             },
@@ -480,7 +480,7 @@ impl Daemon {
             return asker.reply(request, answer);
         };
         tokio::spawn(async move {
-            let words = format!("the session {label} was ended");
+            let words = format!("session {label} was deleted");
             let reason = ErrorMessage::new(ErrorCode::NotFound, words);
             let (reply, ended) = oneshot::channel();
             let input = SessionInput::End {
@@ -514,7 +514,7 @@ impl Daemon {
         let reason = ErrorMessage::new(
             ErrorCode::Retry,
             format!(
-                "the daemon ended; {} has the sessions, and they come back with the next one",
+                "the daemon stopped; the next one restores the sessions from {}",
                 self.config.paths.sessions().display()
             ),
         );
@@ -544,7 +544,10 @@ impl Daemon {
                     && !files.is_empty()
                 {
                     let count = files.len();
-                    tracing::warn!(session = label, "not kept; {count} texts are rescued");
+                    tracing::warn!(
+                        session = label,
+                        "not journaled; {count} buffers were rescued"
+                    );
                 }
             }
             let (reply, stopped) = oneshot::channel();
@@ -554,7 +557,7 @@ impl Daemon {
             while self.session_tasks.join_next().await.is_some() {}
         };
         if tokio::time::timeout(wait, ending).await.is_err() {
-            tracing::error!("not everything ended within {END_WAIT_MS} ms");
+            tracing::error!("shutdown did not finish within {END_WAIT_MS} ms");
         }
         self.listener.close();
         // Those that never joined wait for nothing any more; those that did are writing last words.
@@ -595,7 +598,7 @@ fn read_kept(config: SessionConfig, path: &Path) -> Result<Option<(String, Start
 const LAST_WORDS_MS: u64 = 500;
 
 fn no_session(name: &str) -> ErrorMessage {
-    let words = format!("no session {name}; apex ls lists them, apex new {name} makes it");
+    let words = format!("no session {name}; apex ls lists them, apex new {name} creates it");
     ErrorMessage::new(ErrorCode::NotFound, words)
 }
 
@@ -606,7 +609,7 @@ fn check_label(label: &str) -> Result<(), ErrorMessage> {
     if is_good {
         return Ok(());
     }
-    let words = "a session's label is a line of text, and not empty";
+    let words = "invalid session label: use one non-empty line of text";
     Err(ErrorMessage::new(ErrorCode::BadOp, words))
 }
 
@@ -678,7 +681,7 @@ async fn ask_tools(tools: ToolHandle, asker: Asker, request: RequestId, ask: Ask
 fn no_tools() -> ErrorMessage {
     ErrorMessage::new(
         ErrorCode::NotFound,
-        "no tools run here; start apexd without --no-tools",
+        "tools are disabled; start apexd without --no-tools",
     )
 }
 

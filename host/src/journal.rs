@@ -158,7 +158,7 @@ impl Keeper {
             None if self.is_over => return std::future::pending().await,
             None => {
                 self.is_over = true;
-                self.last.error = Some("the thread that writes the journal ended".into());
+                self.last.error = Some("the journal thread exited".into());
             }
         }
         while let Ok(newer) = self.progress.try_recv() {

@@ -62,7 +62,7 @@ impl<E: fmt::Display> fmt::Display for JournalError<E> {
             Self::Version(name, version) => {
                 write!(f, "{name} was written by apply version {version}")
             }
-            Self::Nothing => f.write_str("there is no whole checkpoint"),
+            Self::Nothing => f.write_str("there is no complete checkpoint"),
         }
     }
 }

@@ -146,19 +146,19 @@ impl<E: fmt::Display> fmt::Display for ExportError<E> {
         match self {
             Self::Disk(error) => write!(f, "{error}"),
             Self::Foreign => {
-                f.write_str("it is no exported session; `apex export SESSION FILE` writes one")
+                f.write_str("not an exported session; `apex export SESSION FILE` writes one")
             }
             Self::Damaged => f.write_str(
-                "it is damaged or not whole; copy it once more, or export the session again",
+                "the file is damaged or incomplete; copy it again, or export the session again",
             ),
             Self::Format(version) => write!(
                 f,
-                "it is of format version {version}, and this apex reads {FORMAT}; read it with the \
+                "it has format version {version}, and this apex reads {FORMAT}; read it with the \
                  apex that wrote it"
             ),
             Self::Apply(version) => write!(
                 f,
-                "it is of apply version {version}, and this apex has {APPLY_VERSION}; read it with \
+                "it has apply version {version}, and this apex has {APPLY_VERSION}; read it with \
                  the apex that wrote it"
             ),
         }

@@ -85,7 +85,7 @@ impl Daemon {
             Import::Made {
                 asking, session, ..
             } => {
-                let words = "there is no room on the disk for the session, and none was made; make \
+                let words = "cannot write the session to disk, so it was not imported; make \
                              room, then import it again";
                 let error = ErrorMessage::new(ErrorCode::System, words);
                 self.delete(session, asking, Err(error));
@@ -125,7 +125,7 @@ fn read(path: &Path, now: Millis) -> Result<Box<Authority>, ErrorMessage> {
     let metadata = metadata.map_err(|error| told(ErrorCode::System, &error))?;
     let name = path.file_name().and_then(|name| name.to_str());
     let (Some(dir), Some(name), true) = (path.parent(), name, metadata.is_file()) else {
-        return Err(told(ErrorCode::BadOp, &"it is no file"));
+        return Err(told(ErrorCode::BadOp, &"not a file"));
     };
     let exported = Exported::open(Directory::at(dir), name).map_err(|error| match error {
         ExportError::Disk(error) => ErrorMessage::new(ErrorCode::System, error.to_string()),

@@ -250,7 +250,7 @@ impl Session {
             None if self.keeping.is_told => {
                 self.keeping.is_told = false;
                 self.keeping.retry_at = None;
-                let (session, words) = (&self.config.label, "what you type is kept again");
+                let (session, words) = (&self.config.label, "edits are journaled again");
                 tracing::info!(session, "{words}");
                 self.notify(1, words.into());
             }
@@ -270,7 +270,8 @@ impl Session {
 
     fn journal_failed(&mut self, error: &str) {
         self.keeping.retry_at = Some(self.now().after(RETRY_MS));
-        let words = format!("{error}; what you type is not kept meanwhile, and apexd tries again");
+        let words =
+            format!("{error}; edits are not journaled until this is fixed; apexd is retrying");
         if !std::mem::replace(&mut self.keeping.is_told, true) {
             let session = &self.config.label;
             tracing::error!(session, "{words}");

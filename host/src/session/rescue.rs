@@ -44,7 +44,7 @@ pub(super) fn found(rescue_dirs: &[PathBuf], label: &str) -> Vec<String> {
     dirs.sort();
     let words = |dir: &PathBuf| {
         format!(
-            "texts that apexd could not keep when it ended are in {}; remove that once you have \
+            "apexd could not journal some buffers and saved them in {}; delete it once you have \
              what you need",
             dir.display()
         )

@@ -110,8 +110,8 @@ fn a_file_that_is_no_whole_session_makes_none_and_says_what_to_do() {
     home.file("empty", b"");
     home.file("other", b"fn main() {}\n");
     for (name, words) in [
-        ("cut", "copy it once more"),
-        ("empty", "copy it once more"),
+        ("cut", "copy it again"),
+        ("empty", "copy it again"),
         ("other", "`apex export SESSION FILE` writes one"),
         ("missing", "No such file"),
     ] {
@@ -123,7 +123,7 @@ fn a_file_that_is_no_whole_session_makes_none_and_says_what_to_do() {
         }
     }
     let folder = home.run(&["import", "."]);
-    assert!(folder.stderr.contains("it is no file"), "{}", folder.stderr);
+    assert!(folder.stderr.contains("not a file"), "{}", folder.stderr);
     assert_eq!(home.ok(&["ls"]), "");
     assert_eq!(home.ok(&["import", "whole"]), "one\n");
 }

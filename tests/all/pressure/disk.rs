@@ -80,8 +80,8 @@ fn told_count(peer: &Peer, words: &str) -> usize {
     notices.filter(|notice| notice.text.contains(words)).count()
 }
 
-const NOT_KEPT: &str = "what you type is not kept";
-const KEPT_AGAIN: &str = "what you type is kept again";
+const NOT_KEPT: &str = "edits are not journaled";
+const KEPT_AGAIN: &str = "edits are journaled again";
 
 #[test]
 fn on_a_full_disk_typing_goes_on_and_all_of_it_is_kept_once_there_is_room() {

@@ -20,7 +20,7 @@ use crate::spool::Typed;
 use crate::view::Status;
 
 /// What the user is told who asks for something that only the daemon can do.
-pub(super) const NOT_NOW: &str = "offline: this needs apexd; do it again when it is back";
+pub(super) const NOT_NOW: &str = "offline: this needs apexd; try again after reconnecting";
 
 /// Most characters that are shown of what waits for the daemon.
 const TAIL_COUNT: usize = 24;
@@ -43,7 +43,9 @@ impl App {
     /// The connection ended, or another one did not come about.
     pub(super) fn lose(&mut self, why: String) {
         if !self.is_welcome {
-            return self.end(&format!("disconnected before the session was there: {why}"));
+            return self.end(&format!(
+                "disconnected before the session was loaded: {why}"
+            ));
         }
         if matches!(self.contact, Contact::Here) {
             // The last words of a daemon that ends would hide that there is none.
@@ -94,7 +96,7 @@ impl App {
             ErrorCode::NotFound => {
                 let label = &self.node().state().meta().label;
                 let words = format!(
-                    "session {label} is no more: it was ended, or apexd lost it\n`apex` begins \
+                    "session {label} no longer exists: it was deleted or damaged\n`apex` starts \
                      another one"
                 );
                 self.end(&words);
@@ -189,9 +191,7 @@ impl App {
         let end = waiting.char_indices().rev().nth(TAIL_COUNT - 1);
         match &waiting[end.map_or(0, |(at, _)| at)..] {
             "" => Some(format!("offline, trying again: {why}")),
-            tail => Some(format!(
-                "offline; you typed {tail:?}, which waits for apexd"
-            )),
+            tail => Some(format!("offline; you typed {tail:?}, which is queued")),
         }
     }
 
@@ -215,28 +215,28 @@ impl App {
             Pending::Put(buffer, ..) => {
                 let name = name(buffer);
                 let words = format!(
-                    "put again: the connection ended before apexd said that {name} is written"
+                    "Put again: disconnected before apexd confirmed that {name} was written"
                 );
                 (directory_of(name).to_owned(), words)
             }
             Pending::Get(buffer) => {
                 let name = name(buffer);
-                let words = format!("Get again: the connection ended before {name} was read");
+                let words = format!("Get again: disconnected before {name} was read");
                 (directory_of(name).to_owned(), words)
             }
             Pending::Open { directory, .. } => {
-                let words = "open it again: the connection ended before a file was open";
+                let words = "open it again: disconnected before the file was opened";
                 (directory, words.to_owned())
             }
             Pending::Script(number) => {
                 let Some((title, directory)) = self.forget_script(number) else {
                     return;
                 };
-                let words = format!("{title}: the connection ended before the command did");
+                let words = format!("{title}: disconnected before the command finished");
                 (directory, words)
             }
             Pending::Run(directory) | Pending::Print(Printing { directory, .. }) => {
-                let words = "look whether it was done: the connection ended before apexd answered \
+                let words = "check whether it took effect: disconnected before apexd answered \
                              the last command";
                 (directory, words.to_owned())
             }
@@ -260,12 +260,10 @@ impl App {
             let typed = typed.finish();
             if !typed.is_empty() {
                 let name = match node.state().shown_name(id) {
-                    "" => "a tag or a text without a name",
+                    "" => "a tag or an unnamed buffer",
                     name => name,
                 };
-                words.push(format!(
-                    "typed in {name}, and not kept by apexd yet:\n{typed}"
-                ));
+                words.push(format!("typed in {name}, but not yet journaled:\n{typed}"));
             }
         }
         words

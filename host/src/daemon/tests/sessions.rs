@@ -68,7 +68,7 @@ fn sessions_are_made_renamed_and_ended_by_name() {
         loop {
             match party.peer.receive().await {
                 Some(ServerMessage::Error { error, .. }) => {
-                    assert!(error.message.contains("the session c was ended"), "{error}");
+                    assert!(error.message.contains("session c was deleted"), "{error}");
                     break;
                 }
                 Some(_) => {}
@@ -230,7 +230,7 @@ fn who_joins_a_session_that_cannot_be_kept_hears_why() {
         };
         assert_eq!(error.code, ErrorCode::Retry);
         assert!(error.message.contains("sessions"), "{}", error.message);
-        assert!(error.message.contains("tries again"), "{}", error.message);
+        assert!(error.message.contains("retrying"), "{}", error.message);
         drop(daemon.end().await);
     });
 }

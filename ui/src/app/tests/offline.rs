@@ -140,7 +140,7 @@ fn a_put_that_was_under_way_is_never_said_to_be_done() {
     world.press_unheard(0, "Ctrl-S");
     assert!(!world.uis[0].app.flush().is_empty());
     world.cut(0);
-    let words = "put again: the connection ended before apexd said that /t/f is written";
+    let words = "Put again: disconnected before apexd confirmed that /t/f was written";
     assert_eq!(world.status(0), words);
     world.connect(0);
     assert!(world.text_of("/t/+Errors").unwrap().contains(words));
@@ -171,7 +171,7 @@ fn a_daemon_that_refuses_for_now_is_asked_again_and_one_that_refuses_for_good_en
         (ErrorCode::Retry, None),
         (ErrorCode::System, None),
         (ErrorCode::Denied, Some("no")),
-        (ErrorCode::NotFound, Some("session main is no more")),
+        (ErrorCode::NotFound, Some("session main no longer exists")),
     ] {
         let (mut world, _) = on("text|");
         world.cut(0);
@@ -185,7 +185,7 @@ fn a_daemon_that_refuses_for_now_is_asked_again_and_one_that_refuses_for_good_en
         if let Some((end, words)) = end.zip(ui.left.as_ref()) {
             assert!(words.starts_with(end), "{words}");
             assert!(
-                words.ends_with("/t/f, and not kept by apexd yet:\nabc"),
+                words.ends_with("/t/f, but not yet journaled:\nabc"),
                 "{words}"
             );
         }
@@ -201,7 +201,7 @@ fn who_leaves_without_a_connection_does_not_wait_and_hears_what_is_not_kept() {
     let app = &world.uis[0].app;
     assert!(!app.is_owing());
     let owed = app.owed().unwrap();
-    assert_eq!(owed, "typed in /t/f, and not kept by apexd yet:\nabc");
+    assert_eq!(owed, "typed in /t/f, but not yet journaled:\nabc");
     world.act(0, "key Ctrl-Q\nkey Ctrl-Q");
     assert!(world.uis[0].left.is_some());
 }
@@ -211,7 +211,7 @@ fn a_connection_that_ends_before_the_session_was_there_ends_the_screen() {
     let mut world = World::new(80, 24);
     world.enter(80, 24, Takeover::Watch);
     world.update(1, Event::Lost(CLOSED.into()));
-    let words = format!("disconnected before the session was there: {CLOSED}");
+    let words = format!("disconnected before the session was loaded: {CLOSED}");
     assert_eq!(world.uis[1].left, Some(words));
 }
 
@@ -277,7 +277,7 @@ fn what_is_typed_in_a_tag_is_kept_apart_from_what_the_editor_writes_there() {
     assert_eq!(left, [of(" make test"), of("ab")]);
     let owed = app.owed().unwrap();
     assert!(
-        owed.contains("typed in /t/f, and not kept by apexd yet:\n make test"),
+        owed.contains("typed in /t/f, but not yet journaled:\n make test"),
         "{owed}"
     );
 }
@@ -319,7 +319,7 @@ fn what_a_watcher_types_offline_is_seen_kept_and_not_lost() {
     ] {
         world.act(0, script);
         assert_eq!(follow(&world), [("/t/f".to_owned(), expect.to_owned())]);
-        let words = format!("offline; you typed {expect:?}, which waits for apexd");
+        let words = format!("offline; you typed {expect:?}, which is queued");
         assert_eq!(world.status(0), words);
     }
     world.connect(0);
