@@ -35,7 +35,7 @@ pub(super) async fn run(
     is_json: bool,
     output: &mut Output,
 ) -> Result<(), CliError> {
-    let what = "the question for what tools use";
+    let what = "the request for tool statistics";
     let mut asker = Asker::connect(context, Missing::Fail).await?;
     let mut before: Vec<ToolLoad> = Vec::new();
     loop {
