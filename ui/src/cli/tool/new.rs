@@ -1,7 +1,8 @@
 //! `apex tool new`: the project from which a tool begins, in the language of its author.
 //!
 //! The templates stand in `ui/templates`, a folder a language. Names in double braces are filled
-//! in, in the files as in their names; the interface of apex is put beside as `wit/`.
+//! in, in the files as in their names; the interface of apex is put beside as `wit/`. A final
+//! `.in` is dropped from a name; it hides a template from `cargo install --git`.
 
 use std::fs;
 use std::io::Write as _;
@@ -56,7 +57,7 @@ const WIT: &[File] = files!["../wit":
 
 const RUST: &[File] = files!["templates/rust":
     ".gitignore"
-    "Cargo.toml"
+    "Cargo.toml.in"
     "Makefile"
     "README.md"
     "src/lib.rs"
@@ -141,14 +142,14 @@ pub(super) fn make(directory: &Path, language: Language, name: &str) -> Result<P
             .all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-');
     if !is_name {
         return Err(CliError::Usage(format!(
-            "{name:?} is no name for a tool: up to {NAME_LEN_MAX} lower-case letters, digits \
-             and hyphens, a letter first"
+            "{name:?} is not a valid tool name; use up to {NAME_LEN_MAX} lower-case letters, \
+             digits and hyphens, starting with a letter and not ending with a hyphen"
         )));
     }
     let command = word_of(name);
     if is_built_in(&command) {
         return Err(CliError::Usage(format!(
-            "the tool would offer the command {command}, which apex has itself; take another name"
+            "the tool's command {command} is already built into apex; choose another name"
         )));
     }
     let folder = directory.join(name);
@@ -160,7 +161,7 @@ pub(super) fn make(directory: &Path, language: Language, name: &str) -> Result<P
         .iter()
         .map(|(path, text)| (format!("wit/{path}"), (*text).to_owned()));
     let own = language.files().iter();
-    let own = own.map(|(path, text)| (fill(path, name), fill(text, name)));
+    let own = own.map(|(path, text)| (fill(path.trim_end_matches(".in"), name), fill(text, name)));
     for (path, text) in own.chain(wit) {
         let path = folder.join(path);
         let written = (|| {
@@ -216,7 +217,10 @@ mod tests {
     fn every_file_of_a_template_is_in_the_program() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR"));
         let listed = |files: &[File]| files.iter().map(|(path, _)| (*path).to_owned()).collect();
-        assert_eq!(files_in(&root.join("../wit")), listed(WIT));
+        // New tools start from version 1.0 of the interface.
+        let mut wit = files_in(&root.join("../wit"));
+        wit.retain(|path| !path.starts_with("1.1/"));
+        assert_eq!(wit, listed(WIT));
         for language in Language::value_variants() {
             let name = language.to_possible_value().unwrap();
             let folder = root.join("templates").join(name.get_name());
@@ -233,6 +237,7 @@ mod tests {
             let made = make(&place, *language, &name).unwrap();
             let paths = files_in(&made);
             assert!(paths.contains(&format!("{name}.toml")) && paths.contains("wit/types.wit"));
+            assert_eq!(paths.contains("Cargo.toml"), *language == Language::Rust);
             for path in paths {
                 let text = fs::read_to_string(made.join(&path)).unwrap();
                 let left = ["name", "ident", "Word"].map(|word| format!("{{{{{word}}}}}"));
