@@ -23,14 +23,14 @@ use tracing::level_filters::LevelFilter;
 #[global_allocator]
 static ALLOCATOR: MiMalloc = MiMalloc;
 
-/// Keeps apex sessions and serves them; `apex` starts it when none runs.
+/// The daemon that stores and serves apex sessions. `apex` starts it when needed.
 ///
-/// A service manager may hand the socket over, and may wait until it is served, as systemd does it.
+/// It supports systemd's socket activation and readiness notification.
 #[derive(Debug, Parser)]
 #[command(name = "apexd", version)]
 struct Arguments {
-    /// A directory of tools; may be given several times, an earlier one wins. Without it: `plugins`
-    /// beside this program.
+    /// Load tools from DIR instead of the bundled ones. May be repeated; if two directories have
+    /// the same tool, the earlier one wins.
     #[arg(long, value_name = "DIR")]
     plugins: Vec<PathBuf>,
     /// Stay in the foreground (apexd always does; `apex` puts it into the background).
@@ -39,14 +39,14 @@ struct Arguments {
     /// Run no tools.
     #[arg(long)]
     no_tools: bool,
-    /// Take the place of the apexd that runs: it ends, and this one has its sessions.
+    /// Stop the running daemon and take over its sessions.
     #[arg(long)]
     replace: bool,
-    /// End when for this many seconds nobody was connected, no command ran and no tool had anything
-    /// to say. The next apexd has the sessions again.
+    /// Exit after this many seconds without a client, a running command or tool activity. Sessions
+    /// are restored at the next start.
     #[arg(long, value_name = "SECONDS")]
     idle_exit: Option<u64>,
-    /// How much to say on standard error: error, warn, info, debug or trace.
+    /// The log level: error, warn, info, debug or trace. The log goes to standard error.
     #[arg(long, value_name = "LEVEL", env = "APEX_LOG", default_value = "info")]
     log: LevelFilter,
     #[command(subcommand)]
@@ -55,24 +55,24 @@ struct Arguments {
 
 #[derive(Debug, Subcommand)]
 enum Order {
-    /// Runs a filter, a WebAssembly program, in place of the daemon: `|NAME` in apex does this.
+    /// Runs a WebAssembly filter; used by `|NAME` in apex.
     Filter {
-        /// The component or module, with its manifest beside it if it needs rights.
+        /// The component or module, with its manifest beside it if it needs permissions.
         file: PathBuf,
-        /// What the filter is told.
+        /// The filter's arguments.
         #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
         arguments: Vec<OsString>,
     },
-    /// Says what is wrong with a tool: `apex tool check` does this.
+    /// Checks a component against its manifest; used by `apex tool check`.
     Check {
         /// The component, with its manifest beside it.
         file: PathBuf,
     },
-    /// Tells a tool of a recorded session: `apex tool test` does this.
+    /// Replays a recorded session to a tool; used by `apex tool test`.
     Rehearse {
         /// The component, with its manifest beside it.
         file: PathBuf,
-        /// The session, as `apex export` wrote it.
+        /// A session file written by `apex export`.
         session: PathBuf,
     },
 }
@@ -136,7 +136,7 @@ fn run_filter(
     const NOT_RUN: u8 = 126;
     let arguments = arguments.iter().map(|argument| argument.to_str());
     let arguments: Option<Vec<&str>> = arguments.collect();
-    let arguments = arguments.ok_or("WebAssembly takes no argument that is not UTF-8");
+    let arguments = arguments.ok_or("a filter's arguments must be valid UTF-8");
     let ended = paths.map_err(|error| error.to_string()).and_then(|paths| {
         let arguments = arguments.map_err(str::to_owned)?;
         filter::run(&paths, file, &arguments)
@@ -219,7 +219,7 @@ fn serve(
                 _ = terminate.recv() => {}
                 _ = interrupt.recv() => {}
             }
-            tracing::info!("asked to end");
+            tracing::info!("received a signal; shutting down");
         };
         let idle_exit = arguments.idle_exit.map(Duration::from_secs);
         daemon::run(
@@ -256,11 +256,10 @@ fn start_tools(arguments: &Arguments, paths: &Paths) -> ToolHandle {
         return ToolHandle::new().0;
     }
     let mut plugin_dirs = arguments.plugins.clone();
-    if plugin_dirs.is_empty() {
-        let beside = std::env::current_exe()
-            .ok()
-            .and_then(|path| Some(path.parent()?.join("plugins")));
-        plugin_dirs.extend(beside);
+    if plugin_dirs.is_empty()
+        && let Ok(apexd) = std::env::current_exe()
+    {
+        plugin_dirs = bundled_directories(&apexd);
     }
     plugin_dirs.push(paths.plugins());
     ToolHost::start(ToolConfig {
@@ -274,6 +273,21 @@ fn start_tools(arguments: &Arguments, paths: &Paths) -> ToolHandle {
     })
 }
 
+/// Returns where the bundled tools are: in `PREFIX/lib/apex/plugins` for `PREFIX/bin/apexd`, and
+/// in `plugins` next to the program.
+fn bundled_directories(apexd: &Path) -> Vec<PathBuf> {
+    let bin = apexd
+        .parent()
+        .filter(|directory| directory.ends_with("bin"));
+    let installed = bin.map(|bin| bin.with_file_name("lib").join("apex/plugins"));
+    let beside = apexd.with_file_name("plugins");
+    match installed {
+        // A missing directory has to be polled, which would keep an idle daemon waking up.
+        Some(installed) if installed.is_dir() && !beside.is_dir() => vec![installed],
+        installed => installed.into_iter().chain([beside]).collect(),
+    }
+}
+
 /// Tells whoever started the daemon that it serves.
 fn announce(paths: &Paths) -> std::io::Result<()> {
     let mut stdout = std::io::stdout().lock();
@@ -282,9 +296,9 @@ fn announce(paths: &Paths) -> std::io::Result<()> {
     if let Some(manager) = std::env::var_os(systemd::NOTIFY_VARIABLE)
         && let Err(error) = systemd::tell_ready(&manager)
     {
-        tracing::warn!("the service manager did not hear that apexd serves: {error}");
+        tracing::warn!("cannot notify the service manager: {error}");
     }
-    tracing::info!("serves {}", paths.socket().display());
+    tracing::info!("apexd serves clients on {}", paths.socket().display());
     Ok(())
 }
 
@@ -293,7 +307,7 @@ fn announce(paths: &Paths) -> std::io::Result<()> {
 /// a shell started by hand, which stays in the foreground.
 fn leave_terminal() {
     if let Err(error) = rustix::process::setsid() {
-        tracing::debug!("stays in the process session: {error}");
+        tracing::debug!("cannot detach from the terminal: {error}");
     }
 }
 

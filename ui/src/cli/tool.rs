@@ -1,6 +1,7 @@
 //! `apex tool`: what the user decides about one tool.
 
 mod apexd;
+pub(super) mod bundled;
 mod new;
 mod top;
 
@@ -15,7 +16,7 @@ use crate::cli::error::CliError;
 use crate::cli::output::Output;
 use crate::cli::place::absolute;
 
-/// Decides about a tool; `apex tools` lists their names.
+/// Installs, creates and manages tools and their permissions; `apex tools` lists them.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     #[command(subcommand)]
@@ -24,71 +25,76 @@ pub(super) struct Arguments {
 
 #[derive(Debug, clap::Subcommand)]
 enum Order {
-    /// Lists what a tool's manifest asks for, and why.
+    /// Lists the permissions that a tool requests, and why.
     Wants {
         /// The tool.
         name: String,
     },
-    /// Grants what a tool's manifest asks for, to the component as it is now.
+    /// Grants a tool the permissions that it requests.
     Grant(Grant),
-    /// Denies a tool what it asks for and does not have.
+    /// Denies the permissions that a tool requests and does not have yet.
     Deny {
         /// The tool.
         name: String,
     },
-    /// Lists what tools ask for, and what was said to it.
+    /// Lists each tool's requested permissions and whether they are granted.
     Grants,
-    /// Takes a tool's grants back; it stops.
+    /// Revokes a tool's permissions and stops it.
     Revoke {
         /// The tool.
         name: String,
     },
-    /// Starts a tool again, also one that was given up.
+    /// Restarts a tool, even one that has failed repeatedly.
     Reload {
         /// The tool.
         name: String,
     },
-    /// Makes a folder with a small tool that works, from which another one begins.
+    /// Creates a project for a new tool from a working template.
     New {
         /// The language.
         #[arg(long)]
         lang: new::Language,
-        /// Its name, and that of the folder.
+        /// The name of the tool and of its new directory.
         name: String,
     },
-    /// Says what a component is, and what in its manifest does not fit it.
+    /// Describes a component and checks it against its manifest.
     Check {
         /// The component, with its manifest beside it.
         file: PathBuf,
     },
-    /// Tells a tool of a recorded session, and prints what it asks for. Time is virtual, nothing is
-    /// changed, and no program runs.
+    /// Replays a recorded session to a tool and prints the tool's requests.
+    ///
+    /// Time is simulated. No file is changed and no program is run.
     Test {
         /// The component, with its manifest beside it.
         file: PathBuf,
-        /// The session, as `apex export` wrote it.
+        /// A session file written by `apex export`.
         recording: PathBuf,
-        /// Fails when what it asks for is not what this file says.
+        /// Fails if the tool's requests differ from the contents of this file.
         #[arg(long, value_name = "FILE")]
         expect: Option<PathBuf>,
     },
-    /// Copies a tool to the user's own tools, where it stays as it is.
+    /// Installs a copy of a tool for this user, or builds and installs the bundled tools.
     Install {
-        /// A component, or the folder that has it.
-        place: OsString,
+        /// A component, or the directory that contains it.
+        #[arg(required_unless_present = "bundled")]
+        place: Option<OsString>,
+        /// Builds the bundled tools, which `cargo install` omits. Needs Rust but no checkout.
+        #[arg(long, conflicts_with = "place")]
+        bundled: bool,
     },
-    /// Removes a tool that was installed.
+    /// Removes an installed tool.
     Remove {
         /// The tool.
         name: String,
     },
-    /// Shows what the tools use, from second to second.
+    /// Shows each tool's CPU and memory use, updated every second.
     Top {
         /// Prints JSON, once.
         #[arg(long)]
         json: bool,
     },
-    /// Prints the newest lines that a tool logged.
+    /// Prints the end of a tool's log.
     Log {
         /// The tool.
         name: String,
@@ -100,10 +106,10 @@ enum Order {
 struct Grant {
     /// The tool.
     name: Option<String>,
-    /// Grants a tool only what it cannot work without.
+    /// Grants only the permissions that the tool requires, not its optional ones.
     #[arg(long, value_name = "NAME")]
     needed: Option<String>,
-    /// Grants whatever component stands at a path, also after it changed: for tools in the making.
+    /// Trusts the component at this path even after it changes; for developing a tool.
     #[arg(long, value_name = "PATH")]
     dev: Option<OsString>,
 }
@@ -125,19 +131,26 @@ pub(super) async fn run(
             needed: Some(name), ..
         }) => ToolOrder::GrantNeeded(name),
         Order::Grant(Grant { name, .. }) => {
-            ToolOrder::Grant(name.ok_or_else(|| CliError::Usage("grant which tool?".into()))?)
+            ToolOrder::Grant(name.ok_or_else(|| CliError::Usage("name the tool to grant".into()))?)
         }
         Order::Deny { name } => ToolOrder::Deny(name),
         Order::Grants => ToolOrder::Grants,
         Order::Revoke { name } => ToolOrder::Revoke(name),
         Order::Reload { name } => ToolOrder::Reload(name),
         Order::Wants { name } => ToolOrder::Wants(name),
-        Order::Install { place: path } => ToolOrder::Install(place(context, &path)?),
+        Order::Install {
+            place: Some(path), ..
+        } => ToolOrder::Install(place(context, &path)?),
+        Order::Install { .. } if context.route.is_remote() => {
+            let message = "--bundled does not work with --ssh; run it on the other machine";
+            return Err(CliError::Usage(message.into()));
+        }
+        Order::Install { .. } => return bundled::install(output).await,
         Order::Remove { name } => ToolOrder::Remove(name),
         Order::New { lang, name } => {
             let made = new::make(Path::new(&context.directory), lang, &name)?;
             let line = format!(
-                "{} is there; its README.md says how to build it",
+                "created {}; its README.md explains how to build it",
                 made.display()
             );
             return output.line(&line);
@@ -153,7 +166,7 @@ pub(super) async fn run(
     };
     let mut asker = Asker::connect(context, Missing::Start).await?;
     let lines = asker
-        .order("the order", |request| ClientMessage::Tool {
+        .order("the tool command", |request| ClientMessage::Tool {
             request,
             order,
         })
@@ -170,7 +183,7 @@ fn place(context: &Context, path: &OsStr) -> Result<String, CliError> {
 }
 
 async fn log(context: &Context, name: String, output: &mut Output) -> Result<(), CliError> {
-    let what = "the question for a tool's log";
+    let what = "the request for a tool's log";
     let mut asker = Asker::connect(context, Missing::Fail).await?;
     match asker.query(what, None, Query::ToolLog(name)).await? {
         Answer::Lines(lines) => lines.iter().try_for_each(|line| output.line(line)),

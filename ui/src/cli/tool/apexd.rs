@@ -66,7 +66,7 @@ fn difference(expected: &str, found: &str) -> Option<String> {
         if expected != found {
             let shown = |line: Option<&str>| line.unwrap_or("(the end)").to_owned();
             return Some(format!(
-                "{number}: it is not as expected\n  expected {}\n  found    {}",
+                "{number}: the output differs\n  expected {}\n  found    {}",
                 shown(expected),
                 shown(found)
             ));
@@ -83,7 +83,7 @@ mod tests {
         assert_eq!(difference("a\nb\n", "a\nb\n"), None);
         assert_eq!(
             difference("a\nb\n", "a\nc\n").unwrap(),
-            "2: it is not as expected\n  expected b\n  found    c"
+            "2: the output differs\n  expected b\n  found    c"
         );
         assert!(
             difference("a\n", "")
