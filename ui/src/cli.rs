@@ -77,6 +77,8 @@ mod generate;
 
 mod tutor;
 
+mod doctor;
+
 /// The session that is meant when none is named.
 const SESSION_DEFAULT: &str = "main";
 
@@ -144,6 +146,7 @@ enum Command {
     Window(window::Arguments),
     Win(win::Arguments),
     Tutor(tutor::Arguments),
+    Doctor(doctor::Arguments),
     Daemon(daemon::Arguments),
     Proxy(proxy::Arguments),
     Completions(generate::Completions),
@@ -176,7 +179,7 @@ async fn run(arguments: Arguments) -> Result<(), CliError> {
     }
     let is_local = matches!(
         arguments.command,
-        Some(Command::Daemon(_) | Command::Proxy(_) | Command::Tutor(_))
+        Some(Command::Daemon(_) | Command::Doctor(_) | Command::Proxy(_) | Command::Tutor(_))
     );
     if is_local && let Some(destination) = &arguments.ssh {
         return Err(CliError::Usage(format!(
@@ -246,6 +249,7 @@ async fn run_command(
         Command::Window(arguments) => window::run(context, &arguments, output).await,
         Command::Win(arguments) => win::run(context, &arguments, output).await,
         Command::Tutor(_) => tutor::run(context, output).await,
+        Command::Doctor(_) => doctor::run(context, output).await,
         Command::Completions(arguments) => generate::completions(&arguments, output),
         Command::Man(arguments) => generate::manual(&arguments),
     }

@@ -94,6 +94,11 @@ impl Desktop {
         }
     }
 
+    /// Returns the name of the program that copies to the clipboard, if one was found.
+    pub(crate) fn copy_program(&self) -> Option<&'static str> {
+        self.programs?.copy.split(' ').next()
+    }
+
     /// Lets the desktop have a text. Returns whether it has programs for that; one that refuses
     /// the clipboard is told of by [`Self::hear`].
     pub fn take(&self, place: Place, text: &str) -> bool {

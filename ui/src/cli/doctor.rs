@@ -1,0 +1,49 @@
+//! `apex doctor`: checks the installation and its environment, and names a fix for each problem.
+
+mod daemon;
+mod report;
+mod terminal;
+mod tools;
+
+use crate::cli::ask::Context;
+use crate::cli::error::CliError;
+use crate::cli::output::Output;
+use report::Report;
+
+/// Checks the terminal, clipboard, daemon, tools and formatters, and says how to fix problems.
+///
+/// Starts the daemon if it is not running, and changes nothing else. Exits with 1 if it finds an
+/// error. Warnings, such as a missing formatter, do not affect the exit code.
+#[derive(Debug, clap::Args)]
+pub(super) struct Arguments {}
+
+/// Runs the command.
+///
+/// # Errors
+/// A check found an error, or the report cannot be written.
+pub(super) async fn run(context: &Context, output: &mut Output) -> Result<(), CliError> {
+    let mut report = Report::default();
+    report.add("terminal", terminal::check());
+    report.add("clipboard", [terminal::check_clipboard().await]);
+    let path = match daemon::Daemon::query(context).await {
+        Ok(daemon) => {
+            report.add("daemon", [daemon.check()]);
+            report.add("tools", tools::check(&daemon.tools));
+            daemon.search_path()
+        }
+        Err(error) => {
+            report.add("daemon", [daemon::unreachable(&error)]);
+            report.add("tools", [tools::unknown()]);
+            None
+        }
+    };
+    let formatters = tools::check_formatters(&context.directory, path.as_deref());
+    report.add("formatters", formatters);
+    output.text(&report.text())?;
+    output.flush()?;
+    match report.error_count() {
+        0 => Ok(()),
+        1 => Err(CliError::Tool("1 check failed".into())),
+        count => Err(CliError::Tool(format!("{count} checks failed"))),
+    }
+}

@@ -1,0 +1,84 @@
+//! Checks that the daemon responds and is the one that belongs to this installation.
+
+use std::ffi::{OsStr, OsString};
+use std::fs;
+use std::os::unix::ffi::OsStrExt as _;
+use std::os::unix::fs::MetadataExt as _;
+use std::path::Path;
+
+use apex_core::message::{Answer, Query, ToolInfo};
+
+use super::report::Finding;
+use crate::cli::ask::{Asker, Context, Missing};
+use crate::cli::error::CliError;
+use crate::link::start::Launch;
+
+/// How to restart the daemon, and what that costs.
+pub(super) const RESTART: &str =
+    "run `apex daemon stop` and start apex again; buffers are kept, running commands are not";
+
+/// What a running daemon reports about itself.
+pub(super) struct Daemon {
+    process: String,
+    socket: String,
+    pub(super) tools: Vec<ToolInfo>,
+}
+
+impl Daemon {
+    pub(super) async fn query(context: &Context) -> Result<Self, CliError> {
+        let what = "the request for the list of tools";
+        let mut connection = Asker::connect(context, Missing::Start).await?;
+        let mut status = connection.figures().await?;
+        let Answer::Tools(tools) = connection.query(what, None, Query::Tools).await? else {
+            return Err(CliError::Unexpected(what));
+        };
+        Ok(Self {
+            process: status.remove("process").unwrap_or_default(),
+            socket: status.remove("socket").unwrap_or_default(),
+            tools,
+        })
+    }
+
+    pub(super) fn check(&self) -> Finding {
+        let Self {
+            process, socket, ..
+        } = self;
+        let installed = match Launch::of_process() {
+            Ok(launch) => launch.program,
+            Err(error) => {
+                let text = "a daemon is running, but apex cannot find apexd to start another";
+                return Finding::warning(text, error.hint());
+            }
+        };
+        let identity = |path: &Path| fs::metadata(path).ok().map(|file| (file.dev(), file.ino()));
+        let running = identity(Path::new(&format!("/proc/{process}/exe")));
+        if running.is_some() && running != identity(&installed) {
+            let installed = installed.display();
+            let text = format!("process {process} is not running the current {installed}");
+            return Finding::warning(text, RESTART);
+        }
+        Finding::ok(format!("process {process} is listening on {socket}"))
+    }
+
+    /// Returns the daemon's `PATH`, which is the one that tools find programs on.
+    pub(super) fn search_path(&self) -> Option<OsString> {
+        let environment = fs::read(format!("/proc/{}/environ", self.process)).ok()?;
+        let mut variables = environment.split(|byte| *byte == 0);
+        let path = variables.find_map(|variable| variable.strip_prefix(b"PATH="));
+        Some(OsStr::from_bytes(path.unwrap_or_default()).into())
+    }
+}
+
+/// Reports a daemon that cannot be started or does not respond.
+pub(super) fn unreachable(error: &CliError) -> Finding {
+    let causes = std::iter::successors(Some(error as &dyn std::error::Error), |error| {
+        error.source()
+    });
+    let causes: Vec<String> = causes.map(ToString::to_string).collect();
+    let fix = match error {
+        CliError::Link(error) => error.hint(),
+        _ => None,
+    };
+    let fix = fix.unwrap_or_else(|| "look for the cause in `apex daemon logs`".into());
+    Finding::error(causes.join(": "), fix)
+}
