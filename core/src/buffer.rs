@@ -209,6 +209,13 @@ impl Buffer {
         self.history.redo_standing(group)
     }
 
+    /// Returns all settings of the buffer, sorted by key.
+    pub fn settings(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.settings
+            .iter()
+            .map(|(key, value)| (key.as_str(), value.as_str()))
+    }
+
     /// Returns a setting of the buffer.
     #[must_use]
     pub fn setting(&self, key: &str) -> Option<&str> {

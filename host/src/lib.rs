@@ -16,7 +16,13 @@ pub mod config;
 
 mod lock;
 
+mod private_file;
+
 pub mod files;
+
+mod project;
+
+mod trust;
 
 pub mod process;
 

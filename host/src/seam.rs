@@ -518,6 +518,8 @@ impl ConnectionIds {
 pub struct ToolHandle {
     sender: mpsc::UnboundedSender<ToolHostMessage>,
     grants: watch::Sender<Grants>,
+    /// Notifies running tools that the trust of a project changed.
+    pub(crate) trust_changes: watch::Sender<()>,
 }
 
 /// What tools ask for, by their names, and what the user said; none until the tool host has looked
@@ -530,7 +532,15 @@ impl ToolHandle {
     pub fn new() -> (Self, mpsc::UnboundedReceiver<ToolHostMessage>) {
         let (sender, receiver) = mpsc::unbounded_channel();
         let grants = watch::Sender::new(None);
-        (Self { sender, grants }, receiver)
+        let trust_changes = watch::Sender::new(());
+        (
+            Self {
+                sender,
+                grants,
+                trust_changes,
+            },
+            receiver,
+        )
     }
 
     /// Sends one message.

@@ -18,6 +18,10 @@ pub mod programs;
 
 pub mod manifest;
 
+pub mod prompt;
+
+mod bundled;
+
 pub mod grants;
 
 mod system;
@@ -45,6 +49,8 @@ mod children;
 mod files;
 
 pub mod guest;
+
+mod trust_gate;
 
 mod imports;
 

@@ -4,6 +4,10 @@
 //! change. The daemon answers each request with an ordinary [`super::ServerMessage::Reply`].
 //! Variants are encoded by index: add new ones at the end only.
 
+pub mod trust;
+
+use alloc::string::String;
+
 use serde::{Deserialize, Serialize};
 
 use super::{ClientMessage, ErrorCode, ErrorMessage};
@@ -18,6 +22,17 @@ pub const BUILD_SUFFIX: &str = "+ext";
 pub enum Request {
     /// A request from a newer client that this build cannot decode. It is always refused.
     Unknown,
+    /// Lists the trusted and denied projects, one per line. Needs no session.
+    ListTrust,
+    /// Changes the trust of a project. The answer names its root. Needs no session.
+    SetTrust {
+        /// The change.
+        action: trust::Action,
+        /// The absolute path of a directory in the project.
+        directory: String,
+        /// Whether the user named the directory, which is required for the home directory and `/`.
+        is_explicit: bool,
+    },
 }
 
 /// One frame from a client.

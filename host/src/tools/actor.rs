@@ -9,6 +9,7 @@
 mod commands;
 mod desk;
 mod looks;
+mod mail;
 mod pace;
 mod renewal;
 
@@ -27,6 +28,7 @@ use tokio::time::{Instant, sleep, sleep_until};
 
 use self::desk::Desk;
 use self::looks::Look;
+pub(super) use self::mail::{Mail, Registry};
 use self::pace::Pace;
 use self::renewal::Wear;
 use super::bindings::{Entry, wit::types::Error};
@@ -49,8 +51,8 @@ use super::replica::{Backlog, Batch, Next};
 use super::restarts::{Restarts, Verdict, WINDOW};
 use super::starting::Start;
 use super::status::{Doing, Status};
-use crate::lock::lock;
 use crate::seam::{SessionGone, SessionLink};
+use crate::trust::TrustStore;
 
 /// What an actor is made of.
 pub(super) struct Part {
@@ -60,6 +62,8 @@ pub(super) struct Part {
     pub(super) loaded: Arc<Loaded>,
     /// What it may do.
     pub(super) rights: Rights,
+    /// The trust decisions; `None` in a replay.
+    pub(super) trust: Option<TrustStore>,
     /// Its log.
     pub(super) log: Arc<ToolLog>,
     /// The session.
@@ -95,42 +99,6 @@ impl Part {
         tracing::info!(tool, attachment, %id, "is {}", doing.word());
         self.status.say(doing, note);
     }
-}
-
-/// Which mailbox the answers for a connection go to.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Registry(
-    Arc<std::sync::Mutex<BTreeMap<ConnectionId, mpsc::UnboundedSender<Vec<Mail>>>>>,
-);
-
-impl Registry {
-    /// Passes mail on, in order; mail for nobody is dropped.
-    pub(super) fn post(&self, mails: Vec<(ConnectionId, Vec<Mail>)>) {
-        let mailboxes = lock(&self.0);
-        for (connection, mails) in mails {
-            if let Some(mailbox) = mailboxes.get(&connection) {
-                // An actor that has ended reads nothing any more.
-                drop(mailbox.send(mails));
-            }
-        }
-    }
-
-    fn add(&self, connection: ConnectionId, mailbox: mpsc::UnboundedSender<Vec<Mail>>) {
-        lock(&self.0).insert(connection, mailbox);
-    }
-
-    fn remove(&self, connection: ConnectionId) {
-        lock(&self.0).remove(&connection);
-    }
-}
-
-/// What comes from the daemon for one connection.
-#[derive(Debug)]
-pub(super) enum Mail {
-    /// A message.
-    Message(ServerMessage),
-    /// The daemon closed the connection, for this reason.
-    Closed(String),
 }
 
 /// Why an actor ends.
@@ -174,6 +142,7 @@ enum Wake {
     Timer(u64),
     Child(u64, Deed),
     Files,
+    Trust,
 }
 
 struct Actor {
@@ -245,7 +214,7 @@ pub(super) async fn run(part: Part) -> Option<Vec<u8>> {
 impl Actor {
     /// Attaches to the session.
     async fn join(part: Part) -> Result<Self, End> {
-        part.say(Doing::Starting, "joins the session");
+        part.say(Doing::Starting, "joining the session");
         let connection = part.link.connect().await?;
         let (sender, mut mailbox) = mpsc::unbounded_channel();
         part.registry.add(connection, sender);
@@ -281,6 +250,7 @@ impl Actor {
             rights: part.rights.clone(),
             log: Arc::clone(&part.log),
             counters: Arc::default(),
+            trust: part.trust.clone(),
         };
         let (seen, cursor) = part.backlog.start().await;
         let restarts = Restarts::new(part.restart_wait_ms);
@@ -289,8 +259,8 @@ impl Actor {
             part,
             connection,
             mailbox,
+            desk: Desk::new(&identity),
             identity,
-            desk: Desk::default(),
             pace: Pace::new(Instant::now()),
             mails,
             seen,
@@ -363,9 +333,16 @@ impl Actor {
                     self.carry_out(&mut life).await?;
                 }
                 Wake::Files => self.tell_files(&mut life).await?,
+                Wake::Trust => {
+                    let requests = &mut life.instance.guest().wishes;
+                    let answers = self.desk.trust.review(&self.identity, requests);
+                    self.carry_out(&mut life).await?;
+                    self.apply(&mut life, answers).await?;
+                }
                 Wake::Child(id, deed) => {
                     if matches!(deed, Deed::Exited { .. }) {
                         life.instance.guest().inputs.remove(&id);
+                        self.desk.trust.exited(id);
                     }
                     self.enter(&mut life);
                     life.instance.child(id, &deed).await?;
@@ -390,6 +367,7 @@ impl Actor {
         tokio::select! {
             biased;
             _ = self.part.leave.wait_for(|leave| *leave) => Wake::Leave,
+            () = self.desk.trust.changed() => Wake::Trust,
             mails = self.mailbox.recv() => Wake::Mail(mails),
             () = self.part.backlog.wait() => Wake::Entries,
             tag = fires => Wake::Timer(tag),
@@ -446,7 +424,7 @@ impl Actor {
         let mut instance = Instance::new(&self.part.loaded, guest, busy_ns).await?;
         let refused = |error: &Error| {
             End::Failed(format!(
-                "its start failed: {}; a new file, a grant or `apex tool reload {}` starts it",
+                "failed to start: {}; retry with `apex tool reload {}`",
                 visible(&error.message, 500),
                 self.part.name
             ))
@@ -577,7 +555,7 @@ impl Actor {
             let message = visible(&error.message, 500);
             self.part
                 .log
-                .push_host(&format!("it could not take a batch: {message}"));
+                .push_host(&format!("failed to process events: {message}"));
             self.desk.tell_user(&self.identity, &message);
         }
         self.carry_out(life).await
@@ -588,7 +566,7 @@ impl Actor {
             return;
         };
         let note = format!(
-            "skipped entries {} to {}, on which it ended twice",
+            "skipped entries {} to {}, on which it crashed twice",
             batch.upto.saturating_sub(batch.count() as u64) + 1,
             batch.upto
         );
@@ -654,7 +632,7 @@ impl Actor {
                 self.part.log.push_host(&words);
             }
             Mail::Message(ServerMessage::Error { error, .. }) => {
-                let words = format!("the session says: {error}");
+                let words = format!("session error: {error}");
                 self.part.log.push_host(&words);
             }
             Mail::Message(_) | Mail::Closed(_) => {}
@@ -683,7 +661,7 @@ impl Actor {
         let wishes = life.instance.take_wishes();
         let patterns = self
             .desk
-            .take(wishes, &self.identity, (&mut life.timers, &life.children));
+            .take(wishes, &self.identity, &mut life.timers, &life.children);
         if let Some(patterns) = patterns {
             let came = life.membership.change(patterns, &self.seen);
             if let Some(entry) = reset(came.into_iter(), &self.seen) {
@@ -704,7 +682,7 @@ impl Actor {
         if let Some(until) = self.pace.take(proposals.count(), Instant::now()) {
             if !std::mem::replace(&mut self.pace.has_waited, true) {
                 let most = limits::PROPOSALS_PER_SECOND;
-                let words = format!("it makes more than {most} proposals a second, and waits");
+                let words = format!("throttled for making more than {most} proposals a second");
                 self.part.log.push_host(&words);
             }
             tokio::select! {
@@ -725,25 +703,25 @@ impl Actor {
         }
         let Verdict::Wait { nth, wait } = self.restarts.next(Instant::now()) else {
             return Err(End::Failed(format!(
-                "{stop}; given up after {most} restarts within {} s: a new file, a grant or \
-                 `apex tool reload {}` starts it again",
+                "{stop}; disabled after {most} restarts within {} s; retry with `apex tool \
+                 reload {}`",
                 WINDOW.as_secs(),
                 self.part.name
             )));
         };
         self.part.log.push_host(&stop.to_string());
         let batch = match &self.suspect {
-            Some(suspect) if suspect.is_retold => " behind the entries on which it ended twice",
+            Some(suspect) if suspect.is_retold => " after the entries on which it crashed twice",
             Some(_) => " with the same entries once more",
             None => "",
         };
         let next = format!(
-            "starts again{batch} in {} s (restart {nth} of {most} within {} s)",
+            "restarting{batch} in {} s (restart {nth} of {most} within {} s)",
             wait.as_secs(),
             WINDOW.as_secs()
         );
         self.part.say(Doing::Restarting, format!("{stop}; {next}"));
-        self.history = format!("{stop}; it was started again{batch} (restart {nth} of {most})");
+        self.history = format!("{stop}; restarted{batch} (restart {nth} of {most})");
         self.part.status.restarts.fetch_add(1, Ordering::Relaxed);
         self.rest(wait).await
     }

@@ -6,7 +6,8 @@ use wasmtime::component::{ComponentType, Lower};
 
 mod generated {
     wasmtime::component::bindgen!({
-        path: "../wit",
+        // wasmtime matches compatible versions, so these bindings also serve 1.0 components.
+        path: "../wit/1.1",
         world: "full-tool",
         // No import waits for anything: what takes time leaves when the call has returned.
         exports: { default: async },

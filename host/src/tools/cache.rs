@@ -15,8 +15,8 @@ use std::path::{Path, PathBuf};
 use wasmtime::component::Component;
 use wasmtime::{Engine, Module};
 
-use super::grants::replace_private;
 use super::limits;
+use crate::private_file::replace_private;
 
 /// Bytes of the MAC and of its key.
 const MAC_LEN: usize = 32;

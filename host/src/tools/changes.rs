@@ -40,7 +40,7 @@ impl Drafter<'_> {
         if changes.is_empty() || changes.len() > most {
             return Err(error(
                 code::LIMIT,
-                format!("a proposal has 1 to {most} changes"),
+                format!("a proposal must have 1 to {most} changes"),
             ));
         }
         let mut drafted = Vec::with_capacity(changes.len());
@@ -52,7 +52,7 @@ impl Drafter<'_> {
                 let most = limits::PROPOSAL_LEN_MAX;
                 return Err(error(
                     code::LIMIT,
-                    format!("a proposal has at most {most} bytes"),
+                    format!("a proposal may have at most {most} bytes"),
                 ));
             }
             drafted.push(change);
@@ -111,7 +111,7 @@ impl Drafter<'_> {
             }
             Wish::Other((kind, _)) => Err(error(
                 code::UNSUPPORTED,
-                format!("this apex knows no change of the kind {kind:?}"),
+                format!("unsupported kind of change {kind:?}"),
             )),
         }
     }
@@ -204,7 +204,7 @@ impl Drafter<'_> {
             let most = limits::PROPOSAL_LEN_MAX;
             return Err(error(
                 code::LIMIT,
-                format!("a replace has at most {most} bytes"),
+                format!("a replacement may have at most {most} bytes"),
             ));
         }
         let old = self
@@ -226,7 +226,7 @@ impl Drafter<'_> {
         if wish.annotations.len() > most {
             return Err(error(
                 code::LIMIT,
-                format!("a layer has at most {most} annotations"),
+                format!("a layer may have at most {most} annotations"),
             ));
         }
         let spans = wish
@@ -261,14 +261,14 @@ impl Drafter<'_> {
         if !path.starts_with('/') {
             return Err(error(
                 code::OUT_OF_RANGE,
-                "a file is opened by its absolute path",
+                "the path to open must be absolute",
             ));
         }
         // The path as it is checked is the path as it is opened.
         if path.split('/').any(|part| part == "..") {
             return Err(error(
                 code::OUT_OF_RANGE,
-                "a path to open has no `..` in it",
+                "the path to open must not contain `..`",
             ));
         }
         self.check(Cap::Open, path)?;
@@ -316,7 +316,7 @@ pub(super) fn check_name(what: &str, name: &str) -> Result<(), types::Error> {
     }
     Err(error(
         code::LIMIT,
-        format!("{what} is one line of 1 to {most} bytes"),
+        format!("{what} must be one line of 1 to {most} bytes"),
     ))
 }
 
@@ -411,7 +411,7 @@ pub(super) fn decided(
         if let Some(why) = &item.refusal {
             let deed = changes.get(i).copied().unwrap_or("a deed");
             let why = refusal(why);
-            let message = format!("{deed}: {}; the edits stand", why.message);
+            let message = format!("{deed}: {}; the edits were applied", why.message);
             return Err(types::Error { message, ..why });
         }
     }

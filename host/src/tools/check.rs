@@ -7,10 +7,11 @@ use wasmtime::component::types::ComponentItem;
 
 use super::loader::Loader;
 use super::manifest::{Cap, Manifest};
+use super::prompt;
 use super::watch as files;
 
 /// Which rights each function of the interface needs: one of them is enough.
-const NEEDS: [(&str, &str, &[Cap]); 15] = [
+const NEEDS: [(&str, &str, &[Cap]); 18] = [
     ("session", "buffers", &[Cap::Follow]),
     ("session", "buffer", &[Cap::Follow]),
     ("session", "read", &[Cap::Follow]),
@@ -28,6 +29,9 @@ const NEEDS: [(&str, &str, &[Cap]); 15] = [
     ),
     ("desk", "notify", &[Cap::Notify]),
     ("process", "start", &[Cap::Run]),
+    ("project", "buffer-settings", &[Cap::Follow]),
+    ("project", "config-files", &[Cap::Run]),
+    ("project", "require-trust", &[Cap::Run]),
     ("terminal", "read", &[Cap::Follow]),
     ("terminal", "send", &[Cap::Type]),
 ];
@@ -40,7 +44,8 @@ pub fn check(cache_dir: &Path, component: &Path) -> Result<Vec<String>, String> 
     let told = |why: &dyn std::fmt::Display| format!("{}: {why}", component.display());
     let contents = files::read(component).map_err(|why| told(&why))?;
     let text = contents.manifest.map_err(|why| told(&why))?;
-    let manifest = Manifest::parse(&text).map_err(|why| told(&format!("its manifest: {why}")))?;
+    let manifest =
+        Manifest::parse(&text).map_err(|why| told(&format!("invalid manifest: {why}")))?;
     let loader = Loader::new(cache_dir).map_err(|why| told(&why))?;
     let loaded = loader.load(&contents.bytes, &contents.sha256, manifest);
     let loaded = loaded.map_err(|why| told(&why))?;
@@ -50,7 +55,7 @@ pub fn check(cache_dir: &Path, component: &Path) -> Result<Vec<String>, String> 
         "{} {}: {}",
         manifest.id, manifest.version, manifest.summary
     )];
-    lines.extend(manifest.wants.iter().map(|want| format!("  {want}")));
+    lines.extend(manifest.wants.iter().map(prompt::item));
     lines.extend(manifest.clamped.iter().cloned());
     let is_follower = loaded.exports.apply.is_some();
     lines.extend(compare(&manifest.wants_caps(), &calls, is_follower));
@@ -89,7 +94,7 @@ fn compare(wants: &[Cap], calls: &[(String, String)], is_follower: bool) -> Vec<
         if !caps.iter().any(|cap| wants.contains(cap)) {
             let names: Vec<&str> = caps.iter().map(|cap| cap.name()).collect();
             lines.push(format!(
-                "it calls {interface}.{function}, which fails without the right {}; add a [[want]]",
+                "it calls {interface}.{function}, which requires the permission {}; add a [[want]]",
                 names.join(" or ")
             ));
         }
@@ -100,7 +105,7 @@ fn compare(wants: &[Cap], calls: &[(String, String)], is_follower: bool) -> Vec<
         if known.contains(want) && !used.contains(want) {
             let name = want.name();
             lines.push(format!(
-                "it asks for the right {name} and calls nothing that needs it"
+                "it requests {name} but calls nothing that needs it"
             ));
         }
     }
@@ -125,10 +130,10 @@ mod tests {
         assert_eq!(
             lines,
             [
-                "it calls proposals.propose, which fails without the right shard.propose or \
+                "it calls proposals.propose, which requires the permission shard.propose or \
                  file.put or file.get or file.open; add a [[want]]",
-                "it calls desk.notify, which fails without the right notify; add a [[want]]",
-                "it asks for the right process.run and calls nothing that needs it",
+                "it calls desk.notify, which requires the permission notify; add a [[want]]",
+                "it requests process.run but calls nothing that needs it",
             ]
         );
     }

@@ -18,6 +18,7 @@ use tokio::sync::{Notify, mpsc};
 
 use super::limits;
 use super::programs::{Program, is_passed_on};
+use crate::files::path_of;
 use crate::lock::lock;
 use crate::process::Group;
 
@@ -203,7 +204,7 @@ fn spawn(program: &Program) -> io::Result<(Child, Group, [pipe::Receiver; 2])> {
     let passed_on = std::env::vars_os().filter(|(name, _)| name.to_str().is_some_and(is_passed_on));
     let mut command = Command::new(file);
     command
-        .args(&program.words[1..])
+        .args(program.words[1..].iter().map(|word| path_of(word)))
         .current_dir(&program.directory)
         .env_clear()
         .envs(passed_on)
@@ -219,7 +220,7 @@ fn spawn(program: &Program) -> io::Result<(Child, Group, [pipe::Receiver; 2])> {
         .stderr(Stdio::piped())
         .process_group(0);
     let mut child = command.spawn()?;
-    let gone = || io::Error::other("it ended at once");
+    let gone = || io::Error::other("it exited immediately");
     let group = Group::of(&child).ok_or_else(gone)?;
     let stdout = child.stdout.take().ok_or_else(gone)?.into_owned_fd()?;
     let stderr = child.stderr.take().ok_or_else(gone)?.into_owned_fd()?;

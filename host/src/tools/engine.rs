@@ -183,8 +183,8 @@ impl Meter {
         if len > self.len_max {
             if self.refused == 0 {
                 self.log.push_host(&format!(
-                    "memory refused: {growth} bytes more than the {} it has would pass its cap of \
-                     {} MiB; `memory-mib` under [limits] in its manifest asks for more",
+                    "memory refused: adding {growth} bytes to {} would exceed the limit of {} \
+                     MiB; raise `memory-mib` under [limits] in the manifest",
                     self.len,
                     self.len_max >> 20
                 ));

@@ -21,6 +21,7 @@ use super::grants::{Grants, Rights};
 use super::limits;
 use super::manifest::Manifest;
 use super::programs;
+use super::prompt;
 use super::watch;
 use crate::config::Paths;
 
@@ -124,7 +125,7 @@ pub fn usage(name: &str) -> String {
     let path = std::env::var_os("PATH").unwrap_or_default();
     if let Some(other) = programs::find(name, &path) {
         let other = other.display();
-        return format!("{other} comes first: give it another name");
+        return format!("{other} comes first in PATH; rename the filter");
     }
     let is_plain = |c: char| c.is_alphanumeric() || "._+-".contains(c);
     let word = match name.chars().all(is_plain) {
@@ -146,10 +147,10 @@ fn quoted(path: &Path) -> String {
 pub fn run(paths: &Paths, file: &Path, arguments: &[&str]) -> Result<i32, String> {
     let contents = watch::read(file)?;
     if !is_filter(&contents.bytes) {
-        return Err("it is no program: it exports neither wasi:cli/run nor _start".into());
+        return Err("not a filter: it exports neither wasi:cli/run nor _start".into());
     }
     let manifest = match &contents.manifest {
-        Ok(text) => Some(Manifest::parse(text).map_err(|why| format!("its manifest: {why}"))?),
+        Ok(text) => Some(Manifest::parse(text).map_err(|why| format!("invalid manifest: {why}"))?),
         Err(_) if !file.with_extension("toml").exists() => None,
         Err(why) => return Err(why.clone()),
     };
@@ -167,7 +168,10 @@ pub fn run(paths: &Paths, file: &Path, arguments: &[&str]) -> Result<i32, String
             rights.change(manifest, standing);
             rights.admit(&mut wasi, true)?;
         } else if manifest.wants.iter().any(|want| !want.is_optional) {
-            let wants = manifest.wants.iter().map(|want| format!("\n  {want}"));
+            let wants = manifest
+                .wants
+                .iter()
+                .map(|want| format!("\n{}", prompt::item(want)));
             let wants: String = wants.collect();
             return Err(format!(
                 "`apex tool grant {name}` lets it run; it asks for{wants}"
@@ -233,7 +237,7 @@ mod tests {
             "runs as |to-upper, <to-upper and >to-upper"
         );
         assert!(usage("a b").starts_with("runs as |'a b', "));
-        assert!(usage("sh").ends_with("/sh comes first: give it another name"));
+        assert!(usage("sh").ends_with("/sh comes first in PATH; rename the filter"));
     }
 
     #[test]

@@ -2,20 +2,22 @@
 //!
 //! A grant belongs to an id, the sha256 of the component's bytes and the sha256 of what was asked
 //! for: a replaced file inherits nothing. A development grant belongs to a path instead, so that a
-//! tool may be rebuilt without asking again.
+//! tool may be rebuilt without asking again. A new version of a bundled tool inherits the latest
+//! answer for its id, unless it requests more.
 
 use std::fmt;
 use std::fs;
-use std::io::{self, Write as _};
-use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
 use serde::{Deserialize, Serialize};
 
+use super::bundled;
 use super::manifest::{Cap, Manifest, Want};
 use super::programs::Program;
 use crate::lock::lock;
+use crate::private_file::replace_private;
 
 /// Longest grants file that is read, in bytes.
 const FILE_LEN_MAX: u64 = 4 << 20;
@@ -136,8 +138,8 @@ impl fmt::Display for GrantsError {
             Self::Io { path, source } => write!(f, "{}: {source}", path.display()),
             Self::Toml { path, message } => write!(
                 f,
-                "{} is no file of grants ({message}); mend it or move it away, and nothing counts \
-                 as granted until then",
+                "invalid grants file {}: {message}; all grants are disabled until you fix or \
+                 remove it",
                 path.display()
             ),
         }
@@ -187,6 +189,13 @@ impl Grants {
         let is_dev = self.file.devs.iter().any(|dev| is_same(&dev.path, path));
         let is_this = |grant: &&Grant| grant.sha256 == sha256 && grant.wants == wants;
         let answer = of_id().find(is_this).map(|grant| grant.extent);
+        let answer = answer.or_else(|| {
+            let latest = of_id().next_back().filter(|_| !is_dev)?;
+            let is_partial = matches!(latest.extent, Extent::Needed | Extent::Least);
+            let inherits = bundled::is_bundled(manifest, sha256)
+                && bundled::asks_no_more(manifest, &latest.wants, is_partial);
+            inherits.then_some(latest.extent)
+        });
         if is_dev && answer.is_none_or(|extent| extent == Extent::None) {
             Standing::GrantedDev
         } else if let Some(extent) = answer {
@@ -272,7 +281,7 @@ fn read(path: &Path) -> Result<File, GrantsError> {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(File::default()),
         Err(error) => return Err(io(error)),
         Ok(metadata) if metadata.len() > FILE_LEN_MAX => {
-            return Err(io(io::Error::other("longer than any file of grants")));
+            return Err(io(io::Error::other("the grants file is larger than 4 MiB")));
         }
         Ok(_) => {}
     }
@@ -295,35 +304,6 @@ fn write(path: &Path, file: &File) -> Result<(), GrantsError> {
     })?;
     let head = "# What the user granted to tools. Written by apex; see `apex tool grant`.\n\n";
     replace_private(path, &[head.as_bytes(), text.as_bytes()]).map_err(io)
-}
-
-/// Replaces a file by these bytes with mode 0600, whole or not at all; makes its directory.
-pub(super) fn replace_private(path: &Path, pieces: &[&[u8]]) -> io::Result<()> {
-    let dir = path
-        .parent()
-        .ok_or_else(|| io::Error::other("the path has no directory"))?;
-    fs::DirBuilder::new()
-        .recursive(true)
-        .mode(0o700)
-        .create(dir)?;
-    let temp = dir.join(format!(".apex-{}", uuid::Uuid::new_v4()));
-    let written = (|| {
-        let mut options = fs::OpenOptions::new();
-        let mut file = options
-            .write(true)
-            .create_new(true)
-            .mode(0o600)
-            .open(&temp)?;
-        pieces.iter().try_for_each(|piece| file.write_all(piece))?;
-        file.sync_all()?;
-        fs::rename(&temp, path)?;
-        fs::File::open(dir)?.sync_all()
-    })();
-    if written.is_err() {
-        // The first error is the one to tell.
-        drop(fs::remove_file(&temp));
-    }
-    written
 }
 
 /// The rights of a running tool: looked at by each import, changed while it runs.
@@ -436,6 +416,15 @@ impl Rights {
         self.check_by(Cap::Run, &subject, |want| want.covers_run(program))
     }
 
+    /// Checks the permission to run a program, and returns whether the manifest marks it as running
+    /// project code. A marked permission takes precedence over an unmarked one.
+    pub(super) fn needs_trust(&self, program: &Program) -> Result<bool, Denial> {
+        let is_marked = |want: &Want| want.covers_project_run(program);
+        let is_covered = |want: &Want| is_marked(want) || want.covers_run(program);
+        self.check_by(Cap::Run, &program.to_string(), is_covered)?;
+        Ok(self.granted(Cap::Run).iter().any(is_marked))
+    }
+
     fn check_by(
         &self,
         cap: Cap,
@@ -451,7 +440,7 @@ impl Rights {
         else {
             return Err(Denial {
                 is_pending: false,
-                why: "the user has taken the grant back".to_owned(),
+                why: "the user revoked the grant".to_owned(),
             });
         };
         if granted.iter().any(&is_covered) {
@@ -464,11 +453,11 @@ impl Rights {
         let cap = cap.name();
         let is_pending = open.iter().any(&is_covered);
         let why = if is_pending {
-            format!("the user has not answered yet whether it has the right {cap}{on}")
+            format!("the user has not yet granted the permission {cap}{on}")
         } else if denied.iter().any(is_covered) {
-            format!("the user has denied the right {cap}{on}")
+            format!("the user denied the permission {cap}{on}")
         } else {
-            format!("the manifest asks for no right {cap}{on}")
+            format!("the manifest does not request {cap}{on}")
         };
         Err(Denial { is_pending, why })
     }
@@ -612,7 +601,7 @@ mod tests {
             held.check(Cap::Propose, "buffer:/a/x")
                 .unwrap_err()
                 .why
-                .contains("taken")
+                .contains("revoked")
         );
     }
 }

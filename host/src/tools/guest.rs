@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -22,6 +23,7 @@ use super::follow::Patterns;
 use super::grants::Rights;
 use super::log::{Printed, ToolLog};
 use super::programs::Program;
+use crate::trust::TrustStore;
 
 /// What a tool asked for in a call.
 #[derive(Debug)]
@@ -93,6 +95,15 @@ pub(super) enum Wish {
         program: Program,
         /// What it reads.
         input: Arc<Input>,
+        /// The project that must stay trusted while it runs.
+        trusted_root: Option<PathBuf>,
+    },
+    /// Asks the user whether to trust a project.
+    AskTrust {
+        /// The project root.
+        root: PathBuf,
+        /// The program that would run its code.
+        program: String,
     },
     /// Ends a program.
     Kill(u64),
@@ -152,6 +163,8 @@ pub(super) struct Identity {
     pub(super) log: Arc<ToolLog>,
     /// Its numbers.
     pub(super) counters: Arc<Counters>,
+    /// The trust decisions; `None` in a replay.
+    pub(super) trust: Option<TrustStore>,
 }
 
 /// What is kept of one instance in its store.

@@ -1,6 +1,7 @@
 //! What tools may call: the imports of `wit/`, each checked against the live rights.
 
 mod process;
+mod project;
 
 use std::sync::Arc;
 
@@ -24,7 +25,7 @@ use super::limits;
 use super::log::visible;
 use super::manifest::Cap;
 
-/// Names of what this apex can do beyond version 1.0.0 of the interface: nothing yet.
+/// Names of what this apex can do beyond version 1.0.0 of the interface. Drafts are not listed.
 const FEATURES: [&str; 0] = [];
 
 impl Guest {
@@ -94,7 +95,7 @@ impl Guest {
         if self.wishes.iter().filter(|wish| wish.is_end()).count() < most {
             self.wishes.push(wish);
         } else {
-            let words = format!("more than {most} things were ended in one call: {wish:?}");
+            let words = format!("more than {most} cancellations in one call: {wish:?}");
             self.identity.log.push_host(&visible(&words, 200));
         }
     }
@@ -273,7 +274,7 @@ impl wit::session::Host for Guest {
         let most = usize::try_from(most).unwrap_or(usize::MAX);
         if most > limits::FIND_COUNT_MAX {
             let message = format!(
-                "more than {} matches are asked for at once",
+                "more than {} matches requested at once",
                 limits::FIND_COUNT_MAX
             );
             return Err(error(code::LIMIT, message));
@@ -484,7 +485,7 @@ impl wit::desk::Host for Guest {
     fn set(&mut self, key: String, value: String) -> Result<(), Error> {
         let own = format!("tool.{}.", self.identity.tool);
         if !key.starts_with(&own) {
-            let message = format!("a tool sets only its own settings, {own}…");
+            let message = format!("a tool may only change its own settings, {own}…");
             return Err(error(code::NOT_GRANTED, message));
         }
         check_name("a setting's key", &key)?;
@@ -517,7 +518,7 @@ impl wit::desk::Host for Guest {
         if own + self.wishes.iter().filter(is_rule).count() >= most {
             return Err(error(
                 code::LIMIT,
-                format!("a tool has at most {most} rules"),
+                format!("a tool may have at most {most} rules"),
             ));
         }
         self.check_request()?;
@@ -597,7 +598,7 @@ impl wit::terminal::Host for Guest {
     fn send(&mut self, id: u64, bytes: Vec<u8>) -> Result<(), Error> {
         let term = self.terminal(Cap::Type, id)?;
         if !term.is_running() {
-            return Err(error(code::NOT_FOUND, "its program has ended"));
+            return Err(error(code::NOT_FOUND, "the terminal's program has exited"));
         }
         if bytes.len() > limits::CHILD_PIECE_LEN_MAX {
             let most = limits::CHILD_PIECE_LEN_MAX;

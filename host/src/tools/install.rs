@@ -12,9 +12,9 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 
-use super::grants::replace_private;
 use super::manifest::Manifest;
 use super::watch;
+use crate::private_file::replace_private;
 
 /// The file that names what was installed, in the directory of the tools.
 const LOCK: &str = "plugins.lock";
@@ -83,8 +83,8 @@ impl fmt::Display for InstallError {
             Self::NoTool { path, why } => write!(f, "{}: {why}", path.display()),
             Self::Unknown { name, dir } => write!(
                 f,
-                "{name} was not installed by `apex tool install`; a tool that was put into {} by \
-                 hand is removed by hand",
+                "{name} was not installed by `apex tool install`; if you copied it into {}, \
+                 delete it there",
                 dir.display()
             ),
             Self::Io { path, source } => write!(f, "{}: {source}", path.display()),
@@ -115,9 +115,7 @@ impl Installed {
         let lock = match fs::read_to_string(&path) {
             Ok(text) => toml::from_str(&text).map_err(|error| {
                 let message = error.message();
-                no_lock(format!(
-                    "it lists no tools ({message}); mend it or move it away"
-                ))
+                no_lock(format!("invalid lock file: {message}; fix or remove it"))
             })?,
             Err(error) if error.kind() == io::ErrorKind::NotFound => Lock::default(),
             Err(error) => return Err(no_lock(error.to_string())),
@@ -140,20 +138,20 @@ impl Installed {
         let name = from.file_stem().and_then(|name| name.to_str());
         let name = name.ok_or_else(|| no_tool("its name is not UTF-8".into()))?;
         if from.parent() == Some(&self.dir) {
-            return Err(no_tool("it lies where tools are installed to".into()));
+            return Err(no_tool("it is already in the plugin directory".into()));
         }
         let contents = watch::read(&from).map_err(no_tool)?;
         let is_filter = super::filter::is_filter(&contents.bytes);
         let manifest = match &contents.manifest {
             Ok(text) => {
                 let manifest = Manifest::parse(text);
-                Some(manifest.map_err(|error| no_tool(format!("its manifest: {error}")))?)
+                Some(manifest.map_err(|error| no_tool(format!("invalid manifest: {error}")))?)
             }
             Err(_) if is_filter && !from.with_extension("toml").exists() => None,
             Err(why) => return Err(no_tool(why.clone())),
         };
         if !contents.bytes.starts_with(b"\0asm") {
-            return Err(no_tool("it is no WebAssembly".into()));
+            return Err(no_tool("not a WebAssembly file".into()));
         }
         let pin = Pin {
             name: name.to_owned(),
@@ -192,7 +190,7 @@ impl Installed {
         let name = component
             .file_name()
             .filter(|_| component.extension().is_some_and(|ending| ending == "wasm"))
-            .ok_or_else(|| no_tool("a component is a file NAME.wasm"))?;
+            .ok_or_else(|| no_tool("the file name must end in .wasm"))?;
         if !component.is_file() {
             return Err(no_tool("there is no such file; build it first"));
         }
@@ -270,7 +268,9 @@ fn component_in(place: &Path) -> Result<PathBuf, InstallError> {
     match (found.next(), found.next()) {
         (Some(path), None) => Ok(path),
         (None, _) => Err(no_tool("it has no component NAME.wasm; build it first")),
-        (Some(_), Some(_)) => Err(no_tool("it has several components; name the one")),
+        (Some(_), Some(_)) => Err(no_tool(
+            "it has several components; specify which one to install",
+        )),
     }
 }
 
@@ -312,7 +312,7 @@ mod tests {
         fs::write(from.join("x.wasm"), b"\0asm 1").unwrap();
         assert!(why(install().unwrap_err()).contains("it has no manifest"));
         fs::write(from.join("x.toml"), "id = 7").unwrap();
-        assert!(why(install().unwrap_err()).contains("its manifest: "));
+        assert!(why(install().unwrap_err()).contains("invalid manifest: "));
         assert!(!dir.exists(), "nothing is copied of what is no tool");
         fs::write(from.join("x.toml"), MANIFEST).unwrap();
         let (first, manifest) = install().unwrap();

@@ -98,8 +98,8 @@ impl fmt::Display for Stop {
             Self::WallTime { ms } => write!(f, "a call had not returned after {ms} ms"),
             Self::Memory { mib } => write!(
                 f,
-                "it ended itself when it got no more than {mib} MiB of memory (memory-mib in the \
-                 manifest's [limits])"
+                "it aborted at its limit of {mib} MiB of memory (memory-mib in the manifest's \
+                 [limits])"
             ),
             Self::Trap(why) => write!(f, "it trapped: {why}"),
         }

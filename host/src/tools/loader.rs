@@ -101,7 +101,7 @@ impl fmt::Display for LoadError {
                 "it is a core WebAssembly module, not a component; build it for wasm32-wasip2, or \
                  wrap it with `wasm-tools component new`",
             ),
-            Self::NotWasm => f.write_str("it is no WebAssembly component"),
+            Self::NotWasm => f.write_str("not a WebAssembly component"),
             Self::Compile(error) => write!(f, "it does not compile: {error:#}"),
             Self::Link(error) => write!(
                 f,
@@ -110,13 +110,13 @@ impl fmt::Display for LoadError {
             ),
             Self::NoLifecycle => write!(
                 f,
-                "it exports no {INTERFACE}/lifecycle@{INTERFACE_VERSION}, which every tool does; \
-                 see wit/lifecycle.wit"
+                "it exports no {INTERFACE}/lifecycle@{INTERFACE_VERSION}, which is required; see \
+                 wit/lifecycle.wit"
             ),
             Self::Export(name, error) => {
                 write!(
                     f,
-                    "its export {INTERFACE}/{name} is not as wit/ has it: {error:#}"
+                    "its export {INTERFACE}/{name} does not match wit/: {error:#}"
                 )
             }
             Self::Engine(why) => write!(f, "this machine cannot run WebAssembly: {why}"),
@@ -254,8 +254,8 @@ mod tests {
 
     #[test]
     fn what_is_no_component_is_refused_with_what_to_do() {
-        assert!(refusal(b"").contains("no WebAssembly component"));
-        assert!(refusal(b"#!/bin/sh\n").contains("no WebAssembly component"));
+        assert!(refusal(b"").contains("not a WebAssembly component"));
+        assert!(refusal(b"#!/bin/sh\n").contains("not a WebAssembly component"));
         assert!(refusal(b"\0asm\x01\0\0\0").contains("wasm32-wasip2"));
         assert!(refusal(b"\0asm\x0d\0\x01\0").contains("lifecycle"));
         assert!(refusal(b"\0asm\x0d\0\x01\0\x07\x90").contains("does not compile"));

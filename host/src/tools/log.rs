@@ -61,7 +61,7 @@ impl ToolLog {
         ring.in_call = 0;
         if dropped > 0 {
             ring.push(&format!(
-                "apex: {dropped} more lines of one call were dropped; the most is {}",
+                "apex: {dropped} more lines of one call were dropped; the limit is {}",
                 limits::LOG_PER_CALL_MAX
             ));
         }

@@ -40,7 +40,7 @@ pub struct Want {
     /// On what: `buffer:GLOB` for most, a path glob for `file.open`, a command line for
     /// `process.run`, a name for `env`, a host and a port for `net.connect`, empty for `notify`.
     pub scope: String,
-    /// Where programs run: a glob of directories; empty for other rights.
+    /// Where programs run: a glob of directories or `trusted-project`; empty for other rights.
     pub directory: String,
     /// Why, for the user.
     pub reason: String,
@@ -95,6 +95,9 @@ const CAPS: [(Cap, &str, Scope); 12] = [
 
 /// The directory in which a filter runs.
 pub const HERE: &str = ".";
+
+/// The `directory` of a program that runs project code, and so starts only in trusted projects.
+pub(super) const TRUSTED_PROJECT: &str = "trusted-project";
 
 /// What the scope of a right may be.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -166,6 +169,13 @@ impl Want {
     pub fn covers_run(&self, program: &Program) -> bool {
         self.cap == Cap::Run && program.is_covered(&self.scope, &self.directory)
     }
+
+    /// Returns whether this permission covers running a program if its project is trusted.
+    pub(super) fn covers_project_run(&self, program: &Program) -> bool {
+        self.cap == Cap::Run
+            && self.directory == TRUSTED_PROJECT
+            && program.is_covered(&self.scope, "*")
+    }
 }
 
 /// Why a manifest is not taken.
@@ -202,11 +212,11 @@ impl fmt::Display for ManifestError {
             Self::Toml(error) => f.write_str(error),
             Self::Id(id) => write!(
                 f,
-                "id {id:?} is no reverse domain name: use lower-case letters, digits and `-`, \
+                "id {id:?} is not a reverse domain name: use lower-case letters, digits and `-`, \
                  with at least one dot, such as \"org.example.sort\""
             ),
             Self::UnknownCap(cap) => {
-                write!(f, "there is no right {cap:?}; those that exist are ")?;
+                write!(f, "unknown permission {cap:?}; use one of ")?;
                 for (i, (_, name, _)) in CAPS.iter().enumerate() {
                     write!(f, "{}{name}", if i == 0 { "" } else { ", " })?;
                 }
@@ -217,11 +227,11 @@ impl fmt::Display for ManifestError {
                 scope,
                 expected,
             } => {
-                write!(f, "scope {scope:?} does not fit {cap}: use {expected}")
+                write!(f, "scope {scope:?} is not valid for {cap}: use {expected}")
             }
             Self::Directory => f.write_str(
-                "process.run, and no other right, says where: use directory = \"/home/*\", a glob \
-                 of absolute paths, or \"*\"",
+                "`directory` is required for process.run and not allowed elsewhere: use a glob \
+                 of absolute paths such as \"/home/*\", \"*\", or \"trusted-project\"",
             ),
             Self::Text(what) => write!(
                 f,
@@ -387,7 +397,7 @@ fn want(file: FileWant) -> Result<Want, ManifestError> {
         Scope::Terminal => (file.scope.starts_with("term:"), "\"term:GLOB\""),
         Scope::None => (file.scope.is_empty(), "no scope"),
     };
-    let is_place = file.directory.starts_with(['/', '*']);
+    let is_place = file.directory.starts_with(['/', '*']) || file.directory == TRUSTED_PROJECT;
     if is_place != (cap == Cap::Run) || (!is_place && !file.directory.is_empty()) {
         return Err(ManifestError::Directory);
     }
@@ -423,7 +433,7 @@ fn clamp(
         Some(0) => Err(ManifestError::Zero(key)),
         Some(asked) if asked > ceiling => {
             clamped.push(format!(
-                "{key} = {asked} is more than apex gives; it is {ceiling} here"
+                "{key} = {asked} exceeds the maximum; using {ceiling}"
             ));
             Ok(ceiling)
         }
@@ -528,7 +538,10 @@ mod tests {
             ("file.open", "/etc/*", "/etc"),
         ] {
             let error = error(&want(cap, scope, directory));
-            assert!(error.contains("says where"), "{cap} {directory}: {error}");
+            assert!(
+                error.contains("is required for"),
+                "{cap} {directory}: {error}"
+            );
         }
         let parse = |directory| {
             let want = want("process.run", "sort ...", directory);

@@ -4,14 +4,18 @@ use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
 use super::follow::glob;
+use crate::files::{name_of, path_of};
 
 /// What a scope must be.
-pub const EXPECTED: &str = "the words of a command line such as \"rustfmt --edition * ...\", each \
-                            a glob, `...` for any words behind; in front of them, NAME=GLOB for \
-                            what may be set in the environment";
+pub const EXPECTED: &str = "a command line such as \"rustfmt --edition * ...\"; each word is a \
+                            glob, `...` allows further arguments, and a leading NAME=GLOB allows \
+                            an environment variable";
 
 /// The last word of a pattern that leaves all further words free.
 const REST: &str = "...";
+
+/// Where package managers install a project's programs.
+const PROJECT_BINS: [&str; 2] = ["node_modules/.bin", ".venv/bin"];
 
 /// A command line as a manifest asks for it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -56,14 +60,19 @@ impl<'a> Pattern<'a> {
     fn covers(&self, program: &Program) -> bool {
         let (words, known) = (&program.words, &self.words);
         let is_long = words.len() == known.len() || (self.is_open && words.len() > known.len());
-        let mut pairs = known.iter().zip(words);
+        let options_end = known.iter().position(|pattern| *pattern == "--");
+        let matches = |index: usize| {
+            let (pattern, word) = (known[index], &words[index]);
+            // Otherwise a file named `--plugin=x.js` would pass where the user allowed a file name.
+            let is_option =
+                word.starts_with('-') && word != "-" && options_end.is_none_or(|end| index < end);
+            glob(pattern, word) && (!is_option || pattern.starts_with('-'))
+        };
         let is_set = |(name, value): &(String, String)| {
             let mut known = self.environment.iter();
             known.any(|(of, pattern)| of == name && glob(pattern, value))
         };
-        is_long
-            && pairs.all(|(pattern, word)| glob(pattern, word))
-            && program.environment.iter().all(is_set)
+        is_long && (0..known.len()).all(matches) && program.environment.iter().all(is_set)
     }
 }
 
@@ -77,8 +86,7 @@ impl Program {
     /// Returns whether a right to these command lines in these directories, a glob, covers it.
     #[must_use]
     pub fn is_covered(&self, scope: &str, directories: &str) -> bool {
-        let directory = self.directory.to_str();
-        let is_there = directory.is_some_and(|directory| glob(directories, directory));
+        let is_there = glob(directories, &name_of(&self.directory));
         is_there && Pattern::parse(scope).is_some_and(|pattern| pattern.covers(self))
     }
 
@@ -88,10 +96,30 @@ impl Program {
     pub fn file(&self, path: &OsStr) -> Option<PathBuf> {
         let name = self.words.first()?;
         if name.contains('/') {
-            let file = PathBuf::from(name);
+            let file = path_of(name);
             return is_program(&file).then_some(file);
         }
         find(name, path)
+    }
+
+    /// Substitutes the project's own copy of the program, if there is one between its directory and
+    /// `root`. The result may only be started if the project is trusted.
+    pub(super) fn prefer_project_copy(&mut self, root: &Path) {
+        let Some(name) = self.words.first_mut() else {
+            return;
+        };
+        let copy = if name.contains('/') {
+            Some(self.directory.join(path_of(name)))
+        } else {
+            self.directory
+                .ancestors()
+                .take_while(|directory| directory.starts_with(root))
+                .flat_map(|directory| PROJECT_BINS.map(|bin| directory.join(bin).join(&*name)))
+                .find(|file| is_program(file))
+        };
+        if let Some(copy) = copy {
+            *name = name_of(&copy);
+        }
     }
 }
 
@@ -161,6 +189,11 @@ mod tests {
             ),
             ("git log ...", "git log --oneline -3", "git push"),
             ("git log ...", "git log", "git"),
+            ("sort *", "sort ./-ox", "sort -ox"),
+            ("sort *", "sort -", "sort --"),
+            ("sort ?*.txt", "sort a.txt", "sort -oa.txt"),
+            ("sort -k* *", "sort -k2 a", "sort -k2 --help"),
+            ("sort * -- *", "sort a -- -b", "sort -a -- b"),
             ("A=b* sort", "A=bc sort", "A=c sort"),
             ("A=b* sort", "sort", "PATH=/x sort"),
         ] {

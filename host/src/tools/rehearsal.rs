@@ -49,7 +49,7 @@ const STRANGER: AttachmentId = AttachmentId::new(1 << 40);
 pub fn rehearse(cache_dir: &Path, component: &Path, session: &Path) -> Result<String, String> {
     let contents = files::read(component)?;
     let mut manifest = Manifest::parse(&contents.manifest?)
-        .map_err(|error| format!("{}: its manifest: {error}", component.display()))?;
+        .map_err(|error| format!("{}: invalid manifest: {error}", component.display()))?;
     // What runs depends on the machine.
     manifest.wants.retain(|want| want.cap != Cap::Run);
     let loader = Loader::new(cache_dir).map_err(|error| error.to_string())?;
@@ -70,6 +70,7 @@ pub fn rehearse(cache_dir: &Path, component: &Path, session: &Path) -> Result<St
         registry: Registry::default(),
         restart_wait_ms: RESTART_WAIT_MS,
         inherited: None,
+        trust: None,
         trial_end: None,
         start: None,
         is_rehearsal: true,
@@ -129,7 +130,7 @@ impl Stage {
         let failed = |error: &dyn std::fmt::Display| format!("{}: {error}", session.display());
         let dir = session.parent().unwrap_or(Path::new("."));
         let name = session.file_name().and_then(|name| name.to_str());
-        let name = name.ok_or_else(|| failed(&"it is no file"))?;
+        let name = name.ok_or_else(|| failed(&"not a file"))?;
         let exported = Exported::open(Directory::at(dir), name).map_err(|error| failed(&error))?;
         let mut part = Some(part);
         let (mut number, mut count) = (Some(0), 0);

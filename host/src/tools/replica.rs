@@ -58,10 +58,7 @@ impl fmt::Display for ReplicaError {
         match self {
             Self::Apply(shard, seq, error) => write!(f, "entry {seq} of {shard}: {error}"),
             Self::Chain(shard, seq) => {
-                write!(
-                    f,
-                    "entry {seq} of {shard}: its chain hash is another one here"
-                )
+                write!(f, "entry {seq} of {shard}: chain hash mismatch")
             }
         }
     }

@@ -17,6 +17,7 @@ use super::grants::{Extent, Rights, Standing};
 use super::loader::Loaded;
 use super::log::ToolLog;
 use super::manifest::{Manifest, Want, digest};
+use super::prompt;
 use super::replica::Backlog;
 use super::status::{Doing, Status};
 use super::watch::Contents;
@@ -111,7 +112,8 @@ impl Offer {
     pub(super) fn of(contents: &Result<Contents, String>) -> Result<Self, String> {
         let contents = contents.as_ref().map_err(Clone::clone)?;
         let text = contents.manifest.clone()?;
-        let manifest = Manifest::parse(&text).map_err(|error| format!("its manifest: {error}"))?;
+        let manifest =
+            Manifest::parse(&text).map_err(|error| format!("invalid manifest: {error}"))?;
         Ok(Self {
             sha256: contents.sha256.clone(),
             text,
@@ -283,7 +285,7 @@ impl Slot {
         let wants = offer.manifest.wants.iter();
         let is_asked =
             |want: &&Want| want.is_optional || self.standing != Standing::Answered(Extent::Needed);
-        let wants = wants.filter(is_asked).map(ToString::to_string);
+        let wants = wants.filter(is_asked).map(prompt::describe);
         let grant = Grant {
             sha256: digest(&offer.sha256),
             wants: wants.collect(),
@@ -307,7 +309,7 @@ impl Slot {
             None => match &self.file {
                 FileState::Invalid { why, .. } => (
                     "invalid",
-                    format!("{why}; it is looked at again when the file changes"),
+                    format!("{why}; it is checked again when the file changes"),
                 ),
                 FileState::Filter { offer, .. }
                     if offer.is_none() || self.standing.is_granted() =>
@@ -316,18 +318,15 @@ impl Slot {
                 }
                 _ if self.standing == Standing::Answered(Extent::None) => {
                     let name = &self.name;
-                    (
-                        "denied",
-                        format!("`apex tool grant {name}` lets it run after all"),
-                    )
+                    ("denied", format!("`apex tool grant {name}` lets it run"))
                 }
                 _ if !self.standing.is_granted() => ("waiting", self.ask()),
                 FileState::Compiling(_) => ("compiling", "starts when it is compiled".to_owned()),
                 FileState::Held(..) => {
                     let name = &self.name;
                     let note = format!(
-                        "apexd ended twice while it was starting; \
-                         `apex tool reload {name}` tries again"
+                        "apexd crashed twice while starting this tool; `apex tool reload {name}` \
+                         tries again"
                     );
                     ("held", note)
                 }
@@ -342,25 +341,28 @@ impl Slot {
     fn file_note(&self, running: &Running) -> String {
         match &self.file {
             FileState::Invalid { why, .. } => {
-                format!("its file has changed and is not taken: {why}; the version before goes on")
+                format!(
+                    "its file has changed and cannot be loaded: {why}; the previous version \
+                     keeps running"
+                )
             }
             FileState::Compiling(offer) | FileState::Ready(offer, _)
                 if !offer.is_same(&running.offer) && !self.standing.is_granted() =>
             {
                 format!(
-                    "its file has changed; the version before goes on; {}",
+                    "its file has changed; the previous version keeps running; {}",
                     self.ask()
                 )
             }
             FileState::Compiling(_) => "its file has changed and is being compiled".to_owned(),
             FileState::Withdrawn { why, .. } => format!(
-                "its new version ended at once ({why}), so the one before goes on; `apex tool \
-                 reload {}` tries the new one again",
+                "the new version failed at startup ({why}), so the previous one keeps running; \
+                 `apex tool reload {}` tries the new one again",
                 self.name
             ),
             FileState::Ready(..) if self.standing == Standing::GrantedDev => {
                 format!(
-                    "granted for development: whatever lies at {}",
+                    "granted for development: any component at {}",
                     self.path.display()
                 )
             }
@@ -371,7 +373,7 @@ impl Slot {
     /// Returns what the tool asks for and how to grant it.
     fn ask(&self) -> String {
         let why = match self.standing {
-            Standing::Changed => "what was granted before were other bytes or other rights; ",
+            Standing::Changed => "the tool or its permissions changed since the grant; ",
             Standing::Answered(_) | Standing::GrantedDev | Standing::Unknown => "",
         };
         let wants = self
@@ -382,7 +384,7 @@ impl Slot {
         caps.dedup();
         let name = &self.name;
         let wants = if caps.is_empty() {
-            "it asks for no right".to_owned()
+            "it requests no permissions".to_owned()
         } else {
             let caps = caps.join(", ");
             format!("it asks for {caps}, and `apex tool wants {name}` says why")

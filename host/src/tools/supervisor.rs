@@ -34,6 +34,7 @@ use crate::seam::{
     Grants, SessionLink, SessionOpened, SessionRecords, SessionSnapshot, ToolConfig, ToolHandle,
     ToolHostMessage,
 };
+use crate::trust::TrustStore;
 
 /// Threads that run guests: a busy one leaves another.
 const WORKER_COUNT: usize = 2;
@@ -58,11 +59,12 @@ impl ToolHost {
     pub fn start(config: ToolConfig) -> ToolHandle {
         let (handle, messages) = ToolHandle::new();
         let grants = handle.grants().clone();
+        let trust = TrustStore::beside(&config.grants_path, handle.trust_changes.clone());
         tokio::spawn(async move {
             // Nobody waits for its threads. Without them the receiver is dropped, which is how an
             // ended host looks.
             if let Ok(Ok(workers)) = tokio::task::spawn_blocking(Workers::start).await {
-                supervise(config, messages, (workers, grants)).await;
+                supervise(config, messages, workers, grants, trust).await;
             }
         });
         handle
@@ -189,6 +191,7 @@ struct Supervisor {
     starts: Starts,
     /// Where sessions read what tools ask for.
     grants: watch::Sender<Grants>,
+    trust: TrustStore,
     /// Asks for a look at the directories.
     asked: watch::Sender<u64>,
     /// Questions that wait for that look, and until when at most.
@@ -199,7 +202,9 @@ struct Supervisor {
 async fn supervise(
     config: ToolConfig,
     mut messages: mpsc::UnboundedReceiver<ToolHostMessage>,
-    (workers, grants): (Workers, watch::Sender<Grants>),
+    workers: Workers,
+    grants: watch::Sender<Grants>,
+    trust: TrustStore,
 ) {
     let (sightings_sender, mut sightings) = mpsc::unbounded_channel();
     let (loads, mut load_ends) = mpsc::unbounded_channel();
@@ -228,16 +233,13 @@ async fn supervise(
         scripts,
         starts,
         grants,
+        trust,
         asked,
         waiting: Vec::new(),
     };
     let mut inbox = Vec::new();
     loop {
-        let deadline = supervisor
-            .waiting
-            .iter()
-            .map(|(_, deadline, _)| *deadline)
-            .min();
+        let deadline = supervisor.waiting.iter().map(|(_, at, _)| *at).min();
         tokio::select! {
             count = messages.recv_many(&mut inbox, INBOX_COUNT_MAX) => {
                 let reply = supervisor.take_all(inbox.drain(..));
@@ -393,7 +395,7 @@ impl Supervisor {
         for (_, seat) in seats_in(&self.slots, session) {
             seat.backlog.begin(&replica);
             if seat.status.words().0 == Doing::Failed {
-                let note = "began again from the session's present state";
+                let note = "resumed from the session's current state";
                 seat.status.say(Doing::Running, note);
             }
         }
@@ -429,8 +431,8 @@ impl Supervisor {
                 known.link.wish(None);
                 for (slot, seat) in seats_in(&self.slots, session) {
                     let why = format!(
-                        "the tool host's copy of the session stands still ({error}), so it hears \
-                         nothing more of it; `apex tool reload {}` makes a fresh copy",
+                        "the tool host is out of sync with the session ({error}) and receives no \
+                         events; run `apex tool reload {}`",
                         slot.name
                     );
                     slot.log.push_host(&why);
@@ -515,6 +517,7 @@ impl Supervisor {
             registry: self.registry.clone(),
             restart_wait_ms: self.config.restart_wait_ms,
             inherited: None,
+            trust: Some(self.trust.clone()),
             trial_end,
             start: Some(self.starts.begin(&running.offer.sha256)),
             is_rehearsal: false,

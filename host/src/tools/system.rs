@@ -37,12 +37,14 @@ impl Rights {
             for want in self.granted(cap) {
                 if want.scope == HERE && !is_filter {
                     let cap = cap.name();
-                    return Err(format!("{cap} names an absolute path: a tool runs nowhere"));
+                    return Err(format!(
+                        "{cap} needs an absolute path; only filters can use `.`"
+                    ));
                 }
                 if let Err(error) = wasi.preopened_dir(&want.scope, &want.scope, permissions)
                     && !want.is_optional
                 {
-                    return Err(format!("it cannot have {}: {error:#}", want.scope));
+                    return Err(format!("cannot open directory {}: {error:#}", want.scope));
                 }
             }
         }

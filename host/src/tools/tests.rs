@@ -398,7 +398,7 @@ async fn a_trapping_a_looping_and_a_hoarding_tool_leave_their_neighbour_alone() 
     ] {
         let note = &waiting[name];
         assert!(
-            note.contains(what) && note.contains("starts again"),
+            note.contains(what) && note.contains("restarting"),
             "{name}: {note}"
         );
         let is_over = |tool: &ToolInfo| tool.state == "running" && tool.note.contains("skipped");
@@ -418,10 +418,11 @@ async fn a_replaced_file_waits_and_a_broken_one_is_listed_while_the_old_one_runs
     let good = fs::read(built("tidy", "wasm")).unwrap();
     let path = bench.plugin("tidy.wasm");
     fs::write(&path, b"garbage").unwrap();
-    let is_kept = |tool: &ToolInfo| tool.state == "running" && tool.note.contains("not taken");
+    let is_kept =
+        |tool: &ToolInfo| tool.state == "running" && tool.note.contains("cannot be loaded");
     let tool = bench.until("tidy", is_kept).await;
     assert!(
-        tool.note.contains("no WebAssembly component"),
+        tool.note.contains("not a WebAssembly component"),
         "{}",
         tool.note
     );
@@ -439,7 +440,7 @@ async fn a_replaced_file_waits_and_a_broken_one_is_listed_while_the_old_one_runs
     // The same component with an empty custom section behind it: other bytes.
     fs::write(&path, [good.as_slice(), &[0, 2, 1, b'x']].concat()).unwrap();
     let tool = bench
-        .until("tidy", |tool| tool.note.contains("other bytes"))
+        .until("tidy", |tool| tool.note.contains("changed since the grant"))
         .await;
     assert_eq!(tool.state, "running");
     bench
@@ -516,8 +517,8 @@ async fn a_replica_that_stands_still_says_what_helps_and_that_helps() {
     bench.script.edit(7, Span::at(0), "and another\n");
     bench.publish();
     let tool = bench.until("tidy", |tool| tool.state == "failed").await;
-    assert!(tool.note.contains("stands still"), "{}", tool.note);
-    let advice = "`apex tool reload tidy` makes a fresh copy";
+    assert!(tool.note.contains("out of sync"), "{}", tool.note);
+    let advice = "run `apex tool reload tidy`";
     assert!(tool.note.contains(advice), "{}", tool.note);
     let reloaded = bench.order(ToolOrder::Reload("tidy".to_owned())).await;
     reloaded.unwrap();
@@ -546,7 +547,7 @@ async fn a_tool_that_ends_six_times_is_given_up_and_followed_no_more() {
     assert_eq!(tool.restarts, 5);
     for words in [
         "trapped",
-        "given up after 5 restarts within 60 s",
+        "disabled after 5 restarts within 60 s",
         "`apex tool reload trap`",
     ] {
         assert!(tool.note.contains(words), "{}", tool.note);
@@ -566,7 +567,7 @@ async fn what_is_no_tool_is_listed_with_the_reason_and_looked_at_once() {
     let mut bench = Bench::new().await;
     let good = fs::read(built("trap", "wasm")).unwrap();
     let cases: [(&str, &[u8], &str); 5] = [
-        ("empty", b"", "no WebAssembly component"),
+        ("empty", b"", "not a WebAssembly component"),
         ("module", b"\0asm\x01\0\0\0", "not a component"),
         ("short", &good[..good.len() / 3], "does not compile"),
         (
@@ -588,7 +589,7 @@ async fn what_is_no_tool_is_listed_with_the_reason_and_looked_at_once() {
     for (name, _, why) in cases {
         let tool = bench.until(name, |tool| tool.state == "invalid").await;
         assert!(tool.note.contains(why), "{name}: {}", tool.note);
-        let next = "looked at again when the file changes";
+        let next = "checked again when the file changes";
         assert!(tool.note.contains(next), "{name}: {}", tool.note);
         let error = bench.order(ToolOrder::Grant(name.to_owned())).await;
         let error = error.unwrap_err().to_string();
@@ -601,7 +602,7 @@ async fn what_is_no_tool_is_listed_with_the_reason_and_looked_at_once() {
     // Each list and each order was a look at the directories.
     for (name, ..) in cases {
         let log = bench.log(name).await;
-        let refusals = log.iter().filter(|line| line.contains("not taken"));
+        let refusals = log.iter().filter(|line| line.contains("cannot load"));
         assert_eq!(refusals.count(), 1, "{name}: {log:?}");
     }
     assert_eq!(bench.attached.len(), 1, "tidy alone runs");

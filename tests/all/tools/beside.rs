@@ -21,7 +21,7 @@ const BAD: [(&str, &[&str]); 3] = [
             "a call had not returned after 1500 ms",
         ],
     ),
-    ("alloc", &["it got no more than 32 MiB of memory"]),
+    ("alloc", &["at its limit of 32 MiB of memory"]),
 ];
 
 /// Restarts after which a tool is given up.
@@ -53,7 +53,7 @@ fn check(tool: &Value, ends: &[&str]) -> Option<u64> {
             );
             assert!(is_told, "{tool:#}");
             assert!(
-                note.contains("starts again ") && note.ends_with(&wait),
+                note.contains("restarting ") && note.ends_with(&wait),
                 "{tool:#}"
             );
             // The one is written a moment after the other.
@@ -61,10 +61,10 @@ fn check(tool: &Value, ends: &[&str]) -> Option<u64> {
             return Some(number);
         }
         "failed" => {
-            let next = format!("a grant or `apex tool reload {name}` starts it again");
+            let next = format!("retry with `apex tool reload {name}`");
             assert!(is_told && note.ends_with(&next), "{tool:#}");
             assert!(
-                note.contains("given up after 5 restarts within 60 s"),
+                note.contains("disabled after 5 restarts within 60 s"),
                 "{tool:#}"
             );
             assert_eq!(restarts, RESTARTS);
@@ -72,7 +72,7 @@ fn check(tool: &Value, ends: &[&str]) -> Option<u64> {
         // Before the first end there is nothing to say; behind it what it was stays told.
         "running" if restarts == 0 => {}
         "starting" => {}
-        "running" => assert!(is_told && note.contains("it was started again"), "{tool:#}"),
+        "running" => assert!(is_told && note.contains("restarted"), "{tool:#}"),
         other => panic!("{other}: {tool:#}"),
     }
     None
@@ -129,7 +129,9 @@ fn revive(writer: &mut Writer) {
     let bytes = built("alloc", "wasm");
     let other = [&bytes[..], &[0, 2, 1, b'x']].concat();
     fs::write(home.plugins().join("alloc.wasm"), other).unwrap();
-    let tool = home.wait_tool("alloc", |tool| note(tool).contains("other bytes"));
+    let tool = home.wait_tool("alloc", |tool| {
+        note(tool).contains("changed since the grant")
+    });
     assert!(note(&tool).contains("`apex tool grant alloc` lets it run"));
     home.ok(&["tool", "grant", "alloc"]);
     for (name, _) in BAD {

@@ -18,7 +18,7 @@ const FOREIGN: &[u8] = b"\0asm\x0d\0\x01\0\
     \x07\x12\x01\x42\x02\x01\x40\0\x01\0\x04\0\x05today\x01\0\
     \x0a\x23\x01\0\x1eexample:weather/forecast@1.0.0\x05\0";
 
-const NO_COMPONENT: &str = "it is no WebAssembly component";
+const NO_COMPONENT: &str = "not a WebAssembly component";
 
 /// A good manifest.
 const MANIFEST: &str = "id = \"org.example.test\"\nversion = \"1\"\nsummary = \"A test.\"\n\
@@ -88,7 +88,7 @@ impl User {
         let tool = self.home.wait_tool(TIDY, |tool| note(tool).contains(words));
         assert_eq!((state(&tool), attachment(&tool)), ("running", Some(party)));
         assert!(
-            note(&tool).contains("the version before goes on"),
+            note(&tool).contains("the previous version keeps running"),
             "{tool:#}"
         );
         tool
@@ -123,7 +123,7 @@ fn a_tool_that_is_dropped_in_waits_for_its_grant_acts_and_goes_with_its_file() {
     }
     let wants = user.home.ok(&["tool", "wants", TIDY]);
     assert!(
-        wants.contains("  file.put buffer:*: puts the cleaned text"),
+        wants.contains("  Save all open files: saves the fixed file"),
         "{wants}"
     );
     assert_eq!(attachment(&tool), None);
@@ -159,7 +159,7 @@ fn a_tool_whose_file_is_replaced_goes_on_as_it_was_until_the_new_one_is_granted(
     // Other bytes.
     let component = other_bytes(&built(TIDY, "wasm"), b'1');
     fs::write(user.home.plugins().join("tidy.wasm"), component).unwrap();
-    let tool = user.wait_note("were other bytes or other rights", first);
+    let tool = user.wait_note("changed since the grant", first);
     assert_eq!(tool["sha256"], before);
     assert!(note(&tool).ends_with("`apex tool grant tidy` lets it run"));
     user.put_blanks(true);
@@ -175,7 +175,7 @@ fn a_tool_whose_file_is_replaced_goes_on_as_it_was_until_the_new_one_is_granted(
     fs::write(user.home.plugins().join("tidy.toml"), manifest).unwrap();
     user.wait_note("file.open", second);
     let (_, said) = user.grant(second);
-    assert!(said.contains("file.open *: looks around"), "{said}");
+    assert!(said.contains("Open any file: looks around"), "{said}");
     user.put_blanks(true);
 }
 
@@ -229,7 +229,7 @@ fn bad_ones() -> Vec<Bad> {
         (
             "broken",
             with("[[want"),
-            ["its manifest: ", "expected `]]`"],
+            ["invalid manifest: ", "expected `]]`"],
         ),
         (
             "misspelt",
@@ -239,12 +239,12 @@ fn bad_ones() -> Vec<Bad> {
         (
             "greedy",
             with(unknown_right),
-            ["no right \"everything\"", "those that exist are "],
+            ["unknown permission \"everything\"", "use one of "],
         ),
         (
             "nameless",
             Some(nameless),
-            ["no reverse domain name", "\"org.example.sort\""],
+            ["not a reverse domain name", "\"org.example.sort\""],
         ),
     ];
     let manifests = manifests.map(|(name, manifest, words)| Bad {
@@ -277,7 +277,7 @@ fn what_is_no_tool_is_listed_with_the_reason_and_what_to_do_and_left_until_it_ch
     writer.check_tidy();
     for bad in &bad_ones {
         let log = writer.home.ok(&["tool", "log", bad.name]);
-        let is_refusal = |line: &&str| line.contains("the file is not taken");
+        let is_refusal = |line: &&str| line.contains("cannot load the file");
         assert_eq!(log.lines().filter(is_refusal).count(), 1, "{log}");
     }
     repair(&writer.home);
@@ -305,7 +305,7 @@ fn check_bad(writer: &Writer, bad: &Bad) {
     let tool = home.wait_tool(name, |tool| state(tool) == "invalid");
     let said = note(&tool);
     assert!(said.contains(why) && said.contains(remedy), "{tool:#}");
-    let next = "; it is looked at again when the file changes";
+    let next = "; it is checked again when the file changes";
     assert!(said.ends_with(next), "{tool:#}");
     assert_eq!((&tool["calls"], attachment(&tool)), (&0.into(), None));
     let row = writer.row(name);
@@ -357,12 +357,12 @@ fn of_a_component_that_is_replaced_while_it_is_loaded_only_the_last_state_counts
         // Bytes that were not compiled before, and take their time.
         fs::write(&component, other_bytes(&good, round)).unwrap();
         let tool = home.wait_tool("many", |tool| {
-            !note(tool).is_empty() && !note(tool).contains("no WebAssembly")
+            !note(tool).is_empty() && !note(tool).contains("not a WebAssembly")
         });
         starts += u32::from(state(&tool) != "compiling");
         text_file("replaced");
         home.wait_tool("many", |tool| {
-            note(tool).contains("no WebAssembly component")
+            note(tool).contains("not a WebAssembly component")
         });
     }
     assert!(starts < 5, "none was ever seen while it was compiled");

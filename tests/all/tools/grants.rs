@@ -12,7 +12,7 @@ fn a_tool_asks_on_the_screen_and_is_answered_there_or_by_a_command() {
     let path = home.file("a.txt", b"text\n");
     let mut pty = screen(&home, &path);
     home.install("plumb");
-    pty.wait_for("shard.follow buffer:*: hears of looks in every buffer");
+    pty.wait_for("Read all open files: hears of looks in every buffer");
     let said = home.ok(&["tool", "grants"]);
     assert!(said.contains("plumb: asks\n"), "{said}");
 

@@ -122,7 +122,7 @@ fn a_tool_that_leaks_is_started_anew_before_its_memory_is_full_and_misses_nothin
         assert!(tool["memory_len"].as_u64().unwrap() < 8 << 20, "{tool:#}");
         let log = home.ok(&["tool", "log", "leaky"]);
         assert!(!log.contains("missed"), "{log}");
-        renewals = log.matches("it was started anew").count();
+        renewals = log.matches("restarted to reclaim").count();
         if calls == before {
             patience.check(|| format!("it hears nothing: {tool:#}"));
         }

@@ -55,8 +55,8 @@ fn a_manifest_that_does_not_fit_its_component_is_told_so() {
     std::fs::write(component.with_extension("toml"), manifest).unwrap();
     let said = check();
     assert!(
-        said.contains("it calls proposals.propose, which fails"),
+        said.contains("it calls proposals.propose, which requires"),
         "{said}"
     );
-    assert!(said.contains("process.run and calls nothing"), "{said}");
+    assert!(said.contains("process.run but calls nothing"), "{said}");
 }

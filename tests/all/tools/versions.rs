@@ -83,7 +83,7 @@ fn a_new_version_takes_over_and_one_that_ends_at_once_gives_its_place_back() {
 
     writer.home.ok(&["set", "tool.heir.how", "start"]);
     replace(&writer.home, &built("hostile", "wasm"));
-    let words = "its new version ended at once (it trapped: ";
+    let words = "the new version failed at startup (it trapped: ";
     let tool = writer
         .home
         .wait_tool("heir", |tool| note(tool).contains(words));

@@ -15,7 +15,7 @@ const NAME: &str = "+Grants";
 /// Most rows that it takes when a question comes.
 const ROWS_MAX: usize = 3;
 /// What stands above the questions.
-const HEAD: &str = "Tools ask for rights. Execute an answer:\n";
+const HEAD: &str = "Tools request permissions. Middle-click an answer:\n";
 /// What is granted with this word behind a tool's name: only what it cannot work without.
 const NEEDED: &str = "needed";
 /// How a wish says that the tool works without it.
@@ -24,28 +24,32 @@ const OPTIONAL: &str = " (optional)";
 impl App {
     /// Keeps the window in step with the questions: it comes with the first and goes with the last.
     pub(super) fn ask_grants(&mut self) {
+        self.update_questions(NAME, &self.questions(), ROWS_MAX);
+    }
+
+    /// Shows `text` in a window of questions, or closes the window if `text` is empty.
+    pub(super) fn update_questions(&mut self, name: &str, text: &str, rows_max: usize) {
         if !self.client.is_leading() {
             return;
         }
-        let text = self.questions();
-        let known = self.node().state().buffer_named(NAME);
+        let known = self.node().state().buffer_named(name);
         let shown = known.and_then(|buffer| self.node().window_of_buffer(buffer));
         let asked = match (shown, text.is_empty()) {
             (None, true) => Ok(()),
             (Some(window), true) => self.node_mut().close_window(window).map(drop),
-            (_, false) => self.show_questions(&text),
+            (_, false) => self.show_questions(name, text, rows_max),
         };
         if let Err(error) = asked {
             self.complain(&error);
         }
     }
 
-    fn show_questions(&mut self, text: &str) -> Result<(), NodeError> {
+    fn show_questions(&mut self, name: &str, text: &str, rows_max: usize) -> Result<(), NodeError> {
         let (buffer, window) = self
             .node_mut()
-            .scratch_window(NAME, Placement::LastColumn)?;
+            .scratch_window(name, Placement::LastColumn)?;
         self.fill(buffer, text)?;
-        let rows = text.lines().count().min(ROWS_MAX);
+        let rows = text.lines().count().min(rows_max);
         self.uncover_rows(window, u16::try_from(rows).unwrap_or(u16::MAX));
         Ok(())
     }
@@ -66,7 +70,7 @@ impl App {
             return;
         }
         if self.questions().is_empty() {
-            return self.say("no tool asks for anything");
+            return self.say("no tool is waiting for permissions");
         }
         self.ask_grants();
     }
@@ -85,7 +89,7 @@ impl App {
         let known = &self.node().state().meta().grants;
         let Some(tool) = order_of(argument.trim(), is_granted, |name| known.contains_key(name))
         else {
-            return self.complain(&"Grant and Deny take the name of a tool, as `Grant words`");
+            return self.complain(&"Grant and Deny need a tool name, as in `Grant words`");
         };
         let directory = self.directory(order.view);
         let request = self.send(|request| ClientMessage::Tool {
@@ -124,7 +128,7 @@ fn question(tool: &str, grant: &Grant) -> String {
         text.push_str(&format!("\t{want}\n"));
     }
     if grant.wants.is_empty() {
-        text.push_str("\tno right; it would only run\n");
+        text.push_str("\tNo permissions; it only needs approval to run\n");
     }
     text.push('\n');
     text
@@ -168,6 +172,6 @@ mod tests {
              \tshard.follow meta: reads\n\n"
         );
         assert!(!question("a", &grant(&["notify (optional): tells"])).contains("needed"));
-        assert!(question("a", &grant(&[])).contains("\tno right"));
+        assert!(question("a", &grant(&[])).contains("\tNo permissions"));
     }
 }

@@ -36,7 +36,7 @@ impl Actor {
                 Ok(answer) => answer,
                 Err(stop) => {
                     // Whoever executed it waits for it.
-                    let log = format!("`apex tool log {}` has what it printed", self.part.name);
+                    let log = format!("see `apex tool log {}` for its output", self.part.name);
                     let why = error(code::FAILED, format!("{stop}; {log}"));
                     self.desk
                         .command_failed(&self.identity, &exec, &self.seen, &why);

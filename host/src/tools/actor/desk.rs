@@ -24,6 +24,7 @@ use super::super::follow::Patterns;
 use super::super::guest::{Identity, Wish};
 use super::super::imports::directory;
 use super::super::log::visible;
+use super::super::trust_gate::TrustGate;
 
 /// Level of a notice that something went wrong, as the core counts.
 const WARNING: u8 = 2;
@@ -32,6 +33,9 @@ const WARNING: u8 = 2;
 const COMMAND_LEN_MAX: usize = 64;
 /// Longest text that is told of a command, in bytes.
 const SUMMARY_LEN_MAX: usize = 200;
+
+/// The clock ends somewhere; a year is as good as never.
+const YEAR_MS: u64 = 365 * 24 * 3600 * 1000;
 
 /// What is under way.
 #[derive(Debug, Default)]
@@ -47,6 +51,7 @@ pub(super) struct Desk {
     settings: BTreeSet<String>,
     /// Commands still at work, and the directory whose +Errors hears of their end.
     running: BTreeMap<u64, String>,
+    pub(super) trust: TrustGate,
 }
 
 /// Which notice or rule of the tool is which of the session. Both come in the same order: the
@@ -121,12 +126,20 @@ impl<Id> Numbered<Id> {
 }
 
 impl Desk {
+    pub(super) fn new(identity: &Identity) -> Self {
+        Self {
+            trust: TrustGate::new(identity.trust.as_ref()),
+            ..Self::default()
+        }
+    }
+
     /// Takes the wishes of a call; returns the patterns that it wants to follow from now on.
     pub(super) fn take(
         &mut self,
         wishes: impl Iterator<Item = Wish>,
         identity: &Identity,
-        (timers, children): (&mut BTreeMap<u64, Instant>, &Children),
+        timers: &mut BTreeMap<u64, Instant>,
+        children: &Children,
     ) -> Option<Patterns> {
         let mut patterns = None;
         for wish in wishes {
@@ -150,39 +163,45 @@ impl Desk {
                     self.settings.insert(key.clone());
                     self.request(MetaOp::Setting { key, value });
                 }
-                Wish::Done { call, outcome } => {
-                    let directory = self.running.remove(&call);
-                    if let (Some(directory), Err(error)) = (directory, outcome) {
-                        self.report(identity, &directory, &error);
-                    }
-                }
+                Wish::Done { call, outcome } => self.done(identity, call, outcome),
                 Wish::Follow(wanted) => patterns = Some(wanted),
                 Wish::Timer { tag, after_ms } => {
-                    /// The clock ends somewhere; a year is as good as never.
-                    const YEAR_MS: u64 = 365 * 24 * 3600 * 1000;
                     let after = Duration::from_millis(after_ms.min(YEAR_MS));
                     timers.insert(tag, Instant::now() + after);
                 }
-                Wish::Cancel(tag) => {
-                    timers.remove(&tag);
-                }
+                Wish::Cancel(tag) => drop(timers.remove(&tag)),
                 Wish::Type { .. } if identity.rights.is_revoked() => {}
                 Wish::Type { term, bytes } => {
                     let bytes = bytes.into();
                     self.outgoing.push(ClientMessage::TermInput { term, bytes });
                 }
                 // The grant may have been taken back since the call: it is looked at again.
-                Wish::Start { id, program, input } if identity.rights.is_revoked() => {
-                    drop((id, program, input));
-                }
-                Wish::Start { id, program, input } => {
+                Wish::Start { .. } if identity.rights.is_revoked() => {}
+                Wish::Start {
+                    id,
+                    program,
+                    input,
+                    trusted_root,
+                } => {
+                    self.trust.started(id, trusted_root);
                     identity.log.push_host(&format!("runs {program}"));
                     children.start(id, &program, input);
+                }
+                Wish::AskTrust { root, program } => {
+                    let requests = self.trust.ask(root, &program, identity);
+                    self.take(requests.into_iter(), identity, timers, children);
                 }
                 Wish::Kill(id) => children.kill(id),
             }
         }
         patterns
+    }
+
+    fn done(&mut self, identity: &Identity, call: u64, outcome: Result<(), Error>) {
+        let directory = self.running.remove(&call);
+        if let (Some(directory), Err(error)) = (directory, outcome) {
+            self.report(identity, &directory, &error);
+        }
     }
 
     fn add_rule(&mut self, number: u64, wanted: Rule) {
@@ -211,7 +230,7 @@ impl Desk {
                 && !name.is_empty()
                 && !name.contains(|c: char| c.is_whitespace() || c.is_control());
             if !is_word {
-                let words = format!("the command {name:?} is no word, and is not offered");
+                let words = format!("ignored command {name:?}: the name must be one short word");
                 identity.log.push_host(&words);
                 continue;
             }

@@ -55,7 +55,7 @@ impl Actor {
     /// Ends an instance whose memory is nearly full; the next one takes over what it knows.
     pub(super) async fn renew(&mut self, life: Life) -> End {
         let mib = self.part.status.memory_len.load(Ordering::Relaxed) >> 20;
-        let words = format!("{mib} MiB of its memory were full: it was started anew");
+        let words = format!("restarted to reclaim {mib} MiB of memory");
         self.part.log.push_host(&words);
         self.history = words;
         self.part.inherited = self.retire(life).await;
@@ -70,7 +70,7 @@ impl Actor {
         let most = limits::KNOWN_LEN_MAX;
         let len = known.as_ref().map_or(0, Vec::len);
         if len > most {
-            let words = format!("it left {len} bytes to the next one, which takes {most}");
+            let words = format!("dropped {len} bytes of saved state; the limit is {most}");
             self.part.log.push_host(&words);
             return None;
         }

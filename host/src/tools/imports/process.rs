@@ -9,12 +9,13 @@ use super::super::children::Input;
 use super::super::guest::{Guest, Wish};
 use super::super::limits;
 use super::super::programs::Program;
-use crate::files;
+use super::super::trust_gate;
+use crate::{files, project};
 
 impl Guest {
     fn input(&self, id: u64) -> Result<&Arc<Input>, Error> {
         let input = self.inputs.get(&id);
-        input.ok_or_else(|| error(code::NOT_FOUND, format!("no program {id} runs")))
+        input.ok_or_else(|| error(code::NOT_FOUND, format!("process {id} is not running")))
     }
 }
 
@@ -31,7 +32,7 @@ fn program(
     let len = words.iter().map(String::len).chain(set).sum::<usize>();
     if len > limits::CHILD_WORDS_LEN_MAX {
         let most = limits::CHILD_WORDS_LEN_MAX;
-        let message = format!("a command line has at most {most} bytes");
+        let message = format!("a command line may have at most {most} bytes");
         return Err(error(code::LIMIT, message));
     }
     let is_name = |name: &str| !name.is_empty() && !name.contains(['=', '\0']);
@@ -40,7 +41,7 @@ fn program(
             .iter()
             .any(|(name, value)| !is_name(name) || value.contains('\0'));
     if words.is_empty() || is_bad {
-        let message = "a command line is a program and its arguments, none with a zero byte";
+        let message = "invalid command line: no program, a NUL byte or a bad variable name";
         return Err(error(code::OUT_OF_RANGE, message));
     }
     let place = std::fs::canonicalize(files::path_of(directory));
@@ -58,6 +59,17 @@ fn program(
     })
 }
 
+fn check_installed(program: &Program) -> Result<(), Error> {
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    let missing = || {
+        error(
+            code::NOT_FOUND,
+            format!("there is no program {} here", program.words[0]),
+        )
+    };
+    program.file(&path).map(drop).ok_or_else(missing)
+}
+
 impl wit::process::Host for Guest {
     fn start(
         &mut self,
@@ -67,23 +79,38 @@ impl wit::process::Host for Guest {
     ) -> Result<u64, Error> {
         if self.inputs.len() >= limits::CHILD_COUNT_MAX {
             let most = limits::CHILD_COUNT_MAX;
-            let message = format!("{most} programs run already; wait for the end of one");
+            let message = format!("{most} programs are already running; wait for one to exit");
             return Err(Error {
                 retry: true,
                 ..error(code::LIMIT, message)
             });
         }
         self.check_request()?;
-        let program = program(argv, &directory, environment)?;
-        self.identity.rights.check_run(&program)?;
-        let path = std::env::var_os("PATH").unwrap_or_default();
-        if program.file(&path).is_none() {
-            let message = format!("there is no program {} here", program.words[0]);
-            return Err(error(code::NOT_FOUND, message));
+        let mut program = program(argv, &directory, environment)?;
+        let mut trusted_root = None;
+        if self.identity.rights.needs_trust(&program)? {
+            let (store, name) = (self.identity.trust.as_ref(), program.words[0].clone());
+            let directory = program.directory.clone();
+            program.prefer_project_copy(project::root(&directory).unwrap_or(&directory));
+            // There is no point in asking about a program that is not installed.
+            check_installed(&program)?;
+            trusted_root = Some(trust_gate::check(
+                store,
+                &directory,
+                &name,
+                &mut self.wishes,
+            )?);
+        } else {
+            check_installed(&program)?;
         }
         let (id, input) = (self.identity.counters.next_program(), Arc::default());
         self.inputs.insert(id, Arc::clone(&input));
-        self.wishes.push(Wish::Start { id, program, input });
+        self.wishes.push(Wish::Start {
+            id,
+            program,
+            input,
+            trusted_root,
+        });
         Ok(id)
     }
 

@@ -7,6 +7,7 @@ use apex_core::message::{Answer, ErrorCode, ErrorMessage, ToolInfo, ToolOrder};
 
 use super::super::grants::{Extent, Grants, GrantsError, Standing, is_same};
 use super::super::install::{InstallError, Installed};
+use super::super::prompt;
 use super::super::slot::{FileState, Offer, Slot};
 use super::{Supervisor, refusal};
 use crate::seam::ToolHostMessage;
@@ -99,7 +100,7 @@ impl Supervisor {
         )];
         let wants = offer.manifest.wants.iter();
         let granted = wants.filter(|want| extent == Extent::All || !want.is_optional);
-        lines.extend(granted.map(|want| format!("  {want}")));
+        lines.extend(granted.map(prompt::item));
         let running = slot.running.as_ref();
         if running.is_some_and(|running| running.offer.is_same(&offer) && running.serves()) {
             // It gets its rights while it runs.
@@ -145,7 +146,7 @@ impl Supervisor {
         {
             // The call that may be running is refused from its next import on.
             running.rights.revoke();
-            slot.log.push_host("the user took the grant back");
+            slot.log.push_host("the user revoked the grant");
             drop(slot.dismiss());
         }
     }
@@ -162,12 +163,12 @@ impl Supervisor {
                 Standing::Answered(Extent::Needed) => "granted what it needs, asks for the rest",
                 Standing::Answered(Extent::Least) => "granted what it needs, denied the rest",
                 Standing::Answered(Extent::None) => "denied",
-                Standing::GrantedDev => "granted for development, whatever it is",
-                Standing::Changed => "asks again: it is another one than was granted",
+                Standing::GrantedDev => "granted for development (any version)",
+                Standing::Changed => "asks again: it changed since the grant",
                 Standing::Unknown => "asks",
             };
             lines.push(format!("{}: {said}", slot.name));
-            lines.extend(offer.manifest.wants.iter().map(|want| format!("  {want}")));
+            lines.extend(offer.manifest.wants.iter().map(prompt::item));
         }
         lines
     }
@@ -180,7 +181,7 @@ impl Supervisor {
             "{} {}: {}",
             manifest.id, manifest.version, manifest.summary
         )];
-        lines.extend(manifest.wants.iter().map(|want| format!("  {want}")));
+        lines.extend(manifest.wants.iter().map(prompt::item));
         Ok(Answer::Lines(lines))
     }
 
@@ -207,11 +208,11 @@ impl Supervisor {
         let version = pin.version.as_deref().unwrap_or("without a manifest");
         let mut lines = vec![format!("installed {name} {version}, sha256 {}", pin.sha256)];
         let wants = manifest.map_or_else(Vec::new, |manifest| manifest.wants);
-        lines.extend(wants.iter().map(|want| format!("  {want}")));
+        lines.extend(wants.iter().map(prompt::item));
         if is_granted {
             lines.push("granted before".into());
         } else if !wants.is_empty() {
-            lines.push(format!("`apex tool grant {name}` lets it"));
+            lines.push(format!("`apex tool grant {name}` lets it run"));
         }
         Ok(Answer::Lines(lines))
     }
@@ -239,7 +240,7 @@ impl Supervisor {
             }
         };
         let line = format!(
-            "granted for development: whatever {} is, and whatever it asks for",
+            "granted for development: any component at {}, with any permissions",
             path.display()
         );
         self.grants()?

@@ -19,6 +19,7 @@ fn supervisor(dir: &Path) -> (Supervisor, mpsc::UnboundedReceiver<LoadEnd>) {
         restart_wait_ms: 1,
     };
     let supervisor = Supervisor {
+        trust: TrustStore::beside(&config.grants_path, watch::Sender::new(())),
         loader: Ok(Arc::new(Loader::new(Path::new("/dev/null")).unwrap())),
         config,
         workers: Workers::start().unwrap(),
@@ -85,6 +86,6 @@ async fn a_file_that_is_replaced_while_it_compiles_counts_as_it_lies_there_last(
         assert!(info.note.contains("lifecycle"), "{}", info.note);
     }
     let log = supervisor.slots[&path].log.newest();
-    let refusals = log.iter().filter(|line| line.contains("not taken"));
+    let refusals = log.iter().filter(|line| line.contains("cannot load"));
     assert_eq!(refusals.count(), 1, "{log:?}");
 }

@@ -91,7 +91,7 @@ impl Supervisor {
         let bytes = contents.map(|contents| contents.bytes).unwrap_or_default();
         if self.starts.is_held(&offer.sha256) {
             slot.log
-                .push_host("apexd ended twice while it was starting; it is held back");
+                .push_host("apexd crashed twice while starting this tool; it is disabled");
             slot.file = FileState::Held(offer, bytes);
             return self.consider_name(&name);
         }
@@ -105,7 +105,7 @@ impl Supervisor {
             return;
         };
         slot.generation += 1;
-        slot.log.push_host(&format!("the file is not taken: {why}"));
+        slot.log.push_host(&format!("cannot load the file: {why}"));
         slot.file = FileState::Invalid { why, sha256 };
         let name = Arc::clone(&slot.name);
         self.consider_name(&name);
@@ -136,7 +136,7 @@ impl Supervisor {
             });
             let result = match load.await {
                 Ok(result) => result,
-                Err(error) => Err(LoadError::Engine(format!("its compilation ended: {error}"))),
+                Err(error) => Err(LoadError::Engine(format!("compilation failed: {error}"))),
             };
             drop((permit, start));
             // Nobody waits for it once the tool host ends.
@@ -285,8 +285,7 @@ impl Supervisor {
             let Some((before, _)) = running.before.take() else {
                 continue;
             };
-            slot.log
-                .push_host("the version before takes its place again");
+            slot.log.push_host("rolled back to the previous version");
             slot.file = FileState::Withdrawn {
                 offer: running.offer.clone(),
                 loaded: Arc::clone(&running.loaded),

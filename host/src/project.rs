@@ -1,0 +1,187 @@
+//! Finds the project that a file belongs to and reads its configuration.
+//!
+//! These functions access the disk. Project files are untrusted input, so reads are bounded.
+
+mod editorconfig;
+
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::io::{self, Read as _};
+use std::os::unix::fs::MetadataExt as _;
+use std::path::{Path, PathBuf};
+
+use rustix::fs::{Mode, OFlags};
+
+use crate::files::name_of;
+
+/// Size limit of a configuration file, in bytes.
+pub(crate) const CONFIG_LEN_MAX: u64 = 1 << 20;
+
+const VCS_MARKERS: &[&str] = &[
+    ".git",
+    ".hg",
+    ".jj",
+    ".svn",
+    ".bzr",
+    ".pijul",
+    "_darcs",
+    ".fslckout",
+];
+const BUILD_MANIFESTS: &[&str] = &[
+    "Cargo.toml",
+    "go.mod",
+    "package.json",
+    "deno.json",
+    "pyproject.toml",
+    "setup.py",
+    "CMakeLists.txt",
+    "meson.build",
+    "Makefile",
+    "pom.xml",
+    "build.gradle",
+    "build.gradle.kts",
+    "build.zig",
+    "Gemfile",
+    "composer.json",
+    "mix.exs",
+    "Package.swift",
+    "MODULE.bazel",
+];
+
+/// Why a project's configuration file is unusable.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum ProjectError {
+    #[error("cannot read {path}: {source}")]
+    Read { path: PathBuf, source: io::Error },
+    #[error("{path}:{line}: {problem}")]
+    Invalid {
+        path: PathBuf,
+        line: usize,
+        problem: &'static str,
+    },
+}
+
+/// Returns the project root for files in a canonical directory. Files directly in the home
+/// directory or in `/` have none.
+pub(crate) fn root(directory: &Path) -> Option<&Path> {
+    let home = std::env::home_dir().map(|home| resolve(&home));
+    root_outside(directory, home.as_deref().unwrap_or(Path::new("/")))
+}
+
+fn root_outside<'a>(directory: &'a Path, home: &Path) -> Option<&'a Path> {
+    let is_eligible = |dir: &&Path| !home.starts_with(dir);
+    // Any user can create a marker in a directory such as /tmp.
+    let is_shared = |dir: &Path| {
+        dir.metadata()
+            .is_ok_and(|data| data.mode() & 0o1002 == 0o1002)
+    };
+    let nearest = |markers: &[&str]| {
+        directory
+            .ancestors()
+            .take_while(|dir| is_eligible(dir) && !is_shared(dir))
+            .find(|dir| markers.iter().any(|marker| dir.join(marker).exists()))
+    };
+    nearest(VCS_MARKERS)
+        .or_else(|| nearest(BUILD_MANIFESTS))
+        .or_else(|| Some(directory).filter(is_eligible))
+}
+
+/// Resolves symbolic links in the part of an absolute path that exists.
+pub(crate) fn resolve(path: &Path) -> PathBuf {
+    let resolved = path.ancestors().find_map(|existing| {
+        let mut real = fs::canonicalize(existing).ok()?;
+        real.extend(path.strip_prefix(existing).ok()?);
+        Some(real)
+    });
+    resolved.unwrap_or_else(|| path.to_owned())
+}
+
+/// Returns the buffer settings that follow from a file's location, as listed in `project.wit`.
+pub(crate) fn settings(file: &Path) -> BTreeMap<String, String> {
+    let file = resolve(file);
+    let mut settings = BTreeMap::from([("project.file".to_owned(), name_of(&file))]);
+    if let Some(root) = file.parent().and_then(root) {
+        settings.insert("project.root".into(), name_of(root));
+    }
+    match editorconfig::properties(&file) {
+        Ok(properties) => {
+            for (key, value) in properties {
+                settings.insert(format!("editorconfig.{key}"), value);
+            }
+        }
+        Err(error) => drop(settings.insert("project.error".into(), error.to_string())),
+    }
+    settings
+}
+
+/// Returns the text of a configuration file, or `None` if there is no regular file at `path`.
+pub(crate) fn read_config(path: &Path) -> Result<Option<String>, ProjectError> {
+    if !path.is_file() {
+        return Ok(None);
+    }
+    let read = || -> io::Result<String> {
+        // Some regular files in /proc block their reader.
+        let flags = OFlags::RDONLY | OFlags::NONBLOCK | OFlags::CLOEXEC;
+        let file = File::from(rustix::fs::open(path, flags, Mode::empty())?);
+        let mut bytes = Vec::new();
+        file.take(CONFIG_LEN_MAX + 1).read_to_end(&mut bytes)?;
+        if bytes.len() as u64 > CONFIG_LEN_MAX {
+            return Err(io::Error::other("the file is larger than 1 MiB"));
+        }
+        // A byte order mark selects the encoding and is removed.
+        Ok(encoding_rs::UTF_8.decode(&bytes).0.into_owned())
+    };
+    read().map(Some).map_err(|source| ProjectError::Read {
+        path: path.to_owned(),
+        source,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::disk::testing::TempDir;
+
+    #[test]
+    fn the_root_is_the_repository_else_the_manifest_else_the_directory_but_never_home() {
+        let temp = TempDir::new();
+        let home = temp.path();
+        for marker in [
+            ".git",
+            "Makefile",
+            "r/.git",
+            "r/a/Cargo.toml",
+            "r/sub/.git",
+            "m/go.mod",
+        ] {
+            fs::create_dir_all(home.join(marker).parent().unwrap()).unwrap();
+            fs::write(home.join(marker), "").unwrap();
+        }
+        for (directory, expected) in [
+            ("r/a/src", "r"),
+            ("r/sub/x", "r/sub"),
+            ("m/x", "m"),
+            ("x/y", "x/y"),
+        ] {
+            assert_eq!(
+                root_outside(&home.join(directory), home),
+                Some(&*home.join(expected))
+            );
+        }
+        assert_eq!(root_outside(home, home), None);
+        assert_eq!(root_outside(Path::new("/"), home), None);
+    }
+
+    #[test]
+    fn a_new_file_behind_a_link_has_the_settings_of_its_real_location() {
+        let temp = TempDir::new();
+        let real = resolve(temp.path()).join("real");
+        fs::create_dir_all(real.join(".git")).unwrap();
+        fs::write(real.join(".editorconfig"), "[new/*]\ncharset = UTF-8").unwrap();
+        std::os::unix::fs::symlink(&real, temp.path().join("link")).unwrap();
+        let settings = settings(&temp.path().join("link/new/a.c"));
+        assert_eq!(settings["project.root"], name_of(&real));
+        assert_eq!(settings["project.file"], name_of(&real.join("new/a.c")));
+        assert_eq!(settings["editorconfig.charset"], "utf-8");
+    }
+}

@@ -1,0 +1,100 @@
+//! Describes requested permissions to the user who has to grant them.
+
+use super::manifest::{Cap, HERE, TRUSTED_PROJECT, Want};
+
+/// Returns one line that says what a permission allows, followed by the author's reason.
+#[must_use]
+pub fn describe(want: &Want) -> String {
+    let mut line = action(want);
+    if want.is_optional {
+        // UIs look for this marker to offer `Grant NAME needed`.
+        line.push_str(" (optional)");
+    }
+    if !want.reason.is_empty() {
+        line.push_str(": ");
+        line.push_str(&want.reason);
+    }
+    line
+}
+
+/// Returns the description as an indented list item.
+pub(super) fn item(want: &Want) -> String {
+    format!("  {}", describe(want))
+}
+
+fn action(want: &Want) -> String {
+    let scope = want.scope.as_str();
+    let directory = if scope == HERE {
+        "the current directory"
+    } else {
+        scope
+    };
+    match want.cap {
+        Cap::Follow if scope == "meta" => "See the session's settings and activity".into(),
+        Cap::Follow if scope == "layout" => "See which window has the focus".into(),
+        Cap::Follow => format!("Read {}", subjects(scope)),
+        Cap::Propose => format!("Edit {}", subjects(scope)),
+        Cap::Put => format!("Save {}", subjects(scope)),
+        Cap::Get => format!("Reload {} from disk", subjects(scope)),
+        Cap::Open if matches!(scope, "*" | "/*") => "Open any file".into(),
+        Cap::Open => format!("Open files matching {scope}"),
+        Cap::Notify => "Show notices".into(),
+        Cap::Run => match want.directory.as_str() {
+            "*" | "/*" => format!("Run `{scope}` in any directory"),
+            TRUSTED_PROJECT => format!("Run `{scope}` and project code, only in trusted projects"),
+            pattern => format!("Run `{scope}` in {pattern}"),
+        },
+        Cap::ReadDir => format!("Read everything under {directory}"),
+        Cap::WriteDir => format!("Read, change and delete everything under {directory}"),
+        Cap::Variable => format!("Read the environment variable {scope}"),
+        Cap::Connect => format!("Connect to {scope} over the network"),
+        Cap::Type => format!("Type into {}, which can run any command", subjects(scope)),
+    }
+}
+
+fn subjects(scope: &str) -> String {
+    match scope.split_once(':') {
+        Some(("buffer", "*")) => "all open files".into(),
+        Some(("buffer", pattern)) => format!("open files matching {pattern}"),
+        Some(("term", "*")) => "all terminals".into(),
+        Some(("term", pattern)) => format!("terminals running {pattern}"),
+        _ => scope.into(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::manifest::Manifest;
+    use super::*;
+
+    #[test]
+    fn a_description_names_the_action_and_its_whole_scope() {
+        let manifest = r#"
+            id = "a.b"
+            version = "1"
+            summary = ""
+            want = [
+                { cap = "shard.follow", scope = "buffer:*" },
+                { cap = "file.put", scope = "buffer:*.rs", optional = true, reason = "why" },
+                { cap = "terminal.input", scope = "term:gdb" },
+                { cap = "process.run", scope = "make *", directory = "trusted-project" },
+                { cap = "dir.read", scope = "." },
+            ]"#;
+        let lines: Vec<_> = Manifest::parse(manifest)
+            .unwrap()
+            .wants
+            .iter()
+            .map(describe)
+            .collect();
+        assert_eq!(
+            lines,
+            [
+                "Read all open files",
+                "Save open files matching *.rs (optional): why",
+                "Type into terminals running gdb, which can run any command",
+                "Run `make *` and project code, only in trusted projects",
+                "Read everything under the current directory",
+            ]
+        );
+    }
+}

@@ -1,0 +1,192 @@
+//! The projects whose code tools may run, stored in `trust.toml`.
+//!
+//! A decision applies to exactly one canonical project root. A repository cloned into a trusted
+//! directory is a different project and inherits nothing.
+
+use std::collections::BTreeSet;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::sync::Mutex;
+
+use apex_core::message::extension::trust::Action;
+use serde::{Deserialize, Serialize};
+use tokio::sync::watch;
+
+use crate::files::{name_of, path_of};
+use crate::lock::lock;
+use crate::private_file::replace_private;
+use crate::project::{self, ProjectError};
+
+const HEADER: &str = "# Projects whose code tools may or may not run. See `apex trust --help`.\n\n";
+
+/// Serializes updates, each of which reads and rewrites the file.
+static UPDATING: Mutex<()> = Mutex::new(());
+
+/// The user's trust decisions. Every method reads the file, so manual edits take effect.
+#[derive(Clone, Debug)]
+pub(crate) struct TrustStore {
+    path: PathBuf,
+    changes: watch::Sender<()>,
+}
+
+/// What the user decided about a project.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum TrustStatus {
+    Trusted,
+    Denied,
+    Undecided,
+}
+
+/// Why a decision could not be read or recorded.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum TrustError {
+    #[error(transparent)]
+    Read(#[from] ProjectError),
+    #[error("invalid trust file {0}: {1}; no project is trusted until you fix or remove it")]
+    Invalid(PathBuf, String),
+    #[error("cannot write {0}: {1}")]
+    Write(PathBuf, #[source] io::Error),
+    #[error("{0} is not a directory; name a directory of the project")]
+    NotDirectory(PathBuf),
+    #[error("{0} is not a project; name it explicitly to decide for the files directly in it")]
+    NotProject(PathBuf),
+    #[error("{0} is neither trusted nor denied; see `apex trust --list`")]
+    NotListed(String),
+}
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct Decisions {
+    trusted: BTreeSet<String>,
+    denied: BTreeSet<String>,
+}
+
+impl TrustStore {
+    /// Returns the store beside a grants file. Updates are announced on `changes`.
+    pub(crate) fn beside(grants_path: &Path, changes: watch::Sender<()>) -> Self {
+        Self {
+            path: grants_path.with_file_name("trust.toml"),
+            changes,
+        }
+    }
+
+    /// Returns a receiver that wakes after every update.
+    pub(crate) fn subscribe(&self) -> watch::Receiver<()> {
+        self.changes.subscribe()
+    }
+
+    /// Returns the decision for a project root.
+    pub(crate) fn status(&self, root: &Path) -> Result<TrustStatus, TrustError> {
+        let (decisions, root) = (self.read()?, name_of(root));
+        Ok(if decisions.denied.contains(&root) {
+            TrustStatus::Denied
+        } else if decisions.trusted.contains(&root) {
+            TrustStatus::Trusted
+        } else {
+            TrustStatus::Undecided
+        })
+    }
+
+    /// Returns one line for each decision.
+    pub(crate) fn list(&self) -> Result<Vec<String>, TrustError> {
+        let Decisions { trusted, denied } = self.read()?;
+        let trusted = trusted
+            .difference(&denied)
+            .map(|root| format!("trusted {root}"));
+        Ok(trusted
+            .chain(denied.iter().map(|root| format!("denied {root}")))
+            .collect())
+    }
+
+    /// Records a decision for the project that contains a directory, and returns a confirmation.
+    /// The home directory and `/` are accepted only if the user named them (`is_explicit`).
+    pub(crate) fn update(
+        &self,
+        action: Action,
+        directory: &str,
+        is_explicit: bool,
+    ) -> Result<String, TrustError> {
+        let _updating = lock(&UPDATING);
+        let mut decisions = self.read()?;
+        let mut forget =
+            |root: &str| decisions.trusted.remove(root) | decisions.denied.remove(root);
+        let directory = project::resolve(&path_of(directory));
+        let project = project::root(&directory);
+        let mut root = name_of(project.unwrap_or(&directory));
+        let verb = match action {
+            Action::Revoke => {
+                // A listed directory may have been deleted or become part of a larger project.
+                if forget(&name_of(&directory)) {
+                    root = name_of(&directory);
+                } else if !forget(&root) {
+                    return Err(TrustError::NotListed(root));
+                }
+                "revoked"
+            }
+            _ if !directory.is_dir() => return Err(TrustError::NotDirectory(directory)),
+            _ if project.is_none() && !is_explicit => {
+                return Err(TrustError::NotProject(directory));
+            }
+            Action::Trust => {
+                forget(&root);
+                decisions.trusted.insert(root.clone());
+                "trusted"
+            }
+            _ => {
+                forget(&root);
+                decisions.denied.insert(root.clone());
+                "denied"
+            }
+        };
+        toml::to_string_pretty(&decisions)
+            .map_err(io::Error::other)
+            .and_then(|text| replace_private(&self.path, &[HEADER.as_bytes(), text.as_bytes()]))
+            .map_err(|error| TrustError::Write(self.path.clone(), error))?;
+        self.changes.send_replace(());
+        Ok(format!("{verb} {root}"))
+    }
+
+    fn read(&self) -> Result<Decisions, TrustError> {
+        let text = project::read_config(&self.path)?.unwrap_or_default();
+        toml::from_str(&text)
+            .map_err(|error| TrustError::Invalid(self.path.clone(), error.message().to_owned()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+    use crate::disk::testing::TempDir;
+
+    fn store(temp: &TempDir, text: &str) -> TrustStore {
+        let store = TrustStore::beside(&temp.path().join("grants.toml"), watch::Sender::new(()));
+        fs::write(&store.path, text).unwrap();
+        store
+    }
+
+    #[test]
+    fn the_first_file_format_stays_readable_and_deleted_projects_can_be_revoked() {
+        let temp = TempDir::new();
+        let store = store(&temp, include_str!("../../tests/data/trust.toml"));
+        let status = |root| store.status(Path::new(root)).unwrap();
+        assert_eq!(status("/srv/my project"), TrustStatus::Trusted);
+        assert_eq!(status("/srv/my project/clone"), TrustStatus::Undecided);
+        assert_eq!(status("/srv/download"), TrustStatus::Denied);
+        store
+            .update(Action::Revoke, "/srv/my project/", true)
+            .unwrap();
+        assert_eq!(store.list().unwrap(), ["denied /srv/download"]);
+    }
+
+    #[test]
+    fn an_invalid_file_trusts_nothing_and_is_not_overwritten() {
+        let temp = TempDir::new();
+        let store = store(&temp, "trusted = [");
+        assert!(store.status(temp.path()).is_err());
+        let updated = store.update(Action::Trust, &name_of(temp.path()), true);
+        assert!(matches!(updated, Err(TrustError::Invalid(..))));
+        assert_eq!(fs::read_to_string(&store.path).unwrap(), "trusted = [");
+    }
+}
