@@ -5,5 +5,13 @@
 
 pub mod formatters;
 
+pub mod config;
+
+mod ignore;
+
+mod rust;
+
+pub mod plan;
+
 #[cfg(target_family = "wasm")]
 mod tool;

@@ -1,29 +1,32 @@
 //! The tool itself: hears of a Put, has the text formatted, proposes what came of it.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use crate::config::ConfigFile;
 use crate::formatters::{Settings, command};
+use crate::plan::{Plan, plan, restore_conventions};
 use apex::tool::types::{Entry, Error, Event, Span};
-use apex::tool::{desk, process, proposals, session, timers};
+use apex::tool::{desk, process, project, proposals, session, timers};
 use exports::apex::tool::{alarms, children, follower, lifecycle, outcomes};
 
 wit_bindgen::generate!({
-    path: "../../wit",
+    path: "../../wit/1.1",
     // Only what this tool uses: apex looks at what is there.
     inline: "
         package apex:fmt;
         world fmt {
-            import apex:tool/session@1.0.0;
-            import apex:tool/proposals@1.0.0;
-            import apex:tool/desk@1.0.0;
-            import apex:tool/process@1.0.0;
-            import apex:tool/timers@1.0.0;
-            export apex:tool/lifecycle@1.0.0;
-            export apex:tool/follower@1.0.0;
-            export apex:tool/outcomes@1.0.0;
-            export apex:tool/children@1.0.0;
-            export apex:tool/alarms@1.0.0;
+            import apex:tool/session@1.1.0;
+            import apex:tool/proposals@1.1.0;
+            import apex:tool/desk@1.1.0;
+            import apex:tool/project@1.1.0;
+            import apex:tool/process@1.1.0;
+            import apex:tool/timers@1.1.0;
+            export apex:tool/lifecycle@1.1.0;
+            export apex:tool/follower@1.1.0;
+            export apex:tool/outcomes@1.1.0;
+            export apex:tool/children@1.1.0;
+            export apex:tool/alarms@1.1.0;
         }
     ",
     world: "apex:fmt/fmt",
@@ -33,6 +36,8 @@ export!(Fmt);
 
 /// The causes of a `saved` event that are the user's: Put and Putall.
 const CAUSES: [u32; 2] = [0, 2];
+/// The cause of a `saved` event for a save by a tool.
+const BY_TOOL: u32 = 1;
 /// As many code points as are never more than 1 MiB of UTF-8, the most that one read gives.
 const PIECE: u64 = 1 << 18;
 /// Longest text in bytes: what is proposed must fit into one proposal.
@@ -49,7 +54,10 @@ const TRIES_MAX: u32 = 3;
 const INFO: u32 = 2;
 /// Codes of an error that say: the text has moved on.
 const MOVED_ON: [u32; 3] = [5, 8, 12];
+const NOT_GRANTED: u32 = 1;
+const PENDING_GRANT: u32 = 2;
 const NOT_FOUND: u32 = 3;
+const FAILED: u32 = 11;
 /// Marks of a buffer: it is modified; its file is not valid UTF-8.
 const MODIFIED: u64 = 1;
 const LOSSY: u64 = 16;
@@ -83,12 +91,18 @@ struct Work {
     runs: BTreeMap<u64, Run>,
     waiting: VecDeque<Text>,
     proposed: BTreeMap<u64, Text>,
+    /// Saved files that wait for a trust decision or for another tool's save, by buffer.
+    deferred: BTreeMap<u64, Text>,
+    /// The problems that the user has been shown.
+    reported: BTreeSet<String>,
 }
 
 static WORK: Mutex<Work> = Mutex::new(Work {
     runs: BTreeMap::new(),
     waiting: VecDeque::new(),
     proposed: BTreeMap::new(),
+    deferred: BTreeMap::new(),
+    reported: BTreeSet::new(),
 });
 
 struct Fmt;
@@ -108,7 +122,18 @@ impl follower::Guest for Fmt {
     fn apply(batch: Vec<Entry>) -> Result<(), Error> {
         // Two Puts of one buffer in one batch are one text to format.
         let mut puts = BTreeMap::new();
+        let mut resumed = BTreeMap::new();
         for entry in batch {
+            match &entry.event {
+                Event::Other(other) if other.kind == "trust" => {
+                    resumed.append(&mut work().deferred)
+                }
+                Event::Saved(saved) => {
+                    let deferred = work().deferred.remove_entry(&saved.buffer);
+                    resumed.extend(deferred.filter(|_| saved.cause == BY_TOOL));
+                }
+                _ => {}
+            }
             if let Event::Saved(saved) = entry.event
                 && CAUSES.contains(&saved.cause)
             {
@@ -121,6 +146,7 @@ impl follower::Guest for Fmt {
                 puts.insert(text.buffer, text);
             }
         }
+        resumed.into_values().for_each(again);
         // One file that cannot be formatted is no reason to leave the next.
         let outcomes: Vec<_> = puts.into_values().map(format).collect();
         outcomes.into_iter().collect()
@@ -134,7 +160,7 @@ impl children::Guest for Fmt {
             return;
         };
         if run.output.len() + run.errors.len() + bytes.len() > OUTPUT_MAX {
-            run.end(process, "it prints more than a text");
+            run.end(process, "its output is too long");
         } else if channel == 1 {
             run.output.extend(bytes);
         } else {
@@ -180,7 +206,7 @@ fn next_waiting() -> Option<Text> {
 impl alarms::Guest for Fmt {
     fn fired(tag: u64) {
         if let Some(run) = work().runs.get_mut(&tag) {
-            run.end(tag, "it takes too long");
+            run.end(tag, "it timed out");
         }
     }
 }
@@ -193,7 +219,7 @@ impl Run {
         let path = &self.text.path;
         desk::log(
             INFO,
-            &format!("{} was ended for {path}: {why}", self.program),
+            &format!("{} was stopped for {path}: {why}", self.program),
         );
     }
 }
@@ -223,21 +249,13 @@ fn format(text: Text) -> Result<(), Error> {
             .iter_mut()
             .find(|(_, run)| run.text.buffer == text.buffer && !run.is_over);
         if let Some((id, run)) = old {
-            run.end(*id, "it was put again");
+            run.end(*id, "the file was saved again");
         }
         if work.runs.len() >= RUNS_MAX {
             work.waiting.push_back(text);
             return Ok(());
         }
     }
-    let value = |key| desk::setting(key).unwrap_or_default();
-    let settings = Settings {
-        off: value("tool.fmt.off"),
-        edition: value("tool.fmt.edition"),
-    };
-    let Some(words) = command(&text.path, &settings) else {
-        return Ok(());
-    };
     let info = match session::buffer(text.buffer) {
         Ok(info) => info,
         Err(error) if error.code == NOT_FOUND => return Ok(()),
@@ -251,21 +269,68 @@ fn format(text: Text) -> Result<(), Error> {
         again(text);
         return Ok(());
     }
-    let Some(input) = read(text.buffer, info.length)? else {
-        desk::log(INFO, &format!("{} is too long to format", text.path));
-        return Ok(());
-    };
-    let id = match process::start(&words, &info.directory, &[]) {
-        Ok(id) => id,
-        Err(error) if error.code == NOT_FOUND => {
+    match start(text.clone(), info.length) {
+        // The daemon is asking the user whether to trust the project.
+        Err(error) if error.code == PENDING_GRANT => defer(Text { tries: 0, ..text }),
+        Err(error) if error.code == NOT_GRANTED => {
             desk::log(
                 INFO,
-                &format!("{} stays as it is: {}", text.path, error.message),
+                &format!("{} was not formatted: {}", text.path, error.message),
             );
-            return Ok(());
         }
-        Err(error) => return Err(error),
+        Err(error) => report_once(&text, info.directory, error.message)?,
+        Ok(()) => {}
+    }
+    Ok(())
+}
+
+/// Starts the formatter that the project wants for a file, if any.
+fn start(text: Text, length: u64) -> Result<(), Error> {
+    let value = |key| desk::setting(key).unwrap_or_default();
+    let settings = Settings {
+        off: value("tool.fmt.off"),
+        edition: value("tool.fmt.edition"),
     };
+    if command(&text.path, &settings).is_none() {
+        return Ok(());
+    }
+    let file: BTreeMap<_, _> = project::buffer_settings(text.buffer)?.into_iter().collect();
+    // Trust applies to the resolved path, so the formatter must find its configuration from there.
+    let path = file.get("project.file");
+    let Some(path) = path.filter(|_| !file.contains_key("encoding")) else {
+        return Ok(());
+    };
+    let directory = &path[..path.rfind('/').unwrap_or(0).max(1)];
+    let root = file.get("project.root").map_or(directory, String::as_str);
+    let plan = plan(path, root, &settings, &|name| {
+        config_files(text.buffer, name)
+    });
+    let failed = |message| Error {
+        code: FAILED,
+        message,
+        retry: false,
+    };
+    let Some(Plan { words, needs_trust }) = plan.map_err(failed)? else {
+        desk::log(
+            INFO,
+            &format!("skipped {path}: ignored, or no style is configured"),
+        );
+        return Ok(());
+    };
+    let Some(input) = read(text.buffer, length)? else {
+        desk::log(INFO, &format!("{path} is too long to format"));
+        return Ok(());
+    };
+    if input.contains(&0) {
+        return Ok(());
+    }
+    if needs_trust {
+        project::require_trust(text.buffer, &words[0])?;
+    }
+    let id = process::start(&words, directory, &[]).map_err(|error| match error.code {
+        NOT_FOUND => failed(format!("{}; install it or set tool.fmt.off", error.message)),
+        _ => error,
+    })?;
     let mut run = Run {
         text,
         program: words[0].clone(),
@@ -278,6 +343,26 @@ fn format(text: Text) -> Result<(), Error> {
     feed(id, &mut run);
     timers::set(RUN_MS, id)?;
     work().runs.insert(id, run);
+    Ok(())
+}
+
+fn config_files(buffer: u64, name: &str) -> Result<Vec<ConfigFile>, String> {
+    let files = project::config_files(buffer, name).map_err(|error| error.message)?;
+    let convert = |project::ConfigFile { directory, text }| ConfigFile { directory, text };
+    Ok(files.into_iter().map(convert).collect())
+}
+
+fn defer(text: Text) {
+    work().deferred.insert(text.buffer, text);
+}
+
+/// Shows a problem in `+Errors` the first time that it occurs.
+fn report_once(text: &Text, directory: String, problem: String) -> Result<(), Error> {
+    let line = format!("fmt: {} was not formatted: {problem}\n", text.path);
+    if work().reported.insert(problem) {
+        desk::log(INFO, &line);
+        proposals::propose(&[proposals::Change::Errors((directory, line))])?;
+    }
     Ok(())
 }
 
@@ -320,7 +405,10 @@ fn take(run: Run) -> Result<(), Error> {
         return Ok(());
     }
     let Ok(formatted) = String::from_utf8(output) else {
-        desk::log(INFO, &format!("{program} made no text of {}", text.path));
+        desk::log(
+            INFO,
+            &format!("{program} printed invalid UTF-8 for {}", text.path),
+        );
         return Ok(());
     };
     if formatted.is_empty() {
@@ -328,6 +416,10 @@ fn take(run: Run) -> Result<(), Error> {
             INFO,
             &format!("{program} printed nothing for {}", text.path),
         );
+        return Ok(());
+    }
+    let formatted = restore_conventions(&String::from_utf8_lossy(&input), formatted);
+    if formatted.as_bytes() == input {
         return Ok(());
     }
     let replacement = proposals::Replacement {
@@ -356,7 +448,10 @@ fn again(text: Text) {
     let Ok(info) = session::buffer(text.buffer) else {
         return;
     };
-    if info.marks & MODIFIED != 0 || text.tries + 1 >= TRIES_MAX {
+    if info.marks & MODIFIED != 0 {
+        return defer(text);
+    }
+    if text.tries + 1 >= TRIES_MAX {
         return;
     }
     let text = Text {
@@ -374,7 +469,11 @@ fn complain(run: &Run, code: i32, signal: i32) -> Result<(), Error> {
     let info = session::buffer(run.text.buffer)?;
     let mut words = String::from_utf8_lossy(&run.errors).into_owned();
     if words.trim().is_empty() {
-        words = format!("{} ended with {code}, signal {signal}\n", run.program);
+        words = format!("{} exited with code {code}, signal {signal}\n", run.program);
+    }
+    // rustup installs a `rustfmt` that only says that the real one is missing.
+    if run.program == "rustfmt" && words.contains("is not installed for") {
+        return report_once(&run.text, info.directory, words.trim_end().to_owned());
     }
     // What it read came from no file; an address is of use only with the file's name.
     let words = words

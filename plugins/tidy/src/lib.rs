@@ -6,5 +6,7 @@
 
 pub mod rules;
 
+pub mod policy;
+
 #[cfg(target_family = "wasm")]
 mod tool;

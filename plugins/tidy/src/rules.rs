@@ -75,6 +75,8 @@ pub struct Scan {
     line: Line,
     /// The end of the last line that had one.
     line_end: Option<&'static str>,
+    /// The line ending to add if the text has none.
+    pub first_line_ending: &'static str,
 }
 
 /// What is known of the line that is being read.
@@ -90,6 +92,8 @@ struct Line {
     cr: bool,
     /// The blanks stand right behind a CR that is text.
     follows_cr: bool,
+    /// The blanks follow a backslash. Removing them would create a line continuation.
+    is_escaped: bool,
 }
 
 impl Scan {
@@ -102,6 +106,7 @@ impl Scan {
             at: 0,
             line: Line::default(),
             line_end: None,
+            first_line_ending: "\n",
         }
     }
 
@@ -119,9 +124,12 @@ impl Scan {
                     self.line.blanks += 1;
                     self.line.spaces = if c == ' ' { self.line.spaces + 1 } else { 0 };
                 }
+                // A byte order mark alone is still an empty file.
+                '\u{feff}' if self.at == 0 => {}
                 _ => {
                     self.line = Line {
                         has_text: true,
+                        is_escaped: c == '\\',
                         ..Line::default()
                     }
                 }
@@ -154,7 +162,7 @@ impl Scan {
         let kept = self.strip(self.at);
         let is_ended = !self.line.has_text && kept == 0;
         if self.rules.end_last_line && !is_ended {
-            self.come_at_end(self.line_end.unwrap_or("\n"));
+            self.come_at_end(self.line_end.unwrap_or(self.first_line_ending));
         }
     }
 
@@ -203,7 +211,7 @@ impl Scan {
             follows_cr,
             ..
         } = self.line;
-        if !self.rules.strip_blanks || follows_cr {
+        if !self.rules.strip_blanks || follows_cr || self.line.is_escaped {
             return blanks;
         }
         let is_break = self.rules.hard_breaks && has_text && spaces >= 2;
@@ -222,7 +230,9 @@ impl Scan {
 /// Whether the file of that path is Markdown.
 fn is_markdown(path: &str) -> bool {
     let name = base_name(path).to_lowercase();
-    name.ends_with(".md") || name.ends_with(".markdown")
+    [".md", ".markdown", ".mdx", ".mdown", ".mkd", ".rmd", ".qmd"]
+        .iter()
+        .any(|extension| name.ends_with(extension))
 }
 
 /// What stands behind the last slash.

@@ -3,23 +3,25 @@
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use crate::policy::{self, Sniffer};
 use crate::rules::{Fix, Rules, Scan, Settings};
 use apex::tool::types::{Entry, Error, Event, Saved, Span, Splice};
-use apex::tool::{desk, proposals, session};
+use apex::tool::{desk, project, proposals, session};
 use exports::apex::tool::{follower, lifecycle, outcomes};
 
 wit_bindgen::generate!({
-    path: "../../wit",
+    path: "../../wit/1.1",
     // Only what this tool uses: apex looks at what is there.
     inline: "
         package apex:tidy;
         world tidy {
-            import apex:tool/session@1.0.0;
-            import apex:tool/proposals@1.0.0;
-            import apex:tool/desk@1.0.0;
-            export apex:tool/lifecycle@1.0.0;
-            export apex:tool/follower@1.0.0;
-            export apex:tool/outcomes@1.0.0;
+            import apex:tool/session@1.1.0;
+            import apex:tool/proposals@1.1.0;
+            import apex:tool/desk@1.1.0;
+            import apex:tool/project@1.1.0;
+            export apex:tool/lifecycle@1.1.0;
+            export apex:tool/follower@1.1.0;
+            export apex:tool/outcomes@1.1.0;
         }
     ",
     world: "apex:tidy/tidy",
@@ -116,6 +118,15 @@ fn tidy(saved: Saved) -> Result<(), Error> {
         later(&text.path);
         return Ok(());
     }
+    let settings = project::buffer_settings(text.buffer)?.into_iter().collect();
+    let rules = policy::restrict(rules, &text.path, &settings);
+    if rules.are_off() {
+        return Ok(());
+    }
+    if let Some(error) = settings.get("project.error") {
+        tell(&format!("{} was not tidied: {error}", text.path));
+        return Ok(());
+    }
     if info.length > LENGTH_MAX {
         tell(&format!(
             "{} is too long to tidy: {} characters",
@@ -123,7 +134,9 @@ fn tidy(saved: Saved) -> Result<(), Error> {
         ));
         return Ok(());
     }
-    let fixes = find(text.buffer, info.length, rules)?;
+    let mut scan = Scan::new(rules);
+    scan.first_line_ending = policy::first_line_ending(&settings);
+    let fixes = find(&text, info.length, scan)?;
     if fixes.len() > FIXES_MAX {
         tell(&format!(
             "{} has too many lines to tidy: more than {FIXES_MAX}",
@@ -139,12 +152,21 @@ fn tidy(saved: Saved) -> Result<(), Error> {
 }
 
 /// What there is to do in a buffer. Stops when it is more than can be done.
-fn find(buffer: u64, length: u64, rules: Rules) -> Result<Vec<Fix>, Error> {
-    let mut scan = Scan::new(rules);
+fn find(text: &Text, length: u64, mut scan: Scan) -> Result<Vec<Fix>, Error> {
+    let mut sniffer = Sniffer::new(&text.path);
     let mut q0 = 0;
     while q0 < length && scan.count() <= FIXES_MAX {
         let q1 = length.min(q0 + PIECE);
-        scan.feed(&session::read(buffer, Span { q0, q1 })?);
+        let piece = session::read(text.buffer, Span { q0, q1 })?;
+        sniffer.feed(&piece);
+        if sniffer.is_data() {
+            desk::log(
+                INFO,
+                &format!("skipped {}: its whitespace is data", text.path),
+            );
+            return Ok(Vec::new());
+        }
+        scan.feed(&piece);
         q0 = q1;
     }
     Ok(scan.finish())
@@ -195,10 +217,7 @@ fn later(path: &str) {
 fn tell(message: &str) {
     desk::log(WARNING, message);
     if let Err(error) = desk::notify(WARNING, message) {
-        desk::log(
-            WARNING,
-            &format!("the user could not be told: {}", error.message),
-        );
+        desk::log(WARNING, &format!("cannot show a notice: {}", error.message));
     }
 }
 
