@@ -5,13 +5,14 @@
 pub(crate) mod reader;
 #[cfg(test)]
 mod tests;
+pub mod user;
 
 use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-use crate::regexp::{Regexp, RegexpError};
+use crate::regexp::{Dialect, Regexp, RegexpError};
 use crate::text::{Span, Text};
 use reader::Reader;
 
@@ -46,11 +47,14 @@ impl fmt::Display for AddressError {
             Self::OutOfOrder => f.write_str("addresses out of order"),
             Self::Malformed => f.write_str("bad address"),
             Self::NoMatch => f.write_str("no match for the pattern"),
-            Self::NoPattern => f.write_str("no pattern: none was given, and none before"),
+            Self::NoPattern => f.write_str("empty pattern, and no earlier pattern to repeat"),
             Self::Regexp(error) => error.fmt(f),
             Self::Files { pattern, count: 0 } => write!(f, "no file matches \"{pattern}\""),
             Self::Files { pattern, count } => {
-                write!(f, "{count} files match \"{pattern}\": say more of the name")
+                write!(
+                    f,
+                    "{count} files match \"{pattern}\"; use a more specific pattern"
+                )
             }
         }
     }
@@ -62,13 +66,15 @@ impl core::error::Error for AddressError {}
 #[derive(Debug)]
 pub(crate) struct Pattern {
     source: String,
+    dialect: Dialect,
     compiled: Option<Box<Regexp>>,
 }
 
 impl Pattern {
-    pub(crate) const fn new(source: String) -> Self {
+    pub(crate) const fn new(source: String, dialect: Dialect) -> Self {
         Self {
             source,
+            dialect,
             compiled: None,
         }
     }
@@ -80,7 +86,7 @@ impl Pattern {
     pub(crate) fn regexp(&mut self) -> Result<&mut Regexp, RegexpError> {
         let compiled = match self.compiled.take() {
             Some(compiled) => compiled,
-            None => Box::new(Regexp::new(&self.source)?),
+            None => Box::new(Regexp::with_dialect(&self.source, self.dialect)?),
         };
         Ok(self.compiled.insert(compiled))
     }
@@ -227,6 +233,8 @@ pub(crate) struct Place {
 
 /// The files that addresses are looked up in.
 pub(crate) trait Files {
+    /// Returns whether CR and the BOM are ordinary characters.
+    fn is_raw(&self) -> bool;
     fn text(&self, file: usize) -> &Text;
     fn dot(&self, file: usize) -> Span;
     fn set_dot(&mut self, place: Place);
@@ -255,13 +263,16 @@ pub(crate) fn evaluate(
         }
         starts.push(left);
     }
-    let end = match &mut address.last {
+    let mut end = match &mut address.last {
         Some(chain) => evaluate_chain(chain, files, from)?,
         None => Place {
             file: from.file,
             at: Span::at(files.text(from.file).len()),
         },
     };
+    if !files.is_raw() && starts.iter().any(|start| start.at.q0 > 0) {
+        end.at = files.text(end.file).after_bom(end.at);
+    }
     let is_in_order = |start: &Place| start.file == end.file && start.at.q0 <= end.at.q1;
     if !starts.iter().all(is_in_order) {
         return Err(AddressError::OutOfOrder);
@@ -297,9 +308,20 @@ pub(crate) fn evaluate_chain(
             None | Some(Part::Plus | Part::Minus)
         );
         let text = files.text(here.file);
+        let is_raw = files.is_raw();
+        // The position after the BOM is the start of the first line.
+        let unshifted = |q| {
+            if !is_raw && q == 1 {
+                q - text.content_start()
+            } else {
+                q
+            }
+        };
+        let lines_from = Span::new(unshifted(here.at.q0), unshifted(here.at.q1));
         match &mut chain.0[index] {
-            Part::Line(number) => here.at = line(text, *number, here.at, sign)?,
-            Part::Char(number) => here.at = position(text, *number, here.at, sign)?,
+            Part::Line(number) => here.at = line(text, *number, lines_from, sign)?,
+            Part::Char(number) if is_raw => here.at = position(text, *number, here.at, sign)?,
+            Part::Char(number) => here.at = aligned_position(text, *number, here.at, sign)?,
             Part::Dot => here.at = files.dot(here.file),
             Part::End => here.at = Span::at(text.len()),
             Part::Forward(pattern) => here.at = search(text, pattern, here.at, sign)?,
@@ -317,13 +339,13 @@ pub(crate) fn evaluate_chain(
             Part::Plus => {
                 sign = Sign::Plus;
                 if is_alone {
-                    here.at = line(text, 1, here.at, sign)?;
+                    here.at = line(text, 1, lines_from, sign)?;
                 }
             }
             Part::Minus => {
                 sign = Sign::Minus;
                 if is_alone {
-                    here.at = line(text, 1, here.at, sign)?;
+                    here.at = line(text, 1, lines_from, sign)?;
                 }
             }
         }
@@ -341,20 +363,27 @@ fn search(
 ) -> Result<Span, AddressError> {
     let regexp = pattern.regexp().map_err(AddressError::Regexp)?;
     let len = text.len();
-    if len == 0 {
+    let start = regexp.search_start(text, 0);
+    let from = Span::new(
+        regexp.search_end(text, from.q0),
+        regexp.search_start(text, from.q1),
+    );
+    if len == start {
         return Err(AddressError::NoMatch);
     }
     let found = if sign == Sign::Minus {
         let mut back = |q| {
-            let found = (q > 0).then(|| regexp.find_back(text, q)).flatten();
+            let q = regexp.search_end(text, q);
+            let found = (q > start).then(|| regexp.find_back(text, q)).flatten();
             found.or_else(|| regexp.find_back(text, len))
         };
         match back(from.q0) {
-            Some(at) if at == Span::at(from.q0) => back(from.q0 - 1),
+            Some(at) if at == Span::at(from.q0) => back(from.q0.saturating_sub(1)),
             found => found,
         }
     } else {
         let mut on = |q| {
+            let q = regexp.search_start(text, q);
             let found = (q < len).then(|| regexp.find(text, Span::new(q, len)));
             let found = found.flatten();
             found.or_else(|| regexp.find(text, Span::new(0, len)))
@@ -377,6 +406,22 @@ fn position(text: &Text, number: u64, from: Span, sign: Sign) -> Result<Span, Ad
     q.filter(|q| *q <= text.len())
         .map(Span::at)
         .ok_or(AddressError::OutOfRange)
+}
+
+/// Like [`position`], but a relative move that ends inside a CRLF continues past it.
+fn aligned_position(
+    text: &Text,
+    number: u64,
+    from: Span,
+    sign: Sign,
+) -> Result<Span, AddressError> {
+    let q = position(text, number, from, sign)?.q0;
+    let rest = u64::from(number > 0 && text.is_inside_crlf(q));
+    Ok(Span::at(match sign {
+        Sign::None => q,
+        Sign::Plus => q + rest,
+        Sign::Minus => q - rest,
+    }))
 }
 
 /// Returns a line, its newline included, counted from a span or from the start. Line n + 1 of a
@@ -433,9 +478,14 @@ fn line(text: &Text, number: u64, from: Span, sign: Sign) -> Result<Span, Addres
 struct Alone<'a> {
     text: &'a Text,
     dot: Span,
+    dialect: Dialect,
 }
 
 impl Files for Alone<'_> {
+    fn is_raw(&self) -> bool {
+        self.dialect == Dialect::Raw
+    }
+
     fn text(&self, _: usize) -> &Text {
         self.text
     }
@@ -462,20 +512,7 @@ impl Files for Alone<'_> {
 /// # Errors
 /// Why it stands for nothing.
 pub fn resolve_from(text: &Text, dot: Span, address: &str) -> Result<Span, AddressError> {
-    if let Some((line_number, column)) = line_and_column(address) {
-        let at = line(text, line_number, Span::at(0), Sign::None)?;
-        let end = text.line_end(at.q0);
-        let q = at.q0.saturating_add(column.saturating_sub(1)).min(end);
-        return Ok(Span::at(q));
-    }
-    let mut reader = Reader::new(address, "");
-    let parsed = parse(&mut reader)?;
-    if reader.skip_blanks().is_some() {
-        return Err(AddressError::Malformed);
-    }
-    let mut parsed = parsed.ok_or(AddressError::Malformed)?;
-    let from = Place { file: 0, at: dot };
-    evaluate(&mut parsed, &mut Alone { text, dot }, from).map(|place| place.at)
+    user::resolve(text, dot, address, Dialect::Raw)
 }
 
 /// Returns what an address stands for in a text, seen from its start; none if for nothing.
@@ -496,6 +533,10 @@ fn line_and_column(address: &str) -> Option<(u64, u64)> {
 /// Splits `NAME:ADDRESS` at the colon before the longest address at its end.
 #[must_use]
 pub fn split(name: &str) -> (&str, &str) {
+    split_by(name, is_address)
+}
+
+fn split_by(name: &str, is_address: fn(&str) -> bool) -> (&str, &str) {
     for (at, _) in name.match_indices(':') {
         let address = &name[at + 1..];
         // What is told from where one stands says nothing of a text that is not there yet, unless
@@ -539,7 +580,7 @@ pub fn is_address(address: &str) -> bool {
     if line_and_column(address).is_some() {
         return true;
     }
-    let mut reader = Reader::new(address, "");
+    let mut reader = Reader::new(address, "", Dialect::Raw);
     let Ok(Some(parsed)) = parse(&mut reader) else {
         return false;
     };

@@ -14,6 +14,8 @@ mod execute;
 mod parse;
 #[cfg(test)]
 mod tests;
+#[cfg(test)]
+mod user_tests;
 
 use alloc::boxed::Box;
 use alloc::string::String;
@@ -22,7 +24,8 @@ use core::fmt;
 
 use crate::address::reader::Reader;
 use crate::address::{self, Address, AddressError, Chain, Pattern};
-use crate::regexp::RegexpError;
+use crate::regexp::{Dialect, EscapeWarning, RegexpError};
+use crate::text::lines::LineEnding;
 use crate::text::{Span, Text};
 
 pub use changes::FileOutcome;
@@ -81,23 +84,23 @@ impl fmt::Display for CommandError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Address(error) => error.fmt(f),
-            Self::Overlap => f.write_str("addresses overlap: m into its own range"),
+            Self::Overlap => f.write_str("addresses overlap: m cannot move text into itself"),
             Self::OutOfSequence => f.write_str("changes not in sequence: nothing was changed"),
             Self::NoSubstitution => f.write_str("no substitution: the pattern does not match"),
             Self::Syntax(error) => error.fmt(f),
-            Self::BadDelimiter(c) => write!(f, "bad delimiter {c:?}: take a punctuation character"),
+            Self::BadDelimiter(c) => write!(f, "bad delimiter {c:?}: use a punctuation character"),
             Self::Unknown(c) => write!(f, "unknown command {c:?}"),
             Self::NoShellCommand => {
-                f.write_str("no shell command: none was given, and none before")
+                f.write_str("empty shell command, and no earlier one to repeat")
             }
             Self::Nested => f.write_str("X and Y can't be nested"),
             Self::FileHasChanges(name) => {
                 write!(
                     f,
-                    "{name:?} has changes: put it, or say it again to lose them"
+                    "{name:?} has changes; Put it, or repeat the command to discard them"
                 )
             }
-            Self::PendingChanges => f.write_str("w must stand before the changes of its command"),
+            Self::PendingChanges => f.write_str("w must come before any change in its command"),
             Self::NoFile => f.write_str("no current file"),
             Self::NoSuchFile(name) => write!(f, "no open file is named {name:?}"),
         }
@@ -107,13 +110,13 @@ impl fmt::Display for CommandError {
 impl fmt::Display for SyntaxError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::NewlineExpected => "newline expected: something follows the command",
+            Self::NewlineExpected => "newline expected: extra text after the command",
             Self::PatternExpected => "pattern expected",
             Self::UnmatchedClose => "unmatched }",
             Self::UnmatchedOpen => "unmatched {",
             Self::TakesNoAddress => "this command takes no address",
-            Self::AddressExpected => "an address is needed behind m and t",
-            Self::TooDeep => "commands are nested too deep",
+            Self::AddressExpected => "m and t need a destination address",
+            Self::TooDeep => "commands are nested too deeply",
         })
     }
 }
@@ -167,6 +170,9 @@ pub struct File {
 pub struct Command {
     address: Option<Address>,
     verb: Verb,
+    /// Whether a pattern in this top-level command explicitly matches a CR. Such a command handles
+    /// line endings itself, so the text it inserts is not converted.
+    names_cr: bool,
 }
 
 /// What a command does to the place that its address stands for.
@@ -360,13 +366,34 @@ pub struct Outcome {
 }
 
 impl Command {
+    const fn new(address: Option<Address>, verb: Verb) -> Self {
+        Self {
+            address,
+            verb,
+            names_cr: false,
+        }
+    }
+
     /// Parses a text of commands, one behind the other. Each is to be run on the texts that the
     /// one before it left.
     ///
     /// # Errors
     /// What is wrong with the text; then `memory` is as it was.
     pub fn parse_all(text: &str, memory: &mut Memory) -> Result<Vec<Self>, CommandError> {
-        parse::parse_all(text, memory)
+        Ok(parse::parse_all(text, memory, Dialect::Raw)?.0)
+    }
+
+    /// Like [`Self::parse_all`], for a user's script: its patterns are in a dialect and its lines
+    /// may end in CRLF. Also returns the warning to show, if any.
+    ///
+    /// # Errors
+    /// The script is malformed; `memory` is then unchanged.
+    pub fn parse_for_user(
+        text: &str,
+        memory: &mut Memory,
+        dialect: Dialect,
+    ) -> Result<(Vec<Self>, Option<EscapeWarning>), CommandError> {
+        parse::parse_all(&LineEnding::Lf.convert(text), memory, dialect)
     }
 
     /// Returns the command that `|`, `<`, `>` or `!` in front of a shell command is; none for
@@ -382,14 +409,14 @@ impl Command {
         };
         let command = String::from(command);
         let (address, verb) = (None, Verb::Shell { kind, command });
-        Some(Self { address, verb })
+        Some(Self::new(address, verb))
     }
 
     /// Returns the command `e` for a file, whose name may have blanks.
     #[must_use]
     pub fn edit_file(name: &str) -> Self {
         let (address, verb) = (None, Verb::Edit(String::from(name)));
-        Self { address, verb }
+        Self::new(address, verb)
     }
 
     /// Returns the command `,r` for a file, whose name may have blanks.
@@ -398,10 +425,10 @@ impl Command {
     /// Never: `,` is an address.
     #[must_use]
     pub fn read_file(name: &str) -> Self {
-        let whole = address::parse(&mut Reader::new(",", ""));
+        let whole = address::parse(&mut Reader::new(",", "", Dialect::Raw));
         let address = whole.expect("a comma is an address");
         let verb = Verb::Read(String::from(name));
-        Self { address, verb }
+        Self::new(address, verb)
     }
 
     /// Computes what the command does to files, of which `current` is the current one, by index.
@@ -414,6 +441,22 @@ impl Command {
         current: Option<usize>,
         memory: &mut Memory,
     ) -> Result<Outcome, CommandError> {
-        execute::run(self, files, current, memory)
+        execute::run(self, files, None, current, memory)
+    }
+
+    /// Like [`Self::run`], but a BOM stays first and inserted text gets the line endings of its
+    /// destination (see [`Text::adapt`]). `endings` gives the fallback for each file, by index; a
+    /// missing one is LF.
+    ///
+    /// # Errors
+    /// The command failed and changes nothing.
+    pub fn run_for_user(
+        &mut self,
+        files: &[File],
+        endings: &[LineEnding],
+        current: Option<usize>,
+        memory: &mut Memory,
+    ) -> Result<Outcome, CommandError> {
+        execute::run(self, files, Some(endings), current, memory)
     }
 }

@@ -7,14 +7,21 @@
 //!    may have begun, the earliest first. So it finds the leftmost match without counting starts.
 //!    A second automaton goes back from the end of the match and finds where it began.
 //! 4. Submatches are looked for afterwards, inside the match, in the order in which sam does it.
+//! 5. Except in [`Dialect::Raw`], the automata read a CRLF as one newline and start after the BOM.
+//!    A pattern that asks for a CR sees every CR as a character, so `s/\r//g` works.
 
+mod class;
 mod dfa;
+mod dialect;
+#[cfg(test)]
+mod dialect_tests;
 mod parse;
 mod program;
 mod submatch;
 #[cfg(test)]
 mod tests;
 
+use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
@@ -22,7 +29,9 @@ use core::fmt;
 use memchr::memmem::Finder;
 
 use crate::text::{LITERAL_LEN_MAX, Span, Text};
+use class::{Class, Symbol};
 use dfa::{Dfa, Mode};
+pub use dialect::{Dialect, EscapeWarning};
 use program::{Direction, Program};
 
 /// Why a pattern is no regular expression.
@@ -41,15 +50,15 @@ pub enum RegexpError {
 impl fmt::Display for RegexpError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::UnmatchedOpen => f.write_str("a ( has no ): write \\( for the character"),
-            Self::UnmatchedClose => f.write_str("a ) has no (: write \\) for the character"),
-            Self::BadClass => f.write_str(
-                "a class [...] does not end, or has a - at its edge: \\[ and \\- are characters",
-            ),
+            Self::UnmatchedOpen => f.write_str("unmatched (; write \\( to match it literally"),
+            Self::UnmatchedClose => f.write_str("unmatched ); write \\) to match it literally"),
+            Self::BadClass => {
+                f.write_str("unclosed [ or invalid range; write \\[ or \\- to match them literally")
+            }
             Self::NoOperand(c) => {
                 write!(
                     f,
-                    "nothing for {c} to apply to: write \\{c} for the character"
+                    "missing operand for {c}; write \\{c} to match it literally"
                 )
             }
         }
@@ -97,7 +106,15 @@ impl Regexp {
     /// # Errors
     /// What is wrong with the pattern.
     pub fn new(pattern: &str) -> Result<Self, RegexpError> {
-        let parsed = parse::parse(pattern)?;
+        Self::with_dialect(pattern, Dialect::Raw)
+    }
+
+    /// Compiles a pattern written in a dialect.
+    ///
+    /// # Errors
+    /// The pattern is malformed.
+    pub fn with_dialect(pattern: &str, dialect: Dialect) -> Result<Self, RegexpError> {
+        let parsed = parse::parse(pattern, dialect)?;
         let forward = Program::compile(&parsed, Direction::Forward);
         let backward = Program::compile(&parsed, Direction::Backward);
         let literal = parsed
@@ -126,9 +143,38 @@ impl Regexp {
     /// Finds the leftmost-longest match inside `range`; `^` and `$` look at the text around it.
     pub fn find(&mut self, text: &Text, range: Span) -> Option<Span> {
         let range = range.clamped(text.len());
-        let (from, to) = (text.byte_of(range.q0), text.byte_of(range.q1));
+        let (from, to) = (
+            self.search_start(text, range.q0),
+            self.search_end(text, range.q1),
+        );
+        if from > to {
+            return None;
+        }
+        let (from, to) = (text.byte_of(from), text.byte_of(to));
         let found = self.find_bytes(text, from, to)?;
         Some(text.span_of_bytes(found.0, found.1))
+    }
+
+    /// Returns the first position from `q` on where a match may start.
+    pub(crate) fn search_start(&self, text: &Text, q: u64) -> u64 {
+        if self.needs_aligning(q) {
+            text.align_forward(q)
+        } else {
+            q
+        }
+    }
+
+    /// Returns the last position up to `q` where a match may end, but never one before the BOM.
+    pub(crate) fn search_end(&self, text: &Text, q: u64) -> u64 {
+        if self.needs_aligning(q) {
+            text.align(q)
+        } else {
+            q
+        }
+    }
+
+    fn needs_aligning(&self, q: u64) -> bool {
+        self.forward.joins_crlf || q == 0 && self.forward.dialect != Dialect::Raw
     }
 
     fn find_bytes(&mut self, text: &Text, from: usize, to: usize) -> Option<(usize, usize)> {
@@ -170,10 +216,11 @@ impl Regexp {
 
     /// Finds the match that ends last at or before `to`, and of those the longest.
     pub fn find_back(&mut self, text: &Text, to: u64) -> Option<Span> {
-        let to = text.byte_of(to.min(text.len()));
+        let from = text.byte_of(self.search_start(text, 0));
+        let to = text.byte_of(self.search_end(text, to.min(text.len())));
         let start = self
             .find_start_back
-            .run(&self.backward, text, (0, to), None)?;
+            .run(&self.backward, text, (from, to), None)?;
         let end = self
             .find_end_back
             .run(&self.forward, text, (start, to), None)
@@ -188,38 +235,20 @@ impl Regexp {
     }
 }
 
-/// A class of code points, as ranges with both ends inside.
-#[derive(Clone, Debug, PartialEq, Eq)]
-struct Class {
-    ranges: Vec<(char, char)>,
-    is_negated: bool,
+/// What a command needs to know about a pattern before it runs.
+#[derive(Debug, Default)]
+pub(crate) struct Summary {
+    /// Whether the pattern explicitly matches a CR.
+    pub(crate) names_cr: bool,
+    /// The escaped letters to warn about.
+    pub(crate) plain_escapes: BTreeSet<char>,
 }
 
-impl Class {
-    fn contains(&self, c: char) -> bool {
-        let is_in = self.ranges.iter().any(|(a, b)| *a <= c && c <= *b);
-        // A negated class never matches a newline.
-        if self.is_negated {
-            !is_in && c != '\n'
-        } else {
-            is_in
-        }
-    }
-
-    fn one(c: char) -> Self {
-        Self {
-            ranges: alloc::vec![(c, c)],
-            is_negated: false,
-        }
-    }
-
-    /// All but newline: the dot.
-    const fn any() -> Self {
-        Self {
-            ranges: Vec::new(),
-            is_negated: true,
-        }
-    }
+/// Returns the summary of a pattern. It is empty if the pattern is malformed.
+pub(crate) fn summarize(pattern: &str, dialect: Dialect) -> Summary {
+    parse::parse(pattern, dialect)
+        .map(|parsed| parsed.summary)
+        .unwrap_or_default()
 }
 
 /// Returns a pattern that matches exactly `text`.

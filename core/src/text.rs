@@ -7,6 +7,7 @@
 
 mod builder;
 pub mod digest;
+pub mod lines;
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -329,11 +330,6 @@ impl Text {
     /// Returns how many bytes it has, as an index.
     pub(crate) fn len_in_bytes(&self) -> usize {
         self.rope.len_bytes()
-    }
-
-    /// Returns the byte at an index before the end.
-    pub(crate) fn byte_at(&self, at: usize) -> u8 {
-        self.rope.byte(at)
     }
 
     /// Returns the pieces of a range of bytes in order; both ends lie between code points.

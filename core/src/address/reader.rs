@@ -1,9 +1,11 @@
 //! Reading a command text code point by code point: blanks, numbers, patterns.
 
+use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{AddressError, Pattern};
+use crate::regexp::{self, Dialect};
 
 /// What of a command text is still to be read. Its end reads as a newline.
 #[derive(Clone, Debug)]
@@ -12,15 +14,31 @@ pub(crate) struct Reader {
     at: usize,
     /// The pattern that an empty one repeats.
     pub(crate) last_pattern: String,
+    pub(crate) dialect: Dialect,
+    /// The escaped letters read so far that mean only the letter.
+    pub(crate) plain_escapes: BTreeSet<char>,
+    /// Whether a pattern read so far explicitly matches a CR.
+    pub(crate) names_cr: bool,
+    /// Whether a pattern read so far lacks its closing delimiter.
+    pub(crate) has_open_pattern: bool,
 }
 
 impl Reader {
-    pub(crate) fn new(text: &str, last_pattern: &str) -> Self {
+    pub(crate) fn new(text: &str, last_pattern: &str, dialect: Dialect) -> Self {
         Self {
             chars: text.chars().collect(),
             at: 0,
             last_pattern: String::from(last_pattern),
+            dialect,
+            plain_escapes: BTreeSet::new(),
+            names_cr: false,
+            has_open_pattern: false,
         }
+    }
+
+    /// Returns how many bytes have been read. Costs that many.
+    pub(crate) fn offset(&self) -> usize {
+        self.chars[..self.at].iter().map(|c| c.len_utf8()).sum()
     }
 
     /// Returns whether nothing is left.
@@ -82,6 +100,10 @@ impl Reader {
             }
             if c != '\\' {
                 source.push(c);
+                // The `?` of a flag does not close a backward search.
+                if c == '(' && self.dialect == Dialect::Extended && self.take_if('?') {
+                    source.push('?');
+                }
                 continue;
             }
             match self.peek() {
@@ -89,9 +111,9 @@ impl Reader {
                     self.at += 1;
                     source.push(delimiter);
                 }
-                Some('\\') => {
+                Some(next @ ('\\' | '(')) => {
                     self.at += 1;
-                    source.push_str("\\\\");
+                    source.extend(['\\', next]);
                 }
                 Some(_) | None => source.push('\\'),
             }
@@ -104,6 +126,10 @@ impl Reader {
         if source.is_empty() {
             return Err(AddressError::NoPattern);
         }
-        Ok((Pattern::new(source), is_closed))
+        let summary = regexp::summarize(&source, self.dialect);
+        self.plain_escapes.extend(summary.plain_escapes);
+        self.names_cr |= summary.names_cr;
+        self.has_open_pattern |= !is_closed;
+        Ok((Pattern::new(source, self.dialect), is_closed))
     }
 }

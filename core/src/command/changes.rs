@@ -1,11 +1,13 @@
 //! The changes of one command to one text, as they are made, and the edit that they come to.
 
+use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::CommandError;
 use crate::edit::Splice;
-use crate::text::{Span, count};
+use crate::text::lines::LineEnding;
+use crate::text::{Span, Text, count};
 
 /// A piece of inserted text.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -13,6 +15,16 @@ pub(super) enum Piece {
     Text(String),
     /// What a source yields, by index.
     Source(usize),
+    /// The same, adapted to the place where it goes.
+    AdaptedSource(usize, Box<Destination>),
+}
+
+/// The part of a text that the output of a source replaces.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Destination {
+    pub(super) text: Text,
+    pub(super) at: Span,
+    pub(super) fallback: LineEnding,
 }
 
 /// One step of the changes, in positions of the text before the command.
@@ -162,6 +174,9 @@ impl FileOutcome {
                     let text = match piece {
                         Piece::Text(text) => text,
                         Piece::Source(index) => &yields[*index],
+                        Piece::AdaptedSource(index, to) => {
+                            &to.text.adapt_output(to.at, &yields[*index], to.fallback)
+                        }
                     };
                     added += count(text);
                     match changes.last_mut() {

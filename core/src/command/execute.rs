@@ -1,21 +1,28 @@
 //! Running a command over texts that it leaves alone: what it does is written down.
 
+use alloc::borrow::Cow;
+use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::changes::{FileOutcome, Piece};
+use super::changes::{Destination, FileOutcome, Piece};
 use super::{
     Command, CommandError, File, Memory, Outcome, Print, Request, ShellKind, Source, Substitute,
     Verb,
 };
 use crate::address::{self, Address, AddressError, Chain, Files, Pattern, Place};
 use crate::regexp::Submatches;
+use crate::text::lines::LineEnding;
 use crate::text::{Span, Text};
 
 /// A command under way.
 struct Run<'a> {
     files: &'a [File],
+    /// The fallback line ending of each file; none if CR and the BOM are ordinary characters.
+    endings: Option<&'a [LineEnding]>,
+    /// See [`Command::names_cr`].
+    names_cr: bool,
     outcome: Outcome,
     memory: &'a mut Memory,
     /// How many loops are round what runs.
@@ -24,6 +31,10 @@ struct Run<'a> {
 }
 
 impl Files for Run<'_> {
+    fn is_raw(&self) -> bool {
+        self.endings.is_none()
+    }
+
     fn text(&self, file: usize) -> &Text {
         &self.files[file].text
     }
@@ -56,6 +67,7 @@ impl Files for Run<'_> {
 pub(super) fn run(
     command: &mut Command,
     files: &[File],
+    endings: Option<&[LineEnding]>,
     current: Option<usize>,
     memory: &mut Memory,
 ) -> Result<Outcome, CommandError> {
@@ -71,6 +83,8 @@ pub(super) fn run(
     };
     let mut run = Run {
         files,
+        endings,
+        names_cr: command.names_cr,
         outcome,
         memory,
         loop_depth: 0,
@@ -83,6 +97,29 @@ pub(super) fn run(
 impl Run<'_> {
     fn changes(&mut self, file: usize) -> &mut FileOutcome {
         &mut self.outcome.files[file]
+    }
+
+    /// Returns the part of a place that may be edited: all but the BOM.
+    fn editable(&self, Place { file, at }: Place) -> Place {
+        let at = if self.is_raw() {
+            at
+        } else {
+            self.text(file).after_bom(at)
+        };
+        Place { file, at }
+    }
+
+    /// Returns a file's fallback line ending; none if inserted text is not converted.
+    fn fallback(&self, file: usize) -> Option<LineEnding> {
+        let endings = self.endings.filter(|_| !self.names_cr)?;
+        Some(endings.get(file).copied().unwrap_or(LineEnding::Lf))
+    }
+
+    fn adapt<'t>(&self, file: usize, q: u64, text: &'t str) -> Cow<'t, str> {
+        match self.fallback(file) {
+            Some(fallback) => self.text(file).adapt(q, text, fallback),
+            None => Cow::Borrowed(text),
+        }
     }
 
     /// Returns whether a pattern matches a file's line in the menu: whether it is modified, that it
@@ -105,7 +142,7 @@ impl Run<'_> {
     }
 
     fn execute(&mut self, command: &mut Command, file: Option<usize>) -> Result<(), CommandError> {
-        let Command { address, verb } = command;
+        let Command { address, verb, .. } = command;
         match verb {
             Verb::Switch(_) | Verb::Open(_) | Verb::Close(_) | Verb::Files { .. } => {
                 return self.among_files(verb, file);
@@ -122,6 +159,24 @@ impl Run<'_> {
         }
         let place = self.place(address.as_mut(), file, verb)?;
         self.outcome.current = Some(place.file);
+        let place = match verb {
+            // These pass on the text or its positions exactly.
+            Verb::Write(_)
+            | Verb::Where(_)
+            | Verb::Newline
+            | Verb::Group(_)
+            | Verb::If { .. }
+            | Verb::Shell {
+                kind: ShellKind::To,
+                ..
+            } => place,
+            // The selection may have an end inside a CRLF.
+            _ if address.is_none() && self.fallback(place.file).is_some() => Place {
+                at: self.text(place.file).align_span(place.at),
+                ..place
+            },
+            _ => self.editable(place),
+        };
         self.at(verb, place, address.is_some())
     }
 
@@ -175,11 +230,11 @@ impl Run<'_> {
                 self.changes(file).select_changed(at);
                 Ok(())
             }
-            Verb::Append(text) => self.insert(file, at.q1, text),
-            Verb::Insert(text) => self.insert(file, at.q0, text),
+            Verb::Append(text) => self.insert(file, at.q1, &self.adapt(file, at.q1, text)),
+            Verb::Insert(text) => self.insert(file, at.q0, &self.adapt(file, at.q0, text)),
             Verb::Change(text) => {
                 self.changes(file).delete(at)?;
-                self.insert(file, at.q1, text)
+                self.insert(file, at.q1, &self.adapt(file, at.q0, text))
             }
             Verb::Delete => {
                 let step = self.changes(file).step();
@@ -255,12 +310,16 @@ impl Run<'_> {
 
     fn destination(&mut self, to: &mut Chain, file: usize) -> Result<Place, CommandError> {
         let at = self.outcome.files[file].dot;
-        Ok(address::evaluate_chain(to, self, Place { file, at })?)
+        let to = address::evaluate_chain(to, self, Place { file, at })?;
+        Ok(self.editable(to))
     }
 
     fn copy_to(&mut self, to: Place, place: Place) -> Result<(), CommandError> {
         let text = self.files[place.file].text.slice(place.at);
-        self.insert(to.file, to.at.q1, &text)
+        if to.file == place.file {
+            return self.insert(to.file, to.at.q1, &text);
+        }
+        self.insert(to.file, to.at.q1, &self.adapt(to.file, to.at.q1, &text))
     }
 
     fn move_to(&mut self, to: &mut Chain, place: Place) -> Result<(), CommandError> {
@@ -304,7 +363,8 @@ impl Run<'_> {
             } else {
                 Submatches::default()
             };
-            let replacement = replaced(text, &s.replacement, found, &groups);
+            let template = self.adapt(file, found.q0, &s.replacement);
+            let replacement = replaced(text, &template, found, &groups);
             let changes = &mut self.outcome.files[file];
             changes.delete(found)?;
             changes.insert(found.q1, Piece::Text(replacement))?;
@@ -439,10 +499,16 @@ impl Run<'_> {
     }
 
     fn replace_by(&mut self, source: usize, place: Place) -> Result<(), CommandError> {
+        let piece = self
+            .fallback(place.file)
+            .map_or(Piece::Source(source), |fallback| {
+                let (text, at) = (self.text(place.file).clone(), place.at);
+                Piece::AdaptedSource(source, Box::new(Destination { text, at, fallback }))
+            });
         let changes = self.changes(place.file);
         changes.delete(place.at)?;
         let step = changes.step();
-        changes.insert(place.at.q1, Piece::Source(source))?;
+        changes.insert(place.at.q1, piece)?;
         changes.select(Span::at(place.at.q1), step);
         Ok(())
     }

@@ -8,14 +8,33 @@ use super::{Command, CommandError, Memory, ShellKind, Substitute, SyntaxError, V
 use crate::address::reader::Reader;
 use crate::address::{self, Pattern};
 use crate::limits;
+use crate::regexp::{Dialect, EscapeWarning};
+
+/// The command that a delimited text belongs to; each has its own escapes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum TextKind {
+    /// `a` and `i`.
+    Insert,
+    /// `c`.
+    Change,
+    /// `s`.
+    Substitute,
+}
 
 /// Parses commands up to the end of the text.
-pub(super) fn parse_all(text: &str, memory: &mut Memory) -> Result<Vec<Command>, CommandError> {
-    let mut reader = Reader::new(text, &memory.pattern);
+pub(super) fn parse_all(
+    text: &str,
+    memory: &mut Memory,
+    dialect: Dialect,
+) -> Result<(Vec<Command>, Option<EscapeWarning>), CommandError> {
+    let mut reader = Reader::new(text, &memory.pattern, dialect);
     let mut commands = Vec::new();
     loop {
         match parse(&mut reader, 0)? {
-            Parsed::Command(command) => commands.push(command),
+            Parsed::Command(command) => commands.push(Command {
+                names_cr: core::mem::take(&mut reader.names_cr),
+                ..command
+            }),
             Parsed::Close => return Err(SyntaxError::UnmatchedClose.into()),
             Parsed::End => break,
         }
@@ -24,7 +43,7 @@ pub(super) fn parse_all(text: &str, memory: &mut Memory) -> Result<Vec<Command>,
         }
     }
     memory.pattern = reader.last_pattern;
-    Ok(commands)
+    Ok((commands, EscapeWarning::about(reader.plain_escapes)))
 }
 
 /// What was found where a command was looked for.
@@ -46,10 +65,7 @@ fn parse(reader: &mut Reader, depth: usize) -> Result<Parsed, CommandError> {
     let Some(name) = reader.take() else {
         // The end of the text reads as a newline.
         return Ok(if has_address || depth > 0 {
-            Parsed::Command(Command {
-                address,
-                verb: Verb::Newline,
-            })
+            Parsed::Command(Command::new(address, Verb::Newline))
         } else {
             Parsed::End
         });
@@ -64,9 +80,9 @@ fn parse(reader: &mut Reader, depth: usize) -> Result<Parsed, CommandError> {
             at_newline(reader)?;
             return Ok(Parsed::Close);
         }
-        'a' => Verb::Append(text(reader)?),
-        'i' => Verb::Insert(text(reader)?),
-        'c' => Verb::Change(text(reader)?),
+        'a' => Verb::Append(text(reader, TextKind::Insert)?),
+        'i' => Verb::Insert(text(reader, TextKind::Insert)?),
+        'c' => Verb::Change(text(reader, TextKind::Change)?),
         'd' => bare(reader, Verb::Delete)?,
         'p' => bare(reader, Verb::Print)?,
         'm' | 't' => {
@@ -101,10 +117,11 @@ fn parse(reader: &mut Reader, depth: usize) -> Result<Parsed, CommandError> {
         }
         '=' => position(reader)?,
         _ => {
-            return with_token(reader, name).map(|verb| Parsed::Command(Command { address, verb }));
+            return with_token(reader, name)
+                .map(|verb| Parsed::Command(Command::new(address, verb)));
         }
     };
-    Ok(Parsed::Command(Command { address, verb }))
+    Ok(Parsed::Command(Command::new(address, verb)))
 }
 
 /// Takes the rest of a command whose argument is the rest of the line, or its first word.
@@ -150,10 +167,7 @@ fn group(reader: &mut Reader, depth: usize) -> Result<Vec<Command>, CommandError
 fn body(reader: &mut Reader, depth: usize, otherwise: Verb) -> Result<Box<Command>, CommandError> {
     if matches!(reader.skip_blanks(), None | Some('\n')) {
         reader.take();
-        return Ok(Box::new(Command {
-            address: None,
-            verb: otherwise,
-        }));
+        return Ok(Box::new(Command::new(None, otherwise)));
     }
     match parse(reader, depth + 1)? {
         Parsed::Command(command) => Ok(Box::new(command)),
@@ -205,7 +219,7 @@ fn loop_pattern(reader: &mut Reader, is_optional: bool) -> Result<Option<Pattern
 fn substitute(reader: &mut Reader) -> Result<Substitute, CommandError> {
     let number = reader.number();
     let (pattern, delimiter) = delimited(reader)?;
-    let replacement = escaped(reader, delimiter, true);
+    let replacement = escaped(reader, delimiter, TextKind::Substitute);
     let is_global = reader.take_if(delimiter) && reader.take_if('g');
     at_newline(reader)?;
     Ok(Substitute {
@@ -217,8 +231,10 @@ fn substitute(reader: &mut Reader) -> Result<Substitute, CommandError> {
 }
 
 /// Takes a text up to its delimiter or the line's end, and leaves that. A replacement keeps its
-/// escapes, but for `\n` and the delimiter.
-fn escaped(reader: &mut Reader, delimiter: char, is_replacement: bool) -> String {
+/// escapes, but for `\n`, an extended `\t` and the delimiter.
+fn escaped(reader: &mut Reader, delimiter: char, kind: TextKind) -> String {
+    let is_replacement = kind == TextKind::Substitute;
+    let is_extended = reader.dialect == Dialect::Extended;
     let mut text = String::new();
     while let Some(c) = reader.peek() {
         if c == delimiter || c == '\n' {
@@ -235,8 +251,15 @@ fn escaped(reader: &mut Reader, delimiter: char, is_replacement: bool) -> String
                 reader.take();
                 text.push('\n');
             }
+            Some('t') if is_extended && kind != TextKind::Insert => {
+                reader.take();
+                text.push('\t');
+            }
             Some(next) => {
                 reader.take();
+                if is_extended && is_replacement && next != delimiter && next.is_alphabetic() {
+                    reader.plain_escapes.insert(next);
+                }
                 if next != delimiter && (is_replacement || next != '\\') {
                     text.push('\\');
                 }
@@ -248,10 +271,10 @@ fn escaped(reader: &mut Reader, delimiter: char, is_replacement: bool) -> String
 }
 
 /// Takes the text of `a`, `c` or `i`: delimited, or lines up to one that is a dot.
-fn text(reader: &mut Reader) -> Result<String, CommandError> {
+fn text(reader: &mut Reader, kind: TextKind) -> Result<String, CommandError> {
     if reader.skip_blanks().is_some_and(|c| c != '\n') {
         let delimiter = delimiter(reader)?;
-        let text = escaped(reader, delimiter, false);
+        let text = escaped(reader, delimiter, kind);
         reader.take_if(delimiter);
         at_newline(reader)?;
         return Ok(text);

@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 
 use memchr::memmem::Finder;
 
+use super::Symbol;
 use super::program::{At, Direction, Op, Program};
 use crate::text::Text;
 
@@ -41,11 +42,32 @@ const IDLE: u32 = 1 << 29;
 /// A step that has not been computed.
 const UNKNOWN: u32 = u32::MAX;
 
+/// What the assertions of a pattern need to know about a neighbouring code point.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Neighbour {
+    Other,
+    LineBreak,
+    Word,
+}
+
+impl Neighbour {
+    /// Distinguishes only what the program tests, so that it needs no more states than that.
+    fn of(program: &Program, symbol: Option<Symbol>, is_edge_a_break: bool) -> Self {
+        if program.has_anchors && symbol.map_or(is_edge_a_break, |symbol| symbol.c == '\n') {
+            Self::LineBreak
+        } else if program.has_boundaries && symbol.is_some_and(|symbol| symbol.is_word) {
+            Self::Word
+        } else {
+            Self::Other
+        }
+    }
+}
+
 /// What a state holds; equal keys are one state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Key {
-    /// Whether the anchor that looks back holds here.
-    is_behind: bool,
+    /// The code point that was read last.
+    previous: Neighbour,
     /// Whether matches may still begin.
     is_searching: bool,
     /// Instructions, the earliest start first, sets parted by [`NEXT_START`].
@@ -68,8 +90,8 @@ pub(super) struct Dfa {
     mode: Mode,
     keys: Vec<Key>,
     ids: BTreeMap<Key, u32>,
-    /// Where searches begin, without and with the anchor that looks back.
-    starts: [u32; 2],
+    /// Where searches begin, for each [`Neighbour`].
+    starts: [u32; 3],
     /// For each state a row: for each class of code points, and for the end, the step.
     steps: Vec<u32>,
     stride: usize,
@@ -93,7 +115,7 @@ impl Dfa {
             mode,
             keys: Vec::new(),
             ids: BTreeMap::new(),
-            starts: [UNKNOWN; 2],
+            starts: [UNKNOWN; 3],
             steps: Vec::new(),
             stride: program.class_count() + 1,
             len: 0,
@@ -112,15 +134,18 @@ impl Dfa {
         (from, to): (usize, usize),
         prefix: Option<&Finder<'_>>,
     ) -> Option<usize> {
-        let end = text.len_in_bytes();
-        let is_behind = program.has_anchors
-            && match self.mode.direction {
-                Direction::Forward => from == 0 || text.byte_at(from - 1) == b'\n',
-                Direction::Backward if to == end => self.mode.is_end_a_line_end,
-                Direction::Backward => text.byte_at(to) == b'\n',
-            };
+        let neighbour = |c: Option<char>, is_edge_a_break| {
+            Neighbour::of(program, c.map(|c| program.symbol(c)), is_edge_a_break)
+        };
+        let previous = match self.mode.direction {
+            _ if !program.has_anchors && !program.has_boundaries => Neighbour::Other,
+            Direction::Forward => neighbour(program.before(text, from), true),
+            Direction::Backward => neighbour(program.after(text, to), self.mode.is_end_a_line_end),
+        };
+        // As in sam, no match starts at the end of the range, but a word does end there.
+        let ends_search = from < to && !program.has_boundaries;
         let mut reading = Reading {
-            state: self.start(program, is_behind),
+            state: self.start(program, previous),
             matched: None,
         };
         match self.mode.direction {
@@ -132,8 +157,8 @@ impl Dfa {
                     }
                     at += chunk.len();
                 }
-                let class = (to < end).then(|| class_at(program, text, to));
-                if from < to {
+                let class = program.after(text, to).map(|c| program.class_of(c));
+                if ends_search {
                     self.end_search(&mut reading);
                 }
                 self.read_end(program, &reading, class, to)
@@ -146,8 +171,8 @@ impl Dfa {
                     }
                     at -= chunk.len();
                 }
-                let class = (from > 0).then(|| class_before(program, text, from));
-                if from < to {
+                let class = program.before(text, from).map(|c| program.class_of(c));
+                if ends_search {
                     self.end_search(&mut reading);
                 }
                 self.read_end(program, &reading, class, from)
@@ -165,8 +190,8 @@ impl Dfa {
     }
 
     /// Returns the state in which a search begins.
-    fn start(&mut self, program: &Program, is_behind: bool) -> u32 {
-        let known = self.starts[usize::from(is_behind)];
+    fn start(&mut self, program: &Program, previous: Neighbour) -> u32 {
+        let known = self.starts[previous as usize];
         if known != UNKNOWN {
             return known;
         }
@@ -176,11 +201,11 @@ impl Dfa {
             Vec::new()
         };
         let state = self.intern(Key {
-            is_behind,
+            previous,
             is_searching: !self.mode.is_anchored,
             threads,
         });
-        self.starts[usize::from(is_behind)] = state;
+        self.starts[previous as usize] = state;
         state
     }
 
@@ -207,20 +232,14 @@ impl Dfa {
                 row = step;
                 index += 1;
             }
-            if index == bytes.len() {
+            let Some((c, len)) = program.first(&chunk[index..]) else {
                 // An idle state that was not left keeps its flag.
                 if row != reading.state & !FLAGS {
                     reading.state = row;
                 }
                 return true;
-            }
-            let (class, len) = if bytes[index] < 0x80 {
-                (program.class_of_byte(bytes[index]), 1)
-            } else {
-                let c = first_char(&chunk[index..]);
-                (program.class_of(c), c.len_utf8())
             };
-            let step = self.step_to(program, row, class);
+            let step = self.step_to(program, row, program.class_of(c));
             if step & MATCH != 0 {
                 reading.matched = Some(at + index);
             }
@@ -271,15 +290,16 @@ impl Dfa {
         let mut index = bytes.len();
         let mut row = reading.state & !FLAGS;
         while let Some(byte) = bytes[..index].last() {
-            let (class, len) = if *byte < 0x80 {
-                (program.class_of_byte(*byte), 1)
-            } else {
-                let c = chunk[..index].chars().next_back().unwrap_or_default();
-                (program.class_of(c), c.len_utf8())
-            };
-            let mut step = self.steps[row as usize + class];
+            let (mut step, mut len) = (UNKNOWN, 1);
+            if *byte < 0x80 {
+                step = self.steps[row as usize + program.class_of_byte(*byte)];
+            }
+            if step == UNKNOWN
+                && let Some((c, read)) = program.last(&chunk[..index])
+            {
+                (step, len) = (self.step_to(program, row, program.class_of(c)), read);
+            }
             if step & FLAGS != 0 {
-                step = self.step_to(program, row, class);
                 if step & MATCH != 0 {
                     reading.matched = Some(start + index);
                 }
@@ -328,9 +348,7 @@ impl Dfa {
     #[cold]
     fn compute(&mut self, program: &Program, row: u32, class: usize) -> u32 {
         let key = self.keys[self.index_of(row)].clone();
-        let c = (class + 1 < self.stride)
-            .then(|| program.example(class))
-            .flatten();
+        let c = (class + 1 < self.stride).then(|| program.example(class));
         let (next, is_match) = self.advance(program, &key, c);
         let is_full = self.len > CACHE_LEN_MAX && self.keys.len() > STATE_COUNT_MIN;
         if is_full {
@@ -346,7 +364,7 @@ impl Dfa {
     fn forget(&mut self) {
         self.keys.clear();
         self.ids.clear();
-        self.starts = [UNKNOWN; 2];
+        self.starts = [UNKNOWN; 3];
         self.steps.clear();
         self.len = 0;
     }
@@ -374,23 +392,16 @@ impl Dfa {
 
     /// Returns the state behind a code point, or behind the end, and whether the pattern matched
     /// before it.
-    fn advance(&mut self, program: &Program, key: &Key, c: Option<char>) -> (Key, bool) {
+    fn advance(&mut self, program: &Program, key: &Key, c: Option<Symbol>) -> (Key, bool) {
         self.step += 1;
         let is_forward = self.mode.direction == Direction::Forward;
-        let is_ahead = match c {
-            Some(c) => c == '\n',
-            None => !is_forward || self.mode.is_end_a_line_end,
-        };
-        let (is_line_start, is_line_end) = if is_forward {
-            (key.is_behind, is_ahead)
+        let ahead = Neighbour::of(program, c, !is_forward || self.mode.is_end_a_line_end);
+        let (left, right) = if is_forward {
+            (key.previous, ahead)
         } else {
-            (is_ahead, key.is_behind)
+            (ahead, key.previous)
         };
-        let here = Here {
-            c,
-            is_line_start,
-            is_line_end,
-        };
+        let here = Here { c, left, right };
         let mut threads = Vec::new();
         let mut is_match = false;
         let starts = key.threads.split(|at| *at == NEXT_START);
@@ -411,7 +422,7 @@ impl Dfa {
             }
         }
         let next = Key {
-            is_behind: program.has_anchors && c == Some('\n'),
+            previous: ahead,
             is_searching: key.is_searching && !is_match,
             threads,
         };
@@ -439,8 +450,12 @@ impl Dfa {
                     }
                     false
                 }
-                Op::LineStart => here.is_line_start,
-                Op::LineEnd => here.is_line_end,
+                Op::LineStart => here.left == Neighbour::LineBreak,
+                Op::LineEnd => here.right == Neighbour::LineBreak,
+                Op::WordBoundary(is_wanted) => {
+                    *is_wanted
+                        == ((here.left == Neighbour::Word) != (here.right == Neighbour::Word))
+                }
                 Op::Split(later) => {
                     waiting.push(*later);
                     true
@@ -463,21 +478,7 @@ impl Dfa {
 /// What stands round the place where the threads are.
 #[derive(Clone, Copy)]
 struct Here {
-    c: Option<char>,
-    is_line_start: bool,
-    is_line_end: bool,
-}
-
-fn first_char(text: &str) -> char {
-    text.chars().next().unwrap_or_default()
-}
-
-fn class_at(program: &Program, text: &Text, byte: usize) -> usize {
-    let c = text.byte_chunks(byte, text.len_in_bytes()).next();
-    program.class_of(first_char(c.unwrap_or_default()))
-}
-
-fn class_before(program: &Program, text: &Text, byte: usize) -> usize {
-    let chunk = text.byte_chunks_back(0, byte).next().unwrap_or_default();
-    program.class_of(chunk.chars().next_back().unwrap_or_default())
+    c: Option<Symbol>,
+    left: Neighbour,
+    right: Neighbour,
 }

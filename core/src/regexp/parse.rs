@@ -3,10 +3,9 @@
 
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::iter::Peekable;
 use core::str::Chars;
 
-use super::{Class, RegexpError};
+use super::{Class, Dialect, RegexpError, Summary};
 
 /// One step of building a program.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -17,6 +16,8 @@ pub(super) enum Item {
     LineStart,
     /// `$`.
     LineEnd,
+    /// `\b` if true, `\B` if false.
+    WordBoundary(bool),
     /// The two above it, one behind the other.
     Cat,
     /// One of the two above it.
@@ -35,18 +36,36 @@ pub(super) enum Item {
 #[derive(Debug)]
 pub(super) struct Parsed {
     pub(super) items: Vec<Item>,
+    pub(super) dialect: Dialect,
+    pub(super) summary: Summary,
 }
 
 /// What waits for its right side.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Waiting {
-    Open(usize),
+    /// A group, with its number if it captures, and the case flag to restore after it.
+    Open {
+        number: Option<usize>,
+        ignored_case: bool,
+    },
     Or,
     Cat,
 }
 
+/// A character or a shorthand, with its escape resolved.
+#[derive(Clone, Copy)]
+enum Atom {
+    Char(char),
+    Shorthand(char),
+}
+
 struct Parser<'a> {
-    rest: Peekable<Chars<'a>>,
+    rest: Chars<'a>,
+    is_extended: bool,
+    ignores_case: bool,
+    summary: Summary,
+    /// The letter of each `\s`, `\D` and `\W` outside brackets, by its index in `items`.
+    multiline_shorthands: Vec<(usize, char)>,
     items: Vec<Item>,
     waiting: Vec<Waiting>,
     group_count: usize,
@@ -56,9 +75,13 @@ struct Parser<'a> {
 }
 
 /// Parses a pattern.
-pub(super) fn parse(pattern: &str) -> Result<Parsed, RegexpError> {
+pub(super) fn parse(pattern: &str, dialect: Dialect) -> Result<Parsed, RegexpError> {
     let mut parser = Parser {
-        rest: pattern.chars().peekable(),
+        rest: pattern.chars(),
+        is_extended: dialect == Dialect::Extended,
+        ignores_case: false,
+        summary: Summary::default(),
+        multiline_shorthands: Vec::new(),
         items: Vec::new(),
         waiting: Vec::new(),
         group_count: 0,
@@ -70,14 +93,18 @@ pub(super) fn parse(pattern: &str) -> Result<Parsed, RegexpError> {
     }
     if !parser.has_left {
         return Err(RegexpError::NoOperand(match parser.waiting.last() {
-            Some(Waiting::Open(_)) => '(',
+            Some(Waiting::Open { .. }) => '(',
+            None if !pattern.is_empty() => '?',
             _ => '|',
         }));
     }
     parser.reduce();
     if parser.waiting.is_empty() {
+        parser.confine_shorthands();
         Ok(Parsed {
             items: parser.items,
+            dialect,
+            summary: parser.summary,
         })
     } else {
         Err(RegexpError::UnmatchedOpen)
@@ -98,31 +125,118 @@ impl Parser<'_> {
                 Ok(())
             }
             '(' => {
-                self.join();
-                self.group_count += 1;
-                self.open_count += 1;
-                self.waiting.push(Waiting::Open(self.group_count));
-                self.has_left = false;
+                self.open();
                 Ok(())
             }
             ')' => self.close(),
-            '.' => self.operand(Item::Set(Class::any())),
+            '.' => self.operand(Item::Set(Class::default().negated())),
             '^' => self.operand(Item::LineStart),
             '$' => self.operand(Item::LineEnd),
             '[' => {
                 let class = self.class()?;
                 self.operand(Item::Set(class))
             }
-            '\\' => {
-                let c = match self.rest.next() {
-                    Some('n') => '\n',
-                    Some(c) => c,
-                    None => '\\',
-                };
-                self.operand(Item::Set(Class::one(c)))
-            }
-            c => self.operand(Item::Set(Class::one(c))),
+            '\\' if self.take_extended("b") => self.operand(Item::WordBoundary(true)),
+            '\\' if self.take_extended("B") => self.operand(Item::WordBoundary(false)),
+            '\\' => match self.escape().unwrap_or(Atom::Char('\\')) {
+                Atom::Char(c) => self.literal(c),
+                Atom::Shorthand(letter) => self.shorthand(letter),
+            },
+            c => self.literal(c),
         }
+    }
+
+    /// Consumes `prefix` if it comes next.
+    fn take_if(&mut self, prefix: &str) -> bool {
+        let Some(rest) = self.rest.as_str().strip_prefix(prefix) else {
+            return false;
+        };
+        self.rest = rest.chars();
+        true
+    }
+
+    fn take_extended(&mut self, prefix: &str) -> bool {
+        self.is_extended && self.take_if(prefix)
+    }
+
+    /// Reads the character after a backslash.
+    fn escape(&mut self) -> Option<Atom> {
+        Some(match self.rest.next()? {
+            'n' => Atom::Char('\n'),
+            c if !self.is_extended || !c.is_alphabetic() => Atom::Char(c),
+            't' => Atom::Char('\t'),
+            'r' => Atom::Char('\r'),
+            c @ ('d' | 'D' | 's' | 'S' | 'w' | 'W') => Atom::Shorthand(c),
+            c => {
+                self.summary.plain_escapes.insert(c);
+                Atom::Char(c)
+            }
+        })
+    }
+
+    fn literal(&mut self, c: char) -> Result<(), RegexpError> {
+        self.summary.names_cr |= c == '\r';
+        let mut class = Class::default();
+        class.add_range(c, c, self.ignores_case);
+        self.operand(Item::Set(class))
+    }
+
+    fn shorthand(&mut self, letter: char) -> Result<(), RegexpError> {
+        self.operand(Item::Set(Class::shorthand(letter)))?;
+        if matches!(letter, 's' | 'D' | 'W') {
+            self.multiline_shorthands
+                .push((self.items.len() - 1, letter));
+        }
+        Ok(())
+    }
+
+    /// Stops shorthands from matching a newline in a pattern with `^` or `$`. Otherwise
+    /// `s/\s+$//g` and `s/^\s+//g` would delete every blank line.
+    fn confine_shorthands(&mut self) {
+        if !self
+            .items
+            .iter()
+            .any(|item| matches!(item, Item::LineStart | Item::LineEnd))
+        {
+            return;
+        }
+        for &(index, letter) in &self.multiline_shorthands {
+            let opposite = if letter == 's' {
+                'S'
+            } else {
+                letter.to_ascii_lowercase()
+            };
+            self.items[index] = Item::Set(Class::shorthand(opposite).negated());
+        }
+    }
+
+    /// Reads what follows a `(`: a flag, or the start of a group.
+    fn open(&mut self) {
+        let ignored_case = self.ignores_case;
+        let flags = [
+            ("?i)", true),
+            ("?-i)", false),
+            ("?i:", true),
+            ("?-i:", false),
+            ("?:", ignored_case),
+        ];
+        let mut number = None;
+        if let Some((flag, value)) = flags.into_iter().find(|(flag, _)| self.take_extended(flag)) {
+            self.ignores_case = value;
+            if flag.ends_with(')') {
+                return;
+            }
+        } else {
+            self.group_count += 1;
+            number = Some(self.group_count);
+        }
+        self.join();
+        self.open_count += 1;
+        self.waiting.push(Waiting::Open {
+            number,
+            ignored_case,
+        });
+        self.has_left = false;
     }
 
     fn operand(&mut self, item: Item) -> Result<(), RegexpError> {
@@ -165,7 +279,7 @@ impl Parser<'_> {
             let item = match waiting {
                 Waiting::Cat => Item::Cat,
                 Waiting::Or => Item::Or,
-                Waiting::Open(_) => return,
+                Waiting::Open { .. } => return,
             };
             self.items.push(item);
             self.waiting.pop();
@@ -178,8 +292,13 @@ impl Parser<'_> {
         }
         self.need_left(')')?;
         self.reduce();
-        if let Some(Waiting::Open(number)) = self.waiting.pop() {
-            self.items.push(Item::Group(number));
+        if let Some(Waiting::Open {
+            number,
+            ignored_case,
+        }) = self.waiting.pop()
+        {
+            self.items.extend(number.map(Item::Group));
+            self.ignores_case = ignored_case;
             self.open_count -= 1;
         }
         Ok(())
@@ -187,45 +306,58 @@ impl Parser<'_> {
 
     /// Reads a class, behind its `[`.
     fn class(&mut self) -> Result<Class, RegexpError> {
-        let is_negated = self.rest.next_if_eq(&'^').is_some();
-        let mut ranges = Vec::new();
-        loop {
-            let (first, is_quoted) = self.class_char()?;
-            if !is_quoted && first == ']' {
-                return Ok(Class { ranges, is_negated });
-            }
-            if !is_quoted && first == '-' {
+        let is_negated = self.take_if("^");
+        let mut class = Class::default();
+        while !self.take_if("]") {
+            if !self.is_extended && self.take_if("-") {
                 return Err(RegexpError::BadClass);
             }
-            if self.rest.next_if_eq(&'-').is_some() {
-                let (last, is_quoted) = self.class_char()?;
-                if !is_quoted && last == ']' {
-                    return Err(RegexpError::BadClass);
+            match self.class_atom()? {
+                Atom::Shorthand(letter) => class.add_shorthand(letter),
+                Atom::Char(first) => {
+                    let last = self.range_end()?.unwrap_or(first);
+                    self.summary.names_cr |= !is_negated && (first == '\r' || last == '\r');
+                    class.add_range(first, last, self.ignores_case);
                 }
-                ranges.push((first, last));
-            } else {
-                ranges.push((first, first));
             }
+        }
+        Ok(if is_negated { class.negated() } else { class })
+    }
+
+    /// Reads the `-z` of a range, if that comes next.
+    fn range_end(&mut self) -> Result<Option<char>, RegexpError> {
+        if self.rest.as_str().starts_with("-]") || !self.take_if("-") {
+            return Ok(None);
+        }
+        match self.class_atom()? {
+            Atom::Char(last) => Ok(Some(last)),
+            Atom::Shorthand(_) => Err(RegexpError::BadClass),
         }
     }
 
-    fn class_char(&mut self) -> Result<(char, bool), RegexpError> {
+    fn class_atom(&mut self) -> Result<Atom, RegexpError> {
         match self.rest.next().ok_or(RegexpError::BadClass)? {
-            '\\' => match self.rest.next().ok_or(RegexpError::BadClass)? {
-                'n' => Ok(('\n', true)),
-                c => Ok((c, true)),
-            },
-            c => Ok((c, false)),
+            '\\' => self.escape().ok_or(RegexpError::BadClass),
+            c => Ok(Atom::Char(c)),
         }
     }
 }
 
 impl Parsed {
+    /// Returns whether the pattern reads a CRLF as one newline.
+    pub(super) fn joins_crlf(&self) -> bool {
+        self.dialect != Dialect::Raw && !self.summary.names_cr
+    }
+
     /// Returns the text with which each match begins, if it has one, and whether it is all.
     pub(super) fn literal_prefix(&self) -> Option<(String, bool)> {
         if !self.begins_alike() {
             return None;
         }
+        let single = |item: &Item| match item {
+            Item::Set(class) => class.single().filter(|c| *c != '\n' || !self.joins_crlf()),
+            _ => None,
+        };
         let mut prefix = String::from(single(self.items.first()?)?);
         let mut at = 1;
         while let [set, Item::Cat, ..] = &self.items[at..]
@@ -244,7 +376,9 @@ impl Parsed {
         let mut count = 0;
         for item in &self.items {
             match item {
-                Item::Set(_) | Item::LineStart | Item::LineEnd => count += 1,
+                Item::Set(_) | Item::LineStart | Item::LineEnd | Item::WordBoundary(_) => {
+                    count += 1
+                }
                 Item::Or if count == 2 => return false,
                 Item::Cat | Item::Or => count -= 1,
                 Item::Star | Item::Quest if count == 1 => return false,
@@ -252,16 +386,5 @@ impl Parsed {
             }
         }
         true
-    }
-}
-
-/// Returns the one code point of a set that holds no more.
-fn single(item: &Item) -> Option<char> {
-    match item {
-        Item::Set(class) if !class.is_negated => match class.ranges[..] {
-            [(a, b)] if a == b => Some(a),
-            _ => None,
-        },
-        _ => None,
     }
 }

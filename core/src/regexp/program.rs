@@ -3,7 +3,9 @@
 use alloc::vec::Vec;
 
 use super::parse::{Item, Parsed};
-use super::{Class, SUBMATCH_COUNT};
+use super::{Class, Dialect, SUBMATCH_COUNT, Symbol};
+use crate::text::Text;
+use crate::text::lines::BOM;
 
 /// Which way a program reads the text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,6 +28,8 @@ pub(super) enum Op {
     LineStart,
     /// Goes on at a line's end.
     LineEnd,
+    /// Continues at a word boundary if true, and anywhere else if false.
+    WordBoundary(bool),
     /// Goes on at `next` and then, after all else that is waiting, here.
     Split(At),
     /// Notes the position in a slot: two for each group, its start and its end.
@@ -46,10 +50,17 @@ pub(super) struct Inst {
 /// A compiled pattern.
 #[derive(Debug)]
 pub(super) struct Program {
+    pub(super) dialect: Dialect,
+    /// Whether a CRLF is read as one newline.
+    pub(super) joins_crlf: bool,
     pub(super) insts: Vec<Inst>,
     pub(super) start: At,
     /// Whether there is a `^` or a `$`.
     pub(super) has_anchors: bool,
+    /// Whether there is a `\b` or a `\B`.
+    pub(super) has_boundaries: bool,
+    /// 2 if each range of `bounds` has a second class for its word characters, otherwise 1.
+    classes_per_range: u32,
     /// Where each class of code points begins, from the lowest; code points of one class are alike
     /// to every instruction. The newline is a class of its own.
     bounds: Vec<u32>,
@@ -83,7 +94,17 @@ impl Program {
         let end = builder.inst(Op::Match);
         builder.patch(whole.last, end);
         let bounds = bounds(&parsed.items);
+        let has_boundaries = parsed
+            .items
+            .iter()
+            .any(|item| matches!(item, Item::WordBoundary(_)));
+        let uses_words = |item: &Item| matches!(item, Item::Set(class) if class.uses_words());
+        let has_words = has_boundaries || parsed.items.iter().any(uses_words);
         let mut program = Self {
+            dialect: parsed.dialect,
+            joins_crlf: parsed.joins_crlf(),
+            has_boundaries,
+            classes_per_range: 1 + u32::from(has_words),
             insts: builder.insts,
             start: whole.first,
             has_anchors: parsed.items.iter().any(is_anchor),
@@ -93,23 +114,68 @@ impl Program {
         for byte in 0..128_u8 {
             program.ascii[usize::from(byte)] = program.search_class(char::from(byte));
         }
+        if program.joins_crlf {
+            let first = match direction {
+                Direction::Forward => b'\r',
+                Direction::Backward => b'\n',
+            };
+            let undecided = u32::try_from(program.class_count() - 1);
+            program.ascii[usize::from(first)] =
+                undecided.expect("two classes per code point at most");
+        }
         program
     }
 
-    /// Returns how many classes of code points there are.
+    /// Returns how many classes there are. The last is for a byte that may be half of a CRLF. No
+    /// step is ever stored for it, so the automaton leaves its fast loop there at no cost to other
+    /// bytes.
     pub(super) fn class_count(&self) -> usize {
-        self.bounds.len()
+        self.bounds.len() * self.classes_per_range as usize + 1
     }
 
-    /// Returns the class of an ASCII byte.
+    /// Returns the class of an ASCII byte, as far as the byte alone decides it.
     #[inline]
     pub(super) fn class_of_byte(&self, byte: u8) -> usize {
         self.ascii[usize::from(byte & 0x7F)] as usize
     }
 
+    /// Returns the first code point of `text` as the program reads it, and its length in bytes.
+    #[inline]
+    pub(super) fn first(&self, text: &str) -> Option<(char, usize)> {
+        match text.chars().next()? {
+            '\r' if self.joins_crlf && text.starts_with("\r\n") => Some(('\n', 2)),
+            c => Some((c, c.len_utf8())),
+        }
+    }
+
+    /// Like [`Self::first`], for the last code point.
+    #[inline]
+    pub(super) fn last(&self, text: &str) -> Option<(char, usize)> {
+        match text.chars().next_back()? {
+            '\n' if self.joins_crlf && text.ends_with("\r\n") => Some(('\n', 2)),
+            c => Some((c, c.len_utf8())),
+        }
+    }
+
+    /// Returns the code point after a byte offset.
+    pub(super) fn after(&self, text: &Text, offset: usize) -> Option<char> {
+        let end = text.len_in_bytes();
+        if offset == end {
+            return None;
+        }
+        Some(self.first(text.byte_chunks(offset, end).next()?)?.0)
+    }
+
+    /// Returns the code point before a byte offset; none if that is a skipped BOM.
+    pub(super) fn before(&self, text: &Text, offset: usize) -> Option<char> {
+        let (c, len) = self.last(text.byte_chunks_back(0, offset).next()?)?;
+        (c != BOM || offset > len || self.dialect == Dialect::Raw).then_some(c)
+    }
+
     /// Returns the class of a code point.
+    #[inline]
     pub(super) fn class_of(&self, c: char) -> usize {
-        if c.is_ascii() {
+        if c.is_ascii() && !(self.joins_crlf && matches!(c, '\r' | '\n')) {
             self.ascii[c as usize] as usize
         } else {
             self.search_class(c) as usize
@@ -118,14 +184,24 @@ impl Program {
 
     fn search_class(&self, c: char) -> u32 {
         let index = self.bounds.partition_point(|bound| *bound <= u32::from(c));
-        u32::try_from(index - 1).unwrap_or(u32::MAX)
+        let range = u32::try_from(index - 1).expect("one range per code point at most");
+        range * self.classes_per_range + u32::from(self.symbol(c).is_word)
     }
 
-    /// Returns a code point of a class.
-    pub(super) fn example(&self, class: usize) -> Option<char> {
-        let first = self.bounds[class];
-        // A class may begin in the gap that the surrogates leave.
-        char::from_u32(first).or_else(|| char::from_u32(0xE000))
+    /// Returns the symbol of a code point. Words are looked up only if the pattern needs them.
+    pub(super) fn symbol(&self, c: char) -> Symbol {
+        let is_word = self.classes_per_range > 1 && regex_syntax::is_word_character(c);
+        Symbol { c, is_word }
+    }
+
+    /// Returns a symbol that every instruction treats like the members of a class.
+    pub(super) fn example(&self, class: usize) -> Symbol {
+        let per_range = self.classes_per_range as usize;
+        Symbol {
+            // A class may begin in the gap that the surrogates leave.
+            c: char::from_u32(self.bounds[class / per_range]).unwrap_or('\u{E000}'),
+            is_word: class % per_range == 1,
+        }
     }
 }
 
@@ -159,6 +235,7 @@ impl Builder {
             Item::Set(class) => self.one(Op::Set(class.clone())),
             Item::LineStart => self.one(Op::LineStart),
             Item::LineEnd => self.one(Op::LineEnd),
+            Item::WordBoundary(is_wanted) => self.one(Op::WordBoundary(*is_wanted)),
             Item::Cat => self.cat(),
             Item::Or => self.or(),
             Item::Star => {

@@ -7,7 +7,7 @@
 use alloc::vec::Vec;
 
 use super::program::{At, Op, Program};
-use super::{SUBMATCH_COUNT, Submatches};
+use super::{SUBMATCH_COUNT, Submatches, Symbol};
 use crate::text::{Span, Text};
 
 type Slots = [u64; 2 * SUBMATCH_COUNT];
@@ -55,8 +55,8 @@ impl List {
 #[derive(Clone, Copy)]
 struct Here {
     position: u64,
-    before: Option<char>,
-    after: Option<char>,
+    before: Option<Symbol>,
+    after: Option<Symbol>,
     is_end: bool,
 }
 
@@ -64,18 +64,26 @@ pub(super) fn submatches(program: &Program, text: &Text, found: Span) -> Submatc
     let len = program.insts.len();
     let (mut now, mut next) = (List::new(len), List::new(len));
     let mut seen = alloc::vec![0; len];
-    let mut chars = text.chars_from(found.q0);
+    let mut chars = text.chars_from(found.q0).peekable();
+    // Returns the next symbol and how many code points it spans.
+    let mut read = || match chars.next() {
+        Some('\r') if program.joins_crlf && chars.next_if_eq(&'\n').is_some() => {
+            (Some(program.symbol('\n')), 2)
+        }
+        c => (c.map(|c| program.symbol(c)), 1),
+    };
+    let (mut after, mut count) = read();
+    let before = program.before(text, text.byte_of(found.q0));
     let mut here = Here {
         position: found.q0,
-        before: text.chars_before(found.q0).next(),
-        after: chars.next(),
+        before: before.map(|c| program.symbol(c)),
+        after,
         is_end: found.is_empty(),
     };
     now.clear(1);
     now.add(program.start, [UNSET; 2 * SUBMATCH_COUNT]);
     loop {
-        let step = here.position - found.q0 + 1;
-        next.clear(step + 1);
+        next.clear(now.step + 1);
         if let Some(slots) = run(program, (&mut now, &mut next), &mut seen, here) {
             return named(&slots);
         }
@@ -83,11 +91,13 @@ pub(super) fn submatches(program: &Program, text: &Text, found: Span) -> Submatc
             return Submatches::default();
         }
         core::mem::swap(&mut now, &mut next);
+        let position = here.position + count;
+        (after, count) = read();
         here = Here {
-            position: here.position + 1,
+            position,
             before: here.after,
-            after: chars.next(),
-            is_end: here.position + 1 == found.q1,
+            after,
+            is_end: position == found.q1,
         };
     }
 }
@@ -118,8 +128,13 @@ fn run(
                     }
                     false
                 }
-                Op::LineStart => here.before.is_none_or(|c| c == '\n'),
-                Op::LineEnd => here.after == Some('\n'),
+                Op::LineStart => here.before.is_none_or(|symbol| symbol.c == '\n'),
+                Op::LineEnd => here.after.is_some_and(|symbol| symbol.c == '\n'),
+                Op::WordBoundary(is_wanted) => {
+                    let is_word = |symbol: Symbol| symbol.is_word;
+                    *is_wanted
+                        == (here.before.is_some_and(is_word) != here.after.is_some_and(is_word))
+                }
                 Op::Split(later) => {
                     now.add(*later, slots);
                     true

@@ -165,9 +165,16 @@ fn slow_find(pattern: &Parsed, text: &[char]) -> Option<(usize, usize)> {
 /// Returns whether one item that is no operator leads from one place to another.
 fn steps(item: &Item, text: &[char], from: usize, to: usize) -> bool {
     match item {
-        Item::Set(class) => to == from + 1 && class.contains(text[from]),
+        Item::Set(class) => {
+            to == from + 1
+                && class.contains(Symbol {
+                    c: text[from],
+                    is_word: false,
+                })
+        }
         Item::LineStart => to == from && (from == 0 || text[from - 1] == '\n'),
         Item::LineEnd => to == from && text.get(from) == Some(&'\n'),
+        Item::WordBoundary(_) => unreachable!("sam has no word boundaries"),
         Item::Cat | Item::Or | Item::Star | Item::Plus | Item::Quest | Item::Group(_) => false,
     }
 }
@@ -198,7 +205,7 @@ fn every_small_pattern_finds_what_trying_everything_finds() {
     let patterns = patterns(4);
     let mut found_count = 0;
     for pattern in &patterns {
-        let parsed = parse::parse(pattern).unwrap();
+        let parsed = parse::parse(pattern, Dialect::Raw).unwrap();
         let mut regexp = Regexp::new(pattern).unwrap();
         for text in texts {
             let chars: Vec<char> = text.chars().collect();

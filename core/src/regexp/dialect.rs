@@ -1,0 +1,52 @@
+//! The ways a pattern can be read, and the warning for an escape that has no meaning.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::string::String;
+use core::fmt;
+
+/// How patterns and addresses are read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Dialect {
+    /// sam's syntax, with CR and the BOM as ordinary characters. Tools use this.
+    Raw,
+    /// sam's syntax, with CRLF as one newline and the BOM skipped.
+    Sam,
+    /// Like [`Self::Sam`], plus `\d \s \w \b`, their capitals, `\t`, `\r` and `(?i)`.
+    Extended,
+}
+
+impl Dialect {
+    /// Returns the dialect of the user's patterns, given the session's settings.
+    #[must_use]
+    pub fn from_settings(settings: &BTreeMap<String, String>) -> Self {
+        if settings
+            .get("regexp.syntax")
+            .is_some_and(|value| value == "sam")
+        {
+            Self::Sam
+        } else {
+            Self::Extended
+        }
+    }
+}
+
+/// Escaped letters that were read as plain letters. Displays as a one-line warning.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct EscapeWarning(BTreeSet<char>);
+
+impl EscapeWarning {
+    pub(crate) fn about(letters: BTreeSet<char>) -> Option<Self> {
+        (!letters.is_empty()).then_some(Self(letters))
+    }
+}
+
+impl fmt::Display for EscapeWarning {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("warning: ")?;
+        for letter in &self.0 {
+            write!(f, "\\{letter} is just the letter {letter} here; ")?;
+        }
+        f.write_str("write \\\\ for a backslash")
+    }
+}
