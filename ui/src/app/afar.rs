@@ -77,7 +77,12 @@ impl App {
     /// Erases in a text that another UI leads.
     pub(super) fn erase_afar(&mut self, view: ViewId, what: Erase) {
         let is_taken_back = match self.last_unsent(view) {
-            Some(Afar::Type(before)) if what == Erase::Char => before.pop().is_some(),
+            Some(Afar::Type(before)) if what == Erase::Char => {
+                if before.ends_with("\r\n") {
+                    before.pop();
+                }
+                before.pop().is_some()
+            }
             _ => false,
         };
         if !is_taken_back {
@@ -147,7 +152,7 @@ impl App {
                 continue;
             }
             let splice = self.splice_of(view, at, &act);
-            let at = splice.at.q0;
+            let end = splice.at.q0 + splice.count();
             if splice.at.is_empty() && splice.text.is_empty() {
                 self.held.remove(index);
                 continue;
@@ -158,15 +163,15 @@ impl App {
                 base,
                 splices,
             };
-            return self.propose_held(index, change, at);
+            return self.propose_held(index, change, end);
         }
     }
 
-    fn propose_held(&mut self, index: usize, change: Change, at: u64) {
+    fn propose_held(&mut self, index: usize, change: Change, end: u64) {
         if let Some((id, message)) = self.client.propose(vec![change])
             && let Some((_, Held::Afar { sent, .. })) = self.held.get_mut(index)
         {
-            *sent = Some((id, at));
+            *sent = Some((id, end));
             self.outbox.push(message);
         }
     }
@@ -177,8 +182,11 @@ impl App {
     }
 
     fn splice_of(&self, view: ViewId, dot: Span, act: &Afar) -> Splice {
+        let dot = self
+            .text(view)
+            .map_or(dot, |(_, buffer, _)| buffer.text().align_span(dot));
         match act {
-            Afar::Type(text) => Splice::new(dot, text.as_str()),
+            Afar::Type(text) => self.replacement(view, dot, text),
             Afar::Erase(_) if !dot.is_empty() => Splice::new(dot, ""),
             Afar::Erase(what) => Splice::new(self.erased(view, dot.q0, *what), ""),
             Afar::Recover(_) => Splice::new(Span::at(dot.q0), ""),
@@ -189,13 +197,11 @@ impl App {
     fn do_here(&mut self, view: ViewId, at: Span, act: &Afar) {
         let splice = self.splice_of(view, at, act);
         let group = self.node_mut().new_group();
-        let done = match act {
-            Afar::Type(text) => self.node_mut().type_text(view, text, group),
-            Afar::Recover(_) => Ok(()),
-            Afar::Erase(_) if splice.at.is_empty() => Ok(()),
-            Afar::Erase(_) => self.node_mut().delete(view, splice.at, group),
-        };
-        if let Err(error) = done {
+        if splice.at.is_empty() && splice.text.is_empty() {
+            return;
+        }
+        let end = Span::at(splice.at.q0 + splice.count());
+        if let Err(error) = self.node_mut().replace(view, splice, end, group) {
             self.complain(&error);
         }
     }
@@ -227,12 +233,8 @@ impl App {
             }
             Ok(_) => {
                 // Decided here, its entry came from nobody else.
-                if let Some((_, start)) = sent.filter(|_| self.leads_text(view)) {
-                    let count = match &act {
-                        Afar::Type(text) => text.chars().count() as u64,
-                        Afar::Erase(_) | Afar::Recover(_) => 0,
-                    };
-                    let end = Span::at(start + count);
+                if let Some((_, end)) = sent.filter(|_| self.leads_text(view)) {
+                    let end = Span::at(end);
                     let is_next = |of, next| of == view && next == at;
                     self.move_held(
                         buffer,

@@ -119,7 +119,10 @@ impl App {
         let Some(selections) = self.selections_of(view) else {
             return false;
         };
-        let splices = selections.spans.iter().map(|at| Splice::new(*at, text));
+        let splices = selections
+            .spans
+            .iter()
+            .map(|at| self.replacement(view, *at, text));
         let splices = splices.collect();
         self.change_each(&selections, splices, is_selecting);
         // A step of undo ends with the line.
@@ -157,7 +160,8 @@ impl App {
         let selections = self.selections_of(view)?;
         let (_, buffer, _) = self.text(view)?;
         let texts = selections.spans.iter().map(|at| buffer.text().slice(*at));
-        Some(texts.collect::<Vec<_>>().join("\n"))
+        let newline = self.replacement(view, selections.dot, "\n").text;
+        Some(texts.collect::<Vec<_>>().join(newline.as_str()))
     }
 
     fn change_each(&mut self, old: &Selections, splices: Vec<Splice>, is_selecting: bool) {

@@ -6,6 +6,7 @@ use apex_core::ids::{GroupId, ProposalId, ViewId};
 use apex_core::node::undoing::Direction;
 use apex_core::proposal::{Outcome, Refusal};
 use apex_core::text::Span;
+use apex_core::text::lines::LineEnding;
 
 use super::held::Edit;
 use super::motion::{self, Reveal};
@@ -19,8 +20,8 @@ impl App {
             return;
         }
         let Some(view) = self.keyboard() else { return };
-        match self.indent_at(view) {
-            Some(blanks) if c == '\n' && !blanks.is_empty() => {
+        match (c == '\n').then(|| self.indent_at(view)).flatten() {
+            Some(blanks) if !blanks.is_empty() => {
                 let text = format!("\n{blanks}");
                 self.type_text(view, &text, || Edit::Insert(text.clone()));
             }
@@ -43,18 +44,38 @@ impl App {
         if !self.may_edit(view, edit) || self.type_each(view, text, false) {
             return;
         }
-        let dot = self.dot(view);
-        let group = self.typing_group(view, dot);
-        if let Err(error) = self.node_mut().type_text(view, text, group) {
+        let splice = self.replacement(view, self.aligned_dot(view), text);
+        let group = self.typing_group(view, splice.at);
+        let at = splice.at.q0 + splice.count();
+        if let Err(error) = self.node_mut().replace(view, splice, Span::at(at), group) {
             return self.complain(&error);
         }
-        let at = self.dot(view).q1;
         // A step of undo ends with the line.
         self.typing = (!text.contains('\n')).then_some(Typing { view, group, at });
         self.anchor = None;
         self.selected = Some(view);
         self.reveal(view, at, Reveal::Near);
         self.find_on();
+    }
+
+    /// Returns a view's selection as the user sees it. A script or a tool may have put an end of it
+    /// before the BOM or inside a CRLF.
+    pub(super) fn aligned_dot(&self, view: ViewId) -> Span {
+        self.text(view)
+            .map_or(Span::default(), |(_, buffer, shown)| {
+                buffer.text().align_span(shown.dot)
+            })
+    }
+
+    /// Returns the splice that replaces `at` with `text`, in the line endings used there.
+    pub(super) fn replacement(&self, view: ViewId, at: Span, text: &str) -> Splice {
+        match self.text(view) {
+            Some((_, buffer, _)) => Splice::new(
+                at,
+                &*buffer.text().adapt(at.q0, text, fallback_ending(buffer)),
+            ),
+            None => Splice::new(at, text),
+        }
     }
 
     /// Returns the group that typing at `dot` goes on with, or a fresh one.
@@ -111,7 +132,7 @@ impl App {
         if !self.may_edit(view, || Edit::Erase(what)) || self.erase_each(view, what) {
             return;
         }
-        let dot = self.dot(view);
+        let dot = self.aligned_dot(view);
         let span = if dot.is_empty() {
             self.erased(view, dot.q0, what)
         } else {
@@ -148,11 +169,11 @@ impl App {
             Erase::Next => Span::new(q, motion::next(text, q, shape)),
             Erase::Word => Span::new(motion::word_left(text, q), q),
             Erase::Line => {
-                let start = text.line_start(text.line_of(q));
+                let start = text.line_content(q).q0;
                 // At the start of a line it joins the line to the one before, as acme does.
                 Span::new(
                     if start == q {
-                        q.saturating_sub(1)
+                        text.align(q.saturating_sub(1))
                     } else {
                         start
                     },
@@ -168,7 +189,7 @@ impl App {
             return;
         }
         let Some(view) = self.focus else { return };
-        let dot = self.dot(view);
+        let dot = self.aligned_dot(view);
         if !dot.is_empty() {
             return self.cut(view, true);
         }
@@ -184,16 +205,16 @@ impl App {
     /// Selects the whole text that has the keyboard.
     pub(super) fn select_all(&mut self) {
         let Some(view) = self.focus else { return };
-        let len = self
+        let all = self
             .text(view)
-            .map_or(0, |(_, buffer, _)| buffer.text().len());
-        self.set_dot(view, Span::new(0, len));
+            .map(|(_, buffer, _)| Span::new(buffer.text().content_start(), buffer.text().len()));
+        self.set_dot(view, all.unwrap_or_default());
         self.selected = Some(view);
     }
 
     /// Takes the selection into the snarf buffer; with `is_cutting` out of the text too.
     pub(super) fn cut(&mut self, view: ViewId, is_cutting: bool) {
-        let dot = self.dot(view);
+        let dot = self.aligned_dot(view);
         if dot.is_empty() {
             return;
         }
@@ -238,7 +259,7 @@ impl App {
         }
         self.typing = None;
         let group = self.node_mut().new_group();
-        let splice = Splice::new(self.dot(view), snarf);
+        let splice = self.replacement(view, self.aligned_dot(view), &snarf);
         self.replace(view, splice, group);
     }
 
@@ -285,7 +306,7 @@ impl App {
         self.undoing.extend(undone.proposed);
         if !undone.diverged.is_empty() {
             let names: Vec<String> = undone.diverged.iter().map(ToString::to_string).collect();
-            self.complain(&format!("not in {}", names.join(", ")));
+            self.complain(&format!("skipped {}", names.join(", ")));
         }
         let dot = self.dot(view);
         self.reveal(view, dot.q0, Reveal::Quarter);
@@ -304,9 +325,14 @@ impl App {
                 Refusal::Diverged { .. } => "changed since".into(),
                 other => other.to_string(),
             };
-            let words = format!("not in {} ({why})", name.unwrap_or("a closed text"));
+            let words = format!("skipped {} ({why})", name.unwrap_or("a closed buffer"));
             self.complain(&words);
         }
         true
     }
+}
+
+/// Returns the line ending to insert while a buffer has no line to copy it from.
+pub(super) fn fallback_ending(buffer: &Buffer) -> LineEnding {
+    LineEnding::from_setting(buffer.setting("eol"))
 }

@@ -1,10 +1,11 @@
 //! Searching while the user types: what stands behind `Look ` in the tag is shown in the body at
 //! each key. And searching backwards.
 
-use apex_core::address;
 use apex_core::buffer::View;
 use apex_core::ids::ViewId;
-use apex_core::text::Span;
+use apex_core::regexp::{self, Dialect, Regexp};
+use apex_core::text::lines::{BOM, LineEnding};
+use apex_core::text::{Span, Text};
 
 use super::App;
 use super::look::word_at;
@@ -12,6 +13,10 @@ use super::motion::Reveal;
 
 /// What stands before a search in a tag.
 const LOOK: &str = "Look ";
+
+/// The longest needle, in bytes, whose line endings match both LF and CRLF. That takes a compiled
+/// pattern, which is far larger than the needle.
+const PATTERN_LEN_MAX: usize = 4096;
 
 /// A search that is being typed.
 #[derive(Clone, Copy, Debug)]
@@ -28,7 +33,7 @@ impl App {
     /// Puts the keyboard behind `Look ` in the tag, where what is typed is searched for.
     pub(super) fn find(&mut self) {
         let Some(window) = self.focus.and_then(|view| self.window_for(view)) else {
-            return self.say("no window has the keyboard: click into one, or Alt-arrows");
+            return self.say("no window has the focus; click in one or press Alt and an arrow key");
         };
         let (tag, body) = (ViewId::Tag(window), ViewId::Body(window));
         let (Some((_, buffer, _)), Some((_, _, from))) = (self.text(tag), self.text(body)) else {
@@ -69,16 +74,14 @@ impl App {
         let Some((_, buffer, _)) = self.text(body) else {
             return;
         };
-        let found = buffer
-            .text()
-            .find_wrapping(&searched, Span::at(from.dot.q0));
+        let found = find_next(buffer.text(), &searched, Span::at(from.dot.q0));
         self.set_dot(body, found.unwrap_or(from.dot));
         match found {
             Some(found) => self.reveal(body, found.q0, Reveal::Quarter),
             None => {
                 self.set_origin(body, from.origin);
                 if !searched.is_empty() {
-                    self.say(format!("no {searched}"));
+                    self.say(format!("no match for {searched}"));
                 }
             }
         }
@@ -117,7 +120,7 @@ impl App {
     /// Looks for the selection, or the word at the cursor, before where it is.
     pub(super) fn look_back_at_focus(&mut self) {
         if let Some(view) = self.keyboard() {
-            self.look_back(view, self.dot(view));
+            self.look_back(view, self.aligned_dot(view));
         }
     }
 
@@ -138,22 +141,41 @@ impl App {
             return;
         };
         let from = if body == view { at } else { shown.dot };
-        match address::resolve_from(text.text(), from, &format!("-/{}/", literal(&needle))) {
-            Ok(found) if !needle.is_empty() => self.select_and_show(body, found),
-            _ => self.say(format!("no {needle}")),
+        match find_previous(text.text(), &needle, from) {
+            Some(found) => self.select_and_show(body, found),
+            None => self.say(format!("no match for {needle}")),
         }
     }
 }
 
-/// Returns the regular expression that matches a text and nothing else.
-fn literal(text: &str) -> String {
-    let mut pattern = String::with_capacity(text.len());
-    for c in text.chars() {
-        match c {
-            '\n' => pattern.push_str("\\n"),
-            c if "\\.*+?[]()|^$/".contains(c) => pattern.extend(['\\', c]),
-            c => pattern.push(c),
-        }
+/// Finds the next occurrence of `needle` after `dot`, wrapping around.
+pub(super) fn find_next(text: &Text, needle: &str, dot: Span) -> Option<Span> {
+    let needle = needle
+        .strip_prefix(BOM)
+        .filter(|rest| !rest.is_empty())
+        .unwrap_or(needle);
+    if !needle.contains('\n') {
+        return text.find_wrapping(needle, dot);
     }
-    pattern
+    if needle.len() > PATTERN_LEN_MAX {
+        return text.find_wrapping(&text.adapt(dot.q0, needle, LineEnding::Lf), dot);
+    }
+    let mut regexp = literal(needle)?;
+    let mut find_from = |q| regexp.find(text, Span::new(q, text.len()));
+    find_from(dot.q1).or_else(|| find_from(0))
+}
+
+fn find_previous(text: &Text, needle: &str, dot: Span) -> Option<Span> {
+    let mut regexp = literal(needle)?;
+    regexp
+        .find_back(text, dot.q0)
+        .or_else(|| regexp.find_back(text, text.len()))
+}
+
+/// Returns a pattern that matches `needle` with either line ending; none if it is empty.
+fn literal(needle: &str) -> Option<Regexp> {
+    let lf = LineEnding::Lf.convert(needle);
+    // A pattern that contains a CR matches line endings exactly.
+    let source = if lf.contains('\r') { needle } else { &lf };
+    Regexp::with_dialect(&regexp::escape(source), Dialect::Sam).ok()
 }

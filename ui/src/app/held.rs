@@ -56,7 +56,7 @@ pub(super) enum Held {
         at: Span,
         /// What.
         act: Afar,
-        /// The proposal that is under way with it, and where it edits.
+        /// The proposal that is under way with it, and where its text will end.
         sent: Option<(ProposalId, u64)>,
     },
 }

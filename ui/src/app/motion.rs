@@ -2,6 +2,7 @@
 
 use apex_core::buffer::View;
 use apex_core::ids::{Shard, ViewId};
+use apex_core::text::lines::BOM;
 use apex_core::text::{Span, Text};
 
 use super::App;
@@ -22,7 +23,7 @@ impl App {
     pub(super) fn go(&mut self, motion: Motion, is_extending: bool) {
         let Some(view) = self.keyboard() else { return };
         self.typed_from = None;
-        let dot = self.dot(view);
+        let dot = self.aligned_dot(view);
         let anchor = match self.anchor {
             Some((of, anchor)) if of == view && (anchor == dot.q0 || anchor == dot.q1) => anchor,
             _ => dot.q0,
@@ -80,7 +81,11 @@ impl App {
         let column = goal.unwrap_or_else(|| wrap::rows(text, start, shape, 1)[0].column_of(head));
         let to = wrap::scroll(text, start, rows, shape);
         let found = if to == start {
-            if rows < 0 { 0 } else { text.len() }
+            if rows < 0 {
+                text.content_start()
+            } else {
+                text.len()
+            }
         } else {
             wrap::rows(text, to, shape, 1)[0].position_at(column)
         };
@@ -185,9 +190,9 @@ fn horizontal(text: &Text, q: u64, motion: Motion, shape: Shape) -> u64 {
         Motion::Right => next(text, q, shape),
         Motion::WordLeft => word_left(text, q),
         Motion::WordRight => word_right(text, q),
-        Motion::LineStart => text.line_start(text.line_of(q)),
-        Motion::LineEnd => text.line_end(q),
-        Motion::Start => 0,
+        Motion::LineStart => text.line_content(q).q0,
+        Motion::LineEnd => text.line_content(q).q1,
+        Motion::Start => text.content_start(),
         Motion::End => text.len(),
         Motion::Up | Motion::Down | Motion::PageUp | Motion::PageDown => q,
     }
@@ -195,9 +200,10 @@ fn horizontal(text: &Text, q: u64, motion: Motion, shape: Shape) -> u64 {
 
 /// Returns the start of the cluster before `q`.
 pub(super) fn previous(text: &Text, q: u64, shape: Shape) -> u64 {
-    let Some(before) = q.checked_sub(1) else {
-        return 0;
-    };
+    if q <= text.content_start() {
+        return q;
+    }
+    let before = q - 1;
     let row = &wrap::rows(text, wrap::row_start(text, before, shape), shape, 1)[0];
     row.glyphs
         .iter()
@@ -219,13 +225,14 @@ pub(super) fn next(text: &Text, q: u64, shape: Shape) -> u64 {
 
 /// Returns whether a character is part of a word, as acme sees it.
 pub(super) fn is_word(c: char) -> bool {
-    c == '_' || c.is_ascii_alphanumeric() || c > '\u{a0}'
+    c == '_' || c.is_ascii_alphanumeric() || c > '\u{a0}' && c != BOM
 }
 
 /// Returns the start of the word before `q`.
 pub(super) fn word_left(text: &Text, q: u64) -> u64 {
     let blanks = count(text.chars_before(q).take_while(|c| !is_word(*c)));
-    q - blanks - count(text.chars_before(q - blanks).take_while(|c| is_word(*c)))
+    let word = count(text.chars_before(q - blanks).take_while(|c| is_word(*c)));
+    text.align(q - blanks - word)
 }
 
 fn word_right(text: &Text, q: u64) -> u64 {

@@ -474,7 +474,7 @@ impl App {
         let text = buffer.text();
         let origin = wrap::row_start(text, old.origin, shape);
         if y < area.y {
-            return origin;
+            return text.align(origin);
         }
         let rows = wrap::rows(text, origin, shape, height.max(1).into());
         let index = usize::from(y - area.y);

@@ -92,8 +92,8 @@ impl App {
             return None;
         }
         let (text, q) = (buffer.text(), shown.dot.q0);
-        let start = text.line_start(text.line_of(q));
-        let count = usize::try_from(q - start).unwrap_or(usize::MAX);
+        let start = text.line_content(q).q0;
+        let count = usize::try_from(q.saturating_sub(start)).unwrap_or(usize::MAX);
         let line = text.chars_from(start).take(count);
         Some(line.take_while(|c| matches!(c, ' ' | '\t')).collect())
     }

@@ -25,28 +25,28 @@ pub(super) fn double_click(text: &Text, q: u64) -> Span {
     if let Some(inside) = element(text, q) {
         return inside;
     }
-    let before = text.chars_before(q).next().unwrap_or('\n');
-    let after = text.char_at(q).unwrap_or('\n');
+    let line = text.line_content(q);
+    let (before, after) = (text.chars_before(q).next(), text.char_at(q));
     for (open, close) in PAIRS {
-        if before == open
+        if open == '\n' && (q == line.q0 || q == line.q1) {
+            // A line includes its ending.
+            return Span::new(line.q0, text.line_start(text.line_of(q) + 1));
+        }
+        if before == Some(open)
             && let Some(distance) = matching(text.chars_from(q), open, close)
         {
-            let end = q + distance;
-            // A line takes its newline along.
-            let newline = u64::from(close == '\n' && end < text.len());
-            return Span::new(q, end + newline);
+            return Span::new(q, q + distance);
         }
-        if after == close
+        if after == Some(close)
             && let Some(distance) = matching(text.chars_before(q), close, open)
         {
-            return Span::new(q - distance, q + u64::from(close == '\n' && q < text.len()));
+            return Span::new(q - distance, q);
         }
     }
     run_at(text, q, is_word)
 }
 
-/// Returns how many characters lie before the one that matches `open`; the ends of the text count
-/// as newlines.
+/// Returns how many characters lie before the one that matches `open`.
 fn matching(chars: impl Iterator<Item = char>, open: char, close: char) -> Option<u64> {
     let mut depth = 1_u32;
     let mut distance = 0;
@@ -61,7 +61,7 @@ fn matching(chars: impl Iterator<Item = char>, open: char, close: char) -> Optio
         }
         distance += 1;
     }
-    (close == '\n').then_some(distance)
+    None
 }
 
 /// Returns what is in an element, just behind its first tag or just before its last one.

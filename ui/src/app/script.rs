@@ -17,6 +17,7 @@ use apex_core::command::{Command, CommandError, File, Memory, Outcome, Print, Re
 use apex_core::edit;
 use apex_core::ids::{BufferId, GroupId, ProposalId, ViewId};
 use apex_core::message::{ClientMessage, Takeover};
+use apex_core::regexp::Dialect;
 use apex_core::text::Span;
 
 use self::drafts::{Draft, Landing};
@@ -82,18 +83,24 @@ impl App {
     /// The command: runs its argument.
     pub(super) fn edit_command(&mut self, order: &Order) {
         if order.argument.is_empty() {
-            return self.complain(&"Edit takes commands, as `Edit ,s/old/new/g`");
+            return self.complain(&"Edit needs a command, for example `Edit ,s/old/new/g`");
         }
-        let mut memory = self.scripts.memory.clone();
-        let commands = Command::parse_all(&order.argument, &mut memory);
-        self.scripts.memory = memory;
-        match commands {
-            Ok(commands) => self.start_script(order.view, ("Edit", None), commands),
-            Err(error) => {
-                let directory = self.directory(order.view);
-                self.report_in(&directory, &format!("Edit: {error}"));
+        let (dialect, directory) = (self.dialect(), self.directory(order.view));
+        match Command::parse_for_user(&order.argument, &mut self.scripts.memory, dialect) {
+            Ok((commands, warning)) => {
+                self.start_script(order.view, ("Edit", None), commands);
+                // Reported last, because the script may edit `+Errors` too.
+                if let Some(warning) = warning {
+                    self.report_in(&directory, &format!("Edit: {warning}"));
+                }
             }
+            Err(error) => self.report_in(&directory, &format!("Edit: {error}")),
         }
+    }
+
+    /// Returns the dialect of the user's patterns.
+    pub(super) fn dialect(&self) -> Dialect {
+        Dialect::from_settings(&self.node().state().meta().settings)
     }
 
     /// Runs commands on the body of the window that `view` means. `passed` is the address of what
@@ -190,7 +197,8 @@ impl App {
                 self.absorb(script, outcome);
             } else if let Some(mut command) = script.commands.pop_front() {
                 let memory = &mut self.scripts.memory;
-                let run = command.run(&script.files, script.current, memory);
+                let endings: Vec<_> = script.drafts.iter().map(|draft| draft.ending).collect();
+                let run = command.run_for_user(&script.files, &endings, script.current, memory);
                 script.outcome = Some(run.map_err(|error| self.command_failed(script, &error))?);
                 script.yields.clear();
                 self.leave_to_tools(script)?;

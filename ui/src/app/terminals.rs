@@ -570,6 +570,7 @@ fn own_action(key: KeyEvent) -> Option<Own> {
 
 /// Returns a text as the keys that type it as a line.
 fn line_of(text: &str) -> Vec<u8> {
+    let text = text.replace("\r\n", "\n");
     let line = text.trim_end_matches('\n').replace('\n', "\r") + "\r";
     line.into_bytes()
 }

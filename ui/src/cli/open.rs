@@ -4,7 +4,7 @@ use std::ffi::OsString;
 
 use apex_core::ids::BufferId;
 use apex_core::proposal::Change;
-use apex_core::text::Text;
+use apex_core::text::{Span, Text};
 
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
@@ -69,15 +69,17 @@ pub(super) async fn open(following: &mut Following, place: &Place) -> Result<Buf
         .buffer(buffer)
         .map(|b| b.text().clone());
     let text = text.unwrap_or_default();
-    if apex_core::address::resolve(&text, address).is_none() {
+    let Ok(Span { q0, q1 }) = super::window::resolve(following.node(), &text, Span::at(0), address)
+    else {
         following.propose(show("")).await?;
         return Err(CliError::NoAddress {
             name: path.clone(),
             address: address.clone(),
             line_count: lines_of(&text),
         });
-    }
-    following.propose(show(address)).await?;
+    };
+    // The leader would read a pattern in sam's syntax, so it gets positions.
+    following.propose(show(&format!("#{q0},#{q1}"))).await?;
     Ok(buffer)
 }
 

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::io::Read as _;
 
-use apex_core::address;
+use apex_core::address::{self, AddressError};
 use apex_core::buffer::{Buffer, View};
 use apex_core::edit::Splice;
 use apex_core::entry::{BufferOp, Exec, MetaOp, Op, SaveCause};
@@ -13,13 +13,14 @@ use apex_core::log::SharedRecord;
 use apex_core::message::{ErrorCode, ErrorMessage};
 use apex_core::node::Node;
 use apex_core::proposal::Change;
-use apex_core::text::{Decoder, Span, encode};
+use apex_core::regexp::Dialect;
+use apex_core::text::{Decoder, Span, Text, encode};
 use serde::Serialize;
 
 use crate::cli::ask::Context;
 use crate::cli::error::CliError;
 use crate::cli::follow::Following;
-use crate::cli::output::{Output, table};
+use crate::cli::output::{Output, complain, table};
 
 /// The variable in which a command finds the window where it was executed.
 const WINDOW: &str = "winid";
@@ -124,7 +125,12 @@ async fn act(
         Deed::Write { address } => {
             let text = standard_input()?;
             let (id, buffer, at) = part(following.node(), body, address.as_deref(), ",")?;
-            let change = edit((id, buffer), at, &text);
+            let at = buffer.text().after_bom(at);
+            let change = edit(
+                (id, buffer),
+                at,
+                buffer.text().strip_extra_bom(at.q0, &text),
+            );
             following.propose(vec![change]).await.map(drop)
         }
         Deed::Select { address: None } => {
@@ -192,9 +198,23 @@ fn part<'a>(
         .view(view)
         .map_or(Span::default(), |View { dot, .. }| dot);
     let address = address.unwrap_or(default);
-    let at = address::resolve_from(buffer.text(), dot, address);
+    let at = resolve(node, buffer.text(), dot, address);
     let at = at.map_err(|error| CliError::Usage(format!("{address}: {error}")))?;
     Ok((id, buffer, at))
+}
+
+/// Resolves an address in the session's dialect and prints any warning to standard error.
+pub(super) fn resolve(
+    node: &Node,
+    text: &Text,
+    dot: Span,
+    address: &str,
+) -> Result<Span, AddressError> {
+    let dialect = Dialect::from_settings(&node.state().meta().settings);
+    if let Some(warning) = address::user::warning(address, dialect) {
+        complain(&format!("apex: {warning}\n"));
+    }
+    address::user::resolve(text, dot, address, dialect)
 }
 
 fn edit((id, buffer): (BufferId, &Buffer), at: Span, text: &str) -> Change {

@@ -130,7 +130,7 @@ fn character(c: char, modifiers: KeyModifiers) -> Vec<u8> {
 /// Returns pasted text as a program with these modes gets it.
 #[must_use]
 pub fn paste(text: &str, modes: u64) -> Vec<u8> {
-    let text = text.replace('\n', "\r");
+    let text = text.replace("\r\n", "\r").replace('\n', "\r");
     if modes & mode::PASTE == 0 {
         return text.into_bytes();
     }

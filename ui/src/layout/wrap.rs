@@ -5,9 +5,11 @@
 //! 2. A line longer than [`SEGMENT_COUNT`] code points is broken at each multiple of it, so that
 //!    a line of a gigabyte costs no more than a page.
 //! 3. What a terminal cannot show as it is (controls, raw bytes, lone marks) is spelled out.
+//! 4. A CRLF is one newline glyph, and a leading BOM has no glyph.
 
 use std::rc::Rc;
 
+use apex_core::text::lines::BOM;
 use apex_core::text::{Text, escaped_byte};
 use unicode_segmentation::UnicodeSegmentation;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
@@ -230,7 +232,12 @@ impl Shape {
 /// Returns the latest position at or before `q` at which layout may start.
 fn segment_start(text: &Text, q: u64, shape: Shape) -> u64 {
     let (line, count) = (text.line_start(text.line_of(q)), shape.segment_count());
-    line + (q - line) / count * count
+    let start = line + (q - line) / count * count;
+    if start > line && text.is_inside_crlf(start) {
+        start - count
+    } else {
+        start
+    }
 }
 
 /// Code points one after another, read from the pieces of a text: a printable ASCII character
@@ -259,6 +266,11 @@ impl<'t, I: Iterator<Item = &'t str>> Source<'t, I> {
             return Some(char::from(byte));
         }
         self.piece[self.at..].chars().next()
+    }
+
+    /// Returns whether a line ending comes next. A CRLF is never split between pieces.
+    fn is_at_newline(&mut self) -> bool {
+        self.byte() == Some(b'\n') || self.piece[self.at..].starts_with("\r\n")
     }
 
     fn next(&mut self) -> Option<char> {
@@ -327,6 +339,10 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
         row.start = start;
         row.is_last = false;
         row.glyphs.clear();
+        if self.q == 0 && self.source.peek() == Some(BOM) {
+            self.source.next();
+            self.q = 1;
+        }
         let mut column = 0;
         while self.at() != self.break_at {
             if self.held.is_none() && self.take_ascii(row, &mut column) {
@@ -334,12 +350,12 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
             }
             let is_full = column >= self.shape.width;
             if self.held.is_none() {
-                let Some(first) = self.source.peek() else {
+                if self.source.byte().is_none() {
                     // A full last row has a row after it, where typing goes on.
                     row.is_last = !is_full;
                     break;
-                };
-                if is_full && first != '\n' {
+                }
+                if is_full && !self.source.is_at_newline() {
                     break;
                 }
             }
@@ -411,8 +427,11 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
     /// Takes the next cluster, as if it stood at a column.
     fn next_glyph(&mut self, column: u16) -> Option<Glyph> {
         let q = self.q;
-        let first = self.source.next()?;
-        self.q += 1;
+        let (mut first, mut count) = (self.source.next()?, 1);
+        if first == '\r' && self.source.byte() == Some(b'\n') {
+            (first, count) = (self.source.next()?, 2);
+        }
+        self.q += u64::from(count);
         let (width, shown) = match first {
             ' '..='~' if self.source.peek().is_none_or(|next| next.is_ascii()) => {
                 (1, Shown::Char(first))
@@ -435,7 +454,7 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
         };
         Some(Glyph {
             q,
-            count: 1,
+            count,
             column,
             width,
             shown,

@@ -180,15 +180,15 @@ impl App {
         placement: Option<Placement>,
     ) {
         for name in names.split_whitespace() {
-            let (name, address) = address::split(name);
+            let (name, address) = address::user::split(name);
             self.open(directory, name, address, placement);
         }
     }
 
     fn close(&mut self, view: ViewId) -> Result<(), String> {
-        let window = view.window().ok_or("no window shows it")?;
+        let window = view.window().ok_or("the buffer has no window")?;
         if !self.client.is_leading() {
-            return Err("windows are closed by whoever leads the session".into());
+            return Err("only the leading UI can close windows".into());
         }
         let closed = self.node_mut().close_window(window);
         closed.map_err(|error| error.to_string())?;
@@ -206,7 +206,7 @@ impl App {
             return Ok(());
         }
         if own.is_empty() {
-            return Err("no name to read from".into());
+            return Err("the buffer has no file name; use e FILE".into());
         }
         let buffer = script.drafts[file].buffer;
         let request = self.send(|request| ClientMessage::FileGet { request, buffer });
@@ -223,18 +223,18 @@ impl App {
         ) = (&script.files[file], &script.drafts[file]);
         let path = join(&script.directory, name);
         let is_own = name.is_empty() || path == *own;
-        if at == Span::new(0, text.len()) {
+        if at.q0 <= text.content_start() && at.q1 == text.len() {
             let path = if is_own { "" } else { &path };
             self.put(draft.view, path, false);
             return Ok(());
         }
         if is_own {
             return Err(format!(
-                "w of a part would leave only that part in {own}; w FILE writes it to another"
+                "w would overwrite {own} with only part of the buffer; use w FILE instead"
             ));
         }
         if script.is_carried {
-            return Err("the text was changed meanwhile; nothing was written".into());
+            return Err("the buffer changed while Edit ran; nothing was written".into());
         }
         let (buffer, version) = (draft.buffer, draft.base);
         let epoch = self.node().log().epoch(Shard::Buffer(buffer));
@@ -277,7 +277,7 @@ fn why_nothing(code: i32, output: &str) -> Option<String> {
     if NOT_RUN.contains(&code) && output.is_empty() {
         return Some("the command could not be run".into());
     }
-    (code > SIGNALLED).then(|| format!("the command was ended by signal {}", code - SIGNALLED))
+    (code > SIGNALLED).then(|| format!("the command was killed by signal {}", code - SIGNALLED))
 }
 
 #[cfg(test)]

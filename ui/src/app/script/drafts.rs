@@ -11,9 +11,11 @@ use apex_core::limits::PROPOSAL_LEN_MAX;
 use apex_core::node::rewriting::Rewrite;
 use apex_core::proposal::{Change, Landed, Outcome, Refusal};
 use apex_core::text::Span;
+use apex_core::text::lines::LineEnding;
 
 use super::Script;
 use crate::app::App;
+use crate::app::edit::fallback_ending;
 use crate::app::motion::Reveal;
 use crate::view::is_dirty;
 
@@ -30,6 +32,8 @@ pub(super) struct Draft {
     /// The selection then.
     dot: Span,
     pub(super) is_file: bool,
+    /// The line ending to insert if the buffer has none.
+    pub(super) ending: LineEnding,
 }
 
 /// Changes of texts that other parties lead, on their way there.
@@ -100,6 +104,7 @@ impl App {
             splices: Vec::new(),
             dot: shown.dot,
             is_file: buffer.kind() == BufferKind::File,
+            ending: fallback_ending(buffer),
         };
         Some((file, draft))
     }
@@ -201,7 +206,7 @@ impl App {
             });
         }
         if len > PROPOSAL_LEN_MAX {
-            return Err("too large a change for a text that another party leads".into());
+            return Err("the change is too large to send to the leader; edit in parts".into());
         }
         let proposed = self.client.propose_each(changes);
         let (id, message) = proposed.ok_or("there is no session")?;
@@ -279,8 +284,8 @@ impl App {
         match refusal {
             Refusal::Conflict { buffer, .. } | Refusal::Stale { buffer, .. } => {
                 let name = self.node().state().buffer(*buffer).map_or("", Buffer::name);
-                let name = if name.is_empty() { "the text" } else { name };
-                format!("{name} was changed meanwhile; nothing was done, do it again")
+                let name = if name.is_empty() { "the buffer" } else { name };
+                format!("{name} changed while the command ran; nothing was applied, so try again")
             }
             Refusal::Several(all) => {
                 let words: Vec<String> = all.iter().map(|one| self.words_of(one)).collect();

@@ -29,13 +29,15 @@ impl App {
             return Ok(());
         };
         if found.len() < outcome.sources.len() || !script.commands.is_empty() {
-            return Err(format!("{command} is a tool's: it comes last, and alone"));
+            return Err(format!(
+                "{command} is a tool command; it must come last, with no other pipes"
+            ));
         }
         let mut files: Vec<usize> = found.iter().map(|(file, ..)| *file).collect();
         files.dedup();
         if files.len() < found.len() {
             return Err(format!(
-                "{command} is a tool's: it takes one part of a text"
+                "{command} is a tool command; it accepts one range per buffer"
             ));
         }
         script.for_tools = found;

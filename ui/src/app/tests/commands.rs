@@ -55,7 +55,7 @@ fn a_search_shows_what_it_finds_while_it_is_typed() {
     assert_eq!(shown(&world), "one «on »two");
     world.act(0, "type x");
     assert_eq!(shown(&world), "|one on two");
-    assert_eq!(world.status(0), "no on x");
+    assert_eq!(world.status(0), "no match for on x");
     world.act(0, "key Backspace\ntype \\n\ntype X");
     assert_eq!(shown(&world), "one X|two");
     world.act(0, "key Ctrl-F\ntype o\nkey Esc\ntype Y");

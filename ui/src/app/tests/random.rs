@@ -29,10 +29,10 @@ const COMMANDS: [&str; 16] = [
 const CHARS: [char; 10] = ['a', 'e', ' ', '\n', '\t', '漢', 'é', '\u{301}', '🙂', '/'];
 
 /// Numbers that look random and are the same in each run (PCG's multiplier and increment).
-struct Dice(u64);
+pub(super) struct Dice(pub(super) u64);
 
 impl Dice {
-    fn below(&mut self, end: usize) -> usize {
+    pub(super) fn below(&mut self, end: usize) -> usize {
         self.0 = self
             .0
             .wrapping_mul(6_364_136_223_846_793_005)
@@ -40,7 +40,7 @@ impl Dice {
         usize::try_from(self.0 >> 33).unwrap() % end
     }
 
-    fn of<T: Copy>(&mut self, all: &[T]) -> T {
+    pub(super) fn of<T: Copy>(&mut self, all: &[T]) -> T {
         all[self.below(all.len())]
     }
 }

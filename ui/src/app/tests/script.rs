@@ -72,7 +72,7 @@ fn an_error_in_any_command_leaves_everything_as_it_was_and_says_why() {
         ),
         (
             "s/a/x/\n|killed",
-            "Edit: the command was ended by signal 15; nothing was",
+            "Edit: the command was killed by signal 15; nothing was",
         ),
     ] {
         let mut world = World::new(80, 24);
@@ -128,7 +128,7 @@ fn an_undo_that_a_changed_text_cannot_follow_names_it() {
     world.uis[0].app.set_focus(views[1]);
     world.act(0, "key Ctrl-Z");
     assert_eq!(both(&world, views), ["two\nx", "one\n"]);
-    assert_eq!(world.status(0), "not in /t/a.txt (changed since)");
+    assert_eq!(world.status(0), "skipped /t/a.txt (changed since)");
     world.check_hashes();
 }
 
@@ -215,7 +215,7 @@ fn output_for_a_place_that_was_changed_meanwhile_is_refused_with_words() {
     let said = errors(&world);
     assert_eq!(
         said,
-        "Edit: /t/f was changed meanwhile; nothing was done, do it again\n"
+        "Edit: /t/f changed while the command ran; nothing was applied, so try again\n"
     );
     world.check_hashes();
 }
@@ -277,7 +277,7 @@ fn files_are_read_written_and_renamed() {
     assert_eq!(errors(&world), "");
     assert_eq!(world.disk["/t/part"], "two\n");
     world.edit(0, "1w");
-    assert!(errors(&world).contains("w of a part would leave only that part in /t/f"));
+    assert!(errors(&world).contains("w would overwrite /t/f with only part"));
     world.edit(0, ",s/one/1/\nw");
     assert_eq!(world.disk["/t/f"], "1\ntwo\n");
     world.edit(0, "w copy");

@@ -37,6 +37,11 @@ fn rows_break_at_the_width_and_at_newlines() {
     check("ab\n", &["ab$", ""]);
     check("0123456789", &["0123456789", ""]);
     check("0123456789\nx", &["0123456789$", "x"]);
+    check(
+        "\u{FEFF}0123456789\r\nx\r\r\n\u{FEFF}",
+        &["0123456789$", "x^M$", "\\ufeff"],
+    );
+    check("\u{FEFF}", &[""]);
     check("0123456789ab", &["0123456789", "ab"]);
     check("a\tb\n\t\t\tx", &["a>>>b$", ">>>>>>>>>>", "x"]);
     check("\0\u{1b}[\u{7f}\u{85}", &["^@^[[^?", "\\u0085"]);
@@ -131,6 +136,15 @@ fn a_huge_line_is_broken_at_its_segments() {
     assert!(below > start);
     let up = scroll(&text, 3 * SEGMENT_COUNT, -1, SHAPE);
     assert_eq!(scroll(&text, up, 1, SHAPE), 3 * SEGMENT_COUNT);
+}
+
+#[test]
+fn a_segment_never_starts_inside_a_crlf() {
+    let line = "x".repeat(usize::try_from(SEGMENT_COUNT).unwrap() - 1);
+    let text = Text::from(format!("{line}\r\nnext").as_str());
+    let last_row = row_start(&text, SEGMENT_COUNT - 1, SHAPE);
+    assert_eq!(scroll(&text, SEGMENT_COUNT + 1, -1, SHAPE), last_row);
+    assert_eq!(show(&text, last_row, SHAPE), ["xxx$", "next"]);
 }
 
 #[test]
