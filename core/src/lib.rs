@@ -20,6 +20,8 @@ pub mod bytes;
 
 pub mod text;
 
+pub mod name;
+
 pub mod edit;
 
 pub mod regexp;

@@ -147,8 +147,7 @@ fn listing(path: &Path) -> Result<String, DiskError> {
         if std::fs::metadata(entry.path()).is_ok_and(|metadata| metadata.is_dir()) {
             name.push('/');
         }
-        name.push('\n');
-        names.push(name);
+        names.push(format!("{}\n", apex_core::name::one_line(&name)));
     }
     names.sort_unstable();
     Ok(names.concat())

@@ -12,6 +12,8 @@ mod lessons;
 
 mod life;
 
+mod names;
+
 mod pressure;
 
 mod private;

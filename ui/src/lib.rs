@@ -2,6 +2,8 @@
 //!
 //! Read in this order; a module imports only modules above it.
 
+mod path;
+
 pub mod link;
 
 pub mod keep;

@@ -6,7 +6,6 @@
 use std::fmt;
 use std::io;
 use std::os::fd::BorrowedFd;
-use std::path::Path;
 use std::time::Duration;
 
 use apex_core::ids::Millis;
@@ -25,6 +24,7 @@ use crate::input::{Input, Translator};
 use crate::keep::keep;
 use crate::link::LinkError;
 use crate::link::line::{Heard, Line};
+use crate::path::path_of;
 use crate::spool::{Orphan, Spool};
 use crate::term::Terminal;
 use crate::theme::Depth;
@@ -405,7 +405,7 @@ impl Running {
                 Effect::Ring => Terminal::ring()?,
                 Effect::Redraw => terminal.forget(),
                 Effect::Probe { probe, paths } => {
-                    let exists = |path: &String| Path::new(path).symlink_metadata().is_ok();
+                    let exists = |path: &String| path_of(path).symlink_metadata().is_ok();
                     let found = paths.into_iter().filter(exists).collect();
                     self.update(Event::Probed { probe, found }, terminal)?;
                 }

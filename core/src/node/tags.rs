@@ -4,21 +4,24 @@
 //! wrote behind the bar (acme's `wind.c`). The name is what the user may edit on the left: it
 //! renames the buffer.
 
+mod syntax;
+
 use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use self::syntax::NAME_END;
+pub use self::syntax::{split_tag, tag_name};
 use super::recent::ChangeOf;
 use super::{Node, NodeError};
 use crate::buffer::Buffer;
 use crate::edit::{self, Splice};
 use crate::entry::{BufferKind, BufferOp, WindowOp};
 use crate::ids::{AttachmentId, BufferId, Shard, ViewId, WindowId};
+use crate::name;
 use crate::text::{Span, Text};
 use crate::window::Window;
 
-/// What ends the name in a tag.
-const NAME_END: &str = " Del Snarf";
 /// What a new window's tag has behind the bar.
 const USER_PART: &str = " Look ";
 /// The same for a window on a program.
@@ -31,17 +34,6 @@ const SEGMENTS_COUNT_MAX: usize = 80;
 pub(super) const COLUMN_TAG: &str = "New Cut Paste Snarf Sort Zerox Delcol ";
 /// The tag of the top row.
 pub(super) const TOP_TAG: &str = "Newcol Kill Putall Exit ";
-
-/// Returns the name that a tag's text holds: up to ` Del Snarf` if that precedes the bar, else up
-/// to the first blank, so that blanks in names survive.
-#[must_use]
-pub fn tag_name(tag: &str) -> &str {
-    let left = tag.split_once('|').map_or(tag, |(left, _)| left);
-    match left.find(NAME_END) {
-        Some(end) => &left[..end],
-        None => left.split([' ', '\t', '\n']).next().unwrap_or_default(),
-    }
-}
 
 /// Returns the setting of a window that holds what an attachment says in its tag under a name.
 pub(super) fn segment_setting(author: AttachmentId, name: &str) -> String {
@@ -71,7 +63,25 @@ fn left_part(name: &str, buffer: &Buffer, segments: &str) -> String {
             left.push_str(word);
         }
     }
-    left + segments + " |"
+    left + &properties(buffer) + segments + " |"
+}
+
+/// Returns ` [CRLF]` and the like for a buffer that is private or is not plain UTF-8 with LF.
+fn properties(buffer: &Buffer) -> String {
+    let has_bom = buffer.kind() == BufferKind::File && buffer.text().char_at(0) == Some('\u{FEFF}');
+    let shown = [
+        buffer.setting("private").map(|_| "private"),
+        buffer.setting("encoding").or(has_bom.then_some("BOM")),
+        buffer
+            .setting("eol")
+            .filter(|eol| *eol == "crlf")
+            .map(|_| "CRLF"),
+    ];
+    let shown = shown
+        .into_iter()
+        .flatten()
+        .filter(|word| !word.contains('|'));
+    shown.flat_map(|word| [" [", word, "]"]).collect()
 }
 
 impl Node {
@@ -88,7 +98,8 @@ impl Node {
             return None;
         };
         let tag = self.tag_text(window)?;
-        Some(tag_name(&tag).to_string())
+        let current = self.body_buffer(window).map_or("", |(_, body)| body.name());
+        Some(name::unquote(syntax::name_in(&tag, &syntax::written(current))).into_owned())
     }
 
     /// Notes that the user is editing the name in a tag, so that it is not rewritten meanwhile;
@@ -176,13 +187,12 @@ impl Node {
         let Some(window) = self.renaming.take() else {
             return Ok(());
         };
-        let Some(tag) = self.tag_text(window) else {
+        let Some(name) = self.name_in_tag(ViewId::Tag(window)) else {
             return Ok(());
         };
         let Some((id, buffer)) = self.nameable(window) else {
             return Ok(());
         };
-        let name = tag_name(&tag).to_string();
         if buffer.name() == name || buffer.kind() == BufferKind::Tag {
             return Ok(());
         }
@@ -207,7 +217,7 @@ impl Node {
         };
         let window = windows.find(|id| is_tag(*id));
         let text = window.and_then(|window| self.tag_text(window));
-        let Some(bar) = text.and_then(|text| text.chars().position(|c| c == '|')) else {
+        let Some(bar) = text.and_then(|text| Some(split_tag(&text)?.0.chars().count())) else {
             return Vec::new();
         };
         let back = |bar: &mut u64, (_, splices): &ChangeOf<'_>| {
@@ -244,7 +254,7 @@ impl Node {
     /// Returns the text whose name the user is editing, and the name as it reads now.
     fn name_in_hand(&self) -> Option<(BufferId, String)> {
         let (window, body) = self.renamed()?;
-        Some((body, tag_name(&self.tag_text(window)?).to_string()))
+        Some((body, self.name_in_tag(ViewId::Tag(window))?))
     }
 
     /// Returns whether names are to be proposed that were typed in tags of other parties.
@@ -267,8 +277,8 @@ impl Node {
         let in_hand = old.name_in_hand();
         let tag = self.state.window(window).map(|window| window.tag);
         let is_led = |id| self.leads(Shard::Buffer(id));
-        let reads = self.tag_text(window);
-        let is_there = reads.as_deref().map(tag_name) == in_hand.as_ref().map(|(_, name)| &**name);
+        let reads = self.name_in_tag(ViewId::Tag(window));
+        let is_there = reads.as_deref() == in_hand.as_ref().map(|(_, name)| &**name);
         if is_there && is_led(body) && tag.is_some_and(is_led) {
             self.renaming = Some(window);
         } else {
@@ -305,14 +315,12 @@ impl Node {
             return Ok(());
         };
         let is_renaming = self.renaming == Some(window);
-        let name = if is_renaming {
-            tag_name(&text)
-        } else {
-            body.name()
-        };
+        let current = syntax::written(body.name());
+        let typed = syntax::name_in(&text, &current);
+        let name = if is_renaming { typed } else { &current };
         let said = self.end_of_program(window) + &self.segments(window);
         let wanted = left_part(name, body, &said);
-        let splice = match text.split_once('|') {
+        let splice = match syntax::split_after(&text, typed) {
             Some((left, _)) => {
                 let old = String::from(left) + "|";
                 if old == wanted {

@@ -472,12 +472,11 @@ impl Node {
     #[must_use]
     pub fn directory_of(&self, view: ViewId) -> Option<String> {
         let window = view.window()?;
-        let tag = self.tag_text(window)?;
         let name = match self.state.buffer_of(ViewId::Body(window)) {
             Some(body) if self.renaming != Some(window) => {
                 self.state.buffer(body)?.name().to_string()
             }
-            _ => super::tags::tag_name(&tag).to_string(),
+            _ => self.name_in_tag(ViewId::Tag(window))?,
         };
         name.rfind('/').map(|slash| name[..=slash].to_string())
     }

@@ -7,8 +7,9 @@ use apex_core::edit::Splice;
 use apex_core::entry::{BufferKind, LayoutOp};
 use apex_core::ids::{BufferId, ColumnId, ViewId, WindowId};
 use apex_core::message::{ClientMessage, Run};
+use apex_core::name::unquote;
 use apex_core::node::NodeError;
-use apex_core::node::tags::tag_name;
+use apex_core::node::tags::{split_tag, tag_name};
 use apex_core::node::windows::Placement;
 use apex_core::text::Span;
 
@@ -124,7 +125,7 @@ impl Dump {
         let numbers: Vec<&str> = numbers.split_whitespace().collect();
         let number = |index: usize| numbers.get(index)?.parse::<u64>().ok();
         let tag = reader.next()?.get(TAG_START..)?;
-        let (_, users) = tag.split_once('|').unwrap_or((tag, ""));
+        let (_, users) = split_tag(tag).unwrap_or((tag, ""));
         let id = number(1)?;
         let kind = match kind {
             "f" => Kind::File,
@@ -139,7 +140,7 @@ impl Dump {
             column: usize::try_from(number(0)?).ok()?,
             id,
             dot: Span::new(q0.min(q1), q1),
-            name: tag_name(tag).to_owned(),
+            name: unquote(tag_name(tag)).into_owned(),
             tag: users.to_owned(),
         })
     }
@@ -160,7 +161,7 @@ impl App {
     fn dump_file(&self, order: &Order) -> String {
         match order.argument.as_str() {
             "" => FILE.to_owned(),
-            name => quoted(&join(&self.directory(order.view), name)),
+            name => quoted(&join(&self.directory(order.view), &unquote(name))),
         }
     }
 

@@ -8,6 +8,7 @@ use apex_core::ids::{BufferId, ProcessId, RequestId, Shard, TermId, Version, Vie
 use apex_core::message::{
     Answer, ClientMessage, ErrorCode, ErrorMessage, Pipe, PipeInput, PipeOutput, Run,
 };
+use apex_core::name::unquote;
 use apex_core::node::decide::FollowUp;
 use apex_core::node::windows::Placement;
 use apex_core::proposal::Change;
@@ -145,7 +146,7 @@ impl App {
         if !self.may_command(body, format!("{word} {argument}")) {
             return;
         }
-        let path = (!argument.is_empty()).then(|| join(&self.directory(body), argument));
+        let path = (!argument.is_empty()).then(|| join(&self.directory(body), &unquote(argument)));
         self.put_buffer(id, path, is_forced, SaveCause::Put);
     }
 
@@ -202,7 +203,7 @@ impl App {
         if order.argument.is_empty() {
             return self.get_file(order.view);
         }
-        let command = Command::edit_file(&order.argument);
+        let command = Command::edit_file(&unquote(&order.argument));
         self.start_script(order.view, ("Get", None), vec![command]);
     }
 
@@ -451,7 +452,8 @@ pub(crate) fn directory_of(name: &str) -> &str {
     name.rfind('/').map_or("/", |slash| &name[..=slash])
 }
 
-/// Returns the absolute path of a name in a directory, `.` and `..` resolved in the text.
+/// Returns the absolute path of a name in a directory. `..` is left for the kernel to resolve,
+/// because its meaning depends on symbolic links.
 pub(super) fn join(directory: &str, name: &str) -> String {
     let whole = if name.starts_with('/') {
         name.to_owned()
@@ -462,9 +464,6 @@ pub(super) fn join(directory: &str, name: &str) -> String {
     for part in whole.split('/') {
         match part {
             "" | "." => {}
-            ".." => {
-                parts.pop();
-            }
             part => parts.push(part),
         }
     }
@@ -484,10 +483,10 @@ mod tests {
     fn names_are_joined_as_text() {
         for (directory, name, expect) in [
             ("/a/b/", "c", "/a/b/c"),
-            ("/a/b/", "../c d", "/a/c d"),
+            ("/a/b/", "../c d", "/a/b/../c d"),
             ("/a/", "/x", "/x"),
             ("/a/", "sub/", "/a/sub/"),
-            ("/a/", "./../../..", "/"),
+            ("/a/", "./..", "/a/.."),
             ("/", ".", "/"),
         ] {
             assert_eq!(join(directory, name), expect);

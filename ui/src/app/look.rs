@@ -1,7 +1,9 @@
 //! Looking (B3): addresses, windows, files, else a literal search that wraps.
 
 use apex_core::address;
+use apex_core::entry::BufferKind;
 use apex_core::ids::ViewId;
+use apex_core::name::unquote;
 use apex_core::text::{Span, Text};
 
 use super::App;
@@ -69,6 +71,9 @@ impl App {
             true => (word_at(text, span.q0), name_at(text, span.q0)),
             false => (span, span),
         };
+        let is_listed =
+            buffer.kind() == BufferKind::Directory && span.is_empty() && !is_in_selection;
+        let listed = is_listed.then(|| text.slice(run_at(text, span.q0, |c| c != '\n')));
         let needle = text.slice(word);
         let is_included = is_between_angles(text, name);
         let name = if name.len() > NAME_COUNT_MAX {
@@ -98,7 +103,10 @@ impl App {
             let included = self.include_dirs(view).into_iter();
             files.extend(included.flat_map(|directory| candidates(&directory, &name)));
         }
-        if self.show_open(&files) {
+        // A line of a listing is one name, even if a part of it names an open file.
+        if let Some(line) = listed.filter(|line| *line != name) {
+            files.splice(..0, candidates(&self.directory(view), &line));
+        } else if self.show_open(&files) {
             return;
         }
         if files.is_empty() {
@@ -171,9 +179,19 @@ impl App {
     /// Looks a text up as if it had been swept in a view.
     pub(super) fn look_text(&mut self, view: ViewId, text: &str) {
         let candidates = candidates(&self.directory(view), text);
-        if !self.show_open(&candidates) {
-            self.search(Some(view), text);
+        if self.show_open(&candidates) {
+            return;
         }
+        // Only the daemon can tell which buffer a path through `..` names.
+        if text.split('/').any(|part| part == "..") {
+            let (body, needle) = (Some(view), text.to_owned());
+            return self.probe(Probe::Look(Sought {
+                body,
+                needle,
+                candidates,
+            }));
+        }
+        self.search(Some(view), text);
     }
 
     /// The command: searches for its argument, else for the selection.
@@ -197,7 +215,7 @@ fn candidates(directory: &str, name: &str) -> Vec<(String, String)> {
     }
     let bare = name.trim_end_matches(':');
     let (file, address) = address::split(bare);
-    let mut found = vec![(join(directory, name), String::new())];
+    let mut found = vec![(join(directory, &unquote(name)), String::new())];
     if is_name(file) {
         found.push((join(directory, file), address.to_owned()));
     }

@@ -7,6 +7,7 @@ use apex_core::ids::{AttachmentId, BufferId, ProposalId, SERVER, Shard, ViewId, 
 use apex_core::message::ClientMessage;
 use apex_core::node::Node;
 use apex_core::node::client::recovery;
+use apex_core::node::tags::split_tag;
 use apex_core::node::windows::Placement;
 use apex_core::proposal::{Change, Outcome, Proposal};
 use apex_core::text::Span;
@@ -244,7 +245,7 @@ impl App {
             return;
         };
         let text = tag.text().to_string();
-        let (editors, _) = text.split_once('|').unwrap_or((&text, ""));
+        let (editors, _) = split_tag(&text).unwrap_or((&text, ""));
         let from = editors.chars().count() as u64 + 1;
         let len = tag.text().len();
         let op = BufferOp::Edit {

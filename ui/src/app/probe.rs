@@ -1,11 +1,14 @@
 //! Questions which files exist: to the system, or to the daemon of another machine.
 
+use apex_core::address;
 use apex_core::ids::ViewId;
 use apex_core::message::{ClientMessage, Query};
+use apex_core::name;
+use apex_core::node::windows::Placement;
 use apex_core::text::Span;
 
 use super::exec::is_built_in;
-use super::files::{Pending, join};
+use super::files::{Pending, directory_of, join};
 use super::look::Sought;
 use super::{App, Effect};
 
@@ -19,6 +22,8 @@ pub(super) enum Probe {
     Look(Sought),
     /// A command whose argument may be the name of a file.
     Argued(Argued),
+    /// An absolute path to open, which ends in an address unless a file has the whole name.
+    Place(String, Option<Placement>),
 }
 
 /// A command with the text that was selected.
@@ -37,6 +42,7 @@ impl Probe {
     fn paths(&self) -> Vec<String> {
         match self {
             Self::Look(sought) => sought.paths(),
+            Self::Place(path, _) => vec![path.clone()],
             Self::Argued(argued) => vec![argued.path.clone()],
         }
     }
@@ -61,6 +67,22 @@ impl App {
         self.effects.push(Effect::Probe { probe, paths });
     }
 
+    /// Opens `FILE[:ADDRESS]`. An existing file whose name ends like an address takes precedence.
+    pub(super) fn open_place(
+        &mut self,
+        directory: &str,
+        place: &str,
+        placement: Option<Placement>,
+    ) {
+        match address::split(place) {
+            (name, "") => self.open(directory, name, "", placement),
+            (name, address) => {
+                let path = format!("{}:{address}", join(directory, name));
+                self.probe(Probe::Place(path, placement));
+            }
+        }
+    }
+
     /// Takes the system's answer which files exist.
     pub(super) fn probed(&mut self, probe: u64, found: &[String]) {
         if let Some(asked) = self.probes.remove(&probe) {
@@ -72,9 +94,20 @@ impl App {
     pub(super) fn go_on_with(&mut self, asked: Probe, found: &[String]) {
         match asked {
             Probe::Look(sought) => self.look_on(&sought, found),
+            Probe::Place(path, placement) => {
+                let (name, address) = if found.contains(&path) {
+                    (path.as_str(), "")
+                } else {
+                    address::split(&path)
+                };
+                self.open(directory_of(name), name, address, placement);
+            }
             Probe::Argued(argued) => {
                 let is_file = found.contains(&argued.path);
-                let argument = if is_file {
+                let word = argued.command.split_whitespace().next().unwrap_or_default();
+                let argument = if is_file && is_built_in(word) {
+                    name::quote(&argued.path).into_owned()
+                } else if is_file {
                     argued.path
                 } else {
                     argued.argument

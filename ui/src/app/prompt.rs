@@ -2,10 +2,11 @@
 //! as if it stood in its tag. It completes words and names, and has a history.
 
 use apex_core::ids::ViewId;
+use apex_core::name;
 use unicode_segmentation::UnicodeSegmentation as _;
 
 use super::App;
-use super::complete::common_start;
+use super::complete::{argument, common_start};
 use super::exec;
 use crate::input::{Action, Erase, Input, Motion};
 use crate::view::Entry;
@@ -31,6 +32,21 @@ struct Line {
     back: usize,
     /// What was typed before it went there.
     typed: String,
+}
+
+impl Prompt {
+    /// Replaces the word before the cursor with a completed name, unless it is no longer `typed`.
+    pub(super) fn complete_name(&mut self, typed: &str, rest: &str) {
+        let Some(Line { entry, .. }) = &mut self.line else {
+            return;
+        };
+        let (start, word) = name::last_word(&entry.text[..entry.at]);
+        if word == typed {
+            let completed = argument(&format!("{typed}{rest}"));
+            entry.text.replace_range(start..entry.at, &completed);
+            entry.at = start + completed.len();
+        }
+    }
 }
 
 impl Line {
@@ -172,8 +188,7 @@ impl App {
             return;
         };
         let before = &line.entry.text[..line.entry.at];
-        let start = before.rfind([' ', '|', '<', '>']).map_or(0, |at| at + 1);
-        let word = before[start..].to_owned();
+        let (start, word) = name::last_word(before);
         if start > 0 {
             return self.complete_in_prompt(&word);
         }

@@ -10,6 +10,7 @@ use crate::cli::output::Output;
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     /// The buffer's id or name (an absolute path, or relative to the working directory).
+    #[arg(value_parser = super::place::name_parser())]
     buffer: String,
 }
 

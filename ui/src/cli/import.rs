@@ -17,6 +17,7 @@ const IMPORT_SECONDS: u64 = 600;
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     /// The exported file.
+    #[arg(value_parser = super::place::name_parser())]
     file: String,
     /// An unused name for the session (default: its original name, with a number added if that is
     /// in use).

@@ -1,8 +1,9 @@
 //! The one writer of standard output, and the one of standard error.
 
 use std::fmt;
-use std::io::{self, BufWriter, Stdout, Write};
+use std::io::{self, BufWriter, IsTerminal as _, Stdout, Write};
 
+use apex_core::text::escaped_byte;
 use serde::Serialize;
 
 use crate::cli::error::CliError;
@@ -11,13 +12,18 @@ use crate::cli::error::CliError;
 #[derive(Debug)]
 pub struct Output<W: Write = Stdout> {
     writer: BufWriter<W>,
+    /// Text for a terminal is escaped; text for a script is not.
+    is_terminal: bool,
 }
 
 impl Output {
     /// Returns standard output.
     #[must_use]
     pub fn stdout() -> Self {
-        Self::new(io::stdout())
+        Self {
+            is_terminal: io::stdout().is_terminal(),
+            ..Self::new(io::stdout())
+        }
     }
 }
 
@@ -26,6 +32,7 @@ impl<W: Write> Output<W> {
     pub fn new(writer: W) -> Self {
         Self {
             writer: BufWriter::new(writer),
+            is_terminal: false,
         }
     }
 
@@ -34,7 +41,7 @@ impl<W: Write> Output<W> {
     /// # Errors
     /// [`CliError::Output`].
     pub fn line(&mut self, text: impl fmt::Display) -> Result<(), CliError> {
-        writeln!(self.writer, "{text}").map_err(CliError::Output)
+        self.text(&format!("{text}\n"))
     }
 
     /// Writes text that brings its own line ends.
@@ -42,6 +49,9 @@ impl<W: Write> Output<W> {
     /// # Errors
     /// [`CliError::Output`].
     pub fn text(&mut self, text: &str) -> Result<(), CliError> {
+        if self.is_terminal {
+            return self.bytes(printable(text).as_bytes());
+        }
         self.bytes(text.as_bytes())
     }
 
@@ -58,8 +68,7 @@ impl<W: Write> Output<W> {
     /// # Errors
     /// [`CliError::Output`].
     pub fn json(&mut self, value: &impl Serialize) -> Result<(), CliError> {
-        serde_json::to_writer_pretty(&mut self.writer, value).map_err(output_error)?;
-        self.bytes(b"\n")
+        self.json_text(&serde_json::to_string_pretty(value).map_err(output_error)?)
     }
 
     /// Writes a value as one line of JSON.
@@ -67,8 +76,16 @@ impl<W: Write> Output<W> {
     /// # Errors
     /// [`CliError::Output`].
     pub fn json_line(&mut self, value: &impl Serialize) -> Result<(), CliError> {
-        serde_json::to_writer(&mut self.writer, value).map_err(output_error)?;
-        self.bytes(b"\n")
+        self.json_text(&serde_json::to_string(value).map_err(output_error)?)
+    }
+
+    /// JSON allows DEL and C1 controls unescaped, but a terminal may act on them.
+    fn json_text(&mut self, json: &str) -> Result<(), CliError> {
+        let escaped = escape(json, |c| {
+            (self.is_terminal && c > ' ' && c.is_control())
+                .then(|| format!("\\u{:04x}", u32::from(c)))
+        });
+        writeln!(self.writer, "{escaped}").map_err(CliError::Output)
     }
 
     /// Hands everything written to the system.
@@ -86,7 +103,33 @@ fn output_error(error: serde_json::Error) -> CliError {
 
 /// Writes to standard error. Where that fails there is nobody left to tell.
 pub fn complain(words: &str) {
-    io::stderr().lock().write_all(words.as_bytes()).ok();
+    io::stderr()
+        .lock()
+        .write_all(printable(words).as_bytes())
+        .ok();
+}
+
+/// Writes control characters other than newline and tab, and bytes that are not UTF-8, as `\xNN`.
+fn printable(text: &str) -> String {
+    escape(text, |c| {
+        let control = u8::try_from(c)
+            .ok()
+            .filter(|_| c.is_control() && !"\n\t".contains(c));
+        control
+            .or(escaped_byte(c))
+            .map(|byte| format!("\\x{byte:02x}"))
+    })
+}
+
+fn escape(text: &str, replacement: impl Fn(char) -> Option<String>) -> String {
+    let mut escaped = String::with_capacity(text.len());
+    for c in text.chars() {
+        match replacement(c) {
+            Some(replacement) => escaped.push_str(&replacement),
+            None => escaped.push(c),
+        }
+    }
+    escaped
 }
 
 /// Returns rows as lines of aligned columns, two blanks apart; the last column is as it is. Control
@@ -122,6 +165,22 @@ pub fn table<const N: usize>(rows: &[[String; N]]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_a_terminal_gets_escaped_text() {
+        for (is_terminal, expected) in [
+            (true, "a\\x1b\\x9b\n\"\\u009b\"\n"),
+            (false, "a\x1b\u{9b}\n\"\u{9b}\"\n"),
+        ] {
+            let mut output = Output {
+                is_terminal,
+                ..Output::new(Vec::new())
+            };
+            output.line("a\x1b\u{9b}").unwrap();
+            output.json_line(&"\u{9b}").unwrap();
+            assert_eq!(output.writer.buffer(), expected.as_bytes());
+        }
+    }
 
     #[test]
     fn columns_line_up_and_lines_end_without_blanks() {

@@ -8,8 +8,10 @@ use std::ffi::OsStr;
 use std::path::Path;
 
 use apex_core::address;
+use clap::builder::{OsStringValueParser, TypedValueParser};
 
 use crate::cli::error::CliError;
+use crate::path::{name_of, path_of};
 
 /// A file or directory and where in it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -24,20 +26,17 @@ impl Place {
     /// Returns what an argument means to somebody in `directory`, where some paths exist.
     ///
     /// # Errors
-    /// [`CliError::Usage`] when the argument is empty or either is not UTF-8, which names in apex
-    /// are.
+    /// [`CliError::Usage`] when the argument is empty.
     pub fn parse(
         argument: &OsStr,
         directory: &Path,
         exists: impl Fn(&Path) -> bool,
     ) -> Result<Self, CliError> {
-        let text = argument
-            .to_str()
-            .ok_or_else(|| not_utf8("the file name", argument))?;
+        let text = name_of(argument);
         if text.is_empty() {
             return Err(CliError::Usage("a file name is empty".into()));
         }
-        let (name, address) = split(text, |name| exists(&directory.join(name)));
+        let (name, address) = split(&text, |name| exists(&directory.join(path_of(name))));
         Ok(Self {
             path: absolute(name, directory)?,
             address,
@@ -48,20 +47,16 @@ impl Place {
 /// Returns the absolute path of a name, links and `..` left as they are.
 ///
 /// # Errors
-/// [`CliError::Usage`] when the directory's name is not UTF-8.
+/// [`CliError::Usage`] when the working directory is needed and cannot be determined.
 pub fn absolute(name: &str, directory: &Path) -> Result<String, CliError> {
     let path = std::path::absolute(directory.join(name))
         .map_err(|error| CliError::Usage(format!("cannot make {name} absolute: {error}")))?;
-    path.into_os_string()
-        .into_string()
-        .map_err(|path| not_utf8("the path", &path))
+    Ok(name_of(path))
 }
 
-fn not_utf8(what: &str, text: &OsStr) -> CliError {
-    CliError::Usage(format!(
-        "{what} {} is not UTF-8, and names in apex are; open it through a name that is (a link)",
-        text.display()
-    ))
+/// Parses an argument that may contain a file name, and so need not be UTF-8.
+pub(super) fn name_parser() -> impl TypedValueParser<Value = String> {
+    OsStringValueParser::new().map(name_of)
 }
 
 fn split(text: &str, exists: impl Fn(&str) -> bool) -> (&str, String) {
@@ -148,11 +143,11 @@ mod tests {
     }
 
     #[test]
-    fn a_name_that_is_not_utf8_or_empty_is_a_usage_error_in_words() {
-        for bytes in [&b"caf\xe9.txt"[..], b""] {
-            let error = Place::parse(OsStr::from_bytes(bytes), Path::new("/tmp"), Path::exists);
-            let error = error.unwrap_err();
-            assert!(matches!(error, CliError::Usage(_)), "{error}");
-        }
+    fn a_name_need_not_be_utf8_but_cannot_be_empty() {
+        let parse = |bytes| Place::parse(OsStr::from_bytes(bytes), Path::new("/d"), |_| false);
+        let place = parse(b"caf\xe9:3").unwrap();
+        assert_eq!(path_of(&place.path).as_os_str().as_bytes(), b"/d/caf\xe9");
+        assert_eq!(place.address, "3");
+        assert!(matches!(parse(b""), Err(CliError::Usage(_))));
     }
 }

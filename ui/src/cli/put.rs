@@ -18,6 +18,7 @@ use crate::cli::follow::Following;
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     /// The buffer's id or name (an absolute path, or relative to the working directory).
+    #[arg(value_parser = super::place::name_parser())]
     buffer: String,
 }
 

@@ -71,7 +71,7 @@ pub(super) async fn run(
 ) -> Result<(), CliError> {
     let (command, name) = command_of(&arguments.command);
     let mut following = Following::join_existing(context, "win").await?;
-    let directory = context.directory.display().to_string();
+    let directory = crate::path::name_of(&context.directory);
     let name = format!("{}/-{name}", directory.trim_end_matches('/'));
     let name = free_name(following.node().state(), name);
     let (text, column) = (String::new(), None);

@@ -1,0 +1,93 @@
+//! Any legal file name works in arguments, tags and completion, and is never run or interpreted.
+
+use std::ffi::OsStr;
+use std::fs;
+use std::os::unix::ffi::OsStrExt as _;
+
+use apex_tests::harness::home::{Patience, text};
+use apex_tests::harness::pty::Button;
+use apex_tests::harness::{Home, Pty};
+
+use crate::e2e::{PUT, screen};
+
+const PROMPT: &str = "\x1bx";
+/// Each name starts with a different character, from which it is completed.
+const NAMES: [&[u8]; 8] = [
+    b"a b",
+    b"b|c | d Del Snarf e",
+    b"c$(touch ran)`touch ran`",
+    b"d\x1b]2;title\x07",
+    b"e\xe9",
+    b"f\ntouch ran",
+    b"g'\"\\",
+    b"-h",
+];
+
+#[test]
+fn any_name_can_be_completed_opened_edited_and_saved() {
+    let home = Home::new();
+    let mut ui = screen(&home, &home.file("start", b""));
+    for (index, bytes) in NAMES.into_iter().enumerate() {
+        let path = home.files().join(OsStr::from_bytes(bytes));
+        fs::write(&path, format!("content{index}\n")).unwrap();
+        for (command, shown) in [("sed s/content/shell/", "shell"), ("New", "content")] {
+            let typed = format!("{command} {}", char::from(bytes[0]));
+            ui.keys(&format!("{PROMPT}{typed}\t"));
+            ui.wait("the completed name", |screen| {
+                let row = screen.row(0);
+                ["'", "./"]
+                    .iter()
+                    .any(|start| row.contains(&format!("{command} {start}")))
+                    .then_some(())
+            });
+            ui.keys("\r");
+            ui.wait_for(&format!("{shown}{index}"));
+        }
+        ui.keys(&format!("new {PUT}"));
+        let expected = format!("new content{index}\n");
+        let patience = Patience::new();
+        while fs::read_to_string(&path).unwrap() != expected {
+            patience.check(|| ui.text());
+        }
+        assert_eq!(home.ok(&[OsStr::new("cat"), path.as_os_str()]), expected);
+        ui.keys(&format!("{PROMPT}Delete\r"));
+        ui.wait_gone("new content");
+    }
+    assert_eq!(fs::read_dir(home.files()).unwrap().count(), NAMES.len() + 1);
+}
+
+#[test]
+fn a_click_in_a_listing_opens_the_whole_name() {
+    let home = Home::new();
+    home.file("one (two) |three", b"found it\n");
+    let mut ui = Pty::apex(&home, &[text(&home.files())]);
+    ui.click(Button::B3, ui.wait_for("two"));
+    ui.wait_for("found it");
+}
+
+#[test]
+fn edit_takes_quoted_names_and_resolves_them_through_links() {
+    let home = Home::new();
+    fs::create_dir_all(home.files().join("real/sub")).unwrap();
+    std::os::unix::fs::symlink("real/sub", home.files().join("link")).unwrap();
+    home.file("real/a b", b"the right one\n");
+    home.file("a b", b"the wrong one\n");
+    let mut ui = screen(&home, &home.file("start", b""));
+    ui.keys(&format!("{PROMPT}Edit r 'link/../a b'\r"));
+    ui.wait_for("the right one");
+    ui.keys(&format!("{PROMPT}Put \"link/../c d\"\r"));
+    let patience = Patience::new();
+    while !home.files().join("real/c d").exists() {
+        patience.check(|| ui.text());
+    }
+}
+
+#[test]
+fn an_error_escapes_the_name_that_it_reports() {
+    let home = Home::new();
+    home.ok(&["new", "main"]);
+    let error = home
+        .run(&[OsStr::new("cat"), OsStr::from_bytes(b"x\x1b[2J\xe9")])
+        .stderr;
+    assert!(error.contains(r"x\x1b[2J\xe9"), "{error:?}");
+}
