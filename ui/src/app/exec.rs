@@ -11,6 +11,10 @@ use super::motion::{is_word, run_at};
 use super::{App, Effect};
 use crate::view::is_dirty;
 
+mod table;
+
+use table::COMMANDS;
+
 /// Code points under which an unnamed window is closed without a warning.
 const UNNAMED_COUNT_MAX: u64 = 100;
 /// Rows of the help that are worth reading at once.
@@ -29,85 +33,18 @@ pub(super) struct Order {
     pub(super) at: Span,
 }
 
-type Command = fn(&mut App, &Order);
-
 /// Stands for the version of a text that a program prints.
 const RUNNING: u64 = u64::MAX;
 
-/// The built-in commands.
-const COMMANDS: &[(&str, Command)] = &[
-    ("Cut", |app, order| {
-        app.on_selection(order, |app, view| app.cut(view, true));
-    }),
-    ("Del", |app, order| app.del(order, false)),
-    ("Delcol", App::delcol),
-    ("Delete", |app, order| app.del(order, true)),
-    ("Deny", |app, order| app.answer_grant(order, false)),
-    ("Dump", App::dump),
-    ("Edit", App::edit_command),
-    ("Exit", |app, _| app.exit()),
-    ("Get", App::get_command),
-    ("Grant", |app, order| app.answer_grant(order, true)),
-    ("Grants", |app, _| app.grants_command()),
-    ("ID", App::tell_id),
-    ("Incl", App::include),
-    ("Indent", App::indent),
-    ("Keys", |app, _| app.help()),
-    ("Kill", |app, order| {
-        if !order.argument.is_empty() || !app.kill_in_terminal(order.view) {
-            app.kill(&order.argument);
-        }
-    }),
-    ("Load", App::load_dump),
-    ("Local", |app, order| {
-        app.run_outside(order.view, &order.argument, None);
-    }),
-    ("Look", App::look_command),
-    ("New", App::new_windows),
-    ("Newcol", |app, _| app.newcol()),
-    ("Notices", |app, _| app.list_notices()),
-    ("Paste", |app, order| app.on_text(order, App::paste)),
-    ("Put", |app, order| {
-        app.put(order.view, &order.argument, false);
-    }),
-    ("Put!", |app, order| {
-        app.put(order.view, &order.argument, true);
-    }),
-    ("Putall", |app, _| app.put_all()),
-    ("Redo", |app, order| {
-        app.on_text(order, |app, view| {
-            app.undo(view, false);
-        });
-    }),
-    ("Send", App::send_line),
-    ("Snarf", |app, order| {
-        app.on_selection(order, |app, view| app.cut(view, false));
-    }),
-    ("Sort", App::sort),
-    ("Tab", App::tab),
-    ("Term", App::new_terminal),
-    ("Theme", App::choose_theme),
-    ("Undo", |app, order| {
-        app.on_text(order, |app, view| {
-            app.undo(view, true);
-        });
-    }),
-    ("Zerox", App::zerox),
-    ("win", |app, order| {
-        let command = format!("apex win {}", order.argument);
-        app.run_outside(order.view, command.trim_end(), None);
-    }),
-];
-
 /// Returns the names of the built-in commands, in order.
 pub(super) fn names() -> impl Iterator<Item = &'static str> {
-    COMMANDS.iter().map(|(name, _)| *name)
+    COMMANDS.iter().map(|command| command.name)
 }
 
 /// Returns whether apex itself has a command of this name.
 #[must_use]
 pub(crate) fn is_built_in(name: &str) -> bool {
-    COMMANDS.iter().any(|(known, _)| *known == name)
+    COMMANDS.iter().any(|command| command.name == name)
 }
 
 impl App {
@@ -225,7 +162,7 @@ impl App {
         if word.is_empty() {
             return;
         }
-        match COMMANDS.binary_search_by_key(&word, |(name, _)| name) {
+        match COMMANDS.binary_search_by_key(&word, |command| command.name) {
             Ok(index) => {
                 let rest = rest.trim();
                 let argument = if rest.is_empty() {
@@ -233,7 +170,7 @@ impl App {
                 } else {
                     rest.to_owned()
                 };
-                COMMANDS[index].1(self, &Order { view, argument, at });
+                (COMMANDS[index].run)(self, &Order { view, argument, at });
             }
             Err(_) if self.node().state().meta().tool_of(word).is_some() => {
                 self.run_by_tool(view, (at, command), chord.unwrap_or_default());
@@ -537,6 +474,7 @@ impl App {
         let name = "+Keys";
         let own = self.opening.keymap.help();
         let keys = crate::input::help()
+            + &table::help()
             + if own.is_empty() {
                 ""
             } else {
@@ -576,7 +514,7 @@ mod tests {
 
     #[test]
     fn the_commands_are_in_order() {
-        assert!(COMMANDS.is_sorted_by_key(|(name, _)| name));
+        assert!(COMMANDS.is_sorted_by_key(|command| command.name));
     }
 
     #[test]

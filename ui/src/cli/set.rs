@@ -6,8 +6,11 @@ use crate::cli::ask::Context;
 use crate::cli::error::CliError;
 use crate::cli::join::Joined;
 
+mod table;
+
 /// Sets a setting of the session, or removes it when no value is given.
 #[derive(Debug, clap::Args)]
+#[command(after_long_help = table::help())]
 pub(super) struct Arguments {
     /// Which; those of a tool begin with `tool.NAME.` and stay when the tool goes.
     key: String,

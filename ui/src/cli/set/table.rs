@@ -1,0 +1,65 @@
+//! The table of session settings. `apex set --help` and the manual are generated from it.
+
+/// A setting that apex or a bundled tool reads.
+struct Setting {
+    key: &'static str,
+    default: &'static str,
+    help: &'static str,
+}
+
+const SETTINGS: &[Setting] = &[
+    Setting {
+        key: "theme",
+        default: "acme",
+        help: "Colour theme: `acme`, `dark` or `terminal`.",
+    },
+    Setting {
+        key: "indent",
+        default: "off",
+        help: "`on` starts a new line with the previous line's indentation.",
+    },
+    Setting {
+        key: "clipboard.ask",
+        default: "no",
+        help: "`yes` reads the clipboard through your terminal (OSC 52).",
+    },
+    Setting {
+        key: "terminal.copy",
+        default: "unset",
+        help: "`yes` or `no`: may terminal programs set the clipboard? Unset asks.",
+    },
+    Setting {
+        key: "tool.tidy.off",
+        default: "unset",
+        help: "Patterns of files that tidy skips.",
+    },
+    Setting {
+        key: "tool.tidy.keep-blanks",
+        default: "unset",
+        help: "Patterns of files in which tidy keeps trailing whitespace.",
+    },
+    Setting {
+        key: "tool.tidy.keep-eof",
+        default: "unset",
+        help: "Patterns of files to which tidy adds no final newline.",
+    },
+    Setting {
+        key: "tool.fmt.off",
+        default: "unset",
+        help: "Patterns of files that fmt skips.",
+    },
+    Setting {
+        key: "tool.fmt.edition",
+        default: "unset",
+        help: "Rust edition that fmt passes to rustfmt.",
+    },
+];
+
+/// Returns the section of `apex set --help` that lists the settings.
+pub(super) fn help() -> String {
+    let entries = SETTINGS.iter().map(|setting| {
+        let Setting { key, default, help } = setting;
+        format!("\n  {key} (default: {default})\n      {help}")
+    });
+    format!("Settings:{}", entries.collect::<String>())
+}
