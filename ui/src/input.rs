@@ -192,8 +192,8 @@ const fn alt_shift(code: KeyCode, action: Action, help: &'static str) -> Binding
     }
 }
 
-/// Every key that does not type. README and Help are made of it; an empty help joins the line
-/// before.
+/// Every key that does not type. The manual and the F1 help are generated from this table. A
+/// key with an empty help shares the previous line.
 pub const BINDINGS: &[Binding] = &[
     key(KeyCode::F(1), Action::Help, "show this table"),
     key(
@@ -417,9 +417,7 @@ Mouse: left (B1) selects, middle (B2, or Ctrl-left) executes, right (B3, or
 Alt-left) looks up. While left is held, middle cuts and right pastes. Click
 the box at the left of a tag to enlarge the window, or drag it to move it.
 
-Commands: Cut Del Delcol Delete Dump Edit Exit Get ID Incl Indent Keys Kill
-Load Local Look New Newcol Notices Paste Put Put! Putall Redo Send Snarf Sort
-Tab Term Theme Undo Zerox. Any other word runs in the shell, and its output
+A command that is not listed below runs in the shell, and its output
 appears in +Errors. Term opens a shell in a window; `Term vi` runs vi there.
 Run `apex --help` in a shell for the command-line interface.
 
@@ -483,6 +481,7 @@ fn prefix(modifiers: KeyModifiers) -> String {
 
 fn key_name(code: KeyCode) -> String {
     match code {
+        KeyCode::Char(' ') => "Space".into(),
         KeyCode::Char(c) => c.to_uppercase().collect(),
         KeyCode::F(number) => format!("F{number}"),
         code => format!("{code:?}"),

@@ -8,13 +8,13 @@ use crate::cli::join::Joined;
 
 mod table;
 
-/// Sets a setting of the session, or removes it when no value is given.
+/// Changes a session setting, or restores its default if no value is given.
 #[derive(Debug, clap::Args)]
 #[command(after_long_help = table::help())]
 pub(super) struct Arguments {
-    /// Which; those of a tool begin with `tool.NAME.` and stay when the tool goes.
+    /// The setting. A tool's settings start with `tool.NAME.` and remain if it is removed.
     key: String,
-    /// Its value.
+    /// The new value.
     value: Option<String>,
 }
 
@@ -24,7 +24,9 @@ pub(super) struct Arguments {
 /// [`CliError`].
 pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), CliError> {
     if arguments.key.is_empty() {
-        return Err(CliError::Usage("a setting has a key".into()));
+        return Err(CliError::Usage(
+            "the key is empty; see `apex set --help`".into(),
+        ));
     }
     let mut joined = Joined::join(context, "set").await?;
     let op = MetaOp::Setting {

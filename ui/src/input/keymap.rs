@@ -10,7 +10,8 @@ use serde::Deserialize;
 use super::{Action, Input, action, key_name, normal, prefix};
 
 /// Keys whose names are words.
-const NAMED: [KeyCode; 14] = [
+const NAMED: [KeyCode; 15] = [
+    KeyCode::Char(' '),
     KeyCode::Up,
     KeyCode::Down,
     KeyCode::Left,

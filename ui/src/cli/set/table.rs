@@ -29,6 +29,21 @@ const SETTINGS: &[Setting] = &[
         help: "`yes` or `no`: may terminal programs set the clipboard? Unset asks.",
     },
     Setting {
+        key: "terminal.predict",
+        default: "off",
+        help: "`slow-links` shows keys in a terminal before a slow echo arrives.",
+    },
+    Setting {
+        key: "regexp.syntax",
+        default: "unset",
+        help: "`sam` limits regular expressions to the sam editor's syntax.",
+    },
+    Setting {
+        key: "private.patterns",
+        default: "password managers' temporary files",
+        help: "Colon-separated patterns of files to open as private buffers.",
+    },
+    Setting {
         key: "tool.tidy.off",
         default: "unset",
         help: "Patterns of files that tidy skips.",
@@ -51,7 +66,7 @@ const SETTINGS: &[Setting] = &[
     Setting {
         key: "tool.fmt.edition",
         default: "unset",
-        help: "Rust edition that fmt passes to rustfmt.",
+        help: "Rust edition for fmt, overriding the project's.",
     },
 ];
 
