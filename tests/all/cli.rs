@@ -389,7 +389,7 @@ fn what_cannot_be_done_says_why_and_what_to_do() {
         (&["tool", "log", "nothing"], 3, "nothing"),
         (&["log", "bufer/1"], 2, "buffer/ID"),
         (&["kill"], 2, "SESSION"),
-        (&["--watch", "ls"], 2, "screen"),
+        (&["--watch", "ls"], 2, "cannot be used with a command"),
         (&["--session", "", "hash"], 2, "empty"),
         (&["new", ""], 1, ""),
     ] {

@@ -125,7 +125,7 @@ fn a_handshake_that_ends_or_stalls_at_any_byte_keeps_nobody_waiting_and_leaves_n
     assert!(Peer::follow(&home).buffer(&path).is_some());
     for mut raw in stalled {
         let error = raw.last_error();
-        assert!(error.message.contains("in time"), "{error:?}");
+        assert!(error.message.contains("timed out"), "{error:?}");
     }
     check_others(&home, &path, &mut peer);
     wait_left(&home);

@@ -118,7 +118,7 @@ fn what_fills_its_window_is_ended_by_a_second_del() {
     pty.wait_for("in full");
     pty.keys(TO_TAG);
     pty.keys(DEL);
-    pty.wait_for("a second Del ends that");
+    pty.wait_for("Del again to kill it");
     pty.keys(DEL);
     pty.wait_gone("in full");
 }

@@ -182,8 +182,8 @@ mod tests {
     #[test]
     fn what_is_no_key_is_told() {
         for (text, words) in [
-            ("[same]\nx = \"Up\"", "x is no key"),
-            ("[same]\n\"Ctrl-P\" = \"Hyper-X\"", "Hyper-X is no key"),
+            ("[same]\nx = \"Up\"", "unknown key x"),
+            ("[same]\n\"Ctrl-P\" = \"Hyper-X\"", "unknown key Hyper-X"),
             (
                 "[same]\n\"Ctrl-P\" = \"F12\"",
                 "the key F12 has no default binding",
