@@ -37,7 +37,7 @@ use super::children::{Children, Deed};
 use super::engine::Meter;
 use super::events;
 use super::events::Told;
-use super::files::{Changed, Files};
+use super::files::Files;
 use super::grants::Rights;
 use super::guest::{Guest, Identity};
 use super::imports::followable;
@@ -373,8 +373,8 @@ impl Actor {
             tag = fires => Wake::Timer(tag),
             (id, deed) = life.children.next() => Wake::Child(id, deed),
             () = async {
-                match &life.files {
-                    Some(files) => files.heard().await,
+                match &mut life.files {
+                    Some(files) => files.wait().await,
                     None => std::future::pending().await,
                 }
             } => Wake::Files,
@@ -389,17 +389,13 @@ impl Actor {
             return Ok(());
         };
         let changed = files.changed(&self.seen, &self.part.link.known).await;
+        if let Some(warning) = files.take_warning() {
+            self.desk.tell_user(&self.identity, warning);
+        }
         let followed = changed
             .into_iter()
             .filter(|changed| life.membership.has(changed.buffer));
-        let entry = |changed: Changed| {
-            Arc::new(events::file_changed(
-                changed.buffer,
-                changed.path,
-                changed.exists,
-            ))
-        };
-        let entries = followed.map(entry).collect();
+        let entries = followed.map(events::file_changed).map(Arc::new).collect();
         self.apply(life, entries).await
     }
 
@@ -503,6 +499,9 @@ impl Actor {
                             .push_host("it was too slow: entries were replaced by a reset");
                         self.move_on(state, upto);
                         life.membership.renew(&self.seen);
+                        if let Some(files) = &mut life.files {
+                            files.follow(&self.seen);
+                        }
                         self.tell_reset(life).await?;
                     }
                 }
@@ -526,10 +525,11 @@ impl Actor {
         }
         // The state moves with the call, and back if the instance ends in it.
         self.seen = Arc::clone(&batch.state);
-        if let Some(files) = &mut life.files
-            && batch.told().any(Told::is_of_files)
-        {
-            files.follow(&self.seen);
+        if let Some(files) = &mut life.files {
+            if batch.told().any(Told::is_of_files) {
+                files.follow(&self.seen);
+            }
+            files.follow_edits(&self.seen);
         }
         let applied = self.apply(life, entries).await;
         if applied.is_err() {

@@ -104,6 +104,10 @@ impl Drafter<'_> {
             Wish::Close(window) => Ok(Change::Close(self.window(window)?)),
             Wish::Look((window, text)) => {
                 self.check(Cap::Open, &text)?;
+                // A path through `..` can lead anywhere.
+                if text.split('/').any(|part| part == "..") {
+                    self.check(Cap::Open, "/")?;
+                }
                 Ok(Change::Look {
                     window: self.window(window)?,
                     text,

@@ -17,6 +17,7 @@ use apex_core::term::Term;
 use apex_core::text::Span;
 
 use super::bindings::{Entry, wit::types as wit};
+use super::files::{Changed, Status};
 
 /// One entry as tools are told of it. Shared by all tools of a session.
 ///
@@ -466,12 +467,24 @@ fn meta_event(op: &MetaOp, state: &State) -> Option<wit::Event> {
 }
 
 /// Returns what a follower of a buffer hears of its file.
-pub(super) fn file_changed(buffer: BufferId, path: String, exists: bool) -> Entry {
-    let event = wit::Event::File(wit::FileChanged {
-        buffer: buffer.raw(),
+pub(super) fn file_changed(changed: Changed) -> Entry {
+    let Changed {
+        buffer,
         path,
-        exists,
-    });
+        status,
+    } = changed;
+    let event = match status {
+        Status::Differs | Status::Missing => wit::Event::File(wit::FileChanged {
+            buffer: buffer.raw(),
+            path,
+            exists: status == Status::Differs,
+        }),
+        Status::Restored => wit::Event::Other(wit::Other {
+            kind: "file-restored".into(),
+            schema: 1,
+            body: "{}".into(),
+        }),
+    };
     let name = Shard::Buffer(buffer).to_string().into();
     entry(&name, (Seq::default(), SERVER), event)
 }

@@ -1,283 +1,302 @@
-//! Files and directories that are open in a session and change on disk, other than by apex.
+//! Detects open files and directories that other programs have changed.
 //!
-//! 1. Only open directories and those of open files are watched, each once for a tool.
-//! 2. What the kernel tells says nothing: once it has been quiet for a moment, a file is read, and
-//!    it has changed if it is not what apex last read or wrote.
-//! 3. Each state of a file is told once.
+//! 1. A kernel event only schedules a check. The check compares the file's digest with what apex
+//!    last read or wrote, so lost, merged or repeated events do no harm.
+//! 2. A clean buffer that still differs from its file is reported again, with backoff, because a
+//!    reload is lost when the leading UI dies.
+//! 3. A path that the kernel cannot watch is polled.
+
+mod notifier;
+mod probe;
+#[cfg(test)]
+mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
-use std::io;
-use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use apex_core::buffer::Buffer;
 use apex_core::entry::BufferKind;
-use apex_core::ids::BufferId;
+use apex_core::ids::{BufferId, Version};
 use apex_core::state::State;
-use notify::{RecommendedWatcher, RecursiveMode, Watcher as _};
-use tokio::sync::Notify;
-use tokio::time::Instant;
+use rustix::io::Errno;
+use tokio::time::{Instant, sleep_until};
 
+use self::notifier::{Notifier, Watches};
+use self::probe::{OnDisk, listing_digest};
 use super::limits;
+use crate::disk::Digest;
 use crate::files::known::KnownFiles;
-use crate::files::{self, Found};
-use crate::lock::lock;
+use crate::files::{self, Known};
 
-/// What a file is: the blake3 hash of its bytes, or nothing.
-type Digest = Option<[u8; 32]>;
+/// Delay between an event and the check, which lets the writer finish.
+const QUIET: Duration = Duration::from_millis(limits::FILE_QUIET_MS);
+/// Interval of polls, and of checks of a file that is written continuously.
+const POLL: Duration = Duration::from_secs(1);
+/// Delays before a report is repeated. The last one is reused for files. A directory window may
+/// differ for good, because the user can type into it, so its repeats stop there.
+const REPEAT_SECONDS: [u64; 7] = [1, 2, 2, 4, 8, 16, 60];
+const LIMIT_WARNING: &str = "the inotify limit is exhausted, so some files are polled once a \
+    second; raise fs.inotify.max_user_watches and fs.inotify.max_user_instances with sysctl";
 
 /// The open files of a session, for one tool.
+#[derive(Debug, Default)]
 pub(super) struct Files {
-    /// None when the kernel watches nothing more for this user.
-    watcher: Option<RecommendedWatcher>,
-    dirs: BTreeSet<PathBuf>,
-    touched: Arc<Touched>,
-    /// What the tool was told last.
-    told: BTreeMap<BufferId, Digest>,
+    notifier: Notifier,
+    watched: BTreeMap<BufferId, Watched>,
+    due: BTreeMap<BufferId, Due>,
+    /// The last report for each buffer that differs from its file.
+    reports: BTreeMap<BufferId, Report>,
+    is_limited: bool,
+    has_warned: bool,
 }
 
-/// Paths of which something was heard.
-#[derive(Debug, Default)]
-struct Touched {
-    heard: Mutex<Heard>,
-    bell: Notify,
-}
-
-#[derive(Debug, Default)]
-struct Heard {
-    paths: BTreeSet<PathBuf>,
-    /// When, if anything was.
-    last: Option<Instant>,
-}
-
-impl Touched {
-    fn hear(&self, paths: impl IntoIterator<Item = PathBuf>) {
-        let mut heard = lock(&self.heard);
-        heard.paths.extend(paths);
-        heard.last = Some(Instant::now());
-        drop(heard);
-        self.bell.notify_one();
-    }
-}
-
-/// A file that is not what its buffer was read from or written to.
+/// A change to report to the tool.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Changed {
-    /// The buffer.
     pub(super) buffer: BufferId,
-    /// Its file.
     pub(super) path: String,
-    /// Whether there is one.
-    pub(super) exists: bool,
+    pub(super) status: Status,
 }
 
-impl fmt::Debug for Files {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Files")
-            .field("dirs", &self.dirs)
-            .field("told", &self.told)
-            .finish_non_exhaustive()
-    }
+/// A file's state relative to what apex last read or wrote.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Status {
+    Differs,
+    Missing,
+    /// It was reported before, and has its old contents again.
+    Restored,
+}
+
+#[derive(Debug, Default)]
+struct Watched {
+    name: String,
+    /// The digest in the buffer's log, if it has been read or written under this name.
+    saved: Option<Digest>,
+    on_disk: OnDisk,
+    /// Distinguishes a new file from one that is still loading.
+    was_missing: bool,
+}
+
+/// A scheduled check.
+#[derive(Clone, Copy, Debug)]
+struct Due {
+    at: Instant,
+    /// The time of the first kernel event since the last check.
+    first_event: Option<Instant>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Report {
+    digest: Option<Digest>,
+    is_modified: bool,
+    version: Version,
+    repeat_count: usize,
+    repeat_at: Option<Instant>,
 }
 
 impl Files {
-    /// Watches the files that are open in a state.
+    /// Watches the files that are open in a state, and checks each once.
     pub(super) fn new(state: &State) -> Self {
-        let touched = Arc::new(Touched::default());
-        let heard = Arc::clone(&touched);
-        let hear = move |event: notify::Result<notify::Event>| {
-            // Reading a file, which we do as well, changes nothing.
-            let event = event.ok().filter(|event| !event.kind.is_access());
-            if let Some(event) = event {
-                heard.hear(event.paths);
-            }
-        };
         let mut files = Self {
-            watcher: notify::recommended_watcher(hear).ok(),
-            dirs: BTreeSet::new(),
-            touched,
-            told: BTreeMap::new(),
+            notifier: Notifier::new(),
+            ..Self::default()
         };
         files.follow(state);
         files
     }
 
-    /// Watches the directories of what is open by now, and no others.
+    /// Updates the watches after buffers were opened, closed, renamed, read or written.
     pub(super) fn follow(&mut self, state: &State) {
-        let dir_of = |(_, path, kind)| match kind {
-            BufferKind::Directory => Some(PathBuf::from(path)),
-            _ => Path::new(path).parent().map(Path::to_owned),
-        };
-        let dirs: BTreeSet<PathBuf> = open_files(state)
-            .filter_map(dir_of)
-            .take(limits::WATCHED_DIR_COUNT_MAX)
-            .collect();
-        let Some(watcher) = &mut self.watcher else {
-            return;
-        };
-        for gone in self.dirs.difference(&dirs) {
-            // It may be gone from the disk as well.
-            drop(watcher.unwatch(gone));
-        }
-        let is_watched = |dir: &PathBuf| {
-            self.dirs.contains(dir) || watcher.watch(dir, RecursiveMode::NonRecursive).is_ok()
-        };
-        self.dirs = dirs.into_iter().filter(is_watched).collect();
-        self.told.retain(|id, _| state.buffer(*id).is_some());
-    }
-
-    /// Waits until something was heard of files and it has been quiet since. Nothing is forgotten
-    /// when the wait is broken off.
-    pub(super) async fn heard(&self) {
-        let quiet = Duration::from_millis(limits::FILE_QUIET_MS);
-        loop {
-            let last = lock(&self.touched.heard).last;
-            match last {
-                Some(last) if last.elapsed() >= quiet => return,
-                Some(last) => tokio::time::sleep_until(last + quiet).await,
-                None => self.touched.bell.notified().await,
-            }
-        }
-    }
-
-    /// Returns what has changed of that of which something was heard. `known` is what apex has read
-    /// and written, which the state may not say yet.
-    pub(super) async fn changed(&mut self, state: &State, known: &KnownFiles) -> Vec<Changed> {
-        let Heard { paths, .. } = std::mem::take(&mut *lock(&self.touched.heard));
-        let dirs: BTreeSet<&Path> = paths.iter().filter_map(|path| path.parent()).collect();
-        let concerned = open_files(state).filter(|(_, path, kind)| {
-            let path = Path::new(path);
-            paths.contains(path) || (*kind == BufferKind::Directory && dirs.contains(path))
-        });
-        let concerned: Vec<(BufferId, String)> = concerned
-            .map(|(id, path, _)| (id, path.to_owned()))
-            .collect();
-        let mut changed = Vec::new();
-        for (buffer, path) in concerned {
-            let file = path.clone();
-            let read = tokio::task::spawn_blocking(move || digest(Path::new(&file))).await;
-            // What cannot be read now may be soon; somebody will write it again.
-            let Ok(Ok(found)) = read else { continue };
-            if known.is_being_written(buffer) {
-                self.touched.hear([path.into()]);
+        let mut before = std::mem::take(&mut self.watched);
+        for (id, buffer) in state.buffers() {
+            let name = buffer.name();
+            let is_on_disk = matches!(buffer.kind(), BufferKind::File | BufferKind::Directory);
+            if !is_on_disk || !name.starts_with('/') {
                 continue;
             }
-            let open = state.buffer(buffer);
-            let is_directory = open.is_some_and(|open| open.kind() == BufferKind::Directory);
-            let own = known.get(buffer, &path).map(|known| known.digest);
-            let told = if is_directory {
-                open.map(|open| digest_of(&open.text().to_string()))
-            } else {
-                open.and_then(Buffer::saved).map(|saved| saved.digest)
+            let saved = buffer.saved().filter(|saved| saved.path == name);
+            let saved = saved.map(|saved| saved.digest);
+            let unchanged = before
+                .remove(&id)
+                .filter(|old| old.name == name && old.saved == saved);
+            let watched = unchanged.unwrap_or_else(|| {
+                self.reports.remove(&id);
+                self.schedule(id, Instant::now() + QUIET);
+                Watched {
+                    name: name.to_owned(),
+                    saved,
+                    ..Watched::default()
+                }
+            });
+            self.watched.insert(id, watched);
+        }
+        for id in before.into_keys() {
+            self.notifier.assign(id, Watches::default());
+            self.reports.remove(&id);
+        }
+    }
+
+    /// Schedules a check of each outdated buffer that Undo has made clean again.
+    pub(super) fn follow_edits(&mut self, state: &State) {
+        let is_clean = |id: &BufferId| state.buffer(*id).is_some_and(|open| !open.is_modified());
+        let modified = self.reports.iter().filter(|(_, report)| report.is_modified);
+        let cleaned: Vec<BufferId> = modified.map(|(id, _)| *id).filter(is_clean).collect();
+        for id in cleaned {
+            self.schedule(id, Instant::now() + POLL);
+        }
+    }
+
+    /// Waits until a check is due. Cancel safe.
+    pub(super) async fn wait(&mut self) {
+        loop {
+            let next = self.due.values().map(|due| due.at).min();
+            let affected: BTreeSet<BufferId> = tokio::select! {
+                biased;
+                () = sleep_until(next.unwrap_or_else(Instant::now)), if next.is_some() => return,
+                affected = self.notifier.next() => affected,
             };
-            if found == told
-                || (found.is_some() && found == own)
-                || (is_directory && found.is_none())
-            {
-                self.told.remove(&buffer);
-            } else if self.told.insert(buffer, found) != Some(found) {
-                let exists = found.is_some();
+            let now = Instant::now();
+            for id in affected {
+                let first = self
+                    .due
+                    .get(&id)
+                    .and_then(|due| due.first_event)
+                    .unwrap_or(now);
+                let at = (now + QUIET).min(first + POLL);
+                self.due.insert(
+                    id,
+                    Due {
+                        at,
+                        first_event: Some(first),
+                    },
+                );
+            }
+        }
+    }
+
+    /// Runs the checks that are due. `known` has apex's own reads and writes, which reach the
+    /// state later.
+    pub(super) async fn changed(&mut self, state: &State, known: &KnownFiles) -> Vec<Changed> {
+        let now = Instant::now();
+        let due: Vec<_> = self.due.extract_if(.., |_, due| due.at <= now).collect();
+        let mut changed = Vec::new();
+        for (id, due) in due {
+            let Some(buffer) = state.buffer(id) else {
+                continue;
+            };
+            self.read(id, buffer, due, known.get(id, buffer.name()))
+                .await;
+            if known.is_being_written(id) {
+                self.schedule(id, Instant::now() + QUIET);
+                continue;
+            }
+            if let Some(status) = self.compare(id, buffer, known.get(id, buffer.name())) {
                 changed.push(Changed {
-                    buffer,
-                    path,
-                    exists,
+                    buffer: id,
+                    path: buffer.name().to_owned(),
+                    status,
                 });
+            }
+            if let Some(at) = self.reports.get(&id).and_then(|report| report.repeat_at) {
+                self.schedule(id, at.max(Instant::now() + POLL));
             }
         }
         changed
     }
-}
 
-/// Returns the directories that are open, and the files: those that apex has read or written.
-fn open_files(state: &State) -> impl Iterator<Item = (BufferId, &str, BufferKind)> {
-    let buffers = state.buffers();
-    let files = buffers.filter(|(_, buffer)| {
-        let is_named = buffer
-            .saved()
-            .is_some_and(|saved| saved.path == buffer.name());
-        match buffer.kind() {
-            BufferKind::File => is_named,
-            kind => kind == BufferKind::Directory,
+    /// Returns a warning for the user, once, if files are polled because of a kernel limit.
+    pub(super) fn take_warning(&mut self) -> Option<&'static str> {
+        (self.is_limited && !std::mem::replace(&mut self.has_warned, true)).then_some(LIMIT_WARNING)
+    }
+
+    fn schedule(&mut self, id: BufferId, at: Instant) {
+        let due = self.due.entry(id).or_insert(Due {
+            at,
+            first_event: None,
+        });
+        due.at = due.at.min(at);
+    }
+
+    /// Renews a buffer's watches and then reads its path, so that no change falls between.
+    async fn read(&mut self, id: BufferId, buffer: &Buffer, due: Due, own: Option<Known>) {
+        let Some(watched) = self.watched.get_mut(&id) else {
+            return;
+        };
+        let path = files::path_of(&watched.name);
+        let is_directory = buffer.kind() == BufferKind::Directory;
+        // Two writes in one clock tick leave the same stamp, so an event overrides the stamp.
+        let cached = watched
+            .on_disk
+            .known()
+            .or(own)
+            .filter(|_| due.first_event.is_none());
+        let is_loading = !is_directory && watched.saved.is_none() && !watched.was_missing;
+        let watch = self.notifier.watcher();
+        let read = move || {
+            let watches = watch(&path);
+            if is_loading && path.exists() {
+                return (watches, OnDisk::Unknown);
+            }
+            (watches, OnDisk::read(&path, is_directory, cached))
+        };
+        let Ok((watches, on_disk)) = tokio::task::spawn_blocking(read).await else {
+            return;
+        };
+        watched.on_disk = on_disk;
+        watched.was_missing |= on_disk == OnDisk::Missing;
+        if let Some(failure) = watches.failure {
+            self.is_limited |= [Errno::NOSPC, Errno::MFILE].contains(&failure);
+            self.schedule(id, Instant::now() + POLL);
         }
-    });
-    files.map(|(id, buffer)| (id, buffer.name(), buffer.kind()))
-}
-
-/// Returns the hash of the names in a directory.
-fn digest_of(names: &str) -> [u8; 32] {
-    *blake3::hash(names.as_bytes()).as_bytes()
-}
-
-/// Returns the hash of a file, or of the names in a directory; none when it is not there.
-fn digest(path: &Path) -> io::Result<Digest> {
-    if path.is_dir() {
-        return match files::find(path) {
-            Ok(Found::Directory(names)) => Ok(Some(digest_of(&names))),
-            Ok(_) => Ok(None),
-            Err(error) => Err(io::Error::other(error)),
-        };
+        self.notifier.assign(id, watches);
     }
-    let mut hasher = blake3::Hasher::new();
-    let found = std::fs::File::open(path).and_then(|mut file| io::copy(&mut file, &mut hasher));
-    match found {
-        Ok(_) => Ok(Some(*hasher.finalize().as_bytes())),
-        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
-        Err(error) => Err(error),
-    }
-}
 
-#[cfg(test)]
-mod tests {
-    use apex_core::entry::{BufferOp, SaveCause, Saved};
-    use apex_core::ids::Version;
-
-    use super::super::testing::Script;
-    use super::*;
-    use crate::disk::testing::TempDir;
-    use crate::files::Known;
-
-    const BUFFER: BufferId = BufferId::new(7);
-
-    #[tokio::test]
-    async fn what_apex_wrote_is_no_change_before_the_log_says_so() {
-        let dir = TempDir::new();
-        let path = dir.path().join("a");
-        let name = path.to_str().unwrap();
-        let write = |text: &str| {
-            std::fs::write(&path, text).unwrap();
-            *blake3::hash(text.as_bytes()).as_bytes()
+    /// Returns the status to report for a buffer whose path has just been read, if any.
+    fn compare(&mut self, id: BufferId, buffer: &Buffer, own: Option<Known>) -> Option<Status> {
+        let watched = self
+            .watched
+            .get(&id)
+            .filter(|watched| watched.on_disk != OnDisk::Unknown)?;
+        let digest = watched.on_disk.known().map(|known| known.digest);
+        let is_directory = buffer.kind() == BufferKind::Directory;
+        let expected = if is_directory {
+            digest.map(|_| listing_digest(&buffer.text().to_string()))
+        } else {
+            watched.saved
         };
-        let mut script = Script::new();
-        script.buffer(BUFFER.raw(), name, "old");
-        let saved = Saved {
-            version: Version::default(),
-            content: Version::default(),
-            digest: write("old"),
-            path: name.to_owned(),
-            cause: SaveCause::Load,
-        };
-        script.buffer_op(BUFFER.raw(), BufferOp::Saved(saved));
-        let known = KnownFiles::default();
-        // Nothing is heard but what the test says.
-        let mut files = Files::new(&State::new());
-        let mut changed = async || {
-            files.touched.hear([path.clone()]);
-            let changed = files.changed(&script.state, &known).await;
-            (changed.len(), lock(&files.touched.heard).paths.len())
-        };
-        known.begin_write(BUFFER);
-        let digest = write("new");
-        assert_eq!(changed().await, (0, 1), "it is looked at again");
-        let stamp = None;
-        known.insert(BUFFER, name.to_owned(), Known { digest, stamp });
-        known.end_write(BUFFER);
-        assert_eq!(changed().await, (0, 0));
-        write("of another program");
-        assert_eq!(changed().await, (1, 0));
-        assert_eq!(changed().await, (0, 0), "it was told");
-        std::fs::remove_file(&path).unwrap();
-        assert_eq!(changed().await, (1, 0));
+        if digest == expected {
+            return self
+                .reports
+                .remove(&id)
+                .filter(|_| !is_directory)
+                .map(|_| Status::Restored);
+        }
+        if own.is_some_and(|own| Some(own.digest) == digest) {
+            return None;
+        }
+        let is_modified = buffer.is_modified();
+        let mut repeat_count = 0;
+        if let Some(last) = self.reports.get_mut(&id)
+            && (last.digest, last.is_modified) == (digest, is_modified)
+        {
+            repeat_count = last.repeat_count + 1;
+            let is_done = last.version != buffer.version() || repeat_count == REPEAT_SECONDS.len();
+            last.repeat_at.take_if(|_| is_directory && is_done);
+            last.repeat_at.filter(|at| *at <= Instant::now())?;
+        }
+        let delay = Duration::from_secs(REPEAT_SECONDS[repeat_count.min(REPEAT_SECONDS.len() - 1)]);
+        let repeat_at = (digest.is_some() && !is_modified).then(|| Instant::now() + delay);
+        let version = buffer.version();
+        self.reports.insert(
+            id,
+            Report {
+                digest,
+                is_modified,
+                version,
+                repeat_count,
+                repeat_at,
+            },
+        );
+        Some(digest.map_or(Status::Missing, |_| Status::Differs))
     }
 }

@@ -103,7 +103,7 @@ pub const CHILD_OUTPUT_COUNT_MAX: usize = 8;
 pub const CHILD_WORDS_LEN_MAX: usize = 64 << 10;
 /// Most timers of one instance.
 pub const TIMER_COUNT_MAX: usize = 64;
-/// Most directories of open files that are watched for one tool.
+/// Kept for compatibility. Only the kernel limits how many paths are watched.
 pub const WATCHED_DIR_COUNT_MAX: usize = 1024;
 /// How long nothing may be heard of files before they are looked at, in milliseconds.
 pub const FILE_QUIET_MS: u64 = 100;

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use apex::tool::proposals::{self, Change};
-use apex::tool::types::{Entry, Error, Event, FileChanged};
+use apex::tool::types::{Entry, Error, Event};
 use apex::tool::{desk, session};
 use exports::apex::tool::{follower, lifecycle, outcomes};
 
@@ -39,11 +39,15 @@ const GONE: &str = "gone-from-disk Put";
 const PIECE: &str = "disk";
 /// The mark of a buffer that was modified since its last Put.
 const MODIFIED: u64 = 1;
+/// The error code for a proposal whose leader is unavailable.
+const RETRY: u32 = 12;
 const INFO: u32 = 2;
 
 /// What the tags of a buffer's windows say.
 static SAID: Mutex<BTreeMap<u64, &str>> = Mutex::new(BTreeMap::new());
-/// Files that are being read again, by proposal: where that is refused, the tag says it.
+/// The buffer of each undecided proposal that changes tags.
+static TAG_CHANGES: Mutex<BTreeMap<u64, u64>> = Mutex::new(BTreeMap::new());
+/// The buffer of each undecided proposal that reloads a file.
 static GETS: Mutex<BTreeMap<u64, u64>> = Mutex::new(BTreeMap::new());
 
 struct Watch;
@@ -63,10 +67,14 @@ impl follower::Guest for Watch {
     fn apply(batch: Vec<Entry>) -> Result<(), Error> {
         for entry in batch {
             match entry.event {
-                Event::File(changed) => take(&changed)?,
+                Event::File(changed) => take(changed.buffer, changed.exists)?,
                 // Text and file are one again.
                 Event::Saved(saved) => say(saved.buffer, "")?,
                 Event::Opened(opened) if opened.is_open => repeat(opened.buffer)?,
+                Event::Other(other) if other.kind == "file-restored" => {
+                    let buffer = entry.shard.strip_prefix("buffer/").and_then(|id| id.parse().ok());
+                    buffer.map_or(Ok(()), |buffer| say(buffer, ""))?;
+                }
                 _ => {}
             }
         }
@@ -77,28 +85,39 @@ impl follower::Guest for Watch {
 impl outcomes::Guest for Watch {
     fn decided(id: u64, outcome: Result<Vec<outcomes::Landed>, Error>) {
         let get = lock(&GETS).remove(&id);
+        let tagged = lock(&TAG_CHANGES).remove(&id);
         let Err(error) = outcome else { return };
         desk::log(INFO, &error.message);
-        // Something was typed in the very moment.
-        if let Some(buffer) = get
-            && let Err(error) = say(buffer, NEWER)
-        {
+        // A reload that fails for another reason is retried when the host repeats its report.
+        let retried = match (error.code, get, tagged) {
+            (RETRY, Some(buffer), _) if lock(&SAID).get(&buffer) != Some(&GONE) => take(buffer, true),
+            (RETRY, _, Some(buffer)) => {
+                let words = lock(&SAID).get(&buffer).copied();
+                repeat_as(buffer, words.unwrap_or_default())
+            }
+            _ => Ok(()),
+        };
+        if let Err(error) = retried {
             desk::log(INFO, &error.message);
         }
     }
 }
 
 /// A file has changed: it is read again, or the tag says so.
-fn take(changed: &FileChanged) -> Result<(), Error> {
+fn take(buffer: u64, exists: bool) -> Result<(), Error> {
     // It may have been closed since.
-    let Ok(info) = session::buffer(changed.buffer) else {
+    let Ok(info) = session::buffer(buffer) else {
         return Ok(());
     };
-    if !changed.exists {
+    if !exists {
         return say(info.id, GONE);
     }
     if info.marks & MODIFIED != 0 {
         return say(info.id, NEWER);
+    }
+    say(info.id, "")?;
+    if lock(&GETS).values().any(|waiting| *waiting == info.id) {
+        return Ok(());
     }
     let get = Change::GetIfClean((info.id, info.version));
     let id = proposals::propose(&[get])?;
@@ -130,7 +149,8 @@ fn repeat_as(buffer: u64, words: &str) -> Result<(), Error> {
     let piece = |id| Change::TagSegment((id, PIECE.to_owned(), words.to_owned()));
     let changes: Vec<Change> = windows.map(|window| piece(window.id)).collect();
     if !changes.is_empty() {
-        proposals::propose(&changes)?;
+        let id = proposals::propose(&changes)?;
+        lock(&TAG_CHANGES).insert(id, buffer);
     }
     Ok(())
 }

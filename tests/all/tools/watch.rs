@@ -1,5 +1,7 @@
 //! The bundled tool `watch`: files that other programs change while they are open.
 
+mod random;
+
 use std::fs;
 
 use apex_tests::harness::home::text;
