@@ -526,7 +526,6 @@ mod tests {
     use super::runtime::Surroundings;
     use super::scratch::Scratch;
     use super::*;
-    use apex_core::ids::RequestId;
     use apex_core::message::Query;
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
     use tokio::net::UnixListener;

@@ -595,8 +595,8 @@ impl Run<'_> {
             }
             Verb::Close(names) => {
                 let mut closed = Vec::new();
-                for name in names.split([' ', '\t']).filter(|name| !name.is_empty()) {
-                    closed.push(self.named(name)?);
+                for name in crate::name::split(names) {
+                    closed.push(self.named(&name)?);
                 }
                 if names.is_empty() {
                     closed.push(file.ok_or(CommandError::NoFile)?);

@@ -8,6 +8,7 @@ use super::{Command, CommandError, Memory, ShellKind, Substitute, SyntaxError, V
 use crate::address::reader::Reader;
 use crate::address::{self, Pattern};
 use crate::limits;
+use crate::name::{split_quoted, unquote};
 use crate::regexp::{Dialect, EscapeWarning};
 
 /// The command that a delimited text belongs to; each has its own escapes.
@@ -131,7 +132,7 @@ fn with_token(reader: &mut Reader, name: char) -> Result<Verb, CommandError> {
         command: line(reader),
     };
     Ok(match name {
-        'b' => Verb::Switch(trimmed(line(reader))),
+        'b' => Verb::Switch(unquote(&trimmed(line(reader))).into()),
         'B' => Verb::Open(trimmed(line(reader))),
         'D' => Verb::Close(trimmed(line(reader))),
         '|' => shell(reader, ShellKind::Filter),
@@ -304,16 +305,16 @@ fn line(reader: &mut Reader) -> String {
     line
 }
 
-/// Takes a word; the line must end behind it.
+/// Reads a file name, which may be quoted and must end the line.
 fn word(reader: &mut Reader) -> Result<String, CommandError> {
-    let mut word = String::new();
     reader.skip_blanks();
-    while let Some(c) = reader.peek() {
-        if matches!(c, ' ' | '\t' | '\n') {
-            break;
-        }
+    let line = line(&mut reader.clone());
+    let (word, rest) = split_quoted(&line).unwrap_or_else(|| {
+        let (word, rest) = line.split_at(line.find([' ', '\t']).unwrap_or(line.len()));
+        (word.into(), rest)
+    });
+    for _ in line[..line.len() - rest.len()].chars() {
         reader.take();
-        word.push(c);
     }
     at_newline(reader)?;
     Ok(word)

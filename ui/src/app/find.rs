@@ -3,6 +3,7 @@
 
 use apex_core::buffer::View;
 use apex_core::ids::ViewId;
+use apex_core::node::tags::split_tag;
 use apex_core::regexp::{self, Dialect, Regexp};
 use apex_core::text::lines::{BOM, LineEnding};
 use apex_core::text::{Span, Text};
@@ -40,7 +41,7 @@ impl App {
             return;
         };
         let (text, len) = (buffer.text().to_string(), buffer.text().len());
-        let user_part = text.split_once('|').map_or("", |(_, user)| user);
+        let user_part = split_tag(&text).map_or("", |(_, user)| user);
         let searched = user_part
             .rfind(LOOK)
             .map(|at| &user_part[at + LOOK.len()..]);

@@ -117,7 +117,7 @@ impl App {
             return;
         }
         let directory = self.directory(view);
-        let new = order.argument.split_whitespace();
+        let new = apex_core::name::split(&order.argument);
         let new = new.map(|name| join(&directory, &format!("{name}/")));
         let all: Vec<String> = new.chain(known).collect();
         self.set_included(view, &all.join("\n"));

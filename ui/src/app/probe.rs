@@ -74,7 +74,7 @@ impl App {
         place: &str,
         placement: Option<Placement>,
     ) {
-        match address::split(place) {
+        match address::user::split(place) {
             (name, "") => self.open(directory, name, "", placement),
             (name, address) => {
                 let path = format!("{}:{address}", join(directory, name));
@@ -98,7 +98,7 @@ impl App {
                 let (name, address) = if found.contains(&path) {
                     (path.as_str(), "")
                 } else {
-                    address::split(&path)
+                    address::user::split(&path)
                 };
                 self.open(directory_of(name), name, address, placement);
             }

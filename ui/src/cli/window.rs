@@ -12,6 +12,7 @@ use apex_core::ids::{BufferId, ExecId, SERVER, Shard, ViewId, WindowId};
 use apex_core::log::SharedRecord;
 use apex_core::message::{ErrorCode, ErrorMessage};
 use apex_core::node::Node;
+use apex_core::node::tags::split_tag;
 use apex_core::proposal::Change;
 use apex_core::regexp::Dialect;
 use apex_core::text::{Decoder, Span, Text, encode};
@@ -73,11 +74,13 @@ enum Deed {
     Exec {
         /// The command and its arguments.
         #[arg(required = true, trailing_var_arg = true, allow_hyphen_values = true)]
+        #[arg(value_parser = super::place::name_parser())]
         command: Vec<String>,
     },
     /// Opens or searches for TEXT from the window, like a right click.
     Look {
         /// The text.
+        #[arg(value_parser = super::place::name_parser())]
         text: String,
     },
     /// Closes the window unless it has unsaved changes.
@@ -146,9 +149,7 @@ async fn act(
         Deed::Tag { text: Some(text) } => {
             let (id, buffer, all) = part(following.node(), ViewId::Tag(window), None, ",")?;
             let tag = buffer.text().to_string();
-            let editors = tag
-                .split_once('|')
-                .map_or(0, |(left, _)| left.chars().count());
+            let editors = split_tag(&tag).map_or(0, |(left, _)| left.chars().count());
             let from = (editors as u64 + 1).min(all.q1);
             let change = edit((id, buffer), Span::new(from, all.q1), &format!(" {text}"));
             following.propose(vec![change]).await.map(drop)

@@ -1,7 +1,6 @@
 //! What a script needs of the daemon and of the editor: output of commands, files; windows that
 //! are opened and closed, files that are written.
 
-use apex_core::address;
 use apex_core::buffer::Buffer;
 use apex_core::command::{Command, File, Request, Source};
 use apex_core::entry::BufferOp;
@@ -179,9 +178,8 @@ impl App {
         names: &str,
         placement: Option<Placement>,
     ) {
-        for name in names.split_whitespace() {
-            let (name, address) = address::user::split(name);
-            self.open(directory, name, address, placement);
+        for name in apex_core::name::split(names) {
+            self.open_place(directory, &name, placement);
         }
     }
 

@@ -47,7 +47,7 @@ pub(super) async fn run(
         }
         let is_live = std::io::stdout().is_terminal();
         if is_live {
-            output.text(CLEAR)?;
+            output.bytes(CLEAR.as_bytes())?;
         }
         output.text(&text(&loads, &before))?;
         output.flush()?;
