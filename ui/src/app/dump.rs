@@ -230,7 +230,7 @@ impl App {
         let more = More {
             tag: window.tag.clone(),
             is_another: matches!(window.kind, Kind::Again(_)),
-            included: String::new(),
+            ..More::default()
         };
         match &window.kind {
             Kind::Text(text) => match self.load_text(window, text, placement) {

@@ -4,6 +4,7 @@ use apex_core::entry::{AttachmentKind, BufferKind, Exec, LayoutOp, MetaOp};
 use apex_core::ids::{BufferId, ColumnId, ExecId, Shard, ViewId, WindowId};
 use apex_core::message::ClientMessage;
 use apex_core::node::windows::Placement;
+use apex_core::text::lines::LineEnding;
 use apex_core::text::{Span, Text};
 
 use super::files::Pending;
@@ -155,7 +156,7 @@ impl App {
     ) {
         self.typing = None;
         self.commit_rename();
-        let command = command.trim();
+        let command = &*LineEnding::Lf.convert(command.trim());
         let (word, rest) = command
             .split_once([' ', '\t', '\n'])
             .unwrap_or((command, ""));
@@ -213,7 +214,7 @@ impl App {
         }
         let directory = self.directory(order.view);
         for name in order.argument.split_whitespace() {
-            let (name, address) = apex_core::address::split(name);
+            let (name, address) = apex_core::address::user::split(name);
             self.open(&directory, name, address, Some(placement));
         }
     }

@@ -12,6 +12,7 @@ use apex_core::name::unquote;
 use apex_core::node::decide::FollowUp;
 use apex_core::node::windows::Placement;
 use apex_core::proposal::Change;
+use apex_core::regexp::Dialect;
 use apex_core::text::Span;
 
 use super::App;
@@ -410,7 +411,7 @@ impl App {
                 let request = self.send(|request| ClientMessage::FileGet { request, buffer });
                 self.pending.insert(request, Pending::Get(buffer));
             }
-            FollowUp::Open { path, address } => self.open("/", &path, &address, None),
+            FollowUp::Open { path, address } => self.open_for_tool(&path, &address),
             FollowUp::Look { window, text } => self.look_text(ViewId::Body(window), &text),
         }
     }
@@ -422,10 +423,24 @@ impl App {
 
     /// Selects an address in a view, seen from `dot`, and shows it.
     pub(super) fn go_from(&mut self, view: ViewId, dot: Span, address: &str) {
+        self.go_in_dialect(view, dot, address, self.dialect());
+    }
+
+    /// Like [`Self::go_from`], for an address in any dialect.
+    pub(super) fn go_in_dialect(
+        &mut self,
+        view: ViewId,
+        dot: Span,
+        address: &str,
+        dialect: Dialect,
+    ) {
+        if let Some(warning) = address::user::warning(address, dialect) {
+            self.report(Some(view), &warning.to_string());
+        }
         let Some((_, buffer, _)) = self.text(view) else {
             return;
         };
-        match address::resolve_from(buffer.text(), dot, address) {
+        match address::user::resolve(buffer.text(), dot, address, dialect) {
             Ok(span) => self.select_and_show(view, span),
             Err(error) => {
                 let name = buffer.name();

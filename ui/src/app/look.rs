@@ -1,6 +1,6 @@
 //! Looking (B3): addresses, windows, files, else a literal search that wraps.
 
-use apex_core::address;
+use apex_core::address::user as address;
 use apex_core::entry::BufferKind;
 use apex_core::ids::ViewId;
 use apex_core::name::unquote;
@@ -9,6 +9,7 @@ use apex_core::text::{Span, Text};
 use super::App;
 use super::exec::Order;
 use super::files::join;
+use super::find::find_next;
 use super::motion::{is_word, run_at};
 use super::probe::Probe;
 
@@ -41,7 +42,7 @@ impl App {
     /// Looks up the selection or the word at the cursor of the text that has the keyboard.
     pub(super) fn look_at_focus(&mut self) {
         let Some(view) = self.keyboard() else { return };
-        let dot = self.dot(view);
+        let dot = self.aligned_dot(view);
         self.look(view, dot);
     }
 
@@ -167,11 +168,11 @@ impl App {
         if needle.is_empty() {
             return;
         }
-        match buffer.text().find_wrapping(needle, old.dot) {
+        match find_next(buffer.text(), needle, old.dot) {
             Some(span) => self.select_and_show(view, span),
             None => {
                 let shown: String = needle.chars().take(40).collect();
-                self.say(format!("no {shown}"));
+                self.say(format!("no match for {shown}"));
             }
         }
     }

@@ -10,6 +10,7 @@ use apex_core::node::client::recovery;
 use apex_core::node::tags::split_tag;
 use apex_core::node::windows::Placement;
 use apex_core::proposal::{Change, Outcome, Proposal};
+use apex_core::regexp::Dialect;
 use apex_core::text::Span;
 
 use super::files::{Pending, directory_of};
@@ -42,6 +43,8 @@ pub(super) struct More {
     pub(super) included: String,
     /// What stands in the user's part of its tag.
     pub(super) tag: String,
+    /// The dialect of the address, if it is not the user's.
+    pub(super) dialect: Option<Dialect>,
 }
 
 impl Show {
@@ -78,13 +81,26 @@ impl App {
         address: &str,
         placement: Option<Placement>,
     ) {
+        self.open_with((directory, path), address, placement, self.inherited());
+    }
+
+    /// Opens a file for a tool, whose address is in sam's syntax.
+    pub(super) fn open_for_tool(&mut self, path: &str, address: &str) {
+        let more = More {
+            dialect: Some(Dialect::Raw),
+            ..self.inherited()
+        };
+        self.open_with(("/", path), address, None, more);
+    }
+
+    /// Returns what a new window inherits from the one that had the focus last.
+    fn inherited(&self) -> More {
         let from = self.last_window.map(ViewId::Body);
         let included = from.map_or_else(Vec::new, |view| self.included(view));
-        let more = More {
+        More {
             included: included.join("\n"),
             ..More::default()
-        };
-        self.open_with((directory, path), address, placement, more);
+        }
     }
 
     /// As [`Self::open`], with more to do to the window.
@@ -286,7 +302,8 @@ impl App {
         }
         // Whoever went on to another window meanwhile keeps the keyboard there.
         let elsewhere = self.focus.filter(|focus| *focus != view);
-        self.go_to(view, &show.address);
+        let dialect = show.more.dialect.unwrap_or_else(|| self.dialect());
+        self.go_in_dialect(view, self.dot(view), &show.address, dialect);
         if let Some(elsewhere) = elsewhere {
             self.set_focus(elsewhere);
         }

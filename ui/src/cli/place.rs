@@ -63,7 +63,7 @@ fn split(text: &str, exists: impl Fn(&str) -> bool) -> (&str, String) {
     if exists(text) {
         return (text, String::new());
     }
-    let (name, address) = address::split(text.strip_suffix(':').unwrap_or(text));
+    let (name, address) = address::user::split(text.strip_suffix(':').unwrap_or(text));
     if address.is_empty() {
         return (text, String::new());
     }
