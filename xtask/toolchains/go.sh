@@ -6,12 +6,11 @@
 set -eu
 here=$(dirname "$0")
 least=1.25
-command -v go >/dev/null || sh "$here/packages.sh" golang-go
-found=$(cd "$here/../../plugins/todo" && go env GOVERSION 2>/dev/null || true)
+sh "$here/packages.sh" make go
+found=$(cd "$here/../../plugins/todo" && go env GOVERSION 2>/dev/null) || found=
 found=${found#go}
 if [ "$(printf '%s\n' "$least" "$found" | sort -V | head -n 1)" != "$least" ]; then
   echo "Go $least or later is missing (found: ${found:-none}); see https://go.dev/doc/install" >&2
   exit 1
 fi
-sh "$here/packages.sh" make
 sh "$here/wit-tools.sh" "$1"

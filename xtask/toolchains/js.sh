@@ -1,9 +1,5 @@
 #!/bin/sh
-# Installs what tools in JavaScript are built with: Node.js with npm. Their own packages come by
-# their lock files.
+# Installs the toolchain for tools written in JavaScript. Each tool's Makefile installs its own
+# npm packages.
 set -eu
-here=$(dirname "$0")
-sh "$here/packages.sh" make
-if ! command -v npm >/dev/null; then
-  sh "$here/packages.sh" nodejs npm
-fi
+sh "$(dirname "$0")/packages.sh" make node npm

@@ -4,9 +4,12 @@
 set -eu
 folder=$1
 
-# install COMMAND CRATE VERSION FEATURES: without optimisation, as they run for moments only.
+# The programs run only briefly, so neither optimization nor debug information is worth its time.
+export CARGO_PROFILE_DEV_DEBUG=false CARGO_INCREMENTAL=0
+
+# install COMMAND CRATE VERSION FEATURES
 install() {
-  case $("$folder/bin/$1" --version 2>/dev/null || true) in
+  case $(PATH=$folder/bin:$PATH "$1" --version 2>/dev/null || true) in
   *" $3"*) ;;
   *) cargo install --debug --locked --force --root "$folder" --target-dir "$folder/build" \
     --no-default-features --features "$4" "$2@$3" ;;
