@@ -8,13 +8,20 @@ use crate::bench;
 use crate::dist;
 use crate::files;
 use crate::guests;
+use crate::lint;
 use crate::process::Step;
 use crate::say::say;
+use crate::toolchain;
+
+/// The programs that the checks need. They are installed together, so that sudo is needed once.
+const PROGRAMS: &str = "bash cc go gzip less make node npm python3 setpriv sha256sum \
+                        shellcheck strip tar tmux top vim";
 
 /// Runs every check, the quick ones first, and stops at the first that fails. A long run gives the
 /// tests that take their time from `APEX_LONG` all they want.
 pub(crate) fn run(is_long: bool) -> Result<(), ChoreError> {
     let root = files::root();
+    toolchain::require(PROGRAMS)?;
     need_component("rustfmt", "fmt")?;
     need_component("clippy", "clippy")?;
     let cargo = |words| Step::new("cargo").words(words).folder(&root);
@@ -33,26 +40,24 @@ pub(crate) fn run(is_long: bool) -> Result<(), ChoreError> {
     guests::build()?;
     part("lints");
     cargo("clippy --workspace --all-targets --release -- -D warnings").run()?;
+    lint::run()?;
     part("documentation");
     cargo("doc --no-deps --workspace --release")
         .env("RUSTDOCFLAGS", "-D warnings")
         .run()?;
-    part("rules of the bundled tools");
+    part("unit tests of the bundled tools");
     for folder in guests::folders()? {
         if folder.join("src").is_dir() {
             test_natively(&folder)?;
         }
     }
     guests::test_foreign()?;
-    part("programs that tests drive");
-    Step::new("sh")
-        .arg(root.join("xtask/toolchains/packages.sh"))
-        .words("vim less bash tmux procps htop")
-        .run()?;
     part("tests");
     // The tests run the programs themselves, which `cargo test` would not build for them.
     dist::build_programs()?;
-    let tests = cargo("test --workspace --release");
+    let skipped = files::target().join("skipped-tests");
+    files::write_if_changed(&skipped, b"")?;
+    let tests = cargo("test --workspace --release").env("APEX_SKIPPED", &skipped);
     if is_long {
         // One after the other: each takes all that the machine has.
         tests.env("APEX_LONG", "1").words("-- --test-threads=1")
@@ -68,7 +73,12 @@ pub(crate) fn run(is_long: bool) -> Result<(), ChoreError> {
         .words("--config profile.release.package.apex-core.codegen-units=16")
         .env("APEX_LONG", if is_long { "1" } else { "" })
         .run()?;
-    say("every check passed");
+    match files::read_or_empty(&skipped)?.trim_end() {
+        "" => say("every check passed"),
+        tests => say(&format!(
+            "no check failed, but these tests could not run:\n{tests}"
+        )),
+    }
     Ok(())
 }
 
@@ -94,16 +104,14 @@ pub(crate) fn sim(words: &[OsString]) -> Result<(), ChoreError> {
 /// The tests of a bundled tool that need no apex.
 fn test_natively(folder: &Path) -> Result<(), ChoreError> {
     let target = files::target().join("guests-native");
-    let tests = Step::new("cargo")
-        .words("test --release --target-dir")
-        .arg(target);
+    let tests = Step::new("cargo").words("test --target-dir").arg(target);
     tests.folder(folder).run().map_err(ChoreError::Process)
 }
 
 /// Makes sure of a part of the Rust toolchain.
 fn need_component(name: &str, command: &str) -> Result<(), ChoreError> {
     if !Step::new("cargo").arg(command).arg("--version").succeeds() {
-        say(&format!("{name} is missing: letting rustup add it"));
+        say(&format!("{name} is missing; adding it with rustup"));
         Step::new("rustup").words("component add").arg(name).run()?;
     }
     Ok(())

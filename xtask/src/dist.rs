@@ -1,61 +1,158 @@
-//! `cargo xtask dist`: a folder that can be packed and installed.
+//! `cargo xtask dist`, `install` and `uninstall`.
+//!
+//! The distribution is one directory that runs wherever it is. `dist` archives it, and `install`
+//! runs the `install.sh` in it, so a checkout and an archive install the same files.
+
+use std::env;
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
 
 use crate::ChoreError;
 use crate::files;
 use crate::guests;
 use crate::process::Step;
 use crate::say::say;
+use crate::toolchain;
 
-/// The programs, which look for each other and for `plugins/` in the folder that they are in.
-const PROGRAMS: [&str; 2] = ["apex", "apexd"];
-/// What lets systemd start the daemon.
-const UNITS: [&str; 2] = ["apexd.socket", "apexd.service"];
-/// Texts that go with them.
-const TEXTS: [&str; 3] = ["README.md", "LICENSE-MIT", "LICENSE-APACHE"];
+const NAME: &str = concat!("apex-", env!("CARGO_PKG_VERSION"));
+const INSTALLER: &str = "xtask/dist/install.sh";
+/// Each shell, and the file name under which it looks for apex's completions.
+const COMPLETIONS: [(&str, &str); 3] = [("bash", "apex"), ("fish", "apex.fish"), ("zsh", "_apex")];
 
-/// Builds everything and makes `target/dist/apex-VERSION` afresh.
-pub(crate) fn run() -> Result<(), ChoreError> {
-    let root = files::root();
-    build_programs()?;
-    let tools = guests::build_bundled()?;
-    let dist = files::target()
-        .join("dist")
-        .join(concat!("apex-", env!("CARGO_PKG_VERSION")));
-    files::remove_folder(&dist)?;
-    for program in PROGRAMS {
-        files::copy(
-            &files::target().join("release").join(program),
-            &dist.join(program),
-        )?;
+/// Writes the distribution, its archive and the archive's checksum to `target/dist` or `--out`.
+pub(crate) fn run(arguments: &[OsString]) -> Result<(), ChoreError> {
+    let out = directory_option("dist", "--out", arguments)?;
+    let out = out.unwrap_or_else(|| files::target().join("dist"));
+    let tree = out.join(NAME);
+    if tree.exists() && !tree.join("apexd").is_file() {
+        return Err(ChoreError::InTheWay(tree));
     }
-    for tool in tools {
-        for file in [format!("{tool}.wasm"), format!("{tool}.toml")] {
-            files::copy(
-                &root.join("plugins").join(&file),
-                &dist.join("plugins").join(&file),
-            )?;
-        }
-    }
-    for unit in UNITS {
-        let folder = root.join("host/systemd");
-        files::copy(&folder.join(unit), &dist.join("systemd").join(unit))?;
-    }
-    for text in TEXTS {
-        files::copy(&root.join(text), &dist.join(text))?;
-    }
-    say(&format!(
-        "{} is ready; start {}/apex",
-        dist.display(),
-        dist.display()
-    ));
+    toolchain::require("tar gzip sha256sum")?;
+    assemble(&tree)?;
+    let archive = format!("{NAME}-{}-{}.tar.gz", env::consts::ARCH, env::consts::OS);
+    Step::new("tar")
+        .words("--sort=name --owner=0 --group=0 --numeric-owner --mode=u=rwX,go=rX -czf")
+        .arg(&archive)
+        .arg(NAME)
+        .folder(&out)
+        .run()?;
+    let checksum = Step::new("sha256sum").arg(&archive).folder(&out).output()? + "\n";
+    files::write_if_changed(&out.join(format!("{archive}.sha256")), checksum.as_bytes())?;
+    say(&format!("wrote {}", out.join(archive).display()));
     Ok(())
+}
+
+/// Builds apex and installs it under `~/.local` or `--prefix`.
+pub(crate) fn install(arguments: &[OsString]) -> Result<(), ChoreError> {
+    // Reject a mistyped option now, not after the build.
+    directory_option("install", "--prefix", arguments)?;
+    let tree = files::target().join(format!("install-{}", std::process::id()));
+    let installed = assemble(&tree).and_then(|()| {
+        let installer = Step::new("sh").arg(tree.join("install.sh"));
+        Ok(arguments.iter().fold(installer, Step::arg).run()?)
+    });
+    files::remove_folder(&tree)?;
+    installed
+}
+
+/// Removes the files that `install` put under `~/.local` or `--prefix`.
+pub(crate) fn uninstall(arguments: &[OsString]) -> Result<(), ChoreError> {
+    directory_option("uninstall", "--prefix", arguments)?;
+    let installer = Step::new("sh").arg(files::root().join(INSTALLER));
+    let installer = arguments.iter().fold(installer, Step::arg);
+    Ok(installer.arg("--uninstall").run()?)
 }
 
 /// Builds `apex` and `apexd`.
 pub(crate) fn build_programs() -> Result<(), ChoreError> {
     let cargo = Step::new("cargo").words("build --release -p apex-host -p apex-ui --bins");
-    cargo
-        .folder(&files::root())
-        .run()
-        .map_err(ChoreError::Process)
+    Ok(cargo.folder(&files::root()).run()?)
+}
+
+/// Returns the directory of `apex` and `apexd`: `APEX_BIN` if it is set, or else a fresh build.
+pub(crate) fn programs() -> Result<PathBuf, ChoreError> {
+    match env::var_os("APEX_BIN").filter(|directory| !directory.is_empty()) {
+        Some(directory) => Ok(directory.into()),
+        None => build_programs().map(|()| files::target().join("release")),
+    }
+}
+
+/// Parses the arguments of a task whose only option is `FLAG DIR` or `FLAG=DIR`.
+fn directory_option(
+    task: &str,
+    flag: &str,
+    arguments: &[OsString],
+) -> Result<Option<PathBuf>, ChoreError> {
+    let directory = match arguments {
+        [] => return Ok(None),
+        [given, directory] if given == flag => Some(directory.clone()),
+        [joined] => joined
+            .to_str()
+            .and_then(|joined| joined.strip_prefix(flag)?.strip_prefix('='))
+            .map(OsString::from),
+        _ => None,
+    };
+    match directory.filter(|directory| !directory.is_empty()) {
+        Some(directory) => Ok(Some(directory.into())),
+        None => Err(ChoreError::Words(format!(
+            "`{task}` accepts only `{flag} DIR`"
+        ))),
+    }
+}
+
+/// Builds everything, and replaces `tree` with the distribution.
+fn assemble(tree: &Path) -> Result<(), ChoreError> {
+    let root = files::root();
+    // Set-up may ask a question or fail, so it comes before the long build.
+    toolchain::require("strip")?;
+    let tools = guests::build_bundled()?;
+    let programs = programs()?;
+    files::remove_folder(tree)?;
+    for program in ["apexd", "apex"] {
+        files::copy(&programs.join(program), &tree.join(program))?;
+        Step::new("strip").arg(tree.join(program)).run_quietly()?;
+    }
+    for tool in tools {
+        for file in [
+            format!("plugins/{tool}.wasm"),
+            format!("plugins/{tool}.toml"),
+        ] {
+            files::copy(&root.join(&file), &tree.join(&file))?;
+        }
+    }
+    for path in files::list(&root)? {
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        if name == "docs" || name.ends_with(".md") || name.starts_with("LICENSE-") {
+            files::copy_all(&path, &tree.join(&*name))?;
+        }
+    }
+    files::copy_all(&root.join("host/systemd"), &tree.join("systemd"))?;
+    files::copy(&root.join(INSTALLER), &tree.join("install.sh"))?;
+    generate_help(tree)
+}
+
+/// Has the programs in `tree` write their manual pages and shell completions.
+fn generate_help(tree: &Path) -> Result<(), ChoreError> {
+    let apex = || Step::new(tree.join("apex"));
+    for (shell, file) in COMPLETIONS {
+        let script = apex().arg("completions").arg(shell).output()? + "\n";
+        files::write_if_changed(&tree.join("completions").join(file), script.as_bytes())?;
+    }
+    let manuals = tree.join("man/man1");
+    apex().arg("man").arg(&manuals).run_quietly()?;
+    let help = Step::new(tree.join("apexd")).arg("--help").output()?;
+    files::write_if_changed(&manuals.join("apexd.1"), daemon_manual(&help).as_bytes())?;
+    Ok(())
+}
+
+/// Formats the output of `apexd --help` as a manual page.
+fn daemon_manual(help: &str) -> String {
+    let mut page = ".TH apexd 1\n.SH NAME\napexd \\- the apex daemon\n.SH DESCRIPTION\n".to_owned();
+    for line in help.lines() {
+        let text = line.trim_start();
+        let indent = 7 + line.len() - text.len();
+        let text = text.replace('\\', "\\e").replace('-', "\\-");
+        page.push_str(&format!(".in {indent}n\n\\&{text}\n"));
+    }
+    page + ".SH SEE ALSO\napex(1)\n"
 }

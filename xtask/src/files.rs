@@ -27,6 +27,11 @@ pub(crate) fn target() -> PathBuf {
     given.unwrap_or_else(|| root().join("target"))
 }
 
+/// Returns where compilers and linters are installed.
+pub(crate) fn toolchains() -> PathBuf {
+    target().join("toolchains")
+}
+
 /// Reads a file as text; the empty text if there is none.
 pub(crate) fn read_or_empty(path: &Path) -> Result<String, FileError> {
     match fs::read_to_string(path) {
@@ -64,6 +69,16 @@ pub(crate) fn copy(from: &Path, to: &Path) -> Result<(), FileError> {
     fs::copy(from, to)
         .map(drop)
         .map_err(|source| failed("copy", from, source))
+}
+
+/// Copies a file, or a directory with everything in it.
+pub(crate) fn copy_all(from: &Path, to: &Path) -> Result<(), FileError> {
+    if !from.is_dir() {
+        return copy(from, to);
+    }
+    list(from)?
+        .iter()
+        .try_for_each(|path| copy_all(path, &to.join(path.file_name().unwrap_or_default())))
 }
 
 /// Removes a folder with all that is in it, if there is one.
@@ -116,7 +131,8 @@ pub(crate) fn fingerprint(folders: &[&Path]) -> Result<String, FileError> {
     Ok(lines)
 }
 
-fn is_left_out(path: &Path) -> bool {
+/// Returns whether a path is hidden or the output of a build.
+pub(crate) fn is_left_out(path: &Path) -> bool {
     let is_built = ["target", "build", "node_modules", "__pycache__"];
     path.file_name().is_some_and(|name| {
         is_built.iter().any(|built| name == *built) || name.as_encoded_bytes()[0] == b'.'

@@ -13,7 +13,7 @@ use crate::files::{self, FileError};
 use crate::languages::Makefile;
 use crate::process::ProcessError;
 use crate::say::say;
-use crate::toolchain::{TARGET, Toolchain, ToolchainError};
+use crate::toolchain::{self, TARGET};
 
 /// One cargo workspace with one or more tools.
 #[derive(Debug)]
@@ -27,6 +27,14 @@ struct Workspace {
     out: PathBuf,
 }
 
+/// A tool in another language.
+#[derive(Debug)]
+struct Foreign {
+    name: String,
+    folder: PathBuf,
+    makefile: Makefile,
+}
+
 /// Why the tools were not built.
 #[derive(Debug)]
 pub(crate) enum GuestError {
@@ -34,8 +42,6 @@ pub(crate) enum GuestError {
     File(FileError),
     /// The build failed.
     Process(ProcessError),
-    /// Nothing here can build components.
-    Toolchain(ToolchainError),
     /// The build went well, and this component is not there.
     NoComponent { tool: String, folder: PathBuf },
     /// No folder in `plugins/` with that name holds a tool.
@@ -44,21 +50,32 @@ pub(crate) enum GuestError {
 
 /// Builds all tools.
 pub(crate) fn build() -> Result<(), GuestError> {
-    let mut toolchain = None;
-    for workspace in bundled()?.iter().chain([&for_tests()?]) {
-        make(workspace, &mut toolchain)?;
+    let foreign = makefiles()?;
+    // Before the threads start, because a package manager cannot run twice at once.
+    for tool in &foreign {
+        if tool.changes()?.is_some() {
+            tool.makefile.set_up()?;
+        }
     }
-    makefiles()?.iter().try_for_each(make_foreign)
+    // The other languages' builds mostly use one core or wait for downloads.
+    std::thread::scope(|scope| {
+        let others = scope.spawn(|| foreign.iter().try_for_each(make_foreign));
+        bundled()?
+            .iter()
+            .chain([&for_tests()?])
+            .try_for_each(make)?;
+        others.join().expect("building a tool does not panic")
+    })
 }
 
 /// Builds the tools in `plugins/` that have these names.
 pub(crate) fn build_named(names: &[OsString]) -> Result<(), GuestError> {
     let (in_rust, foreign) = (bundled()?, makefiles()?);
-    let mut toolchain = None;
     for name in names.iter().map(|name| name.to_string_lossy()) {
         if let Some(workspace) = in_rust.iter().find(|tool| tool.name == name) {
-            make(workspace, &mut toolchain)?;
-        } else if let Some(tool) = foreign.iter().find(|tool| tool.0 == name) {
+            make(workspace)?;
+        } else if let Some(tool) = foreign.iter().find(|tool| tool.name == name) {
+            tool.makefile.set_up()?;
             make_foreign(tool)?;
         } else {
             return Err(GuestError::NoTool(name.into_owned()));
@@ -69,20 +86,19 @@ pub(crate) fn build_named(names: &[OsString]) -> Result<(), GuestError> {
 
 /// Runs the tests of the tools in other languages that need no apex.
 pub(crate) fn test_foreign() -> Result<(), GuestError> {
-    let makefiles = makefiles()?;
-    let mut tests = makefiles
-        .iter()
-        .map(|(_, _, makefile)| makefile.make("test"));
-    tests.try_for_each(|test| test.map_err(GuestError::Process))
+    for tool in makefiles()? {
+        tool.makefile.set_up()?;
+        tool.makefile.make("test")?;
+    }
+    Ok(())
 }
 
 /// Builds the bundled tools in Rust only, and gives their names. Other languages need toolchains
 /// of their own, which nobody wants to wait for who tries apex.
 pub(crate) fn build_bundled() -> Result<Vec<String>, GuestError> {
-    let mut toolchain = None;
     let bundled = bundled()?;
     for workspace in &bundled {
-        make(workspace, &mut toolchain)?;
+        make(workspace)?;
     }
     Ok(bundled
         .into_iter()
@@ -125,9 +141,8 @@ fn for_tests() -> Result<Workspace, GuestError> {
     })
 }
 
-/// The tools in other languages: their names, folders and makefiles. Those of tests are beside
-/// the others of tests.
-fn makefiles() -> Result<Vec<(String, PathBuf, Makefile)>, GuestError> {
+/// The tools in other languages, including those that tests use.
+fn makefiles() -> Result<Vec<Foreign>, GuestError> {
     let mut tools = Vec::new();
     for place in ["plugins", "tests/guests"] {
         for folder in files::list(&files::root().join(place))? {
@@ -135,23 +150,40 @@ fn makefiles() -> Result<Vec<(String, PathBuf, Makefile)>, GuestError> {
             if let Some(name) = name.map(str::to_owned)
                 && let Some(makefile) = Makefile::of(&folder)
             {
-                tools.push((name, folder, makefile));
+                tools.push(Foreign {
+                    name,
+                    folder,
+                    makefile,
+                });
             }
         }
     }
     Ok(tools)
 }
 
-/// Builds a tool in another language if its files have changed since, and lets it land.
-fn make_foreign(tool: &(String, PathBuf, Makefile)) -> Result<(), GuestError> {
-    let (name, folder, makefile) = tool;
-    let stamp = files::target().join(format!("guests-build/{name}.stamp"));
-    let component = folder.join(format!("{name}.wasm"));
-    let now = files::fingerprint(&[folder, &files::root().join("wit")])?;
-    if !component.is_file() || files::read_or_empty(&stamp)? != now {
-        let made = makefile.make(&format!("{name}.wasm"));
-        made.map_err(GuestError::Process)?;
-        files::write_if_changed(&stamp, now.as_bytes())?;
+impl Foreign {
+    fn component(&self) -> PathBuf {
+        self.folder.join(format!("{}.wasm", self.name))
+    }
+
+    fn stamp(&self) -> PathBuf {
+        files::target().join(format!("guests-build/{}.stamp", self.name))
+    }
+
+    /// Returns the fingerprint of its sources if it needs to be built.
+    fn changes(&self) -> Result<Option<String>, FileError> {
+        let now = files::fingerprint(&[&self.folder, &files::root().join("wit")])?;
+        let is_current = self.component().is_file() && files::read_or_empty(&self.stamp())? == now;
+        Ok((!is_current).then_some(now))
+    }
+}
+
+/// Builds a tool in another language if its sources have changed, and copies it into place.
+fn make_foreign(tool: &Foreign) -> Result<(), GuestError> {
+    let Foreign { name, folder, .. } = tool;
+    if let Some(now) = tool.changes()? {
+        tool.makefile.make(&format!("{name}.wasm"))?;
+        files::write_if_changed(&tool.stamp(), now.as_bytes())?;
     }
     let is_bundled = folder.starts_with(files::root().join("plugins"));
     let out = if is_bundled {
@@ -159,7 +191,7 @@ fn make_foreign(tool: &(String, PathBuf, Makefile)) -> Result<(), GuestError> {
     } else {
         files::target().join("guests")
     };
-    land(name, folder, &component, &out)
+    land(name, folder, &tool.component(), &out)
 }
 
 /// The folders in a folder that hold a tool in Rust.
@@ -176,7 +208,7 @@ fn tools_in(folder: &Path) -> Result<Vec<(String, PathBuf)>, GuestError> {
         } else if is_cargo && path.is_dir() {
             let path = path.display();
             say(&format!(
-                "leaving {path} out: a tool needs a manifest {path}/{name}.toml"
+                "skipping {path}: its manifest {name}.toml is missing"
             ));
         }
     }
@@ -184,7 +216,7 @@ fn tools_in(folder: &Path) -> Result<Vec<(String, PathBuf)>, GuestError> {
 }
 
 /// Builds a workspace if its files have changed since, and lets its components land.
-fn make(workspace: &Workspace, toolchain: &mut Option<Toolchain>) -> Result<(), GuestError> {
+fn make(workspace: &Workspace) -> Result<(), GuestError> {
     let builds = files::target().join("guests-build");
     let stamp = builds.join(format!("{}.stamp", workspace.name));
     let wit = files::root().join("wit");
@@ -199,12 +231,12 @@ fn make(workspace: &Workspace, toolchain: &mut Option<Toolchain>) -> Result<(), 
     let now = files::fingerprint(&[&workspace.folder, &wit])?;
     let is_built = components.iter().all(|component| component.is_file());
     if !is_built || files::read_or_empty(&stamp)? != now {
-        if toolchain.is_none() {
-            *toolchain = Some(Toolchain::find().map_err(GuestError::Toolchain)?);
-        }
-        if let Some(toolchain) = toolchain {
-            compile(workspace, toolchain, &builds)?;
-        }
+        say(&format!(
+            "building {} for {TARGET}",
+            workspace.folder.display()
+        ));
+        let cargo = toolchain::of("rust").words("build --release --target-dir");
+        cargo.arg(&builds).folder(&workspace.folder).run_quietly()?;
         // The state from before the build: what was saved while it ran is built next time.
         files::write_if_changed(&stamp, now.as_bytes())?;
     }
@@ -212,28 +244,6 @@ fn make(workspace: &Workspace, toolchain: &mut Option<Toolchain>) -> Result<(), 
         land(name, folder, component, &workspace.out)?;
     }
     Ok(())
-}
-
-fn compile(workspace: &Workspace, toolchain: &Toolchain, builds: &Path) -> Result<(), GuestError> {
-    let names: Vec<_> = workspace
-        .tools
-        .iter()
-        .map(|(name, _)| name.as_str())
-        .collect();
-    let with = match toolchain {
-        Toolchain::Own => "the Rust that builds apex",
-        Toolchain::Debian { .. } => "Debian's Rust",
-    };
-    say(&format!(
-        "building {} for {TARGET} with {with}",
-        names.join(", ")
-    ));
-    let cargo = toolchain.cargo().words("--release --target").arg(TARGET);
-    let cargo = cargo
-        .arg("--target-dir")
-        .arg(builds)
-        .folder(&workspace.folder);
-    cargo.run().map_err(GuestError::Process)
 }
 
 /// Puts a component and its manifest where they belong.
@@ -248,9 +258,16 @@ fn land(name: &str, folder: &Path, component: &Path, out: &Path) -> Result<(), G
     let is_new = files::install(component, &wasm)?;
     let manifest = format!("{name}.toml");
     let is_new = files::install(&folder.join(&manifest), &out.join(manifest))? || is_new;
-    let what = if is_new { "new" } else { "unchanged" };
-    say(&format!("{} is {what}", wasm.display()));
+    if is_new {
+        say(&format!("updated {}", wasm.display()));
+    }
     Ok(())
+}
+
+impl From<ProcessError> for GuestError {
+    fn from(error: ProcessError) -> Self {
+        Self::Process(error)
+    }
 }
 
 impl From<FileError> for GuestError {
@@ -264,12 +281,11 @@ impl fmt::Display for GuestError {
         match self {
             Self::File(error) => error.fmt(f),
             Self::Process(error) => error.fmt(f),
-            Self::Toolchain(error) => error.fmt(f),
             Self::NoTool(name) => write!(f, "there is no tool in plugins/{name}"),
             Self::NoComponent { tool, folder } => write!(
                 f,
-                "building {folder} gave no {tool}.wasm: its Cargo.toml must name the package \
-                 `{tool}` and say `crate-type = [\"cdylib\"]`",
+                "building {folder} did not produce {tool}.wasm: its Cargo.toml must name the package \
+                 `{tool}` and set `crate-type = [\"cdylib\"]`",
                 folder = folder.display()
             ),
         }

@@ -1,7 +1,7 @@
 //! Tools in other languages than Rust: a folder with a `Makefile` whose `make` builds `NAME.wasm`
 //! and whose `make test` tests what needs no apex.
 //!
-//! What a language needs is installed by `xtask/toolchains/LANGUAGE.sh`: packages of Debian, and
+//! What a language needs is installed by `xtask/toolchains/LANGUAGE.sh`: system packages, and
 //! the rest below `target/toolchains`. Each does nothing when all is there.
 
 use std::env;
@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 use crate::files;
 use crate::process::{ProcessError, Step};
-use crate::say::say;
+use crate::toolchain;
 
 /// A language with the file by which its tools are known, the first that fits.
 const LANGUAGES: [(&str, &str); 4] = [
@@ -37,15 +37,15 @@ impl Makefile {
         })
     }
 
-    /// Makes a goal, once what the language needs is there.
+    /// Installs the toolchain of its language.
+    pub(crate) fn set_up(&self) -> Result<(), ProcessError> {
+        toolchain::of(self.language).run_quietly()
+    }
+
+    /// Makes a goal. Call `set_up` first.
     pub(crate) fn make(&self, goal: &str) -> Result<(), ProcessError> {
-        let toolchains = files::target().join("toolchains");
-        let name = format!("xtask/toolchains/{}.sh", self.language);
-        say(&format!("what tools in {} are built with", self.language));
-        let install = Step::new("sh").arg(files::root().join(name));
-        install.arg(&toolchains).run()?;
         let path = env::var_os("PATH").unwrap_or_default();
-        let own = [toolchains.join("bin")].into_iter();
+        let own = [files::toolchains().join("bin")].into_iter();
         let path = env::join_paths(own.chain(env::split_paths(&path))).unwrap_or(path);
         let make = Step::new("make").arg("--directory").arg(&self.folder);
         make.arg(goal).env("PATH", path).run()

@@ -6,6 +6,7 @@
 
 use std::ffi::OsString;
 use std::fmt;
+use std::path::PathBuf;
 use std::process::ExitCode;
 
 mod say;
@@ -19,6 +20,8 @@ mod toolchain;
 mod languages;
 
 mod guests;
+
+mod lint;
 
 mod dist;
 
@@ -36,16 +39,20 @@ use process::ProcessError;
 use say::say;
 
 /// The chores, as `help` shows them.
-const CHORES: &str = "the chores are
+const CHORES: &str = "the tasks are
   run [FILE[:ADDR]...]   build apex and its tools, start apexd if none runs, open the files
   test [--long]          all checks: format, lints, tests, documentation
-  test --quick [FILTER]  incremental build and tests; FILTER is [core:|host:|ui:|all:]NAME
+  test --quick [FILTER]  incremental build and tests; FILTER is [core:|host:|ui:|all:|setup:]NAME
   vectors FILE.jsonl...  run cases of the Edit command language, and name those that fail
   sim [--seeds N] [--from S] [--seed S] [--tell] [--off KIND] [--only KIND] [--shrink] [--canaries]
-                         run worlds of the simulator, and show those that fail
-  bench [NAME...]        measure, and print the table
-  plugins [NAME...]      build these tools in plugins/, or all, with those that tests use
-  dist                   make target/dist/apex-VERSION, ready to be installed";
+                         run simulations, and show those that fail
+  bench [NAME...]        run benchmarks
+  plugins [NAME...]      build the named tools in plugins/, or all tools
+  lint                   run the linters and type checkers for tools and scripts
+  install [--prefix DIR] build apex and install it (default: ~/.local)
+  uninstall [--prefix DIR]
+                         remove the installed files; sessions and settings are kept
+  dist [--out DIR]       write a relocatable archive and its checksum (default: target/dist)";
 
 /// Why a chore was not done.
 #[derive(Debug)]
@@ -58,6 +65,10 @@ enum ChoreError {
     File(FileError),
     /// The tools were not built.
     Guest(GuestError),
+    /// These checkers reported problems.
+    Lint(Vec<String>),
+    /// Something other than an earlier distribution is where the new one goes.
+    InTheWay(PathBuf),
 }
 
 fn main() -> ExitCode {
@@ -87,16 +98,22 @@ fn chore(args: &[OsString]) -> Result<(), ChoreError> {
         ("bench", names) => bench::run(names),
         ("plugins", []) => Ok(guests::build()?),
         ("plugins", names) => Ok(guests::build_named(names)?),
-        ("dist", []) => dist::run(),
+        ("lint", []) => {
+            guests::build()?;
+            lint::run()
+        }
+        ("dist", options) => dist::run(options),
+        ("install", options) => dist::install(options),
+        ("uninstall", options) => dist::uninstall(options),
         ("help" | "--help" | "-h", _) => {
             say(CHORES);
             Ok(())
         }
-        ("test" | "dist", [extra, ..]) => Err(ChoreError::Words(format!(
-            "`{name}` takes no `{}`",
+        ("test" | "lint", [extra, ..]) => Err(ChoreError::Words(format!(
+            "`{name}` does not accept `{}`",
             extra.display()
         ))),
-        _ => Err(ChoreError::Words(format!("there is no chore `{name}`"))),
+        _ => Err(ChoreError::Words(format!("unknown task `{name}`"))),
     }
 }
 
@@ -125,6 +142,14 @@ impl fmt::Display for ChoreError {
             Self::Process(error) => error.fmt(f),
             Self::File(error) => error.fmt(f),
             Self::Guest(error) => error.fmt(f),
+            Self::Lint(jobs) => write!(f, "these checks failed: {}", jobs.join(", ")),
+            Self::InTheWay(path) => {
+                write!(
+                    f,
+                    "{} already exists; move it, or use --out",
+                    path.display()
+                )
+            }
         }
     }
 }
@@ -140,9 +165,9 @@ mod tests {
 
     #[test]
     fn what_is_no_chore_is_told_with_those_that_are() {
-        assert!(words("fly").starts_with("there is no chore `fly`; the chores are\n  run "));
-        assert!(words("test --short").starts_with("`test` takes no `--short`; "));
-        assert!(words("dist tidy").starts_with("`dist` takes no `tidy`; "));
+        assert!(words("fly").starts_with("unknown task `fly`; the tasks are\n  run "));
+        assert!(words("test --short").starts_with("`test` does not accept `--short`; "));
+        assert!(words("dist tidy").starts_with("`dist` accepts only `--out DIR`; "));
         assert_eq!(words("plugins fly"), "there is no tool in plugins/fly");
     }
 }

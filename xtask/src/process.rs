@@ -5,7 +5,7 @@ use std::fmt;
 use std::io;
 use std::os::unix::process::CommandExt;
 use std::path::Path;
-use std::process::{Command, ExitStatus, Stdio};
+use std::process::{Command, ExitStatus, Output, Stdio};
 
 use crate::say::say;
 
@@ -73,8 +73,13 @@ impl Step {
     }
 
     /// Runs it to its end, saying so. It speaks and reads at our terminal.
-    pub(crate) fn run(mut self) -> Result<(), ProcessError> {
+    pub(crate) fn run(self) -> Result<(), ProcessError> {
         say(&self.line);
+        self.run_quietly()
+    }
+
+    /// Like `run`, but does not print the command line.
+    pub(crate) fn run_quietly(mut self) -> Result<(), ProcessError> {
         let status = self.command.status();
         self.judge(status)
     }
@@ -89,22 +94,18 @@ impl Step {
         quiet.status().is_ok_and(|status| status.success())
     }
 
+    /// Returns its standard output and exit status, even if it fails.
+    pub(crate) fn capture(&mut self) -> Result<Output, ProcessError> {
+        let command = self.command.stdin(Stdio::null()).stderr(Stdio::inherit());
+        command.output().map_err(|source| ProcessError::Start {
+            line: self.line.clone(),
+            source,
+        })
+    }
+
     /// What it prints on standard output, without blanks around it.
     pub(crate) fn output(mut self) -> Result<String, ProcessError> {
-        let output = match self
-            .command
-            .stdin(Stdio::null())
-            .stderr(Stdio::inherit())
-            .output()
-        {
-            Ok(output) => output,
-            Err(source) => {
-                return Err(ProcessError::Start {
-                    line: self.line,
-                    source,
-                });
-            }
-        };
+        let output = self.capture()?;
         if !output.status.success() {
             return Err(ProcessError::Failed {
                 line: self.line,

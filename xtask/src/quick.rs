@@ -1,7 +1,7 @@
 //! `cargo xtask test --quick [FILTER]`: tests on an incremental, unoptimized build.
 //!
-//! A filter is a part of a test's name. The prefix `core:`, `host:`, `ui:` or `all:` limits the
-//! run to one suite, so that only that suite is built. Without a filter, the unit tests run.
+//! A filter is a part of a test's name. The prefix `core:`, `host:`, `ui:`, `all:` or `setup:`
+//! builds and runs only that suite. Without a filter, the unit tests run.
 
 use crate::ChoreError;
 use crate::files;
@@ -9,17 +9,21 @@ use crate::guests;
 use crate::process::Step;
 
 /// The cargo arguments that select each suite. See xtask's Cargo.toml for why xtask is selected.
-const SUITES: [(&str, &str); 4] = [
+const SUITES: [(&str, &str); 5] = [
     ("core", "-p apex-core -p xtask --lib"),
     ("host", "-p apex-host -p xtask --lib"),
     ("ui", "-p apex-ui -p xtask --lib"),
     ("all", "-p apex-tests -p xtask --test all"),
+    ("setup", "-p xtask --test setup"),
 ];
 
 /// Builds and runs the tests that match a filter.
 pub(crate) fn run(filter: &str) -> Result<(), ChoreError> {
     let (suites, name) = select(filter);
-    if suites.iter().any(|suite| ["host", "all"].contains(suite)) {
+    if suites
+        .iter()
+        .any(|suite| ["host", "all", "setup"].contains(suite))
+    {
         guests::build()?;
     }
     let mut has_run = false;
@@ -28,7 +32,7 @@ pub(crate) fn run(filter: &str) -> Result<(), ChoreError> {
         if !tests().arg("--list").output()?.contains(": test") {
             continue;
         }
-        if *suite == "all" {
+        if ["all", "setup"].contains(suite) {
             cargo("build -p apex-host -p apex-ui --bins").run()?;
         }
         tests().run()?;
@@ -70,7 +74,7 @@ mod tests {
 
     #[test]
     fn a_prefix_selects_one_suite_and_a_module_path_does_not() {
-        let every = vec!["core", "host", "ui", "all"];
+        let every = vec!["core", "host", "ui", "all", "setup"];
         assert_eq!(select("ui:app::mouse"), (vec!["ui"], "app::mouse"));
         assert_eq!(select("all:"), (vec!["all"], ""));
         assert_eq!(select("host::put"), (every.clone(), "host::put"));

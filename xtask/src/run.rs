@@ -1,4 +1,4 @@
-//! `cargo xtask run`: apex from this checkout, with its tools, in one step.
+//! `cargo xtask run`: builds and starts apex from this checkout, with its tools.
 
 use std::ffi::OsString;
 
@@ -9,41 +9,43 @@ use crate::guests;
 use crate::process::Step;
 use crate::say::say;
 
-/// What a manifest has in it that asks for the right to run programs.
+/// The capability to run programs, as a manifest spells it.
 const RUNS_PROGRAMS: &str = "\"process.run\"";
 
-/// Builds what is needed, grants the bundled tools what they ask for, and becomes `apex`. What runs
-/// programs of the user, the user grants.
+/// Builds apex, grants the bundled tools their permissions, and replaces this process with `apex`.
 ///
-/// Whichever `apex` comes first starts the daemon, with the plugins of this checkout, if none runs.
+/// A tool that the user has denied stays denied, and only the user lets a tool run programs.
 pub(crate) fn run(files: &[OsString]) -> Result<(), ChoreError> {
-    dist::build_programs()?;
+    // Set-up may ask a question or fail, so it comes before the long build.
     let tools = guests::build_bundled()?;
+    let program = dist::programs()?.join("apex");
+    let plugins = files::root().join("plugins");
+    let apex = || Step::new(&program).env("APEX_PLUGINS", &plugins);
+    let table = apex().arg("tools").output().unwrap_or_default();
     for tool in &tools {
-        let manifest = files::root().join(format!("plugins/{tool}.toml"));
-        if files::read_or_empty(&manifest)?.contains(RUNS_PROGRAMS) {
-            say(&format!(
-                "{tool} would run programs of yours: `apex tool grant {tool}` lets it"
-            ));
-            continue;
-        }
-        say(&format!(
-            "granting {tool} what its manifest asks for, by the hash just built"
-        ));
-        if let Err(error) = apex().words("tool grant").arg(tool).run() {
-            say(&format!(
-                "{tool} has no grant, and so does nothing: {error}. An apexd that ran before this \
-                 has plugins of its own; end it and run this again to have those of this checkout"
-            ));
+        let manifest = files::read_or_empty(&plugins.join(format!("{tool}.toml")))?;
+        match state_of(tool, &table) {
+            None => say(&format!(
+                "the running daemon does not have {tool}; run `apex daemon stop` and try again"
+            )),
+            Some("waiting") if manifest.contains(RUNS_PROGRAMS) => say(&format!(
+                "{tool} runs other programs; allow that with `apex tool grant {tool}`"
+            )),
+            Some("waiting") => {
+                if let Err(error) = apex().words("tool grant").arg(tool).run() {
+                    say(&format!("{tool} will not run: {error}"));
+                }
+            }
+            Some(_) => {}
         }
     }
-    Err(ChoreError::Process(
-        files.iter().fold(apex(), Step::arg).replace_us(),
-    ))
+    Err(files.iter().fold(apex(), Step::arg).replace_us().into())
 }
 
-/// The `apex` of this checkout.
-fn apex() -> Step {
-    let program = files::target().join("release/apex");
-    Step::new(program).env("APEX_PLUGINS", files::root().join("plugins"))
+/// Returns a tool's state from the output of `apex tools`.
+fn state_of<'a>(tool: &str, table: &'a str) -> Option<&'a str> {
+    table.lines().find_map(|row| {
+        let mut cells = row.split_whitespace();
+        (cells.next()? == tool).then(|| cells.next())?
+    })
 }

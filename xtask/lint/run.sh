@@ -1,0 +1,63 @@
+#!/bin/sh
+# Runs one checker in the current directory: run.sh FOLDER CHECKER [FILE...]
+# Without files, it only installs the checker, under FOLDER where possible.
+#
+# Each finding is a line that starts with PATH:LINE or PATH(LINE, except for eslint, which reports
+# only on the files that it is given.
+set -eu
+here=$(dirname "$0")
+scripts=$here/../toolchains
+folder=$1
+checker=$2
+shift 2
+npm=$folder/lint
+
+install_npm_packages() {
+  sh "$scripts/js.sh"
+  mkdir -p "$npm"
+  cp "$here/package.json" "$here/package-lock.json" "$here/eslint.config.mjs" "$npm"
+  if cmp -s "$here/package-lock.json" "$npm/installed.json"; then return; fi
+  (cd "$npm" && npm ci --prefer-offline --no-audit --no-fund)
+  cp "$here/package-lock.json" "$npm/installed.json"
+}
+
+if [ $# -eq 0 ]; then
+  case $checker in
+  clippy) sh "$scripts/rust.sh" "$folder" clippy --version >/dev/null ;;
+  ruff) sh "$scripts/pip.sh" "$folder" ruff 0.17.8 ;;
+  mypy) sh "$scripts/pip.sh" "$folder" mypy 2.5.0 ;;
+  vet) sh "$scripts/packages.sh" go ;;
+  eslint | tsc) install_npm_packages ;;
+  shellcheck) sh "$scripts/packages.sh" shellcheck ;;
+  esac
+  exit
+fi
+
+exec 2>&1
+case $checker in
+clippy)
+  export CLIPPY_CONF_DIR="$here"
+  sh "$scripts/rust.sh" "$folder" clippy --quiet --release --message-format short --color never \
+    --target-dir "${folder%/*}/guests-build" -- --cap-lints warn
+  # A bundled tool's tests run natively.
+  if [ -d src ]; then
+    cargo clippy --quiet --all-targets --message-format short --color never \
+      --target-dir "${folder%/*}/guests-native" -- --cap-lints warn
+  fi
+  ;;
+ruff) "$folder/bin/ruff" check --quiet --no-cache --output-format concise "$@" ;;
+mypy)
+  # A component's bindings exist only inside the component.
+  "$folder/bin/mypy" --cache-dir "$folder/mypy-cache" --ignore-missing-imports \
+    --follow-imports silent --check-untyped-defs --scripts-are-modules "$@"
+  ;;
+vet) GOOS=wasip1 GOARCH=wasm go vet . ;;
+eslint) "$npm/node_modules/.bin/eslint" --config "$npm/eslint.config.mjs" --max-warnings 0 "$@" ;;
+tsc)
+  "$npm/node_modules/.bin/tsc" --checkJs --allowJs --noEmit --skipLibCheck --pretty false \
+    --target es2023 --lib es2023 --module preserve --moduleDetection force \
+    --typeRoots "$npm/node_modules/@types" --types node "$here/host.d.ts" "$@"
+  ;;
+shellcheck) shellcheck --format gcc "$@" ;;
+*) echo "unknown checker $checker" && exit 2 ;;
+esac

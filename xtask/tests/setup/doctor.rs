@@ -1,0 +1,93 @@
+//! `apex doctor` finds each kind of problem and names its fix.
+
+use std::fs;
+use std::os::unix::fs::symlink;
+
+use apex_tests::harness::{Ended, Home};
+
+/// Runs the command with only the user's own directory on `PATH`. Checks the exit code, and that
+/// the report has each expected text, ignoring alignment and line breaks.
+#[track_caller]
+fn check(home: &Home, variables: &[(&str, &str)], code: i32, expected: &[&str]) -> String {
+    let mut doctor = home.command(&["doctor"]);
+    doctor.env("PATH", home.files()).env_remove("TMUX");
+    doctor.env("TERM", "xterm").env("LC_ALL", "en_US.utf8");
+    let ended = Ended::new(doctor.envs(variables.iter().copied()).output().unwrap());
+    let report = ended
+        .text()
+        .split_whitespace()
+        .collect::<Vec<_>>()
+        .join(" ");
+    assert_eq!(ended.code, Some(code), "{report}\n{}", ended.stderr);
+    for text in expected {
+        assert!(report.contains(text), "{text:?} is not in:\n{report}");
+    }
+    report
+}
+
+fn add_program(home: &Home, name: &str) {
+    symlink("/bin/true", home.files().join(name)).unwrap();
+}
+
+#[test]
+fn a_complete_installation_has_no_problems() {
+    let home = Home::new();
+    for program in "rustfmt gofmt black clang-format prettier xclip".split(' ') {
+        add_program(&home, program);
+    }
+    let _daemon = home.daemon_of(|daemon| {
+        daemon.env("PATH", home.files());
+    });
+    for tool in ["fmt", "tidy", "watch"] {
+        home.add_tool(tool);
+    }
+    let expected = [
+        "ok terminal xterm, 256 colours",
+        "ok clipboard uses xclip",
+        "ok daemon",
+        "ok tools tidy",
+        "ok formatters black",
+    ];
+    let report = check(&home, &[("DISPLAY", "unused")], 0, &expected);
+    assert!(!report.contains("fix:"), "{report}");
+}
+
+#[test]
+fn missing_optional_parts_are_warnings_with_fixes() {
+    let home = Home::new();
+    home.install("tidy");
+    add_program(&home, "black");
+    let _daemon = home.daemon_of(|daemon| {
+        daemon.env("PATH", home.plugins());
+    });
+    let variables = [
+        ("TERM", "dumb"),
+        ("LC_ALL", "C"),
+        ("WAYLAND_DISPLAY", "unused"),
+    ];
+    let expected = [
+        "fix: run apex in a terminal emulator",
+        "fix: export LC_ALL=C.UTF-8",
+        "fix: install the package wl-clipboard",
+        "`apex tool grant tidy`",
+        "missing: fmt, watch fix: unset APEX_PLUGINS",
+        "fix: rustup component add rustfmt",
+        "black is on your PATH but not on the daemon's fix: run `apex daemon stop`",
+    ];
+    check(&home, &variables, 0, &expected);
+}
+
+#[test]
+fn a_missing_daemon_and_a_broken_tool_are_errors() {
+    let home = Home::new();
+    let expected = ["error daemon", "APEXD", "tools not checked", "formatters"];
+    check(&home, &[("APEXD", "missing")], 1, &expected);
+    fs::write(home.plugins().join("broken.wasm"), "not a component").unwrap();
+    home.wait_tool("broken", |tool| tool["state"] == "invalid");
+    check(
+        &home,
+        &[],
+        1,
+        &["error tools broken", "fix: reinstall or delete"],
+    );
+}

@@ -1,0 +1,221 @@
+//! Each way to install apex gives a working editor.
+
+use std::ffi::OsStr;
+use std::fs::{self, Permissions};
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use apex_tests::harness::Home;
+use apex_tests::harness::home::program;
+
+use crate::user::User;
+use crate::{fail, root, succeed};
+
+const NAME: &str = concat!("apex-", env!("CARGO_PKG_VERSION"));
+
+/// Returns a temporary directory that other users can enter.
+fn scratch() -> Home {
+    let scratch = Home::new();
+    fs::set_permissions(scratch.path(), Permissions::from_mode(0o755)).unwrap();
+    scratch
+}
+
+#[expect(clippy::disallowed_methods, reason = "builds need the real home")]
+fn command(program: impl AsRef<OsStr>) -> Command {
+    Command::new(program)
+}
+
+fn xtask(task: &str, option: &str, directory: &Path) -> Command {
+    let mut xtask = command(env!("CARGO_BIN_EXE_xtask"));
+    xtask.args([task, option]).arg(directory);
+    xtask.env("APEX_BIN", program("apex").parent().unwrap());
+    xtask
+}
+
+/// Returns the sorted relative paths of all files below a directory.
+fn files_in(directory: &Path) -> Vec<String> {
+    let found = succeed(
+        command("find")
+            .arg(directory)
+            .args(["-type", "f", "-printf", "%P\n"]),
+    );
+    let mut files: Vec<String> = found.lines().map(String::from).collect();
+    files.sort();
+    files
+}
+
+/// Returns the files that an installation has for the Rust tools in `plugins/`.
+fn bundled_files() -> Vec<String> {
+    let sources = files_in(&root().join("plugins"));
+    let tools = sources
+        .iter()
+        .filter_map(|path| path.strip_suffix("/Cargo.toml"));
+    let tools = tools.filter(|tool| !tool.contains('/'));
+    tools
+        .flat_map(|tool| [format!("{tool}.toml"), format!("{tool}.wasm")])
+        .collect()
+}
+
+#[test]
+fn an_installed_tree_works_and_is_upgraded_and_removed_without_touching_other_files() {
+    let scratch = scratch();
+    let prefix = scratch.path().join("my 100% prefix");
+    succeed(&mut xtask("install", "--prefix", &prefix));
+    let plugins = prefix.join("lib/apex/plugins");
+    assert_eq!(files_in(&plugins), bundled_files());
+    let unit = format!(
+        "ExecStart=\"{}/my 100%% prefix/bin/apexd\"\n",
+        scratch.path().display()
+    );
+    for (file, expected) in [
+        ("systemd/user/apexd.service", unit.as_str()),
+        ("systemd/user/apexd.socket", "ListenStream="),
+        ("man/man1/apex.1", "doctor"),
+        ("man/man1/apexd.1", "idle\\-exit"),
+        ("bash-completion/completions/apex", "doctor"),
+        ("fish/vendor_completions.d/apex.fish", "doctor"),
+        ("zsh/site-functions/_apex", "doctor"),
+    ] {
+        let text = fs::read_to_string(prefix.join("share").join(file)).unwrap();
+        assert!(text.contains(expected), "{file}: {text}");
+    }
+    for name in ["bin/apex", "bin/apexd"] {
+        let sections = succeed(command("readelf").arg("-S").arg(prefix.join(name)));
+        assert!(!sections.contains(".symtab"), "{name} is not stripped");
+    }
+    let user = User::of(&prefix.join("bin/apex"));
+    user.edit_with_tidy(&plugins);
+
+    let (list, obsolete) = (prefix.join("lib/apex/installed-files"), "lib/apex/obsolete");
+    let listed = fs::read_to_string(&list).unwrap();
+    fs::write(&list, format!("{listed}{obsolete}\n")).unwrap();
+    let others = ["bin/other", "lib/apex/plugins/notes.txt"];
+    for file in others.iter().chain([&obsolete]) {
+        fs::write(prefix.join(file), "").unwrap();
+    }
+    assert!(!user.run(&["doctor"]).contains("not running the current"));
+    succeed(&mut xtask("install", "--prefix", &prefix));
+    assert!(!prefix.join(obsolete).exists());
+    assert!(user.run(&["doctor"]).contains("not running the current"));
+
+    succeed(&mut xtask("uninstall", "--prefix", &prefix));
+    assert_eq!(files_in(&prefix), others);
+    fail(
+        &mut xtask("uninstall", "--prefix", &prefix),
+        "not installed",
+    );
+}
+
+#[test]
+fn uninstall_reads_the_first_list_format_and_refuses_a_damaged_list() {
+    let scratch = scratch();
+    let prefix = scratch.files();
+    for directory in ["bin", "lib/apex"] {
+        fs::create_dir_all(prefix.join(directory)).unwrap();
+    }
+    let apex = scratch.file("bin/apex", b"");
+    for damaged in ["bin/other", "lib/apex/../../bin/other", "bin/apexd\r"] {
+        scratch.file(
+            "lib/apex/installed-files",
+            format!("bin/apex\n{damaged}\n").as_bytes(),
+        );
+        fail(&mut xtask("uninstall", "--prefix", &prefix), "is damaged");
+        assert!(apex.exists());
+    }
+    let list = include_bytes!("../../../tests/data/installed-files");
+    scratch.file("lib/apex/installed-files", list);
+    succeed(&mut xtask("uninstall", "--prefix", &prefix));
+    assert_eq!(files_in(&prefix), [""; 0]);
+}
+
+#[test]
+fn the_archive_matches_its_checksum_and_works_after_it_is_unpacked_and_moved() {
+    let scratch = scratch();
+    let out = scratch.files();
+    succeed(&mut xtask("dist", "--out", &out));
+    let archive = format!("{NAME}-{}-linux.tar.gz", std::env::consts::ARCH);
+    let checksum = format!("{archive}.sha256");
+    succeed(
+        command("sha256sum")
+            .args(["-c", &checksum])
+            .current_dir(&out),
+    );
+    succeed(
+        command("tar")
+            .arg("-xf")
+            .arg(out.join(archive))
+            .current_dir(scratch.path()),
+    );
+    fs::remove_dir_all(out).unwrap();
+    let moved = scratch.path().join("moved here");
+    fs::rename(scratch.path().join(NAME), &moved).unwrap();
+    User::of(&moved.join("apex")).edit_with_tidy(&moved.join("plugins"));
+
+    let local = scratch.path().join(".local");
+    succeed(command(moved.join("install.sh")).env("HOME", scratch.path()));
+    fs::remove_dir_all(moved).unwrap();
+    assert!(
+        User::of(&local.join("bin/apex"))
+            .run(&["tools"])
+            .contains("tidy")
+    );
+    let mut uninstall = command(local.join("lib/apex/install.sh"));
+    succeed(uninstall.arg("--uninstall").env_remove("HOME"));
+    assert_eq!(files_in(&local), [""; 0]);
+}
+
+#[test]
+fn the_two_programs_alone_can_add_the_bundled_tools() {
+    let scratch = scratch();
+    let bin = scratch.path().join("bin");
+    succeed(
+        command("install")
+            .arg("-Dt")
+            .arg(&bin)
+            .args(["apex", "apexd"].map(program)),
+    );
+    let user = User::of(&bin.join("apex"));
+    assert!(
+        user.run(&["doctor"])
+            .contains("fix: apex tool install --bundled")
+    );
+
+    // Starting from a copy of the tools' build directory saves compiling their dependencies.
+    let target = std::env::var_os("CARGO_TARGET_DIR").map_or("target".into(), PathBuf::from);
+    let cache = scratch.path().join("guests-build");
+    succeed(
+        command("cp")
+            .arg("-aH")
+            .arg(root().join(target).join("guests-build"))
+            .arg(&cache),
+    );
+    let install = || {
+        let mut install = command("sh");
+        install.args(["-c", "umask 022; exec \"$0\" tool install --bundled"]);
+        install.arg(bin.join("apex")).current_dir(scratch.files());
+        install.env("CARGO_TARGET_DIR", &cache).env_remove("APEXD");
+        install
+    };
+    let plugins = scratch.path().join("lib/apex/plugins");
+    fail(
+        install().env("APEX_GUESTS", "none"),
+        "no tool was installed",
+    );
+    assert_eq!(files_in(&plugins), [""; 0]);
+    succeed(&mut install());
+    assert_eq!(files_in(&plugins), bundled_files(), "see ui/build.rs");
+    user.edit_with_tidy(&plugins);
+}
+
+/// `cargo install --git` reads every `Cargo.toml` in the repository and reports each invalid one.
+#[test]
+fn every_cargo_manifest_is_valid() {
+    let arguments = "( -name target -o -name node_modules ) -prune -o -name Cargo.toml -print";
+    let manifests = succeed(command("find").arg(root()).args(arguments.split(' ')));
+    assert!(manifests.contains("plugins/tidy/Cargo.toml"));
+    for manifest in manifests.lines() {
+        let arguments = "metadata --no-deps --format-version=1 --manifest-path".split(' ');
+        succeed(command(env!("CARGO")).args(arguments).arg(manifest));
+    }
+}
