@@ -578,3 +578,25 @@ fn a_snapshot_of_a_moment_before_it_was_asked_for_is_passed_over() {
     assert_eq!(welcomes.count(), 2, "at the start, and what it asked for");
     world.check();
 }
+
+#[test]
+fn a_release_counts_only_from_the_holder_and_at_the_head_of_the_log() {
+    for is_from_holder in [false, true] {
+        let mut world = World::new();
+        let holder = world.ui();
+        let (buffer, view) = world.open(holder, "/tmp/x");
+        let other = world.join(AttachmentKind::Tool, Takeover::Watch);
+        let shard = Shard::Buffer(buffer);
+        // These entries have not reached the daemon.
+        world.type_text(holder, view, "abc");
+        let before = world.authority.node().log().lease(shard);
+        let sender = if is_from_holder { holder } else { other };
+        let seq = world.peer(sender).node().log().mark(shard).unwrap().seq;
+        world.receive(sender, ClientMessage::LeaseRelease { shard, seq });
+        let after = world.authority.node().log().lease(shard);
+        assert_eq!(after, before, "from the holder: {is_from_holder}");
+        world.run();
+        assert_eq!(world.text(buffer), "abc");
+        world.check();
+    }
+}
