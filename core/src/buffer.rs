@@ -162,6 +162,14 @@ impl Buffer {
         self.kind == BufferKind::File && self.content != self.clean
     }
 
+    /// Returns whether closing it would lose the user's work: it is a modified file, or a
+    /// `+Recovered` that is not empty.
+    #[must_use]
+    pub fn is_unsaved(&self) -> bool {
+        let is_recovered = self.kind == BufferKind::Scratch && self.name.ends_with("+Recovered");
+        self.is_modified() || (is_recovered && !self.text.is_empty())
+    }
+
     /// Returns what was last written to or read from its file.
     #[must_use]
     pub const fn saved(&self) -> Option<&Saved> {

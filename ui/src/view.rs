@@ -531,7 +531,7 @@ impl Painter<'_> {
 /// commands are changed in passing.
 #[must_use]
 pub fn is_dirty(buffer: &Buffer) -> bool {
-    buffer.kind() == BufferKind::File && buffer.is_modified() && !is_guide(buffer.name())
+    buffer.is_unsaved() && !is_guide(buffer.name())
 }
 
 /// Returns whether a file holds commands to be executed beside a project, as acme has it.

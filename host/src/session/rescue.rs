@@ -5,7 +5,6 @@ use std::fs::{DirBuilder, Permissions, set_permissions};
 use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 
-use apex_core::entry::BufferKind;
 use apex_core::state::State;
 use apex_core::text::Text;
 
@@ -13,11 +12,9 @@ use crate::{clock, disk, files};
 
 /// Returns the texts to rescue: modified files, and what was recovered and not looked at.
 pub(super) fn texts(state: &State) -> Vec<(String, Text)> {
-    let is_wanted =
-        |kind: BufferKind, name: &str| kind == BufferKind::Scratch && name.ends_with("+Recovered");
     state
         .buffers()
-        .filter(|(_, buffer)| buffer.is_modified() || is_wanted(buffer.kind(), buffer.name()))
+        .filter(|(_, buffer)| buffer.is_unsaved() && buffer.setting("private").is_none())
         .filter(|(_, buffer)| !buffer.text().is_empty())
         .map(|(_, buffer)| (buffer.name().to_owned(), buffer.text().clone()))
         .collect()

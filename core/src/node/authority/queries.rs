@@ -74,7 +74,7 @@ impl Authority {
             .node
             .state()
             .buffers()
-            .filter(|(_, buffer)| buffer.is_modified())
+            .filter(|(_, buffer)| buffer.is_unsaved())
             .map(|(_, buffer)| buffer.name().to_string())
             .collect();
         SessionInfo {
@@ -96,7 +96,7 @@ impl Authority {
                 name: buffer.name().to_string(),
                 version: buffer.version(),
                 len: buffer.text().len(),
-                is_modified: buffer.is_modified(),
+                is_modified: buffer.is_unsaved(),
                 leader: self
                     .node
                     .log()
