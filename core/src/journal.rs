@@ -9,6 +9,7 @@
 //!    lost its last items still knows which are free.
 //! 4. Files hold it: those of items one after another, and checkpoints beside them. What a
 //!    [`Folder`] is, whoever drives it says; what its files mean after a crash, [`recover`] does.
+//!    [`salvage()`] also reads damaged journals.
 
 mod checkpoints;
 mod export;
@@ -16,7 +17,9 @@ mod folder;
 mod frame;
 mod memory;
 mod recovery;
+mod salvage;
 mod segment;
+mod stop_marker;
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -29,6 +32,7 @@ pub use self::export::{Export, ExportError, Exported};
 pub use self::folder::{Folder, Source};
 pub use self::memory::{Fault, MemoryError, MemoryFolder};
 pub use self::recovery::{Found, Stretch, read_from, recover};
+pub use self::salvage::{Damage, SALVAGED_SETTING, Salvage, salvage};
 pub use self::segment::Writer;
 use crate::entry::Origin;
 use crate::ids::{AttachmentId, Epoch, Incarnation, Place, SecretHash, Seq, SessionId, Shard};

@@ -96,6 +96,25 @@ pub(super) fn was_synced(seed: Seed, bytes: &[u8], offset: usize, place: Place) 
     })
 }
 
+/// Returns the first valid frame at or after `offset`.
+pub(super) fn find(seed: Seed, bytes: &[u8], offset: usize) -> Option<Frame<'_>> {
+    (offset..bytes.len()).find_map(|at| read(seed, bytes, at))
+}
+
+/// Returns whether the file ends before the frame at `offset` does.
+pub(super) fn is_cut_short(seed: Seed, bytes: &[u8], offset: usize) -> bool {
+    let len = head_at(seed, bytes, offset).map_or(0, |head| head.len);
+    bytes.len() - offset < HEAD_LEN.saturating_add(len)
+}
+
+/// Returns whether the invalid bytes from `offset` on were written in full and changed later. A
+/// crash leaves a file that is too short, or blocks of zeros.
+pub(super) fn is_overwritten(seed: Seed, bytes: &[u8], offset: usize) -> bool {
+    let is_complete = |at| head_at(seed, bytes, at).is_some() && !is_cut_short(seed, bytes, at);
+    let mut runs = bytes[offset..].windows(HEAD_LEN);
+    !runs.any(|run| run == [0; HEAD_LEN]) && (offset..bytes.len()).any(is_complete)
+}
+
 fn head_at(seed: Seed, bytes: &[u8], offset: usize) -> Option<Head> {
     let head = bytes.get(offset..offset.checked_add(HEAD_LEN)?)?;
     let (head, check) = head.split_last_chunk::<4>()?;

@@ -229,7 +229,10 @@ impl<'a> Reading<'a> {
     }
 }
 
-fn read_whole<F: Source>(folder: &F, name: &str) -> Result<Vec<u8>, JournalError<F::Error>> {
+pub(super) fn read_whole<F: Source>(
+    folder: &F,
+    name: &str,
+) -> Result<Vec<u8>, JournalError<F::Error>> {
     let mut bytes = Vec::new();
     loop {
         let piece = folder.read(name, bytes.len() as u64, limits::PIECE_LEN_MAX)?;
@@ -241,7 +244,7 @@ fn read_whole<F: Source>(folder: &F, name: &str) -> Result<Vec<u8>, JournalError
 }
 
 /// Returns the item of a frame's body, if it is one.
-fn decode(body: &[u8]) -> Option<Item> {
+pub(super) fn decode(body: &[u8]) -> Option<Item> {
     let record = |(shard, chain, bytes): (Shard, ChainHash, Bytes)| {
         let entry = wire::decode_entry(&bytes).ok()?;
         Some(SharedRecord::new(Record {

@@ -11,8 +11,10 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
+use super::checkpoints::checkpoint_name;
 use super::folder::Folder;
 use super::frame::{self, Seed};
+use super::stop_marker::StopMarker;
 use super::{Item, KeptParty, Marks, Reserved};
 use crate::bytes::Bytes;
 use crate::canary::{self, Canary};
@@ -115,6 +117,8 @@ pub struct Writer<F> {
     synced: Place,
     /// Whether the file's name is synced.
     is_named: bool,
+    /// The number of the newest finished checkpoint.
+    checkpoint: Option<u64>,
     /// The checkpoint without which nothing here counts, and what is promised until it is whole.
     promised: Option<(u64, Marks)>,
 }
@@ -142,6 +146,7 @@ impl<F: Folder> Writer<F> {
             written: after,
             synced: after,
             is_named: false,
+            checkpoint: None,
             promised: Some((number, promised)),
         };
         match writer.begin_file(canary::is_on(Canary::TornFollowed)) {
@@ -243,6 +248,27 @@ impl<F: Folder> Writer<F> {
     /// The checkpoint of this number is whole.
     pub fn note_checkpoint(&mut self, number: u64) {
         self.promised = self.promised.filter(|(needed, _)| number < *needed);
+        self.checkpoint = Some(number);
+    }
+
+    /// Returns whether the files are still in the folder. Writes to a removed file succeed.
+    #[must_use]
+    pub fn has_files(&self) -> bool {
+        let exists = |number| self.folder.len(&checkpoint_name(number)).is_ok();
+        self.folder.len(&segment_name(self.number)).ok() == Some(self.file_len())
+            && self.checkpoint.is_none_or(exists)
+    }
+
+    /// Records a clean stop, so that [`super::salvage()`] reports any later truncation.
+    ///
+    /// # Errors
+    /// The disk fails, or is full. The journal is then read as after a crash.
+    pub fn close(mut self) -> Result<(), F::Error> {
+        let marker = StopMarker {
+            segment: self.number,
+            last: self.synced,
+        };
+        marker.write(&mut self.folder)
     }
 
     /// Returns how far items are kept.

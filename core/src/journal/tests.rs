@@ -1,6 +1,7 @@
 //! What is there after the daemon ended: each row of the table in `recovery.rs`, and chance.
 
 mod exporting;
+mod salvaging;
 
 use alloc::format;
 use alloc::string::ToString;
