@@ -2,23 +2,26 @@
 
 mod figures;
 mod importing;
+mod state_watch;
 
 use std::collections::BTreeMap;
 use std::io;
-use std::path::Path;
+use std::path::PathBuf;
 use std::time::Duration;
 
 use apex_core::ids::{Millis, RequestId, SessionId};
-use apex_core::journal::JournalError;
 use apex_core::limits;
 use apex_core::message::{Answer, ErrorCode, ErrorMessage, SessionName};
 use apex_core::registry::RegistryOp;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::{JoinError, JoinSet};
 
+use self::state_watch::StateWatch;
 use crate::clock::Clock;
 use crate::config::{END_WAIT_MS, INFO_WAIT_MS, Paths, SOCKET_CHECK_MS, SOCKET_RETRY_MS};
 use crate::desk::{Ask, DaemonInput, Desk, SessionDoor};
+use crate::journal::quarantine::Quarantine;
+use crate::journal::restore::{Restored, restore};
 use crate::link::connection::{self, BUILD};
 use crate::link::gate::Gate;
 use crate::link::{Accepted, Listener};
@@ -54,6 +57,7 @@ enum Wake {
     SessionEnded(SessionId, Result<Ended, JoinError>),
     Imported(importing::Import),
     CheckSocket,
+    CheckJournals,
     Idle,
     Shutdown,
 }
@@ -73,8 +77,9 @@ struct Daemon {
     /// Since when nobody is connected, and nothing else was seen to happen.
     idle_since: Option<Millis>,
     next_check: Millis,
-    /// What new sessions tell their user: which others did not come back, and why.
-    lost: Vec<String>,
+    /// A warning for each journal that could not be read.
+    unreadable: BTreeMap<PathBuf, String>,
+    state_watch: StateWatch,
 }
 
 /// Serves until `shutdown` is done, or until nothing has happened for long enough.
@@ -82,6 +87,7 @@ pub async fn run(config: DaemonConfig, listener: Listener, shutdown: impl Future
     let clock = Clock::start();
     let (desk, mut inputs) = Desk::new();
     let mut daemon = Daemon {
+        state_watch: StateWatch::new(config.paths.sessions()),
         config,
         listener,
         gate: Gate::new(clock),
@@ -94,9 +100,10 @@ pub async fn run(config: DaemonConfig, listener: Listener, shutdown: impl Future
         imports: JoinSet::new(),
         idle_since: None,
         next_check: clock.now().after(SOCKET_CHECK_MS),
-        lost: Vec::new(),
+        unreadable: BTreeMap::new(),
     };
-    daemon.recover().await;
+    let journals = journal::list(&daemon.config.paths.sessions());
+    daemon.restore(journals).await;
     daemon.note_idle();
     tokio::pin!(shutdown);
     loop {
@@ -119,6 +126,7 @@ pub async fn run(config: DaemonConfig, listener: Listener, shutdown: impl Future
                 };
                 daemon.next_check = clock.now().after(wait_ms);
             }
+            Wake::CheckJournals => daemon.check_journals().await,
             Wake::Idle => {
                 if daemon.is_quiet().await {
                     tracing::info!("idle with no clients: exiting");
@@ -156,6 +164,7 @@ impl Daemon {
             () = tokio::time::sleep_until(idle_at), if idle_end.is_some() => Wake::Idle,
             () = tokio::time::sleep_until(check_at) => Wake::CheckSocket,
             () = listener.removal() => Wake::CheckSocket,
+            () = self.state_watch.removal() => Wake::CheckJournals,
         }
     }
 
@@ -288,7 +297,7 @@ impl Daemon {
             filters_dir: paths.filters(),
             diverged_dir: paths.diverged(),
             journals_dir: paths.sessions(),
-            notices: self.lost.clone(),
+            notices: self.warnings(),
             clock: self.clock,
             desk: self.desk.clone(),
             tools: self.config.tools.clone(),
@@ -325,32 +334,59 @@ impl Daemon {
         Some((entry, label))
     }
 
-    /// Brings every session back that was kept.
-    async fn recover(&mut self) {
-        let dir = self.config.paths.sessions();
-        let mut reading = JoinSet::new();
-        for path in journal::list(&dir) {
-            let config = self.session_config(String::new());
-            reading.spawn_blocking(move || (path.clone(), read_kept(config, &path)));
+    /// Restores the sessions in these journal directories.
+    async fn restore(&mut self, dirs: Vec<PathBuf>) {
+        let spawn = |dir: &PathBuf| {
+            let (dir, quarantine, now) = (dir.clone(), self.quarantine(), self.clock.now());
+            tokio::task::spawn_blocking(move || restore(&dir, &quarantine, now))
+        };
+        let tasks: Vec<_> = dirs.iter().map(spawn).collect();
+        let mut sessions = Vec::new();
+        for (dir, task) in dirs.into_iter().zip(tasks) {
+            match task.await {
+                Ok(Ok(restored)) => sessions.extend(restored),
+                Ok(Err(error)) => self.note_unreadable(dir, &error.to_string()),
+                Err(_) => self.note_unreadable(dir, "internal error"),
+            }
         }
-        while let Some(Ok((path, found))) = reading.join_next().await {
-            self.take_read(&path, found).await;
+        // Sessions start only now, so that each one shows the warnings about all of them.
+        for Restored {
+            authority,
+            next_number,
+        } in sessions
+        {
+            let config = self.session_config(String::new());
+            let (label, started) = session::start_restored(authority, config, next_number);
+            self.take_kept(label, started).await;
         }
     }
 
-    /// Takes what was found in the directory of a session. What cannot be read is left as it is,
-    /// and new sessions tell their user.
-    async fn take_read(&mut self, path: &Path, found: Result<Option<(String, Started)>, String>) {
-        match found {
-            Ok(Some((label, started))) => self.take_kept(label, started).await,
-            Ok(None) => {}
-            Err(words) => {
-                let path = path.display();
-                let words = format!("the session in {path} is left as it is: {words}");
-                tracing::error!("{words}");
-                self.lost.push(words);
-            }
-        }
+    fn note_unreadable(&mut self, dir: PathBuf, cause: &str) {
+        let warning = format!(
+            "cannot restore the session in {}: {cause}; it is left as it is, so fix the cause and \
+             restart apexd",
+            dir.display()
+        );
+        tracing::error!("{warning}");
+        self.unreadable.insert(dir, warning);
+    }
+
+    fn quarantine(&self) -> Quarantine {
+        Quarantine::beside(&self.config.paths.sessions())
+    }
+
+    /// Returns the warnings about damaged state that the user has not removed yet.
+    fn warnings(&self) -> Vec<String> {
+        let mut warnings = self.quarantine().warnings();
+        let unreadable = self.unreadable.iter().filter(|(dir, _)| dir.exists());
+        warnings.extend(unreadable.map(|(_, warning)| warning.clone()));
+        warnings
+    }
+
+    /// Has each session check that its journal still exists.
+    async fn check_journals(&mut self) {
+        self.state_watch.renew().await;
+        tokio::spawn(ask_all(self.inputs(), |reply| SessionInput::Kept { reply }));
     }
 
     /// Takes a session that came back: under its label, if no other one has that by now.
@@ -388,18 +424,8 @@ impl Daemon {
         // One that fails at once when it comes back would go on so for ever.
         let is_old = since.is_some_and(|since| since.after(FAILED_WAIT_MS) <= self.clock.now());
         if is_failed && is_old {
-            self.reopen(session).await;
-        }
-    }
-
-    /// Brings a session back that failed, from its journal.
-    async fn reopen(&mut self, session: SessionId) {
-        let config = self.session_config(String::new());
-        let path = config.journal_dir(session);
-        let reading = tokio::task::spawn_blocking(move || (read_kept(config, &path), path));
-        // A panic on its bytes has been told.
-        if let Ok((found, path)) = reading.await {
-            self.take_read(&path, found).await;
+            let dir = self.config.paths.sessions().join(session.to_string());
+            self.restore(vec![dir]).await;
         }
     }
 
@@ -498,7 +524,7 @@ impl Daemon {
 
     fn status(&self) -> Vec<String> {
         let seconds = self.clock.now().raw() / 1000;
-        vec![
+        let mut lines = vec![
             format!("build {BUILD}"),
             format!("process {}", std::process::id()),
             format!("socket {}", self.config.paths.socket().display()),
@@ -506,7 +532,9 @@ impl Daemon {
             format!("uptime {seconds} s"),
             format!("sessions {}", self.sessions.len()),
             format!("connections {}", self.connections.len()),
-        ]
+        ];
+        lines.extend(self.warnings().iter().map(|text| format!("warning {text}")));
+        lines
     }
 
     /// Ends everything: sessions are kept, tools and commands stopped, peers told.
@@ -568,31 +596,6 @@ impl Daemon {
 
 /// How old a session must be to be brought back when it failed, in milliseconds.
 const FAILED_WAIT_MS: u64 = 10_000;
-
-/// Returns the session in a directory, started, with its label; none when nothing in it was
-/// promised yet.
-fn read_kept(config: SessionConfig, path: &Path) -> Result<Option<(String, Started)>, String> {
-    let found = match journal::read(path) {
-        Ok(found) => found,
-        Err(JournalError::Nothing) => {
-            journal::remove(path);
-            return Ok(None);
-        }
-        Err(error @ JournalError::Damaged(..)) => {
-            return Err(format!(
-                "{error}; moved away with the other file of its number, the next apexd has the \
-                 session as it was before that"
-            ));
-        }
-        Err(error) => return Err(error.to_string()),
-    };
-    if let Some(name) = &found.damaged {
-        let path = path.join(name);
-        tracing::warn!("{} is damaged and was not needed", path.display());
-    }
-    let started = session::start_kept(config, found);
-    started.map(Some).map_err(|error| error.to_string())
-}
 
 /// How long peers have to take their last words when the daemon ends, in milliseconds.
 const LAST_WORDS_MS: u64 = 500;
@@ -681,7 +684,7 @@ async fn ask_tools(tools: ToolHandle, asker: Asker, request: RequestId, ask: Ask
 fn no_tools() -> ErrorMessage {
     ErrorMessage::new(
         ErrorCode::NotFound,
-        "tools are disabled; start apexd without --no-tools",
+        "no tools are running; start apexd without --no-tools",
     )
 }
 

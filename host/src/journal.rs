@@ -6,9 +6,15 @@
 //! 3. Who reads the files while they are written gets them opened, with all in them that was handed
 //!    over before.
 //! 4. A disk that fails or is full is never asked again about the same file: the session hears of
-//!    it, and goes on in another one with a fresh checkpoint.
+//!    it, and goes on in another one with a fresh checkpoint. Removed files count as a failure.
+//! 5. Only the last two checkpoints are retained, so two in a row replace every file. This rewrite
+//!    frees the space of closed buffers and repairs damage while the session is still in memory.
 
 pub mod directory;
+pub(crate) mod quarantine;
+pub(crate) mod restore;
+mod stranded;
+pub(crate) mod usage;
 
 use std::fs::{File, OpenOptions};
 use std::io::ErrorKind;
@@ -21,7 +27,7 @@ use std::time::Duration;
 
 use apex_core::ids::{Place, SessionId};
 pub use apex_core::journal::Found;
-use apex_core::journal::{Checkpoint, Item, JournalError, Marks, Writer};
+use apex_core::journal::{Checkpoint, Item, JournalError, Marks, Source as _, Writer};
 use rustix::fs::{FlockOperation, flock};
 use tokio::sync::{mpsc, oneshot};
 
@@ -29,6 +35,10 @@ use self::directory::{Directory, DirectoryError, Held};
 
 /// What the names of directories end with that are being removed.
 pub const GONE: &str = "gone";
+/// The name of the lock file in the directory of journals.
+pub(crate) const LOCK: &str = "lock";
+/// The number of checkpoints after which no older file remains.
+const REWRITE_CHECKPOINT_COUNT: u8 = 2;
 /// Bytes of items after which a checkpoint is due, at least.
 const CHECKPOINT_LEN_MIN: u64 = 8 << 20;
 /// Bytes that are gathered for one write, and an item.
@@ -49,8 +59,12 @@ enum Line {
     Made(u64, Result<u64, KeepError>),
     /// Somebody wants to read the files.
     Hold(oneshot::Sender<Holding>),
-    /// Nothing more comes.
-    End(oneshot::Sender<bool>),
+    /// Replaces all files, and optionally returns the new ones.
+    Rewrite(Option<oneshot::Sender<Holding>>),
+    /// Checks that the files still exist.
+    Verify,
+    /// Nothing more comes. The checkpoint is written only if the journal needs it.
+    End(Option<Box<Checkpoint>>, oneshot::Sender<bool>),
 }
 
 /// The files of a journal, opened, or why not all of the session is in them.
@@ -80,6 +94,20 @@ pub struct Keeper {
     is_over: bool,
 }
 
+/// Lets another task have the journal rewritten.
+#[derive(Debug)]
+pub(crate) struct Rewriter(Sender<Line>);
+
+impl Rewriter {
+    /// Rewrites the journal from memory, then acts as [`Keeper::hold`].
+    pub(crate) fn rewrite(&self) -> oneshot::Receiver<Holding> {
+        let (reply, held) = oneshot::channel();
+        // The receiver reports a journal that has ended.
+        drop(self.0.send(Line::Rewrite(Some(reply))));
+        held
+    }
+}
+
 impl std::fmt::Debug for Line {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str("Line")
@@ -100,6 +128,7 @@ impl Keeper {
             next: number,
             writer: None,
             is_making: false,
+            rewrite_count: 0,
             made_len: 0,
             error: None,
             holders: Vec::new(),
@@ -139,6 +168,20 @@ impl Keeper {
         held
     }
 
+    /// Rewrites the journal from memory, to free the space of closed buffers.
+    pub(crate) fn compact(&self) {
+        self.send(Line::Rewrite(None));
+    }
+
+    /// Makes the journal fail if its files were removed.
+    pub(crate) fn verify(&self) {
+        self.send(Line::Verify);
+    }
+
+    pub(crate) fn rewriter(&self) -> Rewriter {
+        Rewriter(self.lines.clone())
+    }
+
     fn send(&self, line: Line) {
         // The thread ends after `End` only, or by a panic, which `progress` tells.
         drop(self.lines.send(line));
@@ -175,8 +218,13 @@ impl Keeper {
 
     /// Ends the journal. Returns whether all that was handed over is synced.
     pub async fn end(self) -> bool {
+        self.end_with(None).await
+    }
+
+    /// As [`Self::end`], but a journal that failed or was removed is first rewritten from `last`.
+    pub(crate) async fn end_with(self, last: Option<Checkpoint>) -> bool {
         let (reply, ended) = oneshot::channel();
-        self.send(Line::End(reply));
+        self.send(Line::End(last.map(Box::new), reply));
         ended.await.unwrap_or(false)
     }
 }
@@ -184,7 +232,7 @@ impl Keeper {
 impl Drop for Keeper {
     fn drop(&mut self) {
         // Nobody waits for what it says; after an end there is no thread any more.
-        self.send(Line::End(oneshot::channel().0));
+        self.send(Line::End(None, oneshot::channel().0));
     }
 }
 
@@ -196,6 +244,8 @@ struct Work {
     next: u64,
     writer: Option<Writer<Directory>>,
     is_making: bool,
+    /// How many more checkpoints a rewrite needs.
+    rewrite_count: u8,
     /// Length of the last checkpoint, in bytes.
     made_len: u64,
     /// Why it failed, until a checkpoint is whole again.
@@ -214,8 +264,8 @@ impl Work {
             let mut next = Some(first);
             let mut end = None;
             while let Some(line) = next.take().or_else(|| lines.try_recv().ok()) {
-                if let Line::End(reply) = line {
-                    end = Some(reply);
+                if let Line::End(last, reply) = line {
+                    end = Some((last, reply));
                 } else if let Err(error) = self.take(line) {
                     self.fail(&error);
                 }
@@ -224,14 +274,36 @@ impl Work {
                 self.fail(&error);
             }
             self.hold();
-            if let Some(reply) = end {
-                return self.end(lines, reply);
+            if let Some((last, reply)) = end {
+                // The session may have stopped waiting.
+                let _ = reply.send(self.end(lines, last.as_deref()));
+                return;
             }
         }
     }
 
-    /// Waits for the checkpoint that is being made, and says whether all is kept.
-    fn end(&mut self, lines: &Receiver<Line>, reply: oneshot::Sender<bool>) {
+    /// Finishes pending work and records a clean stop. Returns whether everything is synced.
+    fn end(&mut self, lines: &Receiver<Line>, last: Option<&Checkpoint>) -> bool {
+        self.finish_checkpoint(lines);
+        if let Some(last) = last {
+            for _ in 0..self.rewrite_count.max(u8::from(self.writer.is_none())) {
+                if let Err(error) = self.begin(Box::new(last.clone())) {
+                    self.fail(&error);
+                }
+                self.finish_checkpoint(lines);
+            }
+        }
+        let Some(writer) = self.writer.take().filter(Writer::is_whole) else {
+            return false;
+        };
+        if let Err(error) = writer.close() {
+            tracing::warn!("cannot record the clean stop: {error}");
+        }
+        true
+    }
+
+    /// Waits for the checkpoint in progress, then syncs and checks the files.
+    fn finish_checkpoint(&mut self, lines: &Receiver<Line>) {
         while self.is_making
             && let Ok(line) = lines.recv()
         {
@@ -239,9 +311,9 @@ impl Work {
                 self.fail(&error);
             }
         }
-        let is_whole = self.writer.as_ref().is_some_and(Writer::is_whole);
-        // Who ended it may have stopped waiting.
-        let _ = reply.send(is_whole);
+        if let Err(error) = self.write().and_then(|()| self.verify()) {
+            self.fail(&error);
+        }
     }
 
     fn take(&mut self, line: Line) -> Result<(), KeepError> {
@@ -257,11 +329,23 @@ impl Work {
             }
             Line::Checkpoint(checkpoint) if !self.is_making => self.begin(checkpoint)?,
             // One is made at a time; another one is due until it is whole.
-            Line::Checkpoint(_) | Line::End(_) => {}
+            Line::Checkpoint(_) | Line::End(..) => {}
             Line::Hold(reply) => self.holders.push(reply),
+            Line::Verify => self.verify()?,
+            Line::Rewrite(reply) => {
+                self.holders.extend(reply);
+                // A checkpoint that is in progress has the old state.
+                self.rewrite_count = REWRITE_CHECKPOINT_COUNT + u8::from(self.is_making);
+                self.tell();
+            }
             Line::Made(number, made) => {
                 self.is_making = false;
+                let is_first = self.made_len == 0;
                 self.made_len = made?;
+                self.rewrite_count = self.rewrite_count.saturating_sub(1);
+                if is_first && self.is_oversized() {
+                    self.rewrite_count = self.rewrite_count.max(1);
+                }
                 if let Some(writer) = &mut self.writer {
                     self.error = None;
                     writer.note_checkpoint(number);
@@ -278,6 +362,10 @@ impl Work {
 
     /// Goes on in another file, and lets its checkpoint be made.
     fn begin(&mut self, checkpoint: Box<Checkpoint>) -> Result<(), KeepError> {
+        if self.verify().is_err() {
+            // The next segment cannot follow files that are gone.
+            self.writer = None;
+        }
         let number = match &mut self.writer {
             Some(writer) => writer.rotate()?,
             None => {
@@ -321,15 +409,34 @@ impl Work {
         };
         if !writer.is_synced() {
             writer.sync()?;
+            self.verify()?;
             self.tell();
         }
         Ok(())
     }
 
+    fn verify(&self) -> Result<(), KeepError> {
+        if self.writer.as_ref().is_none_or(Writer::has_files) {
+            return Ok(());
+        }
+        Err(JournalError::Disk(DirectoryError {
+            path: self.dir.clone(),
+            source: std::io::Error::other("the journal was removed or truncated"),
+        }))
+    }
+
+    /// Returns whether an earlier run left far more on disk than the session needs now.
+    fn is_oversized(&self) -> bool {
+        let directory = Directory::at(&self.dir);
+        let names = directory.names().unwrap_or_default();
+        let lens = names.iter().filter_map(|name| directory.len(name).ok());
+        lens.sum::<u64>() > 4 * self.made_len + 2 * CHECKPOINT_LEN_MIN
+    }
+
     /// Gives the files to those who wait for them, as soon as all of the session is in them.
     fn hold(&mut self) {
         let is_whole = self.writer.as_ref().map(Writer::is_whole);
-        if is_whole == Some(false) {
+        if is_whole == Some(false) || self.rewrite_count > 0 {
             return;
         }
         for holder in std::mem::take(&mut self.holders) {
@@ -351,7 +458,7 @@ impl Work {
         let due_len = CHECKPOINT_LEN_MIN.max(self.made_len);
         let progress = Progress {
             marks: writer.marks(),
-            is_long: writer.file_len() > due_len && !self.is_making,
+            is_long: (writer.file_len() > due_len || self.rewrite_count > 0) && !self.is_making,
             error: self.error.clone(),
             len: self.made_len + writer.file_len(),
         };
@@ -370,7 +477,11 @@ impl Work {
             Some(writer) => writer.fail(),
             None => self.told.marks,
         };
-        self.error = Some(words_of(error).into());
+        let message: Arc<str> = words_of(error).into();
+        for holder in self.holders.drain(..) {
+            drop(holder.send(Err(Arc::clone(&message))));
+        }
+        self.error = Some(message);
         self.say(Progress {
             marks,
             is_long: false,
@@ -443,7 +554,7 @@ pub async fn lock(dir: &Path) -> std::io::Result<File> {
         .truncate(false)
         .write(true)
         .mode(0o600)
-        .open(dir.join("lock"))?;
+        .open(dir.join(LOCK))?;
     if flock(&file, FlockOperation::NonBlockingLockExclusive).is_ok() {
         return Ok(file);
     }
@@ -458,7 +569,7 @@ pub async fn lock(dir: &Path) -> std::io::Result<File> {
     match tokio::time::timeout(wait, locked).await {
         Ok(Ok(locked)) => Ok(locked?),
         Ok(Err(_)) | Err(_) => Err(std::io::Error::other(format!(
-            "another apexd has the sessions in {}; end it, or set XDG_STATE_HOME",
+            "another apexd has the sessions in {}; stop it, or set XDG_STATE_HOME",
             dir.display()
         ))),
     }
@@ -478,6 +589,7 @@ mod tests {
             next: 2,
             writer: None,
             is_making: true,
+            rewrite_count: 0,
             made_len: 0,
             error: None,
             holders: Vec::new(),

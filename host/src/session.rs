@@ -221,16 +221,26 @@ pub type Started = (SessionDoor, JoinHandle<Ended>);
 /// # Errors
 /// What was kept is no session.
 pub fn start_kept(
-    mut config: SessionConfig,
+    config: SessionConfig,
     found: journal::Found,
 ) -> Result<(String, Started), RecoverError> {
     let incarnation = Incarnation(uuid::Uuid::new_v4());
     let authority = Authority::recover(found.kept, incarnation, config.clock.now())?;
+    Ok(start_restored(authority, config, found.number))
+}
+
+/// Starts a restored session, whose journal continues with file `number`. Also returns its label.
+pub(crate) fn start_restored(
+    authority: Authority,
+    mut config: SessionConfig,
+    number: u64,
+) -> (String, Started) {
     let label = authority.node().state().meta().label.clone();
     config.label.clone_from(&label);
-    config.notices = rescue::found(&config.rescue_dirs, &label);
-    let started = Session::start(authority, config, Begin::Kept(found.number));
-    Ok((label, started))
+    let rescued = rescue::found(&config.rescue_dirs, &label);
+    config.notices.extend(rescued);
+    let started = Session::start(authority, config, Begin::Kept(number));
+    (label, started)
 }
 
 /// Starts the task of a copy of a session, under the label in `config`.
@@ -294,6 +304,7 @@ impl Session {
             }
             Begin::Copy => {
                 self.append_meta(MetaOp::Label(self.config.label.clone()));
+                self.tell_found();
                 self.settle();
                 // Nobody follows yet.
                 self.out.clear();
@@ -568,6 +579,7 @@ impl Session {
     }
 
     fn connect(&mut self, connection: ConnectionId, peer: Peer) {
+        self.refresh_warnings();
         let asker = Asker {
             session: self.authority.session(),
             connection,
@@ -711,7 +723,9 @@ impl Session {
         let session = self.authority.session();
         self.commands.kill_all();
         self.keep();
-        let is_kept = std::mem::take(&mut self.keeping).end().await;
+        // After a panic the state may be inconsistent, so it must not replace the journal.
+        let last = (!stop.is_deleted && stop.panic.is_none()).then(|| self.authority.checkpoint());
+        let is_kept = std::mem::take(&mut self.keeping).end(last).await;
         let mut written = Vec::new();
         if stop.is_deleted {
             let dir = self.config.journal_dir(session);

@@ -6,7 +6,7 @@
 use std::path::Path;
 
 use apex_core::ids::{Incarnation, Millis, RequestId, SessionId};
-use apex_core::journal::{ExportError, Exported, recover};
+use apex_core::journal::{ExportError, Exported, salvage};
 use apex_core::message::{Answer, ErrorCode, ErrorMessage};
 use apex_core::node::authority::Authority;
 use tokio::sync::oneshot;
@@ -131,12 +131,19 @@ fn read(path: &Path, now: Millis) -> Result<Box<Authority>, ErrorMessage> {
         ExportError::Disk(error) => ErrorMessage::new(ErrorCode::System, error.to_string()),
         error => told(ErrorCode::BadOp, &error),
     })?;
-    let found = recover(&exported).map_err(|error| told(ErrorCode::BadOp, &error))?;
+    let found = salvage(&exported).map_err(|error| told(ErrorCode::BadOp, &error))?;
+    if let Some(damage) = found.damage.first().filter(|_| found.is_incomplete) {
+        let message = format!("the exported journal is incomplete: {damage}; export it again");
+        return Err(told(ErrorCode::BadOp, &message));
+    }
+    let kept = found
+        .prefix
+        .ok_or_else(|| told(ErrorCode::BadOp, &"it contains no session"))?;
     let ids = (
         SessionId(uuid::Uuid::new_v4()),
         Incarnation(uuid::Uuid::new_v4()),
     );
-    let copy = Authority::recover_copy(found.kept, ids, now);
+    let copy = Authority::recover_copy(kept, ids, now);
     let copy = copy.map_err(|error| told(ErrorCode::BadOp, &error))?;
     tracing::info!(id = %ids.0, "is a copy of {}", exported.session());
     Ok(Box::new(copy))

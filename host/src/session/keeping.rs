@@ -1,14 +1,18 @@
 //! What a session gives its journal, and what it does when that has come further, or fails.
 
-use apex_core::ids::{Millis, Place};
-use apex_core::journal::Marks;
+use apex_core::entry::MetaOp;
+use apex_core::ids::{Millis, Place, SERVER};
+use apex_core::journal::{Checkpoint, Marks};
 use apex_core::message::{ClientMessage, ErrorCode, ErrorMessage, Latencies};
-use tokio::sync::{mpsc, oneshot};
+use tokio::sync::mpsc;
 
 use super::Session;
+use super::export::ExportSource;
 use crate::clock::Clock;
 use crate::durations::Durations;
-use crate::journal::{Holding, Keeper, Progress};
+use crate::journal::quarantine::Quarantine;
+use crate::journal::usage::Usage;
+use crate::journal::{Keeper, Progress};
 use crate::seam::{SessionInput, TaskReport};
 use crate::terminal::TerminalEvent;
 
@@ -27,6 +31,9 @@ pub(super) struct Keeping {
     keeper: Option<Keeper>,
     /// The checkpoint with which this run began.
     first: Place,
+    /// The last item that was sent to the journal.
+    last: Place,
+    usage: Usage,
     phase: Phase,
     /// What came while [`Phase::Waiting`].
     early: Vec<SessionInput>,
@@ -132,10 +139,11 @@ impl Keeping {
         [&self.timing.written, &self.timing.synced].map(Durations::latencies)
     }
 
-    /// Ends the journal. Returns whether all of the session is kept.
-    pub(super) async fn end(self) -> bool {
+    /// Ends the journal. Returns whether all of the session is kept. `last` replaces a journal
+    /// that failed or was removed.
+    pub(super) async fn end(self, last: Option<Checkpoint>) -> bool {
         match self.keeper {
-            Some(keeper) => keeper.end().await,
+            Some(keeper) => keeper.end_with(last).await,
             None => false,
         }
     }
@@ -149,6 +157,8 @@ impl Session {
         }
         let checkpoint = self.authority.begin_journal();
         self.keeping.first = checkpoint.upto;
+        self.keeping.last = checkpoint.upto;
+        self.keeping.usage = Usage::new(&checkpoint.state);
         let dir = self.config.journal_dir(checkpoint.session);
         match Keeper::begin(&dir, number, checkpoint) {
             Ok(keeper) => self.keeping.keeper = Some(keeper),
@@ -176,9 +186,36 @@ impl Session {
     }
 
     /// Asks for the files of the journal, with all that is in the session now.
-    pub(super) fn hold_journal(&mut self) -> Option<oneshot::Receiver<Holding>> {
+    pub(super) fn hold_journal(&mut self) -> Option<ExportSource> {
         self.keep();
-        self.keeping.keeper.as_ref().map(Keeper::hold)
+        self.keeping.keeper.as_ref().map(|keeper| ExportSource {
+            files: keeper.hold(),
+            last: self.keeping.last,
+            rewriter: keeper.rewriter(),
+        })
+    }
+
+    /// Makes the session's notices match the reports that are in the quarantine now.
+    pub(super) fn refresh_warnings(&mut self) {
+        let mut unshown = Quarantine::beside(&self.config.journals_dir).warnings();
+        let mut stale = Vec::new();
+        for (id, notice) in &self.authority.node().state().meta().notices {
+            if unshown.contains(&notice.text) {
+                unshown.retain(|text| *text != notice.text);
+            } else if notice.owner == SERVER && Quarantine::is_warning(&notice.text) {
+                stale.push(*id);
+            }
+        }
+        if stale.is_empty() && unshown.is_empty() {
+            return;
+        }
+        for id in stale {
+            self.append_meta(MetaOp::NotifyClear(id));
+        }
+        for text in unshown {
+            self.notify(2, text);
+        }
+        self.settle();
     }
 
     /// Notes whether what comes of an input may wait to be kept. What a terminal shows may, for
@@ -199,6 +236,10 @@ impl Session {
                 self.keeping.frames_at.get_or_insert(at);
             }
             SessionInput::Messages { messages, .. } if messages.iter().all(is_typing) => {}
+            SessionInput::Kept { .. } => {
+                self.keeping.keeper.iter().for_each(Keeper::verify);
+                self.keeping.hasten();
+            }
             _ => self.keeping.hasten(),
         }
     }
@@ -223,7 +264,13 @@ impl Session {
                 since_us: self.config.clock.now_us(),
                 is_written: false,
             });
+            let state = self.authority.node().state();
+            let is_wasteful = self.keeping.usage.record(&items, state);
             keeper.put(items);
+            if is_wasteful {
+                keeper.compact();
+            }
+            self.keeping.last = upto;
             self.keeping.is_lingering = true;
         }
     }

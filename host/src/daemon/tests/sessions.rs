@@ -236,7 +236,7 @@ fn who_joins_a_session_that_cannot_be_kept_hears_why() {
 }
 
 #[test]
-fn a_session_that_is_damaged_stays_as_it_is_and_the_user_hears_of_it() {
+fn a_session_without_a_valid_checkpoint_is_quarantined_and_reported() {
     test(async {
         let daemon = TestDaemon::start();
         let session = daemon.ui().await.client.welcome().unwrap().session;
@@ -256,10 +256,23 @@ fn a_session_that_is_damaged_stays_as_it_is_and_the_user_hears_of_it() {
         assert_ne!(ui.client.welcome().unwrap().session, session);
         let notices = &ui.node().state().meta().notices;
         let told = notices.values().any(|notice| {
-            notice.text.contains(&session.to_string()) && notice.text.contains("moved away")
+            notice.text.contains(&session.to_string())
+                && notice.text.contains("could not be restored")
         });
         assert!(told, "{notices:?}");
-        assert!(journal.exists());
+        let mut dirs = daemon
+            .paths
+            .state_dir
+            .join("quarantine")
+            .read_dir()
+            .unwrap();
+        let file = dirs
+            .next()
+            .unwrap()
+            .unwrap()
+            .path()
+            .join("000000000001.checkpoint");
+        assert_eq!(std::fs::read(file).unwrap(), b"no checkpoint");
         drop(daemon.end().await);
     });
 }
