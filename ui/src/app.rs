@@ -58,6 +58,7 @@ mod printing;
 mod probe;
 mod prompt;
 mod script;
+mod sole_copies;
 mod terminals;
 mod windows;
 
@@ -244,6 +245,7 @@ pub struct App {
     recovering: BTreeSet<ProposalId>,
     /// What others typed and the daemon has lost.
     missing: Vec<missing::Missing>,
+    sole_copies: sole_copies::SoleCopies,
     terminals: terminals::Terminals,
     looks: Looks,
     /// The version of each text whose end was in sight last.
@@ -302,6 +304,7 @@ impl App {
             opening,
             recovering: BTreeSet::new(),
             missing: Vec::new(),
+            sole_copies: sole_copies::SoleCopies::default(),
             terminals: terminals::Terminals::default(),
             looks: Looks::default(),
             seen: BTreeMap::new(),
@@ -506,6 +509,7 @@ impl App {
         }
         self.refuse_offline();
         self.recover_gone();
+        self.restore_sole_copies();
         if !self.missing.is_empty() {
             self.bring_missing();
         }

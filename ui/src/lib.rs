@@ -8,6 +8,8 @@ pub mod link;
 
 pub mod keep;
 
+mod rescue;
+
 pub mod spool;
 
 pub mod layout;

@@ -25,6 +25,7 @@ use crate::keep::keep;
 use crate::link::LinkError;
 use crate::link::line::{Heard, Line};
 use crate::path::path_of;
+use crate::rescue;
 use crate::spool::{Orphan, Spool};
 use crate::term::Terminal;
 use crate::theme::Depth;
@@ -104,6 +105,15 @@ pub async fn run_ui(
         left,
     };
     let ended = screen.run(stdin, &mut terminal).await;
+    let ended = match rescue::save_buffers(&screen.app.sole_copies()) {
+        Some(saved) => {
+            let before = ended.unwrap_or_else(|error| error.to_string());
+            Err(UiError::Lost(
+                format!("{before}\n{saved}").trim_start().into(),
+            ))
+        }
+        None => ended,
+    };
     let kept = screen
         .spool
         .end(screen.app.client(), &screen.app.held_texts());

@@ -11,7 +11,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, DirBuilder, File, OpenOptions};
 use std::io::{self, Read as _, Write as _};
-use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
+use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 
 use apex_core::bytes::Bytes;
@@ -25,6 +25,8 @@ use apex_core::text::Text;
 use apex_core::wire::{decode_entry, encode_entry};
 use rustix::fs::{FlockOperation, flock};
 use serde::{Deserialize, Serialize};
+
+use crate::rescue::quarantine_spool;
 
 /// Bytes that are gathered for one write, and a frame.
 const WRITE_LEN_MAX: usize = 1 << 20;
@@ -45,6 +47,17 @@ struct Frame {
     seq: Seq,
     /// The entry's own bytes.
     entry: Bytes,
+}
+
+impl Frame {
+    /// Decodes a frame. Its last byte is the terminator, which carries no data and is not checked.
+    fn decode(encoded: &[u8]) -> Option<Self> {
+        let mut bytes = encoded.split_last()?.1.to_vec();
+        let frame: Self = postcard::from_bytes_cobs(&mut bytes).ok()?;
+        // A damaged terminator joins two frames, and the decoder would ignore the second.
+        let len = postcard::to_allocvec_cobs(&frame).ok()?.len();
+        (len == encoded.len() && decode_entry(&frame.entry).is_ok()).then_some(frame)
+    }
 }
 
 /// The file of this program; made when there is something to keep.
@@ -86,6 +99,7 @@ impl Spool {
             if self.is_failed {
                 return Ok(());
             }
+            self.forget_removed_file();
             let written = self.whole(|spool| spool.append(client));
             let written =
                 written.and_then(|()| self.whole(|spool| spool.append_held(client, held)));
@@ -98,6 +112,15 @@ impl Spool {
             self.held.clear();
         }
         Ok(())
+    }
+
+    /// Starts over if the file was removed, so that everything is written to a new one.
+    fn forget_removed_file(&mut self) {
+        if let Some((_, file)) = &self.file
+            && file.metadata().is_ok_and(|metadata| metadata.nlink() == 0)
+        {
+            *self = Self::new(self.dir.clone());
+        }
     }
 
     /// Writes all of something, or nothing.
@@ -269,7 +292,7 @@ impl Orphan {
         paths.sort();
         let (mut orphans, mut words) = (Vec::new(), Vec::new());
         for path in paths {
-            match Self::open(&path) {
+            match Self::open(&path, &mut words) {
                 Ok(orphan) => orphans.extend(orphan),
                 Err(error) => {
                     let path = path.display();
@@ -281,22 +304,29 @@ impl Orphan {
     }
 
     /// Returns none while the file's program lives, or another screen has it.
-    fn open(path: &Path) -> io::Result<Option<Self>> {
+    fn open(path: &Path, warnings: &mut Vec<String>) -> io::Result<Option<Self>> {
         let mut file = File::open(path)?;
         if flock(&file, FlockOperation::NonBlockingLockExclusive).is_err() {
             return Ok(None);
         }
         let mut bytes = Vec::new();
         file.read_to_end(&mut bytes)?;
-        // The last frame may have been cut off with its program.
-        let whole = bytes.iter().rposition(|byte| *byte == 0).unwrap_or(0);
-        let frames = bytes[..whole].split_mut(|byte| *byte == 0);
-        let frames = frames.filter(|frame| !frame.is_empty());
-        let frames = frames.map(postcard::from_bytes_cobs);
+        let (mut frames, mut is_damaged) = (Vec::new(), false);
+        for encoded in bytes.split_inclusive(|byte| *byte == 0) {
+            match Frame::decode(encoded) {
+                Some(frame) => frames.push(frame),
+                // A killed UI may leave the last frame unfinished, and a power loss leaves zeros.
+                None if !encoded.ends_with(&[0]) || encoded == [0] => {}
+                None => is_damaged = true,
+            }
+        }
+        if is_damaged {
+            warnings.push(quarantine_spool(path, &bytes)?);
+        }
         Ok(Some(Self {
             path: path.to_owned(),
             _lock: file,
-            frames: frames.collect::<Result<_, _>>().map_err(io::Error::other)?,
+            frames,
         }))
     }
 
@@ -445,12 +475,18 @@ mod tests {
             buffer: BufferId::new(7),
             name: "/t/f".into(),
             seq: Seq::new(seq),
-            entry: vec![1, 2, 3].into(),
+            entry: encode_entry(&Entry {
+                seq: Seq::new(1),
+                attachment: apex_core::ids::SERVER,
+                epoch: Epoch::default(),
+                origin: None,
+                op: Op::Buffer(BufferOp::Load { text: "x".into() }),
+            }),
         }
     }
 
     #[test]
-    fn files_of_the_living_are_left_alone_and_damaged_ones_stay_with_a_word() {
+    fn locked_files_are_skipped_and_damaged_ones_are_salvaged_and_quarantined() {
         let scratch = Scratch::new();
         let dir = scratch.path().join("spool");
         assert!(Orphan::find(&dir).0.is_empty());
@@ -469,19 +505,19 @@ mod tests {
         let (mut orphans, words) = Orphan::find(&dir);
         orphans.sort_by_key(|orphan| orphan.frames[0].seq);
         let frames: Vec<_> = orphans.iter().map(|orphan| &orphan.frames[..]).collect();
-        assert_eq!(frames, [&[frame(0)][..], &[frame(1)]]);
-        let damaged = paths[2].to_str().unwrap();
-        assert!(
-            words.len() == 1 && words[0].starts_with(damaged),
-            "{words:?}"
-        );
+        assert_eq!(frames, [&[frame(0)][..], &[frame(1)], &[frame(2)]]);
+        let [warning] = &words[..] else {
+            panic!("{words:?}")
+        };
+        let copy = Path::new(warning.rsplit_once("is in ").unwrap().1).join("spool");
+        assert_eq!(fs::read(copy).unwrap(), fs::read(&paths[2]).unwrap());
         let (others, _) = Orphan::find(&dir);
         assert!(others.is_empty(), "another screen has them");
         for mut orphan in orphans {
-            orphan.forget(BufferId::new(7), &[1, 2, 3]);
+            orphan.forget(BufferId::new(7), &frame(0).entry);
             assert!(orphan.buffers().is_empty());
             orphan.remove().unwrap();
         }
-        assert_eq!(fs::read_dir(&dir).unwrap().count(), 1);
+        assert_eq!(fs::read_dir(&dir).unwrap().count(), 0);
     }
 }

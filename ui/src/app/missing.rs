@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use apex_core::buffer::Buffer;
 use apex_core::entry::{AttachmentKind, BufferKind};
 use apex_core::ids::{BufferId, Incarnation};
 use apex_core::message::ServerMessage;
@@ -41,7 +42,7 @@ impl App {
         let Some((now, node)) = self.client.welcome().zip(self.client.node()) else {
             return;
         };
-        if now.incarnation == run {
+        if now.incarnation == run || self.sole_copies.compare(&before, node.state()) {
             return;
         }
         let is_older = |id: BufferId, version| {
@@ -58,6 +59,22 @@ impl App {
             text: old.text().clone(),
         });
         self.missing.extend(missing);
+    }
+
+    /// Puts back the buffers that a damaged journal lost, once this UI is in step with the daemon.
+    pub(super) fn restore_sole_copies(&mut self) {
+        if !self.client.is_away()
+            && !self.client.is_recovering()
+            && let Some(node) = self.client.node_mut()
+            && let Some(message) = self.sole_copies.restore(node)
+        {
+            self.complain(&message);
+        }
+    }
+
+    /// Returns the buffers that would be lost if this UI exited now.
+    pub(crate) fn sole_copies(&self) -> Vec<Buffer> {
+        self.sole_copies.remaining()
     }
 
     /// Shows what is missing, once it is certain that nobody else brings it back.

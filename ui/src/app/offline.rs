@@ -86,6 +86,9 @@ impl App {
 
     /// Returns whether the daemon does not let this UI go on.
     pub(super) fn is_turned_back(&mut self, message: &ServerMessage) -> bool {
+        if matches!(self.contact, Contact::Here) {
+            self.sole_copies.observe(message);
+        }
         let ServerMessage::Error { error, shards } = message else {
             return false;
         };
@@ -94,6 +97,7 @@ impl App {
         }
         match error.code {
             ErrorCode::NotFound => {
+                self.sole_copies.keep_all(&self.node().state().clone());
                 let label = &self.node().state().meta().label;
                 let words = format!(
                     "session {label} no longer exists: it was deleted or damaged\n`apex` starts \

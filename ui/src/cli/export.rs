@@ -12,21 +12,22 @@ use rustix::io::Errno;
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
 use crate::cli::output::Output;
+use crate::cli::replay::verify_export;
 
 /// What the daemon is asked.
-const WHAT: &str = "the question for the session";
+const WHAT: &str = "the export request";
 
 /// Writes a session to a file, with text, windows, undo history and log; prints the file's name.
 ///
-/// The session goes on meanwhile. `apex import` makes a session of the file, also on another
-/// machine; `apex replay` shows what it was at any entry that is in it.
+/// The session keeps running. `apex import` creates a session from the file, on this or another
+/// machine; `apex replay` shows its state at any entry in the file.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     /// The session's name.
     name: String,
-    /// The file, for you alone to read; `-` is the standard output. If not given, it is NAME.apex.
+    /// The output file, created with mode 0600; `-` is standard output. The default is NAME.apex.
     file: Option<PathBuf>,
-    /// Writes over a file that is there.
+    /// Overwrites an existing file.
     #[arg(long)]
     force: bool,
 }
@@ -64,6 +65,7 @@ pub(super) async fn run(
     }
     written.flush()?;
     drop(written);
+    verify_export(&draft.beside).map_err(fail(&path))?;
     draft.finish()?;
     output.line(path.display())
 }
@@ -89,7 +91,7 @@ impl<'a> Draft<'a> {
             Ok(_) if !is_forced => return Err(CliError::Exists(path.to_owned())),
             // A device or a link would be gone.
             Ok(there) if !there.is_file() => {
-                return Err(fail(path)(io::Error::other("it is no plain file")));
+                return Err(fail(path)(io::Error::other("it is not a regular file")));
             }
             Ok(_) | Err(_) => {}
         }

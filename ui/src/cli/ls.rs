@@ -11,14 +11,15 @@ use serde::Serialize;
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
 use crate::cli::output::{Output, table};
+use crate::cli::status::warn_of_damage;
 
-/// Lists the sessions, who is attached and leads, and which buffers are modified.
+/// Lists the sessions with their clients and modified buffers, and warns about damaged state.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// Lists the buffers of one session instead (see --session), tags left out.
+    /// Lists the buffers of one session instead (see --session), without tags.
     #[arg(long)]
     buffers: bool,
-    /// Prints the sessions, and what happens to them from then on, each in a line.
+    /// Prints the sessions, then one line whenever a session is created, renamed or deleted.
     #[arg(long, conflicts_with = "buffers")]
     follow: bool,
     /// Prints JSON.
@@ -36,6 +37,7 @@ pub(super) async fn run(
     output: &mut Output,
 ) -> Result<(), CliError> {
     let mut asker = Asker::connect(context, Missing::Fail).await?;
+    warn_of_damage(&mut asker).await?;
     if arguments.follow {
         return asker
             .follow_registry(|op, old| {

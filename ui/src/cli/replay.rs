@@ -3,10 +3,10 @@
 use std::fs::{self, File};
 use std::io;
 use std::os::unix::fs::FileExt as _;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use apex_core::ids::{SERVER, Seq, Shard};
-use apex_core::journal::{Exported, Source};
+use apex_core::journal::{Exported, Source, salvage};
 use apex_core::node::Node;
 use apex_core::node::client::hashes_of;
 use apex_core::node::replay::replay;
@@ -66,9 +66,28 @@ pub(super) fn run(arguments: &Arguments, output: &mut Output) -> Result<(), CliE
 fn read(arguments: &Arguments) -> Result<Node, Box<dyn std::error::Error + Send + Sync>> {
     let there = There(arguments.file.clone());
     if arguments.file.is_dir() {
-        return Ok(replay(&there, arguments.until)?);
+        return replay_intact(&there, arguments.until);
     }
-    Ok(replay(&Exported::open(there, "")?, arguments.until)?)
+    replay_intact(&Exported::open(there, "")?, arguments.until)
+}
+
+/// Replays a journal, but does not present the point of a damage as its end.
+fn replay_intact(
+    source: &impl Source<Error = io::Error>,
+    until: Option<(Shard, Seq)>,
+) -> Result<Node, Box<dyn std::error::Error + Send + Sync>> {
+    if until.is_none()
+        && let Some(damage) = salvage(source)?.damage.first()
+    {
+        return Err(format!("{damage}; use --until to replay the entries before that").into());
+    }
+    Ok(replay(source, until)?)
+}
+
+/// Reads an exported file back and verifies its checksum.
+pub(super) fn verify_export(path: &Path) -> io::Result<()> {
+    let exported = Exported::open(There(path.to_owned()), "");
+    exported.map(drop).map_err(io::Error::other)
 }
 
 /// Reads the name of an entry.

@@ -8,15 +8,14 @@ use serde::Serialize;
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
 use crate::cli::ls::kind_name;
-use crate::cli::output::{Output, table};
+use crate::cli::output::{Output, complain, table};
 use crate::cli::tools::ToolJson;
 
-/// Shows how the daemon, its sessions and its tools do.
+/// Shows statistics for the daemon, its sessions and its tools, and warns about damaged state.
 ///
-/// WRITTEN and SYNCED tell how many microseconds it took until what was typed was kept: written,
-/// it outlives the daemon, synced, also a loss of power. Half of the times took the first number at
-/// most, 99 of 100 the second. QUEUED is how many bytes wait for whoever is attached, MOST how many
-/// ever did; the whole session, which a screen gets at its start, counts for 1 MiB.
+/// WRITTEN and SYNCED are journal latencies in microseconds (median and 99th percentile). A written
+/// edit survives a daemon crash; a synced edit also survives a power loss. QUEUED is the number of
+/// bytes waiting to be sent to a client, and MOST is its peak. A snapshot counts as 1 MiB.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     /// Prints JSON.
@@ -33,15 +32,31 @@ pub(super) async fn run(
     arguments: &Arguments,
     output: &mut Output,
 ) -> Result<(), CliError> {
-    let what = "the question how it does";
+    let what = "the statistics request";
     let mut asker = Asker::connect(context, Missing::Fail).await?;
     let Answer::Figures(figures) = asker.query(what, None, Query::Figures).await? else {
         return Err(CliError::Unexpected(what));
     };
+    warn_of_damage(&mut asker).await?;
     if arguments.json {
         return output.json(&FiguresJson::new(&figures));
     }
     output.text(&text(&figures))
+}
+
+/// Prints the daemon's warnings about damaged state to standard error.
+pub(super) async fn warn_of_damage(asker: &mut Asker) -> Result<(), CliError> {
+    let what = "the status request";
+    let Answer::Lines(lines) = asker.query(what, None, Query::Status).await? else {
+        return Err(CliError::Unexpected(what));
+    };
+    for warning in lines
+        .iter()
+        .filter_map(|line| line.strip_prefix("warning "))
+    {
+        complain(&format!("apex: warning: {warning}\n"));
+    }
+    Ok(())
 }
 
 #[derive(Serialize)]

@@ -1,0 +1,67 @@
+//! Saves, in the state directory, text and damaged files that no session holds.
+
+use std::fs::{DirBuilder, File, OpenOptions};
+use std::io::{self, Write as _};
+use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
+use std::path::{Path, PathBuf};
+
+use apex_core::buffer::Buffer;
+
+use crate::keep::state_dir;
+
+/// The most characters of a buffer's name in the name of its file.
+const NAME_COUNT_MAX: usize = 50;
+
+/// Saves buffers as plain files. Returns a message for the user, or `None` if there are none.
+pub(crate) fn save_buffers(buffers: &[Buffer]) -> Option<String> {
+    if buffers.is_empty() {
+        return None;
+    }
+    let name = format!("apex-unsaved-{}", uuid::Uuid::new_v4());
+    let saved = state_dir("rescued").and_then(|dir| write_buffers(dir.join(&name), buffers));
+    // Whatever damaged the session may also have made the state directory unusable.
+    let saved = saved.or_else(|_| write_buffers(std::env::temp_dir().join(&name), buffers));
+    Some(match saved {
+        Ok(dir) => format!("your unsaved buffers were written to {}", dir.display()),
+        Err(error) => format!("cannot write your unsaved buffers anywhere: {error}"),
+    })
+}
+
+/// Copies a damaged spool file to the quarantine beside its directory, where the daemon finds the
+/// report. Returns a warning for the user.
+pub(crate) fn quarantine_spool(path: &Path, bytes: &[u8]) -> io::Result<String> {
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    let quarantine = path.parent().unwrap_or(path).with_file_name("quarantine");
+    let dir = quarantine.join(format!("spool-{name}"));
+    let report = "damaged recovery file: some of the last edits of an earlier UI cannot be read. \
+                  The others appear in +Recovered.";
+    write(&dir, "spool", [bytes])?;
+    write(&dir, "report.txt", [report, "\n"])?;
+    Ok(format!("{report} The file is in {}", dir.display()))
+}
+
+fn write_buffers(dir: PathBuf, buffers: &[Buffer]) -> io::Result<PathBuf> {
+    for (index, buffer) in buffers.iter().enumerate() {
+        let base = buffer.name().rsplit('/').next().unwrap_or_default();
+        let base = base.chars().filter(|c| !c.is_control());
+        let base: String = base.take(NAME_COUNT_MAX).collect();
+        write(
+            &dir,
+            &format!("{index}-{base}"),
+            buffer.text().byte_pieces(),
+        )?;
+    }
+    Ok(dir)
+}
+
+fn write(dir: &Path, name: &str, pieces: impl IntoIterator<Item: AsRef<[u8]>>) -> io::Result<()> {
+    DirBuilder::new().recursive(true).mode(0o700).create(dir)?;
+    let mut options = OpenOptions::new();
+    options.write(true).create(true).truncate(true).mode(0o600);
+    let mut file = options.open(dir.join(name))?;
+    for piece in pieces {
+        file.write_all(piece.as_ref())?;
+    }
+    file.sync_all()?;
+    File::open(dir)?.sync_all()
+}
