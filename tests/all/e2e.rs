@@ -9,11 +9,13 @@
 mod addresses;
 mod clipboard;
 mod close;
+mod damage;
 mod export;
 mod hashes;
 mod offline;
 mod programs;
 mod put;
+mod released;
 mod remote;
 mod restart;
 mod screens;

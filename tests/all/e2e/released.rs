@@ -1,0 +1,100 @@
+//! Everything that apex 0.1.0 stored still opens in full.
+
+use std::fs;
+use std::path::Path;
+
+use apex_core::entry::AttachmentKind;
+use apex_core::ids::{Shard, ViewId};
+use apex_core::message::Takeover;
+use apex_tests::harness::home::text;
+use apex_tests::harness::{Home, Peer, Pty};
+
+use super::wait_end;
+
+const FIXTURE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/data/state-0.1.0");
+/// The directory in the buffers' names. It need not exist.
+const FILES: &str = "/tmp/apex-fixture/files";
+const NOTES: &str = "first line\nbefore the restart\nafter the restart: é漢\n";
+
+/// Returns a user with a copy of these parts of the fixture.
+pub(super) fn home_with(parts: &[&str]) -> Home {
+    let home = Home::new();
+    for part in parts {
+        let arguments = ["-r", &format!("{FIXTURE}/{part}"), text(home.path())];
+        let status = home.program(Path::new("cp"), &arguments).status();
+        assert!(status.unwrap().success());
+    }
+    home
+}
+
+/// Checks the text, windows, settings and undo history of the session `main`.
+fn check_main(home: &Home) {
+    for (name, bytes) in [
+        ("notes.txt", NOTES.as_bytes()),
+        ("windows.txt", b"\xef\xbb\xbfone\r\ntwo\r\n"),
+        ("latin1.txt", b"caf\xe9\n"),
+    ] {
+        assert_eq!(home.run(&["cat", &format!("{FILES}/{name}")]).stdout, bytes);
+    }
+    let notes = Path::new(FILES).join("notes.txt");
+    let listed = &home.json(&["ls", "--json"])[0];
+    assert_eq!(listed["windows"], 4);
+    assert_eq!(listed["modified"], serde_json::json!([text(&notes)]));
+    let mut ui = Peer::join(home, AttachmentKind::Ui, Takeover::Steal);
+    assert_eq!(ui.state().meta().settings["tab"], "3");
+    let id = ui.buffer(&notes).unwrap().0;
+    ui.wait(|ui| (ui.leader(Shard::Buffer(id)) == Some(ui.attachment())).then_some(()));
+    let node = ui.client().node_mut().unwrap();
+    let view = ViewId::Body(node.window_of_buffer(id).unwrap());
+    while node.state().buffer(id).unwrap().undo_group().is_some() {
+        node.undo(view).unwrap();
+    }
+    assert_eq!(
+        node.state().buffer(id).unwrap().text().to_string(),
+        "first line\n"
+    );
+}
+
+#[test]
+fn the_state_directory_opens() {
+    let home = home_with(&["state"]);
+    let _daemon = home.daemon();
+    assert_eq!(home.json(&["ls", "--json"])[1]["label"], "second");
+    check_main(&home);
+}
+
+#[test]
+fn the_export_imports_and_replays_to_the_same_hashes() {
+    let home = Home::new();
+    let export = format!("{FIXTURE}/main.apex");
+    let hashes = fs::read_to_string(format!("{FIXTURE}/main.hashes")).unwrap();
+    assert_eq!(home.ok(&["replay", &export]), hashes);
+    assert_eq!(home.ok(&["import", &export]), "main\n");
+    check_main(&home);
+}
+
+#[test]
+fn the_spool_is_recovered() {
+    let home = home_with(&["state"]);
+    let _daemon = home.daemon();
+    let _ui = Pty::apex(&home, &[]);
+    let recovered = Path::new(FILES).join("+Recovered");
+    wait_end(&mut Peer::follow(&home), &recovered, ":\ntyped offline\n");
+    assert_eq!(home.run(&["ls"]).stderr, "");
+}
+
+#[test]
+fn the_grant_and_the_lock_of_an_installed_tool_hold() {
+    let home = home_with(&["config", "data"]);
+    let _daemon = home.daemon();
+    home.ok(&["new", "main"]);
+    home.wait_tool("conform-c", |tool| tool["state"] == "running");
+    // Only a tool that is listed in the lock can be removed.
+    home.ok(&["tool", "remove", "conform-c"]);
+    assert!(
+        !home
+            .path()
+            .join("data/apex/plugins/conform-c.wasm")
+            .exists()
+    );
+}
