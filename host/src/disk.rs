@@ -1,20 +1,19 @@
-//! Files on disk: written so that either the old or the new text is there, never a part.
-//!
-//! A file is written beside its target and renamed over it once its bytes are on the disk. What a
-//! rename would silently change is kept where the system allows: symbolic links are followed, mode
-//! and owner are copied.
+//! Reads and writes files. A failed write leaves the old contents in the file or in a backup.
 
-use std::ffi::OsString;
+mod attributes;
+pub(crate) mod backup;
+pub(crate) mod save;
+pub(crate) mod temporary;
+
 use std::fmt;
 use std::fs::{File, Metadata, OpenOptions};
-use std::io::{self, Read as _, Write as _};
+use std::io::{self, Read as _};
 use std::os::unix::fs::{
     FileTypeExt as _, MetadataExt as _, OpenOptionsExt as _, PermissionsExt as _,
 };
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicU64, Ordering};
 
-use rustix::fs::{Access, Mode, OFlags};
+use rustix::fs::{Access, OFlags};
 
 /// Most symbolic links that are followed one after the other, as in Linux.
 const LINK_COUNT_MAX: usize = 40;
@@ -120,7 +119,7 @@ impl fmt::Display for DiskError {
             } => {
                 write!(f, "cannot {doing} {}: {}", path.display(), words(source))?;
                 if *doing == "write" {
-                    f.write_str("; the file is as it was")
+                    f.write_str("; the file is unchanged")
                 } else {
                     Ok(())
                 }
@@ -128,7 +127,7 @@ impl fmt::Display for DiskError {
             Self::Special { path, kind } => {
                 write!(
                     f,
-                    "{} is {kind}; only files and directories open",
+                    "{} is {kind}; only files and directories can be opened",
                     path.display()
                 )
             }
@@ -137,13 +136,17 @@ impl fmt::Display for DiskError {
             }
             Self::ReadOnly(path) => write!(
                 f,
-                "{} is read-only and as it was; allow writing (chmod u+w) or put it elsewhere",
+                "{} is read-only and was not written; allow writing (chmod u+w) or use `Put NAME`",
                 path.display()
             ),
-            Self::LinkLoop(path) => write!(f, "the links of {} go round", path.display()),
+            Self::LinkLoop(path) => write!(
+                f,
+                "cannot resolve {}: its symbolic links form a loop",
+                path.display()
+            ),
             Self::TooLarge { path, len } => write!(
                 f,
-                "{} has {len} bytes and is not read: texts have at most {FILE_LEN_MAX}; look at \
+                "cannot open {}: it has {len} bytes and the limit is {FILE_LEN_MAX}; view \
                  parts of it with a command (head, tail, grep)",
                 path.display()
             ),
@@ -167,11 +170,17 @@ impl std::error::Error for DiskError {
 /// Returns the system's words without its number.
 fn words(error: &io::Error) -> String {
     let text = error.to_string();
+    if error.raw_os_error().is_none() {
+        return text;
+    }
     let text = text.split(" (os error").next().unwrap_or_default();
     text.to_lowercase()
 }
 
-fn system<'a>(doing: &'static str, path: &'a Path) -> impl Fn(io::Error) -> DiskError + 'a {
+pub(crate) fn system<'a>(
+    doing: &'static str,
+    path: &'a Path,
+) -> impl Fn(io::Error) -> DiskError + 'a {
     move |source| DiskError::System {
         doing,
         path: path.to_owned(),
@@ -325,17 +334,7 @@ pub fn digest(path: &Path) -> Result<Digest, DiskError> {
 /// # Errors
 /// When the system refuses, the file is read-only, or it is no regular file.
 pub fn write(path: &Path, pieces: impl Iterator<Item = Vec<u8>>) -> Result<Written, DiskError> {
-    let target = follow_links(path)?;
-    let old = match std::fs::metadata(&target) {
-        Ok(metadata) => Some(metadata),
-        Err(error) if error.kind() == io::ErrorKind::NotFound => None,
-        Err(error) => return Err(system("write", &target)(error)),
-    };
-    if let Some(old) = &old {
-        check_writable(&target, old)?;
-    }
-    let temporary = Temporary::new(&target, old.as_ref())?;
-    temporary.fill(&target, pieces)
+    save::save(path, pieces, None)
 }
 
 fn check_writable(target: &Path, old: &Metadata) -> Result<(), DiskError> {
@@ -359,7 +358,7 @@ fn check_writable(target: &Path, old: &Metadata) -> Result<(), DiskError> {
 }
 
 /// Returns the path at the end of the symbolic links at `path`, which may not exist.
-fn follow_links(path: &Path) -> Result<PathBuf, DiskError> {
+pub(crate) fn follow_links(path: &Path) -> Result<PathBuf, DiskError> {
     let mut target = path.to_owned();
     for _ in 0..LINK_COUNT_MAX {
         match std::fs::read_link(&target) {
@@ -374,99 +373,9 @@ fn follow_links(path: &Path) -> Result<PathBuf, DiskError> {
     Err(DiskError::LinkLoop(path.to_owned()))
 }
 
-/// A file beside the target; removed when it is dropped before it took the target's place.
-struct Temporary {
-    file: File,
-    path: PathBuf,
-    is_renamed: bool,
-}
-
-impl Drop for Temporary {
-    fn drop(&mut self) {
-        if !self.is_renamed {
-            // Nothing more can be done about a file that cannot be removed.
-            drop(std::fs::remove_file(&self.path));
-        }
-    }
-}
-
-impl Temporary {
-    fn new(target: &Path, old: Option<&Metadata>) -> Result<Self, DiskError> {
-        static COUNTER: AtomicU64 = AtomicU64::new(0);
-        let fail = system("write", target);
-        let (Some(dir), Some(name)) = (target.parent(), target.file_name()) else {
-            return Err(DiskError::Directory(target.to_owned()));
-        };
-        let mut temporary_name = OsString::from(".apex-");
-        let counter = COUNTER.fetch_add(1, Ordering::Relaxed);
-        // A long name would not fit with a prefix; its start is enough to recognise it.
-        let name = name.to_string_lossy().chars().take(32).collect::<String>();
-        temporary_name.push(format!("{}-{counter}-{name}", std::process::id()));
-        let path = dir.join(temporary_name);
-        // An old file's text stays hidden until the mode is copied; a new one obeys the umask.
-        let mode = if old.is_some() { 0o600 } else { 0o666 };
-        let mut options = OpenOptions::new();
-        let file = options
-            .write(true)
-            .create_new(true)
-            .mode(mode)
-            .open(&path)
-            .map_err(&fail)?;
-        let temporary = Self {
-            file,
-            path,
-            is_renamed: false,
-        };
-        if let Some(old) = old {
-            temporary.copy_rights(old).map_err(&fail)?;
-        }
-        Ok(temporary)
-    }
-
-    /// Copies owner and mode. Where the system does not allow the owner, the set-id bits go too.
-    fn copy_rights(&self, old: &Metadata) -> io::Result<()> {
-        let own = self.file.metadata()?;
-        let mut mode = old.mode() & 0o7777;
-        if (own.uid(), own.gid()) != (old.uid(), old.gid()) {
-            let owner = std::os::unix::fs::fchown(&self.file, Some(old.uid()), Some(old.gid()));
-            let group =
-                owner.or_else(|_| std::os::unix::fs::fchown(&self.file, None, Some(old.gid())));
-            if group.is_err() {
-                mode &= 0o777;
-            }
-        }
-        Ok(rustix::fs::fchmod(&self.file, Mode::from_raw_mode(mode))?)
-    }
-
-    fn fill(
-        mut self,
-        target: &Path,
-        pieces: impl Iterator<Item = Vec<u8>>,
-    ) -> Result<Written, DiskError> {
-        let fail = system("write", target);
-        let mut hasher = blake3::Hasher::new();
-        let mut writer = io::BufWriter::with_capacity(READ_LEN, &self.file);
-        for piece in pieces {
-            hasher.update(&piece);
-            writer.write_all(&piece).map_err(&fail)?;
-        }
-        writer.flush().map_err(&fail)?;
-        drop(writer);
-        self.file.sync_all().map_err(&fail)?;
-        std::fs::rename(&self.path, target).map_err(&fail)?;
-        self.is_renamed = true;
-        let stamp = Stamp::of(&self.file.metadata().map_err(&fail)?);
-        sync_dir(target);
-        Ok(Written {
-            digest: *hasher.finalize().as_bytes(),
-            stamp,
-        })
-    }
-}
-
 /// Makes a rename survive loss of power. Some file systems cannot, and the file is whole either
 /// way, so that a failure is told to the diary alone.
-fn sync_dir(target: &Path) {
+pub(crate) fn sync_dir(target: &Path) {
     let Some(dir) = target.parent() else { return };
     if let Err(error) = File::open(dir).and_then(|dir| dir.sync_all()) {
         tracing::warn!("cannot sync {}: {error}", dir.display());
@@ -476,7 +385,9 @@ fn sync_dir(target: &Path) {
 /// Directories for tests.
 #[cfg(test)]
 pub(crate) mod testing {
-    use super::{AtomicU64, Ordering, Path, PathBuf};
+    use std::sync::atomic::{AtomicU64, Ordering};
+
+    use super::{Path, PathBuf};
 
     /// A directory that goes with the value.
     pub(crate) struct TempDir(PathBuf);
@@ -507,6 +418,8 @@ pub(crate) mod testing {
 mod tests {
     use super::testing::TempDir;
     use super::*;
+    use rustix::fs::Mode;
+    use std::ffi::OsString;
     use std::os::unix::fs::symlink;
 
     fn pieces(text: &str) -> impl Iterator<Item = Vec<u8>> {
@@ -578,17 +491,13 @@ mod tests {
     }
 
     #[test]
-    fn a_full_disk_leaves_the_old_file_and_nothing_beside_it() {
+    fn an_interrupted_write_leaves_the_old_file_and_nothing_beside_it() {
         let dir = TempDir::new();
         let path = dir.path().join("a");
         std::fs::write(&path, "old").unwrap();
-        let mut temporary = Temporary::new(&path, None).unwrap();
-        temporary.file = OpenOptions::new().write(true).open("/dev/full").unwrap();
-        let error = temporary.fill(&path, pieces("new")).unwrap_err();
-        assert!(
-            error.to_string().contains("no space left on device"),
-            "{error}"
-        );
+        let failing = pieces("new").chain(std::iter::from_fn(|| panic!("interrupted")));
+        let writing = std::panic::AssertUnwindSafe(|| write(&path, failing));
+        std::panic::catch_unwind(writing).unwrap_err();
         assert_eq!(std::fs::read(&path).unwrap(), b"old");
         assert_eq!(names(dir.path()), ["a"]);
     }

@@ -1,0 +1,95 @@
+//! Temporary files named `.apex-PID-COUNTER-NAME`, and their removal after a crash.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, File, TryLockError};
+use std::io;
+use std::os::unix::fs::OpenOptionsExt as _;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU64, Ordering};
+
+const PREFIX: &str = ".apex-";
+
+/// A file that is locked while in use, and removed when dropped unless it was renamed.
+pub(super) struct Temporary {
+    pub(super) file: File,
+    pub(super) path: PathBuf,
+}
+
+impl Temporary {
+    /// Creates an empty file in the directory of `target`.
+    pub(super) fn beside(target: &Path, mode: u32) -> io::Result<Self> {
+        static COUNTER: AtomicU64 = AtomicU64::new(0);
+        let mut options = File::options();
+        options.read(true).write(true).create_new(true).mode(mode);
+        loop {
+            let (pid, counter) = (std::process::id(), COUNTER.fetch_add(1, Ordering::Relaxed));
+            let name = format!("{PREFIX}{pid}-{counter}-{}", short_name(target));
+            let path = target.with_file_name(name);
+            match options.open(&path) {
+                Ok(file) => {
+                    // On a file system without locks, the process id alone protects the file.
+                    drop(file.try_lock());
+                    return Ok(Self { file, path });
+                }
+                Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
+                Err(error) => return Err(error),
+            }
+        }
+    }
+}
+
+impl Drop for Temporary {
+    fn drop(&mut self) {
+        drop(fs::remove_file(&self.path));
+    }
+}
+
+/// Removes what interrupted saves of these files left beside them. Reads each directory once.
+pub(crate) fn remove_abandoned(targets: &[PathBuf]) {
+    let mut directories: BTreeMap<&Path, BTreeSet<String>> = BTreeMap::new();
+    for target in targets {
+        let directory = target.parent().unwrap_or(target);
+        directories
+            .entry(directory)
+            .or_default()
+            .insert(short_name(target));
+    }
+    for (directory, names) in directories {
+        for entry in fs::read_dir(directory).into_iter().flatten().flatten() {
+            if let Some((pid, name)) = entry.file_name().to_str().and_then(parse)
+                && names.contains(name)
+                && entry.file_type().is_ok_and(|kind| kind.is_file())
+                && !is_running(pid)
+                && !is_locked(&entry.path())
+            {
+                drop(fs::remove_file(entry.path()));
+            }
+        }
+    }
+}
+
+/// Returns whether a save holds the file, possibly on another machine or in a container.
+pub(super) fn is_locked(path: &Path) -> bool {
+    File::open(path)
+        .is_ok_and(|file| matches!(file.try_lock_shared(), Err(TryLockError::WouldBlock)))
+}
+
+fn is_running(pid: u32) -> bool {
+    // Unlike a signal, this also fails for a zombie.
+    let program = fs::read_link(format!("/proc/{pid}/exe"));
+    !program.is_err_and(|error| error.kind() == io::ErrorKind::NotFound)
+}
+
+/// Returns the process id and the target's short name.
+fn parse(name: &str) -> Option<(u32, &str)> {
+    let (pid, rest) = name.strip_prefix(PREFIX)?.split_once('-')?;
+    let (counter, target) = rest.split_once('-')?;
+    counter.parse::<u64>().ok()?;
+    Some((pid.parse().ok()?, target))
+}
+
+/// Returns enough of a file's name to recognise it. A long name would not fit with a prefix.
+pub(super) fn short_name(target: &Path) -> String {
+    let name = target.file_name().unwrap_or_default().to_string_lossy();
+    name.chars().take(32).collect()
+}
