@@ -22,6 +22,8 @@ pub mod text;
 
 pub mod name;
 
+pub mod charset;
+
 pub mod edit;
 
 pub mod regexp;
@@ -43,6 +45,8 @@ pub mod wire;
 pub mod encoding;
 
 pub mod buffer;
+
+pub mod format;
 
 pub mod mru;
 

@@ -1,7 +1,9 @@
 //! Files as texts: names and paths, directories as listings, reading in pieces, and the guard
 //! against overwriting what somebody else wrote.
 
+pub(crate) mod decoding;
 pub mod known;
+pub(crate) mod paths;
 
 use std::ffi::OsString;
 use std::fmt;
@@ -60,8 +62,8 @@ impl fmt::Display for NameError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Empty => f.write_str("no file name; name the window first"),
-            Self::Zero => f.write_str("a file name cannot hold a zero byte"),
-            Self::Relative(name) => write!(f, "{name} is relative to no directory"),
+            Self::Zero => f.write_str("a file name cannot contain a zero byte"),
+            Self::Relative(name) => write!(f, "cannot resolve {name}; use an absolute path"),
             Self::TooLong => {
                 write!(f, "a file name has at most {} bytes", limits::NAME_LEN_MAX)
             }
@@ -258,7 +260,7 @@ impl fmt::Display for GuardError {
             }
             Self::Exists(path) => write!(
                 f,
-                "{} exists already, was not read into this window and was not written; \
+                "{} already exists and was not written, because this window has not loaded it; \
                  Put! overwrites it",
                 path.display()
             ),

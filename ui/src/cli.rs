@@ -27,6 +27,7 @@ pub mod join;
 
 pub mod follow;
 
+mod lookup;
 mod ls;
 
 mod new;

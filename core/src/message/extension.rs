@@ -7,6 +7,7 @@
 pub mod trust;
 
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
@@ -33,6 +34,9 @@ pub enum Request {
         /// Whether the user named the directory, which is required for the home directory and `/`.
         is_explicit: bool,
     },
+    /// Resolves absolute names on the daemon's machine. Needs no session. The answer is
+    /// [`super::Answer::Lines`] with the canonical path of each name.
+    ResolvePaths(Vec<String>),
 }
 
 /// One frame from a client.

@@ -8,6 +8,7 @@ use alloc::vec::Vec;
 use super::recent::CarryError;
 use super::tags::segment_setting;
 use super::undoing::Direction;
+use super::undoing::formats::SETTING_LAYER;
 use super::windows::Placement;
 use super::{Node, NodeError};
 use crate::buffer::Buffer;
@@ -380,6 +381,12 @@ impl Node {
                 Ok(self.landed(self.state.buffer_of(*view), view.window()))
             }
             Change::Show { buffer, address } => self.show(*buffer, address),
+            Change::Annotate { buffer, layer, .. }
+                if author == SERVER && layer.starts_with(SETTING_LAYER) =>
+            {
+                self.set_proposed(*buffer, group, layer).map_err(refused)?;
+                Ok(self.landed(Some(*buffer), None))
+            }
             Change::Annotate {
                 buffer,
                 base,

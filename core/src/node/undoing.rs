@@ -1,5 +1,7 @@
 //! Undo and Redo as a leader does them: over all buffers of a group, saying which could not follow.
 
+pub(super) mod formats;
+
 use alloc::string::{String, ToString};
 use alloc::vec;
 use alloc::vec::Vec;
@@ -139,7 +141,7 @@ impl Node {
             Direction::Forth => BufferOp::Redo { group, view },
         };
         self.append_buffer(id, op)?;
-        Ok(())
+        self.step_format(id, group)
     }
 
     fn view_to_move(&self, buffer: BufferId, asking: Option<ViewId>) -> Option<ViewId> {

@@ -8,7 +8,7 @@ use std::time::Duration;
 use apex_core::ids::{ConnectionId, RequestId, SessionId};
 use apex_core::message::extension::{self, ClientFrame, Request};
 use apex_core::message::{
-    ClientMessage, ErrorCode, ErrorMessage, Hello, Query, ServerMessage, SessionName,
+    Answer, ClientMessage, ErrorCode, ErrorMessage, Hello, Query, ServerMessage, SessionName,
 };
 use apex_core::wire::{self, Frames, Preamble, PreambleReader, WireError};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
@@ -20,6 +20,7 @@ use tokio::time::timeout;
 use crate::config::{HANDSHAKE_TIMEOUT_MS, READ_LEN};
 use crate::desk::{Ask, Desk, SessionDoor};
 use crate::extensions::SessionRequest;
+use crate::files::paths;
 use crate::outlet::{Next, Outlet};
 use crate::seam::{Asker, Peer, SessionInput};
 
@@ -256,6 +257,11 @@ impl Connection {
     async fn take_extension(&self, id: RequestId, request: Request) {
         let taken = match request {
             Request::Unknown => Err(extension::unsupported()),
+            Request::ResolvePaths(names) => {
+                let resolving = tokio::task::spawn_blocking(move || paths::canonical_names(&names));
+                let answer = resolving.await.map(Answer::Lines).map_err(|_| ended());
+                return self.asker().reply(id, answer);
+            }
             request => self.forward_extension(id, request).await,
         };
         if let Err(error) = taken {

@@ -1,6 +1,7 @@
 //! A file that changed on disk while its text was changed here: both are shown, before either is
 //! written over.
 
+use apex_core::format;
 use apex_core::ids::{BufferId, WindowId};
 use apex_core::message::PipeInput;
 use apex_core::node::NodeError;
@@ -27,7 +28,14 @@ impl App {
             at: Span::new(0, len),
         };
         let file = quoted(&name);
-        let command = format!("diff -u --label 'on disk' --label 'here' -- {file} -");
+        let diff = "diff -u --label 'on disk' --label 'here' --";
+        let command = match format::charset_of(text).setting() {
+            None => format!("{diff} {file} -"),
+            // The buffer arrives on standard input as UTF-8.
+            Some(from) => {
+                format!("{{ iconv -c -f {from} -t UTF-8 <{file} | {diff} - /dev/fd/3; }} 3<&0")
+            }
+        };
         let place = ("diff", directory_of(&name));
         self.print_by(place, (command, Some(input)), Then::Compare(buffer));
     }
@@ -42,8 +50,8 @@ impl App {
         };
         let file = name.trim_end_matches(DIFFERENCE);
         let text = format!(
-            "{file} changed on disk. In its window, Put! writes what is here, and Get reads what \
-             is on disk.\n{difference}"
+            "{file} changed on disk. In its window, Put! overwrites the file and Get \
+             reloads it.\n{difference}"
         );
         if let Err(error) = self.fill_difference(&name, &text) {
             self.complain(&error);

@@ -1,6 +1,8 @@
 //! Commands that say how texts are typed and shown: `Tab`, `Indent`, `Incl`, `Theme`; and `ID`,
 //! which says what scripts call a window.
 
+pub(super) mod formats;
+
 use apex_core::entry::{MetaOp, WindowOp};
 use apex_core::ids::{BufferId, Shard, ViewId};
 use apex_core::message::ClientMessage;

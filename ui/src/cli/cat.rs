@@ -2,7 +2,7 @@
 
 use apex_core::message::Query;
 
-use crate::cli::ask::{Asker, Context, Missing, find_buffer};
+use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
 use crate::cli::output::Output;
 
@@ -24,8 +24,7 @@ pub(super) async fn run(
     output: &mut Output,
 ) -> Result<(), CliError> {
     let mut asker = Asker::connect(context, Missing::Fail).await?;
-    let buffers = asker.buffers(context).await?;
-    let buffer = find_buffer(&buffers, &arguments.buffer, context)?;
+    let buffer = super::lookup::buffer(&mut asker, context, &arguments.buffer).await?;
     let query = Query::Text(buffer.id.to_string());
     asker
         .copy("the buffer contents request", context, query, output)

@@ -10,7 +10,7 @@ use apex_core::log::Record;
 use apex_core::message::BufferInfo;
 use apex_core::proposal::{Change, Refusal};
 
-use crate::cli::ask::{Asker, Context, Missing, find_buffer};
+use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
 use crate::cli::follow::Following;
 
@@ -28,8 +28,7 @@ pub(super) struct Arguments {
 /// [`CliError`].
 pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), CliError> {
     let mut asker = Asker::connect(context, Missing::Fail).await?;
-    let buffers = asker.buffers(context).await?;
-    let info = find_buffer(&buffers, &arguments.buffer, context)?;
+    let info = &super::lookup::buffer(&mut asker, context, &arguments.buffer).await?;
     let mut following = Following::join(asker, context, "put").await?;
     let written = put(&mut following, info).await;
     let left = following.leave().await;

@@ -2,6 +2,7 @@
 
 use super::Order;
 use crate::app::App;
+use crate::app::options::formats;
 
 /// A built-in command.
 pub(super) struct Command {
@@ -57,6 +58,18 @@ pub(super) const COMMANDS: &[Command] = &[
         arguments: "SCRIPT",
         help: "run editing commands, such as ,s/old/new/g",
         run: App::edit_command,
+    },
+    Command {
+        name: "Encoding",
+        arguments: "[NAME]",
+        help: "show or set the file's encoding, such as latin1",
+        run: formats::encoding,
+    },
+    Command {
+        name: "Eol",
+        arguments: "[lf|crlf]",
+        help: "show or convert the file's line endings",
+        run: formats::eol,
     },
     Command {
         name: "Exit",
