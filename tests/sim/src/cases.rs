@@ -5,7 +5,7 @@
 //! seed 42
 //! off fault-delay cut
 //! keep 3 17 29
-//! fails nothing typed is lost (8, I9)
+//! fails nothing typed is lost (8)
 //! ```
 //!
 //! A world with a line `fails` is known to fail so, until it is put right; others hold.
@@ -93,7 +93,7 @@ mod tests {
             off: [Kind::Cut, Kind::Delay].into(),
             kept: Some([1, 5].into()),
         };
-        let fails = Some(String::from("an oracle (1, I2)"));
+        let fails = Some(String::from("an oracle (1)"));
         let case = Case {
             seed: 7,
             choice,

@@ -228,7 +228,7 @@ impl World {
 
     /// Lets things happen until nothing is under way.
     fn go_on(&mut self, until_us: u64) -> Result<(), Failure> {
-        const QUIET: &str = "what was begun ends (I26, I29)";
+        const QUIET: &str = "what was begun ends";
         while let Some(Reverse((at_us, _, event))) = self.heap.pop() {
             self.now_us = self.now_us.max(at_us);
             self.happen(event);
@@ -285,8 +285,8 @@ impl World {
     }
 
     fn check_parties(&self) -> Result<(), Failure> {
-        const LEADS: &str = "who asks for the session gets it (I27)";
-        const OWED: &str = "nobody waits for ever (I28, I29)";
+        const LEADS: &str = "who asks for the session gets it";
+        const OWED: &str = "nobody waits for ever";
         let truth = hashes_of(self.authority.node());
         let mut present = BTreeSet::<AttachmentId>::new();
         for process in self.processes.values() {

@@ -11,7 +11,7 @@ use apex_core::wire;
 use super::logs::Logs;
 use super::{Failure, hold};
 
-const TOLD: &str = "what is answered is in the metalog (I10)";
+const TOLD: &str = "what is answered is in the metalog";
 const SAME: &str = "the metalog says what is set and whose it is (3, 4)";
 
 /// What parties asked for.

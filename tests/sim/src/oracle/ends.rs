@@ -10,9 +10,9 @@ use apex_core::state::State;
 use super::logs::Logs;
 use super::{Failure, hold};
 
-const SAME: &str = "replicas are the same (3, I3, I11, I14, I26)";
-const LED: &str = "every shard has a leader who is there (I27)";
-const GIVEN: &str = "who waits for a lease gets it, is refused, or has left (I27)";
+const SAME: &str = "replicas are the same (3)";
+const LED: &str = "every shard has a leader who is there";
+const GIVEN: &str = "who waits for a lease gets it, is refused, or has left";
 const WHOLE: &str = "the session holds together (4, 9)";
 
 /// Checks one party's figures against the daemon's.

@@ -12,9 +12,9 @@ use apex_core::message::ServerMessage;
 
 use super::{Failure, hold};
 
-const PROMISED: &str = "what is promised is on the disk (6, I4, I20)";
-const RESERVED: &str = "a number is reserved before its use (I1, I8)";
-const CUT: &str = "a checkpoint is what its items come to (I12, I22)";
+const PROMISED: &str = "what is promised is on the disk (6)";
+const RESERVED: &str = "a number is reserved before its use";
+const CUT: &str = "a checkpoint is what its items come to";
 
 /// Where the logs stand, by shard.
 pub(crate) type Heads = BTreeMap<Shard, u64>;

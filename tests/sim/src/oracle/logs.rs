@@ -12,12 +12,12 @@ use apex_core::wire;
 use super::kept::Heads;
 use super::{Failure, hold};
 
-const ORDER: &str = "logs have no gaps (I2, I13)";
-const FENCE: &str = "one attachment appends under an epoch (5, I1, I7)";
-const REUSE: &str = "ids and epochs are never reused (7, I8)";
+const ORDER: &str = "logs have no gaps";
+const FENCE: &str = "one attachment appends under an epoch (5)";
+const REUSE: &str = "ids and epochs are never reused (7)";
 const META: &str = "the metalog comes first (9)";
-const ACKED: &str = "what is acknowledged stays (6, I5, I6)";
-const RIGHTS: &str = "watchers and tools lead what they may (14, I24)";
+const ACKED: &str = "what is acknowledged stays (6)";
+const RIGHTS: &str = "watchers and tools lead what they may (14)";
 
 /// What was published of a shard.
 #[derive(Debug, Default)]

@@ -11,9 +11,9 @@ use apex_core::wire;
 
 use super::{Failure, hold};
 
-const TRUE: &str = "what an author is told is true (I10)";
-const ONCE: &str = "a proposal is applied at most once (I6)";
-const ANSWERED: &str = "every request is answered (I28)";
+const TRUE: &str = "what an author is told is true";
+const ONCE: &str = "a proposal is applied at most once";
+const ANSWERED: &str = "every request is answered";
 
 /// What an author knows of a proposal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -12,11 +12,11 @@ use apex_core::ids::{AttachmentId, GroupId, ProposalId, WindowId};
 use super::{Failure, hold};
 use crate::random::Random;
 
-const KEPT: &str = "nothing typed is lost (8, I9)";
-const ONCE: &str = "nothing typed is doubled (8, I9)";
+const KEPT: &str = "nothing typed is lost (8)";
+const ONCE: &str = "nothing typed is doubled (8)";
 const ORDER: &str = "typed text keeps its order (8)";
-const UNDO: &str = "undo takes back one step (issue 3, 1)";
-const REFUSED: &str = "what was refused is not in a text (I10)";
+const UNDO: &str = "undo takes back one step";
+const REFUSED: &str = "what was refused is not in a text";
 
 /// One character.
 #[derive(Clone, Debug)]

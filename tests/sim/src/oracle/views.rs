@@ -7,7 +7,7 @@ use apex_core::proposal::{Change, Proposal};
 
 use super::{Failure, hold};
 
-const MOVED: &str = "edits move views (3, I14)";
+const MOVED: &str = "edits move views (3)";
 
 /// Where a view's selection or its first line begins: between which two characters that are typed
 /// once.

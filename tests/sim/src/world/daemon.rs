@@ -179,7 +179,7 @@ impl World {
                 self.send_all(except, &ServerMessage::HashMarks(marks), written);
             }
             Output::Diverged(divergence) => {
-                let found = hold(false, "equal entries make equal states (I14)", || {
+                let found = hold(false, "equal entries make equal states", || {
                     format!("a leader made another state: {divergence:?}")
                 });
                 self.oracles.take(found);

@@ -17,7 +17,7 @@ use crate::random::Random;
 
 /// How often a put looks again for the version that it names.
 const PUT_TRIES_MAX: u32 = 60;
-const FENCED: &str = "a file is written under a current fence (16, I17)";
+const FENCED: &str = "a file is written under a current fence (16)";
 /// Bytes of a file that are read at a time.
 const PIECE_LEN: usize = 900;
 

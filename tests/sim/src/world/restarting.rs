@@ -21,7 +21,7 @@ const DAMAGE_PART: u64 = 1 << 43;
 const DAMAGE_PERCENT: u64 = 25;
 
 /// What comes back must be a session.
-pub(super) const WHOLE: &str = "what is kept is a session (I18, I19)";
+pub(super) const WHOLE: &str = "what is kept is a session";
 
 impl World {
     /// The daemon ends. Returns whether there is anything to go on with.

@@ -491,7 +491,7 @@ impl World {
                 self.get_file(process, buffer);
             }
             ClientEvent::Diverged(divergence) => {
-                let found = hold(false, "equal entries make equal states (I14)", || {
+                let found = hold(false, "equal entries make equal states", || {
                     format!("process {}: {divergence:?}", process.id)
                 });
                 self.oracles.take(found);
