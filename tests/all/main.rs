@@ -6,6 +6,8 @@ mod bench_smoke;
 
 mod cli;
 
+mod docs;
+
 mod e2e;
 
 mod lessons;
