@@ -213,10 +213,7 @@ impl App {
             return self.new_window(placement);
         }
         let directory = self.directory(order.view);
-        for name in order.argument.split_whitespace() {
-            let (name, address) = apex_core::address::user::split(name);
-            self.open(&directory, name, address, Some(placement));
-        }
+        self.open_each(&directory, &order.argument, Some(placement));
     }
 
     pub(super) fn placement(&self, view: ViewId) -> Placement {

@@ -199,7 +199,7 @@ impl fmt::Display for CliError {
             Self::Answer(error) => fmt::Display::fmt(error, f),
             Self::Refused(refusal) => fmt::Display::fmt(refusal, f),
             Self::NoSession { label, .. } => write!(f, "there is no session {label:?}"),
-            Self::NoBuffer(name) => write!(f, "there is no buffer {name:?}"),
+            Self::NoBuffer(name) => write!(f, "there is no buffer \"{name}\""),
             Self::ManyBuffers { name, ids } => {
                 write!(f, "{} buffers have the name {name:?}", ids.len())
             }
