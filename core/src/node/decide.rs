@@ -613,7 +613,7 @@ impl Node {
         let body = self.state.buffer_of(ViewId::Body(*window));
         let is_shared = body.is_some_and(|body| self.state.windows_of(body).nth(1).is_some());
         let body = body.and_then(|body| self.state.buffer(body));
-        if body.is_some_and(Buffer::is_modified) && !is_shared {
+        if body.is_some_and(Buffer::is_unsaved) && !is_shared {
             let words = "the window's buffer is modified";
             return Err(Refusal::Refused(String::from(words)));
         }
