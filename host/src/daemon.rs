@@ -341,7 +341,7 @@ impl Daemon {
             tokio::task::spawn_blocking(move || restore(&dir, &quarantine, now))
         };
         let tasks: Vec<_> = dirs.iter().map(spawn).collect();
-        let mut sessions = Vec::new();
+        let mut sessions: Vec<Restored> = Vec::new();
         for (dir, task) in dirs.into_iter().zip(tasks) {
             match task.await {
                 Ok(Ok(restored)) => sessions.extend(restored),
@@ -349,14 +349,13 @@ impl Daemon {
                 Err(_) => self.note_unreadable(dir, "internal error"),
             }
         }
+        // A session that lost a rename must not take the label of an intact one.
+        sessions.sort_by_key(|restored| restored.is_incomplete);
         // Sessions start only now, so that each one shows the warnings about all of them.
-        for Restored {
-            authority,
-            next_number,
-        } in sessions
-        {
+        for restored in sessions {
             let config = self.session_config(String::new());
-            let (label, started) = session::start_restored(authority, config, next_number);
+            let (label, started) =
+                session::start_restored(restored.authority, config, restored.next_number);
             self.take_kept(label, started).await;
         }
     }

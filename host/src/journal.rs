@@ -28,6 +28,7 @@ use std::time::Duration;
 use apex_core::ids::{Place, SessionId};
 pub use apex_core::journal::Found;
 use apex_core::journal::{Checkpoint, Item, JournalError, Marks, Source as _, Writer};
+use apex_core::log::SharedRecord;
 use rustix::fs::{FlockOperation, flock};
 use tokio::sync::{mpsc, oneshot};
 
@@ -488,6 +489,14 @@ impl Work {
             error: self.error.clone(),
             len: self.made_len,
         });
+    }
+}
+
+/// Returns the log entries in an item.
+fn records(item: &Item) -> &[SharedRecord] {
+    match item {
+        Item::Entries(records) => records,
+        Item::Party(_) | Item::Reserved(_) => &[],
     }
 }
 

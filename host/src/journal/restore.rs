@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use apex_core::buffer::Buffer;
 use apex_core::entry::{BufferKind, BufferOp, MetaOp};
 use apex_core::ids::{AttachmentId, Epoch, Incarnation, Millis};
-use apex_core::journal::{Item, Reserved, SALVAGED_SETTING, Salvage, salvage};
+use apex_core::journal::{Item, Kept, Reserved, SALVAGED_SETTING, Salvage, salvage};
 use apex_core::limits;
 use apex_core::node::authority::{Authority, RecoverError};
 use apex_core::node::{Node, NodeError};
@@ -28,6 +29,8 @@ pub(crate) struct Restored {
     pub(crate) authority: Authority,
     /// The number of its next journal file.
     pub(crate) next_number: u64,
+    /// Whether its latest changes were lost.
+    pub(crate) is_incomplete: bool,
 }
 
 /// Why a journal was left in place without being restored.
@@ -57,6 +60,9 @@ pub(crate) fn restore(
     let mut authority = replay_prefix(&mut salvage, &mut problems, now);
     if let Some(authority) = authority.as_mut().filter(|_| salvage.is_incomplete) {
         mark_salvaged(authority.node_mut())?;
+        if let Some(label) = stranded::label(&salvage.stranded) {
+            authority.node_mut().append_meta(MetaOp::Label(label))?;
+        }
         authority.settle(now, &mut Vec::new());
     }
     if !problems.is_empty() {
@@ -76,6 +82,7 @@ pub(crate) fn restore(
     Ok(authority.map(|authority| Restored {
         authority,
         next_number: salvage.next_number,
+        is_incomplete: salvage.is_incomplete,
     }))
 }
 
@@ -90,9 +97,7 @@ fn replay_prefix(
         let mut kept = prefix.clone();
         let incarnation = Incarnation(uuid::Uuid::new_v4());
         let recovered = if salvage.is_incomplete {
-            let items = kept.items.iter().map(|(_, item)| item);
-            let items = items.chain(&salvage.stranded);
-            kept.checkpoint.reserved = unused_numbers(kept.checkpoint.reserved, items);
+            kept.checkpoint.reserved = unused_numbers(&kept, &salvage.stranded);
             // Resuming assumes that no synced entry was lost, so clients must attach again.
             let session = kept.checkpoint.session;
             Authority::recover_copy(kept, (session, incarnation), now)
@@ -117,8 +122,9 @@ fn replay_prefix(
 }
 
 /// Returns ids and epochs well above any that a running client may remember.
-fn unused_numbers<'a>(first: Reserved, items: impl Iterator<Item = &'a Item>) -> Reserved {
-    let known = items.fold(first, |known, item| match item {
+fn unused_numbers(kept: &Kept, stranded: &[Item]) -> Reserved {
+    let items = kept.items.iter().map(|(_, item)| item).chain(stranded);
+    let known = items.fold(kept.checkpoint.reserved, |known, item| match item {
         Item::Reserved(reserved) => known.max(*reserved),
         Item::Entries(_) | Item::Party(_) => known,
     });
@@ -172,13 +178,13 @@ fn report(
     };
     let mut report = format!("damaged journal: {outcome} ({}).", problems.join(", "));
     if !texts.is_empty() {
-        let names = list(texts.iter().map(|text| text.name.as_str()));
+        let names = list(texts.iter().map(|text| text.name.as_str()).collect());
         report += &format!(" Readable edits to {names} were saved as text-* or fragments-* files.");
     }
     if let Some(state) = restored.filter(|_| is_incomplete) {
         let buffers = state.buffers().map(|(_, buffer)| buffer);
         let files = buffers.filter(|buffer| buffer.kind() == BufferKind::File);
-        let names = list(files.map(apex_core::buffer::Buffer::name));
+        let names = list(files.map(Buffer::name).collect());
         if !names.is_empty() {
             report += &format!(" Check {names} for missing edits.");
         }
@@ -186,12 +192,12 @@ fn report(
     report
 }
 
-fn list<'a>(names: impl Iterator<Item = &'a str>) -> String {
+fn list(names: Vec<&str>) -> String {
     let shown = |name| match name {
         "" => "an unnamed buffer",
         name => name,
     };
-    let names: BTreeSet<&str> = names.map(shown).collect();
+    let names: BTreeSet<&str> = names.into_iter().map(shown).collect();
     let first: Vec<&str> = names.iter().copied().take(NAME_COUNT_MAX).collect();
     match names.len() - first.len() {
         0 => first.join(", "),

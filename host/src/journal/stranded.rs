@@ -14,6 +14,8 @@ use apex_core::limits;
 use apex_core::state::State;
 use apex_core::text::Text;
 
+use super::records;
+
 /// Text that the restored session lacks.
 #[derive(Debug)]
 pub(super) struct StrandedText {
@@ -27,24 +29,31 @@ pub(super) struct StrandedText {
 /// Returns the unsaved text that `items` add to the restored state.
 pub(super) fn extract(restored: &State, items: &[Item]) -> Vec<StrandedText> {
     let mut rebuilds: BTreeMap<BufferId, Rebuild> = BTreeMap::new();
-    for item in items {
-        let Item::Entries(records) = item else {
-            continue;
-        };
-        for record in records {
-            match (record.shard, &record.entry.op) {
-                (Shard::Buffer(id), Op::Buffer(op)) => {
-                    let rebuild = rebuilds.entry(id);
-                    let rebuild = rebuild.or_insert_with(|| Rebuild::new(restored, id));
-                    rebuild.push(record.entry.seq, op);
-                }
-                (_, Op::Meta(MetaOp::ShardDel(Shard::Buffer(id)))) => drop(rebuilds.remove(id)),
-                _ => {}
+    for record in items.iter().flat_map(records) {
+        match (record.shard, &record.entry.op) {
+            (Shard::Buffer(id), Op::Buffer(op)) => {
+                let rebuild = rebuilds.entry(id);
+                let rebuild = rebuild.or_insert_with(|| Rebuild::new(restored, id));
+                rebuild.push(record.entry.seq, op);
             }
+            (_, Op::Meta(MetaOp::ShardDel(Shard::Buffer(id)))) => drop(rebuilds.remove(id)),
+            _ => {}
         }
     }
     let finish = |(id, rebuild): (BufferId, Rebuild)| rebuild.finish(restored.buffer(id));
     rebuilds.into_iter().flat_map(finish).collect()
+}
+
+/// Returns the label that `items` last give to the session.
+pub(super) fn label(items: &[Item]) -> Option<String> {
+    items
+        .iter()
+        .flat_map(records)
+        .rev()
+        .find_map(|record| match &record.entry.op {
+            Op::Meta(MetaOp::Label(label)) => Some(label.clone()),
+            _ => None,
+        })
 }
 
 const LIMITS: ApplyLimits = ApplyLimits {

@@ -5,6 +5,8 @@ use apex_core::ids::{Place, Shard};
 use apex_core::journal::Item;
 use apex_core::state::State;
 
+use super::records;
+
 /// The fewest bytes that are worth a rewrite.
 const FREED_LEN_MIN: u64 = 2 << 20;
 /// A rewrite must free at least one byte for this many bytes of open buffers.
@@ -34,15 +36,10 @@ impl Usage {
     /// Accounts for the items that led to `state`. Returns whether to rewrite the journal.
     pub(crate) fn record(&mut self, items: &[(Place, Item)], state: &State) -> bool {
         let mut has_closed = false;
-        for (_, item) in items {
-            let Item::Entries(records) = item else {
-                continue;
-            };
-            for record in records {
-                self.unmeasured_len += record.bytes.len();
-                let op = &record.entry.op;
-                has_closed |= matches!(op, Op::Meta(MetaOp::ShardDel(Shard::Buffer(_))));
-            }
+        for record in items.iter().flat_map(|(_, item)| records(item)) {
+            self.unmeasured_len += record.bytes.len();
+            let op = &record.entry.op;
+            has_closed |= matches!(op, Op::Meta(MetaOp::ShardDel(Shard::Buffer(_))));
         }
         if !has_closed && self.unmeasured_len < SAMPLE_LEN {
             return false;

@@ -14,6 +14,8 @@ use rand::{RngExt as _, SeedableRng as _};
 
 use super::{TO_END, execute, open, screen, wait_end, wait_window};
 
+/// F3 as a terminal sends it.
+const NOTICES: &str = "\x1bOR";
 /// Seeds of the property test in a normal and in a long run.
 const SEED_COUNTS: (usize, usize) = (60, 3000);
 
@@ -219,6 +221,22 @@ fn damage_is_reported_everywhere_until_the_quarantined_files_are_removed() {
 }
 
 #[test]
+fn a_salvaged_session_does_not_take_the_label_of_an_intact_one() {
+    for (word, label) in [("four ", "renamed"), ("renamed", "main 2")] {
+        let mut scene = Scene::new();
+        scene.home.ok(&["rename", "main", "renamed"]);
+        scene.home.ok(&["new", "main"]);
+        scene.stop();
+        scene.damage(word);
+        scene.start();
+        let found = scene
+            .home
+            .ok(&["--session", label, "cat", text(&scene.path)]);
+        assert!(found.starts_with("one two three "), "{found}");
+    }
+}
+
+#[test]
 fn without_its_checkpoint_the_text_is_rebuilt_from_the_log() {
     let mut scene = Scene::new();
     scene.kill();
@@ -421,8 +439,9 @@ fn a_damaged_spool_is_quarantined_and_its_readable_edits_are_recovered() {
     let in_last_frame = bytes.len() - 30;
     bytes[in_last_frame] = 0;
     fs::write(path, &bytes).unwrap();
-    let pty = Pty::apex(&home, &[]);
+    let mut pty = Pty::apex(&home, &[]);
     pty.wait_for("typed offlin");
+    pty.keys(NOTICES);
     pty.wait_for("damaged recovery file");
     assert!(home.run(&["ls"]).stderr.contains("damaged recovery file"));
     assert!(

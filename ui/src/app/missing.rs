@@ -14,6 +14,7 @@ use apex_core::text::Text;
 
 use super::App;
 use super::files::directory_of;
+use super::sole_copies::is_private;
 
 /// A text as this screen showed it, of which the daemon has an older version now.
 #[derive(Debug)]
@@ -42,7 +43,7 @@ impl App {
         let Some((now, node)) = self.client.welcome().zip(self.client.node()) else {
             return;
         };
-        if now.incarnation == run || self.sole_copies.compare(&before, node.state()) {
+        if now.incarnation == run || self.sole_copies.compare(&before, node.state(), self.focus) {
             return;
         }
         let is_older = |id: BufferId, version| {
@@ -51,7 +52,7 @@ impl App {
         };
         let texts = before.buffers().filter(|(id, buffer)| {
             let is_typed = buffer.kind() == BufferKind::File && buffer.is_modified();
-            is_typed && is_older(*id, buffer.version())
+            is_typed && !is_private(buffer) && is_older(*id, buffer.version())
         });
         let missing = texts.map(|(buffer, old)| Missing {
             buffer,
@@ -66,9 +67,14 @@ impl App {
         if !self.client.is_away()
             && !self.client.is_recovering()
             && let Some(node) = self.client.node_mut()
-            && let Some(message) = self.sole_copies.restore(node)
         {
-            self.complain(&message);
+            let restored = self.sole_copies.restore(node);
+            if let Some(view) = restored.focus {
+                self.set_focus(view);
+            }
+            if let Some(message) = restored.message {
+                self.complain(&message);
+            }
         }
     }
 

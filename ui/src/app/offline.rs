@@ -15,6 +15,7 @@ use super::files::{Pending, directory_of};
 use super::held::Held;
 use super::motion::Reveal;
 use super::printing::Printing;
+use super::sole_copies::is_private;
 use super::{App, Effect};
 use crate::spool::Typed;
 use crate::view::Status;
@@ -256,7 +257,11 @@ impl App {
             return Vec::new();
         };
         let mut words = Vec::new();
-        for (id, _) in node.state().buffers() {
+        for (id, _) in node
+            .state()
+            .buffers()
+            .filter(|(_, buffer)| !is_private(buffer))
+        {
             let own = node.log().after(Shard::Buffer(id), Seq::default());
             let own = own.filter(|record| record.entry.attachment == node.attachment());
             let mut typed = Typed::default();

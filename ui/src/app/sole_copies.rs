@@ -7,7 +7,8 @@
 use apex_core::buffer::Buffer;
 use apex_core::edit::{self, Splice};
 use apex_core::entry::{BufferKind, BufferOp};
-use apex_core::ids::{BufferId, Shard, Version};
+use apex_core::format::{ENCODING, EOL};
+use apex_core::ids::{BufferId, Shard, Version, ViewId};
 use apex_core::journal::SALVAGED_SETTING;
 use apex_core::limits;
 use apex_core::message::{ErrorCode, ServerMessage};
@@ -25,20 +26,32 @@ const PIECE_COUNT_MAX: usize = limits::PIECE_LEN_MAX / 4;
 #[derive(Debug, Default)]
 pub(super) struct SoleCopies {
     waiting: Vec<(BufferId, Buffer)>,
+    /// The buffer that had the keyboard focus, if its window was lost.
+    focused: Option<BufferId>,
     /// Copies that can only be saved as files.
     homeless: Vec<Buffer>,
     /// Whether the user deleted the session, and with it the unsaved text.
     is_discarded: bool,
 }
 
+/// What the UI must show after copies were put back.
+#[derive(Debug, Default)]
+pub(super) struct Restored {
+    pub(super) message: Option<String>,
+    /// The view that replaces the one that had the keyboard focus.
+    pub(super) focus: Option<ViewId>,
+}
+
 impl SoleCopies {
     /// Compares this UI's state with the one that replaced it. Returns whether the daemon restored
     /// the new one from a damaged journal.
-    pub(super) fn compare(&mut self, old: &State, new: &State) -> bool {
+    pub(super) fn compare(&mut self, old: &State, new: &State, focus: Option<ViewId>) -> bool {
         let [before, after] = [old, new].map(|state| state.meta().settings.get(SALVAGED_SETTING));
         if after.is_none() || before == after {
             return false;
         }
+        let lost_focus = focus.filter(|view| new.buffer_of(*view).is_none());
+        self.focused = lost_focus.and_then(|view| old.buffer_of(view));
         for (id, copy) in old.buffers().filter(|(_, copy)| !is_private(copy)) {
             let is_lost = new.buffer(id).map_or(copy.is_unsaved(), |restored| {
                 (copy.is_unsaved() || copy.kind() == BufferKind::File)
@@ -65,9 +78,9 @@ impl SoleCopies {
         self.homeless.extend(unsaved.cloned());
     }
 
-    /// Puts back the copies whose buffers this UI leads. Returns a message if anything happened.
-    pub(super) fn restore(&mut self, node: &mut Node) -> Option<String> {
-        let mut message = None;
+    /// Puts back the copies whose buffers this UI leads.
+    pub(super) fn restore(&mut self, node: &mut Node) -> Restored {
+        let mut restored = Restored::default();
         for (id, copy) in std::mem::take(&mut self.waiting) {
             let state = node.state();
             let named = || state.buffer_named(copy.name());
@@ -81,15 +94,21 @@ impl SoleCopies {
                 self.waiting.push((id, copy));
                 continue;
             }
-            message = Some(match put_back(node, target, &copy) {
-                Ok(place) => format!("damaged journal: your text is {place} (F3: Notices)"),
+            restored.message = Some(match put_back(node, target, &copy) {
+                Ok(Some(view)) => {
+                    if self.focused == Some(id) {
+                        restored.focus = Some(view);
+                    }
+                    "damaged journal: this UI restored your text (F3: Notices)".into()
+                }
+                Ok(None) => "damaged journal: your text is in +Recovered (F3: Notices)".into(),
                 Err(error) => {
                     self.homeless.push(copy);
                     format!("cannot restore a buffer: {error}; it is saved to a file when you exit")
                 }
             });
         }
-        message
+        restored
     }
 
     /// Returns the copies that were not put back.
@@ -102,7 +121,7 @@ impl SoleCopies {
     }
 }
 
-fn is_private(buffer: &Buffer) -> bool {
+pub(super) fn is_private(buffer: &Buffer) -> bool {
     buffer.setting("private").is_some()
 }
 
@@ -111,12 +130,12 @@ fn salvaged_version(buffer: &Buffer) -> Option<Version> {
     version.parse().ok().map(Version::new)
 }
 
-/// Puts a copy into the session, and returns where it is.
+/// Puts a copy into the session. Returns its view, or `None` if it went to `+Recovered`.
 fn put_back(
     node: &mut Node,
     target: Option<BufferId>,
     copy: &Buffer,
-) -> Result<&'static str, NodeError> {
+) -> Result<Option<ViewId>, NodeError> {
     let id = match target {
         Some(id) => id,
         None => node.new_buffer(copy.kind(), copy.name())?,
@@ -130,21 +149,26 @@ fn put_back(
         for piece in pieces(copy.text()) {
             node.append_scratch(&name, &piece)?;
         }
-        return Ok("in +Recovered");
+        return Ok(None);
     }
     if let Some(splice) = edit::difference(current.text(), copy.text()) {
         replace(node, id, &splice)?;
     }
-    if node.window_of_buffer(id).is_none() {
-        node.new_window(id, Placement::Active)?;
+    for key in [ENCODING, EOL] {
+        let (key, value) = (key.to_owned(), copy.setting(key).map(str::to_owned));
+        node.append_buffer(id, BufferOp::Setting { key, value })?;
     }
+    let shown = ViewId::Body(match node.window_of_buffer(id) {
+        Some(window) => window,
+        None => node.new_window(id, Placement::Active)?,
+    });
     for (view, place) in copy.views() {
-        if node.state().buffer_of(view) == Some(id) {
-            node.select(view, place.dot)?;
-            node.set_origin(view, place.origin)?;
-        }
+        let is_open = node.state().buffer_of(view) == Some(id);
+        let view = if is_open { view } else { shown };
+        node.select(view, place.dot)?;
+        node.set_origin(view, place.origin)?;
     }
-    Ok("restored from this UI")
+    Ok(Some(shown))
 }
 
 /// Applies a splice of any size as one undo step.
