@@ -81,7 +81,11 @@ fn typing_and_tidy_go_on_whatever_a_tool_does() {
         assert_ne!(state(&tool), "invalid", "{tool:#}");
         writer.write_line();
     }
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let address = listener.local_addr().unwrap().to_string();
     for (how, words) in REFUSED {
+        let place = if how == "net" { &address } else { dir };
+        writer.home.ok(&["set", "tool.hostile.dir", place]);
         prepare(&mut writer, how);
         writer.write_line();
         wait_log(&writer, words);
@@ -110,7 +114,8 @@ fn a_tool_reaches_the_hosts_and_variables_of_its_rights_and_no_others() {
         text.push_str(&format!("\n[[want]]\ncap = {cap:?}\nscope = {scope:?}\n"));
     }
     std::fs::write(manifest, text).unwrap();
-    let places = format!("{given} {other} localhost:{port} example.org:{port}");
+    // The last name was not granted, but the system would resolve it to the granted listener.
+    let places = format!("{given} {other} localhost:{port} 127.1:{port}");
     writer.home.ok(&["set", "tool.hostile.dir", &places]);
     writer.home.ok(&["set", "tool.hostile.how", "reach"]);
     writer.home.ok(&["tool", "grant", "hostile"]);

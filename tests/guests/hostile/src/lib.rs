@@ -4,8 +4,9 @@
 
 #![cfg(target_family = "wasm")]
 
+mod network;
+
 use std::fs::{self, File};
-use std::net::TcpStream;
 use std::sync::OnceLock;
 use std::time::Duration;
 
@@ -153,12 +154,10 @@ fn try_to(how: &str, dir: &str) -> String {
             );
             format!("{got:?} {own:?} {} {}", etc.is_ok(), written.is_ok())
         }
-        "net" => TcpStream::connect("127.0.0.1:22").is_ok().to_string(),
+        "net" => network::connect(dir).is_ok().to_string(),
         // This is what it may, where the manifest asks for it.
         "reach" => {
-            let reached = dir
-                .split(' ')
-                .map(|place| TcpStream::connect(place).is_ok());
+            let reached = dir.split(' ').map(|place| network::connect(place).is_ok());
             let variables: Vec<String> = std::env::vars().map(|(name, _)| name).collect();
             format!("{:?} {variables:?}", reached.collect::<Vec<_>>())
         }
