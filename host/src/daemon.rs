@@ -28,6 +28,7 @@ use crate::link::{Accepted, Listener};
 use crate::registry::Register;
 use crate::seam::{Asker, SessionInput, ToolHandle, ToolHostMessage};
 use crate::session::{self, Ended, SessionConfig, Started};
+use crate::trust::TrustStore;
 use crate::{files, journal};
 
 /// What the daemon is started with.
@@ -85,7 +86,9 @@ struct Daemon {
 /// Serves until `shutdown` is done, or until nothing has happened for long enough.
 pub async fn run(config: DaemonConfig, listener: Listener, shutdown: impl Future<Output = ()>) {
     let clock = Clock::start();
-    let (desk, mut inputs) = Desk::new();
+    let (mut desk, mut inputs) = Desk::new();
+    let changes = config.tools.trust_changes.clone();
+    desk.trust = Some(TrustStore::beside(&config.paths.grants(), changes));
     let mut daemon = Daemon {
         state_watch: StateWatch::new(config.paths.sessions()),
         config,

@@ -6,6 +6,7 @@ use tokio::sync::{mpsc, oneshot};
 
 use crate::extensions;
 use crate::seam::{Asker, ConnectionIds, SessionInput};
+use crate::trust::TrustStore;
 
 /// Most questions that wait for the daemon; past it whoever asks waits.
 pub const DESK_QUEUE_COUNT_MAX: usize = 256;
@@ -112,6 +113,8 @@ pub struct Desk {
     /// Where connection ids come from.
     pub connections: ConnectionIds,
     pub(crate) extensions: extensions::Queues,
+    /// Set by the daemon, which knows the configuration directory.
+    pub(crate) trust: Option<TrustStore>,
 }
 
 impl Desk {
@@ -123,6 +126,7 @@ impl Desk {
             Self {
                 inputs,
                 connections: ConnectionIds::default(),
+                trust: None,
                 extensions: extensions::Queues::default(),
             },
             receiver,

@@ -9,6 +9,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
 use apex_core::message::extension::trust::Action;
+use apex_core::message::extension::{self, Request};
+use apex_core::message::{Answer, ErrorCode, ErrorMessage};
+use apex_core::name::one_line;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
@@ -54,6 +57,19 @@ pub(crate) enum TrustError {
     NotListed(String),
 }
 
+impl From<TrustError> for ErrorMessage {
+    fn from(error: TrustError) -> Self {
+        let code = match error {
+            TrustError::NotDirectory(_) | TrustError::NotListed(_) => ErrorCode::NotFound,
+            TrustError::NotProject(_) => ErrorCode::Denied,
+            TrustError::Read(_) | TrustError::Invalid(..) | TrustError::Write(..) => {
+                ErrorCode::System
+            }
+        };
+        Self::new(code, error.to_string())
+    }
+}
+
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 struct Decisions {
@@ -87,20 +103,44 @@ impl TrustStore {
         })
     }
 
+    /// Handles a client's trust request on a blocking thread.
+    pub(crate) async fn answer(self, request: Request) -> Result<Answer, ErrorMessage> {
+        let task = tokio::task::spawn_blocking(move || {
+            let lines = match request {
+                Request::ListTrust => self.list(),
+                Request::SetTrust {
+                    action,
+                    directory,
+                    is_explicit,
+                } => self
+                    .update(action, &directory, is_explicit)
+                    .map(|line| vec![line]),
+                _ => return Err(extension::unsupported()),
+            };
+            Ok(Answer::Lines(lines?))
+        });
+        task.await
+            .map_err(|error| ErrorMessage::new(ErrorCode::System, error.to_string()))?
+    }
+
     /// Returns one line for each decision.
-    pub(crate) fn list(&self) -> Result<Vec<String>, TrustError> {
+    fn list(&self) -> Result<Vec<String>, TrustError> {
         let Decisions { trusted, denied } = self.read()?;
         let trusted = trusted
             .difference(&denied)
-            .map(|root| format!("trusted {root}"));
+            .map(|root| format!("trusted {}", one_line(root)));
         Ok(trusted
-            .chain(denied.iter().map(|root| format!("denied {root}")))
+            .chain(
+                denied
+                    .iter()
+                    .map(|root| format!("denied {}", one_line(root))),
+            )
             .collect())
     }
 
     /// Records a decision for the project that contains a directory, and returns a confirmation.
     /// The home directory and `/` are accepted only if the user named them (`is_explicit`).
-    pub(crate) fn update(
+    fn update(
         &self,
         action: Action,
         directory: &str,
@@ -143,7 +183,7 @@ impl TrustStore {
             .and_then(|text| replace_private(&self.path, &[HEADER.as_bytes(), text.as_bytes()]))
             .map_err(|error| TrustError::Write(self.path.clone(), error))?;
         self.changes.send_replace(());
-        Ok(format!("{verb} {root}"))
+        Ok(format!("{verb} {}", one_line(&root)))
     }
 
     fn read(&self) -> Result<Decisions, TrustError> {

@@ -60,6 +60,7 @@ mod prompt;
 mod script;
 mod sole_copies;
 mod terminals;
+mod trust;
 mod windows;
 
 pub(crate) use exec::is_built_in;

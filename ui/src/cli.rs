@@ -48,6 +48,8 @@ mod rename;
 
 mod tools;
 
+mod trust;
+
 mod tool;
 
 mod hash;
@@ -136,6 +138,7 @@ enum Command {
     Set(set::Arguments),
     Kill(kill::Arguments),
     Rename(rename::Arguments),
+    Trust(trust::Arguments),
     Tools(tools::Arguments),
     Tool(tool::Arguments),
     Hash(hash::Arguments),
@@ -237,6 +240,7 @@ async fn run_command(
         Command::Set(arguments) => set::run(context, &arguments).await,
         Command::Kill(arguments) => kill::run(context, &arguments).await,
         Command::Rename(arguments) => rename::run(context, &arguments).await,
+        Command::Trust(arguments) => trust::run(context, &arguments, output).await,
         Command::Tools(arguments) => tools::run(context, &arguments, output).await,
         Command::Tool(arguments) => tool::run(context, arguments, output).await,
         Command::Hash(arguments) => hash::run(context, &arguments, output).await,

@@ -262,6 +262,13 @@ impl Connection {
                 let answer = resolving.await.map(Answer::Lines).map_err(|_| ended());
                 return self.asker().reply(id, answer);
             }
+            Request::ListTrust | Request::SetTrust { .. } => {
+                let answer = match self.desk.trust.clone() {
+                    Some(store) => store.answer(request).await,
+                    None => Err(extension::unsupported()),
+                };
+                return self.asker().reply(id, answer);
+            }
             request => self.forward_extension(id, request).await,
         };
         if let Err(error) = taken {

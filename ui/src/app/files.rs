@@ -45,6 +45,8 @@ pub(super) enum Pending {
     Home(WindowId),
     /// A command is run or killed, a part is written; errors go to this directory.
     Run(String),
+    /// A trust request; output goes to this directory.
+    Trust(String),
     /// A script asked for something; its number.
     Script(u64),
     /// Something prints what the editor uses.
@@ -367,6 +369,9 @@ impl App {
             (Pending::Put(buffer, _, None) | Pending::Get(buffer), Ok(_)) => {
                 self.forget_difference(buffer);
             }
+            (Pending::Trust(directory), Ok(Answer::Lines(lines))) => {
+                super::trust::show_reply(self, &directory, &lines);
+            }
             (_, Ok(_)) => {}
             (Pending::Put(buffer, _, other), Err(error)) => {
                 let is_changed = other.is_none() && error.code == ErrorCode::ChangedOnDisk;
@@ -379,7 +384,7 @@ impl App {
             (Pending::Open { directory, .. } | Pending::Run(directory), Err(error)) => {
                 self.report_in(&directory, &error.message);
             }
-            (Pending::Probe(_), Err(error)) => self.complain(&error.message),
+            (Pending::Probe(_) | Pending::Trust(_), Err(error)) => self.complain(&error.message),
         }
     }
 

@@ -5,6 +5,7 @@ use apex_core::edit::{self, Bias};
 use apex_core::entry::{BufferOp, MetaOp, Op};
 use apex_core::ids::{AttachmentId, BufferId, SERVER, Shard, TermId, ViewId};
 use apex_core::log::SharedRecord;
+use apex_core::message::extension::trust::QUESTION_PREFIX;
 use apex_core::message::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
 use apex_core::node::client::{Client, ClientEvent};
 use apex_core::proposal::Proposal;
@@ -320,6 +321,7 @@ impl App {
         self.keep_notices();
         self.leadership_changed();
         self.ask_grants();
+        super::trust::show_questions(self);
     }
 
     fn leadership_changed(&mut self) {
@@ -412,6 +414,9 @@ impl App {
                 }
                 (Op::Meta(MetaOp::GrantAsked { .. } | MetaOp::GrantDecided { .. }), _) => {
                     self.ask_grants();
+                }
+                (Op::Meta(MetaOp::Setting { key, .. }), _) if key.starts_with(QUESTION_PREFIX) => {
+                    super::trust::show_questions(self);
                 }
                 (Op::Meta(MetaOp::Exec(exec)), _) => self.execute_for(exec),
                 (Op::Meta(op), _) => self.take_notice(op),

@@ -229,6 +229,10 @@ impl App {
                 let words = format!("Get again: disconnected before {name} was read");
                 (directory_of(name).to_owned(), words)
             }
+            Pending::Trust(directory) => {
+                let words = "disconnected before apexd answered; check with Trust --list";
+                (directory, words.to_owned())
+            }
             Pending::Open { directory, .. } => {
                 let words = "open it again: disconnected before the file was opened";
                 (directory, words.to_owned())

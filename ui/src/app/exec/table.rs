@@ -48,6 +48,12 @@ pub(super) const COMMANDS: &[Command] = &[
         run: |app, order| app.answer_grant(order, false),
     },
     Command {
+        name: "Distrust",
+        arguments: "[DIR]",
+        help: "refuse to let tools run the project's code",
+        run: crate::app::trust::distrust,
+    },
+    Command {
         name: "Dump",
         arguments: "[FILE]",
         help: "save the layout in acme's format (default ~/acme.dump)",
@@ -242,6 +248,12 @@ pub(super) const COMMANDS: &[Command] = &[
         arguments: "NAME",
         help: "choose the colours: acme, dark or terminal",
         run: App::choose_theme,
+    },
+    Command {
+        name: "Trust",
+        arguments: "[DIR]",
+        help: "let tools run the project's code (--list, --revoke)",
+        run: crate::app::trust::trust,
     },
     Command {
         name: "Undo",
