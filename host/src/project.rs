@@ -114,6 +114,17 @@ pub(crate) fn settings(file: &Path) -> BTreeMap<String, String> {
     settings
 }
 
+/// Returns the settings to store in a new buffer for clients. They are journaled, so they are
+/// limited to the standard EditorConfig properties, whose valid values are short.
+pub(crate) fn stored_settings(file: &Path) -> BTreeMap<String, String> {
+    let mut settings = settings(file);
+    settings.retain(|key, value| {
+        let property = key.strip_prefix("editorconfig.").unwrap_or_default();
+        ec4rs::property::STANDARD_KEYS.contains(&property) && value.len() <= 32
+    });
+    settings
+}
+
 /// Returns the text of a configuration file, or `None` if there is no regular file at `path`.
 pub(crate) fn read_config(path: &Path) -> Result<Option<String>, ProjectError> {
     if !path.is_file() {

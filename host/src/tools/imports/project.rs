@@ -39,6 +39,8 @@ impl Host for Guest {
         // A replay has no trust store, and must not depend on this machine's files.
         let is_live = self.identity.trust.is_some();
         if is_live && buffer.kind() == BufferKind::File && path.is_absolute() {
+            // The stored properties date from when the file was opened.
+            settings.retain(|key, _| !key.starts_with("editorconfig."));
             settings.extend(project::settings(&path));
         }
         Ok(settings.into_iter().collect())
