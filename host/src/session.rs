@@ -4,6 +4,7 @@
 //! are tasks of their own that report back. A panic is caught here: the session ends, its texts are
 //! rescued, and no other session notices.
 
+mod background;
 mod delivery;
 mod diverged;
 mod export;
@@ -15,6 +16,7 @@ mod grants;
 mod hosting;
 mod keeping;
 mod listing;
+mod lookup;
 mod merge;
 mod open;
 mod put;
@@ -112,6 +114,7 @@ struct Stop {
 enum Wake {
     Input(SessionInput),
     Extension(SessionRequest),
+    Background(background::Continuation),
     Deadline,
     FeedRoom,
     FeedWish,
@@ -127,7 +130,7 @@ enum OnDecided {
     /// A command may go on writing.
     Release(oneshot::Sender<()>),
     /// The text of a file was proposed for this get.
-    Get(u64),
+    Get(BufferId),
 }
 
 /// The task's own data.
@@ -138,6 +141,7 @@ pub(crate) struct Session {
     /// For tasks that report back.
     inputs: mpsc::Sender<SessionInput>,
     extensions: mpsc::UnboundedReceiver<SessionRequest>,
+    background: background::Background,
     peers: BTreeMap<ConnectionId, PeerState>,
     questions: query::Questions,
     decisions: BTreeMap<ProposalId, OnDecided>,
@@ -270,6 +274,7 @@ impl Session {
             extensions: config.desk.extensions.open(session),
             config,
             inputs,
+            background: background::Background::new(),
             peers: BTreeMap::new(),
             questions: query::Questions::default(),
             decisions: BTreeMap::new(),
@@ -300,6 +305,7 @@ impl Session {
             Begin::Kept(number) => {
                 self.find_incomplete();
                 self.tell_found();
+                self.clean_up_puts();
                 number
             }
             Begin::Copy => {
@@ -342,6 +348,7 @@ impl Session {
                     Wake::Deadline
                 }
                 Some(request) = self.extensions.recv() => Wake::Extension(request),
+                Some(then) = self.background.next() => Wake::Background(then),
                 wake = self.feed.wake() => wake,
                 progress = self.keeping.progress() => Wake::Kept(progress),
             };
@@ -460,6 +467,11 @@ impl Session {
             Wake::Input(input) => Some(input),
             Wake::Extension(request) => {
                 self.take_extension(request);
+                None
+            }
+            Wake::Background(then) => {
+                self.heard_at = self.now();
+                then(self);
                 None
             }
             Wake::Deadline => {
@@ -630,10 +642,9 @@ impl Session {
 
     fn take_report(&mut self, report: TaskReport) {
         match report {
-            TaskReport::Found { name, found } => self.found(&name, found),
             TaskReport::Load { buffer, step } => self.load(buffer, step),
-            TaskReport::Put { put, result } => self.put_done(put, result),
-            TaskReport::Get { get, result } => self.got(get, result),
+            // Nothing sends these: they remain for compatibility, and `background` does their job.
+            TaskReport::Found { .. } | TaskReport::Put { .. } | TaskReport::Get { .. } => {}
             TaskReport::Process {
                 process,
                 event,
@@ -693,15 +704,6 @@ impl Session {
             }
             (Some(OnDecided::Tell(_)) | None, _) => {}
         }
-    }
-
-    /// Runs blocking work on a thread for it, and sends what it reports back to this session.
-    fn spawn_blocking(&self, work: impl FnOnce() -> TaskReport + Send + 'static) {
-        let inputs = self.inputs.clone();
-        tokio::task::spawn_blocking(move || {
-            // A session that has ended needs no report.
-            drop(inputs.blocking_send(SessionInput::Task(work())));
-        });
     }
 
     fn stop_of(&self, panic: &(dyn std::any::Any + Send)) -> Stop {

@@ -3,7 +3,10 @@
 
 mod bad_input;
 mod files;
+mod formats;
+mod paths;
 mod pipes;
+mod reloads;
 mod sessions;
 
 use std::path::PathBuf;

@@ -1,240 +1,276 @@
-//! Reading a file again: the smallest change that makes the buffer equal to it, as a proposal to
-//! whoever leads, so that undo and views survive.
+//! Reloads a buffer by proposing its difference from the disk, so that undo and views survive.
+//!
+//! 1. A buffer has one reload at a time, and none starts during a Put. Two differences computed on
+//!    the same version would both be applied.
+//! 2. A reload discards only the edits that existed when it was requested.
+//! 3. The last edit and the `Saved` entry are one proposal, so a watcher never sees a completely
+//!    reloaded buffer as modified.
+
+mod compare;
 
 use std::collections::BTreeMap;
-use std::collections::VecDeque;
 
-use apex_core::edit::{self, Splice};
+use apex_core::buffer::Buffer;
 use apex_core::entry::{BufferKind, SaveCause, Saved};
+use apex_core::format::ENCODING;
 use apex_core::ids::{BufferId, Version};
 use apex_core::message::{Answer, ErrorCode, ErrorMessage};
 use apex_core::node::authority::Asker;
-use apex_core::proposal::{Change, Outcome};
-use apex_core::text::Text;
+use apex_core::proposal::{Change, Outcome, Refusal};
 
-use super::open::directory_of;
-use super::{OnDecided, Session, listing};
-use crate::disk::DiskError;
-use crate::files::{self, Found, Known, Loaded};
-use crate::seam::{Fresh, TaskReport};
+use self::compare::{Difference, compare};
+use super::open::{NO_CONTENT, directory_of};
+use super::{OnDecided, Session};
+use crate::files::Known;
 
-/// The gets of a session.
+/// The reloads of a session.
 #[derive(Debug, Default)]
 pub(super) struct Gets {
-    running: BTreeMap<u64, Get>,
-    last: u64,
+    waiting: BTreeMap<BufferId, Requests>,
+    running: BTreeMap<BufferId, Get>,
+}
+
+/// Requests that one read of the file answers together.
+#[derive(Debug, Default)]
+struct Requests {
+    askers: Vec<Asker>,
+    /// The version whose unsaved edits may be discarded.
+    version: Version,
+    /// Set when the leader turned out to be too old to record an encoding.
+    is_raw: bool,
 }
 
 #[derive(Debug)]
 struct Get {
-    asker: Asker,
-    buffer: BufferId,
+    requests: Requests,
     name: String,
-    kind: BufferKind,
-    /// Changes that are still to be proposed, in positions of the version before each.
-    rest: VecDeque<Vec<Splice>>,
-    /// The version that the next of them is for.
-    base: Version,
-    loaded: Option<Loaded>,
-    /// Whether somebody edited the buffer in between.
-    is_edited: bool,
+    /// The buffer's version after the steps proposed so far, if nobody else edits it.
+    version: Version,
+    /// The content of that version.
+    content: Version,
+    difference: Difference,
+    /// Whether a Put has replaced the file since this reload started.
+    is_outdated: bool,
+}
+
+impl Gets {
+    /// Records that a Put has replaced a buffer's file.
+    pub(super) fn outdate(&mut self, id: BufferId) {
+        if let Some(get) = self.running.get_mut(&id) {
+            get.is_outdated = true;
+        }
+    }
+
+    /// Returns the file of a reload that `buffer` contains but whose outcome has not arrived.
+    pub(super) fn applied(&self, id: BufferId, buffer: &Buffer) -> Option<Known> {
+        let get = self.running.get(&id).filter(|get| !get.is_outdated)?;
+        let known = get.difference.known?;
+        (buffer.saved()?.digest == known.digest).then_some(known)
+    }
+
+    fn enqueue(&mut self, id: BufferId, requests: Requests) {
+        let waiting = self.waiting.entry(id).or_default();
+        waiting.askers.extend(requests.askers);
+        waiting.version = waiting.version.max(requests.version);
+        waiting.is_raw |= requests.is_raw;
+    }
+}
+
+impl Get {
+    /// Returns the next proposal, which is empty if a directory has not changed.
+    fn next_changes(&mut self, buffer: BufferId) -> Vec<Change> {
+        let (base, mut changes) = (self.version, Vec::new());
+        if let Some(splices) = self.difference.steps.pop_front() {
+            changes.push(Change::Edit {
+                buffer,
+                base,
+                splices,
+            });
+            self.version = base.next();
+            self.content = self.version;
+        }
+        if self.difference.steps.is_empty() {
+            let settings = self.difference.settings.iter();
+            changes.extend(settings.map(|(key, value)| Change::setting(buffer, base, key, *value)));
+            changes.extend(self.saved(buffer, self.content));
+        }
+        changes
+    }
+
+    fn saved(&self, buffer: BufferId, content: Version) -> Option<Change> {
+        let saved = Saved {
+            version: self.version,
+            content,
+            digest: self.difference.known?.digest,
+            path: self.name.clone(),
+            cause: SaveCause::Load,
+        };
+        Some(Change::Saved { buffer, saved })
+    }
 }
 
 impl Session {
     pub(super) fn get(&mut self, asker: Asker, id: BufferId) {
-        let fail = |session: &mut Self, code, words: String| {
-            session.get_failed(asker, "/", ErrorMessage::new(code, words));
+        let buffer = self.authority.node().state().buffer(id);
+        let requests = Requests {
+            askers: vec![asker],
+            version: buffer.map(Buffer::version).unwrap_or_default(),
+            is_raw: false,
         };
+        self.gets.enqueue(id, requests);
+        self.start_get(id);
+    }
+
+    /// Starts the buffer's waiting reload, unless its file is being read or written.
+    pub(super) fn start_get(&mut self, id: BufferId) {
+        if self.gets.running.contains_key(&id) || self.puts.is_writing(id) {
+            return;
+        }
+        let Some(requests) = self.gets.waiting.remove(&id) else {
+            return;
+        };
+        let buffer = match self.reloadable(id, requests.version) {
+            Ok(buffer) => buffer,
+            Err(error) => return self.end_get(id, requests, &Err(error)),
+        };
+        let listed = self.listing_of(id, buffer).unwrap_or_default();
+        let is_raw = requests.is_raw;
+        let get = Get {
+            requests,
+            name: buffer.name().to_owned(),
+            version: buffer.version(),
+            content: buffer.content(),
+            difference: Difference::default(),
+            is_outdated: false,
+        };
+        self.gets.running.insert(id, get);
+        let state = self.authority.node().state().clone();
+        self.background.run(
+            move || compare(&state, id, &listed, is_raw),
+            move |session, result| session.compared(id, result),
+        );
+    }
+
+    fn reloadable(&self, id: BufferId, requested: Version) -> Result<&Buffer, ErrorMessage> {
+        let fail = |code, message: String| Err(ErrorMessage::new(code, message));
         let Some(buffer) = self.authority.node().state().buffer(id) else {
-            return fail(self, ErrorCode::NotFound, format!("no buffer {id}"));
+            return fail(ErrorCode::NotFound, format!("no buffer {id}"));
         };
-        let (name, kind, base) = (buffer.name().to_owned(), buffer.kind(), buffer.version());
-        let text = buffer.text().clone();
-        let listing = self.listing_of(id, buffer);
+        let (name, kind) = (buffer.name(), buffer.kind());
         if !matches!(kind, BufferKind::File | BufferKind::Directory) || !name.starts_with('/') {
-            return fail(
-                self,
-                ErrorCode::BadOp,
-                format!("{name} has no file to read"),
-            );
+            return fail(ErrorCode::BadOp, format!("{name} has no file to read"));
         }
         if self.opens.is_loading(id) {
-            return fail(
-                self,
-                ErrorCode::Retry,
-                format!("{name} is still being read"),
-            );
+            return fail(ErrorCode::Retry, format!("{name} is still being read"));
         }
-        self.gets.last += 1;
-        let get = self.gets.last;
-        let path = files::path_of(&name);
-        let rest = VecDeque::new();
-        let state = Get {
-            asker,
-            buffer: id,
-            name,
-            kind,
-            rest,
-            base,
-            loaded: None,
-            is_edited: false,
-        };
-        self.gets.running.insert(get, state);
-        self.spawn_blocking(move || TaskReport::Get {
-            get,
-            result: compare(&path, (&text, base), listing.as_deref()),
-        });
+        if buffer.is_modified() && buffer.version() != requested {
+            return Err(edited(name));
+        }
+        Ok(buffer)
     }
 
-    pub(super) fn got(&mut self, id: u64, result: Result<Fresh, DiskError>) {
-        let Some(get) = self.gets.running.get_mut(&id) else {
-            return;
-        };
-        match result {
-            Err(error) => {
-                let (asker, directory) = (get.asker, directory_of(&get.name).to_owned());
-                self.gets.running.remove(&id);
-                let error = ErrorMessage::new(ErrorCode::System, error.to_string());
-                self.get_failed(asker, &directory, error);
-            }
-            Ok(fresh) => {
-                get.base = fresh.base;
-                get.loaded = fresh.loaded;
-                get.rest = edit::steps(fresh.splices).into();
-                get.rest.retain(|step| !step.is_empty());
-                let buffer = get.buffer;
-                if let Some(listing) = fresh.listing {
-                    self.know_listing(buffer, listing);
-                }
-                self.get_next(id);
-            }
-        }
-    }
-
-    /// Proposes the next step, or ends the get after the last.
-    fn get_next(&mut self, id: u64) {
-        let Some(get) = self.gets.running.get_mut(&id) else {
-            return;
-        };
-        match get.rest.pop_front() {
-            Some(splices) => {
-                let change = Change::Edit {
-                    buffer: get.buffer,
-                    base: get.base,
-                    splices,
-                };
-                self.propose(vec![change], OnDecided::Get(id));
-            }
-            None => self.end_get(id),
-        }
-    }
-
-    pub(super) fn get_decided(&mut self, id: u64, outcome: Outcome) {
-        let Some(get) = self.gets.running.get_mut(&id) else {
-            return;
-        };
-        match outcome {
-            Ok(landed) => {
-                let version = landed.first().map_or(get.base, |landed| landed.version);
-                get.is_edited |= version != get.base.next();
-                get.base = version;
-                self.get_next(id);
-            }
-            Err(refusal) => {
-                let (asker, directory) = (get.asker, directory_of(&get.name).to_owned());
-                let words = format!("{} was not read again: {refusal}", get.name);
-                self.gets.running.remove(&id);
-                self.get_failed(
-                    asker,
-                    &directory,
-                    ErrorMessage::new(ErrorCode::Retry, words),
-                );
-            }
-        }
-    }
-
-    fn end_get(&mut self, id: u64) {
+    fn compared(&mut self, id: BufferId, result: Result<Difference, ErrorMessage>) {
         let Some(get) = self.gets.running.remove(&id) else {
             return;
         };
-        self.answer(get.asker, Ok(Answer::Done));
-        let (Some(loaded), BufferKind::File) = (get.loaded, get.kind) else {
+        match result {
+            Ok(difference) => self.propose_step(id, Get { difference, ..get }),
+            Err(error) => self.end_get(id, get.requests, &Err(error)),
+        }
+    }
+
+    fn propose_step(&mut self, id: BufferId, mut get: Get) {
+        if get.is_outdated || self.puts.is_writing(id) {
+            return self.restart_get(id, get);
+        }
+        let changes = get.next_changes(id);
+        if changes.is_empty() {
+            return self.complete_get(id, get);
+        }
+        self.gets.running.insert(id, get);
+        self.propose(changes, OnDecided::Get(id));
+    }
+
+    pub(super) fn get_decided(&mut self, id: BufferId, outcome: Outcome) {
+        let Some(get) = self.gets.running.remove(&id) else {
             return;
         };
-        let known = Known {
-            digest: loaded.digest,
-            stamp: Some(loaded.stamp),
+        let is_edited = match outcome {
+            Ok(landed) => landed.iter().any(|landed| landed.version != get.version),
+            Err(Refusal::Conflict { .. } | Refusal::Stale { .. }) => {
+                return self.end_get(id, get.requests, &Err(edited(&get.name)));
+            }
+            Err(refusal) => {
+                let message = format!("cannot reload {}: {refusal}", get.name);
+                let error = ErrorMessage::new(ErrorCode::Retry, message);
+                return self.end_get(id, get.requests, &Err(error));
+            }
         };
-        self.known.insert(get.buffer, get.name.clone(), known);
-        self.incomplete.remove(&get.buffer);
-        let content = self.content_of(get.buffer, get.base, get.is_edited);
-        let saved = Saved {
-            version: get.base,
-            content,
-            digest: loaded.digest,
-            path: get.name,
-            cause: SaveCause::Load,
-        };
-        let change = Change::Saved {
-            buffer: get.buffer,
-            saved,
-        };
-        self.propose(vec![change], OnDecided::Tell("noting a get"));
-    }
-
-    /// Returns the content of a version; one that no version has when it was edited in between.
-    fn content_of(&self, buffer: BufferId, version: Version, is_edited: bool) -> Version {
-        let found = self.authority.node().state().buffer(buffer);
-        match found {
-            Some(found) if !is_edited && found.version() == version => found.content(),
-            // An edit makes the content of its own version.
-            Some(_) if !is_edited => version,
-            Some(_) | None => Version::new(u64::MAX),
+        match (get.difference.steps.is_empty(), is_edited) {
+            (false, false) => self.propose_step(id, get),
+            // The positions of the remaining steps no longer fit.
+            (false, true) => self.end_get(id, get.requests, &Err(edited(&get.name))),
+            (true, false) => self.complete_get(id, get),
+            (true, true) => {
+                // The predicted version went to the other edit, so Undo must not find it clean.
+                let is_wrong = get.content > get.requests.version && !get.is_outdated;
+                if let Some(saved) = get.saved(id, NO_CONTENT).filter(|_| is_wrong) {
+                    self.propose(vec![saved], OnDecided::Tell("recording a reload"));
+                }
+                self.complete_get(id, get);
+            }
         }
     }
 
-    fn get_failed(&mut self, asker: Asker, directory: &str, error: ErrorMessage) {
-        if asker.connection.is_some() {
-            return self.answer(asker, Err(error));
+    fn complete_get(&mut self, id: BufferId, mut get: Get) {
+        let buffer = self.authority.node().state().buffer(id);
+        let is_utf8 = buffer.is_some_and(|buffer| buffer.setting(ENCODING).is_none());
+        let mut settings = get.difference.settings.iter();
+        if is_utf8 && settings.any(|(key, value)| *key == ENCODING && value.is_some()) {
+            // An older leader ignored the setting, so Put would convert the decoded text.
+            get.requests.is_raw = true;
+            return self.restart_get(id, get);
         }
-        self.tell_error(directory, &error.message);
+        if let Some(listing) = get.difference.listing {
+            self.know_listing(id, listing);
+        }
+        if let Some(known) = get.difference.known.filter(|_| !get.is_outdated) {
+            self.known.insert(id, get.name, known);
+            self.incomplete.remove(&id);
+        }
+        self.end_get(id, get.requests, &Ok(Answer::Done));
+    }
+
+    fn restart_get(&mut self, id: BufferId, get: Get) {
+        self.gets.enqueue(
+            id,
+            Requests {
+                version: get.version,
+                ..get.requests
+            },
+        );
+        self.start_get(id);
+    }
+
+    fn end_get(&mut self, id: BufferId, requests: Requests, answer: &Result<Answer, ErrorMessage>) {
+        if let Err(error) = answer
+            && requests
+                .askers
+                .iter()
+                .any(|asker| asker.connection.is_none())
+        {
+            let buffer = self.authority.node().state().buffer(id);
+            let directory = directory_of(buffer.map_or("/", Buffer::name)).to_owned();
+            self.tell_error(&directory, &error.message);
+        }
+        for asker in requests.askers {
+            self.answer(asker, answer.clone());
+        }
+        self.start_get(id);
     }
 }
 
-/// Compares a text with what is at a path now; `listing` is what was read of a directory before.
-fn compare(
-    path: &std::path::Path,
-    (old, base): (&Text, Version),
-    listing: Option<&str>,
-) -> Result<Fresh, DiskError> {
-    let (text, loaded) = match files::find(path)? {
-        Found::File(reader) => {
-            let (text, loaded) = reader.read_all()?;
-            (text, Some(loaded))
-        }
-        Found::Directory(names) => {
-            let splices = listing::changes(old, listing.unwrap_or_default(), &names);
-            return Ok(Fresh {
-                base,
-                splices,
-                loaded: None,
-                listing: Some(names),
-            });
-        }
-        Found::New => {
-            let source = std::io::ErrorKind::NotFound.into();
-            return Err(DiskError::System {
-                doing: "read",
-                path: path.to_owned(),
-                source,
-            });
-        }
-    };
-    let splices = edit::difference(old, &text).into_iter().collect();
-    Ok(Fresh {
-        base,
-        splices,
-        loaded,
-        listing: None,
-    })
+fn edited(name: &str) -> ErrorMessage {
+    let message = format!("reloading {name} stopped because it was edited; Get reloads it");
+    ErrorMessage::new(ErrorCode::Retry, message)
 }

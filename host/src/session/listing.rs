@@ -39,8 +39,10 @@ impl Session {
 /// that are gone leave it. Both have a name a line, in order.
 pub(super) fn changes(text: &Text, old: &str, new: &str) -> Vec<Splice> {
     let whole = text.to_string();
-    let (old, new): (BTreeSet<&str>, BTreeSet<&str>) =
-        (old.lines().collect(), new.lines().collect());
+    let (old, new): (BTreeSet<&str>, BTreeSet<&str>) = (
+        old.split_terminator('\n').collect(),
+        new.split_terminator('\n').collect(),
+    );
     let there: BTreeSet<&str> = whole.split('\n').collect();
     let mut missing: BTreeSet<&str> = new.difference(&there).copied().collect();
     let mut splices = Vec::new();
@@ -89,6 +91,7 @@ mod tests {
             ("a\nc\n", "a\nb\nc\nd/\n", "a\nc\n", "a\nb\nc\nd/\n"),
             ("a\nb\nc\n", "b\n", "a\nb\nc\n", "b\n"),
             ("a\nb\n", "c\nd\n", "a\nb\n", "c\nd\n"),
+            ("a\r\n", "a\r\n", "a\r\n", "a\r\n"),
             ("", "a\nb\n", "", "a\nb\n"),
             ("a\nb\n", "", "a\nb\n", ""),
             ("a\nc\n", "b\nc\n", "a\nmine\nc\nmore", "mine\nb\nc\nmore"),

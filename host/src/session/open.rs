@@ -6,21 +6,25 @@ use std::time::Duration;
 
 use apex_core::buffer::Buffer;
 use apex_core::entry::{BufferKind, BufferOp, SaveCause, Saved};
+use apex_core::format::{EOL, EolCounts};
 use apex_core::ids::{BufferId, Shard, Version};
 use apex_core::limits;
 use apex_core::message::{Answer, ErrorCode, ErrorMessage};
+use apex_core::node::NodeError;
 use apex_core::node::authority::Asker;
 use apex_core::proposal::Change;
 use tokio::sync::{mpsc, oneshot};
 
+use super::lookup::{self, Contents, Lookup, Unopened};
 use super::{NO_REQUEST, OnDecided, Session};
 use crate::config::{LOAD_AHEAD_LEN, LOAD_PACE_MS};
 use crate::disk::DiskError;
-use crate::files::{self, Found, Known, Loaded, Reader};
+use crate::files::decoding::TextFile;
+use crate::files::{Known, Loaded, paths};
 use crate::seam::{LoadStep, Peer, SessionInput, TaskReport};
 
 /// A content that no version has: a buffer that was edited while it was loading is modified.
-const NO_CONTENT: Version = Version::new(u64::MAX);
+pub(super) const NO_CONTENT: Version = Version::new(u64::MAX);
 
 /// Who wants a file open.
 #[derive(Clone, Debug)]
@@ -31,11 +35,9 @@ pub(super) enum Opener {
     Show(String),
 }
 
-/// The files that are being looked at, and the buffers that are being loaded.
+/// The buffers that are being loaded.
 #[derive(Debug, Default)]
 pub(super) struct Opens {
-    /// By absolute name: who waits for it.
-    looking: BTreeMap<String, Vec<Opener>>,
     loading: BTreeMap<BufferId, Loading>,
 }
 
@@ -45,6 +47,7 @@ struct Loading {
     /// Its version after the last piece: another one means that it was edited meanwhile.
     version: Version,
     is_edited: bool,
+    endings: EolCounts,
     /// Who has not heard of the buffer yet.
     openers: Vec<Opener>,
 }
@@ -57,28 +60,35 @@ impl Opens {
 
 impl Session {
     pub(super) fn open(&mut self, opener: Opener, directory: &str, path: &str) {
-        let name = match files::absolute(directory, path) {
+        let name = match paths::join(directory, path) {
             Ok(name) => name,
             Err(error) => {
                 let error = ErrorMessage::new(ErrorCode::NotFound, error.to_string());
                 return self.open_failed(&opener, directory, error);
             }
         };
-        if let Some(buffer) = self.buffer_of_file(&name) {
-            return match self.opens.loading.get_mut(&buffer) {
-                Some(loading) if loading.version == Version::default() => {
-                    loading.openers.push(opener);
-                }
-                Some(_) | None => self.opened(opener, buffer, false),
-            };
+        let state = self.authority.node().state();
+        if let Some(buffer) = lookup::named(state, &name) {
+            return self.join_open(opener, buffer);
         }
-        let waiting = self.opens.looking.entry(name.clone()).or_default();
-        waiting.push(opener);
-        if waiting.len() == 1 {
-            self.spawn_blocking(move || {
-                let found = files::find(&files::path_of(&name));
-                TaskReport::Found { name, found }
-            });
+        let (state, wanted) = (state.clone(), name.clone());
+        self.background.run(
+            move || lookup::look_up(state, &wanted),
+            move |session, found| session.found(opener, &name, found),
+        );
+    }
+
+    /// Answers with an existing buffer, as soon as it has its first piece.
+    fn join_open(&mut self, opener: Opener, buffer: BufferId) {
+        let found = self.authority.node().state().buffer(buffer);
+        let is_new = found.is_some_and(|found| {
+            found.kind() == BufferKind::File
+                && found.saved().is_none()
+                && found.version() == Version::default()
+        });
+        match self.opens.loading.get_mut(&buffer) {
+            Some(loading) if loading.version == Version::default() => loading.openers.push(opener),
+            Some(_) | None => self.opened(opener, buffer, is_new),
         }
     }
 
@@ -103,99 +113,86 @@ impl Session {
         let names = names.filter_map(|id| Some(state.buffer(*id)?.name().to_owned()));
         for name in names.collect::<Vec<_>>() {
             let line = format!(
-                "apexd ended while it read {name}; the window holds only its first part and will \
-                 not overwrite it; Get reads it again"
+                "the daemon stopped while loading {name}; the buffer holds only its first part \
+                 and cannot overwrite the file; Get reloads it"
             );
             self.tell_error(directory_of(&name), &line);
         }
     }
 
-    fn buffer_of_file(&self, name: &str) -> Option<BufferId> {
+    fn found(&mut self, opener: Opener, name: &str, found: Result<Lookup, DiskError>) {
         let state = self.authority.node().state();
-        let is_file = |id: &BufferId| {
-            state.buffer(*id).is_some_and(|buffer| {
-                matches!(buffer.kind(), BufferKind::File | BufferKind::Directory)
-            })
-        };
-        let directory = format!("{}/", name.trim_end_matches('/'));
-        let named = |name: &str| state.buffer_named(name).filter(is_file);
-        named(name).or_else(|| named(&directory))
-    }
-
-    pub(super) fn found(&mut self, name: &str, found: Result<Found, DiskError>) {
-        let openers = self.opens.looking.remove(name).unwrap_or_default();
-        let made = match found {
-            Err(error) => Err(ErrorMessage::new(ErrorCode::System, error.to_string())),
-            Ok(found) => self.make_buffer(name, found, &openers),
-        };
-        match made {
-            // The openers hear of it with the first piece.
-            Ok(None) => {}
-            Ok(Some((buffer, is_new))) => {
-                for opener in openers {
-                    self.opened(opener, buffer, is_new);
-                }
+        let buffer = match found {
+            // It was closed during the lookup.
+            Ok(Lookup::Open(id)) if state.buffer(id).is_none() => {
+                return self.open(opener, "/", name);
             }
-            Err(error) => {
-                let directory = directory_of(name);
-                for opener in openers {
-                    self.open_failed(&opener, directory, error.clone());
-                }
+            Ok(Lookup::Open(id)) => Ok(id),
+            Ok(Lookup::Unopened(unopened)) => match unopened.opened_since(state) {
+                Some(id) => Ok(id),
+                None => self
+                    .create_buffer(*unopened)
+                    .map_err(|error| format!("cannot open {name}: {error}")),
+            },
+            Err(error) => Err(error.to_string()),
+        };
+        match buffer {
+            Ok(buffer) => self.join_open(opener, buffer),
+            Err(message) => {
+                let error = ErrorMessage::new(ErrorCode::System, message);
+                self.open_failed(&opener, directory_of(name), error);
             }
         }
     }
 
-    fn make_buffer(
-        &mut self,
-        name: &str,
-        found: Found,
-        openers: &[Opener],
-    ) -> Result<Option<(BufferId, bool)>, ErrorMessage> {
-        let refused = |error: apex_core::node::NodeError| {
-            ErrorMessage::new(ErrorCode::System, format!("cannot open {name}: {error}"))
-        };
+    fn create_buffer(&mut self, unopened: Unopened) -> Result<BufferId, NodeError> {
+        let Unopened {
+            name,
+            settings,
+            contents,
+            ..
+        } = unopened;
         let node = self.authority.node_mut();
-        match found {
-            Found::New => {
-                let buffer = node.new_buffer(BufferKind::File, name).map_err(refused)?;
-                self.authority.grant_to_chief(Shard::Buffer(buffer));
-                self.settle();
-                Ok(Some((buffer, true)))
-            }
-            Found::Directory(listing) => {
-                let name = format!("{}/", name.trim_end_matches('/'));
-                let buffer = node
-                    .new_buffer(BufferKind::Directory, &name)
-                    .map_err(refused)?;
+        let buffer = if matches!(contents, Contents::Directory(_)) {
+            node.new_buffer(
+                BufferKind::Directory,
+                &format!("{}/", name.trim_end_matches('/')),
+            )?
+        } else {
+            node.new_buffer(BufferKind::File, &name)?
+        };
+        for (key, value) in &settings {
+            node.set_buffer(buffer, key, Some(value))?;
+        }
+        match contents {
+            Contents::Missing => {}
+            Contents::Directory(listing) => {
                 let mut rest = listing.as_str();
                 while !rest.is_empty() {
-                    let piece = cut(rest, limits::PIECE_LEN_MAX);
-                    rest = &rest[piece.len()..];
-                    let op = BufferOp::Load {
-                        text: piece.to_owned(),
-                    };
-                    node.append_buffer(buffer, op).map_err(refused)?;
+                    let text = cut(rest, limits::PIECE_LEN_MAX).to_owned();
+                    rest = &rest[text.len()..];
+                    node.append_buffer(buffer, BufferOp::Load { text })?;
                 }
-                self.authority.grant_to_chief(Shard::Buffer(buffer));
-                self.settle();
                 self.know_listing(buffer, listing);
-                Ok(Some((buffer, false)))
             }
-            Found::File(reader) => {
-                let buffer = node.new_buffer(BufferKind::File, name).map_err(refused)?;
+            Contents::File(file) => {
                 self.authority.begin_load(Shard::Buffer(buffer));
                 let loading = Loading {
-                    path: name.to_owned(),
+                    path: name,
                     version: Version::default(),
                     is_edited: false,
-                    openers: openers.to_vec(),
+                    endings: EolCounts::default(),
+                    openers: Vec::new(),
                 };
                 self.opens.loading.insert(buffer, loading);
                 let inputs = self.inputs.clone();
-                tokio::task::spawn_blocking(move || read(buffer, reader, &inputs));
-                Ok(None)
+                tokio::task::spawn_blocking(move || read(buffer, file, &inputs));
+                return Ok(buffer);
             }
         }
+        self.authority.grant_to_chief(Shard::Buffer(buffer));
+        self.settle();
+        Ok(buffer)
     }
 
     pub(super) fn load(&mut self, buffer: BufferId, step: LoadStep) {
@@ -215,6 +212,21 @@ impl Session {
     fn load_piece(&mut self, buffer: BufferId, text: String) -> bool {
         let node = self.authority.node_mut();
         let before = node.state().buffer(buffer).map(Buffer::version);
+        if let Some(loading) = self.opens.loading.get_mut(&buffer) {
+            loading.endings.add(&text);
+            let current = node
+                .state()
+                .buffer(buffer)
+                .and_then(|found| found.setting(EOL));
+            if let Some(eol) = loading
+                .endings
+                .majority()
+                .filter(|eol| eol.setting() != current)
+            {
+                // If this fails, so does the append below.
+                let _ = node.set_buffer(buffer, EOL, eol.setting()).is_ok();
+            }
+        }
         let load = BufferOp::Load { text };
         let is_appended = node.append_buffer(buffer, load).is_ok();
         let after = node.state().buffer(buffer).map(Buffer::version);
@@ -310,8 +322,8 @@ impl Session {
             Err(error) => {
                 self.incomplete.insert(buffer);
                 let line = format!(
-                    "{error}; the window holds only its first part and will not overwrite it; \
-                     Get reads it again"
+                    "{error}; the buffer holds only its first part and cannot overwrite the file; \
+                     Get reloads it"
                 );
                 self.tell_error(directory_of(&loading.path), &line);
             }
@@ -343,12 +355,12 @@ impl Session {
 }
 
 /// Reads a file on a thread for it, one piece at a time as the session takes them.
-fn read(buffer: BufferId, reader: Reader, inputs: &mpsc::Sender<SessionInput>) {
+fn read(buffer: BufferId, file: TextFile, inputs: &mpsc::Sender<SessionInput>) {
     let report = |step: LoadStep| {
         let report = TaskReport::Load { buffer, step };
         inputs.blocking_send(SessionInput::Task(report)).is_ok()
     };
-    let result = reader.read(|text| {
+    let result = file.read(|text| {
         let (permit, permitted) = oneshot::channel();
         report(LoadStep::Piece { text, permit }) && permitted.blocking_recv().is_ok()
     });

@@ -1,21 +1,26 @@
 //! Writing files: the text of the version that was named, past the guard, under the fence of
 //! whoever asked.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+mod job;
 
+use std::collections::{BTreeSet, VecDeque};
+use std::path::PathBuf;
+
+use apex_core::buffer::Buffer;
 use apex_core::entry::{BufferKind, SaveCause, Saved};
+use apex_core::format::{EOL, Eol};
 use apex_core::ids::{BufferId, Epoch, Millis, Version};
 use apex_core::message::{Answer, ErrorCode, ErrorMessage};
 use apex_core::node::authority::Asker;
 use apex_core::proposal::Change;
-use apex_core::text::{Span, Text};
+use apex_core::text::Span;
 
+use self::job::{Done, Job};
 use super::open::directory_of;
-use super::{OnDecided, Session};
+use super::{OnDecided, Session, lookup};
 use crate::config::PUT_WAIT_MS;
-use crate::disk::{self, Written};
-use crate::files::{self, GuardError, Known};
-use crate::seam::{PutError, TaskReport};
+use crate::disk::{Written, backup, temporary};
+use crate::files::{Known, paths};
 
 /// What is to be written.
 #[derive(Clone, Debug)]
@@ -37,8 +42,7 @@ pub(super) struct Puts {
     early: Vec<(Asker, Wish, Millis)>,
     /// Those that wait for another put of their buffer.
     queue: VecDeque<Put>,
-    running: BTreeMap<u64, Put>,
-    last: u64,
+    running: BTreeSet<BufferId>,
 }
 
 /// A put whose text is there.
@@ -46,18 +50,23 @@ pub(super) struct Puts {
 struct Put {
     asker: Asker,
     wish: Wish,
-    text: Text,
-    content: Version,
-    /// Absolute.
-    path: String,
-    /// Whether it is the buffer's own file.
-    is_own: bool,
+    /// The buffer at the version to write.
+    buffer: Buffer,
+    /// The absolute name to write to.
+    name: String,
+    /// Whether the buffer's file was only partly loaded at that version.
+    is_incomplete: bool,
 }
 
 impl Puts {
     /// Returns whether a put waits for its version, or for another put.
     pub(super) fn is_waiting(&self) -> bool {
         !self.early.is_empty() || !self.queue.is_empty()
+    }
+
+    /// Returns whether a buffer is being written or is queued for writing.
+    pub(super) fn is_writing(&self, id: BufferId) -> bool {
+        self.running.contains(&id) || self.queue.iter().any(|put| put.wish.buffer == id)
     }
 
     pub(super) fn next_deadline(&self) -> Option<Millis> {
@@ -84,7 +93,7 @@ impl Session {
                 self.puts.early.push((asker, wish, deadline));
                 continue;
             }
-            let words = "not written: the version to put did not arrive; put again";
+            let words = "not written: the latest edits did not reach the daemon; try Put again";
             let error = ErrorMessage::new(ErrorCode::Retry, words);
             self.put_failed(asker, wish.buffer, error);
         }
@@ -102,17 +111,11 @@ impl Session {
                 self.put(asker, wish);
             }
         }
-        let mut busy: BTreeSet<BufferId> = self
-            .puts
-            .running
-            .values()
-            .map(|put| put.wish.buffer)
-            .collect();
         for put in std::mem::take(&mut self.puts.queue) {
-            if busy.insert(put.wish.buffer) {
-                self.start_put(put);
-            } else {
+            if self.puts.running.contains(&put.wish.buffer) {
                 self.puts.queue.push_back(put);
+            } else {
+                self.start_put(put);
             }
         }
     }
@@ -131,147 +134,135 @@ impl Session {
         };
         if buffer.version() != wish.version {
             let words = format!(
-                "not written: {} changed while it was put; put again",
+                "not written: {} was edited during the Put; try again",
                 buffer.name()
             );
             return fail(ErrorCode::Retry, words);
         }
         let kind = buffer.kind();
         if kind == BufferKind::Tag || (kind != BufferKind::File && wish.path.is_none()) {
-            let words = format!("{} is no file; Put NAME writes it to one", buffer.name());
+            let words = format!(
+                "{} is not a file; `Put NAME` writes it to one",
+                buffer.name()
+            );
             return fail(ErrorCode::BadOp, words);
         }
         let name = buffer.name();
         let target = wish.path.as_deref().unwrap_or(name);
-        let path = files::absolute(directory_of(name), target)
+        let path = paths::join(directory_of(name), target)
             .map_err(|error| ErrorMessage::new(ErrorCode::NotFound, error.to_string()))?;
-        let is_own = path == name;
         if self.opens.is_loading(wish.buffer) {
-            let words = format!("{name} is still being read; put again when it is");
+            let words = format!("{name} is still being read; try Put again when it has loaded");
             return fail(ErrorCode::Retry, words);
         }
-        if is_own && self.incomplete.contains(&wish.buffer) {
-            let words = format!(
-                "{name} could not be read to its end and was not written; Get reads it again, Put \
-                 NAME writes this part elsewhere"
-            );
-            return fail(ErrorCode::Denied, words);
+        if let Some(at) = wish.part.filter(|at| !at.fits(buffer.text().len())) {
+            let words = format!("not written: #{},#{} is outside the text", at.q0, at.q1);
+            return fail(ErrorCode::BadOp, words);
         }
-        let (whole, content) = (buffer.text(), buffer.content());
-        let text = match wish.part {
-            None => whole.clone(),
-            Some(_) if is_own => {
-                let words = format!("not written: only that part would be left in {name}");
-                return fail(ErrorCode::BadOp, words);
-            }
-            Some(at) if at.fits(whole.len()) => Text::from(whole.slice(at).as_str()),
-            Some(at) => {
-                let words = format!("not written: #{},#{} is outside the text", at.q0, at.q1);
-                return fail(ErrorCode::BadOp, words);
-            }
-        };
         Ok(Put {
             asker,
+            buffer: buffer.clone(),
+            name: path,
+            is_incomplete: self.incomplete.contains(&wish.buffer),
             wish,
-            text,
-            content,
-            path,
-            is_own,
         })
     }
 
     fn start_put(&mut self, put: Put) {
-        let wish = &put.wish;
+        let id = put.wish.buffer;
         // Checked again: the lease may have moved while another put was written.
-        let may = self
+        if let Err(error) = self
             .authority
-            .may_put(put.asker.attachment, wish.buffer, wish.epoch);
-        if let Err(error) = may {
-            return self.put_failed(put.asker, wish.buffer, error);
+            .may_put(put.asker.attachment, id, put.wish.epoch)
+        {
+            return self.put_done(&put, Err(error));
         }
-        let known = if put.is_own {
-            self.known.begin_write(wish.buffer);
-            self.known_of(wish.buffer, &put.path)
-        } else {
-            None
+        let reloaded = self.gets.applied(id, &put.buffer);
+        let job = Job {
+            state: self.authority.node().state().clone(),
+            id,
+            buffer: put.buffer.clone(),
+            part: put.wish.part,
+            name: put.name.clone(),
+            known: reloaded.or_else(|| self.known.get(id, put.buffer.name())),
+            is_forced: put.wish.is_forced,
+            is_incomplete: put.is_incomplete && reloaded.is_none(),
+            backups: self.backups_dir(),
         };
-        let (text, is_forced) = (put.text.clone(), wish.is_forced);
-        let path = files::path_of(&put.path);
-        self.puts.last += 1;
-        let id = self.puts.last;
-        self.puts.running.insert(id, put);
-        self.spawn_blocking(move || {
-            let guarded = if is_forced {
-                Ok(())
-            } else {
-                files::guard(&path, known.as_ref())
-            };
-            let result = guarded
-                .map_err(PutError::Guard)
-                .and_then(|()| disk::write(&path, text.byte_pieces()).map_err(PutError::Disk));
-            TaskReport::Put { put: id, result }
-        });
+        self.known.begin_write(id);
+        self.puts.running.insert(id);
+        self.background.run(
+            move || job.run(),
+            move |session, result| session.put_done(&put, result),
+        );
     }
 
-    /// Returns what is known of a buffer's own file.
-    fn known_of(&self, buffer: BufferId, path: &str) -> Option<Known> {
-        self.known.get(buffer, path).or_else(|| {
-            let saved = self.authority.node().state().buffer(buffer)?.saved()?;
-            (saved.path == path).then_some(Known {
-                digest: saved.digest,
-                stamp: None,
-            })
-        })
-    }
-
-    pub(super) fn put_done(&mut self, id: u64, result: Result<Written, PutError>) {
-        let Some(put) = self.puts.running.remove(&id) else {
-            return;
-        };
-        let (buffer, is_own) = (put.wish.buffer, put.is_own);
-        self.note_put(put, result);
-        if is_own {
-            self.known.end_write(buffer);
-        }
-    }
-
-    fn note_put(&mut self, put: Put, result: Result<Written, PutError>) {
-        let buffer = put.wish.buffer;
-        let written = match result {
-            Ok(written) => written,
-            Err(PutError::Guard(error)) => {
-                let code = match error {
-                    GuardError::Changed { .. } | GuardError::Exists(_) => ErrorCode::ChangedOnDisk,
-                    GuardError::Disk(_) => ErrorCode::System,
-                };
-                let error = ErrorMessage::new(code, error.to_string());
-                return self.put_failed(put.asker, buffer, error);
+    fn put_done(&mut self, put: &Put, result: Result<Done, ErrorMessage>) {
+        let id = put.wish.buffer;
+        match result {
+            Ok(done) => {
+                self.answer(put.asker, Ok(Answer::Done));
+                if let Done::OwnFile { written, eol } = done {
+                    self.record_put(put, written, eol);
+                }
             }
-            Err(PutError::Disk(error)) => {
-                let error = ErrorMessage::new(ErrorCode::System, error.to_string());
-                return self.put_failed(put.asker, buffer, error);
-            }
-        };
-        self.answer(put.asker, Ok(Answer::Done));
-        if !put.is_own {
-            return;
+            Err(error) => self.put_failed(put.asker, id, error),
         }
+        self.puts.running.remove(&id);
+        self.known.end_write(id);
+        self.start_get(id);
+    }
+
+    fn record_put(&mut self, put: &Put, written: Written, eol: Option<Eol>) {
+        let (buffer, version, name) = (put.wish.buffer, put.wish.version, put.buffer.name());
         let known = Known {
             digest: written.digest,
             stamp: Some(written.stamp),
         };
-        self.known.insert(buffer, put.path.clone(), known);
+        self.known.insert(buffer, name.into(), known);
+        self.incomplete.remove(&buffer);
+        self.gets.outdate(buffer);
         let saved = Saved {
-            version: put.wish.version,
-            content: put.content,
+            version,
+            content: put.buffer.content(),
             digest: written.digest,
-            path: put.path,
+            path: name.into(),
             cause: put.wish.cause,
         };
-        self.propose(
-            vec![Change::Saved { buffer, saved }],
-            OnDecided::Tell("noting a put"),
-        );
+        let mut changes = Vec::new();
+        if let Some(eol) = eol.filter(|eol| eol.setting() != put.buffer.setting(EOL)) {
+            changes.push(Change::setting(buffer, version, EOL, eol.setting()));
+        }
+        changes.push(Change::Saved { buffer, saved });
+        self.propose(changes, OnDecided::Tell("recording a Put"));
+    }
+
+    /// Removes the temporary files of Puts that a crash interrupted, and reports their backups.
+    pub(super) fn clean_up_puts(&self) {
+        let (state, backups) = (self.authority.node().state().clone(), self.backups_dir());
+        let clean_up = move || {
+            let files = lookup::on_disk(&state).filter(|(_, file)| file.kind() == BufferKind::File);
+            let files: Vec<_> = files
+                .map(|(_, file)| paths::canonical(file.name()))
+                .collect();
+            temporary::remove_abandoned(&files);
+            backup::abandoned(&backups)
+        };
+        self.background.run(clean_up, |session, backups| {
+            session.config.notices.extend(backups.iter().map(|backup| {
+                format!(
+                    "a Put was interrupted and its file may be incomplete: save it with Put!, \
+                     then delete the backup of its previous contents, {}",
+                    backup.display()
+                )
+            }));
+            session.tell_found();
+            session.settle();
+        });
+    }
+
+    fn backups_dir(&self) -> PathBuf {
+        self.config.journals_dir.with_file_name("backups")
     }
 
     fn put_failed(&mut self, asker: Asker, buffer: BufferId, error: ErrorMessage) {

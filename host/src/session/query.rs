@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 
 use apex_core::bytes::Bytes;
+use apex_core::charset::Charset;
+use apex_core::format;
 use apex_core::ids::{BufferId, ConnectionId, Millis, RequestId};
 use apex_core::limits;
 use apex_core::message::{Answer, ErrorCode, ErrorMessage, Query};
-use apex_core::text::Text;
 
 use super::Session;
 use crate::config::HASH_QUERY_MS;
@@ -43,7 +44,7 @@ impl Questions {
             if *deadline > now {
                 return true;
             }
-            let words = "the attachment did not answer in time; ask again";
+            let words = "the client did not answer in time; try again";
             asker.reply(*request, Err(ErrorMessage::new(ErrorCode::Retry, words)));
             false
         });
@@ -78,7 +79,20 @@ impl Session {
         let text = buffer
             .map(|buffer| buffer.text().clone())
             .unwrap_or_default();
-        tokio::spawn(send_text(asker, request, text));
+        let charset = buffer.map_or(Charset::UTF_8, format::charset_of);
+        tokio::spawn(async move {
+            // Text that its encoding cannot represent is sent as UTF-8, so it can always be read.
+            if charset != Charset::UTF_8 {
+                let text = text.clone();
+                let encoding = tokio::task::spawn_blocking(move || charset.encode(&text));
+                if let Ok(Ok(bytes)) = encoding.await {
+                    let pieces: Vec<Vec<u8>> =
+                        bytes.chunks(limits::PIECE_LEN_MAX).map(Vec::from).collect();
+                    return send_bytes(asker, request, pieces.into_iter()).await;
+                }
+            }
+            send_bytes(asker, request, text.byte_pieces()).await;
+        });
     }
 
     /// Answers those who asked for a text before it was loaded.
@@ -95,9 +109,9 @@ impl Session {
 }
 
 /// Sends a text in pieces, as the peer takes them.
-async fn send_text(asker: Asker, request: RequestId, text: Text) {
+async fn send_bytes(asker: Asker, request: RequestId, pieces: impl Iterator<Item = Vec<u8>>) {
     let mut piece = Vec::new();
-    for bytes in text.byte_pieces() {
+    for bytes in pieces {
         if piece.len() + bytes.len() > limits::PIECE_LEN_MAX {
             asker.room().await;
             if asker.is_gone() {

@@ -3,9 +3,11 @@
 use apex_core::limits::YIELD_LEN_MAX;
 use apex_core::message::{Answer, ErrorCode, ErrorMessage};
 use apex_core::node::authority::Asker;
+use apex_core::text::lines::BOM;
 
 use super::Session;
-use crate::files::{self, Found};
+use crate::files::decoding::TextFile;
+use crate::files::{self, Found, paths};
 
 /// Pieces that are read ahead of what was sent.
 const PIECE_QUEUE_COUNT_MAX: usize = 4;
@@ -15,7 +17,7 @@ type Piece = Result<String, ErrorMessage>;
 
 impl Session {
     pub(super) fn read(&mut self, asker: Asker, directory: &str, path: &str) {
-        let path = match files::absolute(directory, path) {
+        let path = match paths::join(directory, path) {
             Ok(path) => files::path_of(&path),
             Err(error) => {
                 let error = ErrorMessage::new(ErrorCode::NotFound, error.to_string());
@@ -69,7 +71,13 @@ fn read_pieces(
         }
         Found::File(reader) => {
             let mut len = 0;
-            let read = reader.read(|piece| {
+            let file = TextFile::detect(reader, None).map_err(system)?;
+            let is_utf16 = file.charset().is_utf16();
+            let read = file.read(|mut piece| {
+                // The BOM describes this file, not the buffer that receives the text.
+                if is_utf16 && len == 0 && piece.starts_with(BOM) {
+                    piece.remove(0);
+                }
                 len += piece.len();
                 len <= YIELD_LEN_MAX && take(piece)
             });

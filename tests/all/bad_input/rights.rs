@@ -51,10 +51,8 @@ fn a_read_only_file_is_refused_and_put_once_it_may_be() {
 }
 
 #[test]
-fn a_file_in_a_closed_directory_is_refused_and_put_once_it_may_be() {
-    if !is_ordinary(
-        "bad_input::rights::a_file_in_a_closed_directory_is_refused_and_put_once_it_may_be",
-    ) {
+fn a_file_in_a_closed_directory_is_written_in_place() {
+    if !is_ordinary("bad_input::rights::a_file_in_a_closed_directory_is_written_in_place") {
         return;
     }
     let home = Home::new();
@@ -62,15 +60,8 @@ fn a_file_in_a_closed_directory_is_refused_and_put_once_it_may_be() {
     set_mode(&home.files(), 0o500);
     let (mut pty, mut peer) = open(&home, &path);
     type_at_end(&mut pty, &mut peer, &path, "more");
-    pty.keys(PUT);
-    wait_errors(
-        &mut peer,
-        &home,
-        &["a.txt", "permission denied", "as it was"],
-    );
-    check_kept(&peer, &path, b"one\n");
-    set_mode(&home.files(), 0o700);
     put_again(&mut pty, &mut peer, &path, b"one\nmore");
+    set_mode(&home.files(), 0o700);
 }
 
 #[test]
@@ -122,9 +113,9 @@ fn a_file_that_cannot_be_read_to_its_end_is_never_overwritten_with_a_part_of_it(
     let ended = home.run(&["put", text(path)]);
     assert_eq!(ended.code, Some(4), "{}", ended.stderr);
     for words in [
-        "could not be read to its end",
+        "only part of it was loaded",
         "was not written",
-        "Get reads it again",
+        "Get reloads it",
     ] {
         assert!(ended.stderr.contains(words), "{}", ended.stderr);
     }

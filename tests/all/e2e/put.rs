@@ -1,5 +1,7 @@
 //! Put, and the tool that acts on it.
 
+mod preserving;
+
 use std::fs;
 
 use apex_core::entry::SaveCause;

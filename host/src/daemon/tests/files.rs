@@ -16,7 +16,11 @@ use apex_core::text::Span;
 use super::{Party, TestDaemon, test};
 use crate::config::OUTLET_LEN_MAX;
 
-async fn put(ui: &mut Party, buffer: BufferId, is_forced: bool) -> Result<Answer, ErrorMessage> {
+pub(super) async fn put(
+    ui: &mut Party,
+    buffer: BufferId,
+    is_forced: bool,
+) -> Result<Answer, ErrorMessage> {
     let node = ui.node();
     let version = node.state().buffer(buffer).unwrap().version();
     let epoch = node.log().lease(Shard::Buffer(buffer)).unwrap().epoch;
@@ -33,7 +37,7 @@ async fn put(ui: &mut Party, buffer: BufferId, is_forced: bool) -> Result<Answer
 }
 
 /// Opens a file in a window of the leading UI, and waits until the UI leads the buffer.
-async fn window_on(ui: &mut Party, path: &str) -> (BufferId, ViewId) {
+pub(super) async fn window_on(ui: &mut Party, path: &str) -> (BufferId, ViewId) {
     let (buffer, _) = ui.open(path).await.unwrap();
     ui.until(|ui| ui.client.node().unwrap().leads(Shard::Buffer(buffer)))
         .await;
@@ -45,7 +49,7 @@ async fn window_on(ui: &mut Party, path: &str) -> (BufferId, ViewId) {
     (buffer, ViewId::Body(window))
 }
 
-fn type_at(ui: &mut Party, view: ViewId, at: u64, text: &str) {
+pub(super) fn type_at(ui: &mut Party, view: ViewId, at: u64, text: &str) {
     let group: GroupId = ui.node().new_group();
     let splice = Splice::new(Span::at(at), text);
     ui.node()
@@ -53,7 +57,7 @@ fn type_at(ui: &mut Party, view: ViewId, at: u64, text: &str) {
         .unwrap();
 }
 
-fn is_modified(ui: &Party, buffer: BufferId) -> bool {
+pub(super) fn is_modified(ui: &Party, buffer: BufferId) -> bool {
     ui.client
         .node()
         .unwrap()

@@ -1,0 +1,85 @@
+//! The blocking part of a reload: reads a file or directory and compares it with its buffer.
+
+use std::collections::VecDeque;
+
+use apex_core::edit::{self, Splice};
+use apex_core::entry::BufferKind;
+use apex_core::format::{ENCODING, EOL, EolCounts};
+use apex_core::ids::BufferId;
+use apex_core::message::{ErrorCode, ErrorMessage};
+use apex_core::state::State;
+use rustix::io::Errno;
+
+use crate::disk::{self, DiskError};
+use crate::files::decoding::TextFile;
+use crate::files::{self, Found, Known};
+use crate::session::{listing, lookup};
+
+/// What makes a buffer match the disk.
+#[derive(Debug, Default)]
+pub(super) struct Difference {
+    /// Edits that fit one proposal each, in positions of the text after the previous one.
+    pub(super) steps: VecDeque<Vec<Splice>>,
+    /// The settings that change.
+    pub(super) settings: Vec<(&'static str, Option<&'static str>)>,
+    /// The file that was read, for a file buffer.
+    pub(super) known: Option<Known>,
+    /// The names that were read, for a directory.
+    pub(super) listing: Option<String>,
+}
+
+/// Compares a buffer with the disk. `listed` is the previous listing of a directory, and `is_raw`
+/// turns off the detection of encodings.
+pub(super) fn compare(
+    state: &State,
+    id: BufferId,
+    listed: &str,
+    is_raw: bool,
+) -> Result<Difference, ErrorMessage> {
+    let buffer = state
+        .buffer(id)
+        .expect("a reload starts only for an existing buffer");
+    let name = buffer.name();
+    if let Some(other) = lookup::rival(state, id) {
+        let message = format!("cannot read {name}: it is already open as {other}; use that window");
+        return Err(ErrorMessage::new(ErrorCode::Exists, message));
+    }
+    let path = files::path_of(name);
+    let system = |error: DiskError| ErrorMessage::new(ErrorCode::System, error.to_string());
+    let unreadable = |errno: Errno| system(disk::system("read", &path)(errno.into()));
+    let mut difference = Difference::default();
+    let splices = match files::find(&path).map_err(system)? {
+        Found::New => return Err(unreadable(Errno::NOENT)),
+        Found::Directory(_) if lookup::has_file(buffer) => return Err(unreadable(Errno::ISDIR)),
+        Found::Directory(names) => {
+            listing::changes(buffer.text(), listed, difference.listing.insert(names))
+        }
+        Found::File(reader) => {
+            let file = if is_raw {
+                TextFile::Streamed(reader)
+            } else {
+                TextFile::detect(reader, Some(buffer)).map_err(system)?
+            };
+            difference
+                .settings
+                .push((ENCODING, file.charset().setting()));
+            let (text, loaded) = file.read_all().map_err(system)?;
+            let eol = EolCounts::of(&text).majority();
+            difference
+                .settings
+                .extend(eol.map(|eol| (EOL, eol.setting())));
+            let known = Known {
+                digest: loaded.digest,
+                stamp: Some(loaded.stamp),
+            };
+            difference.known = (buffer.kind() == BufferKind::File).then_some(known);
+            edit::difference(buffer.text(), &text).into_iter().collect()
+        }
+    };
+    difference
+        .settings
+        .retain(|(key, value)| buffer.setting(key) != *value);
+    difference.steps = edit::steps(splices).into();
+    difference.steps.retain(|step| !step.is_empty());
+    Ok(difference)
+}
