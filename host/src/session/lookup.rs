@@ -78,7 +78,10 @@ pub(super) fn look_up(state: State, name: &str) -> Result<Lookup, DiskError> {
 
 /// Returns the settings that a buffer gets before any text is loaded.
 fn initial_settings(name: &str, canonical: &Path, contents: &Contents) -> BTreeMap<String, String> {
-    let mut settings: BTreeMap<String, String> = BTreeMap::new();
+    let mut settings = match contents {
+        Contents::Directory(_) => BTreeMap::new(),
+        Contents::File(_) | Contents::Missing => crate::project::stored_settings(canonical),
+    };
     if files::path_of(name) != canonical {
         settings.insert(OPENED_PATH.into(), files::name_of(canonical));
     }
@@ -91,7 +94,7 @@ fn initial_settings(name: &str, canonical: &Path, contents: &Contents) -> BTreeM
     let is_crlf = settings
         .get("editorconfig.end_of_line")
         .is_some_and(|eol| eol == "crlf");
-    if is_crlf && !matches!(contents, Contents::Directory(_)) {
+    if is_crlf {
         settings.insert(EOL.into(), "crlf".into());
     }
     settings

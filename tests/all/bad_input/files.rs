@@ -69,7 +69,7 @@ fn a_directory_opens_as_a_listing_and_is_not_put() {
     let mut pty = pty;
     pty.click(Button::B1, (x, y));
     pty.keys(PUT);
-    pty.wait_for("only a file is put");
+    pty.wait_for("this is not a file");
 }
 
 #[test]

@@ -130,7 +130,7 @@ impl App {
     /// Puts the file of a window; with `is_forced` although it changed on disk.
     pub(super) fn put(&mut self, view: ViewId, argument: &str, is_forced: bool) {
         let Some(window) = self.window_for(view) else {
-            return self.say("no window has the keyboard: click into one, or Alt-arrows");
+            return self.say("no window has focus; click one or use Alt-arrows");
         };
         let body = ViewId::Body(window);
         let Some((id, buffer, _)) = self.text(body) else {
@@ -139,10 +139,10 @@ impl App {
         let name = buffer.name().to_owned();
         if argument.is_empty() {
             if buffer.kind() != BufferKind::File {
-                return self.complain(&"only a file is put; `Put NAME` writes this text to one");
+                return self.complain(&"this is not a file; `Put NAME` writes it to one");
             }
             if name.is_empty() {
-                return self.complain(&"no name: F4, type one in front of Del, then Put");
+                return self.complain(&"no file name: press F4, type one before Del, then Put");
             }
         }
         let word = if is_forced { "Put!" } else { "Put" };
@@ -198,7 +198,7 @@ impl App {
         for buffer in dirty {
             self.put_buffer(buffer, None, false, SaveCause::PutAll);
         }
-        self.say(format!("putting {count} files"));
+        self.say(format!("saving {count} files"));
     }
 
     /// The command: reads the window's file again, or another one in place of its text.
@@ -213,7 +213,7 @@ impl App {
     /// Reads a window's file again; a modified one is warned about once.
     pub(super) fn get_file(&mut self, view: ViewId) {
         let Some(window) = self.window_for(view) else {
-            return self.say("no window has the keyboard: click into one, or Alt-arrows");
+            return self.say("no window has focus; click one or use Alt-arrows");
         };
         let body = ViewId::Body(window);
         if !self.may_command(body, "Get") {
@@ -224,11 +224,11 @@ impl App {
         };
         let version = text.version().raw();
         if text.name().is_empty() {
-            return self.complain(&"no name: F4, type one in front of Del, then Get");
+            return self.complain(&"no file name: press F4, type one before Del, then Get");
         }
         if is_dirty(text) && self.warned.get(&buffer) != Some(&version) {
             let words = format!(
-                "{} modified; Get again reads the file over it\n",
+                "{} modified; Get again to discard your edits\n",
                 text.name()
             );
             self.warned.insert(buffer, version);
@@ -393,7 +393,7 @@ impl App {
         let directory = directory_of(name).to_owned();
         let mut words = error.message;
         if error.code == ErrorCode::ChangedOnDisk && !words.contains("Put!") {
-            words.push_str("; Put! in its window writes over it");
+            words.push_str("; Put! in its window overwrites it");
         }
         self.report_in(&directory, &words);
     }

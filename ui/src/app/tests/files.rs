@@ -38,7 +38,7 @@ fn put_without_a_name_says_what_to_do() {
     world.act(0, "key Alt-N\ntype x\nkey Ctrl-S");
     assert_eq!(
         world.status(0),
-        "no name: F4, type one in front of Del, then Put"
+        "no file name: press F4, type one before Del, then Put"
     );
     world.act(0, "key F4\ntype /t/new\nkey Ctrl-S");
     assert_eq!(world.disk["/t/new"], "x");
