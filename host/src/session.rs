@@ -11,6 +11,7 @@ mod export;
 mod extension;
 mod feed;
 mod figures;
+mod file_errors;
 mod get;
 mod grants;
 mod hosting;
@@ -152,6 +153,7 @@ pub(crate) struct Session {
     incomplete: BTreeSet<BufferId>,
     opens: open::Opens,
     puts: put::Puts,
+    file_errors: file_errors::FileErrors,
     gets: get::Gets,
     listings: listing::Listings,
     commands: run::Commands,
@@ -283,6 +285,7 @@ impl Session {
             incomplete: BTreeSet::new(),
             opens: open::Opens::default(),
             puts: put::Puts::default(),
+            file_errors: file_errors::FileErrors::default(),
             gets: get::Gets::default(),
             listings: listing::Listings::new(),
             commands: run::Commands::default(),
@@ -529,6 +532,10 @@ impl Session {
         self.deliver();
         self.start_puts();
         self.deliver();
+        for (asker, error) in self.file_errors.take_replies() {
+            self.answer(asker, Err(error));
+            self.deliver();
+        }
     }
 
     fn take(&mut self, input: SessionInput) -> Option<Stop> {
@@ -548,6 +555,7 @@ impl Session {
             SessionInput::Disconnect { connection } => {
                 self.authority.disconnect(now, connection, &mut self.out);
                 self.peers.remove(&connection);
+                self.file_errors.unsubscribe(connection);
             }
             SessionInput::Room { connection } => {
                 self.authority.resync(now, connection, &mut self.out);

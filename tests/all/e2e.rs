@@ -15,6 +15,7 @@ mod hashes;
 mod offline;
 mod programs;
 mod put;
+mod put_result;
 mod released;
 mod remote;
 mod restart;

@@ -12,7 +12,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use super::{ClientMessage, ErrorCode, ErrorMessage};
-use crate::ids::RequestId;
+use crate::ids::{BufferId, RequestId};
 
 /// Suffix of the build string in the preamble of a daemon that answers extension requests.
 pub const BUILD_SUFFIX: &str = "+ext";
@@ -37,6 +37,11 @@ pub enum Request {
     /// Resolves absolute names on the daemon's machine. Needs no session. The answer is
     /// [`super::Answer::Lines`] with the canonical path of each name.
     ResolvePaths(Vec<String>),
+    /// Waits for the buffer's next failed load or save, and replies with its error. There is no
+    /// reply otherwise. A connection waits for one buffer at a time.
+    NextFileError(BufferId),
+    /// Like [`Self::NextFileError`], but replies at once if the buffer has already failed to load.
+    LoadError(BufferId),
 }
 
 /// One frame from a client.

@@ -39,6 +39,7 @@ impl Session {
             Output::Host(asker, request) => self.host(asker, request),
             Output::Decided(id, outcome) => self.decided(id, outcome),
             Output::Close(connection) => {
+                self.file_errors.unsubscribe(connection);
                 if let Some(peer) = self.peers.remove(&connection) {
                     match &peer.asker.peer {
                         Peer::Socket(outlet) => outlet.close(),

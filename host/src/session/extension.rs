@@ -19,6 +19,8 @@ impl Session {
             request: queued.id,
         };
         match queued.request {
+            Request::NextFileError(buffer) => self.file_errors.subscribe(asker, buffer),
+            Request::LoadError(buffer) => self.file_errors.subscribe_to_load(asker, buffer),
             _ => self.answer(asker, Err(extension::unsupported())),
         }
     }

@@ -325,6 +325,7 @@ impl Session {
                     "{error}; the buffer holds only its first part and cannot overwrite the file; \
                      Get reloads it"
                 );
+                self.file_errors.load_failed(buffer, &line);
                 self.tell_error(directory_of(&loading.path), &line);
             }
         }

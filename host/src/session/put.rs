@@ -266,6 +266,7 @@ impl Session {
     }
 
     fn put_failed(&mut self, asker: Asker, buffer: BufferId, error: ErrorMessage) {
+        self.file_errors.failed(buffer, &error);
         if asker.connection.is_some() {
             return self.answer(asker, Err(error));
         }

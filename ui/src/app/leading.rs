@@ -18,6 +18,9 @@ use super::motion::Reveal;
 use super::{App, Effect, offline};
 use crate::view::Status;
 
+/// Starts each status message that is cleared when a requested lease arrives.
+const LEASE_REQUEST_PREFIX: &str = "asking ";
+
 impl App {
     /// Returns whether a view's text may be changed now. If not, says why; where the user leads the
     /// session, asks for the text and keeps `held` until it comes.
@@ -51,7 +54,10 @@ impl App {
         if leader == SERVER {
             self.say("this file is being read; your edits will be applied when it has loaded");
         } else {
-            self.say(format!("asking {} for this buffer", self.name_of(leader)));
+            self.say(format!(
+                "{LEASE_REQUEST_PREFIX}{} for this buffer",
+                self.name_of(leader)
+            ));
         }
         false
     }
@@ -101,7 +107,7 @@ impl App {
         }
         self.outbox.push(Client::take_over(false));
         self.say(format!(
-            "asking {} for the session",
+            "{LEASE_REQUEST_PREFIX}{} for the session",
             self.name_of(self.client.leader())
         ));
     }
@@ -325,7 +331,7 @@ impl App {
     }
 
     fn leadership_changed(&mut self) {
-        if self.note.text.starts_with("asking ") {
+        if self.note.text.starts_with(LEASE_REQUEST_PREFIX) {
             // It told of the transfer, which has come.
             self.note = Status::default();
         }

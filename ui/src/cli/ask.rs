@@ -176,9 +176,15 @@ impl Asker {
         what: &'static str,
         request: Request,
     ) -> Result<Answer, CliError> {
+        let id = self.send_extension(request)?;
+        within(ANSWER_SECONDS, what, self.answer(id)).await
+    }
+
+    /// Sends an extension request without waiting. Returns the id of its reply.
+    pub(crate) fn send_extension(&mut self, request: Request) -> Result<RequestId, CliError> {
         self.last_request = self.last_request.next();
         self.link.send_extension(self.last_request, request)?;
-        within(ANSWER_SECONDS, what, self.answer(self.last_request)).await
+        Ok(self.last_request)
     }
 
     /// Asks something of a session, or of the daemon.

@@ -1,18 +1,21 @@
 //! Following a session as a command: it proposes, and reads in the logs what became of it.
 //!
-//! A leader's decision comes before files are read and written, so a command that is about a file
-//! is done when the session's logs say so, and has failed when `+Errors` of the file's directory
-//! says why. It never looks at a clock for that; a daemon that says nothing at all is given up.
+//! A leader decides on a proposal before any file is read or written. A load or save has succeeded
+//! when the buffer's log has a `Saved` entry, and has failed when the daemon replies to the
+//! command's subscription with an error.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::time::Duration;
 
 use apex_core::buffer::errors_name;
 use apex_core::entry::{BufferKind, BufferOp, MetaOp, Op};
-use apex_core::ids::{AttachmentId, BufferId, ProposalId, SERVER, Shard};
+use apex_core::ids::{AttachmentId, BufferId, ProposalId, RequestId, SERVER, Shard};
 use apex_core::limits;
 use apex_core::log::{Record, SharedRecord};
-use apex_core::message::{Answer, ClientMessage, Query, ServerMessage};
+use apex_core::message::extension::Request;
+use apex_core::message::{
+    Answer, BufferInfo, ClientMessage, ErrorCode, ErrorMessage, Query, ServerMessage,
+};
 use apex_core::node::Node;
 use apex_core::node::client::{Client, ClientEvent};
 use apex_core::proposal::{Change, Landed, Outcome, Refusal};
@@ -38,6 +41,17 @@ pub struct Following {
     records: VecDeque<SharedRecord>,
     /// The proposal that was decided last, and how.
     decided: Option<(ProposalId, Outcome)>,
+    file_error: FileError,
+}
+
+/// The state of the subscription to a failed load or save.
+#[derive(Debug, PartialEq, Eq)]
+enum FileError {
+    NotSubscribed,
+    Subscribed(RequestId),
+    Received(ErrorMessage),
+    /// The daemon predates subscriptions and reports failures only as text in `+Errors`.
+    Unsupported,
 }
 
 /// What the daemon opened.
@@ -90,6 +104,7 @@ impl Following {
             client,
             records: VecDeque::new(),
             decided: None,
+            file_error: FileError::NotSubscribed,
         };
         let welcome = async {
             while following.client.node().is_none() {
@@ -175,6 +190,11 @@ impl Following {
             (true, false) => Reading::Goes,
             (true, true) => Reading::Unknown,
         };
+        match reading {
+            Reading::Goes => self.subscribe(Request::LoadError(buffer))?,
+            Reading::Unknown => self.subscribe(Request::NextFileError(buffer))?,
+            Reading::Done => self.file_error = FileError::NotSubscribed,
+        }
         Ok(Opened {
             buffer,
             is_new,
@@ -185,7 +205,7 @@ impl Following {
     /// Waits until the daemon has read a file.
     ///
     /// # Errors
-    /// [`CliError::Refused`] with the words of `+Errors` when it could not.
+    /// [`CliError::Refused`] with the daemon's error if the load failed.
     pub async fn read_to_end(&mut self, opened: Opened, name: &str) -> Result<(), CliError> {
         if opened.reading == Reading::Unknown {
             self.wait_for_text(opened.buffer).await?;
@@ -201,6 +221,32 @@ impl Following {
             within(DECIDE_SECONDS, "the open request", self.step()).await?;
         }
         self.failure(name).map_or(Ok(()), Err)
+    }
+
+    /// Proposes saving a buffer, and waits until the save has succeeded or failed.
+    pub(super) async fn put(&mut self, info: &BufferInfo) -> Result<(), CliError> {
+        let (buffer, version) = (info.id, info.version);
+        self.subscribe(Request::NextFileError(buffer))?;
+        self.propose(vec![Change::Put { buffer, version }]).await?;
+        let is_saved = |record: &SharedRecord| {
+            matches!(
+                &record.entry.op,
+                Op::Buffer(BufferOp::Saved(saved))
+                    if record.shard == Shard::Buffer(buffer) && saved.version >= version
+            )
+        };
+        while !self.records.iter().any(is_saved) {
+            if let Some(failure) = self.failure(&info.name) {
+                return Err(failure);
+            }
+            within(DECIDE_SECONDS, "the save request", self.step()).await?;
+        }
+        Ok(())
+    }
+
+    fn subscribe(&mut self, request: Request) -> Result<(), CliError> {
+        self.file_error = FileError::Subscribed(self.asker.send_extension(request)?);
+        Ok(())
     }
 
     async fn wait_for_text(&mut self, buffer: BufferId) -> Result<(), CliError> {
@@ -266,13 +312,18 @@ impl Following {
         self.catch_up()
     }
 
-    /// Returns what the entries that nobody has looked at say of a failure.
+    /// Returns the error of the current load or save, if it has failed. Discards unread entries.
     fn failure(&mut self, name: &str) -> Option<CliError> {
-        let records: Vec<_> = self.records.drain(..).collect();
-        let words = records
-            .iter()
-            .find_map(|record| self.complaint(record, name));
-        words.map(|words| Refusal::Refused(words).into())
+        let records = std::mem::take(&mut self.records);
+        let message = match &self.file_error {
+            FileError::NotSubscribed | FileError::Subscribed(_) => return None,
+            FileError::Received(error) => error.message.clone(),
+            FileError::Unsupported => records
+                .iter()
+                .find_map(|record| self.complaint(record, name))?,
+        };
+        // Scripts rely on exit code 4 for every failed load or save, whatever the cause.
+        Some(Refusal::Refused(message).into())
     }
 
     /// Shows the user's working directory in a session that nobody has used, in place of the
@@ -306,6 +357,8 @@ impl Following {
     }
 
     /// Returns what an entry adds about a file to `+Errors` of its directory.
+    ///
+    /// This is a guess from the text, for daemons that cannot report file errors directly.
     #[must_use]
     pub fn complaint(&self, record: &Record, name: &str) -> Option<String> {
         let Shard::Buffer(id) = record.shard else {
@@ -337,6 +390,19 @@ impl Following {
     }
 
     fn take(&mut self, message: ServerMessage) -> Result<(), CliError> {
+        if let ServerMessage::Reply {
+            request,
+            answer: Err(error),
+        } = &message
+            && self.file_error == FileError::Subscribed(*request)
+        {
+            self.file_error = if error.code == ErrorCode::Protocol {
+                FileError::Unsupported
+            } else {
+                FileError::Received(error.clone())
+            };
+            return Ok(());
+        }
         let mut answers = Vec::new();
         let events = self.client.receive(message, &mut answers);
         answers
