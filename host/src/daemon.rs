@@ -410,7 +410,7 @@ impl Daemon {
         let is_failed = !matches!(ended, Ok(Ended { panic: None, .. }));
         match ended {
             Ok(Ended { panic: None, .. }) => {
-                tracing::info!(session = label, id = %session, "has ended");
+                tracing::info!(session = label, id = %session, "session closed");
             }
             // What the panic said, the diary has as far as it may.
             Ok(Ended {

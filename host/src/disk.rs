@@ -253,7 +253,7 @@ fn kind_of(metadata: &Metadata) -> Kind {
     } else if kind.is_char_device() {
         Kind::Special("a character device")
     } else {
-        Kind::Special("something unknown")
+        Kind::Special("an unknown type of file")
     }
 }
 

@@ -145,6 +145,6 @@ fn read(path: &Path, now: Millis) -> Result<Box<Authority>, ErrorMessage> {
     );
     let copy = Authority::recover_copy(kept, ids, now);
     let copy = copy.map_err(|error| told(ErrorCode::BadOp, &error))?;
-    tracing::info!(id = %ids.0, "is a copy of {}", exported.session());
+    tracing::info!(id = %ids.0, "imported from {}", exported.session());
     Ok(Box::new(copy))
 }

@@ -214,7 +214,7 @@ pub(super) async fn run(part: Part) -> Option<Vec<u8>> {
 impl Actor {
     /// Attaches to the session.
     async fn join(part: Part) -> Result<Self, End> {
-        part.say(Doing::Starting, "joining the session");
+        part.say(Doing::Starting, "attaching to the session");
         let connection = part.link.connect().await?;
         let (sender, mut mailbox) = mpsc::unbounded_channel();
         part.registry.add(connection, sender);
@@ -494,9 +494,10 @@ impl Actor {
                         self.send_desk().await?;
                     }
                     Some(Next::Lost { state, upto }) => {
-                        self.part
-                            .log
-                            .push_host("it was too slow: entries were replaced by a reset");
+                        self.part.log.push_host(
+                            "the tool fell behind; the entries that it missed were replaced by a \
+                             reset",
+                        );
                         self.move_on(state, upto);
                         life.membership.renew(&self.seen);
                         if let Some(files) = &mut life.files {

@@ -413,7 +413,7 @@ pub(super) fn decided(
     let landed = outcome.map_err(|why| refusal(&why))?;
     for (i, item) in landed.iter().enumerate() {
         if let Some(why) = &item.refusal {
-            let deed = changes.get(i).copied().unwrap_or("a deed");
+            let deed = changes.get(i).copied().unwrap_or("an action");
             let why = refusal(why);
             let message = format!("{deed}: {}; the edits were applied", why.message);
             return Err(types::Error { message, ..why });

@@ -110,7 +110,7 @@ impl fmt::Display for LoadError {
             ),
             Self::NoLifecycle => write!(
                 f,
-                "it exports no {INTERFACE}/lifecycle@{INTERFACE_VERSION}, which is required; see \
+                "it does not export the required {INTERFACE}/lifecycle@{INTERFACE_VERSION}; see \
                  wit/lifecycle.wit"
             ),
             Self::Export(name, error) => {

@@ -578,7 +578,7 @@ async fn what_is_no_tool_is_listed_with_the_reason_and_looked_at_once() {
         (
             "export",
             b"\0asm\x0d\0\x01\0",
-            "exports no apex:tool/lifecycle",
+            "does not export the required apex:tool/lifecycle",
         ),
     ];
     for (name, bytes, _) in cases {

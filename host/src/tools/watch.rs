@@ -326,7 +326,7 @@ fn read_regular(path: &Path, len_max: u64) -> io::Result<Vec<u8>> {
         .open(path)?;
     let found = file.metadata()?;
     if !found.is_file() {
-        return Err(io::Error::other("it is no regular file"));
+        return Err(io::Error::other("it is not a regular file"));
     }
     if found.len() > len_max {
         return Err(io::Error::other(format!(

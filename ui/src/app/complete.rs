@@ -84,7 +84,7 @@ impl App {
         let common = common_start(&names);
         let rest = &common[stem.len().min(common.len())..];
         match place {
-            _ if names.is_empty() => self.say(format!("no name begins with {stem}")),
+            _ if names.is_empty() => self.say(format!("no completions for {stem}")),
             Place::Text(view, q) if !rest.is_empty() => {
                 // Who has gone on wants nothing there any more.
                 if self.dot(*view) == Span::at(*q) {

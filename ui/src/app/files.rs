@@ -130,7 +130,7 @@ impl App {
     /// Puts the file of a window; with `is_forced` although it changed on disk.
     pub(super) fn put(&mut self, view: ViewId, argument: &str, is_forced: bool) {
         let Some(window) = self.window_for(view) else {
-            return self.say("no window has focus; click one or use Alt-arrows");
+            return self.say("no window has the focus; click in one or press Alt and an arrow key");
         };
         let body = ViewId::Body(window);
         let Some((id, buffer, _)) = self.text(body) else {
@@ -213,7 +213,7 @@ impl App {
     /// Reads a window's file again; a modified one is warned about once.
     pub(super) fn get_file(&mut self, view: ViewId) {
         let Some(window) = self.window_for(view) else {
-            return self.say("no window has focus; click one or use Alt-arrows");
+            return self.say("no window has the focus; click in one or press Alt and an arrow key");
         };
         let body = ViewId::Body(window);
         if !self.may_command(body, "Get") {

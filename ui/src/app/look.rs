@@ -163,7 +163,7 @@ impl App {
     pub(super) fn search(&mut self, body: Option<ViewId>, needle: &str) {
         let Some((view, (_, buffer, old))) = body.and_then(|view| Some((view, self.text(view)?)))
         else {
-            return self.say("no window has the keyboard: click into one, or Alt-arrows");
+            return self.say("no window has the focus; click in one or press Alt and an arrow key");
         };
         if needle.is_empty() {
             return;

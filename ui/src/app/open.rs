@@ -182,14 +182,16 @@ impl App {
         }
         match outcome {
             Ok(_) => {
-                self.say("what an earlier screen typed last is in +Recovered");
+                self.say("the last edits of a previous UI are in +Recovered");
                 if self.recovering.is_empty() {
                     self.effects.push(Effect::Recovered);
                 }
             }
             Err(refusal) => {
                 self.recovering.clear();
-                self.complain(&format!("not in +Recovered yet: {refusal}"));
+                self.complain(&format!(
+                    "cannot add the recovered edits to +Recovered yet: {refusal}"
+                ));
             }
         }
         true
@@ -204,7 +206,8 @@ impl App {
                 None if !is_here => self.shows.push(show),
                 None if self.client.is_leading() => self.show(show),
                 None => {
-                    let words = "the session was taken over before the file was there; it is open";
+                    let words =
+                        "the file was opened, but another UI took over before it could be shown";
                     self.say(words);
                 }
             }
@@ -282,7 +285,7 @@ impl App {
     /// The daemon, on another machine say, has no such directory.
     fn forget_home(&mut self, buffer: BufferId) {
         let name = self.node().state().buffer(buffer).map_or("", |b| b.name());
-        let words = format!("the daemon has no directory {name}; open one that it has");
+        let words = format!("the daemon cannot open the directory {name}; open another one");
         self.complain(&words);
         let is_shown = self.node().window_of_buffer(buffer).is_some();
         if !is_shown && let Err(error) = self.node_mut().delete_shard(Shard::Buffer(buffer)) {

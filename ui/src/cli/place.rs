@@ -34,7 +34,7 @@ impl Place {
     ) -> Result<Self, CliError> {
         let text = name_of(argument);
         if text.is_empty() {
-            return Err(CliError::Usage("a file name is empty".into()));
+            return Err(CliError::Usage("the file name is empty".into()));
         }
         let (name, address) = split(&text, |name| exists(&directory.join(path_of(name))));
         Ok(Self {

@@ -7,7 +7,7 @@ use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
 use crate::cli::output::{Output, table};
 
-/// Lists the tools, what happened to each, and what will happen next.
+/// Lists the tools and the status of each.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     /// Prints JSON.
@@ -24,7 +24,7 @@ pub(super) async fn run(
     arguments: &Arguments,
     output: &mut Output,
 ) -> Result<(), CliError> {
-    let what = "the question for tools";
+    let what = "the tool list request";
     let mut asker = Asker::connect(context, Missing::Start).await?;
     let Answer::Tools(tools) = asker.query(what, None, Query::Tools).await? else {
         return Err(CliError::Unexpected(what));

@@ -211,7 +211,7 @@ impl Supervisor {
         if !matches!(slot.file, FileState::Filter { .. }) {
             self.scripts.remove(name);
         } else if let Err(error) = self.scripts.add(name, &first) {
-            let why = format!("commands cannot find it: {error}");
+            let why = format!("cannot add the filter to PATH: {error}");
             slot.log.push_host(&why);
         }
         if let FileState::Ready(offer, loaded) = &slot.file

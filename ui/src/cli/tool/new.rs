@@ -14,7 +14,7 @@ use crate::cli::error::CliError;
 /// Longest name of a tool, in bytes.
 const NAME_LEN_MAX: usize = 64;
 
-/// A language that a tool can begin in.
+/// A language that has a tool template.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub(super) enum Language {
     Rust,
