@@ -7,6 +7,7 @@ pub mod hash;
 pub mod history;
 pub mod layer;
 pub(crate) mod parts;
+pub(crate) mod private;
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;

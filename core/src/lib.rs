@@ -63,6 +63,8 @@ pub mod state;
 
 pub mod log;
 
+pub mod private;
+
 pub mod journal;
 
 pub mod node;

@@ -11,6 +11,7 @@ pub mod editing;
 pub mod hashes;
 pub mod marks;
 mod mending;
+mod private;
 pub mod recent;
 pub mod replay;
 pub mod rewriting;
@@ -116,6 +117,7 @@ pub struct Node {
     /// The last hash of each shard that was asked for one, and what the next one builds on.
     hashes: BTreeMap<Shard, Hashed>,
     buffer_hashes: BTreeMap<BufferId, BufferHash>,
+    salt: private::Salt,
 }
 
 /// One thing done for a proposal.
@@ -160,6 +162,7 @@ impl Node {
             is_unmended: true,
             hashes: BTreeMap::new(),
             buffer_hashes: BTreeMap::new(),
+            salt: private::Salt::default(),
         }
     }
 
@@ -294,6 +297,9 @@ impl Node {
         id: BufferId,
         op: BufferOp,
     ) -> Result<&SharedRecord, NodeError> {
+        if let BufferOp::Name { name, .. } = &op {
+            self.protect(id, name)?;
+        }
         self.append(Shard::Buffer(id), Op::Buffer(op))
     }
 
@@ -401,13 +407,16 @@ impl Node {
     /// # Errors
     /// As [`Self::append`].
     pub fn new_buffer(&mut self, kind: BufferKind, name: &str) -> Result<BufferId, NodeError> {
-        let name = name.into();
-        let create = BufferOp::Create { kind, name };
+        let create = BufferOp::Create {
+            kind,
+            name: name.into(),
+        };
         // Before the shard is made: refused is refused whole.
         check_text(&Op::Buffer(create.clone()))?;
         let id = BufferId::new(self.alloc());
         self.create_shard(Shard::Buffer(id))?;
         self.append_buffer(id, create)?;
+        self.protect(id, name)?;
         Ok(id)
     }
 

@@ -12,6 +12,7 @@
 mod apply;
 mod hash;
 mod names;
+mod private;
 pub mod snapshot;
 
 use alloc::vec::Vec;

@@ -10,6 +10,7 @@ mod journaling;
 mod landing;
 mod leases;
 mod marks;
+mod private;
 mod proposals;
 mod queries;
 mod recovery;
@@ -369,6 +370,7 @@ impl Authority {
     ) {
         match (message, self.peers.get(&connection).copied()) {
             (ClientMessage::Hello(hello), None) => {
+                self.node.salt.mix(secret);
                 self.attach(now, (connection, secret), &hello, out);
             }
             (ClientMessage::Hello(_), Some(_)) => {

@@ -42,6 +42,15 @@ pub struct Divergence {
 }
 
 impl Divergence {
+    /// Removes the contents if the shard is a private buffer.
+    pub(super) fn redacted(mut self, state: &State) -> Self {
+        if state.is_private_shard(self.ours.shard) {
+            self.snapshot.clear();
+            self.tail.clear();
+        }
+        self
+    }
+
     /// Returns it as the bytes of a file: lines for people, an empty line, then the snapshot and
     /// the entries of the tail, each with the lengths that the lines give.
     #[must_use]
@@ -283,6 +292,7 @@ impl Checker {
             snapshot: node.state().shard_snapshot(shard),
             tail: tail.map(|(_, bytes)| bytes.clone()).collect(),
         };
+        let divergence = divergence.redacted(node.state());
         Some(Verdict(is_first.then(|| Box::new(divergence))))
     }
 

@@ -12,6 +12,7 @@ mod leaving;
 mod marks;
 mod naming;
 mod overtaken;
+mod private;
 mod proposing;
 mod recovering;
 mod rejoining;

@@ -189,6 +189,9 @@ impl Node {
         let place = self.place_for(placement)?;
         let id = WindowId::new(self.alloc());
         let tag = self.new_tag(ViewId::Tag(id), "")?;
+        if self.state.is_private(body) {
+            self.make_private(tag)?;
+        }
         self.create_shard(Shard::Window(id))?;
         let shown = match self.state.term(body.term()) {
             Some(_) => Body::Term(body.term()),
@@ -425,6 +428,7 @@ impl Node {
             Some(buffer) => buffer,
             None => self.new_buffer(BufferKind::Scratch, name)?,
         };
+        self.protect(buffer, name)?;
         let window = match self.window_of_buffer(buffer) {
             Some(window) => window,
             None => self.new_window(buffer, placement)?,

@@ -19,6 +19,7 @@ use crate::journal::{Checkpoint, Item, KeptParty, Marks, Reserved};
 use crate::limits;
 use crate::log::SharedRecord;
 use crate::message::{AckMark, ServerMessage};
+use crate::private::PrivateShards;
 
 /// Appends of one party that are not kept yet.
 #[derive(Clone, Debug)]
@@ -49,6 +50,7 @@ pub(super) struct Journaling {
     asked: VecDeque<(Place, Reserved)>,
     /// One past the highest epoch of any shard.
     next_epoch: Epoch,
+    private: PrivateShards,
 }
 
 /// Every number there is.
@@ -81,6 +83,7 @@ impl Journaling {
             reserved: ALL,
             asked: VecDeque::new(),
             next_epoch: Epoch::new(1),
+            private: PrivateShards::new(),
         }
     }
 
@@ -122,8 +125,13 @@ impl Journaling {
     }
 
     pub(super) fn put_entries(&mut self, records: &[SharedRecord]) {
-        if self.is_on {
-            self.put(Item::Entries(records.to_vec()));
+        // The entry that makes a buffer private is journaled, so that recovery closes the buffer.
+        let is_public = |record: &&SharedRecord| {
+            self.private.note(record) || !self.private.contains(record.shard)
+        };
+        let public: Vec<SharedRecord> = records.iter().filter(is_public).cloned().collect();
+        if !public.is_empty() {
+            self.put(Item::Entries(public));
         }
     }
 
@@ -169,7 +177,7 @@ impl Authority {
             landed: self.landing.all(),
             arrived: self.node.log().lasts().collect(),
             marks: self.node.log().marks(),
-            state: self.node.state().clone(),
+            state: self.node.state().redacted(),
         }
     }
 

@@ -60,6 +60,7 @@ impl Authority {
             ours,
             theirs,
         }
+        .redacted(self.node.state())
     }
 
     /// Returns the last entries of a shard.

@@ -109,6 +109,7 @@ impl Authority {
             }
         }
         authority.journaling = Journaling::behind(replayed.last, replayed.reserved);
+        authority.close_private();
         authority.take_up(now, &replayed.parties);
         authority.fence_all(replayed.reserved.epoch);
         authority.end_processes();

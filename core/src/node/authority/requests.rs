@@ -54,6 +54,13 @@ impl Authority {
                 port,
             },
             MetaOp::RuleDel(_) => op,
+            // A UI takes the command from the buffer; a script supplies its own.
+            MetaOp::Exec(exec) | MetaOp::Offer(exec)
+                if self.node.state().is_private(exec.buffer) && !self.node.is_command(from) =>
+            {
+                let words = "tools cannot access a private buffer";
+                return Err(ErrorMessage::new(ErrorCode::Denied, words));
+            }
             MetaOp::Exec(mut exec) => {
                 exec.id = self.node.new_exec();
                 exec.asked_by = from;

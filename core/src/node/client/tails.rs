@@ -21,6 +21,7 @@ use crate::ids::{BufferId, GroupId, ProposalId, SERVER, Seq, Shard, Version, Vie
 use crate::log::{MirrorNotice, SharedRecord};
 use crate::message::{ClientMessage, Mark};
 use crate::node::Node;
+use crate::private;
 use crate::proposal::{Change, Outcome, Refusal};
 
 /// Typed text that did not arrive before another leader took over.
@@ -28,6 +29,8 @@ use crate::proposal::{Change, Outcome, Refusal};
 pub(super) struct Tail {
     buffer: BufferId,
     name: String,
+    /// Returns the change that shows the text in `+Recovered`, or in its private counterpart.
+    recover: fn(&str, &str, &str) -> Change,
     /// The edit and its base, or none when it can only be shown.
     edit: Option<(Version, Vec<Splice>)>,
     /// What was typed, for `+Recovered`; of a name, the name.
@@ -53,6 +56,7 @@ impl Tail {
         Some(Self {
             buffer,
             name: String::from(old),
+            recover: recovery,
             edit: None,
             text: name,
             is_name: true,
@@ -73,7 +77,7 @@ impl Tail {
         match &self.edit {
             _ if self.is_conflict => {
                 let directory = self.name.rfind('/').map_or("", |at| &self.name[..=at]);
-                recovery(directory, &self.name, &self.text)
+                (self.recover)(directory, &self.name, &self.text)
             }
             None => Change::Name {
                 buffer,
@@ -122,6 +126,10 @@ impl Client {
         let shards: Vec<Shard> = old.log().shards().collect();
         for shard in shards {
             let mark = fresh.log().mark(shard);
+            if self.former_run.is_some() && mark.is_none() && old.state.is_private_shard(shard) {
+                // The restart closed it, and the UI restores all of it.
+                continue;
+            }
             let is_whole =
                 mark.is_some_and(|mark| old.log().chain_at(shard, mark.seq) == Some(mark.chain));
             let accepted = match mark {
@@ -155,7 +163,9 @@ impl Client {
             if has_tail || self.may_have_lost(shard) {
                 forks.insert(id, self.fork_of(old, (id, landed), mark.as_ref()));
             }
-            let is_known = mark.is_some() && is_known;
+            // The entry that made it private may be among those that did not arrive.
+            let is_exposed = old.state.is_private(id) && !fresh.state.is_private(id);
+            let is_known = mark.is_some() && is_known && !is_exposed;
             let is_run_over = self.former_run.is_some();
             let tail = has_tail.then(|| tail_of(old, (id, landed), is_known, is_run_over));
             self.keep_tail(id, tail.flatten());
@@ -512,6 +522,11 @@ fn tail_of(
     (!is_nothing || !text.is_empty()).then_some(Tail {
         buffer: id,
         name,
+        recover: if buffer.is_private() {
+            private_recovery
+        } else {
+            recovery
+        },
         edit,
         text,
         is_name: false,
@@ -591,6 +606,15 @@ const fn step_of(entry: &Entry) -> Option<GroupId> {
         Op::Buffer(BufferOp::Edit { group, .. } | BufferOp::Name { group, .. }) => *group,
         Op::Buffer(BufferOp::Undo { group, .. } | BufferOp::Redo { group, .. }) => Some(*group),
         _ => None,
+    }
+}
+
+/// As [`recovery`], for text that was typed in a private buffer.
+#[must_use]
+pub fn private_recovery(directory: &str, name: &str, text: &str) -> Change {
+    Change::Append {
+        name: private::recovered_name(directory),
+        text: alloc::format!("typed in {name} but not applied:\n{text}\n"),
     }
 }
 

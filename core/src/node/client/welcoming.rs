@@ -64,6 +64,7 @@ impl Client {
             .map_or(1, Node::counter)
             .max(welcome.counter_floor);
         let mut node = Node::mirror(welcome.attachment, state, &welcome.marks, counter);
+        node.salt.mix(welcome.secret);
         let missed = core::mem::replace(&mut self.missed, Missed::new());
         // Another run of the daemon that knows this client has said which shards lost something.
         let is_known = self.lost.is_some();
