@@ -377,7 +377,7 @@ impl Parsed {
         for item in &self.items {
             match item {
                 Item::Set(_) | Item::LineStart | Item::LineEnd | Item::WordBoundary(_) => {
-                    count += 1
+                    count += 1;
                 }
                 Item::Or if count == 2 => return false,
                 Item::Cat | Item::Or => count -= 1,

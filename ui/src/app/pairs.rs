@@ -49,8 +49,7 @@ pub(super) fn double_click(text: &Text, q: u64) -> Span {
 /// Returns how many characters lie before the one that matches `open`.
 fn matching(chars: impl Iterator<Item = char>, open: char, close: char) -> Option<u64> {
     let mut depth = 1_u32;
-    let mut distance = 0;
-    for c in chars {
+    for (distance, c) in (0..).zip(chars) {
         if c == close {
             depth -= 1;
             if depth == 0 {
@@ -59,7 +58,6 @@ fn matching(chars: impl Iterator<Item = char>, open: char, close: char) -> Optio
         } else if c == open {
             depth += 1;
         }
-        distance += 1;
     }
     None
 }
