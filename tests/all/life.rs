@@ -111,7 +111,7 @@ fn what_the_daemon_says_is_short_private_and_has_no_text_of_the_user() {
         assert_eq!(mode & 0o777, 0o600, "{}", file.display());
     }
     let said = home.log();
-    assert!(said.contains("already serving"), "{said}");
+    assert!(said.contains("apexd.sock"), "{said}");
     assert!(!said.contains("secret"), "{said}");
 }
 

@@ -14,7 +14,7 @@ use crate::{clock, disk, files};
 pub(super) fn texts(state: &State) -> Vec<(String, Text)> {
     state
         .buffers()
-        .filter(|(_, buffer)| buffer.is_unsaved() && buffer.setting("private").is_none())
+        .filter(|(_, buffer)| buffer.is_unsaved() && !buffer.is_private())
         .filter(|(_, buffer)| !buffer.text().is_empty())
         .map(|(_, buffer)| (buffer.name().to_owned(), buffer.text().clone()))
         .collect()

@@ -175,10 +175,14 @@ fn what_a_screen_typed_that_ended_without_its_daemon_is_shown_by_the_next_one_on
         }
         let recovered = home.files().join("+Recovered");
         let words = format!("typed in {} and overtaken:\nlost\n", text(&path));
-        for _ in 0..2 {
+        for is_first in [true, false] {
             let mut pty = Pty::apex(&home, &[]);
             peer.wait_buffer(&recovered, |buffer| *buffer.text() == words.as_str().into());
             pty.wait_for("+Recovered Del");
+            if is_first {
+                // This message would replace the warning.
+                pty.wait_for("are in +Recovered");
+            }
             // The first Exit warns that a file is modified, the second one leaves.
             pty.keys(EXIT);
             pty.wait_for("Exit again to quit");

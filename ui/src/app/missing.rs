@@ -14,7 +14,6 @@ use apex_core::text::Text;
 
 use super::App;
 use super::files::directory_of;
-use super::sole_copies::is_private;
 
 /// A text as this screen showed it, of which the daemon has an older version now.
 #[derive(Debug)]
@@ -52,7 +51,7 @@ impl App {
         };
         let texts = before.buffers().filter(|(id, buffer)| {
             let is_typed = buffer.kind() == BufferKind::File && buffer.is_modified();
-            is_typed && !is_private(buffer) && is_older(*id, buffer.version())
+            is_typed && !buffer.is_private() && is_older(*id, buffer.version())
         });
         let missing = texts.map(|(buffer, old)| Missing {
             buffer,

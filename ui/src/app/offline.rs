@@ -15,7 +15,6 @@ use super::files::{Pending, directory_of};
 use super::held::Held;
 use super::motion::Reveal;
 use super::printing::Printing;
-use super::sole_copies::is_private;
 use super::{App, Effect};
 use crate::spool::Typed;
 use crate::view::Status;
@@ -264,7 +263,7 @@ impl App {
         for (id, _) in node
             .state()
             .buffers()
-            .filter(|(_, buffer)| !is_private(buffer))
+            .filter(|(_, buffer)| !buffer.is_private())
         {
             let own = node.log().after(Shard::Buffer(id), Seq::default());
             let own = own.filter(|record| record.entry.attachment == node.attachment());

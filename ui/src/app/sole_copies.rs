@@ -52,7 +52,7 @@ impl SoleCopies {
         }
         let lost_focus = focus.filter(|view| new.buffer_of(*view).is_none());
         self.focused = lost_focus.and_then(|view| old.buffer_of(view));
-        for (id, copy) in old.buffers().filter(|(_, copy)| !is_private(copy)) {
+        for (id, copy) in old.buffers().filter(|(_, copy)| !copy.is_private()) {
             let is_lost = new.buffer(id).map_or(copy.is_unsaved(), |restored| {
                 (copy.is_unsaved() || copy.kind() == BufferKind::File)
                     && salvaged_version(restored) < Some(copy.version())
@@ -74,7 +74,7 @@ impl SoleCopies {
     /// Keeps the unsaved buffers of a session that the daemon no longer has.
     pub(super) fn keep_all(&mut self, state: &State) {
         let buffers = state.buffers().map(|(_, buffer)| buffer);
-        let unsaved = buffers.filter(|buffer| buffer.is_unsaved() && !is_private(buffer));
+        let unsaved = buffers.filter(|buffer| buffer.is_unsaved() && !buffer.is_private());
         self.homeless.extend(unsaved.cloned());
     }
 
@@ -119,10 +119,6 @@ impl SoleCopies {
         let waiting = self.waiting.iter().map(|(_, copy)| copy);
         waiting.chain(&self.homeless).cloned().collect()
     }
-}
-
-pub(super) fn is_private(buffer: &Buffer) -> bool {
-    buffer.setting("private").is_some()
 }
 
 fn salvaged_version(buffer: &Buffer) -> Option<Version> {
