@@ -134,8 +134,9 @@ fn a_program_makes_requests_to_the_hosts_of_its_rights_and_to_no_others() {
     let elsewhere = [
         format!("http://{other}/"),
         format!("http://localhost:{}/", other.port()),
-        format!("http://example.org:{port}/"),
-        "https://example.org/".to_owned(),
+        // A name that was not granted, although it resolves to the granted address.
+        format!("http://127.1:{port}/"),
+        format!("https://{other}/"),
     ];
     for (number, url) in elsewhere.iter().enumerate() {
         let denied = format!("ErrorCode::HttpRequestDenied\n{number}\n");
