@@ -310,7 +310,7 @@ impl Daemon {
     /// Notes a session that was started.
     fn keep(&mut self, label: String, (door, task): Started) -> SessionDoor {
         let session = door.session;
-        tracing::info!(session = label, id = %session, "begins");
+        tracing::info!(session = label, id = %session, "session started");
         let entry = Entry {
             inputs: door.inputs.clone(),
             since: self.clock.now(),

@@ -73,7 +73,7 @@ impl Session {
         };
         peer.is_welcomed = true;
         let (session, attachment) = (&welcome.label, welcome.attachment.raw());
-        tracing::info!(session, attachment, "joins");
+        tracing::info!(session, attachment, "client attached");
         peer.asker.send(ServerMessage::Welcome(welcome));
         let snapshot = snapshot.into_iter();
         match &peer.asker.peer {

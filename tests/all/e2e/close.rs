@@ -70,7 +70,7 @@ fn after_the_screen_was_closed_commands_and_the_tool_work_and_the_daemon_leads()
     wait_end(&mut peer, &path, "zero  one\n");
     // The first Exit warns that a file is modified, the second one leaves.
     pty.keys(EXIT);
-    pty.wait_for("modified");
+    pty.wait_for("unsaved changes");
     pty.keys(EXIT);
     let (code, last) = pty.end();
     assert_eq!(code, 0, "{last}");

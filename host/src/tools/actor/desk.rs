@@ -184,7 +184,7 @@ impl Desk {
                     trusted_root,
                 } => {
                     self.trust.started(id, trusted_root);
-                    identity.log.push_host(&format!("running {program}"));
+                    identity.log.push_host(&format!("runs {program}"));
                     children.start(id, &program, input);
                 }
                 Wish::AskTrust { root, program } => {
