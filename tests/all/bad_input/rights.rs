@@ -134,17 +134,15 @@ fn a_put_through_a_symbolic_link_writes_the_file_and_keeps_the_link() {
     assert_eq!(fs::read(&path).unwrap(), b"one\nmore");
 }
 
-/// What is written takes the place of the name, as after every rename. The other name keeps the old
-/// text, so that nothing is lost; that the two part is not told.
 #[test]
-fn a_put_of_a_file_of_two_names_writes_the_name_that_it_was_given() {
+fn a_put_reaches_every_hard_link() {
     let home = Home::new();
     let (one, other) = (home.file("a.txt", b"one\n"), home.files().join("b.txt"));
     fs::hard_link(&one, &other).unwrap();
     let (mut pty, mut peer) = open(&home, &one);
     type_at_end(&mut pty, &mut peer, &one, "more");
     put_again(&mut pty, &mut peer, &one, b"one\nmore");
-    assert_eq!(fs::read(&other).unwrap(), b"one\n");
+    assert_eq!(fs::read(&other).unwrap(), b"one\nmore");
 }
 
 #[test]

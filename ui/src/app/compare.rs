@@ -36,6 +36,8 @@ impl App {
                 format!("{{ iconv -c -f {from} -t UTF-8 <{file} | {diff} - /dev/fd/3; }} 3<&0")
             }
         };
+        // Status 1 only means that the two differ.
+        let command = format!("{command} || [ $? = 1 ]");
         let place = ("diff", directory_of(&name));
         self.print_by(place, (command, Some(input)), Then::Compare(buffer));
     }

@@ -57,6 +57,12 @@ pub(super) fn run(arguments: &Arguments, output: &mut Output) -> Result<(), CliE
         return hashes.print(arguments.json, output);
     };
     if let Some(buffer) = node.state().buffer(buffer) {
+        let charset = apex_core::format::charset_of(buffer);
+        if charset.setting().is_some()
+            && let Ok(bytes) = charset.encode(buffer.text())
+        {
+            return output.bytes(&bytes);
+        }
         let mut pieces = buffer.text().byte_pieces();
         pieces.try_for_each(|piece| output.bytes(&piece))?;
     }

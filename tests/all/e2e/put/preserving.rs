@@ -6,7 +6,7 @@ use std::path::Path;
 
 use apex_core::entry::SaveCause;
 use apex_tests::harness::disk::Disk;
-use apex_tests::harness::{Home, Peer, skip};
+use apex_tests::harness::{Home, Peer, Pty, skip};
 use rustix::fs::{XattrFlags, getxattr, setxattr};
 
 use super::{PUT, screen, wait_saved};
@@ -14,13 +14,14 @@ use super::{PUT, screen, wait_saved};
 const ACL: &str = "system.posix_acl_access";
 const COMMAND_LINE: &str = "\x1b[19~";
 
-/// Opens a file, sends keys and saves it.
-fn edit(home: &Home, path: &Path, keys: &str) {
+/// Opens a file, sends keys and saves it. Returns the running UI.
+fn edit(home: &Home, path: &Path, keys: &str) -> Pty {
     let mut pty = screen(home, path);
     let mut peer = Peer::follow(home);
     wait_saved(&mut peer, path, SaveCause::Load);
     pty.keys(&format!("{keys}{PUT}"));
     wait_saved(&mut peer, path, SaveCause::Put);
+    pty
 }
 
 /// Returns an ACL that lets only the owner and user 4242 read and write.
@@ -98,7 +99,7 @@ fn encoding_and_eol_apply_to_put_and_to_cat_through_a_link() {
     let home = Home::new();
     let path = home.file("a", b"caf\xE9\n");
     symlink("a", home.files().join("link")).unwrap();
-    edit(
+    let _leader = edit(
         &home,
         &path,
         &format!("{COMMAND_LINE}Encoding latin1\r{COMMAND_LINE}Eol crlf\ré"),
