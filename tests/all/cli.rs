@@ -403,9 +403,9 @@ fn what_cannot_be_done_says_why_and_what_to_do() {
         assert_eq!(ended.stdout, b"", "{arguments:?}");
     }
     let name = std::ffi::OsStr::from_bytes(b"caf\xe9");
-    let ended = home.run(&[std::ffi::OsStr::new("open"), name]);
-    assert_eq!(ended.code, Some(2));
-    assert!(ended.stderr.contains("not valid UTF-8"), "{}", ended.stderr);
+    let ended = home.run(&[std::ffi::OsStr::new("cat"), name]);
+    assert_eq!(ended.code, Some(3));
+    assert!(ended.stderr.contains(r"caf\xe9"), "{}", ended.stderr);
 }
 
 #[test]
