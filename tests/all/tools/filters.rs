@@ -68,7 +68,8 @@ fn a_program_in_plugins_is_a_command_and_part_of_pipes_with_the_rights_that_were
         "ended with 1\n",
     );
     home.wait_tool("upper", |tool| tool["state"] == "waiting");
-    let refused = "  Read everything under the current directory: reads the files that it is given\nended with 126\n";
+    let refused = "  Read everything under the current directory: \
+                   reads the files that it is given\nended with 126\n";
     run(&mut ui, &home, "upper a.txt; echo ended with $?", refused);
     home.ok(&["tool", "grant", "upper"]);
     run(&mut ui, &home, "upper a.txt", "IN A FILE\n");
