@@ -72,7 +72,10 @@ impl follower::Guest for Watch {
                 Event::Saved(saved) => say(saved.buffer, "")?,
                 Event::Opened(opened) if opened.is_open => repeat(opened.buffer)?,
                 Event::Other(other) if other.kind == "file-restored" => {
-                    let buffer = entry.shard.strip_prefix("buffer/").and_then(|id| id.parse().ok());
+                    let buffer = entry
+                        .shard
+                        .strip_prefix("buffer/")
+                        .and_then(|id| id.parse().ok());
                     buffer.map_or(Ok(()), |buffer| say(buffer, ""))?;
                 }
                 _ => {}
@@ -88,9 +91,11 @@ impl outcomes::Guest for Watch {
         let tagged = lock(&TAG_CHANGES).remove(&id);
         let Err(error) = outcome else { return };
         desk::log(INFO, &error.message);
-        // A reload that fails for another reason is retried when the host repeats its report.
+        // Other failed reloads are retried when the host repeats its report.
         let retried = match (error.code, get, tagged) {
-            (RETRY, Some(buffer), _) if lock(&SAID).get(&buffer) != Some(&GONE) => take(buffer, true),
+            (RETRY, Some(buffer), _) if lock(&SAID).get(&buffer) != Some(&GONE) => {
+                take(buffer, true)
+            }
             (RETRY, _, Some(buffer)) => {
                 let words = lock(&SAID).get(&buffer).copied();
                 repeat_as(buffer, words.unwrap_or_default())
