@@ -8,6 +8,8 @@ use alacritty_terminal::term::test::TermSize;
 use alacritty_terminal::term::{Config, Term, TermMode};
 use alacritty_terminal::vte::ansi::Processor;
 
+mod svg;
+
 /// The cells of a terminal, and what it was told.
 pub struct Screen {
     term: Term<VoidListener>,
@@ -78,6 +80,12 @@ impl Screen {
             let found = row.windows(wanted.len()).find(|part| is_it(part))?;
             Some((u16::try_from(found[0].0).ok()?, u16::try_from(y).ok()?))
         })
+    }
+
+    /// Returns the screen as an SVG image. The program must use true colour.
+    #[must_use]
+    pub fn svg(&self) -> String {
+        svg::render(self.term.grid(), self.term.columns())
     }
 
     /// Returns where the cursor is, if it shows.

@@ -1,0 +1,193 @@
+//! Generates the manual's reference tables from the program's own tables and help.
+
+use apex_core::private::PATTERNS_DEFAULT;
+use apex_host::tools::manifest::{Manifest, ManifestError};
+use apex_host::tools::prompt::describe;
+use apex_tests::harness::home::{Patience, program};
+use apex_tests::harness::{Ended, Home, Pty};
+use apex_ui::input::{self, BINDINGS};
+
+use super::{check_current, read};
+
+/// Checks the generated sections of a page, given as names and contents.
+fn check_sections(path: &str, sections: &[(&str, String)]) {
+    let mut page = read(path);
+    assert_eq!(page.matches("<!-- generated:").count(), sections.len());
+    for (name, contents) in sections {
+        let marker = format!("<!-- generated: {name} -->\n");
+        let start = page.find(&marker).expect(&marker) + marker.len();
+        let len = page[start..].find("<!-- end generated -->").unwrap();
+        page.replace_range(start..start + len, &format!("\n{contents}\n"));
+    }
+    check_current(path, &page);
+}
+
+fn table<const N: usize>(head: [&str; N], rows: impl IntoIterator<Item = [String; N]>) -> String {
+    let line = |cells: [String; N]| {
+        let cells = cells.map(|cell| cell.replace('|', "\\|"));
+        format!("| {} |\n", cells.join(" | "))
+    };
+    let body: String = rows.into_iter().map(line).collect();
+    assert!(!body.is_empty(), "no rows for {head:?}");
+    format!("| {} |\n|{}\n{body}", head.join(" | "), "---|".repeat(N))
+}
+
+/// Returns the lines of a help text from a heading to the next empty line.
+fn section<'a>(help: &'a str, heading: &str) -> Vec<&'a str> {
+    let lines = help.lines().skip_while(|line| *line != heading).skip(1);
+    lines.take_while(|line| !line.is_empty()).collect()
+}
+
+/// Splits a line of help into its term, formatted as code, and its description.
+fn definition(line: &str) -> [String; 2] {
+    let (term, description) = line.trim().split_once("  ").expect(line);
+    [format!("`{term}`"), description.trim().into()]
+}
+
+fn commands() -> String {
+    let home = Home::new();
+    let mut ui = Pty::apex(&home, &[]);
+    ui.wait_for("files/ Del");
+    ui.keys("\x1bOP");
+    let patience = Patience::new();
+    loop {
+        let help = home.run(&["cat", "+Keys"]).text();
+        let lines = section(&help, "Built-in commands:");
+        if !lines.is_empty() {
+            return table(["Command", "Action"], lines.into_iter().map(definition));
+        }
+        patience.check(|| ui.text());
+    }
+}
+
+fn keys() -> String {
+    let help = input::help();
+    let lines = help.lines().skip_while(|line| !line.starts_with("F1 "));
+    let described = BINDINGS.iter().filter(|binding| !binding.help.is_empty());
+    let rows = described.zip(lines).map(|(binding, line)| {
+        let names = line.strip_suffix(binding.help).expect(line);
+        [names.trim().replace(' ', ", "), binding.help.into()]
+    });
+    table(["Keys", "Action"], rows)
+}
+
+#[test]
+fn commands_and_keys_are_current() {
+    let sections = [("commands", commands()), ("keys", keys())];
+    check_sections("docs/commands.md", &sections);
+}
+
+#[test]
+fn settings_are_current() {
+    let help = Home::new().ok(&["set", "--help"]);
+    let lines = section(&help, "Settings:");
+    let rows = lines.chunks(2).map(|entry| {
+        let (key, default) = entry[0].trim().split_once(" (default: ").unwrap();
+        let default = default.trim_end_matches(')');
+        [format!("`{key}`"), default.into(), entry[1].trim().into()]
+    });
+    let settings = table(["Setting", "Default", "Meaning"], rows);
+    check_sections("docs/settings.md", &[("settings", settings)]);
+}
+
+fn usage(help: &str) -> String {
+    let usage = help.lines().find_map(|line| line.strip_prefix("Usage: "));
+    format!("`{}`", usage.unwrap().replace(" [OPTIONS]", ""))
+}
+
+fn options(help: &str) -> Vec<[String; 2]> {
+    let lines = section(help, "Options:").into_iter();
+    let lines = lines.filter(|line| !line.contains("-h, --help"));
+    lines.map(definition).collect()
+}
+
+/// Returns a row for each command below `parent`, with the options that it does not inherit.
+fn subcommands(home: &Home, parent: &[&str]) -> Vec<[String; 2]> {
+    let help_of = |words: &[&str]| home.ok(&[words, &["-h"]].concat());
+    let parent_help = help_of(parent);
+    let inherited = options(&parent_help);
+    let lines = section(&parent_help, "Commands:").into_iter();
+    let names = lines.filter_map(|line| line.split_whitespace().next());
+    let mut rows = Vec::new();
+    for name in names.filter(|name| *name != "help") {
+        let words = [parent, &[name]].concat();
+        let help = help_of(&words);
+        let mut description = help.lines().next().unwrap().to_owned();
+        for option in options(&help) {
+            if !inherited.contains(&option) {
+                description += &format!("<br>{}", option.join(": "));
+            }
+        }
+        rows.push([usage(&help), description]);
+        rows.extend(subcommands(home, &words));
+    }
+    rows
+}
+
+#[test]
+fn the_command_line_reference_is_current() {
+    let home = Home::new();
+    let [apex, apexd] = ["apex", "apexd"]
+        .map(|name| Ended::new(home.program(&program(name), &["-h"]).output().unwrap()).text());
+    let overview = |help| usage(help) + "\n\n" + &table(["Option", "Meaning"], options(help));
+    let codes = section(&apex, "Exit codes:").into_iter().map(definition);
+    let commands = table(["Command", "Description"], subcommands(&home, &[]));
+    let sections = [
+        ("apex", overview(&apex)),
+        ("subcommands", commands),
+        ("exit codes", table(["Code", "Meaning"], codes)),
+        ("apexd", overview(&apexd)),
+    ];
+    check_sections("docs/cli.md", &sections);
+}
+
+/// Returns a permission's name, an example scope, and the grant prompt for that example.
+fn permission(name: &str) -> [String; 3] {
+    let scope = match name {
+        "notify" => "",
+        "file.open" => "/usr/include/*",
+        "process.run" => "gofmt",
+        "dir.read" | "dir.write" => "/srv/notes",
+        "env" => "LANG",
+        "net.connect" => "example.org:443",
+        "terminal.input" => "term:*",
+        _ => "buffer:*",
+    };
+    let directory = if name == "process.run" { "*" } else { "" };
+    let manifest = format!(
+        "id = 'a.b'\nversion = '1'\nsummary = ''\n\
+         [[want]]\ncap = '{name}'\nscope = '{scope}'\ndirectory = '{directory}'"
+    );
+    let prompt = describe(&Manifest::parse(&manifest).unwrap().wants[0]);
+    [format!("`{name}`"), format!("`{scope:?}`"), prompt]
+}
+
+#[test]
+fn permissions_and_private_patterns_are_current() {
+    // This error lists every permission.
+    let error = ManifestError::UnknownCap(String::new()).to_string();
+    let (_, names) = error.split_once("one of ").unwrap();
+    let head = ["Permission", "Example scope", "Allows the tool to"];
+    let patterns = format!("```text\n{PATTERNS_DEFAULT}\n```\n");
+    let sections = [
+        (
+            "permissions",
+            table(head, names.split(", ").map(permission)),
+        ),
+        ("private patterns", patterns),
+    ];
+    check_sections("docs/security.md", &sections);
+}
+
+#[test]
+fn the_example_manifest_and_key_bindings_are_valid() {
+    let last_example = |path| {
+        let page = read(path);
+        let (_, example) = page.rsplit_once("```toml\n").unwrap();
+        example.split_once("```").unwrap().0.to_owned()
+    };
+    let manifest = Manifest::parse(&last_example("docs/writing-tools.md")).unwrap();
+    assert_eq!(manifest.wants.len(), 2);
+    let keymap = input::keymap::Keymap::parse(&last_example("docs/settings.md")).unwrap();
+    assert!(keymap.help().contains("Edit ,|sort"));
+}
