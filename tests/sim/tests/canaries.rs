@@ -6,6 +6,8 @@ use apex_sim::is_long_run;
 
 /// Most worlds that a short run has for one of them; a long run (`APEX_LONG`) looks for all.
 const SHORT_COUNT: u64 = 1500;
+/// A world that finds `EpochNotCompared`, which takes too many worlds to search for in a short run.
+const EPOCH_SEED: u64 = 2753;
 /// Within how many worlds each is found.
 const LIMITS: [(Canary, u64); 30] = [
     (Canary::EpochNotCompared, 3000),
@@ -45,6 +47,12 @@ fn every_known_bug_is_found() {
     let names = |list: &[Canary]| list.iter().map(|c| format!("{c:?}")).collect::<Vec<_>>();
     let listed: Vec<Canary> = LIMITS.iter().map(|(canary, _)| *canary).collect();
     assert_eq!(names(&listed), names(Canary::ALL));
+    // Not a separate test, because the switch is global to the process.
+    assert!(
+        find(Canary::EpochNotCompared, EPOCH_SEED..EPOCH_SEED + 1).is_some(),
+        "seed {EPOCH_SEED} no longer finds EpochNotCompared; pin the number of worlds that \
+         `cargo xtask sim --canaries --seeds 10000` prints for it"
+    );
     for (canary, limit) in LIMITS {
         if is_long_run() || limit <= SHORT_COUNT {
             let found = find(canary, 1..1 + limit);

@@ -490,12 +490,13 @@ fn what_is_proposed_on_entries_that_did_not_arrive_is_stale() {
 fn entries_of_another_leader_do_not_confirm_own_entries_with_the_same_numbers() {
     let (mut world, ui, buffer, view) = started();
     world.cut(ui, true);
-    world.type_text(ui, view, "12");
+    world.type_text(ui, view, "123456789");
     let other = world.join(AttachmentKind::Ui, Takeover::Steal);
     world.peer(other).node().select(view, Span::at(0)).unwrap();
+    // Fewer entries than the first UI has: confirming them would drop the start of its text.
     world.type_text(other, view, "XYZ");
     world.run();
     world.rejoin(ui);
-    assert_eq!(world.text(buffer), "XYZabc12");
+    assert_eq!(world.text(buffer), "XYZabc123456789");
     world.check();
 }
