@@ -284,8 +284,8 @@ impl fmt::Display for GuestError {
             Self::NoTool(name) => write!(f, "there is no tool in plugins/{name}"),
             Self::NoComponent { tool, folder } => write!(
                 f,
-                "building {folder} did not produce {tool}.wasm: its Cargo.toml must name the package \
-                 `{tool}` and set `crate-type = [\"cdylib\"]`",
+                "building {folder} did not produce {tool}.wasm: its Cargo.toml must name the \
+                 package `{tool}` and set `crate-type = [\"cdylib\"]`",
                 folder = folder.display()
             ),
         }

@@ -42,6 +42,26 @@ install_target() {
     { own_is_ready || debian_is_ready; }
 }
 
+# Debian 12's crt1-command.o leaves constructors to the linker, which then reruns them in every
+# export. In cabi_realloc that traps once a filter is given a directory. crt1.o runs them only once.
+wrap_linker() {
+  APEX_WASM_LINKER=$(command -v wasm-component-ld)
+  wrapper=$folder/debian-linker/wasm-component-ld
+  mkdir -p "${wrapper%/*}"
+  cat >"$wrapper.$$" <<'END'
+#!/bin/sh
+for argument; do
+  shift
+  case $argument in */crt1-command.o) argument=${argument%/*}/crt1.o ;; esac
+  set -- "$@" "$argument"
+done
+exec "$APEX_WASM_LINKER" "$@"
+END
+  chmod +x "$wrapper.$$"
+  mv "$wrapper.$$" "$wrapper"
+  export APEX_WASM_LINKER PATH="${wrapper%/*}:$PATH"
+}
+
 case $choice in
 '' | own | debian) ;;
 *) fail "APEX_GUESTS is \"$choice\"; set it to own or debian, or unset it." ;;
@@ -55,6 +75,7 @@ if own_is_ready; then exec cargo "$action" --target $target "$@"; fi
 
 PATH=$(rustc --print sysroot)/lib/rustlib/$(rustc --print host-tuple)/bin:$folder/bin:$PATH
 command -v wasm-component-ld >/dev/null || cargo install --locked --root "$folder" wasm-component-ld
+wrap_linker
 cargo=/usr/bin/cargo
 if [ "$action" = clippy ]; then
   # `cargo clippy` would find rustup's clippy, which belongs to another compiler.

@@ -174,7 +174,9 @@ fn try_to(how: &str, dir: &str) -> String {
             format!("{all:?}")
         }
         "stderr" => {
-            (0..10_000).for_each(|line| eprintln!("noise {line}"));
+            // In few writes, so that an unoptimized host stays within the call's time limit.
+            let noise: String = (0..10_000).map(|line| format!("noise {line}\n")).collect();
+            eprint!("{noise}");
             "printed".to_owned()
         }
         _ => "nothing".to_owned(),
