@@ -378,14 +378,14 @@ impl fmt::Display for Refusal {
                 at,
             } => write!(
                 f,
-                "the edit of #{},#{} conflicts with a later change to buffer {buffer} (now \
-                 version {version}); read the buffer and try again",
+                "the edit of #{},#{} overlaps a later change of buffer {buffer} (now \
+                 version {version}); compute it again",
                 at.q0, at.q1
             ),
             Self::Stale { buffer, version } => write!(
                 f,
-                "the request is based on an outdated version of buffer {buffer} (now version \
-                 {version}); read the buffer and try again"
+                "computed on a version of buffer {buffer} that is not kept (now version \
+                 {version}); read it again"
             ),
             Self::NotFound(what) => write!(f, "{what} does not exist"),
             Self::OutOfRange(what) => write!(f, "out of range: {what}"),

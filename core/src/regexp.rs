@@ -58,7 +58,7 @@ impl fmt::Display for RegexpError {
             Self::NoOperand(c) => {
                 write!(
                     f,
-                    "missing operand for {c}; write \\{c} to match it literally"
+                    "nothing for {c} to apply to: write \\{c} for the character"
                 )
             }
         }

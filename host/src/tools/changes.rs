@@ -115,7 +115,7 @@ impl Drafter<'_> {
             }
             Wish::Other((kind, _)) => Err(error(
                 code::UNSUPPORTED,
-                format!("unsupported kind of change {kind:?}"),
+                format!("this apex knows no change of the kind {kind:?}"),
             )),
         }
     }
@@ -415,7 +415,7 @@ pub(super) fn decided(
         if let Some(why) = &item.refusal {
             let deed = changes.get(i).copied().unwrap_or("an action");
             let why = refusal(why);
-            let message = format!("{deed}: {}; the edits were applied", why.message);
+            let message = format!("{deed}: {}; the edits stand", why.message);
             return Err(types::Error { message, ..why });
         }
     }

@@ -101,7 +101,7 @@ impl Pattern {
                 Ok(Self::Term(glob.to_owned()))
             }
             _ => Err(format!(
-                "{text:?} is not a pattern: use meta, layout, buffer:GLOB or term:GLOB"
+                "{text:?} is no pattern: use meta, layout, buffer:GLOB or term:GLOB"
             )),
         }
     }

@@ -457,7 +457,7 @@ impl Rights {
         } else if denied.iter().any(is_covered) {
             format!("the user denied the permission {cap}{on}")
         } else {
-            format!("the manifest does not request {cap}{on}")
+            format!("the manifest asks for no right {cap}{on}")
         };
         Err(Denial { is_pending, why })
     }

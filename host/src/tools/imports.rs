@@ -485,7 +485,7 @@ impl wit::desk::Host for Guest {
     fn set(&mut self, key: String, value: String) -> Result<(), Error> {
         let own = format!("tool.{}.", self.identity.tool);
         if !key.starts_with(&own) {
-            let message = format!("a tool may only change its own settings, {own}…");
+            let message = format!("a tool sets only its own settings, {own}…");
             return Err(error(code::NOT_GRANTED, message));
         }
         check_name("a setting's key", &key)?;

@@ -236,10 +236,7 @@ fn a_deed_that_went_wrong_is_an_error_that_names_it() {
     assert_eq!(good[0].version, 3);
     let error = decided(Ok(vec![landed, failed]), &["edit", "put"]).unwrap_err();
     assert_eq!(error.code, code::REFUSED);
-    assert_eq!(
-        error.message,
-        "put: the disk is full; the edits were applied"
-    );
+    assert_eq!(error.message, "put: the disk is full; the edits stand");
     let retry = decided(Err(Refusal::Retry("the leader is away".to_owned())), &[]).unwrap_err();
     assert_eq!((retry.code, retry.retry), (code::RETRY, true));
 }

@@ -15,7 +15,7 @@ use crate::{files, project};
 impl Guest {
     fn input(&self, id: u64) -> Result<&Arc<Input>, Error> {
         let input = self.inputs.get(&id);
-        input.ok_or_else(|| error(code::NOT_FOUND, format!("process {id} is not running")))
+        input.ok_or_else(|| error(code::NOT_FOUND, format!("no program {id} runs")))
     }
 }
 
@@ -41,7 +41,7 @@ fn program(
             .iter()
             .any(|(name, value)| !is_name(name) || value.contains('\0'));
     if words.is_empty() || is_bad {
-        let message = "invalid command line: no program, a NUL byte or a bad variable name";
+        let message = "a command line is a program and its arguments, none with a zero byte";
         return Err(error(code::OUT_OF_RANGE, message));
     }
     let place = std::fs::canonicalize(files::path_of(directory));
