@@ -278,6 +278,12 @@ fn flatten(
                 flatten(path, &format!("{key}."), inner, settings)?;
                 continue;
             }
+            toml::Value::Array(items) if key == apex_core::private::PATTERNS_SETTING => {
+                let patterns: Option<Vec<&str>> = items.iter().map(toml::Value::as_str).collect();
+                patterns
+                    .ok_or_else(|| ConfigError::Value(path.to_owned(), key.clone()))?
+                    .join(":")
+            }
             toml::Value::Datetime(_) | toml::Value::Array(_) => {
                 return Err(ConfigError::Value(path.to_owned(), key));
             }

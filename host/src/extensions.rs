@@ -3,16 +3,17 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
-use apex_core::ids::{ConnectionId, RequestId, SessionId};
+use apex_core::ids::{RequestId, SessionId};
 use apex_core::message::extension::Request;
 use tokio::sync::{mpsc, oneshot};
 
 use crate::lock::lock;
+use crate::seam::Asker;
 
 /// A request on its way to a session.
 #[derive(Debug)]
 pub(crate) struct SessionRequest {
-    pub(crate) connection: ConnectionId,
+    pub(crate) client: Asker,
     pub(crate) id: RequestId,
     pub(crate) request: Request,
     /// Signalled when the session takes the request. The connection waits for that, which keeps

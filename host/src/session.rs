@@ -20,9 +20,11 @@ mod listing;
 mod lookup;
 mod merge;
 mod open;
+mod private;
 mod put;
 mod query;
 mod read;
+mod relay;
 mod rescue;
 mod run;
 mod terminals;
@@ -158,6 +160,7 @@ pub(crate) struct Session {
     listings: listing::Listings,
     commands: run::Commands,
     terminals: terminals::Terminals,
+    relay: relay::Relay,
     out: Vec<Output>,
     /// When somebody last said something, or a task reported.
     heard_at: Millis,
@@ -290,6 +293,7 @@ impl Session {
             listings: listing::Listings::new(),
             commands: run::Commands::default(),
             terminals: terminals::Terminals::default(),
+            relay: relay::Relay::default(),
             out: Vec::new(),
             heard_at: Millis::default(),
             is_full: false,
@@ -298,7 +302,8 @@ impl Session {
         (door, tokio::spawn(state.run(receiver, begin)))
     }
 
-    async fn run(mut self, mut inputs: mpsc::Receiver<SessionInput>, begin: Begin) -> Ended {
+    /// Prepares the state, starts the journal and announces the session to the tool host.
+    async fn begin(&mut self, begin: Begin) {
         let is_new = matches!(begin, Begin::New);
         let number = match begin {
             Begin::New => {
@@ -323,6 +328,10 @@ impl Session {
         };
         self.begin_journal(number, is_new);
         self.feed.announce();
+    }
+
+    async fn run(mut self, mut inputs: mpsc::Receiver<SessionInput>, begin: Begin) -> Ended {
+        self.begin(begin).await;
         let far = self.config.clock.instant_of(Millis::new(u64::MAX));
         let timer = tokio::time::sleep_until(far);
         tokio::pin!(timer);
@@ -570,7 +579,8 @@ impl Session {
             SessionInput::Kept { reply } => drop(reply.send(())),
             SessionInput::Figures { reply } => drop(reply.send(self.figures())),
             SessionInput::Quiet { reply } => {
-                let is_busy = self.commands.count() + self.terminals.count() > 0;
+                let is_busy = self.commands.count() + self.terminals.count() > 0
+                    || !private::unsaved(self.authority.node().state()).is_empty();
                 let _ = reply.send(if is_busy { now } else { self.heard_at });
             }
             SessionInput::Rename { label } => {
@@ -731,6 +741,7 @@ impl Session {
 
     async fn end(mut self, mut stop: Stop) -> Ended {
         let session = self.authority.session();
+        private::log_unsaved(self.authority.node().state());
         self.commands.kill_all();
         self.keep();
         // After a panic the state may be inconsistent, so it must not replace the journal.

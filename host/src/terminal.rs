@@ -15,7 +15,7 @@ use std::thread;
 use std::time::Duration;
 
 use apex_core::message::Run;
-use apex_core::term::Frame;
+use apex_core::term::{Frame, mode};
 use tokio::runtime::{Handle, RuntimeFlavor};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::sync::{mpsc, oneshot};
@@ -33,6 +33,10 @@ const FLOOD_FRAME_MS: u64 = 16;
 const SCROLLED_MS: u64 = 2_000;
 /// How long a program pauses that does not print on and on, in milliseconds.
 const PAUSE_MS: u64 = 2;
+/// How often the echo mode is read after output. The kernel does not report changes.
+const ECHO_POLL: Duration = Duration::from_millis(25);
+/// For how long after output. UIs stop predicting after a shorter pause, until the next echo.
+const ECHO_POLL_SPAN: Duration = Duration::from_secs(3);
 /// Bytes that are read before anything else is looked at.
 const READ_LEN_MAX: usize = 64 << 10;
 /// Least bytes that come for one frame of a program that prints on and on.
@@ -76,6 +80,8 @@ pub struct Terminal {
     directory: Option<String>,
     /// Whether there was more to read at the last look.
     is_flooding: bool,
+    /// Whether the last frame reported hidden input.
+    is_input_hidden: bool,
     /// Bytes that came without a pause.
     burst_len: usize,
     /// When something was read last.
@@ -107,6 +113,7 @@ pub fn start(
         directory: None,
         is_changed: false,
         is_flooding: false,
+        is_input_hidden: false,
         burst_len: 0,
         read_at: long_ago,
         told_at: long_ago,
@@ -127,6 +134,7 @@ enum Wake {
     Written,
     Due,
     Children,
+    EchoPoll,
 }
 
 impl Terminal {
@@ -163,6 +171,9 @@ impl Terminal {
                 }
                 Wake::Readable => self.read(READ_LEN_MAX, false),
                 Wake::Written => {}
+                Wake::EchoPoll => {
+                    self.is_changed |= self.program.is_input_hidden() != self.is_input_hidden;
+                }
                 Wake::Children => {
                     if let Some(code) = self.program.exit_code() {
                         return self.finish(code, permit, &report).await;
@@ -206,6 +217,7 @@ impl Terminal {
                 None => std::future::pending().await,
             }
         };
+        let is_polling = self.read_at.elapsed() < ECHO_POLL_SPAN;
         tokio::select! {
             biased;
             control = controls.recv() => Wake::Control(control),
@@ -214,6 +226,7 @@ impl Terminal {
             Some(()) = self.children.recv() => Wake::Children,
             () = self.program.keys.flush() => Wake::Written,
             () = self.program.readable() => Wake::Readable,
+            () = tokio::time::sleep(ECHO_POLL), if is_polling => Wake::EchoPoll,
         }
     }
 
@@ -307,6 +320,10 @@ impl Terminal {
         let has_scrolled = !self.is_flooding || is_late;
         let mut frame = self.screen.frame(has_scrolled);
         frame.cwd.clone_from(&self.directory);
+        self.is_input_hidden = self.program.is_input_hidden();
+        if self.is_input_hidden {
+            frame.modes |= mode::HIDDEN_INPUT;
+        }
         self.told_at = now;
         if has_scrolled {
             self.scrolled_at = now;

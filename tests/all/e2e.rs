@@ -13,6 +13,7 @@ mod damage;
 mod export;
 mod hashes;
 mod offline;
+mod private;
 mod programs;
 mod put;
 mod put_result;
@@ -24,6 +25,7 @@ mod streams;
 mod takeover;
 pub(super) mod terminals;
 mod watchers;
+mod win;
 
 use std::fs;
 use std::path::{Path, PathBuf};

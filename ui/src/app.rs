@@ -55,12 +55,14 @@ mod open;
 mod options;
 mod pairs;
 mod printing;
+mod private;
 mod probe;
 mod prompt;
 mod script;
 mod sole_copies;
 mod terminals;
 mod trust;
+mod win;
 mod windows;
 
 pub(crate) use exec::is_built_in;
@@ -248,6 +250,7 @@ pub struct App {
     missing: Vec<missing::Missing>,
     sole_copies: sole_copies::SoleCopies,
     terminals: terminals::Terminals,
+    private: private::Private,
     looks: Looks,
     /// The version of each text whose end was in sight last.
     seen: BTreeMap<ViewId, Version>,
@@ -307,6 +310,7 @@ impl App {
             missing: Vec::new(),
             sole_copies: sole_copies::SoleCopies::default(),
             terminals: terminals::Terminals::default(),
+            private: private::Private::default(),
             looks: Looks::default(),
             seen: BTreeMap::new(),
             notices: notices::Notices::default(),
@@ -444,7 +448,7 @@ impl App {
         if !self.is_welcome {
             return self.input_without_session(&input);
         }
-        if self.take_entry(&input) {
+        if self.take_entry(&input) || self.take_win_input(&input) {
             return;
         }
         match input {
@@ -509,6 +513,7 @@ impl App {
             return;
         }
         self.refuse_offline();
+        self.settle_private();
         self.recover_gone();
         self.restore_sole_copies();
         if !self.missing.is_empty() {

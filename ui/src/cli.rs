@@ -99,6 +99,7 @@ const SESSION_DEFAULT: &str = "main";
 /// installed. Set $APEX_SSH to connect with a program other than `ssh`.
 #[derive(Debug, Parser)]
 #[command(name = "apex", version, after_help = EXIT_CODES)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 struct Arguments {
     /// The session to use (default: $APEX_SESSION, or `main`).
     #[arg(long, global = true, value_name = "NAME")]
@@ -120,6 +121,9 @@ struct Arguments {
     /// Opens the files in a running UI and waits until their windows are closed (for $EDITOR).
     #[arg(long, conflicts_with_all = ["watch", "steal"])]
     wait: bool,
+    /// Keeps the files out of the journal, exports and tools.
+    #[arg(long, requires = "files", conflicts_with = "watch")]
+    private: bool,
     /// Files and directories to open.
     #[arg(value_name = "FILE[:ADDR]")]
     files: Vec<OsString>,
@@ -204,7 +208,13 @@ async fn run(arguments: Arguments) -> Result<(), CliError> {
     };
     let mut output = Output::stdout();
     if arguments.wait {
-        return Box::pin(wait::run(&context, &arguments.files, &mut output)).await;
+        return Box::pin(wait::run(
+            &context,
+            &arguments.files,
+            arguments.private,
+            &mut output,
+        ))
+        .await;
     }
     let Some(command) = arguments.command else {
         let takeover = match (arguments.watch, arguments.steal) {
@@ -216,6 +226,7 @@ async fn run(arguments: Arguments) -> Result<(), CliError> {
             &context,
             takeover,
             &arguments.files,
+            arguments.private,
             &mut output,
         ))
         .await?;
@@ -342,6 +353,8 @@ mod tests {
             &["tool", "grant"],
             &["tool", "grant", "tidy", "--dev", "/x"],
             &["open"],
+            &["--private"],
+            &["--private", "open", "x"],
             &["window", "exec"],
             &["--wait", "--watch", "x"],
             &["--no-such-flag"],

@@ -20,6 +20,8 @@ pub mod view;
 
 pub mod input;
 
+mod win;
+
 pub mod app;
 
 pub mod term;

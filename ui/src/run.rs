@@ -85,13 +85,28 @@ pub async fn run_ui(
     opening: Opening,
     (spool, left): (Spool, Vec<Orphan>),
 ) -> Result<String, UiError> {
+    run_ui_with(line, hello, opening, spool, left, false).await
+}
+
+/// As [`run_ui`]; with `is_private`, the files of `opening` become private buffers.
+pub(crate) async fn run_ui_with(
+    line: Line,
+    hello: Hello,
+    opening: Opening,
+    spool: Spool,
+    left: Vec<Orphan>,
+    is_private: bool,
+) -> Result<String, UiError> {
     let stdin = rustix::stdio::stdin();
     if !rustix::termios::isatty(stdin) || !rustix::termios::isatty(rustix::stdio::stdout()) {
         return Err(UiError::NotATerminal);
     }
     let mut terminal = Terminal::enter(depth())?;
     let translator = Translator::new(opening.keymap.clone());
-    let app = App::new(hello, opening, Terminal::size()?);
+    let mut app = App::new(hello, opening, Terminal::size()?);
+    if is_private {
+        app.open_privately();
+    }
     let mut screen = Running {
         app,
         line,
@@ -354,7 +369,8 @@ impl Running {
         terminal: &mut Terminal,
     ) -> Result<(), UiError> {
         for event in events {
-            if let Some(input) = self.translator.input(event, self.app.has_program()) {
+            let is_raw = self.app.has_program() || self.app.is_win_control(&event);
+            if let Some(input) = self.translator.input(event, is_raw) {
                 self.update(Event::Input(input), terminal)?;
             }
         }

@@ -7,6 +7,7 @@
 //!    Where it cannot be written, the disk is full for the daemon too: it goes on from there then.
 //! 3. It is locked while its program lives. What another one left behind, the next screen on that
 //!    session shows, as far as the daemon does not have it.
+//! 4. Edits to private buffers are never written.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, DirBuilder, File, OpenOptions};
@@ -14,6 +15,7 @@ use std::io::{self, Read as _, Write as _};
 use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 
+use apex_core::buffer::Buffer;
 use apex_core::bytes::Bytes;
 use apex_core::edit::apart::Apart;
 use apex_core::edit::{Composition, difference};
@@ -159,7 +161,7 @@ impl Spool {
             let is_same = |written: &Mark| log.chain_at(shard, written.seq) == Some(written.chain);
             let after = written.filter(is_same).map_or(Seq::default(), |w| w.seq);
             marks.extend(mark.map(|mark| (shard, mark)));
-            if node.state().buffer(id).is_none() {
+            if node.state().buffer(id).is_none_or(Buffer::is_private) {
                 continue;
             }
             let name = node.state().shown_name(id);
@@ -296,7 +298,7 @@ impl Orphan {
                 Ok(orphan) => orphans.extend(orphan),
                 Err(error) => {
                     let path = path.display();
-                    words.push(format!("{path}: typed text that cannot be read: {error}"));
+                    words.push(format!("recovery file {path} cannot be read: {error}"));
                 }
             }
         }

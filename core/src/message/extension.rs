@@ -12,7 +12,8 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use super::{ClientMessage, ErrorCode, ErrorMessage};
-use crate::ids::{BufferId, RequestId};
+use crate::bytes::Bytes;
+use crate::ids::{BufferId, RequestId, SessionId, WindowId};
 
 /// Suffix of the build string in the preamble of a daemon that answers extension requests.
 pub const BUILD_SUFFIX: &str = "+ext";
@@ -42,6 +43,19 @@ pub enum Request {
     NextFileError(BufferId),
     /// Like [`Self::NextFileError`], but replies at once if the buffer has already failed to load.
     LoadError(BufferId),
+    /// Opens the file at an absolute path as a private buffer, and replies like `FileOpen`.
+    OpenPrivate(String),
+    /// Lists a session's unsaved private buffers as `Answer::Lines`. It needs no `Hello`.
+    UnsavedPrivate(SessionId),
+    /// Subscribes to a window's direct input: `Answer::Done`, then an `Answer::Piece` for each.
+    ListenToWindow(WindowId),
+    /// Sends input to a window's subscriber without logging it. Only the leading UI may.
+    WindowInput {
+        /// The window.
+        window: WindowId,
+        /// The input, which the daemon does not interpret.
+        bytes: Bytes,
+    },
 }
 
 /// One frame from a client.

@@ -22,6 +22,8 @@ pub const WHEEL_KEYS: u64 = 1 << 7;
 pub const CLEAR_KEYS: u64 = 1 << 11;
 /// So are all others, also those that type: its flag 8.
 pub const ALL_KEYS: u64 = 1 << 12;
+/// The pty is in canonical mode with echo off, as at a password prompt.
+pub const HIDDEN_INPUT: u64 = 1 << 13;
 /// Where the shape of the cursor begins: three bits, numbered as in DECSCUSR; 0 is the default.
 pub const CURSOR_SHIFT: u32 = 8;
 

@@ -269,6 +269,7 @@ impl Connection {
                 };
                 return self.asker().reply(id, answer);
             }
+            Request::UnsavedPrivate(session) => self.queue_extension(session, id, request).await,
             request => self.forward_extension(id, request).await,
         };
         if let Err(error) = taken {
@@ -285,14 +286,23 @@ impl Connection {
         let (reply, drained) = oneshot::channel();
         drop(door.inputs.send(SessionInput::Kept { reply }).await);
         drained.await.map_err(|_| ended())?;
+        self.queue_extension(door.session, id, request).await
+    }
+
+    async fn queue_extension(
+        &self,
+        session: SessionId,
+        id: RequestId,
+        request: Request,
+    ) -> Result<(), ErrorMessage> {
         let (taken, done) = oneshot::channel();
         let request = SessionRequest {
-            connection: self.id,
+            client: self.asker(),
             id,
             request,
             taken,
         };
-        self.desk.extensions.send(door.session, request);
+        self.desk.extensions.send(session, request);
         done.await.map_err(|_| ended())
     }
 

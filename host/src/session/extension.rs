@@ -1,24 +1,43 @@
 //! Dispatches the extension requests of attached clients.
 
+use apex_core::message::Answer;
 use apex_core::message::extension::{self, Request};
 use apex_core::node::authority::Asker;
 
-use super::Session;
+use super::open::Opener;
+use super::{Session, private};
 use crate::extensions::SessionRequest;
 
 impl Session {
     pub(super) fn take_extension(&mut self, queued: SessionRequest) {
         let _ = queued.taken.send(());
-        let Some(attachment) = self.authority.attachment_of(queued.connection) else {
+        if let Request::UnsavedPrivate(_) = queued.request {
+            let names = private::unsaved(self.authority.node().state());
+            return queued.client.reply(queued.id, Ok(Answer::Lines(names)));
+        }
+        let Some(attachment) = self.authority.attachment_of(queued.client.connection) else {
             return;
         };
         self.heard_at = self.now();
         let asker = Asker {
-            connection: Some(queued.connection),
+            connection: Some(queued.client.connection),
             attachment,
             request: queued.id,
         };
         match queued.request {
+            Request::OpenPrivate(path) => self.open(Opener::Private(asker), "/", &path),
+            Request::ListenToWindow(window) => {
+                let result = self.relay.listen(&self.authority, window, asker);
+                self.answer(asker, result.map(|()| Answer::Done));
+            }
+            Request::WindowInput { window, bytes } => {
+                let listener = self.relay.route(&self.authority, window, asker);
+                if let Ok(listener) = listener {
+                    let is_last = false;
+                    self.answer(listener, Ok(Answer::Piece { bytes, is_last }));
+                }
+                self.answer(asker, listener.map(|_| Answer::Done));
+            }
             Request::NextFileError(buffer) => self.file_errors.subscribe(asker, buffer),
             Request::LoadError(buffer) => self.file_errors.subscribe_to_load(asker, buffer),
             _ => self.answer(asker, Err(extension::unsupported())),

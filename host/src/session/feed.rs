@@ -1,11 +1,12 @@
 //! The tool host's replica of a session: its snapshot, then its records, bounded in number, while
-//! the tool host wishes for them.
+//! the tool host wishes for them. Private buffers are left out of both.
 
 use std::sync::Arc;
 
-use apex_core::ids::SessionId;
+use apex_core::ids::{Seq, SessionId, Shard};
 use apex_core::log::SharedRecord;
 use apex_core::node::authority::Authority;
+use apex_core::private::PrivateShards;
 use tokio::sync::{Semaphore, watch};
 
 use super::Wake;
@@ -28,6 +29,7 @@ pub(super) struct Feed {
     /// One permit for each record that may wait.
     room: Arc<Semaphore>,
     is_behind: bool,
+    private: PrivateShards,
 }
 
 /// All permits at once.
@@ -57,6 +59,7 @@ impl Feed {
             wish: None,
             room,
             is_behind: false,
+            private: PrivateShards::new(),
         }
     }
 
@@ -99,11 +102,17 @@ impl Feed {
     pub(super) fn open(&mut self, authority: &Authority) {
         let Some(wish) = self.wish else { return };
         self.is_behind = false;
+        let state = authority.node().state();
+        let (mut snapshot, mut marks) = (state.clone(), authority.node().log().marks());
+        for (id, _) in state.private_buffers() {
+            snapshot.drop_shard(Shard::Buffer(id));
+        }
+        marks.retain(|mark| snapshot.applied(mark.shard).is_some());
         self.tools.send(ToolHostMessage::Snapshot(SessionSnapshot {
             session: self.id,
             wish,
-            snapshot: authority.node().state().clone(),
-            marks: authority.node().log().marks(),
+            snapshot,
+            marks,
         }));
     }
 
@@ -113,8 +122,18 @@ impl Feed {
     }
 
     /// Sends records, or forgets them when too many wait.
-    pub(super) fn publish(&mut self, records: Vec<SharedRecord>) {
-        if self.wish.is_none() || self.is_behind {
+    pub(super) fn publish(&mut self, mut records: Vec<SharedRecord>) {
+        for record in &records {
+            if self.private.note(record) && self.wish.is_some() {
+                let is_first = |other: &SharedRecord| {
+                    other.shard == record.shard && other.entry.seq == Seq::new(1)
+                };
+                // Only a new snapshot takes away a buffer that tools already know.
+                self.is_behind |= !records.iter().any(is_first);
+            }
+        }
+        records.retain(|record| !self.private.contains(record.shard));
+        if self.wish.is_none() || self.is_behind || records.is_empty() {
             return;
         }
         let count = u32::try_from(records.len()).unwrap_or(ALL).min(ALL);

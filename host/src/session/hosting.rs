@@ -37,7 +37,7 @@ impl Session {
             HostRequest::OpenAndShow { path, address } => {
                 self.open(open::Opener::Show(address), "/", &path);
             }
-            HostRequest::Run(run) => self.run_command(asker, &run.into()),
+            HostRequest::Run(run) => self.run_command(asker, &run.into(), false),
             HostRequest::Pipe(pipe) => self.pipe(asker, pipe),
             HostRequest::Read { directory, path } => self.read(asker, &directory, &path),
             HostRequest::Write {

@@ -31,7 +31,7 @@ pub(super) struct Unopened {
     pub(super) name: String,
     pub(super) settings: BTreeMap<String, String>,
     pub(super) contents: Contents,
-    canonical: String,
+    pub(super) canonical: String,
     /// The state in which no buffer had this path.
     searched: State,
 }

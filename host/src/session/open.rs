@@ -12,11 +12,12 @@ use apex_core::limits;
 use apex_core::message::{Answer, ErrorCode, ErrorMessage};
 use apex_core::node::NodeError;
 use apex_core::node::authority::Asker;
+use apex_core::private::is_private_name;
 use apex_core::proposal::Change;
 use tokio::sync::{mpsc, oneshot};
 
 use super::lookup::{self, Contents, Lookup, Unopened};
-use super::{NO_REQUEST, OnDecided, Session};
+use super::{NO_REQUEST, OnDecided, Session, private};
 use crate::config::{LOAD_AHEAD_LEN, LOAD_PACE_MS};
 use crate::disk::DiskError;
 use crate::files::decoding::TextFile;
@@ -31,6 +32,8 @@ pub(super) const NO_CONTENT: Version = Version::new(u64::MAX);
 pub(super) enum Opener {
     /// A peer, which hears of the buffer.
     Asker(Asker),
+    /// A peer that wants the buffer to be private.
+    Private(Asker),
     /// SERVER, which shows it at this address.
     Show(String),
 }
@@ -81,6 +84,10 @@ impl Session {
     /// Answers with an existing buffer, as soon as it has its first piece.
     fn join_open(&mut self, opener: Opener, buffer: BufferId) {
         let found = self.authority.node().state().buffer(buffer);
+        let public = found.filter(|found| found.kind() == BufferKind::File && !found.is_private());
+        if let (Opener::Private(asker), Some(public)) = (&opener, public) {
+            return self.answer(*asker, Err(private::already_journaled(public.name())));
+        }
         let is_new = found.is_some_and(|found| {
             found.kind() == BufferKind::File
                 && found.saved().is_none()
@@ -131,7 +138,7 @@ impl Session {
             Ok(Lookup::Unopened(unopened)) => match unopened.opened_since(state) {
                 Some(id) => Ok(id),
                 None => self
-                    .create_buffer(*unopened)
+                    .create_buffer(*unopened, &opener)
                     .map_err(|error| format!("cannot open {name}: {error}")),
             },
             Err(error) => Err(error.to_string()),
@@ -145,7 +152,13 @@ impl Session {
         }
     }
 
-    fn create_buffer(&mut self, unopened: Unopened) -> Result<BufferId, NodeError> {
+    fn create_buffer(
+        &mut self,
+        unopened: Unopened,
+        opener: &Opener,
+    ) -> Result<BufferId, NodeError> {
+        let is_private = matches!(opener, Opener::Private(_))
+            || is_private_name(self.authority.node().state(), &unopened.canonical);
         let Unopened {
             name,
             settings,
@@ -161,6 +174,9 @@ impl Session {
         } else {
             node.new_buffer(BufferKind::File, &name)?
         };
+        if is_private && !matches!(contents, Contents::Directory(_)) {
+            node.make_private(buffer)?;
+        }
         for (key, value) in &settings {
             node.set_buffer(buffer, key, Some(value))?;
         }
@@ -339,7 +355,9 @@ impl Session {
 
     fn opened(&mut self, opener: Opener, buffer: BufferId, is_new: bool) {
         match opener {
-            Opener::Asker(asker) => self.answer(asker, Ok(Answer::Opened { buffer, is_new })),
+            Opener::Asker(asker) | Opener::Private(asker) => {
+                self.answer(asker, Ok(Answer::Opened { buffer, is_new }));
+            }
             Opener::Show(address) => {
                 let change = Change::Show { buffer, address };
                 self.propose(vec![change], OnDecided::Tell("showing a file"));
@@ -349,8 +367,12 @@ impl Session {
 
     fn open_failed(&mut self, opener: &Opener, directory: &str, error: ErrorMessage) {
         match opener {
-            Opener::Asker(asker) if asker.request != NO_REQUEST => self.answer(*asker, Err(error)),
-            Opener::Asker(_) | Opener::Show(_) => self.tell_error(directory, &error.message),
+            Opener::Asker(asker) | Opener::Private(asker) if asker.request != NO_REQUEST => {
+                self.answer(*asker, Err(error));
+            }
+            Opener::Asker(_) | Opener::Private(_) | Opener::Show(_) => {
+                self.tell_error(directory, &error.message);
+            }
         }
     }
 }

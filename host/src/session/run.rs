@@ -17,7 +17,7 @@ use apex_core::proposal::Change;
 use apex_core::text::{Span, Text};
 use tokio::sync::{Notify, mpsc, oneshot};
 
-use super::{OnDecided, Session};
+use super::{OnDecided, Session, private};
 use crate::config::{KILL_WAIT_MS, OUTPUT_LEN_MAX, PROCESS_COUNT_MAX};
 use crate::process::{self, Event, Group, Job, Running, Way};
 use crate::seam::{SessionInput, TaskReport, ToolHandle};
@@ -58,6 +58,10 @@ impl Commands {
 impl Session {
     /// Runs a command for an edit, on a part of a text as whoever asks sees it.
     pub(super) fn pipe(&mut self, asker: Asker, pipe: Pipe) {
+        let state = self.authority.node().state();
+        let is_private = pipe
+            .input
+            .is_some_and(|input| state.is_private(input.buffer));
         let input = pipe.input.map(|input| self.part(input)).transpose();
         match input {
             Ok(input) => {
@@ -68,7 +72,7 @@ impl Session {
                     input,
                     is_answered: pipe.output == PipeOutput::Answer,
                 };
-                self.run_command(asker, &job);
+                self.run_command(asker, &job, is_private);
             }
             Err(error) => self.answer(asker, Err(error)),
         }
@@ -103,7 +107,7 @@ impl Session {
         Ok((buffer.text().clone(), now))
     }
 
-    pub(super) fn run_command(&mut self, asker: Asker, job: &Job) {
+    pub(super) fn run_command(&mut self, asker: Asker, job: &Job, is_input_private: bool) {
         if self.commands.running.len() >= PROCESS_COUNT_MAX {
             let words = format!(
                 "the limit of {PROCESS_COUNT_MAX} running commands has been reached; stop some \
@@ -123,13 +127,19 @@ impl Session {
         };
         let process = self.authority.node_mut().new_process();
         let (owner, command) = (asker.attachment, job.command.clone());
+        let state = self.authority.node().state();
+        let (logged, errors) = if is_input_private || private::is_from_private_window(state, job) {
+            let errors = apex_core::private::errors_name(&job.directory);
+            (private::COMMAND_PLACEHOLDER.into(), errors)
+        } else {
+            (command.clone(), errors_name(&job.directory))
+        };
         self.append_meta(MetaOp::ProcStart {
             process,
             owner,
-            command: command.clone(),
+            command: logged,
         });
         let kill = Arc::new(Notify::new());
-        let errors = errors_name(&job.directory);
         let entry = Command {
             group: running.group(),
             errors,

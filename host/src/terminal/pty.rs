@@ -16,6 +16,7 @@ use portable_pty::{Child, CommandBuilder, MasterPty, PtySize, native_pty_system}
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::io::Errno;
 use rustix::process::{Pid, Signal};
+use rustix::termios::{LocalModes, tcgetattr};
 use tokio::net::unix::pipe;
 use tokio::sync::Notify;
 use tokio::time::Instant;
@@ -61,13 +62,13 @@ impl fmt::Display for TerminalError {
         match self {
             Self::Directory(path, error) => write!(
                 f,
-                "no terminal in {}: {error}; make the directory or rename the window",
+                "cannot start a terminal in {}: {error}; create the directory or rename the window",
                 path.display()
             ),
-            Self::System(error) => write!(f, "no terminal: {error}"),
-            Self::Start(words) => write!(f, "no terminal: {words}"),
+            Self::System(error) => write!(f, "cannot start a terminal: {error}"),
+            Self::Start(words) => write!(f, "cannot start a terminal: {words}"),
             Self::Full => {
-                f.write_str("the program does not read what is typed; Kill in its tag ends it")
+                f.write_str("the program does not read its input; run Kill in its tag to stop it")
             }
         }
     }
@@ -236,6 +237,13 @@ impl Program {
         Ok(program)
     }
 
+    /// Returns whether the pty is in canonical mode with echo off.
+    pub(super) fn is_input_hidden(&self) -> bool {
+        let both = LocalModes::ICANON | LocalModes::ECHO;
+        tcgetattr(&self.keys.writer)
+            .is_ok_and(|termios| termios.local_modes & both == LocalModes::ICANON)
+    }
+
     /// Waits until there is something to read.
     pub(super) async fn readable(&self) {
         if let Some(reader) = &self.reader
@@ -320,7 +328,7 @@ impl Program {
         if is_open {
             let reader = pipe::Receiver::from_owned_fd_unchecked(fd);
             if let Err(error) = &reader {
-                tracing::error!("what a program prints is not read any more: {error}");
+                tracing::error!("cannot read terminal output: {error}");
             }
             self.reader = reader.ok();
         }
@@ -334,7 +342,7 @@ impl Program {
 
     pub(super) fn resize(&self, size: (u16, u16)) {
         if let Err(error) = lock(&self.master).resize(size_of(size)) {
-            tracing::warn!("a terminal keeps its size: {error}");
+            tracing::warn!("cannot resize a terminal: {error}");
         }
     }
 
@@ -461,7 +469,7 @@ async fn kill_session(session: Pid) {
         }
         tokio::time::sleep(Duration::from_millis(KILL_AGAIN_MS)).await;
     }
-    tracing::warn!("what ran in a closed terminal is not all gone: {session:?}");
+    tracing::warn!("processes of a closed terminal are still running: {session:?}");
 }
 
 /// Sends a signal to all processes of a session, group by group, as shells make one for each job:

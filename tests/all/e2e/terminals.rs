@@ -6,7 +6,7 @@ use apex_core::entry::AttachmentKind;
 use apex_core::ids::{SERVER, Shard, TermId, ViewId};
 use apex_core::message::{Answer, ClientMessage, Run, Takeover};
 use apex_core::node::windows::Placement;
-use apex_core::term::Term;
+use apex_core::term::{Term, mode};
 use apex_tests::harness::home::Patience;
 use apex_tests::harness::{Home, Peer, Pty};
 use rustix::process::{Pid, Signal};
@@ -124,15 +124,17 @@ fn what_fills_its_window_is_ended_by_a_second_del() {
 }
 
 #[test]
-fn what_is_typed_is_seen_before_its_program_shows_it() {
+fn with_the_setting_keys_are_predicted_after_a_slow_echo() {
     let home = Home::new();
     let _daemon = home.daemon();
     let mut pty = Pty::apex(&home, &[]);
     open_shell(&mut pty);
     let path = home.files().join("pid");
     let to = text(&path);
+    home.ok(&["set", "terminal.predict", "slow-links"]);
+    let slow_echo = "c=$(head -c1); sleep 0.05; printf $c";
     pty.keys(&format!(
-        "stty raw; echo $$ >{to}; printf 'g%s: ' o; exec cat\r"
+        "stty raw; echo $$ >{to}; printf 'g%s: ' o; {slow_echo}; exec cat\r"
     ));
     pty.wait_for("go: ");
     pty.keys("a");
@@ -149,6 +151,14 @@ fn what_is_typed_is_seen_before_its_program_shows_it() {
     pty.wait_for("go: abc");
     pty.keys("d");
     pty.wait_for("go: abcd");
+}
+
+#[test]
+fn a_terminal_reports_echo_turned_off_after_the_prompt() {
+    let home = Home::new();
+    let _daemon = home.daemon();
+    let (mut peer, id) = program(&home, "printf Key; sleep 0.1; stty -echo; read key");
+    peer.wait(|peer| peer.state().term(id)?.has(mode::HIDDEN_INPUT).then_some(()));
 }
 
 /// A peer that leads, and a program in a terminal with a window.

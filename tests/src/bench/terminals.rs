@@ -118,46 +118,17 @@ fn print(terminal: &mut Terminal, file: &Path, number: usize) -> Result<f64, Ben
     Ok(came.saturating_duration_since(start).as_secs_f64())
 }
 
-/// A `cat` that is told every key, and what it prints for a letter.
-#[derive(Clone, Copy)]
-struct Cat {
-    name: &'static str,
-    /// How its terminal is set up.
-    settings: &'static str,
-    answer: fn(char) -> char,
-}
-
-/// What it prints is the letter itself, which a window shows before, or its capital, which nothing
-/// but the program shows.
-const CATS: [Cat; 2] = [
-    Cat {
-        name: "a key",
-        settings: "raw -echo",
-        answer: |letter| letter,
-    },
-    Cat {
-        name: "an answer",
-        settings: "raw -echo opost olcuc",
-        answer: |letter| letter.to_ascii_uppercase(),
-    },
-];
-
-/// Types letters into such a program, on and on as one line, and adds how long each took to come
+/// Types letters into `cat`, on and on as one line, and adds how long each took to come
 /// back, in microseconds.
-fn type_keys(
-    (cat, place): (Cat, Place),
-    count: usize,
-    samples: &mut Samples,
-) -> Result<(), BenchError> {
+fn type_keys(place: Place, count: usize, samples: &mut Samples) -> Result<(), BenchError> {
     let home = Home::new();
     let mut terminal = place.start(&home)?;
-    let command = format!("clear; stty {}; printf '> '; exec cat\r", cat.settings);
-    terminal.press(command.as_bytes())?;
+    terminal.press(b"clear; stty raw -echo; printf '> '; exec cat\r")?;
     terminal.until(|screen| screen.find("ready>").is_none() && screen.find("> ").is_some())?;
     terminal.settle(keys::START)?;
     for letter in keys::LETTERS.into_iter().cycle().take(count) {
         terminal.settle(keys::SILENCE)?;
-        keys::time_letter(&mut terminal, (letter, (cat.answer)(letter)), samples)?;
+        keys::time_letter(&mut terminal, (letter, letter), samples)?;
     }
     Ok(())
 }
@@ -178,23 +149,16 @@ pub fn run(rounds: usize, count: usize, len: usize) -> Result<Table, BenchError>
         Place::Bare | Place::Window => true,
     });
     let mut table = Table::new(title, &["what", "where", "median", "beside tmux"]);
-    for cat in CATS {
-        let mut all = vec![Samples::default(); places.len()];
-        for _ in 0..rounds {
-            for (place, samples) in places.iter().zip(&mut all) {
-                type_keys((cat, *place), count, samples)?;
-            }
+    let mut all = vec![Samples::default(); places.len()];
+    for _ in 0..rounds {
+        for (place, samples) in places.iter().zip(&mut all) {
+            type_keys(*place, count, samples)?;
         }
-        for percent in [50, 99] {
-            let of = |samples: &Samples| samples.percentile(percent).unwrap_or(f64::NAN);
-            let all: Vec<f64> = all.iter().map(of).collect();
-            add_rows(
-                &mut table,
-                &format!("{}, p{percent}", cat.name),
-                &places,
-                &all,
-            );
-        }
+    }
+    for percent in [50, 99] {
+        let of = |samples: &Samples| samples.percentile(percent).unwrap_or(f64::NAN);
+        let all: Vec<f64> = all.iter().map(of).collect();
+        add_rows(&mut table, &format!("a key, p{percent}"), &places, &all);
     }
     for stream in STREAMS {
         let text = stream.text(len);
@@ -214,10 +178,8 @@ pub fn run(rounds: usize, count: usize, len: usize) -> Result<Table, BenchError>
     }
     add_memory(&mut table)?;
     add_typing(&mut table, count)?;
-    table.remark(
-        "goals: a key sooner than with tmux; output twice as fast, or within 1.2x of a bare",
-    );
-    table.remark("terminal. A window shows a key before its program does, an answer behind it");
+    table.remark("goal: output twice as fast as tmux, or within 1.2x of a bare terminal.");
+    table.remark("A key is a full round trip through the program, without prediction.");
     Ok(table)
 }
 

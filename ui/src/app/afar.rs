@@ -9,7 +9,8 @@ use apex_core::entry::{BufferOp, Op};
 use apex_core::ids::{BufferId, ProposalId, SERVER, Shard, ViewId};
 use apex_core::log::Record;
 use apex_core::message::{ClientMessage, Takeover};
-use apex_core::node::client::recovery;
+use apex_core::node::client::{private_recovery, recovery};
+use apex_core::private;
 use apex_core::proposal::{Change, Outcome, Refusal};
 use apex_core::text::Span;
 
@@ -178,6 +179,9 @@ impl App {
 
     fn recovery(&self, buffer: BufferId, text: &str) -> Change {
         let name = self.node().state().buffer(buffer).map_or("", |b| b.name());
+        if self.is_private(buffer) {
+            return private_recovery(directory_of(name), name, text);
+        }
         recovery(directory_of(name), name, text)
     }
 
@@ -327,7 +331,11 @@ impl App {
         }
         let name = self.node().state().buffer(buffer).map_or("", |b| b.name());
         let directory = directory_of(name);
-        let target = format!("{directory}+Recovered");
+        let target = if self.is_private(buffer) {
+            private::recovered_name(directory)
+        } else {
+            format!("{directory}+Recovered")
+        };
         let text = format!("typed in {name}, which {leader} did not release:\n{typed}\n");
         if let Err(error) = self.node_mut().append_scratch(&target, &text) {
             return self.complain(&error);
@@ -351,12 +359,12 @@ impl App {
                 || self.pending.values().any(is_put))
     }
 
-    /// Returns what was typed and is in no text yet, by text.
+    /// Returns what was typed and is in no buffer yet, by buffer. Private text is left out.
     #[must_use]
     pub fn held_texts(&self) -> HeldTexts {
         let mut texts = HeldTexts::new();
         for (buffer, held) in &self.held {
-            if let Some(typed) = held.typed() {
+            if let Some(typed) = held.typed().filter(|_| !self.is_private(*buffer)) {
                 texts.entry(*buffer).or_default().push_str(&typed);
             }
         }
@@ -365,7 +373,8 @@ impl App {
 
     /// Returns the same as one text, in the order of typing.
     pub(super) fn held_text(&self) -> String {
-        let typed = self.held.iter().filter_map(|(_, held)| held.typed());
+        let public = self.held.iter().filter(|(id, _)| !self.is_private(*id));
+        let typed = public.filter_map(|(_, held)| held.typed());
         typed.collect()
     }
 
@@ -378,6 +387,9 @@ impl App {
             words.push(format!("typed but not yet applied:\n{typed}"));
         }
         words.extend(self.unkept_words());
+        if self.client.is_away() {
+            words.extend(self.private_exit_warning());
+        }
         if self.client.is_recovering() {
             words.push("edits made before another UI took over have not been recovered yet".into());
         }

@@ -36,7 +36,8 @@ impl App {
         let dot = self.dot(view);
         // Never more bytes than that, so that no long text is copied for nothing.
         let is_short = dot.q1 - dot.q0 <= LEN_MAX as u64;
-        if !dot.is_empty() && is_short {
+        // Clipboard managers store selections, so private text needs an explicit Snarf.
+        if !dot.is_empty() && is_short && !self.node().state().is_private_view(view) {
             let text = self
                 .text(view)
                 .map(|(_, buffer, _)| buffer.text().slice(dot));

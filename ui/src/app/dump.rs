@@ -328,6 +328,10 @@ impl App {
         let Some((buffer_id, buffer, shown)) = self.text(view) else {
             return;
         };
+        // Load would open the file as an ordinary buffer.
+        if buffer.is_private() {
+            return;
+        }
         let first = known.iter().position(|of| *of == buffer_id);
         known.push(buffer_id);
         let number = known.len();

@@ -4,8 +4,10 @@
 //! 1. A key is expected to do what shells and editors do: a character comes in at the cursor, and
 //!    Backspace, Delete and the arrows edit what was typed before.
 //! 2. It is shown while the program echoes: a character before it came as it was expected. Behind
-//!    any other key that begins anew, behind Enter above all, so that no password is ever shown.
+//!    any other key that begins anew, behind Enter above all.
 //! 3. What the program shows instead takes the place of all that was expected.
+//! 4. A program can stop echoing in the middle of a line, and a prediction then shows a secret. So
+//!    it needs the user's opt-in and a slow link, and stops when the pty reports hidden input.
 //!
 //! These are the rules of mosh (Winstein and Balakrishnan, 2012), but for what it does at the end
 //! of a row, where it waits.
@@ -16,7 +18,8 @@ use std::collections::VecDeque;
 
 use apex_core::entry::TermLine;
 use apex_core::ids::{Millis, TermId};
-use apex_core::term::Term;
+use apex_core::meta::Meta;
+use apex_core::term::{Term, mode};
 use unicode_width::UnicodeWidthChar as _;
 
 pub(super) use self::input::Edit;
@@ -32,6 +35,16 @@ const COUNT_MAX: usize = 256;
 const COMMAND_LEN_MAX: usize = 3;
 /// Full rows that an input may have before its beginning is let go.
 const ROW_COUNT_MAX: usize = 1;
+
+/// The shortest echo delay that counts as a slow link, in milliseconds.
+const SLOW_MS: u64 = 20;
+
+/// Returns whether the user has opted in to prediction.
+pub(super) fn is_enabled(meta: &Meta) -> bool {
+    meta.settings
+        .get("terminal.predict")
+        .is_some_and(|value| value == "slow-links")
+}
 
 /// What is expected.
 #[derive(Debug, Default)]
@@ -56,6 +69,10 @@ pub(super) struct Echo {
     is_ended: bool,
     /// When the last one was typed.
     typed_at: Millis,
+    /// When the key was typed whose echo is being timed.
+    timed_from: Option<Millis>,
+    /// How long the last timed echo took.
+    delay_ms: u64,
     drawn: Option<Drawn>,
     /// Which text that is, counted: it changes with all but what is typed behind it.
     number: u64,
@@ -105,7 +122,11 @@ impl Echo {
 
     /// A key was typed into a terminal.
     pub(super) fn press(&mut self, (id, term): (TermId, &Term), edit: Edit, now: Millis) {
-        if self.term != Some(id) {
+        if term.has(mode::HIDDEN_INPUT) {
+            return self.forget();
+        }
+        // After a pause the daemon no longer polls the echo mode.
+        if self.term != Some(id) || now >= self.typed_at.after(WAIT_MS) {
             self.forget();
             self.term = Some(id);
         }
@@ -118,6 +139,9 @@ impl Echo {
         let is_known = term.cursor.2 && self.edits.len() < COUNT_MAX && self.has_room(edit);
         if !(is_known && self.typed.press(edit)) {
             return self.end();
+        }
+        if self.edits.is_empty() {
+            self.timed_from = Some(now);
         }
         self.edits.push_back(edit);
         self.typed_at = now;
@@ -151,7 +175,10 @@ impl Echo {
     }
 
     /// The program has shown something.
-    pub(super) fn follow(&mut self, term: &Term) {
+    pub(super) fn follow(&mut self, term: &Term, now: Millis) {
+        if term.has(mode::HIDDEN_INPUT) {
+            return self.forget();
+        }
         if self.edits.is_empty() && !self.is_echoing {
             return;
         }
@@ -170,6 +197,9 @@ impl Echo {
         let Some((echoed, count)) = done else {
             return self.forget();
         };
+        if let Some(from) = self.timed_from.take_if(|_| count > 0) {
+            self.delay_ms = now.raw().saturating_sub(from.raw());
+        }
         let mut done = self.edits.drain(..count);
         self.is_echoing |= done.any(|edit| matches!(edit, Edit::Insert(_)));
         drop(done);
@@ -255,7 +285,8 @@ impl Echo {
 
     /// Notes what differs from what the program shows.
     fn draw(&mut self) {
-        let drawn = (self.is_echoing && !self.edits.is_empty()).then(|| self.difference());
+        let is_wanted = self.is_echoing && self.delay_ms >= SLOW_MS;
+        let drawn = (is_wanted && !self.edits.is_empty()).then(|| self.difference());
         let drawn = drawn.flatten();
         if drawn == self.drawn {
             return;
@@ -364,6 +395,7 @@ mod tests {
     struct Pair {
         term: Term,
         echo: Echo,
+        delay_ms: u64,
     }
 
     impl Pair {
@@ -372,6 +404,7 @@ mod tests {
             let mut pair = Self {
                 term: Term::new(12, 3, "sh".into()).unwrap(),
                 echo: Echo::default(),
+                delay_ms: SLOW_MS,
             };
             pair.print("$ ", (0, 2));
             pair
@@ -408,7 +441,7 @@ mod tests {
             for op in [TermOp::Rows { first, lines }, cursor] {
                 self.term.apply(&op, &LIMITS).unwrap();
             }
-            self.echo.follow(&self.term);
+            self.echo.follow(&self.term, Millis::new(5 + self.delay_ms));
         }
 
         fn press(&mut self, edits: &[Edit]) {
@@ -430,6 +463,44 @@ mod tests {
             let shown = self.echo.shown()?;
             Some((shown.text, shown.from, shown.cursor))
         }
+    }
+
+    #[test]
+    fn prediction_needs_the_setting_and_a_slow_link() {
+        let mut meta = Meta::default();
+        assert!(!is_enabled(&meta));
+        meta.settings
+            .insert("terminal.predict".into(), "slow-links".into());
+        assert!(is_enabled(&meta));
+        let mut pair = Pair::new();
+        pair.delay_ms = SLOW_MS - 1;
+        pair.type_text("ab");
+        pair.print("$ a", (0, 3));
+        assert_eq!(pair.shown(), "");
+    }
+
+    #[test]
+    fn hidden_input_erases_and_stops_predictions() {
+        let mut pair = Pair::echoing();
+        pair.type_text("b");
+        assert_eq!(pair.shown(), "b");
+        pair.term.modes = mode::HIDDEN_INPUT;
+        pair.print("$ a", (0, 3));
+        assert_eq!(pair.shown(), "");
+        pair.type_text("cd");
+        pair.print("$ ac", (0, 4));
+        assert_eq!(pair.shown(), "");
+    }
+
+    #[test]
+    fn a_pause_stops_predictions_until_the_next_echo() {
+        let mut pair = Pair::echoing();
+        pair.echo.press(
+            (TERM, &pair.term),
+            Edit::Insert('b'),
+            Millis::new(5 + WAIT_MS),
+        );
+        assert_eq!(pair.shown(), "");
     }
 
     #[test]

@@ -241,7 +241,7 @@ impl App {
 
     /// Replaces a view's selection by the snarf buffer, which stays selected.
     pub(super) fn paste(&mut self, view: ViewId) {
-        if self.terminal(view).is_some() {
+        if self.terminal(view).is_some() || self.is_input_hidden(view) {
             let snarf = self.clipboard.snarf.clone();
             self.type_to_program(view, &snarf);
             return;

@@ -443,6 +443,12 @@ impl App {
                 );
             }
         }
+        if let Some(warning) = self.private_exit_warning()
+            && self.private.is_new_warning(&warning, !fresh.is_empty())
+        {
+            self.warned.extend(fresh);
+            return self.complain(&format!("Exit again leaves; {warning}"));
+        }
         if self.client.is_leading() && !fresh.is_empty() {
             self.warned.extend(fresh);
             let names = names.join(", ");

@@ -99,7 +99,11 @@ impl App {
 
     /// Appends to the `+Errors` of a directory.
     pub(super) fn print_in(&mut self, directory: &str, words: &str) {
-        let name = errors_name(directory);
+        self.print_to(errors_name(directory), words);
+    }
+
+    /// Appends lines to a scratch buffer.
+    pub(super) fn print_to(&mut self, name: String, words: &str) {
         let text = if words.ends_with('\n') {
             words.to_owned()
         } else {
@@ -189,6 +193,7 @@ impl App {
             .buffers()
             .filter(|(id, buffer)| {
                 is_dirty(buffer)
+                    && buffer.kind() == BufferKind::File
                     && !buffer.name().is_empty()
                     && self.node().leads(Shard::Buffer(*id))
             })

@@ -131,7 +131,10 @@ impl App {
             return alarm(&words);
         }
         if !self.client.is_leading() {
-            return alarm(&self.watching());
+            return alarm(&self.unrestored_warning().unwrap_or_else(|| self.watching()));
+        }
+        if self.focus.is_some_and(|view| self.is_input_hidden(view)) {
+            return alarm("hidden input: keys go directly to the program");
         }
         let program = self.focus.and_then(|view| self.terminal(view));
         if let Some((_, term)) = program {
@@ -236,6 +239,9 @@ impl App {
         }
         if let Some(proposal) = proposal.filter(|proposal| self.has_accepted(proposal)) {
             self.shown_by_proposal(&proposal);
+        }
+        if let Some((run, state)) = &before {
+            self.keep_private(*run, state, self.focus);
         }
         self.hear(events);
         if let Some(before) = before {

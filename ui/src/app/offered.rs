@@ -45,7 +45,7 @@ impl App {
             return false;
         };
         let meta = self.node().state().meta();
-        if meta.rules.is_empty() || self.client.is_away() {
+        if meta.rules.is_empty() || text.is_private() || self.client.is_away() {
             return false;
         }
         let is_in_dot = old.dot.q0 <= looked.q0 && looked.q0 <= old.dot.q1;
@@ -81,7 +81,8 @@ impl App {
             return false;
         };
         let meta = self.node().state().meta();
-        if self.client.is_away() || plumb::taker(meta, view.window()).is_none() {
+        if self.client.is_away() || text.is_private() || plumb::taker(meta, view.window()).is_none()
+        {
             return false;
         }
         let exec = Exec {

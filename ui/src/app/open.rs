@@ -5,6 +5,7 @@ use apex_core::edit::Splice;
 use apex_core::entry::{AttachmentKind, BufferKind, BufferOp};
 use apex_core::ids::{AttachmentId, BufferId, ProposalId, SERVER, Shard, ViewId, WindowId};
 use apex_core::message::ClientMessage;
+use apex_core::message::extension::Request;
 use apex_core::node::Node;
 use apex_core::node::client::recovery;
 use apex_core::node::tags::split_tag;
@@ -155,7 +156,18 @@ impl App {
             let last = layout.and_then(|layout| layout.columns.last());
             let last = last.map(|column| Placement::Column(column.id));
             let placement = last.filter(|_| is_guide(&file.path));
-            self.open("/", &file.path, &file.address, placement);
+            if self.private.is_requested {
+                let pending = Pending::Open {
+                    address: file.address,
+                    placement,
+                    directory: directory_of(&file.path).into(),
+                    more: More::default(),
+                };
+                let request = self.send_extension(Request::OpenPrivate(file.path));
+                self.pending.insert(request, pending);
+            } else {
+                self.open("/", &file.path, &file.address, placement);
+            }
         }
         self.show_typed();
     }

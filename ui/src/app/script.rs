@@ -94,7 +94,10 @@ impl App {
                     self.report_in(&directory, &format!("Edit: {warning}"));
                 }
             }
-            Err(error) => self.report_in(&directory, &format!("Edit: {error}")),
+            Err(error) => {
+                let body = self.window_for(order.view).map(ViewId::Body);
+                self.report_quoting(body, &directory, &format!("Edit: {error}"));
+            }
         }
     }
 
@@ -169,7 +172,8 @@ impl App {
         let Script {
             title, directory, ..
         } = script;
-        self.report_in(directory, &format!("{title}: {words}"));
+        let body = script.current.map(|file| script.drafts[file].view);
+        self.report_quoting(body, directory, &format!("{title}: {words}"));
     }
 
     fn advance(&mut self, script: &mut Script) -> Result<Progress, String> {
@@ -191,6 +195,7 @@ impl App {
                     self.refresh(script);
                 }
             } else if is_asking {
+                self.check_private_source(script)?;
                 self.ask_source(script);
                 return Ok(Progress::Asking);
             } else if let Some(outcome) = script.outcome.take() {

@@ -13,7 +13,7 @@ use apex_core::term::{Term, mode};
 use apex_core::text::Span;
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
-use super::echo::{Echo, Edit};
+use super::echo::{self, Echo, Edit};
 use super::exec::Order;
 use super::files::Pending;
 use super::mouse::Gesture;
@@ -109,6 +109,7 @@ impl App {
     fn expect_echo(&mut self, id: TermId, key: KeyEvent, is_sent: bool) {
         let echo = &mut self.terminals.echo;
         let state = self.client.node().map(Node::state);
+        let state = state.filter(|state| echo::is_enabled(state.meta()));
         let term = state.and_then(|state| state.term(id));
         let is_plain = (key.modifiers - KeyModifiers::SHIFT).is_empty();
         let edit = match key.code {
@@ -151,7 +152,7 @@ impl App {
             Some(start) => self.set_origin(view, start.min(screen)),
             None if is_down => self.set_origin(view, screen),
             None => {
-                self.say("no earlier prompt found; the shell must mark its prompts with OSC 133")
+                self.say("no earlier prompt found; the shell must mark its prompts with OSC 133");
             }
         }
     }
@@ -205,6 +206,10 @@ impl App {
     /// Types a text into a view's program, as if it was pasted. Returns whether the view shows a
     /// terminal, which nobody else types into.
     pub(super) fn type_to_program(&mut self, view: ViewId, text: &str) -> bool {
+        if self.is_input_hidden(view) {
+            self.send_to_win(view, text);
+            return true;
+        }
         if self.terminal(view).is_none() {
             return false;
         }
@@ -322,6 +327,9 @@ impl App {
         };
         match term {
             Some(term) => self.send_to(body, term, &line_of(&text)),
+            None if self.is_input_hidden(body) => {
+                self.send_to_win(body, &format!("{}\n", text.trim_end_matches('\n')));
+            }
             None => self.add_line(body, &text),
         }
     }
@@ -408,7 +416,7 @@ impl App {
         let echo = &mut self.terminals.echo;
         let term = echo.term().and_then(|id| state?.term(id));
         match term.filter(|term| term.is_running()) {
-            Some(term) => echo.follow(term),
+            Some(term) => echo.follow(term, self.now),
             None => echo.forget(),
         }
     }

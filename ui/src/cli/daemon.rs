@@ -1,5 +1,7 @@
 //! `apex daemon`: starting, ending and looking at the daemon by hand.
 
+mod private;
+
 use rustix::process::{Pid, Signal, kill_process};
 
 use crate::cli::ask::{Asker, Context, Missing};
@@ -79,6 +81,7 @@ async fn stop(context: &Context) -> Result<(), CliError> {
     let process = figures.get("process").and_then(|id| id.parse().ok());
     let process = process.and_then(Pid::from_raw);
     let process = process.ok_or(CliError::Unexpected(what))?;
+    private::warn(&mut asker).await?;
     kill_process(process, Signal::TERM).map_err(|error| CliError::System(error.into()))?;
     loop {
         match asker.receive().await {

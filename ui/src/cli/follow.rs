@@ -8,6 +8,7 @@ use std::collections::{BTreeSet, VecDeque};
 use std::time::Duration;
 
 use apex_core::buffer::errors_name;
+use apex_core::bytes::Bytes;
 use apex_core::entry::{BufferKind, BufferOp, MetaOp, Op};
 use apex_core::ids::{AttachmentId, BufferId, ProposalId, RequestId, SERVER, Shard};
 use apex_core::limits;
@@ -39,6 +40,8 @@ pub struct Following {
     client: Client,
     /// Entries that nobody has looked at.
     records: VecDeque<SharedRecord>,
+    /// Unread replies to a subscription.
+    pieces: VecDeque<Bytes>,
     /// The proposal that was decided last, and how.
     decided: Option<(ProposalId, Outcome)>,
     file_error: FileError,
@@ -103,6 +106,7 @@ impl Following {
             asker,
             client,
             records: VecDeque::new(),
+            pieces: VecDeque::new(),
             decided: None,
             file_error: FileError::NotSubscribed,
         };
@@ -168,6 +172,15 @@ impl Following {
     /// # Errors
     /// Why the daemon cannot open it.
     pub async fn open(&mut self, path: &str) -> Result<Opened, CliError> {
+        self.open_as(path, false).await
+    }
+
+    /// As [`Self::open`], optionally as a private buffer.
+    pub(super) async fn open_as(
+        &mut self,
+        path: &str,
+        is_private: bool,
+    ) -> Result<Opened, CliError> {
         let what = "the open request";
         let message = |request| ClientMessage::FileOpen {
             request,
@@ -175,7 +188,12 @@ impl Following {
             path: path.into(),
         };
         let known: BTreeSet<BufferId> = self.node().state().buffers().map(|(id, _)| id).collect();
-        let answer = self.asker.ask(what, message).await?;
+        let answer = if is_private {
+            self.ask_extension(what, Request::OpenPrivate(path.into()))
+                .await?
+        } else {
+            self.asker.ask(what, message).await?
+        };
         self.catch_up()?;
         let Answer::Opened { buffer, is_new } = answer else {
             return Err(CliError::Unexpected(what));
@@ -384,7 +402,24 @@ impl Following {
         Ok(())
     }
 
-    async fn step(&mut self) -> Result<(), CliError> {
+    /// Sends an extension request and waits for its first answer.
+    pub(super) async fn ask_extension(
+        &mut self,
+        what: &'static str,
+        request: Request,
+    ) -> Result<Answer, CliError> {
+        let answer = self.asker.ask_extension(what, request).await?;
+        self.catch_up()?;
+        Ok(answer)
+    }
+
+    /// Returns the next reply to a subscription, if one has arrived.
+    pub(super) fn take_piece(&mut self) -> Option<Bytes> {
+        self.pieces.pop_front()
+    }
+
+    /// Waits for one message and handles it.
+    pub(super) async fn step(&mut self) -> Result<(), CliError> {
         let message = self.asker.receive().await?;
         self.take(message)
     }
@@ -413,6 +448,10 @@ impl Following {
                 ClientEvent::Entries(records) => self.records.extend(records),
                 ClientEvent::Decided { id, outcome } => self.decided = Some((id, outcome)),
                 ClientEvent::Error(error) => return Err(CliError::Answer(error)),
+                ClientEvent::Reply {
+                    answer: Ok(Answer::Piece { bytes, .. }),
+                    ..
+                } => self.pieces.push_back(bytes),
                 ClientEvent::Welcome
                 | ClientEvent::Reply { .. }
                 | ClientEvent::LeadershipChanged

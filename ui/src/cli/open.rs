@@ -15,9 +15,12 @@ use crate::cli::place::Place;
 /// Opens files or directories in a session and shows them there; prints the ids of their buffers.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// What, and where in it: FILE, FILE:LINE, FILE:LINE:COLUMN or FILE:#POSITION.
+    /// Each file with an optional address: FILE, FILE:LINE, FILE:LINE:COLUMN or FILE:#POSITION.
     #[arg(value_name = "FILE[:ADDR]", required = true)]
     files: Vec<OsString>,
+    /// Keeps the files out of the journal, exports and tools.
+    #[arg(long)]
+    private: bool,
 }
 
 /// Runs the command.
@@ -38,7 +41,7 @@ pub(super) async fn run(
     let mut following = Following::join(asker, context, "open").await?;
     following.begin_in(context).await?;
     for place in &places {
-        let buffer = open(&mut following, place).await?;
+        let buffer = open(&mut following, place, arguments.private).await?;
         output.line(buffer)?;
     }
     following.leave().await
@@ -48,9 +51,13 @@ pub(super) async fn run(
 ///
 /// # Errors
 /// [`CliError`].
-pub(super) async fn open(following: &mut Following, place: &Place) -> Result<BufferId, CliError> {
+pub(super) async fn open(
+    following: &mut Following,
+    place: &Place,
+    is_private: bool,
+) -> Result<BufferId, CliError> {
     let Place { path, address } = place;
-    let opened = following.open(path).await?;
+    let opened = following.open_as(path, is_private).await?;
     let buffer = opened.buffer;
     let show = |address: &str| {
         let address = address.into();

@@ -19,7 +19,7 @@ use crate::input::keymap::Keymap;
 use crate::keep::spool_dir;
 use crate::link::LinkError;
 use crate::link::line::Line;
-use crate::run::{UiError, run_ui};
+use crate::run::{UiError, run_ui_with};
 use crate::spool::{Orphan, Spool};
 
 /// Opens the context's session, and files in it, until the user leaves.
@@ -30,6 +30,7 @@ pub(super) async fn run(
     context: &Context,
     takeover: Takeover,
     files: &[OsString],
+    is_private: bool,
     output: &mut Output,
 ) -> Result<(), CliError> {
     // Before the daemon starts and the screen is taken: a mistake is told where it was made.
@@ -58,7 +59,7 @@ pub(super) async fn run(
         // What was asked on the old one may still be answered there.
         asker = Asker::connect(context, Missing::Start).await?;
         words.push(format!(
-            "what an earlier screen typed is not shown: {error}"
+            "cannot recover the edits of an earlier UI: {error}"
         ));
     }
     let keymap = keymap().unwrap_or_else(|error| {
@@ -82,7 +83,7 @@ pub(super) async fn run(
         resume: None,
     };
     let line = Line::new(asker.into_link(), context.route.clone().behind_screen());
-    let farewell = run_ui(line, hello, opening, (Spool::new(dir), left))
+    let farewell = run_ui_with(line, hello, opening, Spool::new(dir), left, is_private)
         .await
         .map_err(CliError::Screen)?;
     if farewell.is_empty() {
@@ -105,13 +106,13 @@ fn keymap() -> Result<Keymap, String> {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Keymap::default()),
         Err(error) => {
             return Err(format!(
-                "your keys are not used: {}: {error}",
+                "ignoring the key bindings in {}: {error}",
                 path.display()
             ));
         }
     };
     Keymap::parse(&text)
-        .map_err(|error| format!("your keys are not used: {}: {error}", path.display()))
+        .map_err(|error| format!("ignoring the key bindings in {}: {error}", path.display()))
 }
 
 /// Leaves of what earlier screens left behind that of the context's session which the daemon does
@@ -154,7 +155,7 @@ async fn forget_arrived(
     (session, buffer): (SessionId, BufferId),
     (mut from, last): (Seq, Seq),
 ) -> Result<(), CliError> {
-    let what = "the question for entries";
+    let what = "the log request";
     let shard = Shard::Buffer(buffer);
     while from <= last {
         let query = Query::Entries { shard, from };

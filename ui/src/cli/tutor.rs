@@ -46,7 +46,14 @@ pub(super) async fn run(context: &Context, output: &mut Output) -> Result<(), Cl
         asker.order("the order to end", delete).await?;
     }
     let first = [FILES[0].0.into()];
-    Box::pin(screen::run(&context, Takeover::Transfer, &first, output)).await
+    Box::pin(screen::run(
+        &context,
+        Takeover::Transfer,
+        &first,
+        false,
+        output,
+    ))
+    .await
 }
 
 fn write(directory: &Path) -> std::io::Result<()> {

@@ -19,10 +19,11 @@ use crate::cli::{open, screen};
 pub(super) async fn run(
     context: &Context,
     files: &[OsString],
+    is_private: bool,
     output: &mut Output,
 ) -> Result<(), CliError> {
     if files.is_empty() {
-        return Err(CliError::Usage("--wait is for files".into()));
+        return Err(CliError::Usage("--wait needs at least one file".into()));
     }
     let places = files.iter().map(|file| context.place(file));
     let places: Vec<_> = places.collect::<Result<_, _>>()?;
@@ -34,12 +35,19 @@ pub(super) async fn run(
         parties.any(|(_, kind, _, leads)| *kind == AttachmentKind::Ui && *leads)
     });
     if !has_screen {
-        return Box::pin(screen::run(context, Takeover::Transfer, files, output)).await;
+        return Box::pin(screen::run(
+            context,
+            Takeover::Transfer,
+            files,
+            is_private,
+            output,
+        ))
+        .await;
     }
     let mut following = Following::join(asker, context, "wait").await?;
     let mut buffers = Vec::with_capacity(places.len());
     for place in &places {
-        buffers.push(open::open(&mut following, place).await?);
+        buffers.push(open::open(&mut following, place, is_private).await?);
     }
     following
         .until(|node| {

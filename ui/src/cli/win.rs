@@ -2,43 +2,57 @@
 //!
 //! 1. Output comes in at a place that moves with every edit. What stands behind it is the user's,
 //!    who edits it freely: a newline there sends it to the program.
-//! 2. The program runs on a pty that does not echo, and knows that nobody moves a cursor there.
+//! 2. The program runs on a dumb terminal. While it has echo turned off, the UI sends keys here
+//!    directly, so that a password never enters the buffer.
 //! 3. Commands that are executed in the window are typed into the program, but those of apex.
 
+mod echo;
+mod pty;
+
 use std::collections::VecDeque;
-use std::io::{Read, Write};
-use std::{iter, slice, thread};
+use std::time::Duration;
+use std::{iter, slice};
 
 use apex_core::buffer::Buffer;
 use apex_core::edit::{self, Bias, Splice};
 use apex_core::entry::{BufferOp, Exec, MetaOp, Op};
-use apex_core::ids::{BufferId, Shard, ViewId, WindowId};
+use apex_core::ids::{BufferId, Seq, Shard, ViewId, WindowId};
 use apex_core::log::SharedRecord;
+use apex_core::message::extension::Request;
 use apex_core::meta::claim_setting;
 use apex_core::plumb::DECLINED_MS;
 use apex_core::proposal::Change;
 use apex_core::state::State;
-use apex_core::text::{Decoder, Span, encode};
-use portable_pty::{Child, CommandBuilder, PtySize, native_pty_system};
-use tokio::sync::mpsc;
+use apex_core::text::{Decoder, Span};
+use portable_pty::CommandBuilder;
+use tokio::time::{Instant, sleep};
 
+use self::echo::EchoFilter;
+use self::pty::Pty;
 use crate::app::is_built_in;
 use crate::cli::ask::Context;
 use crate::cli::error::CliError;
 use crate::cli::follow::Following;
 use crate::cli::output::Output;
+use crate::win::{INTERRUPT, Keys, Mode};
 
-/// Bytes that are read at once of what the program prints.
-const READ_LEN: usize = 64 << 10;
-/// Pieces of output that wait until the session has taken those before.
-const PIECE_COUNT_MAX: usize = 4;
+/// How often the echo mode is read after input or output. The kernel does not report changes, and
+/// many programs print their prompt before they turn echo off.
+const ACTIVE_POLL: Duration = Duration::from_millis(10);
+/// How often it is read once the program is idle.
+const IDLE_POLL: Duration = Duration::from_millis(100);
+/// The time without input or output after which the program is idle and no echo is expected.
+const IDLE_AFTER: Duration = Duration::from_secs(1);
+/// Characters at the end of the output that are examined as a prompt.
+const PROMPT_COUNT_MAX: u64 = 256;
 /// The name of this command among the parties of a session.
 const NAME: &str = "apex win";
 
-/// Runs a program, or a shell, in a window of text: what you type behind its output is sent with
-/// the newline, and is edited freely until then.
+/// Runs a program or a shell in a text window.
 ///
-/// For programs that move the cursor, `Term` has a terminal.
+/// Edit a line after the output and press Enter to send it. Ctrl-C interrupts the program and
+/// Ctrl-D ends its input. Input at a password prompt is neither shown nor stored. For full-screen
+/// programs, use `Term`.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     /// The program with its arguments; $SHELL if none is given.
@@ -57,7 +71,14 @@ struct Win {
     early: Option<Span>,
     /// Commands of the window that wait.
     execs: VecDeque<Exec>,
-    input: Box<dyn Write + Send>,
+    pty: Pty,
+    echo: EchoFilter,
+    /// The input mode that UIs were last told.
+    mode: Option<Mode>,
+    /// The user's entries since input was last sent, with the number of characters each inserted.
+    typed: Vec<(Seq, u64)>,
+    /// The time of the last input or output.
+    active_at: Instant,
 }
 
 /// Runs the command until the program ends or its window is closed.
@@ -69,7 +90,7 @@ pub(super) async fn run(
     arguments: &Arguments,
     output: &mut Output,
 ) -> Result<(), CliError> {
-    let (command, name) = command_of(&arguments.command);
+    let (mut command, name) = command_of(&arguments.command);
     let mut following = Following::join_existing(context, "win").await?;
     let directory = crate::path::name_of(&context.directory);
     let name = format!("{}/-{name}", directory.trim_end_matches('/'));
@@ -84,7 +105,17 @@ pub(super) async fn run(
     let address = String::new();
     let show = Change::Show { buffer, address };
     following.propose(vec![show]).await?;
-    let (input, pieces, mut child) = start(command, context, window)?;
+    let listen = Request::ListenToWindow(window);
+    if let Err(error) = following.ask_extension("the input request", listen).await {
+        output.line(format_args!(
+            "win: password prompts will not work: {}",
+            error.words()
+        ))?;
+        output.flush()?;
+    }
+    command.cwd(&context.directory);
+    command.env("TERM", "dumb");
+    command.env("winid", window.to_string());
     let mut win = Win {
         following,
         window,
@@ -92,17 +123,22 @@ pub(super) async fn run(
         output_at: 0,
         early: None,
         execs: VecDeque::new(),
-        input,
+        pty: Pty::start(command).map_err(CliError::System)?,
+        echo: EchoFilter::default(),
+        mode: None,
+        typed: Vec::new(),
+        active_at: Instant::now(),
     };
     win.take_commands(Some(format!("{NAME}: exec"))).await?;
-    let attended = win.attend(pieces).await;
+    let attended = win.attend().await;
     // It may have ended by itself.
-    let _killed = child.kill();
-    let status = child.wait().map_err(CliError::System)?;
+    let _killed = win.pty.child.kill();
+    let status = win.pty.child.wait().map_err(CliError::System)?;
     if !status.success() {
         output.line(format_args!("win: {status}"))?;
     }
     let freed = win.take_commands(None).await;
+    let freed = freed.and(win.publish_mode(None).await);
     let left = win.following.leave().await;
     attended.and(freed).and(left)
 }
@@ -122,7 +158,7 @@ fn command_of(words: &[String]) -> (CommandBuilder, String) {
     let mut words = words.to_vec();
     if words.is_empty() {
         let shell = std::env::var("SHELL").unwrap_or_else(|_| "sh".into());
-        // What edits lines would echo them.
+        // Lines are edited in the window instead.
         let plain = match name(&shell).as_str() {
             "bash" => Some("--noediting"),
             "zsh" => Some("+Z"),
@@ -132,48 +168,9 @@ fn command_of(words: &[String]) -> (CommandBuilder, String) {
     }
     let name = name(&words[0]);
     let mut builder = CommandBuilder::new("sh");
-    builder.args(["-c", "stty -echo -onlcr; exec \"$@\"", "sh"]);
+    builder.args(["-c", "stty iutf8 -echoctl -onlcr; exec \"$@\"", "sh"]);
     builder.args(words);
     (builder, name)
-}
-
-type Pieces = mpsc::Receiver<Vec<u8>>;
-type Started = (Box<dyn Write + Send>, Pieces, Box<dyn Child + Send + Sync>);
-
-fn start(
-    mut command: CommandBuilder,
-    context: &Context,
-    window: WindowId,
-) -> Result<Started, CliError> {
-    let failed = |error: &dyn std::fmt::Display| {
-        CliError::System(std::io::Error::other(format!("no pty: {error}")))
-    };
-    let pair = native_pty_system().openpty(PtySize::default());
-    let pair = pair.map_err(|error| failed(&error))?;
-    command.cwd(&context.directory);
-    command.env("TERM", "dumb");
-    command.env("winid", window.to_string());
-    let child = pair.slave.spawn_command(command);
-    let child = child.map_err(|error| failed(&error))?;
-    let input = pair.master.take_writer();
-    let input = input.map_err(|error| failed(&error))?;
-    let mut reader = pair
-        .master
-        .try_clone_reader()
-        .map_err(|error| failed(&error))?;
-    let (sender, pieces) = mpsc::channel(PIECE_COUNT_MAX);
-    thread::spawn(move || {
-        // The pty lives as long as it is read.
-        let _master = pair.master;
-        let mut bytes = vec![0; READ_LEN];
-        // A pty whose program has ended says that it fails.
-        while let Ok(len @ 1..) = reader.read(&mut bytes) {
-            if sender.blocking_send(bytes[..len].to_vec()).is_err() {
-                return;
-            }
-        }
-    });
-    Ok((input, pieces, child))
 }
 
 impl Win {
@@ -184,28 +181,60 @@ impl Win {
         self.following.request("the setting", op).await
     }
 
-    async fn attend(&mut self, mut pieces: Pieces) -> Result<(), CliError> {
+    async fn publish_mode(&mut self, mode: Option<Mode>) -> Result<(), CliError> {
+        if std::mem::replace(&mut self.mode, mode) == mode {
+            return Ok(());
+        }
+        let key = Mode::key(self.window);
+        let value = mode.map(|mode| mode.value(self.following.attachment()));
+        self.following
+            .request("the setting", MetaOp::Setting { key, value })
+            .await
+    }
+
+    /// Returns the input mode that applies once `output` is printed.
+    fn mode_after(&self, output: &str) -> Mode {
+        let start = self.output_at.saturating_sub(PROMPT_COUNT_MAX);
+        let end = self.slice(Span::new(start, self.output_at)) + output;
+        self.pty
+            .echoing()
+            .mode(end.rsplit('\n').next().unwrap_or_default())
+    }
+
+    async fn attend(&mut self) -> Result<(), CliError> {
         let mut decoder = Decoder::default();
         let mut printer = Printer::default();
         loop {
+            let is_idle = self.active_at.elapsed() >= IDLE_AFTER;
+            let mut text = String::new();
             tokio::select! {
-                piece = pieces.recv() => match piece {
-                    Some(bytes) => {
-                        let text = printer.plain(&decoder.decode(&bytes));
-                        self.print(&text).await?;
+                piece = self.pty.output.recv() => {
+                    let Some(bytes) = piece else {
+                        let rest = self.echo.give_up();
+                        return self.print(&rest).await;
+                    };
+                    self.active_at = Instant::now();
+                    text = self.echo.filter(&printer.plain(&decoder.decode(&bytes)));
+                }
+                received = self.following.step() => received?,
+                () = sleep(if is_idle { IDLE_POLL } else { ACTIVE_POLL }) => {
+                    if is_idle {
+                        text = self.echo.give_up();
                     }
-                    None => return Ok(()),
-                },
-                record = self.following.next_record() => self.follow(&record?),
+                }
             }
             self.catch_up();
+            // The UI must hide input before the user sees the prompt.
+            self.publish_mode(Some(self.mode_after(&text))).await?;
+            self.print(&text).await?;
             while let Some(exec) = self.execs.pop_front() {
                 self.execute(exec).await?;
             }
             if self.following.node().state().window(self.window).is_none() {
                 return Ok(());
             }
-            self.send_lines()?;
+            self.catch_up();
+            self.send_input();
         }
     }
 
@@ -285,7 +314,8 @@ impl Win {
         // It is typed for the user, who sees what he has sent.
         let line = format!("{}\n", exec.text.trim_end());
         self.print(&line).await?;
-        self.send(&line)
+        self.send(&line);
+        Ok(())
     }
 
     /// Follows the entries that have come.
@@ -307,6 +337,10 @@ impl Win {
             {
                 let me = self.following.attachment();
                 let origin = record.entry.origin.as_ref();
+                if origin.is_none_or(|origin| origin.author != me) {
+                    self.typed
+                        .push((record.entry.seq, splices.iter().map(Splice::count).sum()));
+                }
                 match &**splices {
                     [own] if origin.is_some_and(|origin| origin.author == me) => {
                         self.follow_own(own);
@@ -329,25 +363,49 @@ impl Win {
         self.output_at = edit::map(slice::from_ref(own), from, Bias::Right);
     }
 
-    /// Sends the lines that stand behind the output.
-    fn send_lines(&mut self) -> Result<(), CliError> {
+    fn slice(&self, span: Span) -> String {
         let buffer = self.following.node().state().buffer(self.buffer);
-        let typed = buffer.map_or_else(String::new, |buffer| {
-            let len = buffer.text().len();
-            buffer.text().slice(Span::new(self.output_at.min(len), len))
-        });
-        let Some(end) = typed.rfind('\n') else {
-            return Ok(());
-        };
-        let lines = &typed[..=end];
-        self.output_at += lines.chars().count() as u64;
-        self.send(lines)
+        buffer.map_or_else(String::new, |buffer| {
+            buffer.text().slice(span.clamped(buffer.text().len()))
+        })
     }
 
-    fn send(&mut self, text: &str) -> Result<(), CliError> {
-        let sent = self.input.write_all(&encode(text));
-        sent.and_then(|()| self.input.flush())
-            .map_err(CliError::System)
+    /// Sends direct keys and the complete lines after the output, in the order they were typed.
+    fn send_input(&mut self) {
+        while let Some(bytes) = self.following.take_piece() {
+            if let Some(keys) = Keys::decode(&bytes) {
+                self.send_keys(&keys);
+            }
+        }
+        self.typed.clear();
+        let unsent = self.slice(Span::new(self.output_at, u64::MAX));
+        if let Some(end) = unsent.rfind('\n') {
+            self.output_at += unsent[..=end].chars().count() as u64;
+            self.send(&unsent[..=end]);
+        }
+    }
+
+    /// Sends the text typed before some keys, then the keys. An interrupt discards that text.
+    fn send_keys(&mut self, keys: &Keys) {
+        let later = self.typed.iter().filter(|(seq, _)| *seq > keys.after);
+        let later_count: u64 = later.map(|(_, count)| count).sum();
+        let buffer = self.following.node().state().buffer(self.buffer);
+        let len = buffer.map_or(0, |buffer| buffer.text().len());
+        let end = len.saturating_sub(later_count).max(self.output_at);
+        let earlier = self.slice(Span::new(self.output_at, end));
+        self.output_at = end;
+        if keys.text != INTERRUPT {
+            self.send(&earlier);
+        }
+        self.pty.write(&keys.text);
+    }
+
+    /// Sends text that the window already shows.
+    fn send(&mut self, text: &str) {
+        self.active_at = Instant::now();
+        self.echo
+            .expect(&Printer::default().plain(text), self.pty.echoing());
+        self.pty.write(text);
     }
 }
 

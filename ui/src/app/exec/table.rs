@@ -180,6 +180,12 @@ pub(super) const COMMANDS: &[Command] = &[
         run: |app, order| app.on_text(order, App::paste),
     },
     Command {
+        name: "Private",
+        arguments: "",
+        help: "keep the buffer out of the journal and away from tools",
+        run: App::private_command,
+    },
+    Command {
         name: "Put",
         arguments: "[FILE]",
         help: "save the buffer, or write it to FILE",

@@ -7,6 +7,7 @@ use apex_core::entry::BufferOp;
 use apex_core::ids::{RequestId, Shard, ViewId};
 use apex_core::message::{Answer, ClientMessage, ErrorMessage, Pipe, PipeInput, PipeOutput};
 use apex_core::node::windows::Placement;
+use apex_core::private::is_private_name;
 use apex_core::proposal::Change;
 use apex_core::text::Span;
 
@@ -40,6 +41,23 @@ impl App {
             ("%".to_owned(), name.to_owned()),
         ];
         place.into_iter().chain(passed).collect()
+    }
+
+    /// Refuses to read a private file into a buffer that is journaled.
+    pub(super) fn check_private_source(&self, script: &Script) -> Result<(), String> {
+        let outcome = script.outcome.as_ref();
+        let source = outcome.and_then(|outcome| outcome.sources.get(script.yields.len()));
+        if let Some(Source::File { name }) = source
+            && is_private_name(self.node().state(), &join(&script.directory, name))
+            && !script
+                .current
+                .is_some_and(|file| script.drafts[file].is_private)
+        {
+            return Err(format!(
+                "{name} is private and this buffer is not; run Private here first"
+            ));
+        }
+        Ok(())
     }
 
     /// Asks the daemon for the next of what a command needs.

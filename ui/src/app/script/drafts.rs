@@ -32,6 +32,7 @@ pub(super) struct Draft {
     /// The selection then.
     dot: Span,
     pub(super) is_file: bool,
+    pub(super) is_private: bool,
     /// The line ending to insert if the buffer has none.
     pub(super) ending: LineEnding,
 }
@@ -104,6 +105,7 @@ impl App {
             splices: Vec::new(),
             dot: shown.dot,
             is_file: buffer.kind() == BufferKind::File,
+            is_private: buffer.is_private(),
             ending: fallback_ending(buffer),
         };
         Some((file, draft))

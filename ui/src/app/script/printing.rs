@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use apex_core::command::{File, Outcome, Print, WhereForm};
+use apex_core::command::{File, Outcome, Print, Source, WhereForm};
 use apex_core::text::{Span, Text};
 
 use super::Script;
@@ -48,7 +48,22 @@ impl App {
         if is_cut {
             let _infallible = writeln!(said, "(more than {PRINT_LEN_MAX} bytes are not shown)");
         }
-        self.print_in(&script.directory, &said);
+        let is_private = |file: usize| script.drafts[file].is_private;
+        let quotes_private = |print: &Print| match print {
+            Print::Text { file, .. } => is_private(*file),
+            Print::Source(index) => match &outcome.sources[*index] {
+                Source::Shell {
+                    input: Some((file, _)),
+                    ..
+                } => is_private(*file),
+                Source::Shell { .. } | Source::File { .. } => {
+                    script.current.is_some_and(is_private)
+                }
+            },
+            Print::Where { .. } | Print::Name(_) => false,
+        };
+        let is_private = outcome.prints.iter().any(quotes_private);
+        self.print_output(&script.directory, &said, is_private);
     }
 }
 

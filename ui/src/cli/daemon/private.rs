@@ -1,0 +1,46 @@
+//! The warning that stopping the daemon drops unsaved private text.
+
+use std::io::{self, IsTerminal as _};
+
+use apex_core::entry::AttachmentKind;
+use apex_core::message::Answer;
+use apex_core::message::extension::Request;
+
+use crate::cli::ask::Asker;
+use crate::cli::error::CliError;
+use crate::cli::output::complain;
+
+/// Warns about each unsaved private buffer. On a terminal, asks before dropping text of which no UI
+/// has a copy. A daemon that cannot answer must still be stoppable, so its errors are ignored.
+pub(super) async fn warn(asker: &mut Asker) -> Result<(), CliError> {
+    let mut is_lost = false;
+    for session in asker.sessions().await.unwrap_or_default() {
+        let request = Request::UnsavedPrivate(session.id);
+        let answer = asker.ask_extension("the private buffer request", request);
+        let Ok(Answer::Lines(names)) = answer.await else {
+            continue;
+        };
+        let mut clients = session.attachments.iter();
+        let has_ui = clients.any(|(_, kind, ..)| *kind == AttachmentKind::Ui);
+        let fate = if has_ui {
+            "survives only if its UI keeps running until the daemon is back"
+        } else {
+            "is lost when the daemon stops"
+        };
+        for name in names {
+            complain(&format!("warning: unsaved private text in {name} {fate}"));
+            is_lost |= !has_ui;
+        }
+    }
+    if is_lost && io::stdin().is_terminal() && io::stderr().is_terminal() {
+        complain("stop anyway? [y/N]");
+        let mut reply = String::new();
+        io::stdin()
+            .read_line(&mut reply)
+            .map_err(CliError::System)?;
+        if !matches!(reply.trim(), "y" | "Y" | "yes") {
+            return Err(CliError::Usage("the daemon was not stopped".into()));
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,69 @@
+//! The protocol between a UI and `apex win` for keys that bypass the window's buffer.
+//!
+//! `apex win` publishes its input mode in a session setting. The UI sends keys in an extension
+//! request, which the daemon relays without logging it.
+
+use apex_core::bytes::Bytes;
+use apex_core::ids::{AttachmentId, Seq, WindowId};
+use apex_core::meta::Meta;
+use serde::{Deserialize, Serialize};
+
+/// Where typing in a `win` window goes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Mode {
+    /// Into the buffer, from which complete lines are sent.
+    Lines,
+    /// Directly to the program, which is reading a secret.
+    Hidden,
+}
+
+impl Mode {
+    /// Returns the mode of a window, if `apex win` is running in it.
+    pub(crate) fn of(meta: &Meta, window: WindowId) -> Option<Self> {
+        let (owner, mode) = meta.settings.get(&Self::key(window))?.split_once(' ')?;
+        // A killed `apex win` leaves its setting behind.
+        meta.attachments
+            .get(&AttachmentId::new(owner.parse().ok()?))?;
+        Some(if mode == "hidden" {
+            Self::Hidden
+        } else {
+            Self::Lines
+        })
+    }
+
+    pub(crate) fn key(window: WindowId) -> String {
+        format!("win.{window}")
+    }
+
+    pub(crate) fn value(self, owner: AttachmentId) -> String {
+        match self {
+            Self::Lines => format!("{} lines", owner.raw()),
+            Self::Hidden => format!("{} hidden", owner.raw()),
+        }
+    }
+}
+
+/// Ctrl-C.
+pub(crate) const INTERRUPT: &str = "\x03";
+/// Ctrl-D.
+pub(crate) const END_OF_INPUT: &str = "\x04";
+
+/// Keys for the program.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Keys {
+    /// The buffer's last entry when they were pressed, which orders them among visible typing.
+    pub(crate) after: Seq,
+    pub(crate) text: String,
+}
+
+impl Keys {
+    pub(crate) fn encode(&self) -> Bytes {
+        postcard::to_allocvec(self)
+            .expect("a number and a string always encode")
+            .into()
+    }
+
+    pub(crate) fn decode(bytes: &[u8]) -> Option<Self> {
+        postcard::from_bytes(bytes).ok()
+    }
+}
