@@ -136,10 +136,25 @@ impl App {
 
     /// As [`Self::may_edit`], for a command about a view.
     pub(super) fn may_command(&mut self, view: ViewId, command: impl Into<String>) -> bool {
-        self.may_change(view, || Held::Command {
+        let held = Held::Command {
             view,
             command: command.into(),
-        })
+        };
+        if let Some(buffer) = self.node().state().buffer_of(view)
+            && self.leads_text(view)
+            && self.waits_for_typing(buffer, &held)
+        {
+            self.held.push((buffer, held));
+            return false;
+        }
+        self.may_change(view, || held)
+    }
+
+    /// Returns whether `held` is a command that would overtake keys that are still being proposed.
+    fn waits_for_typing(&self, buffer: BufferId, held: &Held) -> bool {
+        let mut queued = self.held.iter().filter(|(of, _)| *of == buffer);
+        matches!(held, Held::Command { .. })
+            && queued.any(|(_, other)| matches!(other, Held::Afar { sent: Some(_), .. }))
     }
 
     /// Does what has waited for a buffer that this UI leads by now.
@@ -147,6 +162,7 @@ impl App {
         let is_ready = |app: &Self, (buffer, held): &(BufferId, Held)| {
             // What waits for a window that is gone is recovered.
             !matches!(held, Held::Afar { .. })
+                && !app.waits_for_typing(*buffer, held)
                 && app.node().leads(Shard::Buffer(*buffer))
                 && app.text(held.view()).is_some()
         };

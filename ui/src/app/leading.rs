@@ -270,8 +270,9 @@ impl App {
                 ClientEvent::Entries(records) => self.follow(&records),
                 ClientEvent::Reply { request, answer } => self.replied(request, answer),
                 ClientEvent::Decided { id, outcome } => {
-                    if !self.afar_decided(id, &outcome)
-                        && !self.undo_decided(id, &outcome)
+                    if self.afar_decided(id, &outcome) {
+                        self.do_held();
+                    } else if !self.undo_decided(id, &outcome)
                         && !self.script_decided(id, &outcome)
                         && !self.recovery_decided(id, &outcome)
                         && let Err(refusal) = outcome

@@ -301,6 +301,17 @@ fn what_was_typed_into_a_file_that_is_read_goes_nowhere_else() {
 }
 
 #[test]
+fn a_put_includes_the_keys_typed_just_before_loading_finished() {
+    let (mut world, _) = reading("one\ntwo\n");
+    let put = action_named("Ctrl-S").unwrap();
+    for action in [Action::Insert('a'), Action::Insert('b'), put] {
+        world.update(0, Event::Input(Input::Action(action)));
+    }
+    world.read_on();
+    assert_eq!(world.disk["/t/big"], "abone\ntwo\n");
+}
+
+#[test]
 fn a_command_about_a_file_that_is_read_is_about_no_other_when_it_was() {
     let (mut world, both) = reading("one\ntwo\n");
     world.act(0, "key Alt-O\nkey End\ntype Del\nkey F5\nb1 f big");
