@@ -11,7 +11,7 @@ use super::check_current;
 
 /// The path appears in the image, so it must be the same on every machine.
 const PROJECT: &str = "/tmp/apex-demo";
-const SEARCH: &str = "grep -Hn 'fn ' *.rs";
+const SEARCH: &str = "grep -Hn total *.rs";
 const SOURCE: &str = r#"use std::io::{self, stdin};
 
 /// Counts the words in a line.
@@ -49,7 +49,7 @@ fn the_screenshot_is_current() {
     write_project();
     let home = Home::new();
     let apex = program("apex");
-    let mut ui = Pty::program(&home, (&apex, &["main.rs"]), (108, 19), |command| {
+    let mut ui = Pty::program(&home, (&apex, &["main.rs"]), (112, 19), |command| {
         command.cwd(PROJECT);
         command.env("COLORTERM", "truecolor");
     });
@@ -66,12 +66,12 @@ fn the_screenshot_is_current() {
     ui.click(Button::B2, ui.wait_for("Del Snarf Get"));
     ui.wait_gone("Del Snarf Get");
     ui.sweep(Button::B2, SEARCH);
-    ui.wait_for("main.rs:8:");
-    let (_, y) = ui.wait_for("█fn count");
+    ui.wait_for("main.rs:13:");
+    let (_, y) = ui.wait_for("█        total +=");
     // The image has a header line, then one line for each row.
     let row = |svg: String| svg.lines().nth(usize::from(y) + 1).map(str::to_owned);
     let unselected = ui.wait("the source", |screen| row(screen.svg()));
-    ui.click(Button::B3, ui.wait_for("main.rs:4:"));
+    ui.click(Button::B3, ui.wait_for("main.rs:11:"));
     let svg = ui.wait("the line that grep found", |screen| {
         let is_selected = row(screen.svg())? != unselected;
         let is_idle = screen.row(0).ends_with("Exit");

@@ -20,7 +20,7 @@ const FILES: [(&str, &str); 3] = [
     ("hello.sh", include_str!("../../tutor/hello.sh")),
 ];
 
-/// Teaches apex in ten minutes, in a session of its own; each time from the beginning.
+/// Starts a ten-minute interactive lesson, replacing any session named `tutor`.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {}
 
