@@ -101,6 +101,6 @@ fn a_text_that_is_no_markdown_has_no_outline_and_the_user_is_told() {
     let cell = pty.wait_for("Outline");
     pty.click(Button::B2, cell);
     let errors = home.files().join("+Errors");
-    wait_end(&mut peer, &errors, "which are named *.md or *.markdown\n");
+    wait_end(&mut peer, &errors, "Markdown files (*.md or *.markdown)\n");
     assert!(peer.buffer(&outline(&path)).is_none());
 }
