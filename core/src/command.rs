@@ -11,6 +11,7 @@
 
 mod changes;
 mod execute;
+pub(crate) mod monitor;
 mod parse;
 #[cfg(test)]
 mod tests;
@@ -163,6 +164,18 @@ pub struct File {
     pub is_modified: bool,
     /// Whether closing it was refused since its last change: the next time is granted.
     pub is_warned: bool,
+}
+
+/// Options for running a command.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Options<'a> {
+    /// The fallback line ending of each file; none if CR and the BOM are ordinary characters.
+    pub(crate) endings: Option<&'a [LineEnding]>,
+    /// Stops the command early, in which case its outcome is incomplete.
+    pub(crate) monitor: Option<&'a monitor::Monitor>,
+    /// The number of read-only files at the end of the list. `X` visits them only if its pattern
+    /// matches and its command is read-only, and `Y` never does.
+    pub(crate) read_only_count: usize,
 }
 
 /// A parsed command. It may be run more than once.
@@ -441,7 +454,7 @@ impl Command {
         current: Option<usize>,
         memory: &mut Memory,
     ) -> Result<Outcome, CommandError> {
-        execute::run(self, files, None, current, memory)
+        self.run_with(files, Options::default(), current, memory)
     }
 
     /// Like [`Self::run`], but a BOM stays first and inserted text gets the line endings of its
@@ -457,6 +470,31 @@ impl Command {
         current: Option<usize>,
         memory: &mut Memory,
     ) -> Result<Outcome, CommandError> {
-        execute::run(self, files, Some(endings), current, memory)
+        let options = Options {
+            endings: Some(endings),
+            ..Options::default()
+        };
+        self.run_with(files, options, current, memory)
+    }
+
+    pub(crate) fn run_with(
+        &mut self,
+        files: &[File],
+        options: Options<'_>,
+        current: Option<usize>,
+        memory: &mut Memory,
+    ) -> Result<Outcome, CommandError> {
+        execute::run(self, files, options, current, memory)
+    }
+
+    /// Returns whether the command only selects and prints.
+    fn is_read_only(&self) -> bool {
+        match &self.verb {
+            Verb::Newline | Verb::Print | Verb::Where(_) => true,
+            Verb::Shell { kind, .. } => *kind == ShellKind::To,
+            Verb::Loop { body, .. } | Verb::If { body, .. } => body.is_read_only(),
+            Verb::Group(commands) => commands.iter().all(Self::is_read_only),
+            _ => false,
+        }
     }
 }

@@ -217,6 +217,11 @@ pub fn check(splices: &[Splice], len: u64) -> Result<(), EditError> {
             count: splices.len() as u64,
         });
     }
+    check_spans(splices, len)
+}
+
+/// Like [`check`], for an edit of any size that [`steps`] will divide.
+pub(crate) fn check_spans(splices: &[Splice], len: u64) -> Result<(), EditError> {
     let mut end = 0;
     for splice in splices {
         if !splice.at.fits(len) {

@@ -69,5 +69,7 @@ pub mod journal;
 
 pub mod node;
 
+pub mod exec;
+
 #[cfg(test)]
 mod golden_tests;

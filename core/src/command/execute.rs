@@ -8,8 +8,8 @@ use alloc::vec::Vec;
 
 use super::changes::{Destination, FileOutcome, Piece};
 use super::{
-    Command, CommandError, File, Memory, Outcome, Print, Request, ShellKind, Source, Substitute,
-    Verb,
+    Command, CommandError, File, Memory, Options, Outcome, Print, Request, ShellKind, Source,
+    Substitute, Verb,
 };
 use crate::address::{self, Address, AddressError, Chain, Files, Pattern, Place};
 use crate::regexp::Submatches;
@@ -19,8 +19,7 @@ use crate::text::{Span, Text};
 /// A command under way.
 struct Run<'a> {
     files: &'a [File],
-    /// The fallback line ending of each file; none if CR and the BOM are ordinary characters.
-    endings: Option<&'a [LineEnding]>,
+    options: Options<'a>,
     /// See [`Command::names_cr`].
     names_cr: bool,
     outcome: Outcome,
@@ -32,7 +31,7 @@ struct Run<'a> {
 
 impl Files for Run<'_> {
     fn is_raw(&self) -> bool {
-        self.endings.is_none()
+        self.options.endings.is_none()
     }
 
     fn text(&self, file: usize) -> &Text {
@@ -67,7 +66,7 @@ impl Files for Run<'_> {
 pub(super) fn run(
     command: &mut Command,
     files: &[File],
-    endings: Option<&[LineEnding]>,
+    options: Options<'_>,
     current: Option<usize>,
     memory: &mut Memory,
 ) -> Result<Outcome, CommandError> {
@@ -83,7 +82,7 @@ pub(super) fn run(
     };
     let mut run = Run {
         files,
-        endings,
+        options,
         names_cr: command.names_cr,
         outcome,
         memory,
@@ -99,6 +98,23 @@ impl Run<'_> {
         &mut self.outcome.files[file]
     }
 
+    /// Accounts for a change of `len` bytes. Returns whether it may be built.
+    fn reserve(&self, len: usize) -> bool {
+        self.options
+            .monitor
+            .is_none_or(|monitor| monitor.reserve(len as u64))
+    }
+
+    /// Records the progress of a loop. Returns whether it may continue.
+    fn may_continue(&self, text: &Text, q: u64) -> bool {
+        self.options.monitor.is_none_or(|monitor| {
+            if self.loop_depth <= 1 + usize::from(self.is_in_files) {
+                monitor.set_position(q, text.len());
+            }
+            !monitor.should_stop()
+        })
+    }
+
     /// Returns the part of a place that may be edited: all but the BOM.
     fn editable(&self, Place { file, at }: Place) -> Place {
         let at = if self.is_raw() {
@@ -111,7 +127,7 @@ impl Run<'_> {
 
     /// Returns a file's fallback line ending; none if inserted text is not converted.
     fn fallback(&self, file: usize) -> Option<LineEnding> {
-        let endings = self.endings.filter(|_| !self.names_cr)?;
+        let endings = self.options.endings.filter(|_| !self.names_cr)?;
         Some(endings.get(file).copied().unwrap_or(LineEnding::Lf))
     }
 
@@ -143,6 +159,22 @@ impl Run<'_> {
 
     fn execute(&mut self, command: &mut Command, file: Option<usize>) -> Result<(), CommandError> {
         let Command { address, verb, .. } = command;
+        let len = match verb {
+            Verb::Append(text)
+            | Verb::Insert(text)
+            | Verb::Change(text)
+            | Verb::Shell { command: text, .. } => Some(text.len()),
+            // These add nothing, or account for it themselves.
+            Verb::Loop { .. }
+            | Verb::If { .. }
+            | Verb::Group(_)
+            | Verb::Substitute(_)
+            | Verb::Newline => None,
+            _ => Some(0),
+        };
+        if len.is_some_and(|len| !self.reserve(len)) {
+            return Ok(());
+        }
         match verb {
             Verb::Switch(_) | Verb::Open(_) | Verb::Close(_) | Verb::Files { .. } => {
                 return self.among_files(verb, file);
@@ -315,6 +347,9 @@ impl Run<'_> {
     }
 
     fn copy_to(&mut self, to: Place, place: Place) -> Result<(), CommandError> {
+        if !self.reserve(byte_len(self.text(place.file), place.at)) {
+            return Ok(());
+        }
         let text = self.files[place.file].text.slice(place.at);
         if to.file == place.file {
             return self.insert(to.file, to.at.q1, &text);
@@ -346,6 +381,7 @@ impl Run<'_> {
         let mut q = at.q0;
         let mut is_done = false;
         while q <= at.q1
+            && self.may_continue(text, q)
             && let Some(found) = regexp.find(text, Span::new(q, at.q1))
         {
             if found.is_empty() && last_end == Some(found.q0) {
@@ -364,6 +400,9 @@ impl Run<'_> {
                 Submatches::default()
             };
             let template = self.adapt(file, found.q0, &s.replacement);
+            if !self.reserve(replaced_len(text, &template, found, &groups)) {
+                return Ok(());
+            }
             let replacement = replaced(text, &template, found, &groups);
             let changes = &mut self.outcome.files[file];
             changes.delete(found)?;
@@ -414,6 +453,7 @@ impl Run<'_> {
         let mut last_end = None;
         let mut q = at.q0;
         while q <= at.q1
+            && self.may_continue(text, q)
             && let Some(found) = pattern.regexp()?.find(text, Span::new(q, at.q1))
         {
             if found.is_empty() && last_end == Some(found.q0) {
@@ -436,7 +476,7 @@ impl Run<'_> {
         let text = &self.files[file].text;
         let mut start = at.q0;
         let mut q = at.q0;
-        while q <= at.q1 {
+        while q <= at.q1 && self.may_continue(text, q) {
             let Some(found) = pattern.regexp()?.find(text, Span::new(q, at.q1)) else {
                 return self.step_in(body, file, Span::new(start, at.q1));
             };
@@ -458,7 +498,7 @@ impl Run<'_> {
     ) -> Result<(), CommandError> {
         let text = &self.files[file].text;
         let mut q = at.q0;
-        while q < at.q1 {
+        while q < at.q1 && self.may_continue(text, q) {
             let end = text.line_start(text.line_of(q) + 1).min(at.q1);
             self.step_in(body, file, Span::new(q, end))?;
             q = end;
@@ -626,7 +666,13 @@ impl Run<'_> {
         self.is_in_files = true;
         self.loop_depth += 1;
         let current = self.outcome.current;
-        for file in 0..self.files.len() {
+        let visits_all = pattern.is_some() && !is_negated && body.is_read_only();
+        let skipped = if visits_all {
+            0
+        } else {
+            self.options.read_only_count
+        };
+        for file in 0..self.files.len() - skipped {
             let is_match = match &mut pattern {
                 Some(pattern) => self.matches(file, pattern)? != is_negated,
                 None => true,
@@ -661,24 +707,48 @@ fn names_submatch(replacement: &str) -> bool {
     false
 }
 
-/// Returns what a match is replaced by.
-fn replaced(text: &Text, replacement: &str, found: Span, groups: &Submatches) -> String {
-    let mut result = String::with_capacity(replacement.len());
+fn byte_len(text: &Text, at: Span) -> usize {
+    text.byte_of(at.q1) - text.byte_of(at.q0)
+}
+
+/// A part of a replacement.
+enum Part {
+    Literal(char),
+    Copied(Span),
+}
+
+fn parts(replacement: &str, found: Span, groups: &Submatches) -> impl Iterator<Item = Part> {
     let mut chars = replacement.chars();
-    while let Some(c) = chars.next() {
-        match c {
-            '&' => result.push_str(&text.slice(found)),
+    core::iter::from_fn(move || {
+        Some(match chars.next()? {
+            '&' => Part::Copied(found),
             '\\' => match chars.next() {
                 Some(c @ '1'..='9') => {
-                    let number = c as usize - '1' as usize;
-                    if let Some(group) = groups[number] {
-                        result.push_str(&text.slice(group));
-                    }
+                    Part::Copied(groups[c as usize - '1' as usize].unwrap_or_default())
                 }
-                Some(c) => result.push(c),
-                None => result.push('\\'),
+                other => Part::Literal(other.unwrap_or('\\')),
             },
-            c => result.push(c),
+            c => Part::Literal(c),
+        })
+    })
+}
+
+fn replaced_len(text: &Text, replacement: &str, found: Span, groups: &Submatches) -> usize {
+    parts(replacement, found, groups)
+        .map(|part| match part {
+            Part::Literal(c) => c.len_utf8(),
+            Part::Copied(at) => byte_len(text, at),
+        })
+        .sum()
+}
+
+/// Returns the text that replaces a match.
+fn replaced(text: &Text, replacement: &str, found: Span, groups: &Submatches) -> String {
+    let mut result = String::with_capacity(replacement.len());
+    for part in parts(replacement, found, groups) {
+        match part {
+            Part::Literal(c) => result.push(c),
+            Part::Copied(at) => result.push_str(&text.slice(at)),
         }
     }
     result

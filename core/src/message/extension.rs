@@ -4,6 +4,7 @@
 //! change. The daemon answers each request with an ordinary [`super::ServerMessage::Reply`].
 //! Variants are encoded by index: add new ones at the end only.
 
+pub mod exec;
 pub mod trust;
 
 use alloc::string::String;
@@ -56,6 +57,13 @@ pub enum Request {
         /// The input, which the daemon does not interpret.
         bytes: Bytes,
     },
+    /// Runs a command in the leading UI, or in the daemon if there is none, at most once. The reply
+    /// is [`exec::Packet::Finished`], or an error if the command was interrupted or never started.
+    RunCommand(exec::Submission),
+    /// Subscribes a UI to the commands of scripts, which arrive as [`exec::Packet`] replies.
+    ServeCommands,
+    /// Reports the result of an [`exec::Packet::Run`]. There is no reply.
+    CommandFinished(u64, exec::Report),
 }
 
 /// One frame from a client.

@@ -5,6 +5,7 @@
 //! What needs files, processes or tools it hands to the host as an [`Output::Host`].
 
 mod attaching;
+mod commands;
 mod hosting;
 mod journaling;
 mod landing;

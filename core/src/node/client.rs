@@ -11,6 +11,7 @@ mod deciding;
 mod missed;
 mod rejoining;
 mod tails;
+mod undo;
 mod welcoming;
 
 use alloc::boxed::Box;

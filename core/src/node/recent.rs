@@ -343,7 +343,7 @@ impl Node {
             (removed + splice.at.len(), added + splice.count())
         });
         let len = buffer.text().len() + removed - added;
-        edit::check(&splices, len).map_err(CarryError::Unfit)?;
+        edit::check_spans(&splices, len).map_err(CarryError::Unfit)?;
         let mut changes = changes.into_iter();
         changes
             .try_fold(splices, edit::carry)

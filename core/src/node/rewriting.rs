@@ -3,8 +3,8 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::Node;
 use super::decide::{Planned, refused};
+use super::{Node, NodeError};
 use crate::edit::{self, Splice};
 use crate::entry::{BufferKind, BufferOp, Dot};
 use crate::ids::{BufferId, GroupId, Shard, Version};
@@ -63,7 +63,35 @@ impl Node {
         Ok(())
     }
 
-    fn carried_part(&self, part: Rewrite) -> Result<(BufferId, Vec<Splice>, Option<Dot>), Refusal> {
+    /// Sets a buffer's text, without an undo step. Unchanged text keeps its selections.
+    ///
+    /// # Errors
+    /// As [`Node::append`].
+    pub fn set_scratch_text(&mut self, id: BufferId, text: &str) -> Result<(), NodeError> {
+        let old = self
+            .state
+            .buffer(id)
+            .ok_or(NodeError::Missing("the buffer"))?;
+        let Some(splice) = edit::difference(old.text(), &text.into()) else {
+            return Ok(());
+        };
+        for splices in edit::steps(alloc::vec![splice]) {
+            self.append_buffer(
+                id,
+                BufferOp::Edit {
+                    splices: splices.into(),
+                    group: None,
+                    dot: None,
+                },
+            )?;
+        }
+        Ok(())
+    }
+
+    pub(crate) fn carried_part(
+        &self,
+        part: Rewrite,
+    ) -> Result<(BufferId, Vec<Splice>, Option<Dot>), Refusal> {
         let id = part.buffer;
         if !self.leads(Shard::Buffer(id)) {
             return Err(Refusal::Retry(String::from("the leader is changing")));

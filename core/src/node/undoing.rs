@@ -3,17 +3,13 @@
 pub(super) mod formats;
 
 use alloc::string::{String, ToString};
-use alloc::vec;
 use alloc::vec::Vec;
 
-use super::client::Client;
 use super::{Node, NodeError};
 use crate::buffer::history::Standing;
 use crate::canary::{self, Canary};
 use crate::entry::BufferOp;
 use crate::ids::{BufferId, GroupId, ProposalId, Shard, ViewId};
-use crate::message::ClientMessage;
-use crate::proposal::Change;
 
 /// Which way a step of undo goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -154,37 +150,5 @@ impl Node {
                     .map(|(view, _)| view)
                     .find(|view| matches!(view, ViewId::Body(_)))
             })
-    }
-}
-
-impl Client {
-    /// Undoes or redoes as [`Node::step`] does, ships it, and proposes the same to the parties that
-    /// lead other buffers of the group: one proposal each, as each follows by itself.
-    ///
-    /// # Errors
-    /// As [`Node::append`]; also before the session is joined.
-    pub fn step(
-        &mut self,
-        view: ViewId,
-        direction: Direction,
-        out: &mut Vec<ClientMessage>,
-    ) -> Result<Undone, NodeError> {
-        let node = self.node_mut().ok_or(NodeError::Missing("the session"))?;
-        let mut undone = node.step(view, direction)?;
-        let Some(group) = undone.group else {
-            return Ok(undone);
-        };
-        self.flush(out);
-        for buffer in undone.elsewhere.clone() {
-            let change = match direction {
-                Direction::Back => Change::Undo { buffer, group },
-                Direction::Forth => Change::Redo { buffer, group },
-            };
-            if let Some((id, message)) = self.propose(vec![change]) {
-                undone.proposed.push((id, buffer));
-                out.push(message);
-            }
-        }
-        Ok(undone)
     }
 }

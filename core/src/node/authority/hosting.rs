@@ -57,7 +57,7 @@ impl Authority {
 }
 
 /// Returns what a message wants of the host, and the request to answer.
-fn wish_of(message: ClientMessage) -> Option<(RequestId, HostRequest)> {
+pub(super) fn wish_of(message: ClientMessage) -> Option<(RequestId, HostRequest)> {
     Some(match message {
         ClientMessage::FilePut {
             request,

@@ -1,0 +1,31 @@
+//! The command engine: built-in commands, Look, Edit and shell commands, without any I/O.
+//!
+//! A driver (a UI, or the daemon while it leads the layout) passes an [`Invocation`] to an
+//! [`Engine`], carries out the [`Effect`]s that it returns, and passes the replies back.
+//! To add a command, write one function in `builtins` and one row in `table`.
+
+mod builtins;
+mod call;
+mod context;
+mod dispatch;
+mod effect;
+mod engine;
+mod env;
+mod error;
+mod job;
+pub mod path;
+mod remote;
+pub mod search;
+mod table;
+#[cfg(test)]
+mod tests;
+
+pub use self::builtins::permissions::TRUST_WINDOW;
+pub use self::builtins::settings::is_indented;
+pub use self::dispatch::{Invocation, commit_rename};
+pub use self::effect::{Effect, Ticket, UiCommand};
+pub use self::engine::Engine;
+pub use self::env::{Env, directory};
+pub use self::error::OFFLINE;
+pub use self::job::{Job, JobResult};
+pub use self::table::{Command, Completion, commands, completions, find, help, is_tool_command};

@@ -1,0 +1,233 @@
+//! Dump and Load, which exchange layouts with acme.
+
+mod reader;
+mod writer;
+
+use alloc::collections::BTreeMap;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec;
+use alloc::vec::Vec;
+
+use self::reader::{Contents, Dump, Window};
+use super::open::{self, Target};
+use super::shell::{self, quoted};
+use crate::edit::Splice;
+use crate::entry::{BufferKind, LayoutOp};
+use crate::exec::call::Call;
+use crate::exec::context::{Applied, Context, Purpose};
+use crate::exec::env::Env;
+use crate::exec::error::{Error, Result};
+use crate::exec::path::join;
+use crate::ids::{BufferId, ColumnId, ViewId};
+use crate::layout::WEIGHT_DEFAULT;
+use crate::message::{Answer, ClientMessage, Run};
+use crate::name::unquote;
+use crate::node::windows::Placement;
+use crate::node::{Node, NodeError};
+use crate::text::Span;
+
+/// Returns the dump's file name as a shell word.
+fn file(env: &Env<'_>, call: &Call) -> String {
+    match call.argument.as_str() {
+        "" => "\"$HOME/acme.dump\"".into(),
+        name => quoted(&join(&env.directory(call.view), &unquote(name))),
+    }
+}
+
+pub(crate) fn dump(cx: &mut Context<'_>, call: &Call) -> Result {
+    let (file, directory) = (file(&cx.env, call), cx.env.directory(call.view));
+    // An older dump is replaced only by a complete one.
+    let command = format!("umask 077; test ! -d {file} && cat >{file}.new && mv {file}.new {file}");
+    let run = Run {
+        input: writer::write(&cx.env, &directory)?,
+        directory,
+        command,
+        environment: Vec::new(),
+    };
+    cx.ask(
+        Purpose::Other,
+        |request| ClientMessage::Run { request, run },
+        |cx, reply| {
+            if let Answer::Started(process) = reply.answer? {
+                cx.task().report.required = Some(process);
+            }
+            Ok(())
+        },
+    )
+}
+
+/// Adds the windows of a dump to the session.
+pub(crate) fn load(cx: &mut Context<'_>, call: &Call) -> Result {
+    cx.env.require_lead()?;
+    let file = file(&cx.env, call);
+    shell::capture(
+        cx,
+        &format!("cat {file}"),
+        None,
+        Vec::new(),
+        move |cx, reply| {
+            if reply.answer? != Answer::Exited(0) {
+                return Err(Error::logged(format!("Load: cannot read {file}")));
+            }
+            let dump = Dump::parse(&reply.text).map_err(|line| {
+                Error::logged(format!(
+                    "Load: line {line} is not in acme's dump format; nothing was loaded"
+                ))
+            })?;
+            cx.env.require_lead()?;
+            cx.task().applied = Applied::Irreversible;
+            let columns = restore_columns(cx.env.node_mut(), &dump)?;
+            Loader {
+                dump,
+                columns,
+                texts: BTreeMap::new(),
+            }
+            .next(cx)
+        },
+    )
+}
+
+#[expect(
+    clippy::cast_possible_truncation,
+    clippy::cast_sign_loss,
+    reason = "the value is clamped"
+)]
+fn weight(percent: f64) -> u32 {
+    (percent.clamp(0.1, 100.0) * f64::from(WEIGHT_DEFAULT) / 100.0 + 0.5) as u32
+}
+
+fn restore_columns(node: &mut Node, dump: &Dump) -> Result<Vec<ColumnId>> {
+    let layout = node
+        .state()
+        .layout()
+        .ok_or(NodeError::Missing("the layout"))?;
+    let mut columns: Vec<ColumnId> = layout.columns.iter().map(|column| column.id).collect();
+    while columns.len() < dump.columns.len().max(1) {
+        columns.push(node.new_column()?);
+    }
+    if columns.len() == dump.columns.len() {
+        let ends = dump.columns.iter().skip(1).chain([&100.0]);
+        let weights = dump
+            .columns
+            .iter()
+            .zip(ends)
+            .map(|(start, end)| weight(end - start));
+        node.append_layout(LayoutOp::ColumnWeights(
+            columns.iter().copied().zip(weights).collect(),
+        ))?;
+    }
+    for (column, text) in &dump.tags {
+        let view = column.map_or(ViewId::Top, |index| ViewId::Column(columns[index]));
+        node.set_scratch_text(node.buffer_of(view)?, text)?;
+    }
+    Ok(columns)
+}
+
+/// Restores windows one at a time, so that they keep their order.
+struct Loader {
+    dump: Dump,
+    columns: Vec<ColumnId>,
+    /// The buffers whose text came from the dump, by the dump's window ids.
+    texts: BTreeMap<u64, BufferId>,
+}
+
+impl Loader {
+    fn next(mut self, cx: &mut Context<'_>) -> Result {
+        let Some(window) = self.dump.windows.pop_front() else {
+            return Ok(());
+        };
+        cx.env.require_lead()?;
+        let column = self.columns[window.column.min(self.columns.len() - 1)];
+        let layout = cx
+            .env
+            .state()
+            .layout()
+            .and_then(|layout| layout.column(column));
+        let above = layout.and_then(|column| column.windows.last()).copied();
+        let placement = above.map_or(Placement::Column(column), |slot| {
+            Placement::Below(slot.window)
+        });
+        cx.attempt(|cx| self.create(cx, &window, placement));
+        cx.join(move |cx| {
+            if let Some(id) = cx.task().created.take() {
+                open::set_tag(cx, id, &window.tag)?;
+                let body = ViewId::Body(id);
+                open::reveal(
+                    cx,
+                    body,
+                    window.dot.clamped(cx.env.buffer(body)?.1.text().len()),
+                )?;
+                let below = self
+                    .dump
+                    .windows
+                    .front()
+                    .filter(|next| next.column == window.column);
+                let height = below.map_or(100.0, |next| next.top) - window.top;
+                let mut weights = vec![(id, weight(height))];
+                weights.extend(above.map(|slot| (slot.window, slot.weight)));
+                cx.env
+                    .node_mut()
+                    .append_layout(LayoutOp::WindowWeights(weights))?;
+            }
+            self.next(cx)
+        });
+        Ok(())
+    }
+
+    fn create(&mut self, cx: &mut Context<'_>, window: &Window, placement: Placement) -> Result {
+        let is_scratch = window
+            .name
+            .rsplit('/')
+            .next()
+            .is_some_and(|last| last.starts_with(['+', '-']));
+        let node = cx.env.node_mut();
+        let created = match &window.contents {
+            Contents::Text(text) => {
+                let is_output = window.name.ends_with("+Errors");
+                let buffer = node.new_buffer(
+                    if is_output {
+                        BufferKind::Scratch
+                    } else {
+                        BufferKind::File
+                    },
+                    &window.name,
+                )?;
+                let (id, group) = (node.new_window(buffer, placement)?, node.new_group());
+                node.replace(
+                    ViewId::Body(id),
+                    Splice::new(Span::at(0), text.as_str()),
+                    Span::at(0),
+                    group,
+                )?;
+                self.texts.insert(window.id, buffer);
+                id
+            }
+            Contents::Clone(id) if let Some(buffer) = self.texts.get(id) => {
+                node.new_window(*buffer, placement)?
+            }
+            Contents::File | Contents::Clone(_) if is_scratch => return Ok(()),
+            Contents::File | Contents::Clone(_) => {
+                let target = Target {
+                    awaits_load: true,
+                    placement: Some(placement),
+                    is_clone: window.contents != Contents::File,
+                    ..Target::default()
+                };
+                return open::open(cx, &self.dump.directory, &window.name, target);
+            }
+            Contents::Program { directory, command } => {
+                let directory = join(&self.dump.directory, directory);
+                let own = core::mem::replace(&mut cx.task().directory, join(&directory, "./"));
+                cx.print(command, false);
+                cx.task().directory = own;
+                cx.status(
+                    "the dump's programs are listed in +Errors; execute them there to start them",
+                );
+                return Ok(());
+            }
+        };
+        cx.task().created = Some(created);
+        Ok(())
+    }
+}

@@ -1,0 +1,315 @@
+//! Edit, and the commands that are short Edit scripts: pipes and `Get FILE`.
+//!
+//! A script runs as jobs on drafts, which are copies of the buffers, so the user can keep typing.
+//! The drafts are committed as one undo step at the end, or earlier if the host needs to see them.
+
+mod commit;
+mod print;
+mod requests;
+mod script;
+
+use alloc::borrow::ToOwned as _;
+use alloc::format;
+use alloc::string::ToString;
+use alloc::vec;
+use alloc::vec::Vec;
+use core::mem;
+
+use self::script::Script;
+use super::shell::{self, Variables};
+use super::{files, tools};
+use crate::command::{Command, CommandError, Source};
+use crate::exec::call::Call;
+use crate::exec::context::{Context, Purpose, Reply};
+use crate::exec::effect::Effect;
+use crate::exec::error::{Error, Result};
+use crate::exec::path::join;
+use crate::ids::ViewId;
+use crate::limits::EDIT_LEN_MAX;
+use crate::message::{Answer, ClientMessage};
+use crate::name::unquote;
+use crate::private::is_private_name;
+
+/// Exit codes of `sh` for a command that is not executable or not found.
+const NOT_RUN: [i32; 2] = [126, 127];
+/// Exit codes above this one report a signal.
+const SIGNALLED: i32 = 128;
+
+pub(crate) fn edit(cx: &mut Context<'_>, call: &Call) -> Result {
+    if call.argument.is_empty() {
+        return Err(Error::alert(
+            "Edit needs a command, for example `Edit ,s/old/new/g`",
+        ));
+    }
+    protect_errors(cx, call.view);
+    let parsed = Command::parse_for_user(&call.argument, &mut cx.runtime.memory, cx.env.dialect());
+    let (commands, warning) = parsed.map_err(|error| Error::logged(format!("Edit: {error}")))?;
+    let warning = warning.map(|warning| Error::logged(format!("Edit: {warning}")));
+    start(
+        cx,
+        call.view,
+        commands,
+        shell::variables(&cx.env, call.view, false),
+        warning,
+    )
+}
+
+pub(crate) fn get(cx: &mut Context<'_>, call: &Call) -> Result {
+    if call.argument.is_empty() {
+        return files::get(cx, call.view);
+    }
+    start(
+        cx,
+        call.view,
+        vec![Command::edit_file(&unquote(&call.argument))],
+        Vec::new(),
+        None,
+    )
+}
+
+pub(crate) fn local(cx: &mut Context<'_>, call: &Call) -> Result {
+    shell_command(cx, call.view, &call.argument, None)
+}
+
+/// Runs a shell command, which a leading `|`, `<` or `>` connects to the selection.
+pub(crate) fn shell_command(
+    cx: &mut Context<'_>,
+    view: ViewId,
+    text: &str,
+    chord: Option<&str>,
+) -> Result {
+    cx.env.require_lead()?;
+    let mut line = text
+        .strip_prefix(['<', '>', '|'])
+        .unwrap_or(text)
+        .trim_start()
+        .to_owned();
+    if let Some(argument) = chord {
+        line = format!("{line} {}", shell::quoted(argument));
+    }
+    let variables = shell::variables(&cx.env, view, chord.is_some());
+    match text.chars().next() {
+        Some('>') => shell::run_on_selection(cx, view, line, variables),
+        Some(sign @ ('|' | '<')) => {
+            cx.task().title = format!(
+                "{sign}{}",
+                line.split_whitespace().next().unwrap_or_default()
+            );
+            start(
+                cx,
+                view,
+                Command::shell(sign, &line).into_iter().collect(),
+                variables,
+                None,
+            )
+        }
+        _ => shell::run(cx, line, variables),
+    }
+}
+
+/// Keeps errors out of the journal if they could quote a private window.
+fn protect_errors(cx: &mut Context<'_>, view: ViewId) {
+    cx.task().is_private = cx
+        .env
+        .body(view)
+        .is_ok_and(|body| cx.env.state().is_private_view(body));
+}
+
+fn start(
+    cx: &mut Context<'_>,
+    view: ViewId,
+    commands: Vec<Command>,
+    variables: Variables,
+    warning: Option<Error>,
+) -> Result {
+    // A UI that was displaced continues through proposals. One that came to watch does not.
+    if cx.env.is_watcher() {
+        cx.env.require_lead()?;
+    }
+    protect_errors(cx, view);
+    let body = cx.env.body(view).ok();
+    let begin = move |cx: &mut Context<'_>| {
+        let mut script = Script::new(cx, body, commands);
+        script.variables = variables;
+        script.warning = warning;
+        compute(cx, script);
+        Ok(())
+    };
+    match body.zip(cx.task().buffer) {
+        Some((body, buffer)) if cx.env.is_loading(buffer) => cx.with_lease(body, begin),
+        _ => begin(cx),
+    }
+}
+
+/// The event that a script needs before it can continue.
+enum Next {
+    Compute,
+    Fetch(Source),
+    /// The replies to its requests and proposals.
+    Replies,
+    Finished,
+}
+
+fn compute(cx: &mut Context<'_>, mut script: Script) {
+    let monitor = cx.task().monitor.clone();
+    cx.job(
+        move || (script.compute(&monitor), script),
+        |cx, (result, mut script)| {
+            let result = computed(cx, &mut script, result);
+            resume(cx, script, result)
+        },
+    );
+}
+
+fn computed(cx: &mut Context<'_>, script: &mut Script, result: Result<(), CommandError>) -> Result {
+    check_size(cx)?;
+    cx.runtime.memory.shell.clone_from(&script.memory.shell);
+    for output in mem::take(&mut script.output) {
+        cx.print(&output.text, output.is_private);
+        script.is_truncated |= output.is_truncated;
+    }
+    if let Err(CommandError::FileHasChanges(name)) = &result
+        && let Some(index) = script
+            .files
+            .iter()
+            .position(|file| file.name == *name && file.is_modified && !file.is_warned)
+    {
+        cx.runtime
+            .warn_once(script.drafts[index].buffer, script.drafts[index].base);
+    }
+    result.map_err(|error| Error::logged(error.to_string()))?;
+    script.check_read_only()?;
+    script.extract_tool_commands(cx.env.state())
+}
+
+fn check_size(cx: &mut Context<'_>) -> Result {
+    if !cx.task().monitor.is_over_limit() {
+        return Ok(());
+    }
+    Err(Error::logged(format!(
+        "the result is too large (the limit is {} MiB); edit in smaller parts",
+        EDIT_LEN_MAX >> 20
+    )))
+}
+
+/// Continues a script after a step with this result.
+fn resume(cx: &mut Context<'_>, mut script: Script, result: Result) -> Result {
+    match result.and_then(|()| advance(cx, &mut script)) {
+        Ok(Next::Compute) => compute(cx, script),
+        Ok(Next::Fetch(source)) => return fetch(cx, script, source),
+        Ok(Next::Replies) => cx.join(|cx| {
+            if cx.task().report.error.is_some() {
+                return Ok(());
+            }
+            script.refresh(cx);
+            resume(cx, script, Ok(()))
+        }),
+        end => {
+            cx.attempt(|cx| {
+                end.map(drop)
+                    .map_err(|error| error.titled(&cx.task().title))
+            });
+            // Reported last, because the script may edit the error window too.
+            if let Some(warning) = script.warning.take() {
+                cx.warn(warning);
+            }
+            if script.is_truncated {
+                cx.note_truncation();
+            }
+        }
+    }
+    Ok(())
+}
+
+fn advance(cx: &mut Context<'_>, script: &mut Script) -> Result<Next> {
+    let is_computed = script.outcome.is_none() && script.commands.is_empty();
+    if (is_computed || !script.requests.is_empty() || script.pipes_own_changes())
+        && commit::commit(cx, script)?
+    {
+        return Ok(Next::Replies);
+    }
+    if !script.requests.is_empty() {
+        requests::serve_next(cx, script);
+        return Ok(Next::Replies);
+    }
+    if let Some(source) = script.next_source() {
+        return Ok(Next::Fetch(source.clone()));
+    }
+    if !is_computed {
+        return Ok(Next::Compute);
+    }
+    if let Some(draft) = script.current.map(|index| &script.drafts[index])
+        && script.printed.len() > 1
+        && !script.is_rebased
+    {
+        cx.emit(Effect::SelectEach {
+            view: draft.view,
+            version: draft.base,
+            spans: mem::take(&mut script.printed),
+        });
+    }
+    for (view, at, command) in mem::take(&mut script.tool_commands) {
+        cx.select(view, at)?;
+        tools::run(cx, tools::entry(&cx.env, view, at, &command, None)?)?;
+    }
+    Ok(Next::Finished)
+}
+
+/// Asks the host for the output of a command or the contents of a file.
+fn fetch(cx: &mut Context<'_>, script: Script, source: Source) -> Result {
+    match source {
+        Source::Shell { command, input } => {
+            let input = input.map(|(file, at)| script.drafts[file].input(at));
+            shell::capture(
+                cx,
+                &command,
+                input,
+                script.variables.clone(),
+                |cx, reply| fetched(cx, script, reply),
+            )
+        }
+        Source::File { name: path } => {
+            let directory = cx.task().directory.clone();
+            if is_private_name(cx.env.state(), &join(&directory, &path))
+                && !script.changes_only_private()
+            {
+                let message =
+                    format!("{path} is private and this buffer is not; run Private here first");
+                return resume(cx, script, Err(Error::logged(message)));
+            }
+            cx.ask(
+                Purpose::Capture,
+                |request| ClientMessage::FileRead {
+                    request,
+                    directory,
+                    path,
+                },
+                |cx, reply| fetched(cx, script, reply),
+            )
+        }
+    }
+}
+
+fn fetched(cx: &mut Context<'_>, mut script: Script, reply: Reply) -> Result {
+    cx.task().monitor.reserve(reply.text.len() as u64);
+    let result = match reply.answer {
+        Ok(Answer::Exited(code)) if NOT_RUN.contains(&code) && reply.text.is_empty() => Err(
+            Error::logged("the command could not be run; nothing was changed"),
+        ),
+        Ok(Answer::Exited(code)) if code > SIGNALLED => Err(Error::logged(format!(
+            "the command was killed by signal {}; nothing was changed",
+            code - SIGNALLED
+        ))),
+        Ok(_) => check_size(cx),
+        Err(error) => Err(Error::logged(error.message)),
+    };
+    script.fetched.push(reply.text);
+    let count = script
+        .outcome
+        .as_ref()
+        .map_or(0, |outcome| outcome.sources.len());
+    cx.task()
+        .monitor
+        .set_position(script.fetched.len() as u64, count as u64);
+    resume(cx, script, result)
+}

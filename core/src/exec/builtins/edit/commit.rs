@@ -1,0 +1,180 @@
+//! Applies a script's drafts to their buffers, rebased over the edits made meanwhile.
+
+use alloc::format;
+use alloc::string::ToString;
+use alloc::vec::Vec;
+use core::mem;
+
+use super::script::Script;
+use crate::buffer::Buffer;
+use crate::entry::Dot;
+use crate::exec::context::{Applied, Context};
+use crate::exec::effect::Effect;
+use crate::exec::env::Env;
+use crate::exec::error::{Error, Result};
+use crate::ids::{BufferId, GroupId};
+use crate::limits::PROPOSAL_LEN_MAX;
+use crate::node::rewriting::Rewrite;
+use crate::proposal::{Change, Refusal};
+
+/// An upper bound on the encoded size of a splice without its text.
+const SPLICE_LEN: usize = 16;
+
+/// Commits the drafts. Returns whether some were proposed to other leaders and await a decision.
+pub(super) fn commit(cx: &mut Context<'_>, script: &mut Script) -> Result<bool> {
+    let (mut local, mut remote) = (Vec::new(), Vec::new());
+    let mut edited = Vec::new();
+    let mut reveal = None;
+    for (index, (file, draft)) in script.files.iter().zip(&mut script.drafts).enumerate() {
+        if draft.splices.is_empty() && file.dot == draft.dot {
+            continue;
+        }
+        let (buffer, view, at) = (draft.buffer, draft.view, file.dot);
+        let is_stale = cx.env.buffer(view)?.1.version() != draft.base;
+        draft.dot = at;
+        if script.current == Some(index) && !is_stale {
+            reveal = Some(Effect::Reveal { view, at });
+        }
+        if draft.splices.is_empty() {
+            if !is_stale || !cx.env.leads(buffer) {
+                cx.select(view, at)?;
+            }
+            continue;
+        }
+        // The positions of a pending pipe cannot be rebased across the script's own changes.
+        if is_stale && (script.outcome.is_some() || !script.tool_commands.is_empty())
+            || cx.env.is_loading(buffer)
+        {
+            return Err(conflict(&cx.env, buffer));
+        }
+        script.is_rebased |= is_stale;
+        edited.push(index);
+        let part = Rewrite {
+            buffer,
+            base: draft.base,
+            splices: mem::take(&mut draft.splices),
+            dot: Some(Dot { view, at }),
+        };
+        if cx.env.leads(buffer) {
+            local.push(part);
+        } else {
+            remote.push(part);
+        }
+    }
+    let is_proposed = !remote.is_empty();
+    if let Some(first) = edited.first() {
+        let group = if is_proposed {
+            propose(cx, &local, remote, script.outcome.is_some())?
+        } else {
+            undo_group(cx, script)
+        };
+        script.changed.extend(local.iter().map(|part| part.buffer));
+        cx.env
+            .node_mut()
+            .rewrite(local, group)
+            .map_err(|refusal| refused(&cx.env, &refusal))?;
+        cx.task().applied = match cx.task().applied {
+            Applied::Nothing if !is_proposed => Applied::Group(script.drafts[*first].view, group),
+            same @ Applied::Group(_, earlier) if earlier == group => same,
+            _ => Applied::Irreversible,
+        };
+    }
+    for index in edited {
+        let draft = &mut script.drafts[index];
+        draft.base = if cx.env.leads(draft.buffer) {
+            cx.env.buffer(draft.view)?.1.version()
+        } else {
+            draft.base.next()
+        };
+    }
+    if !is_proposed {
+        cx.effects.extend(reveal);
+        script.refresh(cx);
+    }
+    Ok(is_proposed)
+}
+
+/// Proposes changes to other leaders, provided that the `local` ones will apply too. Returns the
+/// undo group that all of them share. With `is_exact`, a rebased change stops the script.
+fn propose(
+    cx: &mut Context<'_>,
+    local: &[Rewrite],
+    remote: Vec<Rewrite>,
+    is_exact: bool,
+) -> Result<GroupId> {
+    for part in local {
+        cx.env
+            .node()
+            .carried_part(part.clone())
+            .map_err(|refusal| refused(&cx.env, &refusal))?;
+    }
+    let splices = remote.iter().flat_map(|part| &part.splices);
+    if splices
+        .map(|splice| splice.text.len() + SPLICE_LEN)
+        .sum::<usize>()
+        > PROPOSAL_LEN_MAX
+    {
+        return Err(Error::logged(
+            "the change is too large to send to the leader; edit in parts",
+        ));
+    }
+    let dots: Vec<_> = remote.iter().map(|part| (part.base, part.dot)).collect();
+    let changes = remote.into_iter().map(|part| Change::Edit {
+        buffer: part.buffer,
+        base: part.base,
+        splices: part.splices,
+    });
+    let id = cx.propose(changes.collect());
+    cx.on_decision(id, move |cx, outcome| {
+        let title = cx.task().title.clone();
+        let landed = outcome.map_err(|refusal| refused(&cx.env, &refusal).titled(&title))?;
+        for (landed, (base, dot)) in landed.into_iter().zip(dots) {
+            cx.attempt(|cx| match (landed.refusal, dot) {
+                (Some(refusal), _) => Err(refused(&cx.env, &refusal).titled(&title)),
+                (None, Some(dot)) if landed.version == base.next() => cx.select(dot.view, dot.at),
+                _ if is_exact => Err(Error::logged(
+                    "stopped before the pipe, because the buffer changed",
+                )
+                .titled(&title)),
+                _ => Ok(()),
+            });
+        }
+        Ok(())
+    });
+    Ok(GroupId::new(id.raw()))
+}
+
+/// Returns the script's undo group, or a new one if somebody else has edited since.
+pub(super) fn undo_group(cx: &mut Context<'_>, script: &mut Script) -> GroupId {
+    let latest = |id: &BufferId| cx.env.state().buffer(*id).and_then(Buffer::undo_group);
+    if script.changed.iter().any(|id| latest(id) != script.group) {
+        script.group = None;
+        script.changed.clear();
+    }
+    *script
+        .group
+        .get_or_insert_with(|| cx.env.node_mut().new_group())
+}
+
+fn conflict(env: &Env<'_>, buffer: BufferId) -> Error {
+    let name = match env.name(buffer) {
+        "" => "the buffer",
+        name => name,
+    };
+    Error::logged(format!(
+        "{name} changed while the command ran; nothing was applied, so try again"
+    ))
+}
+
+fn refused(env: &Env<'_>, refusal: &Refusal) -> Error {
+    match refusal {
+        Refusal::Conflict { buffer, .. } | Refusal::Stale { buffer, .. } => conflict(env, *buffer),
+        Refusal::Several(all) => Error::logged(
+            all.iter()
+                .map(|one| refused(env, one).message)
+                .collect::<Vec<_>>()
+                .join("; "),
+        ),
+        other => Error::logged(other.to_string()),
+    }
+}

@@ -1,0 +1,178 @@
+//! The Edit commands that act on files and windows: `b`, `B`, `D`, `e`, `f`, `u` and `w`.
+
+use alloc::format;
+use alloc::string::ToString;
+use alloc::vec;
+use alloc::vec::Vec;
+
+use super::commit::undo_group;
+use super::script::Script;
+use crate::command::{Command, Request};
+use crate::entry::BufferOp;
+use crate::exec::builtins::{files, history, open, shell, windows};
+use crate::exec::context::{Applied, Context};
+use crate::exec::error::{Error, Result};
+use crate::exec::path::join;
+use crate::ids::Shard;
+use crate::message::{Answer, ClientMessage};
+use crate::node::undoing::Direction;
+use crate::node::windows::Placement;
+use crate::proposal::Change;
+use crate::text::Span;
+
+/// Starts the script's next request and those of the same kind that follow it. So `X/./ w` tries
+/// every file, while a `D` after a `w` waits until the file is written.
+pub(super) fn serve_next(cx: &mut Context<'_>, script: &mut Script) {
+    cx.task().applied = Applied::Irreversible;
+    let kind = script.requests.front().map(core::mem::discriminant);
+    while let Some(request) = script
+        .requests
+        .pop_front_if(|next| Some(core::mem::discriminant(&*next)) == kind)
+    {
+        cx.attempt(|cx| serve(cx, script, request).map_err(|error| error.titled(&cx.task().title)));
+    }
+}
+
+fn serve(cx: &mut Context<'_>, script: &mut Script, request: Request) -> Result {
+    match request {
+        Request::Undo { file, count } => {
+            script.group = None;
+            let direction = if count > 0 {
+                Direction::Back
+            } else {
+                Direction::Forth
+            };
+            history::step(
+                cx,
+                script.drafts[file].view,
+                direction,
+                count.unsigned_abs(),
+            )
+        }
+        Request::Open { names } => open_names(cx, script, &names),
+        Request::Switch { file } => cx.focus(script.drafts[file].view, 1),
+        Request::Close { file } => {
+            check_discardable(script, file)?;
+            windows::close(cx, cx.env.window(script.drafts[file].view)?)
+        }
+        Request::Reload { file, name } => reload(cx, script, file, &name),
+        Request::Write { file, at, name } => write(cx, script, file, at, &name),
+        Request::Name { file, name } => rename(cx, script, file, &name),
+    }
+}
+
+/// Repeats the check for unsaved changes, because the user may have typed while the job ran.
+fn check_discardable(script: &Script, file: usize) -> Result {
+    let file = &script.files[file];
+    if file.is_modified && !file.is_warned {
+        return Err(Error::logged(format!(
+            "{} has new changes; Put it first",
+            file.name
+        )));
+    }
+    Ok(())
+}
+
+fn open_names(cx: &mut Context<'_>, script: &Script, names: &str) -> Result {
+    cx.env.require_lead()?;
+    let placement = script
+        .current
+        .and_then(|file| script.drafts[file].view.window())
+        .map(Placement::Below);
+    let Some(command) = names.strip_prefix('<') else {
+        return open::open_each(cx, names, placement);
+    };
+    shell::capture(
+        cx,
+        command,
+        None,
+        script.variables.clone(),
+        move |cx, reply| {
+            reply.answer?;
+            open::open_each(cx, &reply.text, placement)
+        },
+    )
+}
+
+fn reload(cx: &mut Context<'_>, script: &mut Script, file: usize, name: &str) -> Result {
+    check_discardable(script, file)?;
+    let own = &script.files[file].name;
+    if !name.is_empty() && join(&cx.task().directory, name) != *own {
+        script.current = Some(file);
+        script.commands.push_front(Command::read_file(name));
+        return Ok(());
+    }
+    if own.is_empty() {
+        return Err(Error::logged("the buffer has no file name; use e FILE"));
+    }
+    files::reload(cx, script.drafts[file].buffer)
+}
+
+fn write(cx: &mut Context<'_>, script: &Script, index: usize, at: Span, name: &str) -> Result {
+    let (file, draft) = (&script.files[index], &script.drafts[index]);
+    let path = join(&cx.task().directory, name);
+    let is_own = name.is_empty() || path == file.name;
+    if !is_own && cx.env.terminal(draft.view).is_some() {
+        // Put needs a lease, and a terminal has none.
+        let command = format!("set -C; cat >{}", shell::quoted(&path));
+        return shell::capture(
+            cx,
+            &command,
+            Some(draft.input(at)),
+            Vec::new(),
+            move |_, reply| match reply.answer? {
+                Answer::Exited(0) => Ok(()),
+                _ => Err(Error::logged(format!("Edit: cannot create {path}"))),
+            },
+        );
+    }
+    if at.q0 <= file.text.content_start() && at.q1 == file.text.len() {
+        return files::put_window(cx, draft.view, if is_own { "" } else { &path }, false);
+    }
+    if script.is_rebased {
+        return Err(Error::logged(
+            "the buffer changed while Edit ran; nothing was written",
+        ));
+    }
+    if is_own {
+        return Err(Error::logged(format!(
+            "w would overwrite {} with only part of the buffer; use w FILE instead",
+            file.name
+        )));
+    }
+    let (buffer, version) = (draft.buffer, draft.base);
+    let epoch = cx.env.node().log().epoch(Shard::Buffer(buffer));
+    cx.request(|request| ClientMessage::FileWrite {
+        request,
+        buffer,
+        version,
+        epoch,
+        at,
+        path,
+    })
+}
+
+fn rename(cx: &mut Context<'_>, script: &mut Script, file: usize, name: &str) -> Result {
+    let (buffer, name) = (script.drafts[file].buffer, join(&cx.task().directory, name));
+    if cx.env.terminal(script.drafts[file].view).is_some() {
+        return Err(Error::read_only());
+    }
+    if cx.env.name(buffer) == name {
+        return Ok(());
+    }
+    if cx.env.leads(buffer) {
+        let group = Some(undo_group(cx, script));
+        cx.env
+            .node_mut()
+            .append_buffer(buffer, BufferOp::Name { name, group })?;
+        script.changed.push(buffer);
+    } else {
+        let id = cx.propose(vec![Change::Name { buffer, name }]);
+        cx.on_decision(id, |_, outcome| {
+            outcome
+                .map(drop)
+                .map_err(|refusal| Error::alert(refusal.to_string()))
+        });
+    }
+    Ok(())
+}

@@ -1,0 +1,207 @@
+//! Saving and reloading files, and the diff that is shown when a file has changed on disk.
+
+use alloc::borrow::ToOwned as _;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::shell::{self, quoted};
+use crate::entry::{BufferKind, SaveCause};
+use crate::exec::call::Call;
+use crate::exec::context::{Context, Purpose};
+use crate::exec::error::{Error, Result};
+use crate::exec::path::{directory_of, join};
+use crate::format::charset_of;
+use crate::ids::{BufferId, Shard, ViewId};
+use crate::message::{ClientMessage, ErrorCode, PipeInput};
+use crate::name::unquote;
+use crate::node::NodeError;
+use crate::node::windows::Placement;
+use crate::text::Span;
+
+pub(crate) fn put(cx: &mut Context<'_>, call: &Call) -> Result {
+    put_window(cx, call.view, &unquote(&call.argument), false)
+}
+
+pub(crate) fn force_put(cx: &mut Context<'_>, call: &Call) -> Result {
+    put_window(cx, call.view, &unquote(&call.argument), true)
+}
+
+/// Writes a window to its own file, or to `name` if that is not empty.
+pub(super) fn put_window(
+    cx: &mut Context<'_>,
+    view: ViewId,
+    name: &str,
+    is_forced: bool,
+) -> Result {
+    let body = cx.env.body(view)?;
+    let (id, buffer) = cx.env.buffer(body)?;
+    if name.is_empty() && buffer.kind() != BufferKind::File {
+        return Err(Error::alert(
+            "this is not a file; `Put NAME` writes it to one",
+        ));
+    }
+    if name.is_empty() && buffer.name().is_empty() {
+        return Err(Error::alert(
+            "no file name: press F4, type one before Del, then Put",
+        ));
+    }
+    let path = (!name.is_empty()).then(|| join(&cx.env.directory(body), name));
+    cx.with_lease(body, move |cx| {
+        save(cx, id, path, is_forced, SaveCause::Put)
+    })
+}
+
+pub(crate) fn put_all(cx: &mut Context<'_>, _: &Call) -> Result {
+    cx.env.require_lead()?;
+    let files: Vec<BufferId> = cx
+        .env
+        .state()
+        .buffers()
+        .filter(|(_, buffer)| {
+            buffer.is_unsaved() && buffer.kind() == BufferKind::File && !buffer.name().is_empty()
+        })
+        .map(|(id, _)| id)
+        .collect();
+    cx.status(format!("saving {} files", files.len()));
+    for id in files {
+        let save = move |cx: &mut Context<'_>| save(cx, id, None, false, SaveCause::PutAll);
+        cx.attempt(|cx| match cx.env.node().window_of_buffer(id) {
+            Some(window) => cx.with_lease(ViewId::Body(window), save),
+            None => save(cx),
+        });
+    }
+    Ok(())
+}
+
+pub(crate) fn save(
+    cx: &mut Context<'_>,
+    buffer: BufferId,
+    path: Option<String>,
+    is_forced: bool,
+    cause: SaveCause,
+) -> Result {
+    let version = cx
+        .env
+        .state()
+        .buffer(buffer)
+        .ok_or(NodeError::Missing("the buffer"))?
+        .version();
+    let (epoch, is_own) = (
+        cx.env.node().log().epoch(Shard::Buffer(buffer)),
+        path.is_none(),
+    );
+    let message = |request| ClientMessage::FilePut {
+        request,
+        buffer,
+        version,
+        epoch,
+        path,
+        is_forced,
+        cause,
+    };
+    cx.ask(Purpose::Put(buffer, version), message, move |cx, reply| {
+        let Err(mut error) = reply.answer else {
+            return if is_own {
+                close_diff(cx, buffer)
+            } else {
+                Ok(())
+            };
+        };
+        report_beside(cx, buffer);
+        if error.code == ErrorCode::ChangedOnDisk {
+            if !error.message.contains("Put!") {
+                error.message.push_str("; Put! in its window overwrites it");
+            }
+            if is_own {
+                cx.attempt(|cx| show_diff(cx, buffer));
+            }
+        }
+        Err(error.into())
+    })
+}
+
+/// Reloads a window's file, after one warning if it is modified.
+pub(super) fn get(cx: &mut Context<'_>, view: ViewId) -> Result {
+    let body = cx.env.body(view)?;
+    cx.with_lease(body, move |cx| {
+        let (id, buffer) = cx.env.buffer(body)?;
+        if buffer.name().is_empty() {
+            return Err(Error::alert(
+                "no file name: press F4, type one before Del, then Get",
+            ));
+        }
+        if buffer.is_unsaved() && cx.runtime.warn_once(id, buffer.version()) {
+            return Err(Error::logged(format!(
+                "{} modified; Get again to discard your edits",
+                buffer.name()
+            )));
+        }
+        reload(cx, id)
+    })
+}
+
+pub(crate) fn reload(cx: &mut Context<'_>, buffer: BufferId) -> Result {
+    cx.ask(
+        Purpose::Get(buffer),
+        |request| ClientMessage::FileGet { request, buffer },
+        move |cx, reply| {
+            reply.answer.inspect_err(|_| report_beside(cx, buffer))?;
+            close_diff(cx, buffer)
+        },
+    )
+}
+
+/// Sends the task's errors to the error window of a file's directory.
+fn report_beside(cx: &mut Context<'_>, buffer: BufferId) {
+    if !cx.env.name(buffer).is_empty() {
+        cx.task().directory = directory_of(cx.env.name(buffer)).into();
+    }
+}
+
+fn show_diff(cx: &mut Context<'_>, buffer: BufferId) -> Result {
+    let Some(text) = cx.env.state().buffer(buffer) else {
+        return Ok(());
+    };
+    let input = PipeInput {
+        buffer,
+        version: text.version(),
+        at: Span::new(0, text.text().len()),
+    };
+    let (file, diff) = (
+        quoted(text.name()),
+        "diff -u --label 'on disk' --label 'here' --",
+    );
+    let command = match charset_of(text).setting() {
+        None => format!("{diff} {file} -"),
+        // The buffer arrives on standard input as UTF-8.
+        Some(from) => {
+            format!("{{ iconv -c -f {from} -t UTF-8 <{file} | {diff} - /dev/fd/3; }} 3<&0")
+        }
+    };
+    shell::capture(cx, &command, Some(input), Vec::new(), move |cx, reply| {
+        reply.answer?;
+        let file = cx.env.name(buffer).to_owned();
+        if reply.text.is_empty() || file.is_empty() || !cx.env.is_leading() {
+            return Ok(());
+        }
+        let advice = "In its window, Put! overwrites the file and Get reloads it.";
+        let text = format!("{file} changed on disk. {advice}\n{}", reply.text);
+        let node = cx.env.node_mut();
+        let (diff, _) = node.scratch_window(&format!("{file}+Diff"), Placement::LastColumn)?;
+        Ok(node.set_scratch_text(diff, &text)?)
+    })
+}
+
+fn close_diff(cx: &mut Context<'_>, buffer: BufferId) -> Result {
+    let diff = cx
+        .env
+        .state()
+        .buffer_named(&format!("{}+Diff", cx.env.name(buffer)));
+    if cx.env.is_leading()
+        && let Some(window) = diff.and_then(|id| cx.env.node().window_of_buffer(id))
+    {
+        cx.env.node_mut().close_window(window)?;
+    }
+    Ok(())
+}

@@ -1,0 +1,80 @@
+//! Undo and Redo.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec;
+use alloc::vec::Vec;
+
+use crate::buffer::Buffer;
+use crate::exec::call::Call;
+use crate::exec::context::Context;
+use crate::exec::effect::Effect;
+use crate::exec::error::{Error, Result};
+use crate::ids::ViewId;
+use crate::node::undoing::Direction;
+use crate::proposal::{Change, Refusal};
+
+pub(crate) fn undo(cx: &mut Context<'_>, call: &Call) -> Result {
+    step(cx, cx.env.body(call.view)?, Direction::Back, 1)
+}
+
+pub(crate) fn redo(cx: &mut Context<'_>, call: &Call) -> Result {
+    step(cx, cx.env.body(call.view)?, Direction::Forth, 1)
+}
+
+/// Undoes or redoes up to `count` groups. Fails if there is none.
+pub(super) fn step(cx: &mut Context<'_>, view: ViewId, direction: Direction, count: u64) -> Result {
+    cx.with_lease(view, move |cx| {
+        let (buffer, _) = cx.env.buffer(view)?;
+        for done in 0..count {
+            if done > 0 && cx.env.node().next_group(buffer, direction).is_none() {
+                break;
+            }
+            step_once(cx, view, direction)?;
+        }
+        Ok(())
+    })
+}
+
+fn step_once(cx: &mut Context<'_>, view: ViewId, direction: Direction) -> Result {
+    let is_undo = direction == Direction::Back;
+    let undone = cx.env.node_mut().step(view, direction)?;
+    let Some(group) = undone.group else {
+        return Err(Error::hint(if is_undo {
+            "nothing to undo"
+        } else {
+            "nothing to redo"
+        }));
+    };
+    cx.emit(Effect::Stepped {
+        view,
+        group,
+        is_undo,
+    });
+    for buffer in undone.elsewhere {
+        let id = cx.propose(vec![if is_undo {
+            Change::Undo { buffer, group }
+        } else {
+            Change::Redo { buffer, group }
+        }]);
+        cx.on_decision(id, move |cx, outcome| {
+            let reason = match outcome {
+                Ok(_) => return Ok(()),
+                Err(Refusal::Diverged { .. }) => "changed since".into(),
+                Err(other) => other.to_string(),
+            };
+            let name = cx
+                .env
+                .state()
+                .buffer(buffer)
+                .map_or("a closed buffer", Buffer::name);
+            cx.warn(Error::alert(format!("skipped {name} ({reason})")));
+            Ok(())
+        });
+    }
+    if !undone.diverged.is_empty() {
+        let names: Vec<String> = undone.diverged.iter().map(ToString::to_string).collect();
+        cx.warn(Error::alert(format!("skipped {}", names.join(", "))));
+    }
+    Ok(())
+}

@@ -1,0 +1,322 @@
+//! Look: text is an address, an open window, a file, or else something to search for.
+
+use alloc::borrow::ToOwned as _;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec;
+use alloc::vec::Vec;
+
+use super::open::{self, Target};
+use super::settings::include_directories;
+use crate::address::user as address;
+use crate::buffer::Buffer;
+use crate::entry::BufferKind;
+use crate::exec::call::Call;
+use crate::exec::context::Context;
+use crate::exec::effect::Effect;
+use crate::exec::env::Env;
+use crate::exec::error::{Error, Result};
+use crate::exec::path::join;
+use crate::exec::search::{find_next, find_previous, is_word, run_at, swept, word_at};
+use crate::ids::ViewId;
+use crate::name::unquote;
+use crate::text::{Span, Text};
+
+/// The longest text, in characters, that is tried as a file name.
+const NAME_COUNT_MAX: u64 = 4096;
+/// The longest address, in characters, that a click picks up.
+const ADDRESS_COUNT_MAX: u64 = 256;
+const SYSTEM_INCLUDES: [&str; 2] = ["/usr/include/", "/usr/local/include/"];
+
+/// An absolute path and an address in it.
+type Candidate = (String, String);
+
+pub(crate) fn look(cx: &mut Context<'_>, call: &Call) -> Result {
+    let needle = if call.argument.is_empty() {
+        cx.env.selection(cx.env.body(call.view)?)?
+    } else {
+        call.argument.clone()
+    };
+    search(cx, call.view, needle)
+}
+
+/// Looks up swept text, or the text around a click.
+pub(crate) fn look_at(cx: &mut Context<'_>, view: ViewId, at: Span) -> Result {
+    let (_, buffer) = cx.env.buffer(view)?;
+    let text = buffer.text();
+    let at = swept(at.clamped(text.len()), cx.env.dot(view));
+    if at.is_empty()
+        && let Some(link) = cx
+            .env
+            .terminal(view)
+            .and_then(|(_, term)| term.link_at(at.q0))
+    {
+        let link = link.into();
+        return follow_link(cx, view, link);
+    }
+    let (word, span) = if at.is_empty() {
+        (word_at(text, at.q0), name_at(text, at.q0))
+    } else {
+        (at, at)
+    };
+    let name = if span.len() > NAME_COUNT_MAX {
+        String::new()
+    } else {
+        text.slice(span)
+    };
+    if let Some(address) = bare_address(&name) {
+        return go_to(cx, cx.env.body(view)?, address);
+    }
+    let directory = cx.env.directory(view);
+    let mut files = candidates(&directory, &name);
+    if is_between_angles(text, span) {
+        let own = include_directories(&cx.env, view);
+        files.extend(
+            own.lines()
+                .chain(SYSTEM_INCLUDES)
+                .flat_map(|directory| candidates(directory, &name)),
+        );
+    }
+    let is_listed = buffer.kind() == BufferKind::Directory && at.is_empty();
+    let listed = is_listed.then(|| text.slice(run_at(text, at.q0, |c| c != '\n')));
+    let needle = text.slice(word);
+    let is_body = matches!(view, ViewId::Body(_));
+    if is_body {
+        cx.select(view, word)?;
+    }
+    // A line of a listing is one name, even if a part of it names an open file.
+    if let Some(line) = listed.filter(|line| *line != name) {
+        files.splice(..0, candidates(&directory, &line));
+    } else if let Some((body, address)) = find_open(&cx.env, &files) {
+        return go_to(cx, body, address);
+    }
+    if files.is_empty() && is_body {
+        return search_from(cx, view, needle, word, find_next);
+    }
+    open_or_search(cx, view, files, needle)
+}
+
+/// Looks up text as if it had been swept in a body.
+pub(crate) fn look_up(cx: &mut Context<'_>, body: ViewId, text: &str) -> Result {
+    if let Some(address) = bare_address(text) {
+        return go_to(cx, body, address);
+    }
+    let files = candidates(&cx.env.directory(body), text);
+    match find_open(&cx.env, &files) {
+        Some((body, address)) => go_to(cx, body, address),
+        None => open_or_search(cx, body, files, text.into()),
+    }
+}
+
+/// Like [`look_up`], but does not open files, which needs another permission.
+pub(crate) fn look_for_tool(cx: &mut Context<'_>, body: ViewId, text: &str) -> Result {
+    let files = candidates(&cx.env.directory(body), text);
+    match find_open(&cx.env, &files) {
+        Some((body, address)) => go_to(cx, body, address),
+        // Only the daemon can resolve `..`. It has checked that the tool may open any path.
+        None if text.split('/').any(|part| part == "..") => {
+            open_or_search(cx, body, files, text.into())
+        }
+        None => search(cx, body, text.into()),
+    }
+}
+
+pub(crate) fn look_back(cx: &mut Context<'_>, view: ViewId, at: Span) -> Result {
+    let (body, text) = (cx.env.body(view)?, cx.env.buffer(view)?.1.text());
+    let at = if at.is_empty() {
+        word_at(text, at.q0)
+    } else {
+        at
+    };
+    let (needle, from) = (
+        text.slice(at),
+        if body == view { at } else { cx.env.dot(body) },
+    );
+    search_from(cx, body, needle, from, find_previous)
+}
+
+/// Searches a window from its selection, wrapping around.
+pub(crate) fn search(cx: &mut Context<'_>, view: ViewId, needle: String) -> Result {
+    let body = cx.env.body(view)?;
+    search_from(cx, body, needle, cx.env.dot(body), find_next)
+}
+
+fn search_from(
+    cx: &mut Context<'_>,
+    body: ViewId,
+    needle: String,
+    from: Span,
+    find: fn(&Text, &str, Span) -> Option<Span>,
+) -> Result {
+    if needle.is_empty() {
+        return Ok(());
+    }
+    let find = move |buffer: &Buffer| {
+        find(buffer.text(), &needle, from)
+            .ok_or_else(|| Error::hint(format!("no match for {needle:.40}")))
+    };
+    open::locate(cx, body, find, move |cx, at| {
+        cx.focus(body, 1)?;
+        open::reveal(cx, body, at)
+    })
+}
+
+fn follow_link(cx: &mut Context<'_>, view: ViewId, link: String) -> Result {
+    if let Some(rest) = link.strip_prefix("file://")
+        && let Some(slash) = rest.find('/')
+    {
+        return look_up(cx, view, &rest[slash..]);
+    }
+    cx.status(format!("copied: {link}"));
+    cx.emit(Effect::Copy(link));
+    Ok(())
+}
+
+fn go_to(cx: &mut Context<'_>, body: ViewId, address: &str) -> Result {
+    cx.focus(body, 1)?;
+    if address.is_empty() {
+        return Ok(());
+    }
+    open::select_address(cx, body, address.into(), cx.env.dialect())
+}
+
+fn find_open<'a>(env: &Env<'_>, files: &'a [Candidate]) -> Option<(ViewId, &'a str)> {
+    files.iter().find_map(|(path, address)| {
+        let (state, path) = (env.state(), path.trim_end_matches('/'));
+        let buffer = state
+            .buffer_named(path)
+            .or_else(|| state.buffer_named(&format!("{path}/")))?;
+        Some((
+            ViewId::Body(env.node().window_of_buffer(buffer)?),
+            address.as_str(),
+        ))
+    })
+}
+
+fn open_or_search(
+    cx: &mut Context<'_>,
+    view: ViewId,
+    files: Vec<Candidate>,
+    needle: String,
+) -> Result {
+    if files.is_empty() {
+        return search(cx, view, needle);
+    }
+    let paths = files.iter().map(|(path, _)| path.clone()).collect();
+    cx.probe(paths, move |cx, found| {
+        let Some((path, address)) = files.into_iter().find(|(path, _)| found.contains(path)) else {
+            return search(cx, view, needle);
+        };
+        cx.env.require_lead()?;
+        open::open(
+            cx,
+            "/",
+            &path,
+            Target {
+                address,
+                ..Target::default()
+            },
+        )
+    })
+}
+
+/// Returns the address in text such as `:12`.
+fn bare_address(text: &str) -> Option<&str> {
+    Some(text.strip_prefix(':')?.trim_end_matches(':')).filter(|rest| address::is_address(rest))
+}
+
+/// Returns the files that a text may name, the likeliest first, each with an address.
+fn candidates(directory: &str, name: &str) -> Vec<(String, String)> {
+    let is_name = |name: &str| !name.trim().is_empty() && !name.contains('\n');
+    if !is_name(name) {
+        return Vec::new();
+    }
+    let bare = name.trim_end_matches(':');
+    let (file, address) = address::split(bare);
+    let mut found = vec![(join(directory, &unquote(name)), String::new())];
+    if is_name(file) {
+        found.push((join(directory, file), address.to_owned()));
+    }
+    let unstopped = file.trim_end_matches('.');
+    if unstopped != file && is_name(unstopped) {
+        found.push((join(directory, unstopped), address.to_owned()));
+    }
+    // A line from grep: `FILE:LINE:TEXT`.
+    if address.is_empty()
+        && let [file, line, _] = name.splitn(3, ':').collect::<Vec<_>>()[..]
+        && is_name(file)
+        && line.parse::<u64>().is_ok()
+    {
+        found.push((join(directory, file), line.into()));
+    }
+    found.dedup();
+    found
+}
+
+/// Returns whether a name stands between angles, as in `#include <stdio.h>`.
+fn is_between_angles(text: &Text, name: Span) -> bool {
+    let before = text.chars_before(name.q0).next();
+    before == Some('<') && text.char_at(name.q1) == Some('>')
+}
+
+/// Returns the file name with its address, or the address, at a click.
+fn name_at(text: &Text, q: u64) -> Span {
+    let run = run_at(text, q, |c| is_word(c) || ".-+/:@#".contains(c));
+    let mut colons = (run.q0..run.q1).filter(|q| text.char_at(*q) == Some(':'));
+    // An address has characters that no name has, and goes on where the name ends.
+    let end = colons.find_map(|colon| {
+        let behind = Span::new(colon + 1, text.line_end(colon));
+        let line = text.slice(behind.clamped(colon + 1 + ADDRESS_COUNT_MAX));
+        let end = colon + 1 + address::head(&line).chars().count() as u64;
+        (end > run.q1).then_some(end)
+    });
+    Span::new(run.q0, end.unwrap_or(run.q1))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_name_is_a_file_with_or_without_an_address() {
+        let check = |name: &str, expect: &[(&str, &str)]| {
+            let found = candidates("/d/", name);
+            let found: Vec<_> = found
+                .iter()
+                .map(|(p, a)| (p.as_str(), a.as_str()))
+                .collect();
+            assert_eq!(found, expect, "{name}");
+        };
+        check("a.c", &[("/d/a.c", "")]);
+        check("a.c:12", &[("/d/a.c:12", ""), ("/d/a.c", "12")]);
+        check("a.c:12:5:", &[("/d/a.c:12:5:", ""), ("/d/a.c", "12:5")]);
+        check("a.c:4:fn", &[("/d/a.c:4:fn", ""), ("/d/a.c", "4")]);
+        check("src/", &[("/d/src/", "")]);
+        check("see.", &[("/d/see.", ""), ("/d/see", "")]);
+        check("two\nlines", &[]);
+        check(" ", &[]);
+    }
+
+    #[test]
+    fn a_click_takes_the_name_or_the_word_round_it() {
+        let text = Text::from("at src/ma_in.rs:12:5: error");
+        assert_eq!(text.slice(name_at(&text, 9)), "src/ma_in.rs:12:5:");
+        for (source, q, expect) in [
+            ("at a.c:/fn main/: no", 3, "a.c:/fn main/"),
+            ("at a.c:12,14: no", 3, "a.c:12,14"),
+            ("at a.c:12, then", 3, "a.c:12"),
+            ("at a.c:$, the end", 3, "a.c:$"),
+            ("at a.c:#5,#9.", 4, "a.c:#5,#9"),
+            ("at a.c:0;/x/.", 4, "a.c:0;/x/"),
+            ("at a.c:-/re/", 4, "a.c:-/re/"),
+            ("at :$ now", 3, ":$"),
+            ("at a.c: now", 3, "a.c:"),
+            ("at host:/usr/x y", 3, "host:/usr/x"),
+        ] {
+            let text = Text::from(source);
+            assert_eq!(text.slice(name_at(&text, q)), expect, "{source}");
+        }
+        assert_eq!(text.slice(word_at(&text, 9)), "ma_in");
+        assert_eq!(text.slice(word_at(&text, 2)), "at");
+    }
+}

@@ -1,0 +1,211 @@
+//! Opening files and selecting addresses in them.
+
+use alloc::borrow::ToOwned as _;
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec;
+
+use super::settings;
+use crate::address::user as address;
+use crate::buffer::Buffer;
+use crate::edit::{self, Bias};
+use crate::exec::context::{Context, Purpose, Reply};
+use crate::exec::effect::Effect;
+use crate::exec::error::{Error, Result};
+use crate::exec::path::join;
+use crate::ids::{BufferId, ViewId, WindowId};
+use crate::message::extension::Request;
+use crate::message::{Answer, ClientMessage};
+use crate::name;
+use crate::node::tags::split_tag;
+use crate::node::windows::Placement;
+use crate::regexp::Dialect;
+use crate::text::Span;
+
+/// The least number of rows for a file that is opened, if its column has room.
+const ROWS_MIN: u16 = 5;
+
+/// How to show a file.
+#[derive(Debug, Default)]
+pub(crate) struct Target {
+    pub(crate) address: String,
+    /// The dialect of the address, if it is not the user's.
+    pub(crate) dialect: Option<Dialect>,
+    pub(crate) placement: Option<Placement>,
+    /// Whether to create a window even if the file has one.
+    pub(crate) is_clone: bool,
+    pub(crate) is_private: bool,
+    /// Whether to wait for the whole file even without an address.
+    pub(crate) awaits_load: bool,
+}
+
+pub(crate) fn open(cx: &mut Context<'_>, directory: &str, path: &str, target: Target) -> Result {
+    if target.is_private {
+        return cx.ask_extension(
+            Purpose::Open,
+            Request::OpenPrivate(join(directory, path)),
+            |cx, reply| opened(cx, reply, target),
+        );
+    }
+    let (directory, path) = (directory.into(), path.into());
+    cx.ask(
+        Purpose::Open,
+        |request| ClientMessage::FileOpen {
+            request,
+            directory,
+            path,
+        },
+        |cx, reply| opened(cx, reply, target),
+    )
+}
+
+/// Opens each `FILE[:ADDRESS]` of a list. An existing file whose name ends like an address takes
+/// precedence.
+pub(super) fn open_each(cx: &mut Context<'_>, names: &str, placement: Option<Placement>) -> Result {
+    for place in name::split(names) {
+        let directory = cx.task().directory.clone();
+        let target = Target {
+            placement,
+            ..Target::default()
+        };
+        let (file, address) = address::split(&place);
+        if address.is_empty() {
+            open(cx, &directory, file, target)?;
+            continue;
+        }
+        let (path, address) = (join(&directory, file), address.to_owned());
+        cx.probe(
+            vec![format!("{path}:{address}")],
+            move |cx, found| match found.first() {
+                Some(whole) => open(cx, &directory, whole, target),
+                None => open(cx, &directory, &path, Target { address, ..target }),
+            },
+        )?;
+    }
+    Ok(())
+}
+
+/// Shows the buffer that the daemon has opened.
+pub(super) fn opened(cx: &mut Context<'_>, reply: Reply, target: Target) -> Result {
+    let Answer::Opened { buffer, is_new } = reply.answer? else {
+        return Ok(());
+    };
+    if is_new {
+        cx.status("a new file");
+    }
+    // A client that has fallen behind receives the buffer later, in a snapshot.
+    let deadline = cx
+        .task()
+        .script
+        .map(|_| cx.env.now.after(crate::limits::GRACE_UI_MS));
+    cx.until(
+        deadline,
+        move |env| !env.has_ui() || env.state().buffer(buffer).is_some(),
+        move |cx| show(cx, buffer, target),
+    )
+}
+
+fn show(cx: &mut Context<'_>, buffer: BufferId, target: Target) -> Result {
+    if !cx.env.is_leading() {
+        return Err(Error::hint(
+            "the file was opened, but another UI took over before it could be shown",
+        ));
+    }
+    let window = match cx.env.node().window_of_buffer(buffer) {
+        Some(window) if !target.is_clone => window,
+        _ => {
+            let inherited = settings::include_directories(&cx.env, ViewId::Top);
+            let window = cx
+                .env
+                .node_mut()
+                .new_window(buffer, target.placement.unwrap_or_default())?;
+            settings::set_include_directories(cx.env.node_mut(), window, &inherited)?;
+            cx.task().created = Some(window);
+            window
+        }
+    };
+    let view = ViewId::Body(window);
+    cx.focus(view, ROWS_MIN)?;
+    if target.address.is_empty() && !target.awaits_load && cx.task().script.is_none() {
+        return Ok(());
+    }
+    cx.until(
+        None,
+        move |env| !env.is_loading(buffer),
+        move |cx| {
+            if target.address.is_empty() || cx.env.buffer(view).is_err() {
+                return Ok(());
+            }
+            let dialect = target.dialect.unwrap_or_else(|| cx.env.dialect());
+            select_address(cx, view, target.address, dialect)
+        },
+    )
+}
+
+/// Selects and reveals an address, relative to the view's selection.
+pub(super) fn select_address(
+    cx: &mut Context<'_>,
+    view: ViewId,
+    address: String,
+    dialect: Dialect,
+) -> Result {
+    if let Some(warning) = address::warning(&address, dialect) {
+        cx.warn(Error::logged(warning.to_string()));
+    }
+    let (dot, is_search) = (cx.env.dot(view), address.contains(['/', '?']));
+    let resolve = move |buffer: &Buffer| {
+        address::resolve(buffer.text(), dot, &address, dialect)
+            .map_err(|error| Error::alert(format!("{}:{address}: {error}", buffer.name())))
+    };
+    if is_search {
+        return locate(cx, view, resolve, move |cx, at| reveal(cx, view, at));
+    }
+    let at = resolve(cx.env.buffer(view)?.1)?;
+    reveal(cx, view, at)
+}
+
+/// Searches a view's buffer, and continues with the match adjusted for edits made meanwhile.
+pub(super) fn locate(
+    cx: &mut Context<'_>,
+    view: ViewId,
+    find: impl FnOnce(&Buffer) -> Result<Span> + Send + 'static,
+    then: impl FnOnce(&mut Context<'_>, Span) -> Result + Send + 'static,
+) -> Result {
+    let (id, buffer) = cx.env.buffer(view)?;
+    let base = buffer.version();
+    if cx.task().title.is_empty() {
+        cx.task().title = "Look".into();
+    }
+    cx.scan(view, find, move |cx, found| {
+        let found = found?;
+        let changes = cx.env.node().changes_since(id, base).unwrap_or_default();
+        let moved = |q| {
+            changes
+                .iter()
+                .fold(q, |q, splices| edit::map(splices, q, Bias::Left))
+        };
+        let at = Span::new(moved(found.q0), moved(found.q1));
+        then(cx, at.clamped(cx.env.buffer(view)?.1.text().len()))
+    })
+}
+
+pub(super) fn reveal(cx: &mut Context<'_>, view: ViewId, at: Span) -> Result {
+    cx.select(view, at)?;
+    cx.emit(Effect::Reveal {
+        view,
+        at: Span::at(at.q0),
+    });
+    Ok(())
+}
+
+/// Replaces the part of a window's tag after the bar.
+pub(super) fn set_tag(cx: &mut Context<'_>, window: WindowId, text: &str) -> Result {
+    let (id, tag) = cx.env.buffer(ViewId::Tag(window))?;
+    let old = tag.text().to_string();
+    if let Some((fixed, _)) = split_tag(&old).filter(|_| !text.is_empty()) {
+        cx.env
+            .node_mut()
+            .set_scratch_text(id, &format!("{fixed}|{text}"))?;
+    }
+    Ok(())
+}

@@ -1,0 +1,163 @@
+//! Commands that answer the permission requests of tools and the trust questions of projects.
+
+use alloc::borrow::ToOwned as _;
+use alloc::format;
+use alloc::string::{String, ToString};
+
+use crate::exec::call::Call;
+use crate::exec::context::{Context, Purpose, Reply};
+use crate::exec::env::Env;
+use crate::exec::error::{Error, Result};
+use crate::ids::ViewId;
+use crate::message::extension::Request;
+use crate::message::extension::trust::Action;
+use crate::message::{Answer, ClientMessage, ToolOrder};
+use crate::name::unquote;
+use crate::text::Span;
+
+/// The name of the window in which a UI asks whether to trust a project.
+pub const TRUST_WINDOW: &str = "+Trust";
+/// The word after a tool's name that grants only its required permissions.
+const NEEDED: &str = "needed";
+
+pub(crate) fn grant(cx: &mut Context<'_>, call: &Call) -> Result {
+    answer_tool(cx, call, true)
+}
+
+pub(crate) fn deny(cx: &mut Context<'_>, call: &Call) -> Result {
+    answer_tool(cx, call, false)
+}
+
+fn answer_tool(cx: &mut Context<'_>, call: &Call, is_granted: bool) -> Result {
+    let mut argument = call.argument.clone();
+    // A click on the command takes the tool's name from the rest of the line.
+    if argument.is_empty() && cx.task().script.is_none() {
+        let text = cx.env.buffer(call.view)?.1.text();
+        let start = call.at.q1.min(text.len());
+        argument = text.slice(Span::new(start, text.line_end(start)));
+    }
+    let known = &cx.env.state().meta().grants;
+    let order = order_of(argument.trim(), is_granted, |name| known.contains_key(name));
+    let order = order
+        .ok_or_else(|| Error::alert("Grant and Deny need a tool name, as in `Grant words`"))?;
+    cx.request(|request| ClientMessage::Tool { request, order })
+}
+
+/// Parses the argument of Grant or Deny. The name of a known tool may contain spaces.
+fn order_of(answer: &str, is_granted: bool, is_known: impl Fn(&str) -> bool) -> Option<ToolOrder> {
+    let is_name = |name: &str| is_known(name) || !name.is_empty() && !name.contains(' ');
+    let needed = answer.strip_suffix(NEEDED);
+    let needed = needed.and_then(|name| name.strip_suffix(char::is_whitespace));
+    match needed
+        .map(str::trim_end)
+        .filter(|name| is_granted && !is_known(answer) && is_name(name))
+    {
+        Some(name) => Some(ToolOrder::GrantNeeded(name.into())),
+        None if !is_name(answer) => None,
+        None if is_granted => Some(ToolOrder::Grant(answer.into())),
+        None => Some(ToolOrder::Deny(answer.into())),
+    }
+}
+
+pub(crate) fn trust(cx: &mut Context<'_>, call: &Call) -> Result {
+    let argument = call.argument.trim();
+    match argument.split_once(' ').unwrap_or((argument, "")) {
+        ("--list", "") => cx.ask_extension(Purpose::Query, Request::ListTrust, show_trust),
+        ("--revoke", named) => set_trust(cx, call, Action::Revoke, named),
+        _ if argument.starts_with('-') => Err(Error::alert(
+            "usage: Trust [DIR], Trust --list or Trust --revoke [DIR]",
+        )),
+        _ => set_trust(cx, call, Action::Trust, argument),
+    }
+}
+
+pub(crate) fn distrust(cx: &mut Context<'_>, call: &Call) -> Result {
+    set_trust(cx, call, Action::Deny, &call.argument)
+}
+
+fn set_trust(cx: &mut Context<'_>, call: &Call, action: Action, named: &str) -> Result {
+    let named = match named.trim() {
+        "" => root_in_question(&cx.env, call)?,
+        named => named.into(),
+    };
+    let named = unquote(&named);
+    let directory = if named.starts_with('/') {
+        named.to_string()
+    } else {
+        format!("{}/{named}", cx.task().directory)
+    };
+    cx.ask_extension(
+        Purpose::Other,
+        Request::SetTrust {
+            action,
+            directory,
+            is_explicit: !named.is_empty(),
+        },
+        show_trust,
+    )
+}
+
+/// In the question window, returns the root on the command's line, or the only one shown.
+/// Elsewhere the result is empty.
+fn root_in_question(env: &Env<'_>, call: &Call) -> Result<String> {
+    let body = call.view.window().map_or(call.view, ViewId::Body);
+    let (_, buffer) = env.buffer(body)?;
+    if buffer.name() != TRUST_WINDOW {
+        return Ok(String::new());
+    }
+    let text = buffer.text();
+    let at = if call.view == body {
+        call.at.q0.min(text.len())
+    } else {
+        0
+    };
+    let only_root = |span| {
+        let lines = text.slice(span);
+        let mut roots = lines.lines().filter_map(|line| {
+            line.strip_prefix("Trust ")
+                .or(line.strip_prefix("Distrust "))
+        });
+        let first = roots.next()?;
+        roots.all(|root| root == first).then(|| first.to_owned())
+    };
+    only_root(text.line_content(at))
+        .or_else(|| only_root(Span::new(0, text.len())))
+        .ok_or_else(|| Error::alert("name the project, or middle-click one of the answers"))
+}
+
+fn show_trust(cx: &mut Context<'_>, reply: Reply) -> Result {
+    let Answer::Lines(lines) = reply.answer.map_err(|error| Error::alert(error.message))? else {
+        return Ok(());
+    };
+    match lines.len() {
+        0 => cx.status("no project is trusted or denied"),
+        2.. if cx.env.is_leading() => cx.print(&lines.join("\n"), false),
+        _ => cx.say(&lines.join("; ")),
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_answer_names_a_tool_whose_name_may_have_blanks() {
+        let order = |answer, is_granted| order_of(answer, is_granted, |name| name == "my tool");
+        let grant = |name: &str| Some(ToolOrder::Grant(name.into()));
+        assert_eq!(order("plumb", true), grant("plumb"));
+        assert_eq!(order("my tool", true), grant("my tool"));
+        assert_eq!(order("unneeded", true), grant("unneeded"));
+        let needed = |name: &str| Some(ToolOrder::GrantNeeded(name.into()));
+        assert_eq!(order("plumb needed", true), needed("plumb"));
+        assert_eq!(order("my tool needed", true), needed("my tool"));
+        assert_eq!(
+            order("my tool", false),
+            Some(ToolOrder::Deny("my tool".into()))
+        );
+        for bad in ["", "needed", "plumb needed"] {
+            assert_eq!(order(bad, false).is_some(), bad == "needed", "{bad}");
+        }
+        assert_eq!(order("two words", true), None);
+    }
+}

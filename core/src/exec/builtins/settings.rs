@@ -1,0 +1,249 @@
+//! Commands that show or change the properties of a buffer or window.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::buffer::Buffer;
+use crate::entry::{BufferKind, MetaOp, WindowOp};
+use crate::exec::call::Call;
+use crate::exec::context::{Context, Purpose};
+use crate::exec::env::Env;
+use crate::exec::error::{Error, Result};
+use crate::exec::path::join;
+use crate::format::{Eol, EolCounts, Reformat, charset_of};
+use crate::ids::{BufferId, Version, ViewId, WindowId};
+use crate::message::ClientMessage;
+use crate::message::extension::Request;
+use crate::name;
+use crate::node::Node;
+use crate::state::State;
+
+const TAB: &str = "tab";
+const TAB_DEFAULT: &str = "4";
+const INDENT: &str = "indent";
+/// The window setting that lists the directories for `<name>`, one per line.
+const INCLUDE: &str = "incl";
+
+/// Prints a property after the name of its buffer.
+fn print(cx: &mut Context<'_>, body: ViewId, text: &str) -> Result {
+    let line = format!("{}: {text}", cx.env.buffer(body)?.1.name());
+    cx.print(&line, false);
+    Ok(())
+}
+
+fn set(cx: &mut Context<'_>, body: ViewId, key: &'static str, value: String) -> Result {
+    let (id, _) = cx.env.buffer(body)?;
+    cx.with_lease(body, move |cx| {
+        Ok(cx.env.node_mut().set_buffer(id, key, Some(&value))?)
+    })
+}
+
+pub(crate) fn id(cx: &mut Context<'_>, call: &Call) -> Result {
+    let window = cx.env.window(call.view)?;
+    let (buffer, _) = cx.env.buffer(ViewId::Body(window))?;
+    print(
+        cx,
+        ViewId::Body(window),
+        &format!("window {window}, buffer {buffer}"),
+    )
+}
+
+pub(crate) fn tab(cx: &mut Context<'_>, call: &Call) -> Result {
+    let body = cx.env.body(call.view)?;
+    if call.argument.is_empty() {
+        let text = format!(
+            "Tab {}",
+            cx.env.buffer(body)?.1.setting(TAB).unwrap_or(TAB_DEFAULT)
+        );
+        return print(cx, body, &text);
+    }
+    if !matches!(call.argument.parse::<u16>(), Ok(1..=64)) {
+        return Err(Error::alert("Tab takes a width from 1 to 64"));
+    }
+    set(cx, body, TAB, call.argument.clone())
+}
+
+/// Returns whether auto-indent is on for a buffer.
+#[must_use]
+pub fn is_indented(state: &State, buffer: BufferId) -> bool {
+    let own = state
+        .buffer(buffer)
+        .and_then(|buffer| buffer.setting(INDENT));
+    own.or_else(|| state.meta().settings.get(INDENT).map(String::as_str)) == Some("on")
+}
+
+pub(crate) fn indent(cx: &mut Context<'_>, call: &Call) -> Result {
+    let body = cx.env.body(call.view)?;
+    match call.argument.as_str() {
+        "" if is_indented(cx.env.state(), cx.env.buffer(body)?.0) => print(cx, body, "Indent on"),
+        "" => print(cx, body, "Indent off"),
+        "on" | "off" => set(cx, body, INDENT, call.argument.clone()),
+        "ON" | "OFF" => {
+            let overrides = cx
+                .env
+                .state()
+                .buffers()
+                .filter(|(id, buffer)| buffer.setting(INDENT).is_some() && cx.env.leads(*id));
+            for id in overrides.map(|(id, _)| id).collect::<Vec<_>>() {
+                cx.env.node_mut().set_buffer(id, INDENT, None)?;
+            }
+            let op = MetaOp::Setting {
+                key: INDENT.into(),
+                value: Some(call.argument.to_lowercase()),
+            };
+            cx.request(|request| ClientMessage::MetaRequest { request, op })
+        }
+        _ => Err(Error::alert("Indent takes on, off, ON or OFF")),
+    }
+}
+
+pub(super) fn include_directories(env: &Env<'_>, view: ViewId) -> String {
+    let window = env.window(view).ok().and_then(|id| env.state().window(id));
+    window
+        .and_then(|window| window.setting(INCLUDE))
+        .unwrap_or_default()
+        .into()
+}
+
+pub(super) fn set_include_directories(node: &mut Node, window: WindowId, lines: &str) -> Result {
+    if !lines.is_empty() {
+        node.append_window(
+            window,
+            WindowOp::Setting {
+                key: INCLUDE.into(),
+                value: Some(lines.into()),
+            },
+        )?;
+    }
+    Ok(())
+}
+
+pub(crate) fn include(cx: &mut Context<'_>, call: &Call) -> Result {
+    let window = cx.env.window(call.view)?;
+    let known = include_directories(&cx.env, call.view);
+    if call.argument.is_empty() {
+        let list = if known.is_empty() {
+            "has no directories yet".into()
+        } else {
+            known.replace('\n', " ")
+        };
+        return print(cx, ViewId::Body(window), &format!("Incl {list}"));
+    }
+    cx.env.require_lead()?;
+    let directory = cx.env.directory(call.view);
+    let added = name::split(&call.argument).map(|name| join(&directory, &format!("{name}/")));
+    let all: Vec<String> = added.chain(known.lines().map(String::from)).collect();
+    set_include_directories(cx.env.node_mut(), window, &all.join("\n"))
+}
+
+pub(crate) fn private(cx: &mut Context<'_>, call: &Call) -> Result {
+    let body = cx
+        .env
+        .body(call.view)
+        .ok()
+        .filter(|body| cx.env.terminal(*body).is_none());
+    let body = body
+        .ok_or_else(|| Error::alert("Private needs a text window; a terminal cannot be private"))?;
+    let (id, buffer) = cx.env.buffer(body)?;
+    if buffer.is_private() {
+        cx.status("this buffer is already private");
+        return Ok(());
+    }
+    cx.with_lease(body, move |cx| {
+        cx.env.node_mut().make_private(id)?;
+        cx.warn(Error::alert(
+            "private from now on; earlier text remains in the journal",
+        ));
+        Ok(())
+    })
+}
+
+fn file_body(cx: &mut Context<'_>, call: &Call) -> Result<ViewId> {
+    let is_file = |body: &ViewId| {
+        cx.env
+            .buffer(*body)
+            .is_ok_and(|(_, buffer)| buffer.kind() == BufferKind::File)
+    };
+    let body = cx.env.body(call.view).ok().filter(is_file);
+    body.ok_or_else(|| {
+        Error::alert(format!(
+            "{} works on files; run it in a file's window",
+            cx.task().title
+        ))
+    })
+}
+
+/// Applies a format change that was computed on version `base`.
+fn reformat(cx: &mut Context<'_>, body: ViewId, base: Version, change: Reformat) -> Result {
+    let (id, buffer) = cx.env.buffer(body)?;
+    if buffer.version() != base {
+        return Err(Error::alert(
+            "the buffer changed during the conversion; try again",
+        ));
+    }
+    Ok(cx.env.node_mut().reformat(id, change)?)
+}
+
+pub(crate) fn encoding(cx: &mut Context<'_>, call: &Call) -> Result {
+    let (body, name) = (file_body(cx, call)?, call.argument.clone());
+    if name.is_empty() {
+        cx.say(&format!("Encoding {}", charset_of(cx.env.buffer(body)?.1)));
+        return Ok(());
+    }
+    let plan = move |buffer: &Buffer| (buffer.version(), Reformat::encoding(buffer, &name), name);
+    cx.with_lease(body, move |cx| {
+        cx.scan(body, plan, move |cx, (base, change, name)| {
+            let change = change.map_err(|error| Error::logged(format!("Encoding: {error}")))?;
+            let action = if change.is_conversion() {
+                "Put will convert the file to"
+            } else {
+                "reading the file as"
+            };
+            reformat(cx, body, base, change)?;
+            cx.say(&format!("{action} {name}"));
+            check_daemon(cx)
+        })
+    })
+}
+
+/// Fails if the daemon is too old to know encodings, because it would write UTF-8.
+fn check_daemon(cx: &mut Context<'_>) -> Result {
+    if !cx.env.has_ui() {
+        return Ok(());
+    }
+    cx.ask_extension(
+        Purpose::Query,
+        Request::ResolvePaths(Vec::new()),
+        |_, reply| Ok(reply.answer.map(drop)?),
+    )
+}
+
+pub(crate) fn eol(cx: &mut Context<'_>, call: &Call) -> Result {
+    let body = file_body(cx, call)?;
+    let eol = match call.argument.to_ascii_lowercase().as_str() {
+        "" => {
+            return cx.scan(
+                body,
+                |buffer| EolCounts::of(buffer.text()),
+                |cx, counts| {
+                    cx.say(&format!("line endings: {counts}"));
+                    Ok(())
+                },
+            );
+        }
+        "lf" => Eol::Lf,
+        "crlf" => Eol::Crlf,
+        _ => {
+            return Err(Error::alert(
+                "unknown line ending; use `Eol lf` or `Eol crlf`",
+            ));
+        }
+    };
+    let plan = move |buffer: &Buffer| (buffer.version(), Reformat::eol(buffer.text(), eol));
+    cx.with_lease(body, move |cx| {
+        cx.scan(body, plan, move |cx, (base, change)| {
+            reformat(cx, body, base, change)
+        })
+    })
+}

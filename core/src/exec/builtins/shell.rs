@@ -1,0 +1,219 @@
+//! Starting and stopping programs.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec;
+use alloc::vec::Vec;
+
+use super::open::{self, Target};
+use crate::exec::call::Call;
+use crate::exec::context::{Context, Purpose, Reply};
+use crate::exec::effect::Effect;
+use crate::exec::env::Env;
+use crate::exec::error::{Error, Result};
+use crate::ids::{ProcessId, TermId, ViewId};
+use crate::message::{Answer, ClientMessage, Pipe, PipeInput, PipeOutput, Run};
+use crate::text::Span;
+
+/// The size of a terminal until a UI lays out its window.
+const INITIAL_SIZE: (u16, u16) = (80, 24);
+
+pub(super) type Variables = Vec<(String, String)>;
+
+/// Returns text as one shell word.
+pub(super) fn quoted(text: &str) -> String {
+    format!("'{}'", text.replace('\'', "'\\''"))
+}
+
+/// Returns the environment variables, named as in acme, that tell a command where it was run.
+pub(super) fn variables(env: &Env<'_>, view: ViewId, has_chord: bool) -> Variables {
+    let mut variables = Vec::new();
+    if let Ok(window) = env.window(view)
+        && let Ok((_, buffer)) = env.buffer(ViewId::Body(window))
+    {
+        variables.push(("winid".into(), window.to_string()));
+        variables.extend(["samfile", "%"].map(|key| (key.into(), buffer.name().into())));
+    }
+    if has_chord && let Some(address) = selected_address(env) {
+        variables.push(("acmeaddr".into(), address));
+    }
+    variables
+}
+
+fn selected_address(env: &Env<'_>) -> Option<String> {
+    let view = env.selected?;
+    let (name, Span { q0, q1 }) = (env.buffer(view).ok()?.1.name(), env.dot(view));
+    Some(format!("{name}:#{q0},#{q1}"))
+}
+
+/// Starts a command whose output goes to the error window.
+pub(super) fn run(cx: &mut Context<'_>, command: String, environment: Variables) -> Result {
+    let run = Run {
+        directory: cx.task().directory.clone(),
+        command,
+        input: String::new(),
+        environment,
+    };
+    cx.request(|request| ClientMessage::Run { request, run })
+}
+
+/// Like [`run`], with the window's selection as standard input.
+pub(super) fn run_on_selection(
+    cx: &mut Context<'_>,
+    view: ViewId,
+    command: String,
+    environment: Variables,
+) -> Result {
+    let input = cx.env.body(view).ok().and_then(|body| {
+        let (buffer, text) = cx.env.buffer(body).ok()?;
+        Some(PipeInput {
+            buffer,
+            version: text.version(),
+            at: cx.env.dot(body),
+        })
+    });
+    let pipe = Pipe {
+        directory: cx.task().directory.clone(),
+        command,
+        environment,
+        input,
+        output: PipeOutput::Errors,
+    };
+    cx.request(|request| ClientMessage::Pipe { request, pipe })
+}
+
+/// Runs a command and continues with its output and exit status.
+pub(super) fn capture(
+    cx: &mut Context<'_>,
+    command: &str,
+    input: Option<PipeInput>,
+    environment: Variables,
+    then: impl FnOnce(&mut Context<'_>, Reply) -> Result + Send + 'static,
+) -> Result {
+    let pipe = Pipe {
+        directory: cx.task().directory.clone(),
+        command: command.trim().into(),
+        environment,
+        input,
+        output: PipeOutput::Answer,
+    };
+    cx.ask(
+        Purpose::Capture,
+        |request| ClientMessage::Pipe { request, pipe },
+        then,
+    )
+}
+
+/// Types a line into a view's terminal. Returns whether a program is running there.
+pub(crate) fn type_line(cx: &mut Context<'_>, view: ViewId, text: &str) -> bool {
+    let Some((term, _)) = cx.env.program(view) else {
+        return false;
+    };
+    let line = text
+        .replace("\r\n", "\n")
+        .trim_end_matches('\n')
+        .replace('\n', "\r")
+        + "\r";
+    cx.emit(Effect::Type {
+        view,
+        term,
+        bytes: line.into_bytes(),
+    });
+    true
+}
+
+pub(crate) fn win(cx: &mut Context<'_>, call: &Call) -> Result {
+    cx.env.require_lead()?;
+    let command = format!("apex win {}", call.argument);
+    run(
+        cx,
+        command.trim_end().into(),
+        variables(&cx.env, call.view, false),
+    )
+}
+
+pub(crate) fn term(cx: &mut Context<'_>, call: &Call) -> Result {
+    cx.env.require_lead()?;
+    let run = Run {
+        directory: cx.task().directory.clone(),
+        command: call.argument.clone(),
+        input: String::new(),
+        environment: variables(&cx.env, call.view, false),
+    };
+    let (columns, rows) = INITIAL_SIZE;
+    let target = Target {
+        placement: Some(call.placement()),
+        ..Target::default()
+    };
+    cx.ask(
+        Purpose::Open,
+        |request| ClientMessage::TermNew {
+            request,
+            run,
+            columns,
+            rows,
+        },
+        |cx, reply| {
+            if let Ok(Answer::Opened { buffer, .. }) = reply.answer {
+                cx.task()
+                    .report
+                    .processes
+                    .push(ProcessId::new(buffer.term().raw()));
+            }
+            open::opened(cx, reply, target)
+        },
+    )
+}
+
+pub(crate) fn kill(cx: &mut Context<'_>, call: &Call) -> Result {
+    let name = call.argument.as_str();
+    let tasks = cx.runtime.cancellable();
+    let tasks: Vec<u64> = if name.is_empty() {
+        tasks.map(|(id, _)| id).max().into_iter().collect()
+    } else {
+        tasks
+            .filter(|(_, task)| task.title == name)
+            .map(|(id, _)| id)
+            .collect()
+    };
+    if !tasks.is_empty() {
+        tasks.into_iter().for_each(|id| cx.cancel(id, "cancelled"));
+        return Ok(());
+    }
+    cx.env.require_lead()?;
+    let name = name.trim_start_matches(['|', '<', '>']);
+    let processes = processes_to_kill(&cx.env, call.view, name);
+    if processes.is_empty() {
+        return Err(Error::hint(match name {
+            "" => "no command is running".into(),
+            name => format!("no command {name} is running"),
+        }));
+    }
+    processes
+        .into_iter()
+        .try_for_each(|process| cx.request(|request| ClientMessage::Kill { request, process }))
+}
+
+fn processes_to_kill(env: &Env<'_>, view: ViewId, name: &str) -> Vec<ProcessId> {
+    let processes = &env.state().meta().processes;
+    if !name.is_empty() {
+        return processes
+            .iter()
+            .filter(|(_, process)| program_name(&process.command) == name)
+            .map(|(id, _)| *id)
+            .collect();
+    }
+    if let Some((term, _)) = view.window().and_then(|id| env.program(ViewId::Body(id))) {
+        return vec![ProcessId::new(term.raw())];
+    }
+    let latest = processes
+        .keys()
+        .rfind(|id| env.state().term(TermId::new(id.raw())).is_none());
+    latest.copied().into_iter().collect()
+}
+
+/// Returns the name by which `Kill` knows a command.
+pub(crate) fn program_name(command: &str) -> &str {
+    let first = command.split_whitespace().next().unwrap_or_default();
+    first.rsplit('/').next().unwrap_or_default()
+}

@@ -1,0 +1,178 @@
+//! Commands that create, close and arrange windows and columns.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::open;
+use crate::entry::{BufferKind, LayoutOp};
+use crate::exec::call::Call;
+use crate::exec::context::Context;
+use crate::exec::effect::Effect;
+use crate::exec::env::Env;
+use crate::exec::error::{Error, Result};
+use crate::ids::{ColumnId, Shard, Version, ViewId, WindowId};
+use crate::layout::Column;
+use crate::node::NodeError;
+use crate::node::windows::Placement;
+use crate::term::mode;
+
+/// An unnamed window with fewer characters is closed without a warning, as in acme.
+const UNNAMED_COUNT_MAX: u64 = 100;
+/// The narrowest column that can be split, in cells.
+const COLUMN_WIDTH_MIN: u16 = 20;
+/// The version recorded with a warning about a running program, whose text keeps changing.
+const RUNNING: Version = Version::new(u64::MAX);
+
+pub(crate) fn new(cx: &mut Context<'_>, call: &Call) -> Result {
+    cx.env.require_lead()?;
+    if call.argument.is_empty() {
+        return new_empty(cx, call.placement());
+    }
+    open::open_each(cx, &call.argument, Some(call.placement()))
+}
+
+fn new_empty(cx: &mut Context<'_>, placement: Placement) -> Result {
+    let buffer = cx.env.node_mut().new_buffer(BufferKind::File, "")?;
+    let window = cx.env.node_mut().new_window(buffer, placement)?;
+    cx.focus(ViewId::Body(window), 1)
+}
+
+pub(crate) fn newcol(cx: &mut Context<'_>, _: &Call) -> Result {
+    cx.env.require_lead()?;
+    if cx.env.last_column_width < COLUMN_WIDTH_MIN {
+        return Err(Error::alert("the last column is too narrow to split"));
+    }
+    let column = cx.env.node_mut().new_column()?;
+    new_empty(cx, Placement::Column(column))
+}
+
+/// Continues when the driver may add or remove a view of the command's window.
+fn with_window(
+    cx: &mut Context<'_>,
+    call: &Call,
+    then: fn(&mut Context<'_>, WindowId) -> Result,
+) -> Result {
+    cx.env.require_lead()?;
+    let window = cx.env.window(call.view)?;
+    if cx.env.terminal(ViewId::Body(window)).is_some() {
+        return then(cx, window);
+    }
+    cx.with_lease(ViewId::Body(window), move |cx| then(cx, window))
+}
+
+pub(crate) fn zerox(cx: &mut Context<'_>, call: &Call) -> Result {
+    with_window(cx, call, |cx, window| {
+        if cx.env.buffer(ViewId::Body(window))?.1.kind() == BufferKind::Directory {
+            return Err(Error::alert("Zerox does not work on a directory"));
+        }
+        let clone = cx.env.node_mut().zerox(window)?;
+        cx.focus(ViewId::Body(clone), 1)
+    })
+}
+
+pub(crate) fn del(cx: &mut Context<'_>, call: &Call) -> Result {
+    with_window(cx, call, |cx, window| {
+        confirm(cx, "Del", &[window])?;
+        close(cx, window)
+    })
+}
+
+pub(crate) fn delete(cx: &mut Context<'_>, call: &Call) -> Result {
+    with_window(cx, call, close)
+}
+
+pub(super) fn close(cx: &mut Context<'_>, window: WindowId) -> Result {
+    cx.env.require_lead()?;
+    cx.env.node_mut().close_window(window)?;
+    cx.emit(Effect::Closed);
+    Ok(())
+}
+
+/// Fails, once per version, if closing the windows would lose edits or a full-screen program.
+fn confirm(cx: &mut Context<'_>, command: &str, windows: &[WindowId]) -> Result {
+    let mut warnings = String::new();
+    for view in windows.iter().copied().map(ViewId::Body) {
+        let (id, buffer) = cx.env.buffer(view)?;
+        let is_trivial = buffer.name().is_empty() && buffer.text().len() < UNNAMED_COUNT_MAX;
+        if is_trivial
+            || cx
+                .env
+                .state()
+                .windows_of(id)
+                .any(|other| !windows.contains(&other))
+        {
+            continue;
+        }
+        let name = if buffer.name().is_empty() {
+            "an unnamed window"
+        } else {
+            buffer.name()
+        };
+        let is_full_screen = cx
+            .env
+            .program(view)
+            .is_some_and(|(_, term)| term.has(mode::ALTERNATE));
+        if is_full_screen && cx.runtime.warn_once(id, RUNNING) {
+            warnings +=
+                &format!("{name} is running a full-screen program; {command} again to kill it\n");
+        } else if buffer.is_unsaved() && cx.runtime.warn_once(id, buffer.version()) {
+            warnings +=
+                &format!("{name} modified; Put to save it, or {command} again to discard it\n");
+        }
+    }
+    if warnings.is_empty() {
+        Ok(())
+    } else {
+        Err(Error::logged(warnings))
+    }
+}
+
+/// Returns the column that a command acts on, and its windows.
+fn column(env: &Env<'_>, view: ViewId) -> Result<(ColumnId, Vec<WindowId>)> {
+    env.require_lead()?;
+    let layout = env
+        .state()
+        .layout()
+        .ok_or(NodeError::Missing("the layout"))?;
+    let id = match view {
+        ViewId::Column(id) => Some(id),
+        _ => layout.place(env.window(view)?).map(|(id, _)| id),
+    };
+    let Column { id, windows, .. } = id
+        .and_then(|id| layout.column(id))
+        .ok_or(NodeError::Missing("the column"))?;
+    Ok((*id, windows.iter().map(|slot| slot.window).collect()))
+}
+
+pub(crate) fn delcol(cx: &mut Context<'_>, call: &Call) -> Result {
+    let (column, windows) = column(&cx.env, call.view)?;
+    for window in &windows {
+        let (id, _) = cx.env.buffer(ViewId::Body(*window))?;
+        if !cx.env.leads(id)
+            && let Some(lease) = cx.env.node().log().lease(Shard::Buffer(id))
+        {
+            return Err(Error::alert(format!(
+                "cannot close the column: client {} leads one of its windows",
+                lease.holder
+            )));
+        }
+    }
+    confirm(cx, "Delcol", &windows)?;
+    cx.env.node_mut().close_column(column)?;
+    cx.emit(Effect::Closed);
+    Ok(())
+}
+
+pub(crate) fn sort(cx: &mut Context<'_>, call: &Call) -> Result {
+    let (column, mut windows) = column(&cx.env, call.view)?;
+    windows.sort_by_key(|window| {
+        cx.env
+            .buffer(ViewId::Body(*window))
+            .map_or("", |(_, buffer)| buffer.name())
+    });
+    cx.env
+        .node_mut()
+        .append_layout(LayoutOp::Sort { column, windows })?;
+    Ok(())
+}

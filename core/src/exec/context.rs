@@ -1,0 +1,712 @@
+//! The services that a running command uses: output, selection, and waiting.
+//!
+//! Each invocation is a task. A command never blocks: it registers a continuation for the event
+//! that it needs and returns. The task finishes when none of its continuations is left.
+
+use alloc::boxed::Box;
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::format;
+use alloc::string::String;
+use alloc::sync::Arc;
+use alloc::vec;
+use alloc::vec::Vec;
+use core::mem;
+
+use super::effect::{Effect, Ticket, UiCommand};
+use super::env::{Driver, Env};
+use super::error::{Error, OFFLINE, Result, Severity};
+use super::job::{Job, Value};
+use crate::buffer::{Buffer, errors_name};
+use crate::command::Memory;
+use crate::command::monitor::Monitor;
+use crate::ids::{
+    BufferId, GroupId, Millis, ProcessId, ProposalId, RequestId, Shard, Version, ViewId, WindowId,
+};
+use crate::message::extension::Request;
+use crate::message::extension::exec::Report;
+use crate::message::{Answer, ClientMessage, ErrorCode, ErrorMessage, Query};
+use crate::proposal::{Change, Outcome};
+use crate::text::Span;
+use crate::{limits, private};
+
+/// The longest text, in characters, that one pass may read without a job.
+const INLINE_COUNT_MAX: u64 = 1 << 18;
+/// The most output that is returned to a script, in bytes. It fits into one frame.
+const OUTPUT_LEN_MAX: usize = 4 << 20;
+/// The most processes whose status a script can wait for.
+const PROCESS_COUNT_MAX: usize = 100_000;
+
+type Then<T> = Box<dyn FnOnce(&mut Context<'_>, T) -> Result + Send>;
+type Predicate = Box<dyn Fn(&Env<'_>) -> bool + Send>;
+
+/// The final answer to a request, with the text that was streamed before it.
+pub(crate) struct Reply {
+    pub(crate) answer: Result<Answer, ErrorMessage>,
+    pub(crate) text: String,
+}
+
+/// The kind of a request to the daemon.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Purpose {
+    Put(BufferId, Version),
+    Get(BufferId),
+    Open,
+    /// A command whose output is collected until it exits. It can be cancelled.
+    Capture,
+    Query,
+    Other,
+}
+
+/// The event that a continuation waits for. Conditions sort last.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Key {
+    Request(RequestId),
+    Proposal(ProposalId),
+    Driver(u64),
+    Condition(u64),
+}
+
+pub(super) struct PendingRequest {
+    pub(super) purpose: Purpose,
+    pub(super) process: Option<ProcessId>,
+    pub(super) text: String,
+    pub(super) then: Then<Reply>,
+}
+
+pub(super) enum Wait {
+    Request(PendingRequest),
+    Decision(Then<Outcome>),
+    Probe(Then<Vec<String>>),
+    Job(Then<Value>),
+    Driver(Then<()>),
+    Condition(Predicate, Option<Millis>, Then<()>),
+    /// Queued until no job is computing on the task's buffer.
+    Turn(Then<()>),
+}
+
+/// The changes that an unfinished task has already made.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Applied {
+    #[default]
+    Nothing,
+    /// One undo group, which can be undone from this view.
+    Group(ViewId, GroupId),
+    Irreversible,
+}
+
+#[derive(Default)]
+pub(crate) struct Task {
+    /// The name in progress messages and for `Kill`.
+    pub(crate) title: String,
+    /// The directory whose error window receives the output.
+    pub(crate) directory: String,
+    /// Whether errors may quote private text.
+    pub(crate) is_private: bool,
+    /// The body that the command acts on.
+    pub(crate) buffer: Option<BufferId>,
+    /// The id under which a script waits for the report.
+    pub(crate) script: Option<u64>,
+    pub(crate) report: Report,
+    pub(crate) applied: Applied,
+    /// The window that the task created last.
+    pub(crate) created: Option<WindowId>,
+    pub(crate) monitor: Arc<Monitor>,
+    pub(super) started: Millis,
+    pub(super) wait_count: usize,
+    next: Option<Then<()>>,
+}
+
+impl Drop for Task {
+    fn drop(&mut self) {
+        self.monitor.cancel();
+    }
+}
+
+/// The state that outlives a call to the engine.
+#[derive(Default)]
+pub(crate) struct Runtime {
+    pub(super) tasks: BTreeMap<u64, Task>,
+    /// Each continuation, with the id of its task.
+    pub(super) waits: BTreeMap<Key, (u64, Wait)>,
+    /// Cancelled requests whose process must be killed once its id is known.
+    pub(super) abandoned: BTreeSet<RequestId>,
+    /// The version at which the user was warned about losing each buffer.
+    pub(crate) warned: BTreeMap<BufferId, Version>,
+    pub(crate) memory: Memory,
+    /// The clipboard when there is no UI.
+    pub(crate) snarf: String,
+    last_id: u64,
+}
+
+impl Runtime {
+    const fn next_id(&mut self) -> u64 {
+        self.last_id += 1;
+        self.last_id
+    }
+
+    /// Records a warning. Returns whether it is the first for this version.
+    pub(crate) fn warn_once(&mut self, buffer: BufferId, version: Version) -> bool {
+        self.warned.insert(buffer, version) != Some(version)
+    }
+
+    /// Returns the tasks that wait for a job or for a command's output.
+    pub(crate) fn cancellable(&self) -> impl Iterator<Item = (u64, &Task)> {
+        self.waits.values().filter_map(|(id, wait)| match wait {
+            Wait::Job(_)
+            | Wait::Request(PendingRequest {
+                purpose: Purpose::Capture,
+                ..
+            }) => Some((*id, self.tasks.get(id)?)),
+            _ => None,
+        })
+    }
+
+    /// Returns whether a job is computing on the same buffer as a task.
+    pub(super) fn is_blocked(&self, task: u64) -> bool {
+        let buffer = |id| self.tasks.get(&id).and_then(|task| task.buffer);
+        self.waits
+            .values()
+            .any(|(id, wait)| matches!(wait, Wait::Job(_)) && buffer(*id) == buffer(task))
+    }
+}
+
+pub(crate) struct Context<'a> {
+    pub(crate) env: Env<'a>,
+    pub(crate) runtime: &'a mut Runtime,
+    pub(super) effects: Vec<Effect>,
+    current: u64,
+}
+
+/// Scheduling.
+impl<'a> Context<'a> {
+    pub(super) const fn new(env: Env<'a>, runtime: &'a mut Runtime) -> Self {
+        Self {
+            env,
+            runtime,
+            effects: Vec::new(),
+            current: 0,
+        }
+    }
+
+    pub(crate) fn task(&mut self) -> &mut Task {
+        self.runtime
+            .tasks
+            .get_mut(&self.current)
+            .expect("commands run inside a task")
+    }
+
+    /// Starts a task for a command executed in `view`.
+    pub(super) fn spawn(&mut self, view: ViewId, run: impl FnOnce(&mut Self) -> Result) {
+        let (id, directory) = (self.runtime.next_id(), self.env.directory(view));
+        let task = self.runtime.tasks.entry(id).or_default();
+        task.directory = directory;
+        task.started = self.env.now;
+        task.buffer = self
+            .env
+            .body(view)
+            .ok()
+            .and_then(|body| self.env.state().buffer_of(body));
+        self.step(id, run);
+    }
+
+    /// Runs one part of a task, and finishes the task if it has nothing left to wait for.
+    pub(super) fn step(&mut self, id: u64, run: impl FnOnce(&mut Self) -> Result) {
+        let outer = mem::replace(&mut self.current, id);
+        self.attempt(run);
+        while self.task().wait_count == 0 {
+            let Some(next) = self.task().next.take() else {
+                self.finish();
+                break;
+            };
+            self.attempt(|cx| next(cx, ()));
+        }
+        self.current = outer;
+    }
+
+    fn finish(&mut self) {
+        if let Some(id) = self.task().script {
+            let report = mem::take(&mut self.task().report);
+            self.emit(if self.env.has_ui() {
+                Effect::Extension(RequestId::default(), Request::CommandFinished(id, report))
+            } else {
+                Effect::Done { id, report }
+            });
+        }
+        self.runtime.tasks.remove(&self.current);
+    }
+
+    fn wait(&mut self, key: Key, wait: Wait) {
+        self.task().wait_count += 1;
+        self.runtime.waits.insert(key, (self.current, wait));
+    }
+
+    fn wait_for_driver(&mut self, wait: Wait) -> u64 {
+        let id = self.runtime.next_id();
+        self.wait(Key::Driver(id), wait);
+        id
+    }
+
+    /// Passes a continuation to `run`, unless its task was cancelled.
+    pub(super) fn wake(&mut self, key: Key, run: impl FnOnce(&mut Self, Wait) -> Result) {
+        if let Some((id, wait)) = self.runtime.waits.remove(&key) {
+            self.step(id, |cx| {
+                cx.task().wait_count -= 1;
+                run(cx, wait)
+            });
+        }
+    }
+
+    /// Stops a task, kills the command that it reads from, and undoes its edits if possible.
+    pub(crate) fn cancel(&mut self, id: u64, reason: &str) {
+        if !self.runtime.tasks.contains_key(&id) {
+            return;
+        }
+        for (key, (task, wait)) in mem::take(&mut self.runtime.waits) {
+            if task != id {
+                self.runtime.waits.insert(key, (task, wait));
+            } else if let (Key::Request(request), Wait::Request(pending)) = (key, wait) {
+                match pending.process {
+                    Some(process) => self.kill(process),
+                    None => {
+                        self.runtime.abandoned.insert(request);
+                    }
+                }
+            }
+        }
+        self.step(id, |cx| {
+            cx.task().wait_count = 0;
+            cx.task().next = None;
+            let state = if cx.roll_back() {
+                "nothing was changed"
+            } else {
+                "its earlier steps remain"
+            };
+            Err(Error::alert(format!(
+                "{}: {reason}; {state}",
+                cx.task().title
+            )))
+        });
+    }
+
+    fn roll_back(&mut self) -> bool {
+        match self.task().applied {
+            Applied::Nothing => true,
+            Applied::Irreversible => false,
+            Applied::Group(view, group) => {
+                self.env
+                    .buffer(view)
+                    .is_ok_and(|(_, buffer)| buffer.undo_group() == Some(group))
+                    && self.env.node_mut().undo(view).is_ok_and(|undone| {
+                        undone.diverged.is_empty() && undone.elsewhere.is_empty()
+                    })
+            }
+        }
+    }
+
+    pub(super) fn kill(&mut self, process: ProcessId) {
+        let request = RequestId::default();
+        self.emit(Effect::Send(ClientMessage::Kill { request, process }));
+    }
+}
+
+/// Waiting.
+impl Context<'_> {
+    /// Continues when everything else that the task waits for has succeeded or failed.
+    pub(crate) fn join(&mut self, then: impl FnOnce(&mut Context<'_>) -> Result + Send + 'static) {
+        self.task().next = Some(Box::new(|cx, ()| then(cx)));
+    }
+
+    /// Continues after the jobs on the task's buffer, so that commands take effect in order.
+    pub(crate) fn in_turn(
+        &mut self,
+        then: impl FnOnce(&mut Context<'_>) -> Result + Send + 'static,
+    ) -> Result {
+        if !self.runtime.is_blocked(self.current) {
+            return then(self);
+        }
+        let key = Key::Condition(self.runtime.next_id());
+        self.wait(key, Wait::Turn(Box::new(|cx, ()| then(cx))));
+        Ok(())
+    }
+
+    /// Continues when a condition holds or a deadline has passed.
+    pub(crate) fn until(
+        &mut self,
+        deadline: Option<Millis>,
+        is_ready: impl Fn(&Env<'_>) -> bool + Send + 'static,
+        then: impl FnOnce(&mut Context<'_>) -> Result + Send + 'static,
+    ) -> Result {
+        if is_ready(&self.env) {
+            return then(self);
+        }
+        let key = Key::Condition(self.runtime.next_id());
+        self.wait(
+            key,
+            Wait::Condition(Box::new(is_ready), deadline, Box::new(|cx, ()| then(cx))),
+        );
+        Ok(())
+    }
+
+    /// Continues when the driver may change a view's buffer.
+    pub(crate) fn with_lease(
+        &mut self,
+        view: ViewId,
+        then: impl FnOnce(&mut Context<'_>) -> Result + Send + 'static,
+    ) -> Result {
+        let (buffer, _) = self.env.buffer(view)?;
+        if self.env.leads(buffer) {
+            return then(self);
+        }
+        if self.env.terminal(view).is_some() {
+            return Err(Error::read_only());
+        }
+        self.env.require_lead()?;
+        if self.env.has_ui() {
+            let ticket = Ticket(self.wait_for_driver(Wait::Driver(Box::new(|cx, ()| then(cx)))));
+            self.emit(Effect::AwaitLease {
+                ticket,
+                view,
+                buffer,
+            });
+            return Ok(());
+        }
+        self.until(
+            None,
+            move |env| !env.is_loading(buffer),
+            move |cx| {
+                cx.env.require_lead()?;
+                if cx.env.leads(cx.env.buffer(view)?.0) {
+                    return then(cx);
+                }
+                Err(Error::alert(
+                    "a tool is editing this buffer; try again later",
+                ))
+            },
+        )
+    }
+
+    /// Passes a command to the UI and waits for its result.
+    pub(crate) fn in_ui(&mut self, view: ViewId, command: UiCommand) -> Result {
+        if !self.env.has_ui() {
+            return Err(Error::alert(format!(
+                "{} needs a UI; start one with `apex`",
+                self.task().title
+            )));
+        }
+        let ticket = Ticket(self.wait_for_driver(Wait::Driver(Box::new(|_, ()| Ok(())))));
+        self.emit(Effect::Ui {
+            ticket,
+            view,
+            command,
+        });
+        Ok(())
+    }
+
+    /// Runs `work` as a cancellable job and continues with its result.
+    pub(crate) fn job<T: Send + 'static>(
+        &mut self,
+        work: impl FnOnce() -> T + Send + 'static,
+        then: impl FnOnce(&mut Context<'_>, T) -> Result + Send + 'static,
+    ) {
+        let id = self.wait_for_driver(Wait::Job(Box::new(|cx, value| {
+            then(
+                cx,
+                *value
+                    .downcast()
+                    .expect("a result returns to the engine of its job"),
+            )
+        })));
+        self.emit(Effect::Job(Job {
+            id,
+            work: Box::new(|| Box::new(work())),
+        }));
+    }
+
+    /// Makes one pass over a view's buffer: directly if it is small, otherwise as a job.
+    pub(crate) fn scan<T: Send + 'static>(
+        &mut self,
+        view: ViewId,
+        work: impl FnOnce(&Buffer) -> T + Send + 'static,
+        then: impl FnOnce(&mut Context<'_>, T) -> Result + Send + 'static,
+    ) -> Result {
+        let (_, buffer) = self.env.buffer(view)?;
+        if buffer.text().len() <= INLINE_COUNT_MAX {
+            let value = work(buffer);
+            return then(self, value);
+        }
+        let buffer = buffer.clone();
+        self.job(move || work(&buffer), then);
+        Ok(())
+    }
+
+    pub(super) fn next_request(&mut self) -> RequestId {
+        match &mut self.env.driver {
+            Driver::Client(client) => client.next_request(),
+            Driver::Daemon(..) => RequestId::new(self.runtime.next_id()),
+        }
+    }
+
+    fn await_reply(&mut self, purpose: Purpose, then: Then<Reply>) -> Result<RequestId> {
+        if self.env.is_offline() {
+            return Err(Error::alert(OFFLINE));
+        }
+        let id = self.next_request();
+        self.wait(
+            Key::Request(id),
+            Wait::Request(PendingRequest {
+                purpose,
+                process: None,
+                text: String::new(),
+                then,
+            }),
+        );
+        Ok(id)
+    }
+
+    /// Sends a request to the host and continues with the reply.
+    pub(crate) fn ask(
+        &mut self,
+        purpose: Purpose,
+        message: impl FnOnce(RequestId) -> ClientMessage,
+        then: impl FnOnce(&mut Context<'_>, Reply) -> Result + Send + 'static,
+    ) -> Result {
+        let id = self.await_reply(purpose, Box::new(then))?;
+        self.emit(Effect::Send(message(id)));
+        Ok(())
+    }
+
+    /// Sends a request whose reply matters only if it is an error.
+    pub(crate) fn request(&mut self, message: impl FnOnce(RequestId) -> ClientMessage) -> Result {
+        self.ask(Purpose::Other, message, |_, reply| {
+            Ok(reply.answer.map(drop)?)
+        })
+    }
+
+    pub(crate) fn ask_extension(
+        &mut self,
+        purpose: Purpose,
+        request: Request,
+        then: impl FnOnce(&mut Context<'_>, Reply) -> Result + Send + 'static,
+    ) -> Result {
+        let id = self.await_reply(purpose, Box::new(then))?;
+        self.emit(Effect::Extension(id, request));
+        Ok(())
+    }
+
+    /// Handles a reply from the host, which may be one of several for its request.
+    pub(super) fn replied(&mut self, request: RequestId, answer: Result<Answer, ErrorMessage>) {
+        if self.runtime.abandoned.remove(&request)
+            && let Ok(Answer::Started(process)) = answer
+        {
+            self.kill(process);
+        }
+        let key = Key::Request(request);
+        let Some((task, Wait::Request(pending))) = self.runtime.waits.get_mut(&key) else {
+            return;
+        };
+        match &answer {
+            Ok(Answer::Text(text)) => return pending.text.push_str(text),
+            Ok(Answer::Started(process)) => {
+                if let Some(task) = self.runtime.tasks.get_mut(task)
+                    && task.report.processes.len() < PROCESS_COUNT_MAX
+                {
+                    task.report.processes.push(*process);
+                }
+                if pending.purpose == Purpose::Capture {
+                    pending.process = Some(*process);
+                    return;
+                }
+            }
+            _ => {}
+        }
+        self.wake(key, |cx, wait| match wait {
+            Wait::Request(PendingRequest { text, then, .. }) => then(cx, Reply { answer, text }),
+            _ => Ok(()),
+        });
+    }
+
+    /// Continues with those of the absolute paths that exist.
+    pub(crate) fn probe(
+        &mut self,
+        paths: Vec<String>,
+        then: impl FnOnce(&mut Context<'_>, Vec<String>) -> Result + Send + 'static,
+    ) -> Result {
+        if !self.env.is_remote {
+            let probe = self.wait_for_driver(Wait::Probe(Box::new(then)));
+            self.emit(Effect::Probe { probe, paths });
+            return Ok(());
+        }
+        let query = Query::Files(paths);
+        self.ask(
+            Purpose::Query,
+            |request| ClientMessage::Query {
+                request,
+                session: None,
+                query,
+            },
+            |cx, reply| match reply.answer? {
+                Answer::Lines(found) => then(cx, found),
+                _ => then(cx, Vec::new()),
+            },
+        )
+    }
+
+    /// Proposes changes to the leaders of their buffers.
+    pub(crate) fn propose(&mut self, changes: Vec<Change>) -> ProposalId {
+        match &mut self.env.driver {
+            Driver::Daemon(authority, out) => {
+                authority.propose_as_server(self.env.now, changes, out)
+            }
+            Driver::Client(client) => {
+                let proposed = if changes.len() > 1 {
+                    client.propose_each(changes)
+                } else {
+                    client.propose(changes)
+                };
+                let (id, message) = proposed.expect("the client has its snapshot");
+                self.emit(Effect::Send(message));
+                id
+            }
+        }
+    }
+
+    pub(crate) fn on_decision(
+        &mut self,
+        id: ProposalId,
+        then: impl FnOnce(&mut Context<'_>, Outcome) -> Result + Send + 'static,
+    ) {
+        self.wait(Key::Proposal(id), Wait::Decision(Box::new(then)));
+    }
+}
+
+/// Output and selection.
+impl Context<'_> {
+    pub(crate) fn emit(&mut self, effect: Effect) {
+        self.effects.push(effect);
+    }
+
+    /// Runs part of a command. A failure is reported, and the caller continues.
+    pub(crate) fn attempt(&mut self, run: impl FnOnce(&mut Self) -> Result) {
+        let Err(error) = run(self) else { return };
+        self.show(&error);
+        let failure = self
+            .task()
+            .report
+            .error
+            .get_or_insert_with(|| ErrorMessage::new(error.code, ""));
+        let message = &mut failure.message;
+        if !message.is_empty() {
+            message.push('\n');
+        }
+        message.push_str(error.message.trim_end());
+        message.truncate(message.floor_char_boundary(limits::MESSAGE_LEN_MAX));
+    }
+
+    /// Shows a problem that does not make the command fail.
+    pub(crate) fn warn(&mut self, warning: Error) {
+        self.show(&warning);
+        self.task().report.warnings.push(warning.message);
+    }
+
+    fn show(&mut self, error: &Error) {
+        let text = error.message.lines().next().unwrap_or_default().into();
+        self.emit(Effect::Message {
+            text,
+            is_error: error.severity != Severity::Hint,
+        });
+        if error.severity == Severity::Logged && self.env.is_leading() {
+            let is_private = self.task().is_private;
+            self.append(&error.message, is_private);
+        }
+    }
+
+    /// Shows a status message, which a script does not receive.
+    pub(crate) fn status(&mut self, text: impl Into<String>) {
+        self.emit(Effect::Message {
+            text: text.into(),
+            is_error: false,
+        });
+    }
+
+    /// Outputs one line as a status message.
+    pub(crate) fn say(&mut self, text: &str) {
+        self.status(text);
+        self.capture(text);
+    }
+
+    /// Outputs lines to the error window, or to its private counterpart.
+    pub(crate) fn print(&mut self, text: &str, is_private: bool) {
+        self.append(text, is_private);
+        self.capture(text);
+    }
+
+    fn capture(&mut self, text: &str) {
+        if self.task().report.output.len() + text.len() > OUTPUT_LEN_MAX {
+            return self.note_truncation();
+        }
+        if self.task().script.is_some() {
+            self.task().report.output += &terminated(text);
+        }
+    }
+
+    /// Makes a script's command fail, so that it does not take partial output for all of it.
+    pub(crate) fn note_truncation(&mut self) {
+        if self.task().script.is_some() {
+            let message = "the output was truncated; use `apex window read` for large ranges";
+            self.task()
+                .report
+                .error
+                .get_or_insert(ErrorMessage::new(ErrorCode::Limit, message));
+        }
+    }
+
+    fn append(&mut self, text: &str, is_private: bool) {
+        let directory = &self.task().directory;
+        let name = if is_private {
+            private::errors_name(directory)
+        } else {
+            errors_name(directory)
+        };
+        let text = terminated(text);
+        if self.env.is_leading()
+            && let Ok((_, window)) = self.env.node_mut().append_scratch(&name, &text)
+        {
+            return self.emit(Effect::RevealEnd(ViewId::Body(window)));
+        }
+        self.propose(vec![Change::Append { name, text }]);
+    }
+
+    /// Focuses a view and makes at least `rows` rows of it visible.
+    pub(crate) fn focus(&mut self, view: ViewId, rows: u16) -> Result {
+        if self.env.is_leading() {
+            self.env.node_mut().focus(Some(view))?;
+        }
+        self.env.focus = Some(view);
+        self.env.last_window = view.window().or(self.env.last_window);
+        self.emit(Effect::Focus { view, rows });
+        Ok(())
+    }
+
+    pub(crate) fn select(&mut self, view: ViewId, at: Span) -> Result {
+        let is_led = self
+            .env
+            .node()
+            .leads(Shard::Buffer(self.env.buffer(view)?.0));
+        if is_led {
+            self.env.node_mut().select(view, at)?;
+        }
+        if !is_led
+            || self
+                .env
+                .views
+                .is_some_and(|views| views.contains_key(&view))
+        {
+            self.emit(Effect::Select { view, at });
+        }
+        Ok(())
+    }
+}
+
+fn terminated(text: &str) -> String {
+    format!("{}\n", text.strip_suffix('\n').unwrap_or(text))
+}

@@ -1,0 +1,299 @@
+//! Decides who runs a command: a tool that has claimed the window, the table, a tool that offers
+//! the command, the window's terminal, or the shell.
+
+use alloc::string::String;
+use alloc::vec;
+use alloc::vec::Vec;
+
+use super::builtins::open::{self, Target};
+use super::builtins::{edit, files, look, shell, tools};
+use super::call::Call;
+use super::context::Context;
+use super::env::directory;
+use super::error::Result;
+use super::path::{directory_of, join};
+use super::search::{is_word, run_at, swept};
+use super::table::{self, Completion};
+use crate::buffer::Buffer;
+use crate::entry::{BufferKind, BufferOp};
+use crate::ids::{BufferId, Shard, ViewId, WindowId};
+use crate::name;
+use crate::node::decide::FollowUp;
+use crate::node::windows::Placement;
+use crate::node::{Node, NodeError};
+use crate::regexp::Dialect;
+use crate::text::Span;
+use crate::text::lines::LineEnding;
+
+/// Something that the user asked for.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Invocation {
+    /// Run a command line, from a key or the prompt.
+    Command {
+        /// The focused view.
+        view: ViewId,
+        /// The command and its arguments.
+        text: String,
+    },
+    /// Execute text in a buffer.
+    Execute {
+        /// The view.
+        view: ViewId,
+        /// The swept text, or the position of a click.
+        at: Span,
+        /// The text passed by a chord.
+        argument: Option<String>,
+    },
+    /// Open or search for text in a buffer.
+    Look {
+        /// The view.
+        view: ViewId,
+        /// The swept text, or the position of a click.
+        at: Span,
+    },
+    /// Search backwards for text in a buffer.
+    LookBack {
+        /// The view.
+        view: ViewId,
+        /// The swept text, or the position of a click.
+        at: Span,
+    },
+    /// Search a window for literal text.
+    Search {
+        /// A view of the window.
+        view: ViewId,
+        /// The text.
+        text: String,
+    },
+    /// Open a file and show it.
+    Open {
+        /// An absolute path.
+        path: String,
+        /// The address to select; may be empty.
+        address: String,
+        /// Where a new window goes.
+        placement: Option<Placement>,
+        /// Whether to open it as a private buffer.
+        is_private: bool,
+    },
+    /// Append to an error window.
+    Print {
+        /// The window's directory.
+        directory: String,
+        /// The lines.
+        text: String,
+    },
+}
+
+/// A command line and its origin.
+pub(super) struct Line {
+    pub(super) view: ViewId,
+    pub(super) at: Span,
+    pub(super) text: String,
+    pub(super) chord: Option<String>,
+    /// Whether a shell command may be typed into the view's terminal.
+    pub(super) may_type: bool,
+}
+
+impl Line {
+    pub(super) fn new(view: ViewId, at: Span, text: &str) -> Self {
+        Self {
+            view,
+            at,
+            text: LineEnding::Lf.convert(text.trim()).into_owned(),
+            chord: None,
+            may_type: true,
+        }
+    }
+
+    /// Returns the first word and the rest.
+    fn split(&self) -> (&str, &str) {
+        let (word, rest) = self
+            .text
+            .split_once([' ', '\t', '\n'])
+            .unwrap_or((&self.text, ""));
+        (word, rest.trim())
+    }
+}
+
+pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
+    match invocation {
+        Invocation::Command { view, text } => {
+            let line = Line::new(view, cx.env.dot(view), &text);
+            cx.spawn(view, |cx| offer(cx, line));
+        }
+        Invocation::Execute { view, at, argument } => {
+            cx.spawn(view, |cx| execute(cx, view, at, argument));
+        }
+        Invocation::Look { view, at } => cx.spawn(view, |cx| {
+            tools::offer_look(cx, view, at, move |cx| look::look_at(cx, view, at))
+        }),
+        Invocation::LookBack { view, at } => cx.spawn(view, |cx| look::look_back(cx, view, at)),
+        Invocation::Search { view, text } => cx.spawn(view, |cx| look::search(cx, view, text)),
+        Invocation::Open {
+            path,
+            address,
+            placement,
+            is_private,
+        } => cx.spawn(ViewId::Top, |cx| {
+            cx.task().directory = directory_of(&path).into();
+            open::open(
+                cx,
+                "/",
+                &path,
+                Target {
+                    address,
+                    placement,
+                    is_private,
+                    ..Target::default()
+                },
+            )
+        }),
+        Invocation::Print { directory, text } => cx.spawn(ViewId::Top, |cx| {
+            cx.task().directory = directory;
+            cx.print(&text, false);
+            Ok(())
+        }),
+    }
+}
+
+/// Does the part of an accepted proposal that needs the host.
+pub(super) fn follow_up(cx: &mut Context<'_>, follow_up: &FollowUp) {
+    cx.spawn(ViewId::Top, |cx| match follow_up {
+        FollowUp::Put {
+            buffer,
+            version,
+            cause,
+        } => {
+            // If the user has typed since, the next Put saves it.
+            if cx.env.state().buffer(*buffer).map(Buffer::version) != Some(*version) {
+                return Ok(());
+            }
+            files::save(cx, *buffer, None, false, *cause)
+        }
+        FollowUp::Get(buffer) => files::reload(cx, *buffer),
+        FollowUp::Open { path, address } => open::open(
+            cx,
+            "/",
+            path,
+            Target {
+                address: address.clone(),
+                dialect: Some(Dialect::Raw),
+                ..Target::default()
+            },
+        ),
+        FollowUp::Look { window, text } => look::look_for_tool(cx, ViewId::Body(*window), text),
+    });
+}
+
+fn execute(cx: &mut Context<'_>, view: ViewId, at: Span, chord: Option<String>) -> Result {
+    let text = cx.env.buffer(view)?.1.text();
+    let mut at = swept(at.clamped(text.len()), cx.env.dot(view));
+    if at.is_empty() {
+        at = run_at(text, at.q0, |c| is_word(c) || ".-+/@<>|!".contains(c));
+    }
+    let mut line = Line {
+        chord,
+        ..Line::new(view, at, &text.slice(at))
+    };
+    let builtin = table::find(line.split().0);
+    let takes_file = builtin.is_none_or(|command| {
+        matches!(
+            command.completion,
+            Completion::Files | Completion::Directories
+        )
+    });
+    let file = line
+        .chord
+        .as_deref()
+        .filter(|text| takes_file && !text.trim().is_empty() && !text.contains('\n'));
+    let Some(file) = file.filter(|_| !cx.env.is_offline()) else {
+        return offer(cx, line);
+    };
+    // The command may run in another directory, so a file is passed by its absolute name.
+    let path = join(&cx.env.directory(cx.env.selected.unwrap_or(view)), file);
+    cx.probe(vec![path], move |cx, mut found| {
+        if let Some(path) = found.pop() {
+            line.chord = Some(if builtin.is_some() {
+                name::quote(&path).into_owned()
+            } else {
+                path
+            });
+        }
+        offer(cx, line)
+    })
+}
+
+fn offer(cx: &mut Context<'_>, line: Line) -> Result {
+    if line.text.is_empty() {
+        return Ok(());
+    }
+    let exec = tools::entry(
+        &cx.env,
+        line.view,
+        line.at,
+        &line.text,
+        line.chord.as_deref(),
+    )?;
+    tools::offer_command(cx, exec, |cx| run(cx, line))
+}
+
+/// Runs a command that no tool has claimed.
+pub(super) fn run(cx: &mut Context<'_>, line: Line) -> Result {
+    let last_window = cx.env.last_window;
+    commit_rename(cx.env.node_mut(), last_window)?;
+    let (view, at, (word, rest)) = (line.view, line.at, line.split());
+    if word.is_empty() {
+        return Ok(());
+    }
+    cx.task().title = word.into();
+    cx.task().directory = cx.env.directory(view);
+    let is_for_tool = table::is_tool_command(cx.env.state(), word);
+    if let Some(command) = table::find(word).filter(|_| !is_for_tool) {
+        let argument = if rest.is_empty() {
+            line.chord.unwrap_or_default()
+        } else {
+            rest.into()
+        };
+        let call = Call { view, at, argument };
+        if command.is_immediate {
+            return (command.run)(cx, &call);
+        }
+        return cx.in_turn(move |cx| (command.run)(cx, &call));
+    }
+    cx.in_turn(move |cx| {
+        let chord = line.chord.as_deref();
+        if is_for_tool {
+            tools::run(cx, tools::entry(&cx.env, view, at, &line.text, chord)?)
+        } else if line.may_type && chord.is_none() && shell::type_line(cx, view, &line.text) {
+            Ok(())
+        } else {
+            edit::shell_command(cx, view, &line.text, chord)
+        }
+    })
+}
+
+/// Gives a buffer the name that was typed into its tag, and makes relative names absolute.
+///
+/// # Errors
+/// As [`Node::append`].
+pub fn commit_rename(node: &mut Node, last_window: Option<WindowId>) -> Result<(), NodeError> {
+    node.commit_rename()?;
+    let relative: Vec<(BufferId, String)> = node
+        .state()
+        .buffers()
+        .filter(|(id, buffer)| {
+            buffer.kind() == BufferKind::File
+                && buffer.name().starts_with(|c| c != '/')
+                && node.leads(Shard::Buffer(*id))
+        })
+        .map(|(id, buffer)| (id, buffer.name().into()))
+        .collect();
+    for (id, name) in relative {
+        let name = join(&directory(node, ViewId::Top, last_window), &name);
+        let group = Some(node.new_group());
+        node.append_buffer(id, BufferOp::Name { name, group })?;
+    }
+    Ok(())
+}

@@ -1,0 +1,144 @@
+//! The actions that the engine asks its driver to take.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::job::Job;
+use crate::ids::{BufferId, GroupId, RequestId, TermId, Version, ViewId};
+use crate::message::ClientMessage;
+use crate::message::extension::Request;
+use crate::message::extension::exec::Report;
+use crate::text::Span;
+
+/// Identifies a command that waits for the driver to resume it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Ticket(pub(super) u64);
+
+/// A command that needs state which only a UI has.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum UiCommand {
+    /// Move the selection to the clipboard.
+    Cut,
+    /// Copy the selection to the clipboard.
+    Snarf,
+    /// Replace the selection with the clipboard.
+    Paste,
+    /// Send this text, or else the selection or the clipboard, to the window's program.
+    Send(String),
+    /// Choose a theme by name.
+    Theme(String),
+    /// Quit the UI.
+    Exit,
+    /// Show the help.
+    Keys,
+    /// List the notices.
+    Notices,
+    /// Show permission requests.
+    Grants,
+}
+
+/// An action for the driver. Effects must be applied in order, before any further input.
+#[derive(Debug)]
+#[non_exhaustive]
+pub enum Effect {
+    /// Send a request or a proposal, after the entries appended so far.
+    Send(ClientMessage),
+    /// Send an extension request, after all other messages.
+    Extension(RequestId, Request),
+    /// Find out which files exist, then call `probed`.
+    Probe {
+        /// The id to pass back.
+        probe: u64,
+        /// Absolute paths.
+        paths: Vec<String>,
+    },
+    /// Run a job on another thread, then call `job_done`.
+    Job(Job),
+    /// Obtain a buffer's lease, then call `resume`.
+    AwaitLease {
+        /// The waiting command.
+        ticket: Ticket,
+        /// The view that it acts on.
+        view: ViewId,
+        /// The view's buffer.
+        buffer: BufferId,
+    },
+    /// Run a UI command, then call `resume` with its result.
+    Ui {
+        /// The waiting command.
+        ticket: Ticket,
+        /// The view that it acts on.
+        view: ViewId,
+        /// What to do.
+        command: UiCommand,
+    },
+    /// Focus a view.
+    Focus {
+        /// The view.
+        view: ViewId,
+        /// The least number of body rows to make visible.
+        rows: u16,
+    },
+    /// Set a selection that the driver keeps locally.
+    Select {
+        /// The view.
+        view: ViewId,
+        /// The selection.
+        at: Span,
+    },
+    /// Make multiple selections, unless the buffer has changed.
+    SelectEach {
+        /// The view.
+        view: ViewId,
+        /// The version that the spans refer to.
+        version: Version,
+        /// The selections.
+        spans: Vec<Span>,
+    },
+    /// Scroll a new selection into view.
+    Reveal {
+        /// The view.
+        view: ViewId,
+        /// The selection.
+        at: Span,
+    },
+    /// Scroll appended output into view.
+    RevealEnd(ViewId),
+    /// Windows were closed, so the focus may have moved.
+    Closed,
+    /// An undo group was undone or redone.
+    Stepped {
+        /// The view in which the command ran.
+        view: ViewId,
+        /// The group.
+        group: GroupId,
+        /// False for Redo.
+        is_undo: bool,
+    },
+    /// Type into a terminal.
+    Type {
+        /// A view of the terminal.
+        view: ViewId,
+        /// The terminal.
+        term: TermId,
+        /// The input.
+        bytes: Vec<u8>,
+    },
+    /// Put text on the clipboard.
+    Copy(String),
+    /// Show a status message.
+    Message {
+        /// One line.
+        text: String,
+        /// Whether to highlight it.
+        is_error: bool,
+    },
+    /// A command that the daemon submitted to its own engine has finished.
+    Done {
+        /// The id given to `submit`.
+        id: u64,
+        /// The result.
+        report: Report,
+    },
+}

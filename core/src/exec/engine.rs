@@ -1,0 +1,295 @@
+//! The entry points through which a driver starts and resumes commands.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::fmt;
+
+use super::context::{Context, Key, Purpose, Runtime, Wait};
+use super::dispatch::{self, Invocation};
+use super::effect::{Effect, Ticket};
+use super::env::Env;
+use super::error::{Error, Result};
+use super::job::JobResult;
+use super::remote::{self, Subscription};
+use crate::ids::{BufferId, Millis, Version};
+use crate::message::extension::exec::Submission;
+use crate::node::client::ClientEvent;
+
+/// How long a command runs before its progress is shown, and the interval between updates.
+const PROGRESS_MS: u64 = 200;
+
+/// Runs commands and holds the unfinished ones. Dropping it cancels their jobs.
+#[derive(Default)]
+pub struct Engine {
+    runtime: Runtime,
+    subscription: Subscription,
+    /// The time of the latest call.
+    now: Millis,
+}
+
+impl fmt::Debug for Engine {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "Engine({} tasks)", self.runtime.tasks.len())
+    }
+}
+
+impl Engine {
+    fn enter(&mut self, env: Env<'_>, run: impl FnOnce(&mut Context<'_>)) -> Vec<Effect> {
+        self.now = env.now;
+        let mut cx = Context::new(env, &mut self.runtime);
+        remote::interrupt_if_displaced(&mut cx);
+        run(&mut cx);
+        wake_ready(&mut cx);
+        cx.effects
+    }
+
+    /// Starts a command for the user.
+    pub fn start(&mut self, env: Env<'_>, invocation: Invocation) -> Vec<Effect> {
+        self.enter(env, |cx| dispatch::start(cx, invocation))
+    }
+
+    /// Starts a script's command in the daemon. It ends with one [`Effect::Done`].
+    pub fn submit(&mut self, env: Env<'_>, id: u64, submission: Submission) -> Vec<Effect> {
+        self.enter(env, |cx| remote::submit(cx, id, submission))
+    }
+
+    /// Cancels a submitted command, if it can still be cancelled.
+    pub fn withdraw(&mut self, env: Env<'_>, id: u64) -> Vec<Effect> {
+        self.enter(env, |cx| remote::withdraw(cx, id))
+    }
+
+    /// Returns whether an event answers one of the engine's own requests or proposals.
+    #[must_use]
+    pub fn owns(&self, event: &ClientEvent) -> bool {
+        match event {
+            ClientEvent::Reply { request, .. } => {
+                self.subscription.is(*request)
+                    || self.runtime.waits.contains_key(&Key::Request(*request))
+            }
+            ClientEvent::Decided { id, .. } => self.runtime.waits.contains_key(&Key::Proposal(*id)),
+            _ => false,
+        }
+    }
+
+    /// Handles an event from the daemon. Events that do not concern the engine are ignored.
+    pub fn handle(&mut self, env: Env<'_>, event: &ClientEvent) -> Vec<Effect> {
+        let mut subscription = self.subscription;
+        let effects = self.enter(env, |cx| match event {
+            ClientEvent::Reply { request, answer } if !subscription.is(*request) => {
+                cx.replied(*request, answer.clone());
+            }
+            ClientEvent::Decided { id, outcome } => {
+                cx.wake(Key::Proposal(*id), |cx, wait| match wait {
+                    Wait::Decision(then) => then(cx, outcome.clone()),
+                    _ => Ok(()),
+                });
+            }
+            ClientEvent::FollowUp(follow_up) => dispatch::follow_up(cx, follow_up),
+            _ => subscription.handle(cx, event),
+        });
+        self.subscription = subscription;
+        effects
+    }
+
+    /// Resumes commands that wait for the session to change or for [`Self::deadline`].
+    pub fn poll(&mut self, env: Env<'_>) -> Vec<Effect> {
+        self.enter(env, |_| {})
+    }
+
+    /// Answers an [`Effect::Probe`] with the paths that exist.
+    pub fn probed(&mut self, env: Env<'_>, probe: u64, found: Vec<String>) -> Vec<Effect> {
+        self.wake(env, probe, |cx, wait| match wait {
+            Wait::Probe(then) => then(cx, found),
+            _ => Ok(()),
+        })
+    }
+
+    /// Answers an [`Effect::Job`].
+    pub fn job_done(&mut self, env: Env<'_>, result: JobResult) -> Vec<Effect> {
+        let JobResult { id, value } = result;
+        self.wake(env, id, |cx, wait| match wait {
+            Wait::Job(then) => then(cx, value),
+            _ => Ok(()),
+        })
+    }
+
+    /// Answers an [`Effect::AwaitLease`] or an [`Effect::Ui`].
+    pub fn resume(
+        &mut self,
+        env: Env<'_>,
+        ticket: Ticket,
+        result: Result<(), String>,
+    ) -> Vec<Effect> {
+        self.wake(env, ticket.0, |cx, wait| {
+            result.map_err(Error::alert)?;
+            match wait {
+                Wait::Driver(then) => then(cx, ()),
+                _ => Ok(()),
+            }
+        })
+    }
+
+    fn wake(
+        &mut self,
+        env: Env<'_>,
+        id: u64,
+        run: impl FnOnce(&mut Context<'_>, Wait) -> Result,
+    ) -> Vec<Effect> {
+        self.enter(env, |cx| cx.wake(Key::Driver(id), |cx, wait| run(cx, wait)))
+    }
+
+    /// Cancels all long commands.
+    pub fn cancel(&mut self, env: Env<'_>) -> Vec<Effect> {
+        let tasks: Vec<u64> = self.runtime.cancellable().map(|(id, _)| id).collect();
+        self.enter(env, |cx| {
+            tasks.into_iter().for_each(|id| cx.cancel(id, "cancelled"));
+        })
+    }
+
+    /// Fails the requests that a lost connection will never answer.
+    pub fn disconnected(&mut self, env: Env<'_>) -> Vec<Effect> {
+        self.subscription = Subscription::default();
+        self.runtime.abandoned.clear();
+        let requests: Vec<_> = self.requests().collect();
+        self.enter(env, |cx| {
+            for (key, purpose) in requests {
+                cx.wake(key, |cx, _| Err(unanswered(cx, purpose)));
+            }
+            // The daemon has told the scripts, and a restarted one reuses their ids.
+            cx.runtime
+                .tasks
+                .values_mut()
+                .for_each(|task| task.script = None);
+        })
+    }
+
+    fn requests(&self) -> impl Iterator<Item = (Key, Purpose)> {
+        self.runtime
+            .waits
+            .iter()
+            .filter_map(|(key, (_, wait))| match wait {
+                Wait::Request(pending) => Some((*key, pending.purpose)),
+                _ => None,
+            })
+    }
+
+    /// Returns whether no command is running.
+    #[must_use]
+    pub fn is_idle(&self) -> bool {
+        self.runtime.tasks.is_empty()
+    }
+
+    /// Returns whether [`Self::cancel`] would stop anything.
+    #[must_use]
+    pub fn is_cancellable(&self) -> bool {
+        self.runtime.cancellable().next().is_some()
+    }
+
+    /// Returns when the driver should call [`Self::poll`] and redraw the progress.
+    #[must_use]
+    pub fn deadline(&self) -> Option<Millis> {
+        let timeouts = self
+            .runtime
+            .waits
+            .values()
+            .filter_map(|(_, wait)| match wait {
+                Wait::Condition(_, deadline, _) => *deadline,
+                _ => None,
+            });
+        let updates = self.runtime.cancellable().map(|(_, task)| {
+            let elapsed = self.now.raw().saturating_sub(task.started.raw());
+            self.now.after(PROGRESS_MS - elapsed % PROGRESS_MS)
+        });
+        timeouts.chain(updates).min()
+    }
+
+    /// Returns the status line for a command that has run for 200 ms or more.
+    #[must_use]
+    pub fn progress(&self, now: Millis) -> Option<String> {
+        let (_, task) = self
+            .runtime
+            .cancellable()
+            .find(|(_, task)| task.started.after(PROGRESS_MS) <= now)?;
+        let seconds = (now.raw() - task.started.raw()) / 1000;
+        let stage = match task.monitor.percent() {
+            0 => "running".into(),
+            percent => format!("{percent}%"),
+        };
+        Some(format!(
+            "{}: {stage}, {seconds} s (Esc cancels)",
+            task.title
+        ))
+    }
+
+    /// Returns whether a file has been requested and has no window yet.
+    #[must_use]
+    pub fn is_opening(&self) -> bool {
+        self.requests().any(|(_, purpose)| purpose == Purpose::Open)
+    }
+
+    /// Returns whether any request to the daemon is unanswered.
+    #[must_use]
+    pub fn is_waiting(&self) -> bool {
+        self.requests().next().is_some()
+    }
+
+    /// Returns the buffer versions that are being written.
+    pub fn saving(&self) -> impl Iterator<Item = (BufferId, Version)> {
+        self.requests().filter_map(|(_, purpose)| match purpose {
+            Purpose::Put(buffer, version) => Some((buffer, version)),
+            _ => None,
+        })
+    }
+
+    /// Records a warning about unsaved changes. Returns whether it is the first for this version.
+    pub fn warn_once(&mut self, buffer: BufferId, version: Version) -> bool {
+        self.runtime.warn_once(buffer, version)
+    }
+
+    /// Makes the next command that would discard a buffer warn again.
+    pub fn forget_warning(&mut self, buffer: BufferId) {
+        self.runtime.warned.remove(&buffer);
+    }
+}
+
+/// Resumes the tasks whose conditions hold, oldest first.
+fn wake_ready(cx: &mut Context<'_>) {
+    loop {
+        let mut conditions = cx.runtime.waits.range(Key::Condition(0)..);
+        let ready = conditions.find(|(_, (task, wait))| match wait {
+            Wait::Condition(is_ready, deadline, _) => {
+                deadline.is_some_and(|at| at <= cx.env.now) || is_ready(&cx.env)
+            }
+            _ => !cx.runtime.is_blocked(*task),
+        });
+        let Some((&key, _)) = ready else { return };
+        cx.wake(key, |cx, wait| match wait {
+            Wait::Condition(_, _, then) | Wait::Turn(then) => then(cx, ()),
+            _ => Ok(()),
+        });
+    }
+}
+
+fn unanswered(cx: &mut Context<'_>, purpose: Purpose) -> Error {
+    Error::logged(match purpose {
+        Purpose::Put(buffer, _) => format!(
+            "Put again: disconnected before apexd confirmed that {} was written",
+            cx.env.name(buffer)
+        ),
+        Purpose::Get(buffer) => format!(
+            "Get again: disconnected before {} was read",
+            cx.env.name(buffer)
+        ),
+        Purpose::Open => "open it again: disconnected before the file was opened".into(),
+        Purpose::Capture => format!(
+            "{}: disconnected before the command finished",
+            cx.task().title
+        ),
+        Purpose::Query => return Error::alert(super::error::OFFLINE),
+        Purpose::Other => {
+            "check whether it took effect: disconnected before apexd answered the last command"
+                .into()
+        }
+    })
+}

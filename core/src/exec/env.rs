@@ -1,0 +1,228 @@
+//! The engine's view of its driver: a node, and the user's position in it.
+
+use alloc::collections::BTreeMap;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::error::{Error, Result};
+use crate::buffer::{Buffer, View};
+use crate::entry::BufferKind;
+use crate::ids::{BufferId, Millis, SERVER, Shard, TermId, ViewId, WindowId};
+use crate::message::{ClientMessage, Takeover};
+use crate::node::Node;
+use crate::node::authority::{Authority, Output};
+use crate::node::client::Client;
+use crate::regexp::Dialect;
+use crate::state::State;
+use crate::term::Term;
+use crate::text::Span;
+
+#[derive(Debug)]
+pub(super) enum Driver<'a> {
+    Client(&'a mut Client),
+    Daemon(&'a mut Authority, &'a mut Vec<Output>),
+}
+
+/// The state that a driver lends to the engine for one call.
+#[derive(Debug)]
+pub struct Env<'a> {
+    pub(super) driver: Driver<'a>,
+    pub(super) now: Millis,
+    /// The focused view.
+    pub focus: Option<ViewId>,
+    /// The view with the most recent selection.
+    pub selected: Option<ViewId>,
+    /// The most recently focused window, which commands in the top row and column tags act on.
+    pub last_window: Option<WindowId>,
+    /// The driver's own selections in buffers that it does not lead.
+    pub views: Option<&'a BTreeMap<ViewId, View>>,
+    /// Whether files are on another machine, so that only the daemon can check for them.
+    pub is_remote: bool,
+    /// The width of the last column, in cells.
+    pub last_column_width: u16,
+}
+
+impl<'a> Env<'a> {
+    /// Returns the environment of a UI. The client must have received its snapshot.
+    pub const fn client(client: &'a mut Client, now: Millis) -> Self {
+        Self::new(Driver::Client(client), now)
+    }
+
+    /// Returns the environment of the daemon, which must settle the authority afterwards.
+    pub fn daemon(authority: &'a mut Authority, out: &'a mut Vec<Output>, now: Millis) -> Self {
+        let focus = authority.node().focus_view();
+        Self {
+            focus,
+            last_window: focus.and_then(ViewId::window),
+            ..Self::new(Driver::Daemon(authority, out), now)
+        }
+    }
+
+    const fn new(driver: Driver<'a>, now: Millis) -> Self {
+        Self {
+            driver,
+            now,
+            focus: None,
+            selected: None,
+            last_window: None,
+            views: None,
+            is_remote: false,
+            last_column_width: u16::MAX,
+        }
+    }
+
+    pub(super) fn node(&self) -> &Node {
+        match &self.driver {
+            Driver::Client(client) => client.node().expect("the client has its snapshot"),
+            Driver::Daemon(authority, _) => authority.node(),
+        }
+    }
+
+    pub(super) fn node_mut(&mut self) -> &mut Node {
+        match &mut self.driver {
+            Driver::Client(client) => client.node_mut().expect("the client has its snapshot"),
+            Driver::Daemon(authority, _) => authority.node_mut(),
+        }
+    }
+
+    pub(super) fn state(&self) -> &State {
+        self.node().state()
+    }
+
+    pub(super) const fn has_ui(&self) -> bool {
+        matches!(self.driver, Driver::Client(_))
+    }
+
+    pub(super) fn is_offline(&self) -> bool {
+        matches!(&self.driver, Driver::Client(client) if client.is_away())
+    }
+
+    /// Returns whether the UI was started only to watch.
+    pub(super) fn is_watcher(&self) -> bool {
+        let Driver::Client(client) = &self.driver else {
+            return false;
+        };
+        matches!(client.hello(), ClientMessage::Hello(hello) if hello.takeover == Takeover::Watch)
+    }
+
+    pub(super) fn is_leading(&self) -> bool {
+        match &self.driver {
+            Driver::Client(client) => client.is_leading(),
+            Driver::Daemon(..) => self.node().leads(Shard::Layout),
+        }
+    }
+
+    pub(super) fn require_lead(&self) -> Result {
+        if self.is_leading() {
+            return Ok(());
+        }
+        if !self.has_ui() {
+            return Err(Error::alert("interrupted: a UI took over the session"));
+        }
+        let leader = self
+            .node()
+            .log()
+            .lease(Shard::Layout)
+            .unwrap_or_default()
+            .holder;
+        let name = match self.state().meta().attachments.get(&leader) {
+            Some(attached) => format!("{leader} ({})", attached.name),
+            None => "the daemon".into(),
+        };
+        Err(Error::alert(format!(
+            "watching, led by {name}; press F2 to take over"
+        )))
+    }
+
+    pub(super) fn is_loading(&self, buffer: BufferId) -> bool {
+        let shard = Shard::Buffer(buffer);
+        match &self.driver {
+            Driver::Daemon(authority, _) => authority.is_loading(shard),
+            // The lease is usable only once all entries before its grant have arrived.
+            Driver::Client(client) => {
+                client.is_leading()
+                    && !self.node().leads(shard)
+                    && self.node().log().lease(shard).is_some_and(|lease| {
+                        [SERVER, self.node().attachment()].contains(&lease.holder)
+                    })
+            }
+        }
+    }
+
+    pub(super) fn leads(&self, buffer: BufferId) -> bool {
+        self.node().leads(Shard::Buffer(buffer)) && !self.is_loading(buffer)
+    }
+
+    /// Returns the window that a command executed in `view` acts on.
+    pub(super) fn window(&self, view: ViewId) -> Result<WindowId> {
+        let window = view.window().or(self.last_window);
+        window
+            .filter(|id| self.state().window(*id).is_some())
+            .ok_or_else(|| {
+                Error::hint("no window has the focus; click in one or press Alt and an arrow key")
+            })
+    }
+
+    pub(super) fn body(&self, view: ViewId) -> Result<ViewId> {
+        self.window(view).map(ViewId::Body)
+    }
+
+    pub(super) fn buffer(&self, view: ViewId) -> Result<(BufferId, &Buffer)> {
+        let id = self.state().buffer_of(view);
+        id.and_then(|id| Some((id, self.state().buffer(id)?)))
+            .ok_or_else(|| Error::alert("the window has been closed"))
+    }
+
+    pub(super) fn name(&self, buffer: BufferId) -> &str {
+        self.state().buffer(buffer).map_or("", Buffer::name)
+    }
+
+    pub(super) fn dot(&self, view: ViewId) -> Span {
+        let Ok((_, buffer)) = self.buffer(view) else {
+            return Span::default();
+        };
+        let local = self.views.and_then(|views| views.get(&view)).copied();
+        local
+            .or_else(|| buffer.view(view))
+            .unwrap_or_default()
+            .dot
+            .clamped(buffer.text().len())
+    }
+
+    pub(super) fn selection(&self, view: ViewId) -> Result<String> {
+        Ok(self.buffer(view)?.1.text().slice(self.dot(view)))
+    }
+
+    pub(super) fn terminal(&self, view: ViewId) -> Option<(TermId, &Term)> {
+        let id = self.state().buffer_of(view)?.term();
+        Some((id, self.state().term(id)?))
+    }
+
+    /// Returns a view's terminal if its program is still running.
+    pub(super) fn program(&self, view: ViewId) -> Option<(TermId, &Term)> {
+        self.terminal(view).filter(|(_, term)| term.is_running())
+    }
+
+    pub(super) fn directory(&self, view: ViewId) -> String {
+        directory(self.node(), view, self.last_window)
+    }
+
+    pub(super) fn dialect(&self) -> Dialect {
+        Dialect::from_settings(&self.state().meta().settings)
+    }
+}
+
+/// Returns the working directory of commands executed in a view, ending in a slash.
+#[must_use]
+pub fn directory(node: &Node, view: ViewId, last_window: Option<WindowId>) -> String {
+    node.directory_of(view)
+        .or_else(|| node.directory_of(ViewId::Tag(last_window?)))
+        .or_else(|| {
+            let mut buffers = node.state().buffers();
+            let (_, listing) =
+                buffers.find(|(_, buffer)| buffer.kind() == BufferKind::Directory)?;
+            Some(listing.name().into())
+        })
+        .unwrap_or_else(|| "/".into())
+}

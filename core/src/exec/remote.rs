@@ -1,0 +1,132 @@
+//! Commands that come from scripts, through the daemon.
+
+use alloc::vec::Vec;
+
+use super::builtins::look;
+use super::context::Context;
+use super::dispatch::{self, Line};
+use super::effect::Effect;
+use super::error::Error;
+use super::table::is_tool_command;
+use crate::entry::{AttachmentKind, MetaOp, Op};
+use crate::ids::{RequestId, SERVER, Shard, ViewId};
+use crate::log::SharedRecord;
+use crate::message::extension::Request;
+use crate::message::extension::exec::{Mode, Packet, Submission};
+use crate::node::client::ClientEvent;
+
+/// A UI's request to receive the commands of scripts. It lasts as long as the connection.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Subscription(Option<RequestId>);
+
+impl Subscription {
+    pub(super) fn is(self, request: RequestId) -> bool {
+        self.0 == Some(request)
+    }
+
+    pub(super) fn handle(&mut self, cx: &mut Context<'_>, event: &ClientEvent) {
+        match event {
+            ClientEvent::Welcome | ClientEvent::Resumed if self.0.is_none() => {
+                let id = cx.next_request();
+                self.0 = Some(id);
+                cx.emit(Effect::Extension(id, Request::ServeCommands));
+            }
+            ClientEvent::Reply {
+                answer: Ok(answer), ..
+            } => match Packet::from_answer(answer) {
+                Some(Packet::Run(id, submission)) => submit(cx, id, submission),
+                Some(Packet::Cancel(id)) => withdraw(cx, id),
+                _ => {}
+            },
+            ClientEvent::Entries(records) => run_logged(cx, records),
+            _ => {}
+        }
+    }
+}
+
+pub(super) fn submit(cx: &mut Context<'_>, id: u64, submission: Submission) {
+    let Submission { window, text, mode } = submission;
+    let view = ViewId::Body(window);
+    cx.spawn(view, |cx| {
+        cx.task().script = Some(id);
+        let (buffer, _) = cx.env.buffer(view)?;
+        cx.until(
+            None,
+            move |env| !env.is_loading(buffer),
+            move |cx| {
+                if !cx.env.is_leading() {
+                    return Err(Error::alert(
+                        "interrupted by a takeover; the command did not run",
+                    ));
+                }
+                if mode == Mode::Look {
+                    return cx.in_turn(move |cx| look::look_up(cx, view, &text));
+                }
+                let line = Line {
+                    may_type: mode != Mode::Wait,
+                    ..Line::new(view, cx.env.dot(view), &text)
+                };
+                dispatch::run(cx, line)
+            },
+        )
+    });
+}
+
+pub(super) fn withdraw(cx: &mut Context<'_>, id: u64) {
+    cancel_scripts(cx, "cancelled", |script| script == id);
+}
+
+/// Stops the long commands of scripts once the driver no longer leads: the user could neither
+/// see nor cancel them.
+pub(super) fn interrupt_if_displaced(cx: &mut Context<'_>) {
+    if !cx.runtime.tasks.is_empty() && (!cx.env.node().leads(Shard::Layout) || cx.env.is_offline())
+    {
+        cancel_scripts(cx, "interrupted by a takeover or a lost connection", |_| {
+            true
+        });
+    }
+}
+
+fn cancel_scripts(cx: &mut Context<'_>, reason: &str, is_chosen: impl Fn(u64) -> bool) {
+    let tasks = cx
+        .runtime
+        .cancellable()
+        .filter(|(_, task)| task.script.is_some_and(&is_chosen));
+    for id in tasks.map(|(id, _)| id).collect::<Vec<_>>() {
+        cx.cancel(id, reason);
+    }
+}
+
+/// Runs commands that arrive as metalog entries, as they do from a daemon without subscriptions.
+fn run_logged(cx: &mut Context<'_>, records: &[SharedRecord]) {
+    // Entries before the latest grant were for the previous leader.
+    let grant = records.iter().rposition(|record| {
+        matches!(
+            record.entry.op,
+            Op::Meta(MetaOp::LeaseGrant {
+                shard: Shard::Layout,
+                ..
+            })
+        )
+    });
+    for record in &records[grant.unwrap_or(0)..] {
+        let Op::Meta(MetaOp::Exec(exec)) = &record.entry.op else {
+            continue;
+        };
+        let author = cx.env.state().meta().attachments.get(&exec.asked_by);
+        let has_run = exec.asked_by == SERVER
+            || author.is_some_and(|author| author.kind == AttachmentKind::Ui);
+        if cx.env.is_leading()
+            && !exec.is_look
+            && !has_run
+            && !is_tool_command(cx.env.state(), &exec.text)
+        {
+            let chord = Some(exec.argument.clone()).filter(|text| !text.is_empty());
+            let line = Line {
+                chord,
+                ..Line::new(exec.view, exec.at, &exec.text)
+            };
+            cx.spawn(exec.view, |cx| dispatch::run(cx, line));
+        }
+    }
+}

@@ -1,0 +1,382 @@
+//! The table of built-in commands. Help, completion and the manual's table are derived from it.
+
+use alloc::collections::BTreeSet;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::builtins::{
+    clipboard, dump, edit, files, history, look, permissions, settings, shell, windows,
+};
+use super::call::Call;
+use super::context::Context;
+use super::effect::UiCommand;
+use super::error::Result;
+use crate::name::last_word;
+use crate::state::State;
+
+/// How the arguments of a command are completed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Completion {
+    /// They are not.
+    None,
+    /// As file names.
+    Files,
+    /// As directory names.
+    Directories,
+    /// From a fixed list.
+    Words(&'static [&'static str]),
+    /// As the names of tools that have requested permissions.
+    Tools,
+    /// As the names of running commands.
+    Processes,
+    /// As a command line, which may contain file names.
+    Shell,
+}
+
+type Function = fn(&mut Context<'_>, &Call) -> Result;
+
+/// A built-in command.
+#[derive(Debug)]
+pub struct Command {
+    /// Its name.
+    pub name: &'static str,
+    /// Other names. A tool's command of the same name takes precedence.
+    pub aliases: &'static [&'static str],
+    /// Its arguments as the help shows them, with optional ones in brackets.
+    pub arguments: &'static str,
+    /// A one-line description.
+    pub help: &'static str,
+    /// How its arguments are completed.
+    pub completion: Completion,
+    /// Whether it runs without waiting for a long command in the same buffer.
+    pub(super) is_immediate: bool,
+    pub(super) run: Function,
+}
+
+impl Command {
+    const fn new(name: &'static str, help: &'static str, run: Function) -> Self {
+        Self {
+            name,
+            aliases: &[],
+            arguments: "",
+            help,
+            completion: Completion::None,
+            is_immediate: false,
+            run,
+        }
+    }
+
+    const fn taking(self, arguments: &'static str, completion: Completion) -> Self {
+        Self {
+            arguments,
+            completion,
+            ..self
+        }
+    }
+
+    const fn also(self, aliases: &'static [&'static str]) -> Self {
+        Self { aliases, ..self }
+    }
+
+    const fn immediate(self) -> Self {
+        Self {
+            is_immediate: true,
+            ..self
+        }
+    }
+
+    fn names(&self) -> impl Iterator<Item = &str> {
+        self.aliases.iter().copied().chain([self.name])
+    }
+}
+
+const COMMANDS: &[Command] = &[
+    Command::new(
+        "Cut",
+        "delete the selection and copy it to the clipboard",
+        clipboard::cut,
+    ),
+    Command::new(
+        "Del",
+        "close the window (warns once about unsaved changes)",
+        windows::del,
+    ),
+    Command::new(
+        "Delcol",
+        "close the column (warns once about unsaved changes)",
+        windows::delcol,
+    ),
+    Command::new(
+        "Delete",
+        "close the window and discard unsaved changes",
+        windows::delete,
+    ),
+    Command::new(
+        "Deny",
+        "deny the permissions that a tool requests",
+        permissions::deny,
+    )
+    .taking("TOOL", Completion::Tools),
+    Command::new(
+        "Distrust",
+        "refuse to let tools run the project's code",
+        permissions::distrust,
+    )
+    .taking("[DIR]", Completion::Directories),
+    Command::new(
+        "Dump",
+        "save the layout in acme's format (default ~/acme.dump)",
+        dump::dump,
+    )
+    .taking("[FILE]", Completion::Files),
+    Command::new(
+        "Edit",
+        "run editing commands, such as ,s/old/new/g",
+        edit::edit,
+    )
+    .taking("SCRIPT", Completion::Shell),
+    Command::new(
+        "Encoding",
+        "show or set the file's encoding, such as latin1",
+        settings::encoding,
+    )
+    .taking(
+        "[NAME]",
+        Completion::Words(&[
+            "utf-8",
+            "utf-8-bom",
+            "utf-16le",
+            "utf-16be",
+            "latin1",
+            "shift_jis",
+            "gbk",
+            "koi8-r",
+        ]),
+    ),
+    Command::new(
+        "Eol",
+        "show or convert the file's line endings",
+        settings::eol,
+    )
+    .taking("[lf|crlf]", Completion::Words(&["lf", "crlf"])),
+    Command::new(
+        "Exit",
+        "quit the UI and leave the session running",
+        |cx, call| cx.in_ui(call.view, UiCommand::Exit),
+    )
+    .immediate(),
+    Command::new(
+        "Get",
+        "reload the file, or load FILE into this window",
+        edit::get,
+    )
+    .taking("[FILE]", Completion::Files),
+    Command::new(
+        "Grant",
+        "grant the permissions that a tool requests",
+        permissions::grant,
+    )
+    .taking("TOOL", Completion::Tools),
+    Command::new(
+        "Grants",
+        "show permission requests from tools",
+        |cx, call| cx.in_ui(call.view, UiCommand::Grants),
+    )
+    .immediate(),
+    Command::new(
+        "ID",
+        "print the window and buffer ids, for scripts",
+        settings::id,
+    ),
+    Command::new(
+        "Incl",
+        "add or list directories searched for include files",
+        settings::include,
+    )
+    .taking("[DIR...]", Completion::Directories),
+    Command::new(
+        "Indent",
+        "set auto-indent (ON or OFF sets it for all buffers)",
+        settings::indent,
+    )
+    .taking("[on|off]", Completion::Words(&["on", "off", "ON", "OFF"])),
+    Command::new("Keys", "list the keys and commands", |cx, call| {
+        cx.in_ui(call.view, UiCommand::Keys)
+    })
+    .also(&["Help"])
+    .immediate(),
+    Command::new(
+        "Kill",
+        "stop the named command (also Edit), or the latest one",
+        shell::kill,
+    )
+    .taking("[NAME]", Completion::Processes)
+    .immediate(),
+    Command::new(
+        "Load",
+        "restore a layout saved by Dump or by acme",
+        dump::load,
+    )
+    .taking("[FILE]", Completion::Files),
+    Command::new("Local", "run a shell command", edit::local).taking("COMMAND", Completion::Shell),
+    Command::new(
+        "Look",
+        "find the next occurrence of TEXT or of the selection",
+        look::look,
+    )
+    .taking("[TEXT]", Completion::None),
+    Command::new("New", "open files, or an empty window", windows::new)
+        .taking("[FILE...]", Completion::Files),
+    Command::new("Newcol", "add a column", windows::newcol),
+    Command::new(
+        "Notices",
+        "list messages from tools and the daemon",
+        |cx, call| cx.in_ui(call.view, UiCommand::Notices),
+    )
+    .immediate(),
+    Command::new(
+        "Paste",
+        "replace the selection with the clipboard",
+        clipboard::paste,
+    ),
+    Command::new(
+        "Private",
+        "keep the buffer out of the journal and away from tools",
+        settings::private,
+    ),
+    Command::new("Put", "save the buffer, or write it to FILE", files::put)
+        .taking("[FILE]", Completion::Files),
+    Command::new(
+        "Put!",
+        "save even if the file changed on disk",
+        files::force_put,
+    )
+    .taking("[FILE]", Completion::Files),
+    Command::new("Putall", "save all modified files", files::put_all),
+    Command::new("Redo", "redo the last undone change", history::redo),
+    Command::new(
+        "Send",
+        "send TEXT or the selection to the window's program",
+        clipboard::send,
+    )
+    .taking("[TEXT]", Completion::Shell),
+    Command::new(
+        "Snarf",
+        "copy the selection to the clipboard",
+        clipboard::snarf,
+    ),
+    Command::new("Sort", "sort the column's windows by name", windows::sort),
+    Command::new(
+        "Tab",
+        "set or print the buffer's tab width (1 to 64)",
+        settings::tab,
+    )
+    .taking("[WIDTH]", Completion::None),
+    Command::new(
+        "Term",
+        "open a terminal that runs COMMAND or a shell",
+        shell::term,
+    )
+    .taking("[COMMAND]", Completion::Shell),
+    Command::new(
+        "Theme",
+        "choose the colours: acme, dark or terminal",
+        |cx, call| cx.in_ui(call.view, UiCommand::Theme(call.argument.clone())),
+    )
+    .taking("NAME", Completion::Words(&["acme", "dark", "terminal"]))
+    .immediate(),
+    Command::new(
+        "Trust",
+        "let tools run the project's code (--list, --revoke)",
+        permissions::trust,
+    )
+    .taking("[DIR]", Completion::Directories),
+    Command::new("Undo", "undo the last change", history::undo),
+    Command::new(
+        "Zerox",
+        "open a second window on the same buffer",
+        windows::zerox,
+    ),
+    Command::new(
+        "win",
+        "run COMMAND or a shell in an editable window",
+        shell::win,
+    )
+    .taking("[COMMAND]", Completion::Shell),
+];
+
+/// Returns the built-in commands, sorted by name.
+#[must_use]
+pub const fn commands() -> &'static [Command] {
+    COMMANDS
+}
+
+/// Returns the built-in command with a name or alias.
+#[must_use]
+pub fn find(name: &str) -> Option<&'static Command> {
+    COMMANDS
+        .iter()
+        .find(|command| command.names().any(|known| known == name))
+}
+
+/// Returns whether a command line is for a tool.
+#[must_use]
+pub fn is_tool_command(state: &State, line: &str) -> bool {
+    let word = line.split_whitespace().next().unwrap_or_default();
+    find(word).is_none_or(|command| command.name != word) && state.meta().tool_of(word).is_some()
+}
+
+/// Returns the section of the help that lists the commands.
+#[must_use]
+pub fn help() -> String {
+    let mut text = String::from("\nBuilt-in commands:\n");
+    for command in COMMANDS {
+        let usage = format!("{} {}", command.name, command.arguments);
+        text += &format!("{usage:20}  {}", command.help);
+        if !command.aliases.is_empty() {
+            text += &format!(" (also {})", command.aliases.join(", "));
+        }
+        text.push('\n');
+    }
+    text
+}
+
+/// Returns the candidates for the last word of a command line, or none if that word should be
+/// completed as a file name.
+#[must_use]
+pub fn completions(state: &State, line: &str) -> Option<Vec<String>> {
+    let (meta, (start, word)) = (state.meta(), last_word(line));
+    let first = line[..start].split_whitespace().next();
+    let names: BTreeSet<&str> = match first {
+        None => {
+            let offered = meta
+                .settings
+                .keys()
+                .filter_map(|key| key.strip_prefix("command."));
+            COMMANDS
+                .iter()
+                .flat_map(Command::names)
+                .chain(offered)
+                .collect()
+        }
+        Some(first) => match find(first)?.completion {
+            Completion::Files | Completion::Directories | Completion::Shell => return None,
+            Completion::None => BTreeSet::new(),
+            Completion::Words(words) => words.iter().copied().collect(),
+            Completion::Tools => meta.grants.keys().map(String::as_str).collect(),
+            Completion::Processes => meta
+                .processes
+                .values()
+                .map(|process| shell::program_name(&process.command))
+                .collect(),
+        },
+    };
+    let names: Vec<String> = names
+        .into_iter()
+        .filter(|name| name.starts_with(&word))
+        .map(String::from)
+        .collect();
+    (first.is_some() || !names.is_empty()).then_some(names)
+}

@@ -1,0 +1,186 @@
+//! Scheduling, tested by holding jobs back. The commands themselves are tested end to end.
+
+use alloc::collections::VecDeque;
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use super::effect::Effect;
+use super::env::Env;
+use super::{Engine, Job, commands, completions};
+use crate::entry::{ApplyLimits, BufferKind, BufferOp};
+use crate::ids::{Incarnation, Millis, SessionId, ViewId, WindowId};
+use crate::message::extension::exec::{Mode, Report, Submission};
+use crate::node::authority::{Authority, Genesis};
+use crate::node::windows::Placement;
+use crate::state::State;
+
+struct Session {
+    authority: Authority,
+    engine: Engine,
+    window: WindowId,
+    jobs: VecDeque<Job>,
+    reports: Vec<Report>,
+}
+
+impl Session {
+    fn new(text: &str) -> Self {
+        let mut authority = Authority::new(Genesis {
+            session: SessionId(uuid::Uuid::nil()),
+            incarnation: Incarnation(uuid::Uuid::nil()),
+            label: "main".into(),
+            limits: ApplyLimits::default(),
+        });
+        let node = authority.node_mut();
+        node.init_session("/t/", "").unwrap();
+        let buffer = node.new_buffer(BufferKind::File, "/t/f").unwrap();
+        node.append_buffer(buffer, BufferOp::Load { text: text.into() })
+            .unwrap();
+        let window = node.new_window(buffer, Placement::Active).unwrap();
+        Self {
+            authority,
+            engine: Engine::default(),
+            window,
+            jobs: VecDeque::new(),
+            reports: Vec::new(),
+        }
+    }
+
+    fn call(&mut self, call: impl FnOnce(&mut Engine, Env<'_>) -> Vec<Effect>) {
+        for effect in call(
+            &mut self.engine,
+            Env::daemon(&mut self.authority, &mut Vec::new(), Millis::new(0)),
+        ) {
+            match effect {
+                Effect::Job(job) => self.jobs.push_back(job),
+                Effect::Done { report, .. } => self.reports.push(report),
+                _ => {}
+            }
+        }
+    }
+
+    fn start(&mut self, text: &str) {
+        let submission = Submission {
+            window: self.window,
+            text: text.into(),
+            mode: Mode::Execute,
+        };
+        self.call(|engine, env| engine.submit(env, 1, submission));
+    }
+
+    fn type_text(&mut self, text: &str) {
+        let node = self.authority.node_mut();
+        let group = node.new_group();
+        node.type_text(ViewId::Body(self.window), text, group)
+            .unwrap();
+    }
+
+    /// Runs all jobs and returns the resulting text.
+    fn finish(&mut self) -> String {
+        while let Some(job) = self.jobs.pop_front() {
+            self.call(|engine, env| engine.job_done(env, job.run()));
+        }
+        let state = self.authority.node().state();
+        state
+            .buffer(state.buffer_named("/t/f").unwrap())
+            .unwrap()
+            .text()
+            .to_string()
+    }
+
+    fn error(&self) -> &str {
+        &self.reports[0].error.as_ref().unwrap().message
+    }
+}
+
+#[test]
+fn commands_in_one_buffer_take_effect_in_order() {
+    let mut session = Session::new("a");
+    for command in ["Edit ,s/a/b/", "Edit ,s/b/c/", "Undo", "Edit $a/!/"] {
+        session.start(command);
+    }
+    assert_eq!(session.finish(), "b!");
+}
+
+#[test]
+fn progress_appears_after_200_ms_and_kill_discards_the_result() {
+    let mut session = Session::new("a");
+    session.start("Edit ,d");
+    assert_eq!(session.engine.deadline(), Some(Millis::new(200)));
+    assert_eq!(session.engine.progress(Millis::new(199)), None);
+    assert!(
+        session
+            .engine
+            .progress(Millis::new(200))
+            .unwrap()
+            .starts_with("Edit")
+    );
+    session.start("Kill Edit");
+    assert_eq!(session.finish(), "a");
+    assert_eq!(session.error(), "Edit: cancelled; nothing was changed");
+    assert_eq!(session.engine.deadline(), None);
+}
+
+#[test]
+fn cancelling_undoes_changes_that_were_committed_for_a_pipe() {
+    let mut session = Session::new("a");
+    session.start("Edit ,c/b/\n,|cat");
+    assert_eq!(session.finish(), "b");
+    session.call(Engine::cancel);
+    assert_eq!(session.finish(), "a");
+}
+
+#[test]
+fn text_typed_during_a_job_is_kept() {
+    for (command, expected) in [
+        ("Edit ,s/b/c/", "xa c"),
+        ("Edit D", "xa b"),
+        ("Edit e", "xa b"),
+    ] {
+        let mut session = Session::new("a b");
+        session.start(command);
+        session.type_text("x");
+        assert_eq!(session.finish(), expected);
+        assert_eq!(session.reports[0].error.is_some(), expected == "xa b");
+    }
+}
+
+#[test]
+fn a_replacement_over_the_limit_is_not_built() {
+    let text = "a".repeat(100_000);
+    let mut session = Session::new(&text);
+    session.start(&format!("Edit ,s/.*/{}/", "&".repeat(100_000)));
+    assert_eq!(session.finish(), text);
+    assert!(session.error().contains("too large"));
+}
+
+#[test]
+fn more_replacements_than_one_entry_holds_are_one_undo() {
+    let text = "a ".repeat(crate::limits::SPLICE_COUNT_MAX + 1);
+    let mut session = Session::new(&text);
+    session.start("Edit ,x/a/ c/bb/");
+    assert!(session.finish() == text.replace('a', "bb"));
+    session.start("Undo");
+    assert!(session.finish() == text);
+}
+
+#[test]
+fn completion_follows_the_table() {
+    assert!(commands().is_sorted_by(|a, b| a.name < b.name));
+    for (line, expected) in [
+        ("Pu", Some("Put Put! Putall")),
+        ("He", Some("Help")),
+        ("Eol c", Some("crlf")),
+        ("Del ", Some("")),
+        ("Put a", None),
+        ("make a", None),
+        ("./a", None),
+    ] {
+        assert_eq!(
+            completions(&State::new(), line)
+                .map(|names| names.join(" "))
+                .as_deref(),
+            expected
+        );
+    }
+}
