@@ -3,6 +3,7 @@
 //! What a tool asked for goes when it leaves. Notices and rules name their owner in the log; a
 //! setting does not, so the authority knows whose it is and takes it back itself.
 
+use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 
@@ -54,23 +55,8 @@ impl Authority {
                 port,
             },
             MetaOp::RuleDel(_) => op,
-            // A UI takes the command from the buffer; a script supplies its own.
-            MetaOp::Exec(exec) | MetaOp::Offer(exec)
-                if self.node.state().is_private(exec.buffer) && !self.node.is_command(from) =>
-            {
-                let words = "tools cannot access a private buffer";
-                return Err(ErrorMessage::new(ErrorCode::Denied, words));
-            }
-            MetaOp::Exec(mut exec) => {
-                exec.id = self.node.new_exec();
-                exec.asked_by = from;
-                MetaOp::Exec(exec)
-            }
-            MetaOp::Offer(mut exec) => {
-                exec.id = self.node.new_exec();
-                exec.asked_by = from;
-                MetaOp::Offer(exec)
-            }
+            MetaOp::Exec(exec) => MetaOp::Exec(self.admit(from, exec)?),
+            MetaOp::Offer(exec) => MetaOp::Offer(self.admit(from, exec)?),
             MetaOp::Claim { exec, ms, .. } => self.claim(from, exec, ms)?,
             _ => {
                 let words = "only the daemon can write this entry to the metalog";
@@ -89,6 +75,22 @@ impl Authority {
             self.own_setting(from, key, value);
         }
         Ok(Answer::Done)
+    }
+
+    /// Gives an execution its id and author, unless it may quote a private buffer.
+    fn admit(
+        &mut self,
+        from: AttachmentId,
+        mut exec: Box<Exec>,
+    ) -> Result<Box<Exec>, ErrorMessage> {
+        // A UI takes the command from the buffer; a script supplies its own.
+        if self.node.state().is_private(exec.buffer) && !self.node.is_command(from) {
+            let message = "tools cannot access a private buffer";
+            return Err(ErrorMessage::new(ErrorCode::Denied, message));
+        }
+        exec.id = self.node.new_exec();
+        exec.asked_by = from;
+        Ok(exec)
     }
 
     /// A tool says whether it takes a look; the first one that does has it.

@@ -58,11 +58,8 @@ impl Client {
             Ok(state) => state,
             Err(error) => return events.push(ClientEvent::Error(error)),
         };
-        let counter = self
-            .node
-            .as_ref()
-            .map_or(1, Node::counter)
-            .max(welcome.counter_floor);
+        let counter = self.node.as_ref().map_or(1, Node::counter);
+        let counter = counter.max(welcome.counter_floor);
         let mut node = Node::mirror(welcome.attachment, state, &welcome.marks, counter);
         node.salt.mix(welcome.secret);
         let missed = core::mem::replace(&mut self.missed, Missed::new());

@@ -28,12 +28,12 @@ pub(super) async fn warn(asker: &mut Asker) -> Result<(), CliError> {
             "is lost when the daemon stops"
         };
         for name in names {
-            complain(&format!("warning: unsaved private text in {name} {fate}"));
+            complain(&format!("warning: unsaved private text in {name} {fate}\n"));
             is_lost |= !has_ui;
         }
     }
     if is_lost && io::stdin().is_terminal() && io::stderr().is_terminal() {
-        complain("stop anyway? [y/N]");
+        complain("stop anyway? [y/N] ");
         let mut reply = String::new();
         io::stdin()
             .read_line(&mut reply)
