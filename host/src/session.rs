@@ -7,6 +7,7 @@
 mod background;
 mod delivery;
 mod diverged;
+mod exec;
 mod export;
 mod extension;
 mod feed;
@@ -27,6 +28,7 @@ mod read;
 mod relay;
 mod rescue;
 mod run;
+mod shutdown;
 mod terminals;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -40,8 +42,9 @@ use apex_core::ids::{
     BufferId, ConnectionId, Incarnation, Millis, ProposalId, RequestId, SERVER, Secret, SessionId,
 };
 use apex_core::limits;
-use apex_core::message::{Answer, ClientMessage, ErrorCode, ErrorMessage};
+use apex_core::message::{Answer, ClientMessage, ErrorMessage};
 use apex_core::node::authority::{self, Authority, Genesis, Output, RecoverError};
+use apex_core::node::client::ClientEvent;
 use apex_core::proposal::{Change, Outcome};
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinHandle;
@@ -161,6 +164,7 @@ pub(crate) struct Session {
     commands: run::Commands,
     terminals: terminals::Terminals,
     relay: relay::Relay,
+    executor: exec::Executor,
     out: Vec<Output>,
     /// When somebody last said something, or a task reported.
     heard_at: Millis,
@@ -294,6 +298,7 @@ impl Session {
             commands: run::Commands::default(),
             terminals: terminals::Terminals::default(),
             relay: relay::Relay::default(),
+            executor: exec::Executor::default(),
             out: Vec::new(),
             heard_at: Millis::default(),
             is_full: false,
@@ -464,6 +469,7 @@ impl Session {
             self.authority.next_deadline(),
             self.questions.next_deadline(),
             self.puts.next_deadline(),
+            self.executor.next_deadline(self.now()),
             self.keeping.next_deadline(),
         ];
         deadlines.into_iter().flatten().min()
@@ -538,6 +544,8 @@ impl Session {
     /// Carries out what the inputs up to now led to.
     fn carry_out(&mut self) {
         self.end_unseen_terminals();
+        self.deliver();
+        exec::advance(self);
         self.deliver();
         self.start_puts();
         self.deliver();
@@ -653,6 +661,9 @@ impl Session {
             }
             _ => {}
         }
+        if exec::intercept(self, connection, &message) {
+            return;
+        }
         let now = self.now();
         self.authority
             .receive(now, (connection, secret), message, &mut self.out);
@@ -720,66 +731,8 @@ impl Session {
                 let session = &self.config.label;
                 tracing::warn!(session, "{what} was refused: {refusal}");
             }
-            (Some(OnDecided::Tell(_)) | None, _) => {}
-        }
-    }
-
-    fn stop_of(&self, panic: &(dyn std::any::Any + Send)) -> Stop {
-        let words = panic
-            .downcast_ref::<&str>()
-            .map(|words| (*words).to_owned())
-            .or_else(|| panic.downcast_ref::<String>().cloned())
-            .unwrap_or_else(|| "a panic with no message".into());
-        let message = format!("the session failed ({words})");
-        Stop {
-            reason: ErrorMessage::new(ErrorCode::System, message),
-            is_deleted: false,
-            reply: None,
-            panic: Some(words),
-        }
-    }
-
-    async fn end(mut self, mut stop: Stop) -> Ended {
-        let session = self.authority.session();
-        private::log_unsaved(self.authority.node().state());
-        self.commands.kill_all();
-        self.keep();
-        // After a panic the state may be inconsistent, so it must not replace the journal.
-        let last = (!stop.is_deleted && stop.panic.is_none()).then(|| self.authority.checkpoint());
-        let is_kept = std::mem::take(&mut self.keeping).end(last).await;
-        let mut written = Vec::new();
-        if stop.is_deleted {
-            let dir = self.config.journal_dir(session);
-            let removing = tokio::task::spawn_blocking(move || journal::remove(&dir));
-            // It is told in the diary when it fails.
-            drop(removing.await);
-        }
-        let mut place = String::from("it will be restored from its journal");
-        if !stop.is_deleted && !is_kept {
-            let texts = rescue::texts(self.authority.node().state());
-            let dirs = self.config.rescue_dirs.clone();
-            let dirs = dirs.map(|dir| rescue::dir(&dir, &self.config.label));
-            let writing = tokio::task::spawn_blocking(move || rescue::write(&dirs, &texts));
-            written = writing.await.unwrap_or_default();
-            place = match written.first().and_then(|file| file.parent()) {
-                Some(dir) => format!("its modified buffers are in {}", dir.display()),
-                None => "it has no modified buffers that could be saved".into(),
-            };
-        }
-        if stop.panic.is_some() {
-            stop.reason.message.push_str(&format!("; {place}"));
-        }
-        for (_, peer) in std::mem::take(&mut self.peers) {
-            peer.asker.close(stop.reason.clone());
-        }
-        self.feed.close();
-        if let Some(reply) = stop.reply {
-            // The daemon may have stopped waiting.
-            drop(reply.send(written.clone()));
-        }
-        Ended {
-            session,
-            panic: stop.panic.map(|words| (words, written)),
+            (Some(OnDecided::Tell(_)), Ok(_)) => {}
+            (None, outcome) => exec::handle(self, &ClientEvent::Decided { id, outcome }),
         }
     }
 }

@@ -9,6 +9,7 @@
 mod addresses;
 mod clipboard;
 mod close;
+mod commands;
 mod damage;
 mod export;
 mod hashes;

@@ -7,7 +7,7 @@ use super::Session;
 /// What the session does with the result of finished work.
 pub(super) type Continuation = Box<dyn FnOnce(&mut Session) + Send>;
 
-/// The queue of finished work. It holds at most one item for each job that the session started.
+/// The queue of finished work. It holds only results that the session asked for.
 pub(super) struct Background {
     sender: mpsc::UnboundedSender<Continuation>,
     receiver: mpsc::UnboundedReceiver<Continuation>,
@@ -29,6 +29,20 @@ impl Background {
         tokio::task::spawn_blocking(move || {
             let result = work();
             drop(sender.send(Box::new(move |session| then(session, result))));
+        });
+    }
+
+    /// Passes each item of a channel to `then`, until the channel or the session is closed.
+    pub(super) fn forward<T: Send + 'static>(
+        &self,
+        mut items: mpsc::UnboundedReceiver<T>,
+        then: fn(&mut Session, T),
+    ) {
+        let sender = self.sender.clone();
+        tokio::spawn(async move {
+            while let Some(item) = items.recv().await {
+                drop(sender.send(Box::new(move |session| then(session, item))));
+            }
         });
     }
 

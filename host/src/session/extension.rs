@@ -5,7 +5,7 @@ use apex_core::message::extension::{self, Request};
 use apex_core::node::authority::Asker;
 
 use super::open::Opener;
-use super::{Session, private};
+use super::{Session, exec, private};
 use crate::extensions::SessionRequest;
 
 impl Session {
@@ -38,6 +38,9 @@ impl Session {
                 }
                 self.answer(asker, listener.map(|_| Answer::Done));
             }
+            Request::RunCommand(submission) => exec::submit(self, asker, submission),
+            Request::ServeCommands => exec::subscribe(self, asker),
+            Request::CommandFinished(id, report) => exec::finish(self, asker, id, report),
             Request::NextFileError(buffer) => self.file_errors.subscribe(asker, buffer),
             Request::LoadError(buffer) => self.file_errors.subscribe_to_load(asker, buffer),
             _ => self.answer(asker, Err(extension::unsupported())),

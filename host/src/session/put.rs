@@ -201,10 +201,11 @@ impl Session {
         let id = put.wish.buffer;
         match result {
             Ok(done) => {
-                self.answer(put.asker, Ok(Answer::Done));
+                // Recorded first, so that the buffer is clean by the time the command finishes.
                 if let Done::OwnFile { written, eol } = done {
                     self.record_put(put, written, eol);
                 }
+                self.answer(put.asker, Ok(Answer::Done));
             }
             Err(error) => self.put_failed(put.asker, id, error),
         }

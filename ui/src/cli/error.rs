@@ -88,10 +88,30 @@ pub enum CliError {
     System(io::Error),
 }
 
+/// The non-zero status of a command that apex waited for.
+#[derive(Debug, thiserror::Error)]
+#[error("the command exited with status {0}")]
+struct Status(u8);
+
 impl CliError {
+    /// Returns an error that only sets the exit code. The enum cannot gain a variant for it.
+    pub(super) fn from_status(code: i32) -> Self {
+        Self::System(io::Error::other(Status(u8::try_from(code).unwrap_or(1))))
+    }
+
+    fn status(&self) -> Option<u8> {
+        let Self::System(error) = self else {
+            return None;
+        };
+        Some(error.get_ref()?.downcast_ref::<Status>()?.0)
+    }
+
     /// Returns the exit code, as [`EXIT_CODES`] lists them.
     #[must_use]
     pub fn exit_code(&self) -> u8 {
+        if let Some(code) = self.status() {
+            return code;
+        }
         match self {
             // Whoever read the output has seen enough.
             Self::Output(error) if error.kind() == io::ErrorKind::BrokenPipe => 0,
@@ -137,7 +157,8 @@ impl CliError {
     /// Returns whether the user has nothing to be told: the reader of the output went away.
     #[must_use]
     pub fn is_quiet(&self) -> bool {
-        matches!(self, Self::Output(error) if error.kind() == io::ErrorKind::BrokenPipe)
+        self.status().is_some()
+            || matches!(self, Self::Output(error) if error.kind() == io::ErrorKind::BrokenPipe)
     }
 
     /// Returns what standard error shows: the message with its causes, then what to do.

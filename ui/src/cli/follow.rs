@@ -10,6 +10,7 @@ use std::time::Duration;
 use apex_core::buffer::errors_name;
 use apex_core::bytes::Bytes;
 use apex_core::entry::{BufferKind, BufferOp, MetaOp, Op};
+use apex_core::exec::path::directory_of;
 use apex_core::ids::{AttachmentId, BufferId, ProposalId, RequestId, SERVER, Shard};
 use apex_core::limits;
 use apex_core::log::{Record, SharedRecord};
@@ -22,7 +23,7 @@ use apex_core::node::client::{Client, ClientEvent};
 use apex_core::proposal::{Change, Landed, Outcome, Refusal};
 use tokio::time::Instant;
 
-use crate::app::{directory_of, fresh_window};
+use crate::app::fresh_window;
 use crate::cli::ask::{ANSWER_SECONDS, Asker, Context, Missing, within};
 use crate::cli::error::CliError;
 use crate::cli::join::{DECIDE_SECONDS, hello};
@@ -45,6 +46,9 @@ pub struct Following {
     /// The proposal that was decided last, and how.
     decided: Option<(ProposalId, Outcome)>,
     file_error: FileError,
+    /// The request sent by `begin_request`, and its reply once that has arrived.
+    awaited: Option<RequestId>,
+    reply: Option<Result<Answer, ErrorMessage>>,
 }
 
 /// The state of the subscription to a failed load or save.
@@ -109,6 +113,8 @@ impl Following {
             pieces: VecDeque::new(),
             decided: None,
             file_error: FileError::NotSubscribed,
+            awaited: None,
+            reply: None,
         };
         let welcome = async {
             while following.client.node().is_none() {
@@ -413,6 +419,16 @@ impl Following {
         Ok(answer)
     }
 
+    /// Sends a request that may take arbitrarily long. See [`Self::take_reply`].
+    pub(super) fn begin_request(&mut self, request: Request) -> Result<(), CliError> {
+        self.awaited = Some(self.asker.send_extension(request)?);
+        Ok(())
+    }
+
+    pub(super) const fn take_reply(&mut self) -> Option<Result<Answer, ErrorMessage>> {
+        self.reply.take()
+    }
+
     /// Returns the next reply to a subscription, if one has arrived.
     pub(super) fn take_piece(&mut self) -> Option<Bytes> {
         self.pieces.pop_front()
@@ -447,6 +463,9 @@ impl Following {
             match event {
                 ClientEvent::Entries(records) => self.records.extend(records),
                 ClientEvent::Decided { id, outcome } => self.decided = Some((id, outcome)),
+                ClientEvent::Reply { request, answer } if self.awaited == Some(request) => {
+                    self.reply = Some(answer);
+                }
                 ClientEvent::Error(error) => return Err(CliError::Answer(error)),
                 ClientEvent::Reply {
                     answer: Ok(Answer::Piece { bytes, .. }),

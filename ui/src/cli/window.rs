@@ -1,16 +1,18 @@
 //! `apex window`: what a script does with windows: it reads and writes them, selects, executes and
 //! looks texts up in them, and hears what happens to them.
 
+mod exec;
+
 use std::collections::BTreeMap;
 use std::io::Read as _;
 
 use apex_core::address::{self, AddressError};
 use apex_core::buffer::{Buffer, View};
 use apex_core::edit::Splice;
-use apex_core::entry::{BufferOp, Exec, MetaOp, Op, SaveCause};
-use apex_core::ids::{BufferId, ExecId, SERVER, Shard, ViewId, WindowId};
+use apex_core::entry::{BufferOp, MetaOp, Op, SaveCause};
+use apex_core::ids::{BufferId, Shard, ViewId, WindowId};
 use apex_core::log::SharedRecord;
-use apex_core::message::{ErrorCode, ErrorMessage};
+use apex_core::message::extension::exec::{Mode, Submission};
 use apex_core::node::Node;
 use apex_core::node::tags::split_tag;
 use apex_core::proposal::Change;
@@ -70,8 +72,14 @@ enum Deed {
         /// The text.
         text: Option<String>,
     },
-    /// Executes a command in the window, like a middle click; requires a leading UI.
+    /// Executes a command in the window, like a middle click.
+    ///
+    /// Waits for a built-in command or a pipe, prints its output and fails if it fails. A shell
+    /// command is only started, and its output goes to +Errors.
     Exec {
+        /// Waits for a shell command too, and exits with its status.
+        #[arg(long)]
+        wait: bool,
         /// The command and its arguments.
         #[arg(required = true, trailing_var_arg = true, allow_hyphen_values = true)]
         #[arg(value_parser = super::place::name_parser())]
@@ -154,11 +162,16 @@ async fn act(
             let change = edit((id, buffer), Span::new(from, all.q1), &format!(" {text}"));
             following.propose(vec![change]).await.map(drop)
         }
-        Deed::Exec { command } => execute(following, body, &command.join(" ")).await,
+        Deed::Exec { wait, command } => {
+            let (text, mode) = (
+                command.join(" "),
+                if *wait { Mode::Wait } else { Mode::Execute },
+            );
+            exec::run(following, Submission { window, text, mode }, output).await
+        }
         Deed::Look { text } => {
-            let text = text.clone();
-            let change = Change::Look { window, text };
-            following.propose(vec![change]).await.map(drop)
+            let (text, mode) = (text.clone(), Mode::Look);
+            exec::run(following, Submission { window, text, mode }, output).await
         }
         Deed::Del => following
             .propose(vec![Change::Close(window)])
@@ -239,30 +252,6 @@ fn tag_of(node: &Node, window: WindowId) -> String {
     node.tag_text(window).unwrap_or_default()
 }
 
-/// Asks the screen that leads to execute something: it knows the built-in commands.
-async fn execute(following: &mut Following, view: ViewId, command: &str) -> Result<(), CliError> {
-    let leader = following.node().log().lease(Shard::Layout);
-    if leader.is_none_or(|lease| lease.holder == SERVER) {
-        let words = "cannot execute the command: no UI leads the session; start one with `apex`";
-        let error = ErrorMessage::new(ErrorCode::NotFound, words);
-        return Err(CliError::Answer(error));
-    }
-    let (buffer, text, at) = part(following.node(), view, None, ".")?;
-    let exec = Exec {
-        id: ExecId::default(),
-        asked_by: following.attachment(),
-        view,
-        buffer,
-        version: text.version(),
-        at,
-        text: command.into(),
-        argument: String::new(),
-        is_look: false,
-    };
-    let op = MetaOp::Exec(Box::new(exec));
-    following.request("the command", op).await
-}
-
 #[derive(Serialize)]
 struct WindowJson {
     id: u64,
@@ -297,7 +286,7 @@ fn list(node: &Node, is_json: bool, output: &mut Output) -> Result<(), CliError>
                 tag: tag_of(node, slot.window),
                 buffer: id.raw(),
                 length: buffer.text().len(),
-                is_modified: crate::view::is_dirty(buffer),
+                is_modified: buffer.is_unsaved(),
                 selection: [dot.q0, dot.q1],
             });
         }
