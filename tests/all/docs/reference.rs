@@ -105,13 +105,15 @@ fn options(help: &str) -> Vec<[String; 2]> {
 fn subcommands(home: &Home, parent: &[&str]) -> Vec<[String; 2]> {
     let help_of = |words: &[&str]| home.ok(&[words, &["-h"]].concat());
     let parent_help = help_of(parent);
-    let inherited = options(&parent_help);
     let lines = section(&parent_help, "Commands:").into_iter();
     let names = lines.filter_map(|line| line.split_whitespace().next());
+    let names = names.filter(|name| *name != "help");
+    let commands: Vec<_> = names.map(|name| [parent, &[name]].concat()).collect();
+    let helps: Vec<_> = commands.iter().map(|words| help_of(words)).collect();
+    let mut inherited = options(&parent_help);
+    inherited.retain(|option| helps.iter().all(|help| options(help).contains(option)));
     let mut rows = Vec::new();
-    for name in names.filter(|name| *name != "help") {
-        let words = [parent, &[name]].concat();
-        let help = help_of(&words);
+    for (words, help) in commands.into_iter().zip(helps) {
         let mut description = help.lines().next().unwrap().to_owned();
         for option in options(&help) {
             if !inherited.contains(&option) {
