@@ -145,7 +145,7 @@ impl Router {
                 }
                 None => Err(ErrorMessage::new(
                     ErrorCode::Retry,
-                    "the command did not run: the leading UI is disconnected; take over with `apex`",
+                    "not run: the leading UI is disconnected; take over with `apex`",
                 )),
             };
             match started {
@@ -217,10 +217,8 @@ impl Router {
         let is_private = state.is_private_view(ViewId::Body(submission.window));
         let is_for_tool = submission.mode != Mode::Look && is_tool_command(state, &submission.text);
         if is_for_tool && is_private {
-            return Err(ErrorMessage::new(
-                ErrorCode::Denied,
-                "tools cannot access a private buffer",
-            ));
+            let message = "tools cannot access a private buffer";
+            return Err(ErrorMessage::new(ErrorCode::Denied, message));
         }
         if is_for_tool || matches!(runner, Runner::OlderUi) {
             let report = start_unobserved(authority, script, submission, is_for_tool, now, out)?;
@@ -232,10 +230,9 @@ impl Router {
             authority.reply_when_durable(script, Ok(answer), out);
             return Ok(None);
         }
-        let ui = if let Runner::Ui(ui) = runner {
-            Some(ui)
-        } else {
-            None
+        let ui = match runner {
+            Runner::Ui(ui) => Some(ui),
+            _ => None,
         };
         if submission.mode != Mode::Look && !is_private {
             // For `apex window events`. Naming the runner as its author keeps UIs from running it.

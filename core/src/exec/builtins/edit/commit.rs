@@ -79,19 +79,25 @@ pub(super) fn commit(cx: &mut Context<'_>, script: &mut Script) -> Result<bool> 
             _ => Applied::Irreversible,
         };
     }
-    for index in edited {
-        let draft = &mut script.drafts[index];
-        draft.base = if cx.env.leads(draft.buffer) {
-            cx.env.buffer(draft.view)?.1.version()
-        } else {
-            draft.base.next()
-        };
-    }
+    advance_bases(&cx.env, script, edited)?;
     if !is_proposed {
         cx.effects.extend(reveal);
         script.refresh(cx);
     }
     Ok(is_proposed)
+}
+
+/// Records the version that each edited buffer has, or will have once its proposal is accepted.
+fn advance_bases(env: &Env<'_>, script: &mut Script, edited: Vec<usize>) -> Result {
+    for index in edited {
+        let draft = &mut script.drafts[index];
+        draft.base = if env.leads(draft.buffer) {
+            env.buffer(draft.view)?.1.version()
+        } else {
+            draft.base.next()
+        };
+    }
+    Ok(())
 }
 
 /// Proposes changes to other leaders, provided that the `local` ones will apply too. Returns the

@@ -228,7 +228,10 @@ impl Script {
 
     /// Returns whether the next shell command reads text that has not been committed.
     pub(super) fn pipes_own_changes(&self) -> bool {
-        matches!(self.next_source(), Some(Source::Shell { input: Some((file, _)), .. }) if !self.drafts[*file].splices.is_empty())
+        let Some(Source::Shell { input, .. }) = self.next_source() else {
+            return false;
+        };
+        input.is_some_and(|(file, _)| !self.drafts[file].splices.is_empty())
     }
 
     fn will_change(&self, file: usize) -> bool {
