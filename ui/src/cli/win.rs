@@ -243,29 +243,33 @@ impl Win {
         self.catch_up();
         self.insert(text).await?;
         self.catch_up();
-        match self.early.take() {
-            Some(early) => self.move_behind(early).await,
-            None => Ok(()),
+        while let Some(early) = self.early.take() {
+            self.move_output_before(early).await?;
+            self.catch_up();
         }
+        Ok(())
     }
 
-    /// Moves what was typed while output was on its way, and stands before it, behind it.
-    async fn move_behind(&mut self, early: Span) -> Result<(), CliError> {
+    /// Moves the last output in front of the text that was typed while it was on its way. Moving
+    /// the typed text instead would put it after any keys that arrive during the move.
+    async fn move_output_before(&mut self, early: Span) -> Result<(), CliError> {
         let Some(buffer) = self.following.node().state().buffer(self.buffer) else {
             return Ok(());
         };
-        let at = Span::at(self.output_at);
-        let typed = buffer.text().slice(early);
-        let splices = vec![Splice::new(early, ""), Splice::new(at, typed)];
+        if early.is_empty() || early.q1 >= self.output_at {
+            return Ok(());
+        }
+        let output = Span::new(early.q1, self.output_at);
         let edit = Change::Edit {
             buffer: self.buffer,
             base: buffer.version(),
-            splices,
+            splices: vec![
+                Splice::new(Span::at(early.q0), self.slice(output)),
+                Splice::new(output, ""),
+            ],
         };
-        // As much went before the cursor as comes there.
-        let select = self.cursor_at(buffer, at, at);
-        let changes = [edit].into_iter().chain(select).collect();
-        self.following.propose(changes).await.map(drop)
+        self.output_at = early.q0;
+        self.following.propose(vec![edit]).await.map(drop)
     }
 
     /// Returns the change that moves the cursor, if it stands where text comes in.
@@ -342,10 +346,16 @@ impl Win {
                         .push((record.entry.seq, splices.iter().map(Splice::count).sum()));
                 }
                 match &**splices {
-                    [own] if origin.is_some_and(|origin| origin.author == me) => {
+                    [own, ..] if origin.is_some_and(|origin| origin.author == me) => {
                         self.follow_own(own);
                     }
-                    splices => self.output_at = edit::map(splices, self.output_at, Bias::Left),
+                    splices => {
+                        let map = |q, bias| edit::map(splices, q, bias);
+                        self.output_at = map(self.output_at, Bias::Left);
+                        self.early = self.early.map(|early| {
+                            Span::new(map(early.q0, Bias::Left), map(early.q1, Bias::Right))
+                        });
+                    }
                 }
             }
             _ => {}
