@@ -64,6 +64,16 @@ fn the_state_directory_opens() {
 }
 
 #[test]
+fn a_stop_marker_and_a_quarantine_report_are_read() {
+    let home = home_with(&["../state-stopped/state"]);
+    let _daemon = home.daemon();
+    assert_eq!(home.ok(&["cat", &format!("{FILES}/new.txt")]), "unsaved\n");
+    let warnings = home.run(&["ls"]).stderr;
+    assert_eq!(warnings.lines().count(), 1, "{warnings}");
+    assert!(warnings.contains("checkpoint is missing"), "{warnings}");
+}
+
+#[test]
 fn the_export_imports_and_replays_to_the_same_hashes() {
     let home = Home::new();
     let export = format!("{FIXTURE}/main.apex");
