@@ -130,7 +130,7 @@ impl<'a> Reader<'a> {
         let (q0, q1) = (number(2)?, number(3)?);
         let (control, tag) = self.line()?.split_at_checked(5 * FIELD_LEN)?;
         // The first line of an `F` record has an index instead of the id that clones refer to.
-        let id = control.split_whitespace().next()?.parse().ok()?;
+        let id = control.split_ascii_whitespace().next()?.parse().ok()?;
         let contents = match kind {
             "f" => Contents::File,
             "F" => Contents::Text(self.characters(usize::try_from(number(5)?).ok()?)?.into()),
