@@ -30,7 +30,7 @@ impl Page {
                 Node::Definition(definition) => page.links.push(definition.url),
                 Node::Heading(_) => page.anchors.push(anchor(&node.to_string())),
                 Node::InlineCode(code) if is_path(&code.value) => {
-                    page.source_paths.push(code.value)
+                    page.source_paths.push(code.value);
                 }
                 _ => {}
             }
