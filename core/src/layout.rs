@@ -1,5 +1,6 @@
 //! Columns and the windows in them, top to bottom, with relative sizes.
 
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
@@ -211,9 +212,14 @@ impl Layout {
     }
 
     fn weigh_windows(&mut self, weights: &[(WindowId, u32)]) -> Result<(), OpError> {
-        if weights
-            .iter()
-            .any(|(window, _)| self.place(*window).is_none())
+        // Reversed, because the first weight for a window counts.
+        let mut by_window = BTreeMap::new();
+        by_window.extend(weights.iter().rev().copied());
+        let slots = self.columns.iter().flat_map(|column| &column.windows);
+        if slots
+            .filter(|slot| by_window.contains_key(&slot.window))
+            .count()
+            < by_window.len()
         {
             return Err(OpError::Missing("the window"));
         }
@@ -222,8 +228,7 @@ impl Layout {
             .iter_mut()
             .flat_map(|column| &mut column.windows)
         {
-            let weight = weights.iter().find(|(id, _)| *id == slot.window);
-            slot.weight = weight.map_or(slot.weight, |(_, weight)| *weight);
+            slot.weight = by_window.get(&slot.window).copied().unwrap_or(slot.weight);
         }
         Ok(())
     }

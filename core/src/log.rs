@@ -224,6 +224,8 @@ pub struct Log {
     /// What this mirror ended, as it was: the authority may have come to know other entries.
     ended: BTreeMap<Shard, ShardLog>,
     spares: Spares,
+    /// Includes every shard that has records.
+    occupied: BTreeSet<Shard>,
 }
 
 impl Log {
@@ -238,6 +240,7 @@ impl Log {
             notices: Vec::new(),
             ended: BTreeMap::new(),
             spares: Spares::default(),
+            occupied: BTreeSet::new(),
         }
     }
 
@@ -255,6 +258,7 @@ impl Log {
             notices: Vec::new(),
             ended: BTreeMap::new(),
             spares: Spares::default(),
+            occupied: BTreeSet::new(),
         }
     }
 
@@ -289,6 +293,7 @@ impl Log {
             .collect();
         log.len = log.records.iter().map(|record| record.bytes.len()).sum();
         (log.base, log.base_chain) = (before.base, before.base_chain);
+        self.occupied.insert(shard);
         true
     }
 
@@ -388,6 +393,11 @@ impl Log {
         };
         let chain = self.shards.get(&mark.shard).and_then(chain_at);
         chain == Some(mark.chain)
+    }
+
+    /// Returns the shards that may have kept entries. In a client these are few.
+    pub fn occupied_shards(&self) -> impl Iterator<Item = Shard> + '_ {
+        self.occupied.iter().copied()
     }
 
     /// Returns the kept entries of a shard after `after`, in order.
@@ -501,6 +511,9 @@ impl Log {
         if self.role == Role::Authority {
             log.note_last(record.entry.attachment, record.entry.seq);
         }
+        if log.records.is_empty() {
+            self.occupied.insert(record.shard);
+        }
         log.len += record.bytes.len();
         log.records.push_back(record);
         log.records.back().expect("it was appended just now")
@@ -561,6 +574,7 @@ impl Log {
     /// Takes back a shard that was made and that nobody was told of.
     pub fn uncreate_shard(&mut self, shard: Shard) {
         self.shards.remove(&shard);
+        self.occupied.remove(&shard);
         self.notices
             .retain(|notice| *notice != MirrorNotice::Created(shard));
     }
@@ -583,6 +597,7 @@ impl Log {
             }
             MetaOp::ShardDel(shard) => {
                 self.shards.remove(shard);
+                self.occupied.remove(shard);
             }
             MetaOp::Detach(id) => {
                 let lasts = self.lasts().filter(|(_, of, _)| of == id);
@@ -665,6 +680,7 @@ impl Log {
 
     /// Ends a shard ahead of the metalog.
     pub fn drop_shard(&mut self, shard: Shard) {
+        self.occupied.remove(&shard);
         if let Some(log) = self.shards.remove(&shard) {
             self.ended.insert(shard, log);
             self.notices.push(MirrorNotice::Deleted(shard));
@@ -769,6 +785,9 @@ impl Log {
             }
             log.passed.push_back(log.base_chain);
             log.drop_first(&mut self.spares);
+        }
+        if log.records.is_empty() {
+            self.occupied.remove(&shard);
         }
     }
 }

@@ -259,12 +259,12 @@ impl Client {
     }
 
     /// Returns how many of its entries may still be lost, also of shards that it has given back
-    /// since: who leaves before there are none takes them along. Costs the number of shards.
+    /// since: who leaves before there are none takes them along.
     #[must_use]
     pub fn unkept_count(&self) -> usize {
         let Some(node) = &self.node else { return 0 };
         let count = |shard| own_after(node, shard, Seq::default()).count();
-        node.log().shards().map(count).sum()
+        node.log().occupied_shards().map(count).sum()
     }
 
     /// Returns the last acknowledged entry of a shard, or the one before its first own.

@@ -325,6 +325,14 @@ impl Node {
         )
     }
 
+    /// Returns the splices that a recent entry, such as an Undo, applied to a buffer.
+    #[must_use]
+    pub fn change_of(&self, id: BufferId, seq: Seq) -> Option<&[Splice]> {
+        let changes = &self.recent.get(&id)?.changes;
+        let (_, change) = changes.iter().rfind(|(of, _)| *of == seq)?;
+        Some(change.as_slice())
+    }
+
     /// Carries splices from version `base` to the newest one.
     ///
     /// # Errors
