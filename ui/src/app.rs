@@ -1,727 +1,773 @@
-//! The model: what the user and the daemon do to it. Here is the `match` only; each arm's work is
-//! in the module of its noun.
+//! The UI model. [`App`] routes events to parts, which own their state and do the work.
 //!
-//! 1. [`App::update`] changes the model and returns what the program has to do.
-//! 2. [`App::grid`] shows it, [`App::flush`] then ships what was appended: the user sees a key
-//!    before the daemon hears of it.
-//! 3. Nothing here waits, reads files or knows the terminal.
+//! A front end calls [`App::update`], paints [`App::frame`] and then sends [`App::flush`], so the
+//! user sees a key before the daemon hears of it. Nothing here blocks, reads files or knows the
+//! terminal.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::Display;
+mod actions;
+mod clipboard;
+mod commands;
+mod editor;
+mod events;
+mod geometry;
+mod intent;
+mod notices;
+mod overlay;
+mod questions;
+mod render;
+mod scroll;
+mod session;
+mod status;
+mod sync;
+mod terminal;
+mod windows;
+mod workspace;
+
 use std::rc::Rc;
 
-use apex_core::buffer::{Buffer, View};
-use apex_core::entry::{Body, BufferKind};
-use apex_core::ids::{
-    BufferId, GroupId, Millis, ProposalId, RequestId, Seq, Shard, Version, ViewId, WindowId,
-};
+use apex_core::buffer::Buffer;
+use apex_core::entry::{MetaOp, Op};
+use apex_core::exec::{self, Engine, Env, Job, JobResult, UiCommand};
+use apex_core::ids::{Millis, RequestId, Shard, ViewId};
 use apex_core::message::extension::Request;
-use apex_core::message::{ClientMessage, ErrorMessage, Hello, ServerMessage};
-use apex_core::node::Node;
-use apex_core::node::client::Client;
-use apex_core::state::State;
-use apex_core::text::Span;
+use apex_core::message::{ClientMessage, Hello, ServerMessage};
+use apex_core::node::client::{Client, ClientEvent};
 
-use crate::input::keymap::Keymap;
-use crate::input::{Action, Input};
-use crate::layout::wrap::Shape;
-use crate::layout::{Screen, Size};
-use crate::view::grid::{Grid, Looks};
-use crate::view::{self, Scene, Status, Sweep};
+use self::clipboard::Clipboard;
+use self::commands::Commands;
+use self::editor::Editor;
+use self::editor::complete::Completer;
+use self::editor::find::Find;
+use self::editor::mouse::Pointer;
+pub use self::events::{Effect, Event, FileArgument, Opening};
+use self::intent::{Edit, Intent};
+use self::notices::Notices;
+use self::overlay::prompt::{History, Prompt};
+use self::overlay::{Overlays, Response};
+use self::render::{Layers, Renderer};
+use self::scroll::AutoScroll;
+use self::sync::connection::{self, Connection};
+use self::sync::exit::{self, ExitGuard};
+use self::sync::pending::{Pending, Ready};
+use self::sync::positions::Positions;
+use self::sync::recovery::{self, Recovery};
+use self::sync::startup::Startup;
+pub use self::sync::startup::fresh_window;
+use self::terminal::views::TerminalViews;
+use self::terminal::{TerminalInput, win};
+use self::workspace::Workspace;
+use crate::input::key::{Key, UserInput};
+use crate::input::{Action, Button, Input, Mouse, MouseKind};
+use crate::layout::Size;
+use crate::spool::HeldTexts;
+use crate::theme::Theme;
+use crate::view::grid::Grid;
+use crate::view::{Frame, Status};
 
-mod afar;
-mod clipboard;
-mod compare;
-mod complete;
-mod diverged;
-mod dump;
-mod each;
-mod echo;
-mod edit;
-mod exec;
-mod files;
-mod find;
-mod grants;
-mod held;
-mod leading;
-mod look;
-mod missing;
-mod motion;
-mod mouse;
-mod notices;
-mod offered;
-mod offline;
-mod open;
-mod options;
-mod pairs;
-mod printing;
-mod private;
-mod probe;
-mod prompt;
-mod script;
-mod sole_copies;
-mod terminals;
-mod trust;
-mod win;
-mod windows;
-
-pub(crate) use exec::is_built_in;
-pub(crate) use files::directory_of;
-pub use open::fresh_window;
-
-use files::Pending;
-use held::Held;
-use motion::Reveal;
-use mouse::{Click, Gesture};
-
-/// What happens to the model.
-#[derive(Debug)]
-pub enum Event {
-    /// The user did something.
-    Input(Input),
-    /// The daemon said something.
-    Message(ServerMessage),
-    /// The connection ended, or another one did not come about; says why.
-    Lost(String),
-    /// There will be no other connection; says why, and what to do.
-    Barred(String),
-    /// What [`Effect::Keep`] wanted kept is in this file, or is not, and why.
-    Kept(Result<String, String>),
-    /// This is on the clipboard of the user's desktop.
-    Clipboard(String),
-    /// The system refused something; says what, and why.
-    Failed(String),
-    /// Whether the file of a probe exists.
-    Probed {
-        /// The probe's number.
-        probe: u64,
-        /// The paths of it that exist.
-        found: Vec<String>,
-    },
-    /// Nothing else happened, and [`App::can_rest`] says that something waits for that.
-    Rest,
-    /// The time of [`App::deadline`] has come.
-    Due,
+pub(crate) fn is_built_in(name: &str) -> bool {
+    exec::find(name).is_some_and(|command| command.name == name)
 }
 
-/// What the program has to do.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Effect {
-    /// Put text on the clipboard of the user's desktop.
-    Copy(String),
-    /// Let the desktop know what is selected.
-    Select(String),
-    /// Find out what is on the clipboard, and report it as [`Event::Clipboard`].
-    AskClipboard {
-        /// Whether the terminal may be asked, where the desktop has no program for that.
-        may_ask_terminal: bool,
-    },
-    /// Ring the terminal's bell.
-    Ring,
-    /// Draw everything, whatever the terminal shows.
-    Redraw,
-    /// Find out which of these paths exist, and report them as [`Event::Probed`].
-    Probe {
-        /// Its number.
-        probe: u64,
-        /// Absolute paths.
-        paths: Vec<String>,
-    },
-    /// Keep bytes for whoever looks for a fault, and report where as [`Event::Kept`].
-    Keep {
-        /// What they are about, as a part of a file name.
-        name: String,
-        /// The bytes.
-        bytes: Vec<u8>,
-    },
-    /// Give the connection up and try another one later: the daemon refused this one for now.
-    HangUp(ErrorMessage),
-    /// What an earlier screen left behind is shown: forget it.
-    Recovered,
-    /// Leave, with words for the user.
-    Leave(String),
-    /// End against the user's will; says why.
-    End(String),
-}
-
-/// A file that the user named on the command line.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct FileArgument {
-    /// An absolute path.
-    pub path: String,
-    /// `12`, `#34`, `3:5` or nothing.
-    pub address: String,
-}
-
-/// What a UI opens as soon as it leads the session.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Opening {
-    /// What the user named on the command line.
-    pub files: Vec<FileArgument>,
-    /// Where he is, absolute: what a session shows that nobody has used.
-    pub directory: Option<String>,
-    /// What an earlier screen left behind, by the names of the texts that it was typed in.
-    pub typed: Vec<(String, String)>,
-    /// What went wrong before there was a screen.
-    pub complaint: Option<String>,
-    /// Whether files are on another machine: only the daemon knows which there are.
-    pub is_remote: bool,
-    /// The user's own keys.
-    pub keymap: Keymap,
-}
-
-/// Typing that is still one step of undo.
-#[derive(Clone, Copy, Debug)]
-struct Typing {
-    view: ViewId,
-    group: GroupId,
-    /// Where the next character belongs to it.
-    at: u64,
-}
-
-/// What a quick key left for after its frame.
+/// Work that is put off until a typed key has been painted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Behind {
-    /// Nothing.
+enum Deferred {
     Nothing,
-    /// Tags and layout are to follow.
-    Settling,
-    /// They have followed and are to be shown.
-    Showing,
+    Settle,
+    Repaint,
 }
 
-/// The model.
+/// The UI model.
 #[derive(Debug)]
 pub struct App {
-    client: Client,
-    now: Millis,
-    size: Size,
-    /// As the user sees it: what mouse positions mean.
-    screen: Screen,
-    /// Which view has the keyboard; while leading, the session's focus follows it.
-    focus: Option<ViewId>,
-    /// The window that had the keyboard last: what the top row and columns act on.
-    last_window: Option<WindowId>,
-    /// Own selections and origins in texts that somebody else leads.
-    local: BTreeMap<ViewId, View>,
-    /// The last word to the user; goes at the next input.
-    note: Status,
-    clipboard: clipboard::Clipboard,
-    typing: Option<Typing>,
-    /// Where the text begins that was typed since the last mouse action or motion.
-    typed_from: Option<(ViewId, u64)>,
-    /// The end of the selection that stays when Shift moves the other.
-    anchor: Option<(ViewId, u64)>,
-    /// The cell column that vertical motion keeps to.
-    goal: Option<u16>,
-    gesture: Gesture,
-    /// What goes on while a button stays down.
-    repeat: Option<mouse::Repeat>,
-    last_click: Option<Click>,
-    /// The view whose selection was made last: what commands of columns and the top row act on,
-    /// and the argument of a 2-1 chord.
-    selected: Option<ViewId>,
-    /// The modified windows that were warned about, each at a version.
-    warned: BTreeMap<BufferId, u64>,
-    /// The search that is being typed.
-    finding: Option<find::Finding>,
-    prompt: prompt::Prompt,
-    pending: BTreeMap<RequestId, Pending>,
-    /// Undo and Redo that were proposed to who leads another text of the same group.
-    undoing: BTreeMap<ProposalId, BufferId>,
-    scripts: script::Scripts,
-    /// Several selections of one text.
-    selections: Option<each::Selections>,
-    steps: each::Steps,
-    /// Keys that wait for the lead of a buffer.
-    held: Vec<(BufferId, Held)>,
-    probes: BTreeMap<u64, probe::Probe>,
-    /// Looks that wait for what tools say.
-    offered: Vec<offered::Offered>,
-    next_probe: u64,
-    /// Addresses to show as soon as enough of the text is there.
-    shows: Vec<open::Show>,
-    /// The version of each scratch window that was last scrolled for.
-    followed: BTreeMap<WindowId, u64>,
-    opening: Opening,
-    /// The proposals that show what an earlier screen left behind.
-    recovering: BTreeSet<ProposalId>,
-    /// What others typed and the daemon has lost.
-    missing: Vec<missing::Missing>,
-    sole_copies: sole_copies::SoleCopies,
-    terminals: terminals::Terminals,
-    private: private::Private,
-    looks: Looks,
-    /// The version of each text whose end was in sight last.
-    seen: BTreeMap<ViewId, Version>,
-    /// What was told: what `Notices` lists.
-    notices: notices::Notices,
-    /// Whether the user knows that this UI's state went wrong.
-    is_diverged: bool,
-    last_frame: Option<view::Frame>,
-    behind: Behind,
-    is_welcome: bool,
-    contact: offline::Contact,
-    effects: Vec<Effect>,
-    /// What is to be said to the daemon, in order.
-    outbox: Vec<ClientMessage>,
-    /// Extension requests, sent after the outbox.
-    extensions: Vec<(RequestId, Request)>,
+    ws: Workspace,
+    editor: Editor,
+    pointer: Pointer,
+    find: Find,
+    completer: Completer,
+    clipboard: Clipboard,
+    overlays: Overlays,
+    history: History,
+    commands: Commands,
+    terminal: TerminalInput,
+    terminal_views: TerminalViews,
+    notices: Notices,
+    auto_scroll: AutoScroll,
+    renderer: Renderer,
+    startup: Startup,
+    connection: Connection,
+    pending: Pending,
+    positions: Positions,
+    recovery: Recovery,
+    exit_guard: ExitGuard,
+    deferred: Deferred,
 }
 
 impl App {
-    /// Returns the model of a UI that says `hello` and opens files.
+    /// Creates a UI that attaches with `hello`.
     #[must_use]
     pub fn new(hello: Hello, opening: Opening, size: Size) -> Self {
+        let mut commands = Commands::default();
+        commands.is_remote = opening.is_remote;
         Self {
-            client: Client::new(hello),
-            now: Millis::new(0),
-            size,
-            screen: Screen::default(),
-            focus: None,
-            last_window: None,
-            local: BTreeMap::new(),
-            note: Status::default(),
-            clipboard: clipboard::Clipboard::default(),
-            typing: None,
-            typed_from: None,
-            anchor: None,
-            goal: None,
-            gesture: Gesture::None,
-            repeat: None,
-            last_click: None,
-            selected: None,
-            warned: BTreeMap::new(),
-            finding: None,
-            prompt: prompt::Prompt::default(),
-            pending: BTreeMap::new(),
-            undoing: BTreeMap::new(),
-            scripts: script::Scripts::default(),
-            selections: None,
-            steps: each::Steps::default(),
-            held: Vec::new(),
-            probes: BTreeMap::new(),
-            next_probe: 1,
-            offered: Vec::new(),
-            shows: Vec::new(),
-            followed: BTreeMap::new(),
-            opening,
-            recovering: BTreeSet::new(),
-            missing: Vec::new(),
-            sole_copies: sole_copies::SoleCopies::default(),
-            terminals: terminals::Terminals::default(),
-            private: private::Private::default(),
-            looks: Looks::default(),
-            seen: BTreeMap::new(),
-            notices: notices::Notices::default(),
-            is_diverged: false,
-            last_frame: None,
-            behind: Behind::Nothing,
-            is_welcome: false,
-            contact: offline::Contact::Here,
-            effects: Vec::new(),
-            outbox: Vec::new(),
-            extensions: Vec::new(),
+            ws: Workspace::new(hello, size),
+            editor: Editor::default(),
+            pointer: Pointer::default(),
+            find: Find::default(),
+            completer: Completer::default(),
+            clipboard: Clipboard::default(),
+            overlays: Overlays::default(),
+            history: History::default(),
+            commands,
+            terminal: TerminalInput::default(),
+            terminal_views: TerminalViews::default(),
+            notices: Notices::default(),
+            auto_scroll: AutoScroll::default(),
+            renderer: Renderer::default(),
+            startup: Startup::new(opening),
+            connection: Connection::Up,
+            pending: Pending::default(),
+            positions: Positions::default(),
+            recovery: Recovery::default(),
+            exit_guard: ExitGuard::default(),
+            deferred: Deferred::Nothing,
         }
+    }
+
+    pub(crate) const fn open_privately(&mut self) {
+        self.startup.is_private = true;
+    }
+
+    /// Leaves long computations to the caller, through [`Self::take_jobs`] and
+    /// [`Self::finish_job`]. By default they run inside [`Self::update`].
+    pub const fn use_workers(&mut self) {
+        self.commands.has_workers = true;
+    }
+
+    /// Takes the jobs to run on other threads.
+    pub fn take_jobs(&mut self) -> Vec<Job> {
+        self.commands.take_jobs()
+    }
+
+    /// Handles the result of a job, and returns what the front end must do.
+    pub fn finish_job(&mut self, now: Millis, result: JobResult) -> Vec<Effect> {
+        self.ws.now = now;
+        self.pending.begin_job_turn(&mut self.ws);
+        let effects = self.commands.finish_job(&mut self.ws, result);
+        self.route_effects(effects);
+        self.pending.end_turn(&mut self.ws);
+        self.update(now, Event::Due)
+    }
+
+    /// Handles an event, and returns what the front end must do.
+    pub fn update(&mut self, now: Millis, event: Event) -> Vec<Effect> {
+        self.ws.now = now;
+        let is_typing = self.is_typing(&event);
+        if !is_typing {
+            self.run_deferred();
+        }
+        let ws = &mut self.ws;
+        match event {
+            Event::Input(input) => self.accept_input(input),
+            Event::Message(message) => self.route_message(message),
+            Event::Lost(why) if ws.session.is_attached() => {
+                self.connection.lose(ws, why);
+                self.call_engine(Engine::disconnected);
+            }
+            Event::Lost(why) => {
+                self.end(format!("disconnected before the session was loaded: {why}"));
+            }
+            Event::Barred(why) => self.end(why),
+            Event::Kept(dump) => self.recovery.report_divergence(ws, dump),
+            Event::Clipboard(text) => self.clipboard.receive(text),
+            Event::Failed(error) => ws.error(&error),
+            Event::Probed { probe, found } => {
+                self.call_engine(|engine, env| engine.probed(env, probe, found));
+            }
+            Event::Rest => {
+                for event in ws.session.client.rest(&mut ws.session.outbox) {
+                    self.route_client_event(&event);
+                }
+            }
+            Event::Due => {
+                self.terminal.echo.expire(now);
+                self.pointer.tick(ws);
+            }
+        }
+        if is_typing && self.pending.is_empty() {
+            self.terminal_views.follow_output(&mut self.ws);
+            self.deferred = Deferred::Settle;
+        } else {
+            self.settle();
+        }
+        std::mem::take(&mut self.ws.effects)
+    }
+
+    /// Returns whether an event is typing in a body, or terminal output. These are painted before
+    /// tags and layout are updated.
+    fn is_typing(&self, event: &Event) -> bool {
+        !self.is_holding_input()
+            && match event {
+                Event::Input(input @ (Input::Key(_) | Input::Action(_)))
+                    if self.overlays.is_empty() =>
+                {
+                    match UserInput::new(input.clone()).and_then(|input| self.resolve(input)) {
+                        Some(UserInput::Key(key)) => {
+                            self.has_program() && !terminal::is_reserved(key)
+                        }
+                        Some(UserInput::Action(Action::Insert(_) | Action::Erase(_))) => {
+                            matches!(self.ws.focus, Some(ViewId::Body(_)))
+                        }
+                        _ => false,
+                    }
+                }
+                Event::Message(ServerMessage::Entries(records)) => records
+                    .iter()
+                    .all(|(shard, _)| matches!(shard, Shard::Term(_))),
+                _ => false,
+            }
+    }
+
+    fn run_deferred(&mut self) {
+        if self.deferred == Deferred::Settle {
+            let before = self.ws.geometry.revision();
+            self.settle();
+            self.deferred = if self.ws.geometry.revision() == before {
+                Deferred::Nothing
+            } else {
+                Deferred::Repaint
+            };
+        }
+    }
+
+    /// Lets the parts catch up with the session, and replays held input.
+    fn settle(&mut self) {
+        if !self.ws.session.is_attached() {
+            return self.ws.arrange();
+        }
+        loop {
+            self.recovery.restore(&mut self.ws);
+            for open in self.startup.advance(&mut self.ws) {
+                self.call_engine(|engine, env| engine.start(env, open));
+            }
+            self.run_pending();
+            self.call_engine(Engine::poll);
+            self.run_pending();
+            self.ws.refresh();
+            self.startup
+                .try_finish(&mut self.ws, &self.commands, &mut self.pending);
+            self.auto_scroll.update(&mut self.ws);
+            self.terminal_views.follow_output(&mut self.ws);
+            self.terminal_views.notify_programs(&mut self.ws);
+            if self.is_holding_input() {
+                return;
+            }
+            let Some(input) = self.pending.pop_input() else {
+                return;
+            };
+            self.route_input(input);
+        }
+    }
+
+    fn run_pending(&mut self) {
+        while self.commands.busy_until(self.ws.now).is_none()
+            && let Some(ready) = self.pending.advance(&mut self.ws, &mut self.clipboard)
+        {
+            self.carry_out(ready);
+            self.pending.end_turn(&mut self.ws);
+        }
+        self.pending.release_views(&mut self.ws);
+    }
+
+    fn is_holding_input(&self) -> bool {
+        !self.startup.is_finished() || self.commands.busy_until(self.ws.now).is_some()
+    }
+
+    fn accept_input(&mut self, input: Input) {
+        match input {
+            Input::Resize(size) => self.ws.geometry.size = size,
+            Input::Keyboard(has_focus) => {
+                self.terminal_views.is_in_background = !has_focus;
+                if has_focus {
+                    clipboard::request(&mut self.ws);
+                }
+            }
+            _ => {}
+        }
+        let Some(input) = UserInput::new(input) else {
+            return;
+        };
+        if self.startup.is_abandoned_by(&input, &self.pending) {
+            self.ws.effects.push(Effect::Leave(String::new()));
+        } else if self.is_holding_input() || !self.pending.inputs().is_empty() {
+            self.pending.push_input(&mut self.ws, input);
+        } else {
+            self.route_input(input);
+        }
+    }
+
+    /// Applies the key bindings, unless a program gets the key as it is.
+    fn resolve(&self, input: UserInput) -> Option<UserInput> {
+        let is_raw =
+            |key| terminal::has_focus(&self.ws) || win::control_key(&self.ws, key).is_some();
+        match input {
+            UserInput::Key(key) if self.overlays.is_empty() && is_raw(key) => Some(input),
+            _ => input.resolve(&self.startup.opening.keymap),
+        }
+    }
+
+    fn route_input(&mut self, input: UserInput) {
+        let Some(input) = self.resolve(input) else {
+            return;
+        };
+        self.ws.message = Status::default();
+        let intent = match (self.overlays.handle(&input, self.clipboard.text()), input) {
+            (Response::Keep(intent) | Response::Close(intent), _) => intent,
+            (_, UserInput::Key(key)) => return self.route_key(key),
+            (_, UserInput::Action(action)) => return self.route_action(action),
+            (_, UserInput::Mouse(mouse)) => return self.route_mouse(mouse),
+            (_, UserInput::Execute(text)) => Some(Intent::command(self.ws.command_view(), text)),
+            (_, UserInput::Paste(text)) => self
+                .ws
+                .require_focus()
+                .map(|view| Intent::Edit(view, Edit::Insert(text))),
+        };
+        self.route(intent);
+    }
+
+    fn route_key(&mut self, key: Key) {
+        if let Some((view, text)) = self.ws.focus.zip(win::control_key(&self.ws, key)) {
+            win::send(&mut self.ws, view, text);
+        } else if let Some(action) = self.terminal.key(&mut self.ws, key) {
+            self.route_action(action);
+        }
+    }
+
+    fn route_action(&mut self, action: Action) {
+        let (view, ws) = (self.ws.command_view(), &mut self.ws);
+        let intent = match action {
+            Action::Escape if self.find.is_active(ws) => return self.find.cancel(ws),
+            Action::Escape | Action::Command("Snarf") if self.commands.engine.is_cancellable() => {
+                return self.call_engine(Engine::cancel);
+            }
+            Action::Insert('\n') if self.find.is_active(ws) => self.find.accept(ws),
+            Action::Find => self.find.start(ws),
+            Action::Complete => return self.completer.complete_at_cursor(ws),
+            Action::Prompt => return self.overlays.push(Prompt::new(&self.history)),
+            Action::TakeOffered => return self.clipboard.accept_offer(ws),
+            Action::Help => return commands::show_keys(ws, &self.startup.opening.keymap),
+            _ => actions::perform(ws, action),
+        };
+        self.route(intent);
+        if matches!(action, Action::Execute | Action::ExecuteWithArgument) {
+            windows::leave_tag(&mut self.ws, view);
+        }
+    }
+
+    fn route_mouse(&mut self, mouse: Mouse) {
+        if self.pointer.is_idle() && self.terminal.mouse(&mut self.ws, mouse) {
+            return;
+        }
+        if mouse.kind == MouseKind::Down(Button::First) {
+            self.editor.reset();
+        }
+        let intent = self.pointer.handle(&mut self.ws, mouse);
+        self.route(intent.map(|intent| {
+            status::kill_at(&self.ws, &self.status(), &intent, mouse.x).unwrap_or(intent)
+        }));
+    }
+
+    fn route(&mut self, intent: Option<Intent>) {
+        let Some(intent) = intent else { return };
+        let ws = &mut self.ws;
+        match intent {
+            Intent::Edit(view, edit) => {
+                if let Some(edit) = self.terminal.filter(ws, view, edit, self.clipboard.text())
+                    && let Some(edit) = self.pending.admit_edit(ws, view, edit)
+                {
+                    self.carry_out(Ready::Edit(view, edit));
+                }
+            }
+            Intent::Run(invocation) => {
+                if let Some(invocation) = self.pending.admit_command(ws, invocation) {
+                    self.carry_out(Ready::Command(invocation));
+                }
+            }
+            Intent::Submit(line) => {
+                self.history.add(&line);
+                self.route(Some(Intent::command(self.ws.command_view(), line)));
+            }
+            Intent::Complete(line) => {
+                let next = self.completer.complete_line(ws, &line);
+                self.route(next);
+            }
+            Intent::Suggest { typed, candidates } => {
+                self.overlays
+                    .suggest(&typed, &candidates, ws.geometry.size.width);
+            }
+        }
+    }
+
+    fn carry_out(&mut self, ready: Ready) {
+        match ready {
+            Ready::Edit(view, edit) => {
+                let next = self
+                    .editor
+                    .apply(&mut self.ws, &mut self.clipboard, view, &edit);
+                if edit.changes_text() {
+                    self.find.update(&mut self.ws);
+                }
+                self.route(next);
+            }
+            Ready::Command(invocation) => {
+                self.editor.end_undo_step();
+                let effects = self.commands.start(&mut self.ws, invocation);
+                self.route_effects(effects);
+            }
+            Ready::Lease(ticket, result) => {
+                self.call_engine(|engine, env| engine.resume(env, ticket, result));
+            }
+        }
+    }
+
+    fn call_engine(&mut self, call: impl FnOnce(&mut Engine, Env<'_>) -> Vec<exec::Effect>) {
+        if let Some(term) = self.terminal.take_used() {
+            self.commands.engine.forget_warning(term.text());
+        }
+        if self.ws.session.is_attached() {
+            let effects = self.commands.call(&mut self.ws, call);
+            self.route_effects(effects);
+        }
+    }
+
+    fn route_effects(&mut self, effects: Vec<exec::Effect>) {
+        for effect in effects {
+            let ws = &mut self.ws;
+            let Some(effect) = self.commands.apply(ws, effect) else {
+                continue;
+            };
+            match effect {
+                exec::Effect::Job(job) => {
+                    self.call_engine(|engine, env| engine.job_done(env, job.run()));
+                }
+                exec::Effect::AwaitLease { ticket, view, .. } => {
+                    self.pending.await_lease(ws, view, ticket);
+                }
+                exec::Effect::SelectEach {
+                    view,
+                    version,
+                    spans,
+                } => self.editor.selections.select(ws, view, version, spans),
+                exec::Effect::Stepped {
+                    view,
+                    group,
+                    is_undo,
+                } => self.editor.after_undo(ws, view, group, is_undo),
+                exec::Effect::Type { view, term, bytes } => {
+                    self.terminal.send(ws, view, term, &bytes);
+                }
+                exec::Effect::Copy(text) => self.clipboard.copy(text, &mut ws.effects),
+                exec::Effect::Ui {
+                    ticket,
+                    view,
+                    command,
+                } => {
+                    ws.message = Status::default();
+                    self.route_ui_command(view, command);
+                    let result = self.ws.last_error().map_or(Ok(()), Err);
+                    self.call_engine(|engine, env| engine.resume(env, ticket, result));
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn route_ui_command(&mut self, view: ViewId, command: UiCommand) {
+        let ws = &mut self.ws;
+        match command {
+            UiCommand::Cut => self.route(Some(Intent::Edit(view, Edit::Cut))),
+            UiCommand::Snarf => self.route(Some(Intent::Edit(view, Edit::Copy))),
+            UiCommand::Paste => self.route(Some(Intent::Edit(view, Edit::Paste))),
+            UiCommand::Send(text) => {
+                let next = self
+                    .terminal
+                    .send_line(ws, view, &text, self.clipboard.text());
+                self.route(next);
+            }
+            UiCommand::Theme(name) => commands::set_theme(ws, &name),
+            UiCommand::Exit => self
+                .exit_guard
+                .exit(ws, &mut self.commands.engine, &self.recovery),
+            UiCommand::Keys => commands::show_keys(ws, &self.startup.opening.keymap),
+            UiCommand::Notices => self.notices.show(ws),
+            UiCommand::Grants => questions::show_grants(ws),
+            other => ws.error(&format!("this UI does not support {other:?}")),
+        }
+    }
+
+    fn route_message(&mut self, message: ServerMessage) {
+        let ws = &mut self.ws;
+        let was_attached = ws.session.is_attached();
+        if was_attached && let ServerMessage::Copied { term, text } = message {
+            return self.clipboard.offer(ws, term, text);
+        }
+        self.recovery.before_message(ws, &self.connection, &message);
+        if let Some(error) = self.connection.rejection(&message) {
+            if let Some(why) = connection::on_rejected(ws, error) {
+                self.end(why);
+            }
+            return;
+        }
+        self.connection.save_views(ws, &message);
+        let events = self.positions.receive(ws, &mut self.pending, message);
+        self.recovery.after_message(ws);
+        self.terminal.check_echo(ws);
+        if !was_attached && ws.session.is_attached() {
+            ws.refresh();
+            clipboard::request(ws);
+        }
+        for event in &events {
+            self.route_client_event(event);
+        }
+    }
+
+    fn route_client_event(&mut self, event: &ClientEvent) {
+        let ws = &mut self.ws;
+        match event {
+            _ if self.commands.engine.owns(event) => {}
+            ClientEvent::Welcome | ClientEvent::Resumed => {
+                self.connection = Connection::Up;
+                self.pending.on_reconnect();
+                connection::clear_lease_message(ws);
+                if matches!(event, ClientEvent::Welcome) {
+                    self.editor.end_undo_step();
+                    self.notices.load(ws.state().meta());
+                    questions::update_all(ws);
+                }
+            }
+            ClientEvent::Entries(records) => {
+                for record in records {
+                    if let Op::Meta(op) = &record.entry.op {
+                        self.route_meta(op);
+                    }
+                }
+            }
+            ClientEvent::Reply { request, answer } => {
+                if ws.session.checked.remove(request)
+                    && let Err(error) = answer
+                {
+                    ws.error(&error.message);
+                }
+                self.startup.on_reply(ws, *request, answer);
+                let next = self.completer.on_reply(ws, *request, answer);
+                self.route(next);
+            }
+            ClientEvent::Decided { id, outcome } => {
+                if !self.pending.on_decided(ws, *id, outcome)
+                    && !self.startup.on_decided(ws, *id, outcome)
+                    && let Err(refusal) = outcome
+                {
+                    ws.error(refusal);
+                }
+            }
+            ClientEvent::LeadershipChanged => connection::clear_lease_message(ws),
+            ClientEvent::Recovered(text) => ws.info(text),
+            ClientEvent::Diverged(divergence) => recovery::dump_divergence(ws, divergence),
+            ClientEvent::Error(error) if ws.session.is_attached() => ws.error(error),
+            ClientEvent::Error(error) => connection::on_attach_refused(ws, error),
+            ClientEvent::Overtaken { .. } | ClientEvent::FollowUp(_) => {}
+        }
+        self.call_engine(|engine, env| engine.handle(env, event));
+    }
+
+    fn route_meta(&mut self, op: &MetaOp) {
+        self.notices.on_meta(&mut self.ws, op);
+        questions::on_meta(&mut self.ws, op);
+        if let MetaOp::LeaseRefuse {
+            shard: Shard::Buffer(buffer),
+            by,
+        } = op
+            && *by == self.ws.node().attachment()
+        {
+            for failed in self.pending.on_refused(&mut self.ws, *buffer) {
+                self.carry_out(failed);
+            }
+        }
+    }
+
+    fn end(&mut self, why: String) {
+        let lines: Vec<_> = [why].into_iter().chain(self.owed()).collect();
+        self.ws.effects.push(Effect::End(lines.join("\n")));
+    }
+
+    fn status(&self) -> Status {
+        let offline = self.connection.status(|| self.pending.text(&self.ws));
+        let warning = offline.or_else(|| self.recovery.warning());
+        let progress = self.commands.engine.progress(self.ws.now);
+        status::status(&self.ws, &self.notices, warning, progress)
+    }
+
+    fn paint(&self, is_incremental: bool) -> Frame {
+        let layers = Layers {
+            status: self.status(),
+            sweep: self.pointer.sweep(),
+            echo: self.terminal.echo.shown(),
+            selections: self.editor.selections.shown(&self.ws),
+        };
+        self.renderer.paint(&self.ws, &layers, is_incremental)
+    }
+
+    /// Paints the screen from scratch.
+    #[must_use]
+    pub fn grid(&self) -> Grid {
+        let mut grid = Rc::unwrap_or_clone(self.paint(false).grid);
+        self.overlays.paint(&mut grid);
+        grid
+    }
+
+    /// Paints the screen, reusing what has not changed since the last frame.
+    pub fn frame(&mut self) -> Rc<Grid> {
+        let frame = self.paint(true);
+        self.renderer.present(&self.ws, frame, &self.overlays)
+    }
+
+    /// Returns whether deferred work has changed the screen since the last frame.
+    pub const fn take_stale(&mut self) -> bool {
+        let is_stale = matches!(self.deferred, Deferred::Repaint);
+        if is_stale {
+            self.deferred = Deferred::Nothing;
+        }
+        is_stale
+    }
+
+    /// Returns whether the predicted terminal echo has changed since the last call.
+    pub fn take_expected(&mut self) -> bool {
+        self.terminal.echo.take_changed()
+    }
+
+    /// Returns the session's theme.
+    #[must_use]
+    pub fn theme(&self) -> Theme {
+        commands::theme(&self.ws)
+    }
+
+    /// Returns whether keys go to a program in a terminal window.
+    #[must_use]
+    pub fn has_program(&self) -> bool {
+        self.overlays.is_empty() && terminal::has_focus(&self.ws)
+    }
+
+    /// Returns whether an event only sends a key to a program, and so needs no repaint.
+    #[must_use]
+    pub fn is_for_program(&self, event: &Event) -> bool {
+        matches!(event, Event::Input(Input::Key(_)))
+            && self.has_program()
+            && self.is_typing(event)
+            && self.ws.message == Status::default()
+            && !self.ws.session.is_offline()
+            && !self.ws.scrolled_back.contains(&self.ws.command_view())
+    }
+
+    /// Returns whether there is idle work for [`Event::Rest`].
+    #[must_use]
+    pub fn can_rest(&self) -> bool {
+        !self.ws.session.is_offline() && self.client().is_reading()
+    }
+
+    /// Returns when the front end should send [`Event::Due`].
+    #[must_use]
+    pub fn deadline(&self) -> Option<Millis> {
+        let deadlines = [
+            self.commands.engine.deadline(),
+            self.commands.busy_until(self.ws.now),
+            self.pending.deadline(self.ws.now),
+            self.startup.deadline(),
+            self.pointer.deadline(),
+            self.terminal.echo.deadline(),
+        ];
+        deadlines.into_iter().flatten().min()
+    }
+
+    /// Returns the protocol client.
+    #[must_use]
+    pub const fn client(&self) -> &Client {
+        &self.ws.session.client
     }
 
     /// Returns the first message to the daemon.
     #[must_use]
     pub fn hello(&self) -> ClientMessage {
-        self.client.hello()
+        self.client().hello()
     }
 
-    /// Lets something happen, and returns what the program has to do.
-    pub fn update(&mut self, now: Millis, event: Event) -> Vec<Effect> {
-        self.now = now;
-        let is_quick = self.is_quick(&event);
-        // What a program shows moves the views on it; a key only brings its user back to the end.
-        let is_program_seen = match event {
-            Event::Input(Input::Key(_)) => self.has_scrolled_program(),
-            _ => is_quick && !matches!(event, Event::Input(_)),
-        };
-        if !is_quick {
-            self.finish();
-        }
-        match event {
-            Event::Input(input) => self.input(input),
-            Event::Message(message) => self.receive(message),
-            Event::Lost(why) => self.lose(why),
-            Event::Barred(why) => self.end(&why),
-            Event::Kept(place) => self.diverged_kept(&place),
-            Event::Clipboard(text) => self.take_clipboard(text),
-            Event::Failed(words) => self.complain(&words),
-            Event::Probed { probe, found } => self.probed(probe, &found),
-            Event::Rest => self.rest(),
-            Event::Due => {
-                self.terminals.echo.expire(self.now);
-                self.repeat_gesture();
-            }
-        }
-        if !self.offered.is_empty() {
-            self.settle_offered();
-        }
-        if is_program_seen {
-            self.follow_printed();
-        }
-        if is_quick {
-            self.behind = Behind::Settling;
-        } else {
-            self.settle();
-        }
-        std::mem::take(&mut self.effects)
+    /// Returns the first message of a later connection.
+    pub fn rejoin(&mut self) -> ClientMessage {
+        self.connection.rejoin(&mut self.ws.session)
     }
 
-    /// Returns whether an event is a key into a body, or what a program shows for one: it is shown
-    /// before anything that follows from it, tags above all, is brought up to date.
-    fn is_quick(&self, event: &Event) -> bool {
-        match event {
-            Event::Input(Input::Action(Action::Insert(_) | Action::Erase(_))) => {
-                let is_in_body = matches!(self.focus, Some(ViewId::Body(_)));
-                is_in_body && self.is_welcome && self.entry().is_none()
-            }
-            Event::Input(Input::Key(key)) => self.has_program() && terminals::is_typed(*key),
-            Event::Message(ServerMessage::Entries(records)) => {
-                let is_shown = |(shard, _): &(Shard, _)| matches!(shard, Shard::Term(_));
-                self.is_welcome && records.iter().all(is_shown)
-            }
-            _ => false,
-        }
-    }
-
-    /// Returns whether all that comes of an event is a key of a program, which may show it.
-    #[must_use]
-    pub fn is_for_program(&self, event: &Event) -> bool {
-        matches!(event, Event::Input(Input::Key(_)))
-            && self.is_quick(event)
-            && self.note == Status::default()
-            && !self.client.is_away()
-            && !self.has_scrolled_program()
-    }
-
-    /// Does what quick keys left for later.
-    fn finish(&mut self) {
-        if self.behind != Behind::Settling {
-            return;
-        }
-        let tags = |app: &Self| -> Vec<Option<Seq>> {
-            let state = app.node().state();
-            let windows = state.windows();
-            windows
-                .map(|(_, window)| state.applied(Shard::Buffer(window.tag)))
-                .collect()
-        };
-        let (before, screen) = (tags(self), self.screen.clone());
-        self.settle();
-        let is_seen = tags(self) != before || self.screen != screen;
-        self.behind = if is_seen {
-            Behind::Showing
-        } else {
-            Behind::Nothing
-        };
-    }
-
-    /// Returns whether something is to be done while nothing else is.
-    #[must_use]
-    pub fn can_rest(&self) -> bool {
-        !self.client.is_away() && self.client.is_reading()
-    }
-
-    /// Returns whether there is more to see than the last frame showed.
-    pub const fn take_stale(&mut self) -> bool {
-        let is_stale = matches!(self.behind, Behind::Showing);
-        if is_stale {
-            self.behind = Behind::Nothing;
-        }
-        is_stale
-    }
-
-    fn input(&mut self, input: Input) {
-        if let Input::Resize(size) = input {
-            self.size = size;
-            return;
-        }
-        if let Input::Keyboard(is_here) = input {
-            return self.keyboard_came(is_here);
-        }
-        self.note = Status::default();
-        if !self.is_welcome {
-            return self.input_without_session(&input);
-        }
-        if self.take_entry(&input) || self.take_win_input(&input) {
-            return;
-        }
-        match input {
-            Input::Action(action) => self.act(action),
-            Input::Execute(command) => {
-                let view = self.focus.unwrap_or(ViewId::Top);
-                self.run_command(view, (self.dot(view), &command), None);
-            }
-            Input::Key(key) => self.key(key),
-            Input::Mouse(mouse) => self.mouse(mouse),
-            Input::Paste(text) => self.paste_from_terminal(&text),
-            Input::Resize(_) | Input::Keyboard(_) => {}
-        }
-    }
-
-    fn input_without_session(&mut self, input: &Input) {
-        if *input == Input::Action(Action::Command("Exit")) {
-            self.effects.push(Effect::Leave(String::new()));
-        }
-    }
-
-    fn act(&mut self, action: Action) {
-        let is_typing = matches!(action, Action::Insert(_) | Action::Erase(_));
-        if !is_typing {
-            self.typing = None;
-        }
-        if !matches!(action, Action::Move(_) | Action::Extend(_)) {
-            self.goal = None;
-        }
-        match action {
-            Action::Insert(c) => self.insert(c),
-            Action::Erase(what) => self.erase(what),
-            Action::Move(motion) => self.go(motion, false),
-            Action::Extend(motion) => self.go(motion, true),
-            Action::Escape => self.escape(),
-            Action::SelectAll => self.select_all(),
-            Action::Execute => self.execute_at_focus(false),
-            Action::ExecuteWithArgument => self.execute_at_focus(true),
-            Action::Look => self.look_at_focus(),
-            Action::LookBack => self.look_back_at_focus(),
-            Action::Complete => self.complete_at_cursor(),
-            Action::Prompt => self.toggle_prompt(),
-            Action::TakeOffered => self.take_offered(),
-            Action::Command(name) => self.command_by_key(name),
-            Action::Find => self.find(),
-            Action::Focus(direction) => self.focus_towards(direction),
-            Action::TagOrBody => self.tag_or_body(),
-            Action::ColumnTag => self.focus_column_tag(),
-            Action::TopRow => self.set_focus(ViewId::Top),
-            Action::Grow(button) => self.grow_focused(button),
-            Action::MoveWindow(direction) => self.move_focused(direction),
-            Action::TakeOver => self.take_over(),
-            Action::Help => self.help(),
-            Action::Redraw => self.effects.push(Effect::Redraw),
-        }
-    }
-
-    /// Brings what depends on the session up to date.
-    fn settle(&mut self) {
-        if !self.is_welcome {
-            self.screen = view::screen(&State::new(), self.size);
-            return;
-        }
-        self.refuse_offline();
-        self.settle_private();
-        self.recover_gone();
-        self.restore_sole_copies();
-        if !self.missing.is_empty() {
-            self.bring_missing();
-        }
-        self.open_arguments();
-        self.show_opened();
-        if let Err(error) = self.node_mut().refresh_tags() {
-            self.complain(&error);
-        }
-        let node = self.node();
-        let is_here = |view: &ViewId| node.state().buffer_of(*view).is_some();
-        if !self.focus.as_ref().is_some_and(is_here) {
-            self.focus = node.focus_view().filter(is_here);
-        }
-        self.arrange();
-        self.follow_ends();
-        self.follow_programs();
-    }
-
-    /// Lays the screen out again, in the middle of an update that changed it.
-    fn arrange(&mut self) {
-        self.screen = view::screen(self.node().state(), self.size);
-    }
-
-    /// Scrolls the scratch windows whose selection is at the end and whose text grew.
-    fn follow_ends(&mut self) {
-        let mut grown = Vec::new();
-        for (id, window) in self.node().state().windows() {
-            let Body::Buffer(body) = window.body else {
-                continue;
-            };
-            let Some(buffer) = self.node().state().buffer(body) else {
-                continue;
-            };
-            let version = buffer.version().raw();
-            if buffer.kind() == BufferKind::Scratch && self.followed.get(&id) != Some(&version) {
-                grown.push((id, version));
-            }
-        }
-        for (window, version) in grown {
-            self.followed.insert(window, version);
-            let view = ViewId::Body(window);
-            let Some((_, buffer, shown)) = self.text(view) else {
-                continue;
-            };
-            if shown.dot == Span::at(buffer.text().len()) {
-                self.reveal(view, shown.dot.q0, Reveal::Near);
-            }
-        }
-    }
-
-    /// Returns what is appended but not shipped, as messages.
+    /// Takes the messages to send to the daemon.
     pub fn flush(&mut self) -> Vec<ClientMessage> {
-        self.finish();
-        self.client.flush(&mut self.outbox);
-        self.drop_unheard();
-        std::mem::take(&mut self.outbox)
+        self.run_deferred();
+        self.connection.flush(&mut self.ws.session)
     }
 
-    /// Queues an extension request, unless the UI is disconnected. Returns the id of its reply.
-    fn send_extension(&mut self, request: Request) -> RequestId {
-        let id = self.client.next_request();
-        if !self.client.is_away() {
-            self.extensions.push((id, request));
-        }
-        id
+    /// Takes the extension requests to send after the messages of [`Self::flush`].
+    pub fn take_extensions(&mut self) -> Vec<(RequestId, Request)> {
+        std::mem::take(&mut self.ws.session.extensions)
     }
 
-    /// Returns the extension requests to send after the messages of [`Self::flush`].
-    pub(crate) fn take_extensions(&mut self) -> Vec<(RequestId, Request)> {
-        std::mem::take(&mut self.extensions)
-    }
-
-    /// Returns what was typed into programs, if nothing else was said before it.
+    /// Takes terminal input that can be sent ahead of [`Self::flush`].
     pub fn take_keys(&mut self) -> Vec<ClientMessage> {
-        let is_typed =
-            |message: &&ClientMessage| matches!(message, ClientMessage::TermInput { .. });
-        let count = self.outbox.iter().take_while(is_typed).count();
-        self.outbox.drain(..count).collect()
+        self.ws.session.take_terminal_input()
     }
 
-    /// Forgets what was said last, so that [`Self::complaint`] is about what comes.
-    pub fn hush(&mut self) {
-        // Without a session, what was said last is why.
-        if self.is_welcome {
-            self.note = Status::default();
-        }
-    }
-
-    /// Returns what went wrong last, if it did.
-    #[must_use]
-    pub fn complaint(&self) -> Option<String> {
-        let note = &self.note;
-        (note.is_alarm && !note.text.is_empty()).then(|| note.text.clone())
-    }
-
-    /// Returns the last messages to the daemon: all that was appended, and that the user left.
+    /// Takes the final messages to the daemon.
     pub fn leave(&mut self) -> Vec<ClientMessage> {
         let mut messages = self.flush();
         messages.push(ClientMessage::Detach);
         messages
     }
 
-    /// Returns what the user sees, all made anew.
-    #[must_use]
-    pub fn grid(&self) -> Grid {
-        self.with_scene(view::view)
-    }
-
-    /// Returns what the user sees; what did not change since the last frame is taken from it.
-    pub fn frame(&mut self) -> Rc<Grid> {
-        let last = self.last_frame.take();
-        let frame = self.with_scene(|scene| view::next_frame(scene, last.as_ref()));
-        let grid = frame.grid.clone();
-        if let Some(node) = self.client.node().filter(|_| self.is_welcome) {
-            self.seen.extend(frame.ends(node.state()));
+    /// Clears the last message, unless it explains why attaching failed.
+    pub fn hush(&mut self) {
+        if self.ws.session.is_attached() {
+            self.ws.message = Status::default();
         }
-        self.last_frame = Some(frame);
-        grid
     }
 
-    fn with_scene<T>(&self, show: impl FnOnce(&Scene<'_>) -> T) -> T {
-        let empty = (!self.is_welcome).then(State::new);
-        show(&Scene {
-            state: empty.as_ref().unwrap_or_else(|| self.node().state()),
-            screen: &self.screen,
-            local: &self.local,
-            focus: self.focus,
-            sweep: self.sweep(),
-            status: &self.status(),
-            entry: self.entry(),
-            looks: &self.looks,
-            expected: self.terminals.echo.shown(),
-            seen: &self.seen,
-            selections: self.selections().map(each::Selections::shown),
-        })
-    }
-
-    fn sweep(&self) -> Option<Sweep> {
-        self.gesture.sweep()
-    }
-
-    fn node(&self) -> &Node {
-        self.client
-            .node()
-            .expect("nothing asks for the node before the welcome")
-    }
-
-    fn node_mut(&mut self) -> &mut Node {
-        self.client
-            .node_mut()
-            .expect("nothing asks for the node before the welcome")
-    }
-
-    /// Returns the protocol's side of the model.
+    /// Returns the last message if it is an error.
     #[must_use]
-    pub const fn client(&self) -> &Client {
-        &self.client
+    pub fn complaint(&self) -> Option<String> {
+        self.ws.last_error()
     }
 
-    /// Returns the buffer of a view, its id, and the view's selection and origin.
-    fn text(&self, id: ViewId) -> Option<(BufferId, &Buffer, View)> {
-        let buffer_id = self.node().state().buffer_of(id)?;
-        let buffer = self.node().state().buffer(buffer_id)?;
-        let len = buffer.text().len();
-        let view = match self.local.get(&id) {
-            Some(local) => View {
-                dot: local.dot.clamped(len),
-                origin: local.origin.min(len),
-            },
-            None => buffer.view(id).unwrap_or_default(),
-        };
-        Some((buffer_id, buffer, view))
+    /// Returns whether the UI should wait for the daemon to confirm edits or saves before exiting.
+    #[must_use]
+    pub fn is_owing(&self) -> bool {
+        self.ws.session.is_attached()
+            && !self.ws.session.is_offline()
+            && (self.startup.is_recovering()
+                || exit::has_unconfirmed(&self.ws, &self.commands.engine, &self.pending))
     }
 
-    fn dot(&self, id: ViewId) -> Span {
-        self.text(id)
-            .map_or(Span::default(), |(_, _, view)| view.dot)
+    /// Describes the edits and saves that are not confirmed.
+    #[must_use]
+    pub fn owed(&self) -> Option<String> {
+        exit::report(
+            &self.ws,
+            &self.commands.engine,
+            &self.pending,
+            &self.recovery,
+        )
     }
 
-    fn leads_text(&self, id: ViewId) -> bool {
-        let buffer = self.node().state().buffer_of(id);
-        buffer.is_some_and(|buffer| self.node().leads(Shard::Buffer(buffer)))
+    /// Returns the queued text by buffer, except private text.
+    #[must_use]
+    pub fn held_texts(&self) -> HeldTexts {
+        self.pending.texts(&self.ws)
     }
 
-    /// Returns how a view's text is laid out, and how many rows it has.
-    fn shape(&self, id: ViewId) -> Option<(Shape, u16)> {
-        let area = self.screen.text_area(id)?;
-        let (buffer_id, buffer, _) = self.text(id)?;
-        let shape = view::shape(self.node().state(), (buffer_id, buffer), area);
-        Some((shape, area.height))
-    }
-
-    /// Tells the user that something went wrong.
-    fn complain(&mut self, error: &impl Display) {
-        self.note = Status {
-            text: error.to_string(),
-            is_alarm: true,
-        };
-    }
-
-    /// Tells the user something.
-    fn say(&mut self, text: impl Into<String>) {
-        self.note = Status {
-            text: text.into(),
-            is_alarm: false,
-        };
+    pub(crate) fn sole_copies(&self) -> Vec<Buffer> {
+        self.recovery.sole_copies()
     }
 }
 

@@ -11,6 +11,7 @@ use crate::layout::Size;
 
 pub mod decode;
 pub mod encode;
+pub mod key;
 pub mod keymap;
 
 use keymap::Keymap;

@@ -3,11 +3,14 @@
 //! A key is decoded, applied, shown and only then told to the daemon. Nothing runs while nothing
 //! happens.
 
+mod jobs;
+
 use std::fmt;
 use std::io;
 use std::os::fd::BorrowedFd;
 use std::time::Duration;
 
+use apex_core::exec::JobResult;
 use apex_core::ids::Millis;
 use apex_core::message::{ClientMessage, Hello, ServerMessage};
 use crossterm::event::Event as TerminalEvent;
@@ -17,6 +20,7 @@ use tokio::io::Interest;
 use tokio::io::unix::AsyncFd;
 use tokio::signal::unix::{SignalKind, signal};
 
+use self::jobs::Jobs;
 use crate::app::{App, Effect, Event, Opening};
 use crate::desktop::{Desktop, Place, Told};
 use crate::input::decode::Decoder;
@@ -102,8 +106,9 @@ pub(crate) async fn run_ui_with(
         return Err(UiError::NotATerminal);
     }
     let mut terminal = Terminal::enter(depth())?;
-    let translator = Translator::new(opening.keymap.clone());
+
     let mut app = App::new(hello, opening, Terminal::size()?);
+    app.use_workers();
     if is_private {
         app.open_privately();
     }
@@ -113,7 +118,8 @@ pub(crate) async fn run_ui_with(
         desktop: Desktop::find(),
         bytes: vec![0; READ_LEN].into(),
         decoder: Decoder::default(),
-        translator,
+        translator: Translator::default(),
+        jobs: Jobs::new(),
         is_changed: true,
         farewell: None,
         spool,
@@ -173,6 +179,7 @@ enum Woken {
     Resized,
     Heard(Heard),
     Desktop(Told),
+    Job(JobResult),
     Ended,
     Due,
     Nothing,
@@ -186,6 +193,7 @@ struct Running {
     bytes: Box<[u8]>,
     decoder: Decoder,
     translator: Translator,
+    jobs: Jobs,
     /// Whether something happened since the last frame.
     is_changed: bool,
     /// Set once the user leaves: how it ended.
@@ -228,6 +236,7 @@ impl Running {
                 }
                 heard = self.line.hear() => Woken::Heard(heard),
                 told = self.desktop.hear() => Woken::Desktop(told),
+                Some(result) = self.jobs.finished() => Woken::Job(result),
                 _ = resized.recv() => Woken::Resized,
                 _ = terminated.recv() => Woken::Ended,
                 _ = hung_up.recv() => Woken::Ended,
@@ -311,6 +320,13 @@ impl Running {
         for (id, request) in self.app.take_extensions() {
             self.line.send_extension(id, request);
         }
+        for job in self.app.take_jobs() {
+            if let Err(error) = self.jobs.start(job) {
+                let message = format!("cannot start the command: {error}; press Esc and try again");
+                self.app.update(now(), Event::Failed(message));
+                self.is_changed = true;
+            }
+        }
     }
 
     fn act(
@@ -358,6 +374,11 @@ impl Running {
                 self.farewell = Some(String::new());
                 Ok(())
             }
+            Woken::Job(result) => {
+                self.is_changed = true;
+                let effects = self.app.finish_job(now(), result);
+                self.apply(effects, terminal)
+            }
             Woken::Due => self.update(Event::Due, terminal),
             Woken::Nothing => self.update(Event::Rest, terminal),
         }
@@ -369,8 +390,8 @@ impl Running {
         terminal: &mut Terminal,
     ) -> Result<(), UiError> {
         for event in events {
-            let is_raw = self.app.has_program() || self.app.is_win_control(&event);
-            if let Some(input) = self.translator.input(event, is_raw) {
+            // The model applies the key bindings, once it knows where a key goes.
+            if let Some(input) = self.translator.input(event, true) {
                 self.update(Event::Input(input), terminal)?;
             }
         }
@@ -412,7 +433,12 @@ impl Running {
         let is_unseen = matches!(event, Event::Message(ServerMessage::Acked(_)) | Event::Rest)
             || self.app.is_for_program(&event);
         self.is_changed |= !is_unseen;
-        for effect in self.app.update(now(), event) {
+        let effects = self.app.update(now(), event);
+        self.apply(effects, terminal)
+    }
+
+    fn apply(&mut self, effects: Vec<Effect>, terminal: &mut Terminal) -> Result<(), UiError> {
+        for effect in effects {
             match effect {
                 Effect::Copy(text) => {
                     if !self.desktop.take(Place::Clipboard, &text) {
@@ -484,9 +510,18 @@ impl Running {
     /// Listens until nothing that the user did is on its way, or there is no connection.
     async fn settle(&mut self) {
         self.app.hush();
+        // A script that ran Exit gets its result before the UI detaches.
+        self.tell();
         while self.app.is_owing() {
             self.tell();
-            let event = match self.line.hear().await {
+            let heard = tokio::select! {
+                heard = self.line.hear() => heard,
+                Some(result) = self.jobs.finished() => {
+                    self.app.finish_job(now(), result);
+                    continue;
+                }
+            };
+            let event = match heard {
                 Heard::Message(message) => Event::Message(message),
                 Heard::Lost(error) => lost(&error),
                 Heard::Connected => return,

@@ -58,7 +58,7 @@ impl Frame {
         let frame: Self = postcard::from_bytes_cobs(&mut bytes).ok()?;
         // A damaged terminator joins two frames, and the decoder would ignore the second.
         let len = postcard::to_allocvec_cobs(&frame).ok()?.len();
-        (len == encoded.len() && decode_entry(&frame.entry).is_ok()).then_some(frame)
+        (len == encoded.len()).then_some(frame)
     }
 }
 
@@ -150,7 +150,7 @@ impl Spool {
         };
         let (log, mut bytes) = (node.log(), Vec::new());
         let mut marks = Vec::new();
-        for shard in log.shards() {
+        for shard in log.occupied_shards() {
             let Shard::Buffer(id) = shard else { continue };
             let mark = log.mark(shard);
             let written = self.marks.get(&shard).copied();
@@ -316,7 +316,10 @@ impl Orphan {
         let (mut frames, mut is_damaged) = (Vec::new(), false);
         for encoded in bytes.split_inclusive(|byte| *byte == 0) {
             match Frame::decode(encoded) {
-                Some(frame) => frames.push(frame),
+                Some(frame) => {
+                    is_damaged |= decode_entry(&frame.entry).is_err();
+                    frames.push(frame);
+                }
                 // A killed UI may leave the last frame unfinished, and a power loss leaves zeros.
                 None if !encoded.ends_with(&[0]) || encoded == [0] => {}
                 None => is_damaged = true,

@@ -20,6 +20,7 @@ use crate::theme::{Look, Mark, Role, Surface, Tone};
 
 mod expected;
 pub mod grid;
+pub(crate) mod overlays;
 
 pub use expected::Expected;
 use expected::Extent;
@@ -283,7 +284,7 @@ impl Painter<'_> {
         self.grid
             .fill(area.first_column(), Role::plain(Surface::Tag));
         if let Some(entry) = self.scene.entry {
-            return self.entry(entry, area.after_first_column());
+            return overlays::prompt(&mut self.grid, entry);
         }
         self.text(ViewId::Top, area.after_first_column(), Surface::Tag);
         let status = self.scene.status;
@@ -306,26 +307,6 @@ impl Painter<'_> {
         };
         self.grid.words(at, &words, Role::plain(surface));
         None
-    }
-
-    /// Shows what is typed, of a long line the part before the cursor; returns where that is.
-    fn entry(&mut self, entry: &Entry, area: Rect) -> Option<(u16, u16)> {
-        let role = Role::plain(Surface::Status);
-        self.grid.fill(area, role);
-        let (before, behind) = entry.text.split_at(entry.at);
-        let room = usize::from(area.width).saturating_sub(1);
-        let mut hidden = before.width().saturating_sub(room);
-        let shown = before.trim_start_matches(|c: char| {
-            let width = c.width().unwrap_or(0);
-            let is_hidden = hidden > 0;
-            hidden = hidden.saturating_sub(width);
-            is_hidden
-        });
-        let words = format!("{shown}{behind}{}", entry.hint);
-        self.grid.words(area, &words, role);
-        let column = u16::try_from(shown.width()).unwrap_or(0);
-        let at = (area.x + column, area.y);
-        area.contains(at.0, at.1).then_some(at)
     }
 
     fn window(&mut self, id: WindowId, tag: Rect, body: Rect) {
@@ -527,11 +508,10 @@ impl Painter<'_> {
     }
 }
 
-/// Returns whether a window on this buffer shows that it is modified. A guide never is: its
-/// commands are changed in passing.
+/// Returns whether a window on this buffer shows that it is modified.
 #[must_use]
 pub fn is_dirty(buffer: &Buffer) -> bool {
-    buffer.is_unsaved() && !is_guide(buffer.name())
+    buffer.is_unsaved()
 }
 
 /// Returns whether a file holds commands to be executed beside a project, as acme has it.

@@ -1,62 +1,81 @@
-//! What is snarfed, and what other programs of the desktop copy: both are what Paste takes.
+//! The snarf buffer and the desktop clipboard.
 //!
-//! The clipboard is asked for when the user comes back from another program, so that Paste never
-//! waits for it.
+//! The desktop clipboard is read when the UI gains focus, so Paste never waits for it.
 
-use apex_core::ids::ViewId;
+use apex_core::ids::{TermId, ViewId};
+use apex_core::term::Term;
 
-use super::{App, Effect};
+use super::events::Effect;
+use super::workspace::Workspace;
 
-/// The setting that lets apex ask a terminal for the clipboard: many ask their user each time.
-const ASK_TERMINAL: &str = "clipboard.ask";
-/// Longest text that is offered to the desktop, in bytes.
+/// The longest text that is sent to the desktop, in bytes.
 const LEN_MAX: usize = 100_000;
 
-/// The clipboard, as far as it is known.
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default)]
 pub(super) struct Clipboard {
-    /// What Cut and Snarf took last, or another program copied since.
-    pub(super) snarf: String,
-    /// What the desktop had last: only something else is news.
-    known: String,
+    text: String,
+    /// The last known contents of the desktop clipboard.
+    desktop: String,
+    /// Text that a program wants to copy, until the user allows it.
+    offered: Option<String>,
 }
 
-impl App {
-    /// Snarfs a text, and lets the desktop have it.
-    pub(super) fn snarf(&mut self, text: String) {
+impl Clipboard {
+    pub(super) fn text(&self) -> &str {
+        &self.text
+    }
+
+    pub(super) fn copy(&mut self, text: String, effects: &mut Vec<Effect>) {
         if text.len() <= LEN_MAX {
-            self.clipboard.known.clone_from(&text);
-            self.effects.push(Effect::Copy(text.clone()));
+            self.desktop.clone_from(&text);
+            effects.push(Effect::Copy(text.clone()));
         }
-        self.clipboard.snarf = text;
+        self.text = text;
     }
 
-    /// Lets the desktop have what the mouse selected.
-    pub(super) fn offer_selection(&mut self, view: ViewId) {
-        let dot = self.dot(view);
-        // Never more bytes than that, so that no long text is copied for nothing.
-        let is_short = dot.q1 - dot.q0 <= LEN_MAX as u64;
-        // Clipboard managers store selections, so private text needs an explicit Snarf.
-        if !dot.is_empty() && is_short && !self.node().state().is_private_view(view) {
-            let text = self
-                .text(view)
-                .map(|(_, buffer, _)| buffer.text().slice(dot));
-            self.effects.extend(text.map(Effect::Select));
+    /// Adopts the desktop clipboard if it has changed.
+    pub(super) fn receive(&mut self, text: String) {
+        if !text.is_empty() && text != self.desktop {
+            self.desktop.clone_from(&text);
+            self.text = text;
         }
     }
 
-    /// Asks what is on the clipboard of the desktop.
-    pub(super) fn ask_clipboard(&mut self) {
-        let settings = &self.node().state().meta().settings;
-        let may_ask_terminal = settings.get(ASK_TERMINAL).is_some_and(|yes| yes == "yes");
-        self.effects.push(Effect::AskClipboard { may_ask_terminal });
+    /// Handles a program's request to set the clipboard.
+    pub(super) fn offer(&mut self, ws: &mut Workspace, term: TermId, text: String) {
+        match ws.session.setting("terminal.copy") {
+            Some("no") => {}
+            Some("yes") => self.copy(text, &mut ws.effects),
+            _ => {
+                let program = ws.state().term(term).map_or("a program", Term::program);
+                let count = text.chars().count();
+                ws.info(format!(
+                    "{program} wants to copy {count} characters; press Shift-F9 to allow it"
+                ));
+                self.offered = Some(text);
+            }
+        }
     }
 
-    /// Takes what is on the clipboard, if that is new.
-    pub(super) fn take_clipboard(&mut self, text: String) {
-        if !text.is_empty() && text != self.clipboard.known {
-            self.clipboard.known.clone_from(&text);
-            self.clipboard.snarf = text;
+    pub(super) fn accept_offer(&mut self, ws: &mut Workspace) {
+        match self.offered.take() {
+            Some(text) => self.copy(text, &mut ws.effects),
+            None => ws.info("no program has asked to set the clipboard"),
         }
+    }
+}
+
+/// Asks the front end for the desktop clipboard.
+pub(super) fn request(ws: &mut Workspace) {
+    // Many terminals prompt on every query, so that is opt-in.
+    let may_ask_terminal = ws.session.setting("clipboard.ask") == Some("yes");
+    ws.effects.push(Effect::AskClipboard { may_ask_terminal });
+}
+
+/// Makes a view's selection the desktop's primary selection.
+pub(super) fn set_primary(ws: &mut Workspace, view: ViewId) {
+    // Clipboard managers store selections, so private text needs an explicit Snarf.
+    if (1..=LEN_MAX as u64).contains(&ws.dot(view).len()) && !ws.state().is_private_view(view) {
+        ws.effects.push(Effect::Select(ws.selection_text(view)));
     }
 }

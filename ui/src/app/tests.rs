@@ -11,18 +11,24 @@ mod line_endings;
 mod mouse;
 mod notices;
 mod offline;
+mod parts;
 mod patterns;
+mod pending;
 mod random;
 mod rows;
 mod screens;
 mod script;
 mod windows;
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 use apex_core::edit::Splice;
-use apex_core::entry::{ApplyLimits, BufferOp, MetaOp, Saved};
-use apex_core::ids::{ConnectionId, Incarnation, ProcessId, SERVER, Secret, SessionId};
+use apex_core::entry::BufferKind;
+use apex_core::entry::{ApplyLimits, BufferOp, Saved};
+use apex_core::exec::Invocation;
+use apex_core::ids::{
+    BufferId, ConnectionId, Incarnation, ProcessId, SERVER, Secret, SessionId, WindowId,
+};
 use apex_core::message::{
     Answer, ErrorCode, ErrorMessage, Pipe, PipeOutput, Query, SessionName, Takeover,
 };
@@ -30,9 +36,31 @@ use apex_core::node::authority::{Asker, Authority, Genesis, HostRequest, Output}
 use apex_core::node::client::ui_hello;
 use apex_core::node::windows::Placement;
 use apex_core::proposal::Change;
+use apex_core::text::Span;
 
 use super::*;
-use crate::input::{Button, Mouse, MouseKind, action_named};
+use crate::input::action_named;
+use crate::view;
+
+impl App {
+    fn run(&mut self, view: ViewId, command: &str) {
+        self.route(Some(Intent::command(view, command)));
+    }
+
+    fn open(&mut self, directory: &str, name: &str) {
+        self.route(Some(Intent::Run(Invocation::Open {
+            path: format!("{directory}{name}"),
+            address: String::new(),
+            placement: None,
+            is_private: false,
+        })));
+    }
+
+    fn is_displaced(&self, view: ViewId) -> bool {
+        !self.ws.leads_text(view)
+            && sync::pending::can_propose(&self.ws, self.ws.text(view).unwrap().0)
+    }
+}
 
 pub(super) struct Ui {
     pub(super) app: App,
@@ -194,7 +222,7 @@ impl World {
         let answer = match request.clone() {
             HostRequest::Pipe(pipe) => return self.host_pipe(asker, &pipe),
             HostRequest::Read { directory, path } => {
-                let path = super::files::join(&directory, &path);
+                let path = exec::path::join(&directory, &path);
                 let listing = self.disk.get(&format!("{path}/"));
                 match self.disk.get(&path).or(listing).cloned() {
                     None => Err(ErrorMessage::new(
@@ -215,8 +243,11 @@ impl World {
                 self.disk.insert(path, part);
                 Ok(Answer::Done)
             }
+            HostRequest::Open { path, .. } if path == "/forbidden" => {
+                Err(ErrorMessage::new(ErrorCode::Denied, "permission denied"))
+            }
             HostRequest::Open { directory, path } => {
-                Ok(self.host_open(&super::files::join(&directory, &path)))
+                Ok(self.host_open(&exec::path::join(&directory, &path)))
             }
             HostRequest::Put { .. } => self.host_put(request),
             HostRequest::Run(run) => {
@@ -303,8 +334,8 @@ impl World {
     /// Executes `Edit` with a script in the text that has the keyboard.
     pub(super) fn edit(&mut self, ui: usize, script: &str) {
         let app = &mut self.uis[ui].app;
-        let view = app.focus.unwrap();
-        app.run_command(view, (app.dot(view), &format!("Edit {script}")), None);
+        let view = app.ws.focus.unwrap();
+        app.run(view, &format!("Edit {script}"));
         app.settle();
         self.check_frame(ui);
         self.run();
@@ -510,7 +541,7 @@ impl World {
     /// Opens a window of the first UI on a text with its cursor or selection: `|` or `«»`.
     pub(super) fn open(&mut self, name: &str, source: &str) -> WindowId {
         let app = &mut self.uis[0].app;
-        let node = app.node_mut();
+        let node = app.ws.node_mut();
         let buffer = node.new_buffer(BufferKind::File, name).unwrap();
         let (text, dot) = marked(source);
         let group = node.new_group();
@@ -520,7 +551,7 @@ impl World {
             let splice = Splice::new(Span::at(0), text);
             node.replace(view, splice, dot, group).unwrap();
         }
-        app.set_focus(view);
+        app.ws.set_focus(view);
         app.settle();
         self.run();
         window
@@ -528,7 +559,7 @@ impl World {
 
     /// Returns a view's text with its cursor or selection.
     pub(super) fn shown(&self, ui: usize, view: ViewId) -> String {
-        let (_, buffer, shown) = self.uis[ui].app.text(view).unwrap();
+        let (_, buffer, shown) = self.uis[ui].app.ws.text(view).unwrap();
         let mut chars: Vec<char> = buffer.text().to_string().chars().collect();
         let at = |q: u64| usize::try_from(q).unwrap();
         if shown.dot.is_empty() {
@@ -542,7 +573,7 @@ impl World {
 
     /// Returns a window's tag.
     pub(super) fn tag(&self, window: WindowId) -> String {
-        self.uis[0].app.node().tag_text(window).unwrap()
+        self.uis[0].app.ws.node().tag_text(window).unwrap()
     }
 
     pub(super) fn status(&self, ui: usize) -> String {
@@ -663,7 +694,7 @@ impl World {
     /// Every replica equals the daemon's.
     pub(super) fn check_hashes(&self) {
         for ui in &self.uis {
-            let state = ui.app.node().state();
+            let state = ui.app.ws.node().state();
             assert_eq!(state.hash(), self.authority.node().state().hash());
         }
     }

@@ -37,7 +37,7 @@ fn the_command_line_executes_completes_and_remembers() {
     world.act(0, "key F8\ntype Zer\\t");
     assert_eq!(top(&world), " Zerox");
     world.act(0, "key Esc\ntype y");
-    let window = world.uis[0].app.focus.unwrap();
+    let window = world.uis[0].app.ws.focus.unwrap();
     assert_eq!(world.shown(0, window), "xy|");
     world.act(0, "key F8\nkey Up\nkey Up\nkey Down\nkey Down\ntype z");
     assert_eq!(top(&world), " z");
@@ -70,10 +70,10 @@ fn tab_indent_and_id_tell_what_is() {
         execute(&mut world, command);
     }
     let text = world.text_of("/t/+Errors").unwrap();
-    let buffer = world.uis[0].app.text(ViewId::Body(window)).unwrap().0;
+    let buffer = world.uis[0].app.ws.text(ViewId::Body(window)).unwrap().0;
     let want = format!(
-        "/t/f: Tab 4\n/t/f: Tab 8\n/t/f: Indent off\n/t/f: Indent on\n/t/f: window {window}, text \
-         {buffer}\n"
+        "/t/f: Tab 4\n/t/f: Tab 8\n/t/f: Indent off\n/t/f: Indent on\n/t/f: window {window}, \
+         buffer {buffer}\n"
     );
     assert_eq!(text, want);
     execute(&mut world, "Indent OFF");
@@ -104,11 +104,11 @@ fn an_included_name_is_looked_for_where_incl_says() {
     assert_eq!(world.text_of("/t/inc/a.h"), None);
     execute(&mut world, "Incl inc");
     world.act(0, "b3 a.h>");
-    let view = world.uis[0].app.focus.unwrap();
+    let view = world.uis[0].app.ws.focus.unwrap();
     assert_eq!(world.shown(0, view), "|#include <b.h>\n");
     // The windows opened from one look where it does.
     world.act(0, "b3 b.h>");
-    let view = world.uis[0].app.focus.unwrap();
+    let view = world.uis[0].app.ws.focus.unwrap();
     assert_eq!(world.shown(0, view), "|here\n");
 }
 
@@ -162,10 +162,10 @@ fn a_dump_is_written_and_loaded() {
     other.disk.insert("/t/d".into(), dump);
     execute(&mut other, "Load d");
     let columns = |world: &World| {
-        let columns = world.uis[0].app.screen.columns.iter();
+        let columns = world.uis[0].app.ws.geometry.screen.columns.iter();
         let column = |column: &crate::layout::ColumnArea| {
             let texts = column.windows.iter().map(|window| {
-                let text = world.uis[0].app.text(ViewId::Body(window.id)).unwrap().1;
+                let text = world.uis[0].app.ws.text(ViewId::Body(window.id)).unwrap().1;
                 (text.name().to_owned(), text.text().to_string())
             });
             (column.area.width, texts.collect::<Vec<_>>())
@@ -181,10 +181,19 @@ fn a_button_that_stays_on_the_scroll_bar_scrolls_on() {
     let mut world = World::new(80, 24);
     let lines: String = (0..200).map(|n| format!("line {n}\n")).collect();
     let window = world.open("/t/f", &format!("|{lines}"));
-    let area = world.uis[0].app.screen.window(window).unwrap().2.body;
+    let area = world.uis[0]
+        .app
+        .ws
+        .geometry
+        .screen
+        .window(window)
+        .unwrap()
+        .2
+        .body;
     let origin = |world: &World| {
         world.uis[0]
             .app
+            .ws
             .text(ViewId::Body(window))
             .unwrap()
             .2

@@ -56,7 +56,7 @@ fn another_selection_another_change_and_escape_end_them() {
     let window = world.open("/t/f", "|a b a");
     world.edit(0, ",x/a/");
     let (buffer, base) = {
-        let (id, buffer, _) = world.uis[0].app.text(ViewId::Body(window)).unwrap();
+        let (id, buffer, _) = world.uis[0].app.ws.text(ViewId::Body(window)).unwrap();
         (id, buffer.version())
     };
     let splices = vec![Splice::new(Span::at(0), "> ")];

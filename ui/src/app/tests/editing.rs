@@ -112,7 +112,7 @@ fn what_other_programs_copy_is_pasted_and_what_is_swept_is_offered_to_them() {
     world.act(0, "key Ctrl-C");
     told(&mut world, "one");
     world.act(0, "key Ctrl-End\nkey Ctrl-V");
-    let (_, buffer, _) = world.uis[0].app.text(ViewId::Body(window)).unwrap();
+    let (_, buffer, _) = world.uis[0].app.ws.text(ViewId::Body(window)).unwrap();
     assert_eq!(buffer.text().len(), 2 * long.len() as u64);
 }
 
@@ -124,7 +124,7 @@ fn a_paste_of_the_terminal_is_one_step_and_keeps_everything() {
     let window = world.open("/t/f", "");
     let long = "0123456789abcde\n".repeat(200_000);
     world.act(0, &format!("paste {}", long.replace('\n', "\\n")));
-    let (_, buffer, _) = world.uis[0].app.text(ViewId::Body(window)).unwrap();
+    let (_, buffer, _) = world.uis[0].app.ws.text(ViewId::Body(window)).unwrap();
     assert_eq!(buffer.text().to_string(), long);
     world.act(0, "key Ctrl-Z");
     assert_eq!(world.shown(0, ViewId::Body(window)), "|");
@@ -136,7 +136,7 @@ fn a_modified_file_shows_put_and_undo_in_its_tag() {
     let mut world = World::new(80, 24);
     world.disk.insert("/t/a.txt".into(), "one\n".into());
     world.act(0, "b3 a.txt");
-    let window = world.uis[0].app.focus.and_then(ViewId::window).unwrap();
+    let window = world.uis[0].app.ws.focus.and_then(ViewId::window).unwrap();
     assert_eq!(world.tag(window), "/t/a.txt Del Snarf | Look ");
     world.act(0, "type x");
     assert_eq!(world.tag(window), "/t/a.txt Del Snarf Undo Put | Look ");

@@ -62,10 +62,10 @@ fn look_opens_files_with_addresses_and_finds_open_windows() {
         .insert("/t/src/m.rs".into(), "one\ntwo\nthree\n".into());
     let window = world.open("/t/f", "src/m.rs:2: wrong\nsrc/m.rs:#4\n:1\n|");
     world.act(0, "b3 src/m.rs:2");
-    let view = world.uis[0].app.focus.unwrap();
+    let view = world.uis[0].app.ws.focus.unwrap();
     assert_eq!(world.shown(0, view), "one\n«two\n»three\n");
     world.act(0, "b1 three\nb3 src/m.rs:#4");
-    assert_eq!(world.uis[0].app.focus, Some(view));
+    assert_eq!(world.uis[0].app.ws.focus, Some(view));
     assert_eq!(world.shown(0, view), "one\n|two\nthree\n");
     world.act(0, "b3 :1");
     assert_eq!(
@@ -81,25 +81,25 @@ fn look_takes_names_with_blanks_when_they_are_swept() {
     world.disk.insert("/t/a b.txt".into(), "here\n".into());
     world.open("/t/f", "a b.txt end|");
     world.act(0, "b3 a b .. end");
-    let view = world.uis[0].app.focus.unwrap();
+    let view = world.uis[0].app.ws.focus.unwrap();
     // The sweep ends with a blank, which no file has: the text itself is found.
     assert_eq!(world.shown(0, view), "«a b.txt »end");
     world.act(0, "press3 a b.txt\ndrag @8,14\nrelease3 @8,14");
-    let view = world.uis[0].app.focus.unwrap();
+    let view = world.uis[0].app.ws.focus.unwrap();
     assert_eq!(world.shown(0, view), "|here\n");
 }
 
 #[test]
 fn which_files_another_machine_has_its_daemon_says() {
     let mut world = World::new(80, 24);
-    world.uis[0].app.opening.is_remote = true;
+    world.uis[0].app.commands.is_remote = true;
     world.disk.insert("/t/a.rs".into(), "here\n".into());
     let window = world.open("/t/f", "a.rs none x\nnone|");
     world.act(0, "b3 none x");
     let shown = world.shown(0, ViewId::Body(window));
     assert_eq!(shown, "a.rs none x\n«none»");
     world.act(0, "b3 a.rs");
-    let view = world.uis[0].app.focus.unwrap();
+    let view = world.uis[0].app.ws.focus.unwrap();
     assert_eq!(world.shown(0, view), "|here\n");
 }
 
@@ -164,10 +164,10 @@ fn files_of_the_command_line_are_shown_at_their_address() {
         path: "/t/m.rs".into(),
         address: "2".into(),
     };
-    world.uis[0].app.opening.files.push(file);
+    world.uis[0].app.startup.opening.files.push(file);
     world.pass(1);
     world.act(0, "key Ctrl-L");
-    let view = world.uis[0].app.focus.unwrap();
+    let view = world.uis[0].app.ws.focus.unwrap();
     assert_eq!(world.shown(0, view), "one\n«two\n»");
 }
 
@@ -185,24 +185,24 @@ fn half_read() -> (World, WindowId) {
 #[test]
 fn a_file_is_shown_while_it_is_read_and_its_address_when_it_was() {
     let (mut world, _) = half_read();
-    let view = world.uis[0].app.focus.unwrap();
+    let view = world.uis[0].app.ws.focus.unwrap();
     assert!(world.shown(0, view).ends_with("line 4\n"), "the first half");
     assert!(world.shown(0, view).starts_with('|'));
     assert_eq!(world.status(0), "this file is being read");
     world.read_on();
     assert!(world.shown(0, view).contains("line 6\n«line 7\n»line 8"));
-    assert_eq!(world.uis[0].app.focus, Some(view));
+    assert_eq!(world.uis[0].app.ws.focus, Some(view));
     world.check_hashes();
 }
 
 #[test]
 fn a_file_that_was_read_leaves_the_keyboard_where_the_user_went_meanwhile() {
     let (mut world, window) = half_read();
-    let big = world.uis[0].app.focus.unwrap();
+    let big = world.uis[0].app.ws.focus.unwrap();
     world.act(0, "b1 big:8");
     world.read_on();
     assert!(world.shown(0, big).contains("«line 7\n»"));
-    assert_eq!(world.uis[0].app.focus, Some(ViewId::Body(window)));
+    assert_eq!(world.uis[0].app.ws.focus, Some(ViewId::Body(window)));
     world.act(0, "type x");
     assert_eq!(world.shown(0, ViewId::Body(window)), "x|big:8");
     world.check_hashes();
@@ -217,7 +217,7 @@ fn where_the_user_looks_and_types_in_a_file_that_is_read_stays() {
     world.open("/t/f", "big|");
     world.is_slow = true;
     world.act(0, "key F6");
-    let view = world.uis[0].app.focus.unwrap();
+    let view = world.uis[0].app.ws.focus.unwrap();
     world.act(0, "key Down\ntype x");
     assert_eq!(world.shown(0, view), "one\nx|two\nt");
     world.read_on();
@@ -233,7 +233,7 @@ fn reading(text: &str) -> (World, [WindowId; 2]) {
     let other = world.open("/t/f", "f big|");
     world.is_slow = true;
     world.act(0, "key F6");
-    let window = world.uis[0].app.focus.and_then(ViewId::window).unwrap();
+    let window = world.uis[0].app.ws.focus.and_then(ViewId::window).unwrap();
     (world, [window, other])
 }
 
@@ -287,7 +287,7 @@ fn what_is_done_to_a_file_that_is_read_is_done_where_the_user_was_then() {
 fn what_was_typed_into_a_file_that_is_read_goes_nowhere_else() {
     let (world, shown) = done_while_read("type xyz\nb1 f big\ntype !");
     assert_eq!(shown, "xyz|one\ntwo\nthree\nfour\n");
-    let here = world.uis[0].app.focus.unwrap();
+    let here = world.uis[0].app.ws.focus.unwrap();
     assert!(
         world.shown(0, here).contains("!|"),
         "{}",
@@ -316,7 +316,7 @@ fn a_command_about_a_file_that_is_read_is_about_no_other_when_it_was() {
     let (mut world, both) = reading("one\ntwo\n");
     world.act(0, "key Alt-O\nkey End\ntype Del\nkey F5\nb1 f big");
     let windows = |world: &World| {
-        let state = world.uis[0].app.node().state();
+        let state = world.uis[0].app.ws.node().state();
         both.map(|window| state.window(window).is_some())
     };
     assert_eq!(windows(&world), [true, true]);
@@ -331,7 +331,7 @@ fn what_was_typed_into_a_window_that_closes_when_its_file_was_read_is_recovered(
     world.act(0, "key Alt-D\ntype cd\npaste ef\nkey Backspace");
     world.read_on();
     world.act(0, "key Ctrl-L");
-    assert!(world.uis[0].app.node().state().window(window).is_none());
+    assert!(world.uis[0].app.ws.node().state().window(window).is_none());
     let recovered = world.text_of("/+Recovered").unwrap();
     assert!(recovered.contains("cdef"), "{recovered}");
     assert!(!world.uis[0].app.is_owing());
@@ -343,11 +343,11 @@ fn what_was_typed_into_a_window_that_closes_while_its_text_stays_is_recovered() 
     let (mut world, _) = reading("one\ntwo\n");
     world.act(0, "key Alt-2\nkey Alt-D\ntype cd");
     world.act(0, "b1 f big\ntype x");
-    let here = world.uis[0].app.focus;
+    let here = world.uis[0].app.ws.focus;
     world.read_on();
     world.act(0, "type y");
     assert_eq!(
-        world.uis[0].app.focus, here,
+        world.uis[0].app.ws.focus, here,
         "the keyboard stays where the user went"
     );
     assert!(world.shown(0, here.unwrap()).contains("xy|"));
@@ -360,7 +360,7 @@ fn what_was_typed_into_a_window_that_closes_while_its_text_stays_is_recovered() 
 #[test]
 fn what_was_typed_while_a_file_was_read_lands_when_another_ui_took_over_meanwhile() {
     let (mut world, _) = half_read();
-    let view = world.uis[0].app.focus.unwrap();
+    let view = world.uis[0].app.ws.focus.unwrap();
     world.act(0, "type ab");
     world.enter(80, 24, Takeover::Transfer);
     world.act(0, "type cd");
@@ -381,10 +381,10 @@ fn what_a_command_shows_gets_the_keyboard_and_is_in_sight() {
     let shown = world.open("/t/long", &text);
     world.open("/t/f", "here|");
     let view = ViewId::Body(shown);
-    let (buffer, ..) = world.uis[0].app.text(view).unwrap();
+    let (buffer, ..) = world.uis[0].app.ws.text(view).unwrap();
     let address = "51".into();
     world.propose(vec![Change::Show { buffer, address }]);
-    assert_eq!(world.uis[0].app.focus, Some(view));
+    assert_eq!(world.uis[0].app.ws.focus, Some(view));
     assert!(world.uis[0].app.grid().to_text().contains("line 50"));
     world.act(0, "type x");
     assert!(world.shown(0, view).contains("line 49\nx|line 51"));
@@ -400,7 +400,7 @@ fn about_to_begin(directory: &str, files: &[&str]) -> World {
         path: (*path).into(),
         address: String::new(),
     };
-    world.uis[0].app.opening = Opening {
+    world.uis[0].app.startup.opening = Opening {
         files: files.iter().map(file).collect(),
         directory: Some(directory.into()),
         ..Opening::default()
@@ -419,7 +419,7 @@ fn who_went_elsewhere_before_the_first_directory_was_there_stays_there() {
     let mut world = about_to_begin("/here", &[]);
     world.act(0, "key Alt-O");
     assert!(world.text_of("/here/").is_some());
-    assert_eq!(world.uis[0].app.focus, Some(ViewId::Top));
+    assert_eq!(world.uis[0].app.ws.focus, Some(ViewId::Top));
 }
 
 #[test]
@@ -427,9 +427,9 @@ fn a_session_that_nobody_has_used_begins_in_the_directory_of_the_user() {
     let world = begin("/here", &[]);
     let state = world.authority.node().state();
     assert_eq!(state.windows().count(), 1);
-    let view = world.uis[0].app.focus.unwrap();
+    let view = world.uis[0].app.ws.focus.unwrap();
     assert_eq!(world.shown(0, view), "|mine\n");
-    assert_eq!(world.uis[0].app.directory(view), "/here/");
+    assert_eq!(world.uis[0].app.ws.directory(view), "/here/");
     assert!(world.text_of("/t/").is_none(), "it stands where that stood");
     world.check_hashes();
 }
@@ -437,7 +437,7 @@ fn a_session_that_nobody_has_used_begins_in_the_directory_of_the_user() {
 #[test]
 fn files_of_the_command_line_come_behind_the_directory_of_the_user() {
     let world = begin("/here", &["/here/mine"]);
-    let view = world.uis[0].app.focus.unwrap();
+    let view = world.uis[0].app.ws.focus.unwrap();
     assert_eq!(world.shown(0, view), "|text\n");
     assert_eq!(world.authority.node().state().windows().count(), 2);
     assert!(world.text_of("/here/").is_some() && world.text_of("/t/").is_none());
@@ -461,10 +461,10 @@ fn a_session_that_somebody_has_used_stays_as_it_is() {
     let mut world = World::new(80, 24);
     world.disk.insert("/here/".into(), "mine\n".into());
     world.join(80, 24, Takeover::Transfer);
-    world.uis[1].app.opening.directory = Some("/here".into());
+    world.uis[1].app.startup.opening.directory = Some("/here".into());
     world.pass(TRANSFER_MS);
     world.act(1, "key Ctrl-L");
-    assert!(world.uis[1].app.client.is_leading());
+    assert!(world.uis[1].app.client().is_leading());
     assert!(world.text_of("/here/").is_none());
 }
 
@@ -487,7 +487,7 @@ fn a_name_without_a_directory_is_where_the_session_began() {
     let mut world = World::new(80, 24);
     world.act(0, "key Alt-N\ntype x\nkey F4\ntype notes\nkey Ctrl-S");
     assert_eq!(world.disk["/t/notes"], "x");
-    let window = world.uis[0].app.focus.and_then(ViewId::window).unwrap();
+    let window = world.uis[0].app.ws.focus.and_then(ViewId::window).unwrap();
     assert!(
         world.tag(window).starts_with("/t/notes Del"),
         "{}",
@@ -512,11 +512,11 @@ fn a_command_shows_a_file_while_it_is_read_and_then_where_it_was_asked_to() {
         vec![Change::Show { buffer, address }]
     };
     world.propose(show(""));
-    let view = world.uis[0].app.focus.unwrap();
+    let view = world.uis[0].app.ws.focus.unwrap();
     assert!(world.shown(0, view).starts_with("|line 0\n"));
     world.read_on();
     world.propose(show("8"));
-    assert_eq!(world.uis[0].app.focus, Some(view));
+    assert_eq!(world.uis[0].app.ws.focus, Some(view));
     assert!(world.shown(0, view).contains("line 6\n«line 7\n»line 8"));
     assert_eq!(world.authority.node().state().windows_of(buffer).count(), 1);
     world.check_hashes();
@@ -547,7 +547,7 @@ fn a_word_that_a_tool_offers_is_run_by_the_tool_and_not_by_the_shell() {
     node.append_meta(MetaOp::Setting { key, value }).unwrap();
     world.pass(1);
     world.act(0, "b2 Newcol");
-    assert_eq!(world.uis[0].app.screen.columns.len(), 2);
+    assert_eq!(world.uis[0].app.ws.geometry.screen.columns.len(), 2);
     world.check_hashes();
 }
 
@@ -577,7 +577,7 @@ fn a_selected_name_of_a_file_is_passed_in_full() {
     world.act(0, "b1 a b§ .. §");
     world.open("/t/g", "cat|");
     for is_remote in [false, true] {
-        world.uis[0].app.opening.is_remote = is_remote;
+        world.uis[0].app.commands.is_remote = is_remote;
         world.act(0, CHORD);
         let ran = world.ran.pop().unwrap();
         assert_eq!(ran, ("/t/".to_owned(), "cat '/t/d/a b'".to_owned()));

@@ -23,7 +23,7 @@ fn a_watching_ui_sees_and_does_not_type() {
     let (mut world, view) = two();
     world.act(0, "type X");
     assert_eq!(
-        world.uis[1].app.text(view).unwrap().1.text().to_string(),
+        world.uis[1].app.ws.text(view).unwrap().1.text().to_string(),
         "textX"
     );
     let words = world.status(1);
@@ -53,12 +53,12 @@ fn taking_over_moves_the_lead_and_nothing_is_lost() {
     world.act(0, "type 1");
     world.act(1, "key F2");
     world.pass(TRANSFER_MS);
-    assert!(world.uis[1].app.client.is_leading());
-    assert!(!world.uis[0].app.client.is_leading());
+    assert!(world.uis[1].app.client().is_leading());
+    assert!(!world.uis[0].app.client().is_leading());
     world.act(1, "b1 text1\ntype 2");
     world.act(0, "type 345");
     assert_eq!(
-        world.uis[0].app.text(view).unwrap().1.text().to_string(),
+        world.uis[0].app.ws.text(view).unwrap().1.text().to_string(),
         "2text1345",
         "who is displaced while typing types on, by proposals"
     );
@@ -77,7 +77,7 @@ fn displaced() -> (World, ViewId) {
     let window = world.open("/t/f", "text|");
     world.join(80, 24, Takeover::Transfer);
     world.pass(TRANSFER_MS);
-    assert!(world.uis[1].app.client.is_leading());
+    assert!(world.uis[1].app.client().is_leading());
     (world, ViewId::Body(window))
 }
 
@@ -238,7 +238,7 @@ fn typing_that_waits_stands_behind_what_is_under_way() {
     world.disk.insert("/t/g".into(), "text".into());
     world.open("/t/f", "g|");
     world.act(0, "key F6");
-    let view = world.uis[0].app.focus.unwrap();
+    let view = world.uis[0].app.ws.focus.unwrap();
     world.join(80, 24, Takeover::Transfer);
     world.pass(TRANSFER_MS);
     type_unheard(&mut world, 0, "12");
@@ -314,10 +314,10 @@ fn the_first_key_in_a_text_that_a_tool_leads_takes_it_back() {
     let mut world = World::new(80, 24);
     let window = world.open("/t/f", "text|");
     let view = ViewId::Body(window);
-    let buffer = world.uis[0].app.text(view).unwrap().0;
+    let buffer = world.uis[0].app.ws.text(view).unwrap().0;
     world.open("/t/g", "|");
     ask_as_tool(&mut world, buffer);
-    assert!(!world.uis[0].app.leads_text(view), "he was elsewhere");
+    assert!(!world.uis[0].app.ws.leads_text(view), "he was elsewhere");
     world.act(0, "b1 text");
     assert!(
         world.status(0).ends_with("(repl); type to request it"),
@@ -327,7 +327,7 @@ fn the_first_key_in_a_text_that_a_tool_leads_takes_it_back() {
     world.act(0, "key End\ntype 12");
     assert_eq!(world.shown(0, view), "text|");
     world.pass(TRANSFER_MS);
-    assert!(world.uis[0].app.leads_text(view));
+    assert!(world.uis[0].app.ws.leads_text(view));
     assert_eq!(world.shown(0, view), "text12|");
     world.check_hashes();
 }
@@ -337,13 +337,13 @@ fn a_tool_does_not_get_the_text_that_the_user_is_in() {
     let mut world = World::new(80, 24);
     let window = world.open("/t/f", "text|");
     let view = ViewId::Body(window);
-    let buffer = world.uis[0].app.text(view).unwrap().0;
+    let buffer = world.uis[0].app.ws.text(view).unwrap().0;
     ask_as_tool(&mut world, buffer);
     world.act(0, "type 1");
     world.pass(TRANSFER_MS);
     world.act(0, "type 2");
     assert_eq!(world.shown(0, view), "text12|");
-    assert!(world.uis[0].app.leads_text(view));
+    assert!(world.uis[0].app.ws.leads_text(view));
     world.check_hashes();
 }
 
@@ -360,7 +360,7 @@ fn a_long_text_that_went_wrong_is_found_out_too() {
 
 fn go_wrong(text: &str) {
     let (mut world, view) = two_on(&format!("{text}|"));
-    let buffer = world.uis[1].app.text(view).unwrap().0;
+    let buffer = world.uis[1].app.ws.text(view).unwrap().0;
     let shard = Shard::Buffer(buffer);
     let wrong = |world: &mut World| {
         let mut mark = hash_of(world.authority.node_mut(), shard).unwrap();

@@ -82,7 +82,7 @@ fn what_a_tool_does_in_one_proposal_is_one_step_among_those_of_the_user() {
     let view = ViewId::Body(window);
     world.act(0, "type a");
     let (buffer, base) = {
-        let (id, buffer, _) = world.uis[0].app.text(view).unwrap();
+        let (id, buffer, _) = world.uis[0].app.ws.text(view).unwrap();
         (id, buffer.version())
     };
     let splices = vec![Splice::new(Span::at(1), "1"), Splice::new(Span::at(1), "2")];
@@ -128,7 +128,7 @@ fn names_with_blanks_are_opened_from_a_selection() {
         .state()
         .buffer_named("/t/a b/c d.txt");
     let buffer = found.expect("it is open");
-    let window = world.uis[0].app.node().window_of_buffer(buffer).unwrap();
+    let window = world.uis[0].app.ws.node().window_of_buffer(buffer).unwrap();
     let shown = world.shown(0, ViewId::Body(window));
     assert_eq!(shown, "one\ntwo\n«three\n»");
 }

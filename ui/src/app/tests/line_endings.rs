@@ -46,10 +46,10 @@ const ACTIONS: [&str; 36] = [
 fn open(text: &str, eol: Option<&str>, is_displaced: bool) -> (World, ViewId) {
     let mut world = World::new(40, 30);
     world.disk.insert("/t/f".into(), text.into());
-    world.uis[0].app.open("/t/", "f", "", None);
+    world.uis[0].app.open("/t/", "f");
     world.run();
-    let view = world.uis[0].app.focus.unwrap();
-    let node = world.uis[0].app.node_mut();
+    let view = world.uis[0].app.ws.focus.unwrap();
+    let node = world.uis[0].app.ws.node_mut();
     let buffer = node.buffer_of(view).unwrap();
     node.set_buffer(buffer, "eol", eol).unwrap();
     node.set_buffer(buffer, "indent", Some("on")).unwrap();
@@ -65,7 +65,7 @@ fn open(text: &str, eol: Option<&str>, is_displaced: bool) -> (World, ViewId) {
 /// Performs the action that `roll` selects: one of [`ACTIONS`], a sweep or a double click.
 fn act(world: &mut World, view: ViewId, roll: usize) -> String {
     let mut dice = Dice(roll as u64);
-    let area = world.uis[0].app.screen.text_area(view).unwrap();
+    let area = world.uis[0].app.ws.geometry.screen.text_area(view).unwrap();
     let mut cell = || {
         format!(
             "@{},{}",
@@ -140,7 +140,10 @@ fn a_selection_set_by_a_script_cannot_split_a_crlf_or_remove_the_bom() {
 #[test]
 fn a_search_matches_either_line_ending() {
     let (mut world, view) = open("\u{FEFF}a\r\nb a\nb", None, false);
-    world.uis[0].app.search(Some(view), "a\nb");
+    world.uis[0].app.route(Some(Intent::Run(Invocation::Search {
+        view,
+        text: "a\nb".into(),
+    })));
     assert_eq!(world.shown(0, view), "\u{FEFF}«a\r\nb» a\nb");
     world.input(0, Input::Action(Action::LookBack));
     assert_eq!(world.shown(0, view), "\u{FEFF}a\r\nb «a\nb»");
@@ -149,8 +152,6 @@ fn a_search_matches_either_line_ending() {
 #[test]
 fn a_command_may_span_crlf_lines() {
     let (mut world, view) = open("a\n", None, false);
-    world.uis[0]
-        .app
-        .run_command(view, (Span::at(0), "Edit\r\n,c/b/\r\n"), None);
+    world.uis[0].app.run(view, "Edit\r\n,c/b/\r\n");
     assert_eq!(world.shown(0, view), "«b»");
 }

@@ -24,7 +24,7 @@ fn one_two_cuts_and_one_three_pastes() {
     let mut world = World::new(80, 24);
     let window = world.open("/t/f", "one two|");
     world.act(0, snarf);
-    assert_eq!(world.uis[0].app.clipboard.snarf, "one ");
+    assert_eq!(world.uis[0].app.clipboard.text(), "one ");
     world.act(0, "press1 two\npress3 two\nrelease3 two\nrelease1 two");
     assert_eq!(world.shown(0, ViewId::Body(window)), "one «one »two");
     world.act(0, "press1 two\npress3 two\npress2 two\nrelease1 two");
@@ -88,11 +88,19 @@ fn the_scroll_bar_goes_up_and_down_by_the_same_rows() {
     text.push_str(&"\nshort".repeat(60));
     let window = world.open("/t/f", &text);
     let origin = |world: &World| {
-        let (_, buffer, view) = world.uis[0].app.text(ViewId::Body(window)).unwrap();
+        let (_, buffer, view) = world.uis[0].app.ws.text(ViewId::Body(window)).unwrap();
         assert!(view.origin <= buffer.text().len());
         view.origin
     };
-    let area = world.uis[0].app.screen.window(window).unwrap().2.body;
+    let area = world.uis[0]
+        .app
+        .ws
+        .geometry
+        .screen
+        .window(window)
+        .unwrap()
+        .2
+        .body;
     let bar = format!("@{},{}", area.x, area.y + 7);
     world.act(0, &format!("b3 {bar}\nb3 {bar}"));
     assert_eq!(origin(&world), 14 * 79);
@@ -110,13 +118,21 @@ fn dragging_below_the_window_scrolls() {
     let mut world = World::new(80, 24);
     let lines: String = (0..100).map(|n| format!("line {n}\n")).collect();
     let window = world.open("/t/f", &format!("|{lines}"));
-    let area = world.uis[0].app.screen.window(window).unwrap().2.body;
+    let area = world.uis[0]
+        .app
+        .ws
+        .geometry
+        .screen
+        .window(window)
+        .unwrap()
+        .2
+        .body;
     let below = format!("drag @5,{}\n", area.bottom()).repeat(5);
     world.act(
         0,
         &format!("press1 line 0\n{below}release1 @5,{}", area.bottom()),
     );
-    let (_, _, view) = world.uis[0].app.text(ViewId::Body(window)).unwrap();
+    let (_, _, view) = world.uis[0].app.ws.text(ViewId::Body(window)).unwrap();
     assert_eq!(view.origin, "line 0\n".len() as u64 * 5);
     assert!(view.dot.len() > u64::from(area.height) * 7);
 }
@@ -126,8 +142,8 @@ fn a_click_gives_the_keyboard_and_the_wheel_does_not() {
     let mut world = World::new(80, 24);
     let window = world.open("/t/f", "text|");
     world.act(0, "wheel -3 sub/");
-    assert_eq!(world.uis[0].app.focus, Some(ViewId::Body(window)));
+    assert_eq!(world.uis[0].app.ws.focus, Some(ViewId::Body(window)));
     world.act(0, "b1 sub/");
-    assert_ne!(world.uis[0].app.focus, Some(ViewId::Body(window)));
+    assert_ne!(world.uis[0].app.ws.focus, Some(ViewId::Body(window)));
     world.check_hashes();
 }

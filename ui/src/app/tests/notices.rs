@@ -75,7 +75,7 @@ fn a_ui_that_comes_later_has_the_notices_of_before() {
 fn what_a_tool_says_of_a_place_is_read_with_the_cursor_there() {
     let mut world = World::new(100, 24);
     let window = world.open("/t/f", "one |two three");
-    let (buffer, found, _) = world.uis[0].app.text(ViewId::Body(window)).unwrap();
+    let (buffer, found, _) = world.uis[0].app.ws.text(ViewId::Body(window)).unwrap();
     let base = found.version();
     let note = |q0, q1, severity, message: &str| Annotation {
         at: Span::new(q0, q1),

@@ -3,9 +3,9 @@
 use apex_core::limits::GRACE_UI_MS;
 
 use super::*;
-use crate::app::offline::NOT_NOW;
 use crate::link::scratch::Scratch;
 use crate::spool::{Orphan, Spool};
+use apex_core::exec::OFFLINE;
 
 const CLOSED: &str = "the daemon closed the connection";
 
@@ -119,11 +119,11 @@ fn what_needs_the_daemon_says_so_and_changes_nothing() {
     world.disk.insert("/t/g".into(), "other".into());
     world.cut(0);
     world.act(0, "key Ctrl-S");
-    assert_eq!(world.status(0), NOT_NOW);
+    assert_eq!(world.status(0), OFFLINE);
     assert!(!world.disk.contains_key("/t/f"));
     world.edit(0, ",|sort");
-    assert_eq!(world.status(0), NOT_NOW);
-    world.uis[0].app.open("/t/", "g", "", None);
+    assert_eq!(world.status(0), OFFLINE);
+    world.uis[0].app.open("/t/", "g");
     world.act(0, "key Esc");
     assert_eq!(world.shown(0, view), "b\na|\n");
     world.connect(0);
@@ -145,7 +145,7 @@ fn a_put_that_was_under_way_is_never_said_to_be_done() {
     world.connect(0);
     assert!(world.text_of("/t/+Errors").unwrap().contains(words));
     assert!(!world.disk.contains_key("/t/f"));
-    let (_, buffer, _) = world.uis[0].app.text(view).unwrap();
+    let (_, buffer, _) = world.uis[0].app.ws.text(view).unwrap();
     assert!(view::is_dirty(buffer));
     world.check_hashes();
 }
@@ -155,7 +155,7 @@ fn typing_that_waits_for_a_text_still_waits_after_the_connection() {
     let (mut world, _) = on("text|");
     world.is_slow = true;
     world.disk.insert("/t/g".into(), "onetwo".into());
-    world.uis[0].app.open("/t/", "g", "", None);
+    world.uis[0].app.open("/t/", "g");
     world.run();
     world.cut(0);
     world.act(0, "type >");
@@ -285,7 +285,7 @@ fn what_is_typed_in_a_tag_is_kept_apart_from_what_the_editor_writes_there() {
 #[test]
 fn what_an_earlier_screen_left_behind_is_shown_once_this_one_leads() {
     let mut world = World::new(80, 24);
-    world.uis[0].app.opening.typed = vec![
+    world.uis[0].app.startup.opening.typed = vec![
         ("/t/f".into(), "one".into()),
         ("/t/sub/g".into(), "two".into()),
         ("/t/h".into(), "three".into()),

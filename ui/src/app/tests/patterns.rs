@@ -26,7 +26,13 @@ fn an_unknown_escape_matches_its_letter_with_a_warning() {
     let view = ViewId::Body(world.open("/t/f", "q"));
     world.edit(0, r",s/\q/z/");
     assert!(world.status(0).contains(r"\q is just the letter q"));
-    world.uis[0].app.go_to(view, r"/\z/");
+    world.uis[0].app.route(Some(Intent::Run(Invocation::Open {
+        path: "/t/f".into(),
+        address: r"/\z/".into(),
+        placement: None,
+        is_private: false,
+    })));
+    world.run();
     assert!(world.status(0).contains(r"\z is just the letter z"));
     assert_eq!(world.shown(0, view), "«z»");
 }

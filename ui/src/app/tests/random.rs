@@ -122,7 +122,7 @@ fn all_that_was_done_to_a_text_can_be_undone() {
         let mut world = World::new(80, 24);
         let window = world.open("/t/f", "|");
         let view = ViewId::Body(window);
-        let typed = world.uis[0].app.node_mut();
+        let typed = world.uis[0].app.ws.node_mut();
         let group = typed.new_group();
         typed
             .replace(
@@ -142,7 +142,7 @@ fn all_that_was_done_to_a_text_can_be_undone() {
             world.update(0, Event::Input(input));
             world.run();
         }
-        let text = |world: &World| world.uis[0].app.text(view).unwrap().1.text().to_string();
+        let text = |world: &World| world.uis[0].app.ws.text(view).unwrap().1.text().to_string();
         let mut count = 0;
         while world.status(0) != "nothing to undo" {
             world.act(0, "key Ctrl-Z");

@@ -22,7 +22,7 @@ fn two(a: &str, b: &str) -> (World, [ViewId; 2]) {
 
 fn both(world: &World, views: [ViewId; 2]) -> [String; 2] {
     views.map(|view| {
-        let (_, buffer, _) = world.uis[0].app.text(view).unwrap();
+        let (_, buffer, _) = world.uis[0].app.ws.text(view).unwrap();
         buffer.text().to_string()
     })
 }
@@ -100,7 +100,7 @@ fn one_command_over_files_is_one_undo_from_any_of_them() {
     assert_eq!(both(&world, views), ["foo a\n", "b foo foo\n"]);
     world.act(0, "key Ctrl-Y");
     assert_eq!(both(&world, views), ["bar a\n", "b bar bar\n"]);
-    world.uis[0].app.set_focus(views[0]);
+    world.uis[0].app.ws.set_focus(views[0]);
     world.act(0, "key Ctrl-Z");
     assert_eq!(both(&world, views), ["foo a\n", "b foo foo\n"]);
     // In one it fails: nothing happens in the other.
@@ -123,9 +123,9 @@ fn y_takes_the_other_files_and_x_alone_lists_them() {
 fn an_undo_that_a_changed_text_cannot_follow_names_it() {
     let (mut world, views) = two("|one\n", "|one\n");
     world.edit(0, "X/txt/ ,s/one/two/");
-    world.uis[0].app.set_focus(views[0]);
+    world.uis[0].app.ws.set_focus(views[0]);
     world.act(0, "key Ctrl-End\ntype x");
-    world.uis[0].app.set_focus(views[1]);
+    world.uis[0].app.ws.set_focus(views[1]);
     world.act(0, "key Ctrl-Z");
     assert_eq!(both(&world, views), ["two\nx", "one\n"]);
     assert_eq!(world.status(0), "skipped /t/a.txt (changed since)");
@@ -136,8 +136,8 @@ fn an_undo_that_a_changed_text_cannot_follow_names_it() {
 fn leaving_a_text_ends_its_step_of_undo() {
     let (mut world, views) = two("|", "|");
     world.act(0, "type one");
-    world.uis[0].app.set_focus(views[0]);
-    world.uis[0].app.set_focus(views[1]);
+    world.uis[0].app.ws.set_focus(views[0]);
+    world.uis[0].app.ws.set_focus(views[1]);
     world.act(0, "type two\nkey Ctrl-Z");
     assert_eq!(world.shown(0, views[1]), "one|");
 }
@@ -306,10 +306,10 @@ fn windows_are_opened_and_closed() {
     world.edit(0, "B <names");
     assert!(world.text_of("/t/b.txt").is_some() && world.text_of("/t/c.txt").is_some());
     world.edit(0, "B d.txt");
-    let view = world.uis[0].app.focus.unwrap();
+    let view = world.uis[0].app.ws.focus.unwrap();
     assert_eq!(world.shown(0, view), "|d\n");
     world.edit(0, "b /t/b.txt");
-    let view = world.uis[0].app.focus.unwrap();
+    let view = world.uis[0].app.ws.focus.unwrap();
     assert_eq!(world.shown(0, view), "1\n«2\n»");
     world.edit(0, "X/[cd].txt/ D");
     let is_shown = |world: &World, name: &str| {
@@ -334,15 +334,15 @@ fn a_text_that_another_ui_leads_is_changed_by_a_proposal_of_the_version_seen() {
     let view = ViewId::Body(world.open("/t/f", "|one\ntwo\n"));
     world.join(80, 24, Takeover::Steal);
     world.run();
-    assert!(!world.uis[0].app.client.is_leading());
-    world.uis[0].app.focus = Some(view);
+    assert!(!world.uis[0].app.client().is_leading());
+    world.uis[0].app.ws.focus = Some(view);
     world.edit(0, ",s/o/0/g\n2|upper");
     let text = world.text_of("/t/f").unwrap();
     assert_eq!(text, "0ne\nTW0\n");
     assert_eq!(world.shown(0, view), "0ne\n«TW0\n»");
     world.check_hashes();
     world.join(80, 24, Takeover::Watch);
-    world.uis[2].app.focus = Some(view);
+    world.uis[2].app.ws.focus = Some(view);
     world.edit(2, ",d");
     assert_eq!(world.text_of("/t/f").unwrap(), "0ne\nTW0\n");
     assert!(
@@ -360,7 +360,7 @@ fn addresses_are_looked_up_as_edit_sees_them() {
     let body = "x.txt:/foo gam/ x.txt:$ x.txt:2;/o/ x.txt:?a?\nx.txt:/nosuch/ :1,2 :99 .";
     let window = world.open("/t/f", &format!("|{body}"));
     world.act(0, "b3 x.txt:/foo gam/");
-    let view = world.uis[0].app.focus.unwrap();
+    let view = world.uis[0].app.ws.focus.unwrap();
     let shown = |world: &World| world.shown(0, view);
     assert_eq!(shown(&world), "alpha\nbeta «foo gam»ma\necho one\n");
     world.act(0, "b3 x.txt:$ ");

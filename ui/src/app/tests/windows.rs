@@ -4,7 +4,9 @@ use super::*;
 
 fn windows(world: &World) -> Vec<Vec<(String, u16)>> {
     let app = &world.uis[0].app;
-    app.screen
+    app.ws
+        .geometry
+        .screen
         .columns
         .iter()
         .map(|column| {
@@ -13,7 +15,7 @@ fn windows(world: &World) -> Vec<Vec<(String, u16)>> {
                 .iter()
                 .map(|w| {
                     (
-                        app.text(ViewId::Body(w.id)).unwrap().1.name().to_owned(),
+                        app.ws.text(ViewId::Body(w.id)).unwrap().1.name().to_owned(),
                         w.area.height,
                     )
                 })
@@ -53,7 +55,7 @@ fn a_zerox_keeps_a_selection_of_its_own() {
     let window = world.open("/t/f", "ab|");
     world.act(0, "key Alt-2\nkey Ctrl-Home\ntype X");
     assert_eq!(world.shown(0, ViewId::Body(window)), "Xab|");
-    let other = world.uis[0].app.focus.unwrap();
+    let other = world.uis[0].app.ws.focus.unwrap();
     assert_eq!(world.shown(0, other), "X|ab");
 }
 
@@ -113,7 +115,15 @@ fn boxes_grow_windows() {
     let mut world = World::new(80, 25);
     let window = world.open("/t/f", "|");
     let handle = |world: &World| {
-        let tag = world.uis[0].app.screen.window(window).unwrap().2.tag;
+        let tag = world.uis[0]
+            .app
+            .ws
+            .geometry
+            .screen
+            .window(window)
+            .unwrap()
+            .2
+            .tag;
         format!("@{},{}", tag.x, tag.y)
     };
     assert_eq!(
@@ -135,7 +145,15 @@ fn windows_are_dragged_within_and_across_columns() {
     let mut world = World::new(80, 25);
     let window = world.open("/t/f", "|");
     let handle = |world: &World| {
-        let tag = world.uis[0].app.screen.window(window).unwrap().2.tag;
+        let tag = world.uis[0]
+            .app
+            .ws
+            .geometry
+            .screen
+            .window(window)
+            .unwrap()
+            .2
+            .tag;
         format!("@{},{}", tag.x, tag.y)
     };
     let from = handle(&world);
@@ -163,6 +181,8 @@ fn columns_are_dragged() {
     let widths = |world: &World| -> Vec<u16> {
         world.uis[0]
             .app
+            .ws
+            .geometry
             .screen
             .columns
             .iter()
@@ -180,11 +200,11 @@ fn columns_are_dragged() {
 #[test]
 fn the_keyboard_reaches_every_window() {
     let mut world = World::new(80, 40);
-    let first = world.uis[0].app.screen.columns[0].windows[0].id;
+    let first = world.uis[0].app.ws.geometry.screen.columns[0].windows[0].id;
     let window = world.open("/t/f", "|");
     world.act(0, "b2 Newcol");
-    let other = world.uis[0].app.focus.unwrap();
-    let focus = |world: &World| world.uis[0].app.focus.unwrap();
+    let other = world.uis[0].app.ws.focus.unwrap();
+    let focus = |world: &World| world.uis[0].app.ws.focus.unwrap();
     world.act(0, "key Alt-Left");
     assert_eq!(focus(&world), ViewId::Body(first));
     world.act(0, "key Alt-Down");

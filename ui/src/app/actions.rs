@@ -1,0 +1,76 @@
+//! What each key action means for the focused view.
+
+use apex_core::exec::Invocation;
+
+use super::events::Effect;
+use super::intent::{Edit, Intent};
+use super::sync::connection;
+use super::windows;
+use super::workspace::Workspace;
+use crate::input::Action;
+use apex_core::ids::ViewId;
+
+/// Carries out an action that needs only the workspace, or translates it to an intent.
+pub(super) fn perform(ws: &mut Workspace, action: Action) -> Option<Intent> {
+    match action {
+        Action::Focus(direction) => windows::focus_towards(ws, direction),
+        Action::TagOrBody => windows::tag_or_body(ws),
+        Action::ColumnTag => windows::focus_column_tag(ws),
+        Action::TopRow => ws.set_focus(ViewId::Top),
+        Action::Grow(button) => windows::grow_focused(ws, button),
+        Action::MoveWindow(direction) => windows::move_focused(ws, direction),
+        Action::TakeOver => connection::take_over(ws),
+        Action::Redraw => ws.effects.push(Effect::Redraw),
+        Action::Command(name) => return Some(command(ws, name)),
+        _ => {
+            let view = ws.require_focus()?;
+            return edit(action)
+                .map(|edit| Intent::Edit(view, edit))
+                .or_else(|| invocation(ws, view, action).map(Intent::Run));
+        }
+    }
+    None
+}
+
+/// Unlike the commands of the same name, the clipboard keys act on a focused tag itself.
+fn command(ws: &Workspace, name: &str) -> Intent {
+    let view = ws.command_view();
+    match name {
+        "Cut" if !ws.dot(view).is_empty() => Intent::Edit(view, Edit::Cut),
+        "Snarf" if !ws.dot(view).is_empty() => Intent::Edit(view, Edit::Copy),
+        "Paste" if ws.focus.is_some() => Intent::Edit(view, Edit::Paste),
+        _ => Intent::command(view, name),
+    }
+}
+
+fn edit(action: Action) -> Option<Edit> {
+    Some(match action {
+        Action::Insert('\n') => Edit::Newline,
+        Action::Insert(c) => Edit::Type(c.into()),
+        Action::Erase(what) => Edit::Erase(what),
+        Action::Move(motion) => Edit::Move(motion),
+        Action::Extend(motion) => Edit::Extend(motion),
+        Action::Escape => Edit::Escape,
+        Action::SelectAll => Edit::SelectAll,
+        _ => return None,
+    })
+}
+
+fn invocation(ws: &Workspace, view: ViewId, action: Action) -> Option<Invocation> {
+    let at = ws.aligned_dot(view);
+    Some(match action {
+        Action::Execute => Invocation::Execute {
+            view,
+            at,
+            argument: None,
+        },
+        Action::ExecuteWithArgument => Invocation::Execute {
+            view,
+            at,
+            argument: Some(ws.last_selection()),
+        },
+        Action::Look => Invocation::Look { view, at },
+        Action::LookBack => Invocation::LookBack { view, at },
+        _ => return None,
+    })
+}

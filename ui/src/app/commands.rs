@@ -1,0 +1,203 @@
+//! Drives the command engine, and implements `Keys` and `Theme`.
+
+use apex_core::entry::MetaOp;
+use apex_core::exec::{self, Effect, Engine, Env, Invocation, Job, JobResult};
+use apex_core::ids::{Millis, ViewId};
+use apex_core::message::ClientMessage;
+use apex_core::text::Span;
+
+use super::events;
+use super::scroll::{Reveal, reveal};
+use super::windows::uncover_rows;
+use super::workspace::Workspace;
+use crate::input::keymap::Keymap;
+use crate::theme::Theme;
+
+/// How long input waits for the result of an Edit. After that the UI responds while it runs.
+const JOB_WAIT_MS: u64 = 200;
+/// How long input waits for the window of a file that is being opened.
+const OPEN_WAIT_MS: u64 = 1000;
+const KEYS_WINDOW: &str = "+Keys";
+const KEYS_ROWS_MIN: u16 = 16;
+const THEME_SETTING: &str = "theme";
+
+#[derive(Debug, Default)]
+pub(super) struct Commands {
+    pub(super) engine: Engine,
+    pub(super) is_remote: bool,
+    /// Whether the front end runs jobs on other threads. Otherwise they run inline.
+    pub(super) has_workers: bool,
+    jobs: Vec<Job>,
+    running_count: usize,
+    /// When the user last started a command.
+    started: Option<Millis>,
+    tally: Tally,
+}
+
+/// How often commands have focused a window, and how often they have failed.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Tally {
+    pub(super) focused: usize,
+    pub(super) failed: usize,
+}
+
+impl Commands {
+    pub(super) fn call(
+        &mut self,
+        ws: &mut Workspace,
+        call: impl FnOnce(&mut Engine, Env<'_>) -> Vec<Effect>,
+    ) -> Vec<Effect> {
+        let mut env = Env::client(&mut ws.session.client, ws.now);
+        env.focus = ws.focus;
+        env.selected = ws.selected;
+        env.last_window = ws.last_window;
+        env.views = Some(&ws.local);
+        env.is_remote = self.is_remote;
+        env.last_column_width = ws
+            .geometry
+            .visible
+            .columns
+            .last()
+            .map_or(u16::MAX, |column| column.area.width);
+        call(&mut self.engine, env)
+    }
+
+    pub(super) fn start(&mut self, ws: &mut Workspace, invocation: Invocation) -> Vec<Effect> {
+        self.started = (self.running_count == 0).then_some(ws.now);
+        self.call(ws, |engine, env| engine.start(env, invocation))
+    }
+
+    pub(super) fn take_jobs(&mut self) -> Vec<Job> {
+        std::mem::take(&mut self.jobs)
+    }
+
+    pub(super) fn finish_job(&mut self, ws: &mut Workspace, result: JobResult) -> Vec<Effect> {
+        self.running_count -= 1;
+        self.call(ws, |engine, env| engine.job_done(env, result))
+    }
+
+    /// Returns until when input is held back so that it applies to the last command's result.
+    pub(super) fn busy_until(&self, now: Millis) -> Option<Millis> {
+        let wait = if self.running_count > 0 {
+            JOB_WAIT_MS
+        } else if self.engine.is_opening() {
+            OPEN_WAIT_MS
+        } else {
+            return None;
+        };
+        Some(self.started?.after(wait)).filter(|end| now < *end)
+    }
+
+    pub(super) const fn tally(&self) -> Tally {
+        self.tally
+    }
+
+    /// Carries out an effect, or returns it if it belongs to another part.
+    pub(super) fn apply(&mut self, ws: &mut Workspace, effect: Effect) -> Option<Effect> {
+        match effect {
+            Effect::Send(message) => {
+                ws.session.client.flush(&mut ws.session.outbox);
+                ws.session.outbox.push(message);
+            }
+            Effect::Extension(id, request) => ws.session.extensions.push((id, request)),
+            Effect::Probe { probe, paths } => {
+                ws.effects.push(events::Effect::Probe { probe, paths });
+            }
+            Effect::Job(job) if self.has_workers => {
+                self.running_count += 1;
+                self.jobs.push(job);
+            }
+            Effect::Focus { view, rows } => {
+                self.tally.focused += 1;
+                ws.set_focus(view);
+                if let Some(window) = view.window().filter(|_| rows > 0) {
+                    uncover_rows(ws, window, rows);
+                }
+            }
+            Effect::Select { view, at } => ws.set_dot(view, at),
+            Effect::Reveal { view, at } => {
+                ws.selected = Some(view);
+                ws.arrange();
+                if !(at.q0..at.q1).contains(&ws.text(view)?.2.origin) {
+                    reveal(ws, view, at.q0, Reveal::Quarter);
+                }
+            }
+            Effect::RevealEnd(view) => {
+                ws.arrange();
+                reveal(ws, view, ws.dot(view).q1, Reveal::Near);
+            }
+            Effect::Closed => {
+                ws.refresh();
+                ws.selected = ws.selected.filter(|view| ws.text(*view).is_some());
+            }
+            Effect::Message {
+                text,
+                is_error: false,
+            } => ws.info(text),
+            Effect::Message {
+                text,
+                is_error: true,
+            } => {
+                self.tally.failed += 1;
+                ws.error(&text);
+            }
+            other => return Some(other),
+        }
+        None
+    }
+}
+
+/// Runs `Keys`: shows the key bindings and commands in a window.
+pub(super) fn show_keys(ws: &mut Workspace, keymap: &Keymap) {
+    if !ws.require_lead() {
+        return;
+    }
+    let own = keymap.help();
+    let heading = if own.is_empty() {
+        ""
+    } else {
+        "\nYour key bindings:\n"
+    };
+    let text = crate::input::help() + &exec::help() + heading + &own;
+    let known = ws
+        .state()
+        .buffer_named(KEYS_WINDOW)
+        .and_then(|buffer| ws.node().window_of_buffer(buffer));
+    let window = match known {
+        Some(window) => window,
+        None => match ws.node_mut().append_scratch(KEYS_WINDOW, &text) {
+            Ok((_, window)) => window,
+            Err(error) => return ws.error(&error),
+        },
+    };
+    let view = ViewId::Body(window);
+    ws.set_focus(view);
+    ws.set_dot(view, Span::at(0));
+    uncover_rows(ws, window, KEYS_ROWS_MIN);
+    reveal(ws, view, 0, Reveal::Near);
+}
+
+pub(super) fn theme(ws: &Workspace) -> Theme {
+    ws.session
+        .setting(THEME_SETTING)
+        .and_then(Theme::named)
+        .unwrap_or_default()
+}
+
+/// Runs `Theme`.
+pub(super) fn set_theme(ws: &mut Workspace, name: &str) {
+    let Some(theme) = Theme::named(name) else {
+        let names: Vec<&str> = Theme::ALL.iter().map(|theme| theme.name()).collect();
+        return ws.error(&format!("Theme takes one of {}", names.join(", ")));
+    };
+    if ws.require_lead() && ws.require_connection() {
+        let op = MetaOp::Setting {
+            key: THEME_SETTING.into(),
+            value: Some(theme.name().into()),
+        };
+        let id = ws
+            .session
+            .request(|request| ClientMessage::MetaRequest { request, op });
+        ws.session.checked.insert(id);
+    }
+}

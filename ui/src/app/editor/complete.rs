@@ -1,0 +1,192 @@
+//! Completion of file names in buffers, and of commands and arguments in the prompt.
+
+use apex_core::entry::BufferKind;
+use apex_core::exec::search::is_word;
+use apex_core::exec::{self, Invocation};
+use apex_core::ids::{RequestId, ViewId};
+use apex_core::message::{Answer, ClientMessage, ErrorMessage};
+use apex_core::name;
+use apex_core::node::tags::tag_name;
+use apex_core::text::Span;
+
+use crate::app::intent::{Edit, Intent};
+use crate::app::workspace::Workspace;
+
+/// The most candidates that are printed.
+const LISTED_COUNT_MAX: usize = 200;
+
+#[derive(Debug, Default)]
+pub(crate) struct Completer {
+    lookup: Option<Lookup>,
+}
+
+/// A directory listing that the daemon is sending.
+#[derive(Debug)]
+struct Lookup {
+    request: RequestId,
+    typed: String,
+    /// The end of `typed` in a buffer, or `None` for the prompt.
+    cursor: Option<(ViewId, u64)>,
+    listing: String,
+}
+
+impl Completer {
+    pub(crate) fn complete_at_cursor(&mut self, ws: &mut Workspace) {
+        let Some(view) = ws.require_focus() else {
+            return;
+        };
+        let Some((_, buffer, shown)) = ws.text(view) else {
+            return;
+        };
+        let before = buffer.text().chars_before(shown.dot.q0);
+        let reversed: Vec<char> = before
+            .take_while(|c| is_word(*c) || ".-+/@".contains(*c))
+            .collect();
+        self.list(
+            ws,
+            reversed.into_iter().rev().collect(),
+            Some((view, shown.dot.q0)),
+        );
+    }
+
+    /// Completes the last word of a command line.
+    pub(crate) fn complete_line(&mut self, ws: &mut Workspace, line: &str) -> Option<Intent> {
+        let typed = name::last_word(line).1.to_string();
+        if let Some(candidates) = exec::completions(ws.state(), line) {
+            return Some(Intent::Suggest { typed, candidates });
+        }
+        self.list(ws, typed, None);
+        None
+    }
+
+    fn list(&mut self, ws: &mut Workspace, typed: String, cursor: Option<(ViewId, u64)>) {
+        if !ws.require_connection() {
+            return;
+        }
+        let path = match split_path(&typed).0 {
+            "" => ".",
+            parent => parent,
+        }
+        .to_owned();
+        let directory = ws.directory(ws.command_view());
+        let request = ws.session.request(|request| ClientMessage::FileRead {
+            request,
+            directory,
+            path,
+        });
+        self.lookup = Some(Lookup {
+            request,
+            typed,
+            cursor,
+            listing: String::new(),
+        });
+    }
+
+    pub(crate) fn on_reply(
+        &mut self,
+        ws: &mut Workspace,
+        request: RequestId,
+        answer: &Result<Answer, ErrorMessage>,
+    ) -> Option<Intent> {
+        let lookup = self
+            .lookup
+            .as_mut()
+            .filter(|lookup| lookup.request == request)?;
+        match answer {
+            Ok(Answer::Text(text)) => lookup.listing.push_str(text),
+            Ok(_) => return self.lookup.take()?.finish(ws),
+            Err(error) => ws.error(&format!(
+                "cannot complete {}: {}",
+                lookup.typed, error.message
+            )),
+        }
+        None
+    }
+}
+
+impl Lookup {
+    fn finish(self, ws: &mut Workspace) -> Option<Intent> {
+        let (parent, stem) = split_path(&self.typed);
+        let listed: Vec<_> = self.listing.lines().map(name::unquote).collect();
+        let matches =
+            |name: &&str| name.starts_with(stem) && !(stem.is_empty() && name.starts_with('.'));
+        let names: Vec<&str> = listed.iter().map(AsRef::as_ref).filter(matches).collect();
+        if names.is_empty() {
+            ws.info(format!("no completions for {stem}"));
+            return None;
+        }
+        let Some((view, end)) = self.cursor else {
+            let candidates = names.iter().map(|name| format!("{parent}{name}")).collect();
+            return Some(Intent::Suggest {
+                typed: self.typed,
+                candidates,
+            });
+        };
+        let rest = &common_prefix(&names)[stem.len()..];
+        if rest.is_empty() {
+            let (directory, text) = (
+                ws.directory(view),
+                names[..names.len().min(LISTED_COUNT_MAX)].join("\n"),
+            );
+            return (names.len() > 1).then_some(Intent::Run(Invocation::Print { directory, text }));
+        }
+        if ws.dot(view) != Span::at(end) {
+            return None;
+        }
+        let start = end.saturating_sub(self.typed.chars().count() as u64);
+        let text = if is_command_text(ws, view, start) {
+            ws.set_dot(view, Span::new(start, end));
+            argument(&format!("{}{rest}", self.typed))
+        } else {
+            rest.to_owned()
+        };
+        Some(Intent::Edit(view, Edit::Insert(text)))
+    }
+}
+
+/// Returns whether text at a position may be run as a command, and so needs quoting.
+fn is_command_text(ws: &Workspace, view: ViewId, at: u64) -> bool {
+    ws.text(view).is_some_and(|(_, buffer, _)| match view {
+        ViewId::Body(_) => buffer.kind() != BufferKind::File,
+        ViewId::Tag(_) => at > tag_name(&buffer.text().to_string()).chars().count() as u64,
+        ViewId::Column(_) | ViewId::Top => true,
+    })
+}
+
+/// Splits a path after its last slash.
+pub(crate) fn split_path(path: &str) -> (&str, &str) {
+    path.split_at(path.rfind('/').map_or(0, |slash| slash + 1))
+}
+
+/// Returns a path as an argument that a command cannot mistake for shell syntax or an option.
+pub(crate) fn argument(path: &str) -> String {
+    let prefix = if path.starts_with('-') { "./" } else { "" };
+    name::quote(&format!("{prefix}{path}")).into_owned()
+}
+
+pub(crate) fn common_prefix<'a>(texts: &[&'a str]) -> &'a str {
+    let Some((first, others)) = texts.split_first() else {
+        return "";
+    };
+    let mut end = first.len();
+    for other in others {
+        let both = first.char_indices().zip(other.chars());
+        let differs = both.into_iter().find(|((_, a), b)| a != b);
+        end = end.min(differs.map_or(other.len().min(first.len()), |((at, _), _)| at));
+    }
+    &first[..end]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_agree_as_far_as_their_characters_do() {
+        assert_eq!(common_prefix(&[]), "");
+        assert_eq!(common_prefix(&["main.rs"]), "main.rs");
+        assert_eq!(common_prefix(&["main.rs", "main.c", "mail"]), "mai");
+        assert_eq!(common_prefix(&["é1", "ê2"]), "");
+        assert_eq!(common_prefix(&["ab", "abc"]), "ab");
+    }
+}

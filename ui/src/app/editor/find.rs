@@ -1,0 +1,120 @@
+//! Incremental search for the text typed after `Look ` in a tag.
+
+use apex_core::buffer::View;
+use apex_core::exec::Invocation;
+use apex_core::exec::search::find_next;
+use apex_core::ids::ViewId;
+use apex_core::node::tags::split_tag;
+use apex_core::text::Span;
+
+use crate::app::intent::{Edit, Intent};
+use crate::app::scroll::{Reveal, reveal};
+use crate::app::workspace::{NO_FOCUS, Workspace};
+
+const PREFIX: &str = "Look ";
+
+#[derive(Debug, Default)]
+pub(crate) struct Find {
+    search: Option<Search>,
+}
+
+#[derive(Debug)]
+struct Search {
+    body: ViewId,
+    /// The selection and scroll position to return to.
+    start: View,
+    /// The search ends when the focus moves.
+    focus_epoch: u64,
+    has_match: bool,
+}
+
+impl Find {
+    pub(crate) fn is_active(&self, ws: &Workspace) -> bool {
+        self.search
+            .as_ref()
+            .is_some_and(|search| search.focus_epoch == ws.focus_epoch)
+    }
+
+    /// Focuses the tag and selects the previous query.
+    pub(crate) fn start(&mut self, ws: &mut Workspace) -> Option<Intent> {
+        let Some(window) = ws.focus.and_then(|view| ws.window_for(view)) else {
+            ws.info(NO_FOCUS);
+            return None;
+        };
+        let (tag, body) = (ViewId::Tag(window), ViewId::Body(window));
+        let (text, start) = (ws.node().tag_text(window)?, ws.text(body)?.2);
+        let previous = split_tag(&text).and_then(|(_, user)| user.rsplit_once(PREFIX));
+        let count = previous.map_or(0, |(_, query)| query.chars().count() as u64);
+        let end = ws.end_of(tag);
+        ws.set_focus(tag);
+        ws.set_dot(tag, Span::new(end - count, end));
+        self.search = Some(Search {
+            body,
+            start,
+            focus_epoch: ws.focus_epoch,
+            has_match: false,
+        });
+        previous
+            .is_none()
+            .then(|| Intent::Edit(tag, Edit::Type(format!(" {PREFIX}"))))
+    }
+
+    /// Shows the first match of the current query.
+    pub(crate) fn update(&mut self, ws: &mut Workspace) {
+        let Some(search) = self
+            .search
+            .as_mut()
+            .filter(|search| search.focus_epoch == ws.focus_epoch)
+        else {
+            return;
+        };
+        let Some((_, buffer, _)) = ws.text(search.body) else {
+            return;
+        };
+        let query = query(ws);
+        let found = find_next(buffer.text(), &query, Span::at(search.start.dot.q0));
+        search.has_match = found.is_some();
+        ws.set_dot(search.body, found.unwrap_or(search.start.dot));
+        if let Some(found) = found {
+            return reveal(ws, search.body, found.q0, Reveal::Quarter);
+        }
+        ws.set_origin(search.body, search.start.origin);
+        if !query.is_empty() {
+            ws.info(format!("no match for {query}"));
+        }
+    }
+
+    /// Ends the search at its match. An unchanged query finds the next match.
+    pub(crate) fn accept(&mut self, ws: &mut Workspace) -> Option<Intent> {
+        let Search {
+            body: view,
+            has_match,
+            ..
+        } = self.search.take()?;
+        let text = query(ws);
+        ws.set_focus(view);
+        if has_match {
+            ws.selected = Some(view);
+            return None;
+        }
+        Some(Intent::Run(Invocation::Search { view, text }))
+    }
+
+    pub(crate) fn cancel(&mut self, ws: &mut Workspace) {
+        if let Some(Search { body, start, .. }) = self.search.take() {
+            ws.set_focus(body);
+            ws.set_dot(body, start.dot);
+            ws.set_origin(body, start.origin);
+        }
+    }
+}
+
+fn query(ws: &Workspace) -> String {
+    let tag = ws
+        .focus
+        .and_then(|view| ws.node().tag_text(view.window()?))
+        .unwrap_or_default();
+    tag.rsplit_once(PREFIX)
+        .map_or("", |(_, query)| query)
+        .to_owned()
+}

@@ -1,0 +1,329 @@
+//! acme's mouse gestures: selections, sweeps, chords, scroll bars and layout boxes.
+
+use apex_core::exec::Invocation;
+use apex_core::ids::{ColumnId, Millis, ViewId, WindowId};
+use apex_core::text::Span;
+
+use super::pairs::double_click;
+use crate::app::intent::{Edit, Intent};
+use crate::app::scroll::{scroll_rows, scroll_to_part};
+use crate::app::workspace::Workspace;
+use crate::app::{clipboard, windows};
+use crate::input::{Button, Mouse, MouseKind};
+use crate::layout::{Target, wrap};
+use crate::theme::Mark;
+use crate::view::Sweep;
+
+const DOUBLE_CLICK_MS: u64 = 500;
+/// The delay and interval of scrolling while a button is held, as in acme.
+const REPEAT_DELAY_MS: u64 = 200;
+const REPEAT_INTERVAL_MS: u64 = 80;
+
+#[derive(Debug, Default)]
+pub(crate) struct Pointer {
+    /// The button that started the current gesture, and the gesture.
+    held: Option<(Button, Gesture)>,
+    repeat: Option<(Millis, Repeat)>,
+    last_click: Option<Click>,
+}
+
+#[derive(Debug)]
+enum Gesture {
+    Select {
+        view: ViewId,
+        anchor: Span,
+        chord: Chord,
+    },
+    Sweep {
+        view: ViewId,
+        from: u64,
+        to: u64,
+        argument: Option<String>,
+    },
+    DragThumb(ViewId),
+    DragWindow {
+        window: WindowId,
+        from: (u16, u16),
+    },
+    DragColumn {
+        column: ColumnId,
+        from: u16,
+    },
+    /// Dragging and releasing do nothing.
+    Inert,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Chord {
+    None,
+    Cut,
+    Pasted,
+    Finished,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Repeat {
+    Drag(u16, u16),
+    Scroll(ViewId, i64),
+}
+
+#[derive(Debug)]
+struct Click {
+    view: ViewId,
+    at: u64,
+    time: Millis,
+}
+
+impl Pointer {
+    pub(crate) const fn is_idle(&self) -> bool {
+        self.held.is_none()
+    }
+
+    /// Returns the B2 or B3 sweep to highlight.
+    pub(crate) fn sweep(&self) -> Option<Sweep> {
+        let Some((button, Gesture::Sweep { view, from, to, .. })) = self.held else {
+            return None;
+        };
+        let mark = if button == Button::Second {
+            Mark::Executing
+        } else {
+            Mark::Looking
+        };
+        Some(Sweep {
+            view,
+            at: Span::new(from.min(to), from.max(to)),
+            mark,
+        })
+    }
+
+    pub(crate) fn deadline(&self) -> Option<Millis> {
+        self.repeat.map(|(due, _)| due)
+    }
+
+    /// Continues scrolling while a button is held.
+    pub(crate) fn tick(&mut self, ws: &mut Workspace) {
+        match self.repeat.take_if(|(due, _)| *due <= ws.now) {
+            Some((_, Repeat::Drag(x, y))) => self.drag(ws, x, y),
+            Some((_, repeat @ Repeat::Scroll(view, rows))) => {
+                scroll_rows(ws, view, rows);
+                self.repeat = Some((ws.now.after(REPEAT_INTERVAL_MS), repeat));
+            }
+            None => {}
+        }
+    }
+
+    pub(crate) fn handle(&mut self, ws: &mut Workspace, mouse: Mouse) -> Option<Intent> {
+        let Mouse { x, y, kind, .. } = mouse;
+        let held = self.held.as_ref().map(|(button, _)| *button);
+        self.repeat = None;
+        match kind {
+            MouseKind::Wheel(rows) => wheel(ws, x, y, rows),
+            MouseKind::Drag => self.drag(ws, x, y),
+            MouseKind::Up(button) if held == Some(button) => return self.release(ws, mouse),
+            MouseKind::Up(_) => {}
+            // A second press of the held button means that its release was not reported.
+            MouseKind::Down(button) if held.is_none_or(|held| held == button) => {
+                self.held = Some((button, self.press(ws, button, x, y)));
+            }
+            MouseKind::Down(button) => return self.chord(ws, button),
+        }
+        None
+    }
+
+    fn press(&mut self, ws: &mut Workspace, button: Button, x: u16, y: u16) -> Gesture {
+        match (ws.geometry.visible.target(x, y), button) {
+            (Target::Text(view), Button::First) => self.select(ws, view, position(ws, view, x, y)),
+            (Target::Text(view), _) => {
+                let at = position(ws, view, x, y);
+                Gesture::Sweep {
+                    view,
+                    from: at,
+                    to: at,
+                    argument: None,
+                }
+            }
+            (Target::Scroll(window), Button::Second) => {
+                drag_thumb(ws, ViewId::Body(window), y);
+                Gesture::DragThumb(ViewId::Body(window))
+            }
+            (Target::Scroll(window), _) => {
+                let view = ViewId::Body(window);
+                let top = ws.geometry.text_area(view).map_or(y, |area| area.y);
+                let rows = i64::from(y.saturating_sub(top)).max(1);
+                let rows = if button == Button::First { -rows } else { rows };
+                scroll_rows(ws, view, rows);
+                self.repeat = Some((ws.now.after(REPEAT_DELAY_MS), Repeat::Scroll(view, rows)));
+                Gesture::Inert
+            }
+            (Target::WindowBox(window), _) => Gesture::DragWindow {
+                window,
+                from: (x, y),
+            },
+            (Target::ColumnBox(column), Button::First) => Gesture::DragColumn { column, from: x },
+            (Target::ColumnBox(_) | Target::Nothing, _) => Gesture::Inert,
+        }
+    }
+
+    fn select(&mut self, ws: &mut Workspace, view: ViewId, at: u64) -> Gesture {
+        let is_repeated = |last: Click| {
+            (last.view, last.at) == (view, at) && ws.now < last.time.after(DOUBLE_CLICK_MS)
+        };
+        let is_double =
+            self.last_click.take().is_some_and(is_repeated) && ws.dot(view) == Span::at(at);
+        self.last_click = (!is_double).then_some(Click {
+            view,
+            at,
+            time: ws.now,
+        });
+        ws.set_focus(view);
+        ws.selected = Some(view);
+        let anchor = match ws.text(view) {
+            Some((_, buffer, _)) if is_double => double_click(buffer.text(), at),
+            _ => Span::at(at),
+        };
+        ws.set_dot(view, anchor);
+        Gesture::Select {
+            view,
+            anchor,
+            chord: Chord::None,
+        }
+    }
+
+    fn drag(&mut self, ws: &mut Workspace, x: u16, y: u16) {
+        let Some((_, gesture)) = &mut self.held else {
+            return;
+        };
+        match gesture {
+            Gesture::Select {
+                view,
+                anchor,
+                chord: Chord::None,
+            } => {
+                if scroll_at_edge(ws, *view, y) {
+                    self.repeat = Some((ws.now.after(REPEAT_INTERVAL_MS), Repeat::Drag(x, y)));
+                }
+                let at = position(ws, *view, x, y);
+                ws.set_dot(*view, Span::new(anchor.q0.min(at), anchor.q1.max(at)));
+            }
+            Gesture::Sweep { view, to, .. } => *to = position(ws, *view, x, y),
+            Gesture::DragThumb(view) => drag_thumb(ws, *view, y),
+            _ => {}
+        }
+    }
+
+    fn release(&mut self, ws: &mut Workspace, mouse: Mouse) -> Option<Intent> {
+        let Mouse { x, y, .. } = mouse;
+        let (button, gesture) = self.held.take()?;
+        match gesture {
+            Gesture::Sweep {
+                view,
+                from,
+                to,
+                argument,
+            } => {
+                let at = Span::new(from.min(to), from.max(to));
+                return Some(Intent::Run(match button {
+                    Button::Second => Invocation::Execute { view, at, argument },
+                    _ if mouse.is_shifted => Invocation::LookBack { view, at },
+                    _ => Invocation::Look { view, at },
+                }));
+            }
+            Gesture::DragWindow { window, from } if from == (x, y) => {
+                windows::grow(ws, window, button);
+            }
+            Gesture::DragWindow { window, .. } => windows::drop_window(ws, window, x, y),
+            Gesture::DragColumn { column, from } if from != x => {
+                windows::drop_column(ws, column, x);
+            }
+            Gesture::Select { view, .. } => clipboard::set_primary(ws, view),
+            _ => {}
+        }
+        None
+    }
+
+    /// Handles a press of one button while another is held.
+    fn chord(&mut self, ws: &Workspace, button: Button) -> Option<Intent> {
+        let (held, gesture) = self.held.as_mut()?;
+        match gesture {
+            Gesture::Select { view, chord, .. } => {
+                let (next, intent) = match (*chord, button) {
+                    (Chord::None, Button::Second) => {
+                        (Chord::Cut, Some(Intent::Edit(*view, Edit::Cut)))
+                    }
+                    (Chord::None, _) => (Chord::Pasted, Some(Intent::Edit(*view, Edit::Paste))),
+                    // In a tag, Undo would act on the body.
+                    (Chord::Cut, Button::Third) if !matches!(view, ViewId::Body(_)) => {
+                        (Chord::Finished, Some(Intent::Edit(*view, Edit::Paste)))
+                    }
+                    (Chord::Cut, Button::Third) | (Chord::Pasted, Button::Second)
+                        if matches!(view, ViewId::Body(_)) =>
+                    {
+                        (Chord::Finished, Some(Intent::command(*view, "Undo")))
+                    }
+                    _ => (Chord::Finished, None),
+                };
+                *chord = next;
+                return intent;
+            }
+            Gesture::Sweep { argument, .. }
+                if (*held, button) == (Button::Second, Button::First) && argument.is_none() =>
+            {
+                *argument = Some(ws.last_selection());
+            }
+            Gesture::Sweep { .. } => *gesture = Gesture::Inert,
+            _ => {}
+        }
+        None
+    }
+}
+
+fn drag_thumb(ws: &mut Workspace, view: ViewId, y: u16) {
+    if let Some(area) = ws.geometry.text_area(view) {
+        let row = y.saturating_sub(area.y).min(area.height);
+        scroll_to_part(ws, view, row.into(), area.height.into());
+    }
+}
+
+fn wheel(ws: &mut Workspace, x: u16, y: u16, rows: i8) {
+    let view = match ws.geometry.screen.target(x, y) {
+        Target::Text(view) => view.window().map_or(view, ViewId::Body),
+        Target::Scroll(window) | Target::WindowBox(window) => ViewId::Body(window),
+        Target::ColumnBox(_) | Target::Nothing => return,
+    };
+    scroll_rows(ws, view, rows.into());
+}
+
+/// Scrolls one row if the pointer is above or below the view. Returns whether it is.
+fn scroll_at_edge(ws: &mut Workspace, view: ViewId, y: u16) -> bool {
+    let Some(area) = ws.geometry.text_area(view) else {
+        return false;
+    };
+    let (is_above, is_below) = (y < area.y, y >= area.bottom());
+    if is_above {
+        scroll_rows(ws, view, -1);
+    } else if is_below {
+        scroll_rows(ws, view, 1);
+    }
+    is_above || is_below
+}
+
+/// Returns the buffer position nearest to a screen cell.
+fn position(ws: &Workspace, view: ViewId, x: u16, y: u16) -> u64 {
+    let (Some((_, buffer, old)), Some((shape, height))) = (ws.text(view), ws.shape(view)) else {
+        return 0;
+    };
+    let Some(area) = ws.geometry.text_area(view) else {
+        return 0;
+    };
+    let text = buffer.text();
+    let origin = wrap::row_start(text, old.origin, shape);
+    if y < area.y {
+        return text.align(origin);
+    }
+    let rows = wrap::rows(text, origin, shape, height.max(1).into());
+    let index = usize::from(y - area.y);
+    match rows.get(index) {
+        Some(row) => row.position_at(x.saturating_sub(area.x)),
+        None => rows.last().map_or(origin, |row| row.end),
+    }
+}

@@ -1,0 +1,171 @@
+//! The command prompt in the top row, with completion and history.
+
+use apex_core::name;
+use unicode_segmentation::UnicodeSegmentation as _;
+use unicode_width::UnicodeWidthStr as _;
+
+use super::popup::Popup;
+use super::{Overlay, Response};
+use crate::app::editor::complete::{argument, common_prefix, split_path};
+use crate::app::intent::Intent;
+use crate::input::key::UserInput;
+use crate::input::{Action, Erase, Motion};
+use crate::view::grid::Grid;
+use crate::view::{Entry, overlays};
+
+const HISTORY_COUNT_MAX: usize = 500;
+/// The longest command, in bytes.
+const LINE_LEN_MAX: usize = 4096;
+
+/// Submitted commands without duplicates, oldest first.
+#[derive(Debug, Default)]
+pub(crate) struct History(Vec<String>);
+
+impl History {
+    pub(crate) fn add(&mut self, command: &str) {
+        self.0.retain(|known| known != command);
+        if self.0.len() >= HISTORY_COUNT_MAX {
+            self.0.remove(0);
+        }
+        self.0.push(command.to_owned());
+    }
+}
+
+#[derive(Debug)]
+pub(crate) struct Prompt {
+    entry: Entry,
+    /// The lines that Up and Down recall, nearest last.
+    older: Vec<String>,
+    newer: Vec<String>,
+}
+
+impl Prompt {
+    pub(crate) fn new(history: &History) -> Self {
+        Self {
+            entry: Entry::default(),
+            older: history.0.clone(),
+            newer: Vec::new(),
+        }
+    }
+
+    fn insert(&mut self, text: &str) {
+        if self.entry.text.len() + text.len() <= LINE_LEN_MAX {
+            self.entry.text.insert_str(self.entry.at, text);
+            self.entry.at += text.len();
+        }
+    }
+
+    fn target(&self, motion: Motion) -> usize {
+        let (before, after) = self.entry.text.split_at(self.entry.at);
+        let at = self.entry.at;
+        let last = |parts: &mut dyn DoubleEndedIterator<Item = (usize, &str)>| {
+            parts.next_back().map_or(0, |(start, _)| start)
+        };
+        match motion {
+            Motion::Left => last(&mut before.grapheme_indices(true)),
+            Motion::WordLeft => last(&mut before.unicode_word_indices()),
+            Motion::Right => at + after.graphemes(true).next().map_or(0, str::len),
+            Motion::WordRight => {
+                let word = after.unicode_word_indices().next();
+                at + word.map_or(after.len(), |(start, word)| start + word.len())
+            }
+            Motion::LineStart | Motion::Start => 0,
+            Motion::LineEnd | Motion::End => self.entry.text.len(),
+            Motion::Up | Motion::Down | Motion::PageUp | Motion::PageDown => at,
+        }
+    }
+
+    fn erase(&mut self, what: Erase) {
+        let at = self.entry.at;
+        let to = match what {
+            Erase::Char => self.target(Motion::Left),
+            Erase::Next => self.target(Motion::Right),
+            Erase::Word => self.target(Motion::WordLeft),
+            Erase::Line => 0,
+        };
+        let (from, to) = (at.min(to), at.max(to));
+        self.entry.text.replace_range(from..to, "");
+        self.entry.at = from;
+    }
+
+    fn recall(&mut self, is_older: bool) {
+        let (from, to) = if is_older {
+            (&mut self.older, &mut self.newer)
+        } else {
+            (&mut self.newer, &mut self.older)
+        };
+        if let Some(line) = from.pop() {
+            self.entry.at = line.len();
+            to.push(std::mem::replace(&mut self.entry.text, line));
+        }
+    }
+}
+
+impl Overlay for Prompt {
+    fn handle(&mut self, input: &UserInput, clipboard: &str) -> Response {
+        self.entry.hint.clear();
+        let action = match input {
+            UserInput::Action(action) => *action,
+            UserInput::Paste(text) => {
+                self.insert(text.lines().next().unwrap_or_default());
+                return Response::Keep(None);
+            }
+            _ => return Response::Dismiss,
+        };
+        match action {
+            Action::Insert('\n') => {
+                let line = self.entry.text.trim();
+                return Response::Close((!line.is_empty()).then(|| Intent::Submit(line.into())));
+            }
+            Action::Insert('\t') | Action::Complete => {
+                let before = self.entry.text[..self.entry.at].to_owned();
+                return Response::Keep(Some(Intent::Complete(before)));
+            }
+            Action::Insert(c) => self.insert(c.encode_utf8(&mut [0; 4])),
+            Action::Command("Paste") => self.insert(clipboard.lines().next().unwrap_or_default()),
+            Action::Erase(what) => self.erase(what),
+            Action::Move(motion @ (Motion::Up | Motion::Down)) => self.recall(motion == Motion::Up),
+            Action::Move(motion) => self.entry.at = self.target(motion),
+            Action::Escape | Action::Prompt => return Response::Close(None),
+            _ => return Response::Dismiss,
+        }
+        Response::Keep(None)
+    }
+
+    fn paint(&self, grid: &mut Grid) {
+        grid.cursor = overlays::prompt(grid, &self.entry);
+        grid.cursor_shape = 0;
+    }
+
+    fn suggest(
+        &mut self,
+        typed: &str,
+        candidates: &[String],
+        width: u16,
+    ) -> Option<Box<dyn Overlay>> {
+        let entry = &mut self.entry;
+        let (start, word) = name::last_word(&entry.text[..entry.at]);
+        if word != typed {
+            return None;
+        }
+        let names: Vec<&str> = candidates.iter().map(String::as_str).collect();
+        let common = common_prefix(&names);
+        if common.len() > typed.len() || names.len() == 1 {
+            let completed = argument(common);
+            entry.text.replace_range(start..entry.at, &completed);
+            entry.at = start + completed.len();
+            return None;
+        }
+        let parent = split_path(typed).0;
+        let items: Vec<String> = names
+            .iter()
+            .map(|name| name.strip_prefix(parent).unwrap_or(name).to_owned())
+            .collect();
+        let hint = format!("   {}", items.join(" "));
+        if entry.text.width() + hint.width() >= usize::from(width) && !items.is_empty() {
+            return Some(Box::new(Popup { items }));
+        }
+        entry.hint = hint;
+        None
+    }
+}

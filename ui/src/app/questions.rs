@@ -1,0 +1,150 @@
+//! The `+Grants` and `+Trust` windows, which are open while the session has unanswered questions.
+
+use apex_core::entry::MetaOp;
+use apex_core::exec::TRUST_WINDOW;
+use apex_core::message::extension::trust::{QUESTION_PREFIX, Question};
+use apex_core::meta::Grant;
+use apex_core::name::one_line;
+use apex_core::node::NodeError;
+use apex_core::node::windows::Placement;
+
+use super::windows::uncover_rows;
+use super::workspace::Workspace;
+
+const GRANTS_WINDOW: &str = "+Grants";
+/// The most rows that each window takes when a question arrives.
+const GRANTS_ROWS_MAX: usize = 3;
+const TRUST_ROWS_MAX: usize = 8;
+const HEAD: &str = "Tools request permissions. Middle-click an answer:\n";
+/// The argument of `Grant` that leaves out optional permissions.
+const NEEDED: &str = "needed";
+/// Marks a permission that the tool can do without.
+const OPTIONAL: &str = " (optional)";
+
+pub(super) fn update_all(ws: &mut Workspace) {
+    update_grants(ws);
+    update_trust(ws);
+}
+
+pub(super) fn on_meta(ws: &mut Workspace, op: &MetaOp) {
+    match op {
+        MetaOp::GrantAsked { .. } | MetaOp::GrantDecided { .. } => update_grants(ws),
+        MetaOp::Setting { key, .. } if key.starts_with(QUESTION_PREFIX) => update_trust(ws),
+        _ => {}
+    }
+}
+
+/// Runs `Grants`.
+pub(super) fn show_grants(ws: &mut Workspace) {
+    if ws.require_lead() && questions(ws).is_empty() {
+        ws.info("no tool is waiting for permissions");
+    }
+    update_grants(ws);
+}
+
+fn update_grants(ws: &mut Workspace) {
+    update_questions(ws, GRANTS_WINDOW, &questions(ws), GRANTS_ROWS_MAX);
+}
+
+fn update_trust(ws: &mut Workspace) {
+    let settings = ws.state().meta().settings.iter();
+    let mut questions: Vec<_> = settings
+        .filter_map(|(key, value)| Question::from_setting(key, value))
+        .collect();
+    // Several tools may ask about one project. Their keys are adjacent.
+    questions.dedup_by_key(|question| question.root);
+    let text: String = questions.iter().map(prompt).collect();
+    update_questions(ws, TRUST_WINDOW, &text, TRUST_ROWS_MAX);
+}
+
+/// Shows `text` in a window, or closes the window if `text` is empty.
+fn update_questions(ws: &mut Workspace, name: &str, text: &str, rows_max: usize) {
+    if !ws.session.is_leading() {
+        return;
+    }
+    let known = ws.state().buffer_named(name);
+    let shown = known.and_then(|buffer| ws.node().window_of_buffer(buffer));
+    let asked = match (shown, text.is_empty()) {
+        (None, true) => Ok(()),
+        (Some(window), true) => ws.node_mut().close_window(window).map(drop),
+        (_, false) => show_questions(ws, name, text, rows_max),
+    };
+    if let Err(error) = asked {
+        ws.error(&error);
+    }
+}
+
+fn show_questions(
+    ws: &mut Workspace,
+    name: &str,
+    text: &str,
+    rows_max: usize,
+) -> Result<(), NodeError> {
+    let (buffer, window) = ws.node_mut().scratch_window(name, Placement::LastColumn)?;
+    ws.node_mut().set_scratch_text(buffer, text)?;
+    let rows = text.lines().count().min(rows_max);
+    uncover_rows(ws, window, u16::try_from(rows).unwrap_or(u16::MAX));
+    Ok(())
+}
+
+/// Returns the text of `+Grants`.
+fn questions(ws: &Workspace) -> String {
+    let grants = ws.state().meta().grants.iter();
+    let open = grants.filter(|(_, grant)| grant.is_granted.is_none());
+    let text: String = open.map(|(tool, grant)| question(tool, grant)).collect();
+    match text.is_empty() {
+        true => text,
+        false => HEAD.to_owned() + &text,
+    }
+}
+
+/// Returns the possible answers to a tool's request, followed by the permissions it wants.
+fn question(tool: &str, grant: &Grant) -> String {
+    let mut text = format!("Grant {tool}\n");
+    let optional = grant.wants.iter().filter(|want| want.contains(OPTIONAL));
+    if (1..grant.wants.len()).contains(&optional.count()) {
+        text.push_str(&format!("Grant {tool} {NEEDED}\n"));
+    }
+    text.push_str(&format!("Deny {tool}\n"));
+    for want in &grant.wants {
+        text.push_str(&format!("\t{want}\n"));
+    }
+    if grant.wants.is_empty() {
+        text.push_str("\tNo permissions; it only needs approval to run\n");
+    }
+    text.push('\n');
+    text
+}
+
+fn prompt(question: &Question<'_>) -> String {
+    let (reason, root) = (question.reason, one_line(question.root));
+    format!(
+        "Do you trust this project?\n\
+         {reason}, which can run the project's code as you.\n\
+         Middle-click an answer:\n\
+         Trust {root}\n\
+         Distrust {root}\n\n"
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_question_has_its_answers_as_commands() {
+        let grant = |wants: &[&str]| Grant {
+            sha256: [0; 32],
+            wants: wants.iter().map(ToString::to_string).collect(),
+            is_granted: None,
+        };
+        let asked = grant(&["notify (optional): tells", "shard.follow meta: reads"]);
+        assert_eq!(
+            question("a", &asked),
+            "Grant a\nGrant a needed\nDeny a\n\tnotify (optional): tells\n\
+             \tshard.follow meta: reads\n\n"
+        );
+        assert!(!question("a", &grant(&["notify (optional): tells"])).contains("needed"));
+        assert!(question("a", &grant(&[])).contains("\tNo permissions"));
+    }
+}

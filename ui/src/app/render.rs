@@ -1,0 +1,75 @@
+//! Builds frames, reusing the unchanged parts of the previous one.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use apex_core::ids::{Version, ViewId};
+use apex_core::node::Node;
+use apex_core::state::State;
+use apex_core::text::Span;
+
+use super::overlay::Overlays;
+use super::workspace::Workspace;
+use crate::view::grid::{Grid, Looks};
+use crate::view::{self, Expected, Frame, Scene, Status, Sweep};
+
+/// What the parts contribute to a frame.
+#[derive(Debug)]
+pub(super) struct Layers<'a> {
+    pub(super) status: Status,
+    pub(super) sweep: Option<Sweep>,
+    pub(super) echo: Option<Expected<'a>>,
+    pub(super) selections: Option<(ViewId, &'a [Span])>,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Renderer {
+    looks: Looks,
+    /// The version at which the end of each view was last visible.
+    seen: BTreeMap<ViewId, Version>,
+    /// The last frame, without overlays.
+    last: Option<Frame>,
+}
+
+impl Renderer {
+    /// Paints the windows, from scratch unless `is_incremental`.
+    pub(super) fn paint(&self, ws: &Workspace, layers: &Layers<'_>, is_incremental: bool) -> Frame {
+        let mut empty = None;
+        let state = match ws.session.client.node() {
+            Some(node) => node.state(),
+            None => empty.insert(State::new()),
+        };
+        let scene = Scene {
+            state,
+            screen: &ws.geometry.visible,
+            local: &ws.local,
+            focus: ws.focus,
+            sweep: layers.sweep,
+            status: &layers.status,
+            entry: None,
+            looks: &self.looks,
+            expected: layers.echo,
+            seen: &self.seen,
+            selections: layers.selections,
+        };
+        view::next_frame(&scene, self.last.as_ref().filter(|_| is_incremental))
+    }
+
+    /// Records a frame as shown, and returns its grid with the overlays on top.
+    pub(super) fn present(
+        &mut self,
+        ws: &Workspace,
+        frame: Frame,
+        overlays: &Overlays,
+    ) -> Rc<Grid> {
+        let mut grid = frame.grid.clone();
+        if !overlays.is_empty() {
+            overlays.paint(Rc::make_mut(&mut grid));
+        }
+        if let Some(state) = ws.session.client.node().map(Node::state) {
+            self.seen.extend(frame.ends(state));
+        }
+        self.last = Some(frame);
+        grid
+    }
+}

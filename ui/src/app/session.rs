@@ -1,0 +1,122 @@
+//! The protocol client and its outgoing messages.
+
+use std::collections::BTreeSet;
+
+use apex_core::ids::{AttachmentId, BufferId, ProposalId, RequestId, SERVER, Shard};
+use apex_core::message::extension::Request;
+use apex_core::message::{ClientMessage, Hello, Takeover};
+use apex_core::node::Node;
+use apex_core::node::client::Client;
+use apex_core::proposal::Change;
+
+#[derive(Debug)]
+pub(super) struct Session {
+    pub(super) client: Client,
+    pub(super) outbox: Vec<ClientMessage>,
+    /// Sent after the outbox.
+    pub(super) extensions: Vec<(RequestId, Request)>,
+    /// Requests whose reply matters only if it is an error, which is then shown.
+    pub(super) checked: BTreeSet<RequestId>,
+    /// Whether the UI attached with `--watch`.
+    pub(super) is_watcher: bool,
+}
+
+impl Session {
+    pub(super) fn new(hello: Hello) -> Self {
+        Self {
+            is_watcher: hello.takeover == Takeover::Watch,
+            client: Client::new(hello),
+            outbox: Vec::new(),
+            extensions: Vec::new(),
+            checked: BTreeSet::new(),
+        }
+    }
+
+    /// Returns whether the first snapshot has arrived.
+    pub(super) const fn is_attached(&self) -> bool {
+        self.client.node().is_some()
+    }
+
+    pub(super) fn is_leading(&self) -> bool {
+        self.client.is_leading()
+    }
+
+    pub(super) fn is_offline(&self) -> bool {
+        self.client.is_away()
+    }
+
+    pub(super) const fn node(&self) -> &Node {
+        self.client.node().expect("the session is attached")
+    }
+
+    pub(super) const fn node_mut(&mut self) -> &mut Node {
+        self.client.node_mut().expect("the session is attached")
+    }
+
+    pub(super) fn setting(&self, key: &str) -> Option<&str> {
+        self.client
+            .node()?
+            .state()
+            .meta()
+            .settings
+            .get(key)
+            .map(String::as_str)
+    }
+
+    /// Queues a message after the entries appended so far. Does nothing while offline.
+    pub(super) fn send(&mut self, message: ClientMessage) {
+        if !self.is_offline() {
+            self.client.flush(&mut self.outbox);
+            self.outbox.push(message);
+        }
+    }
+
+    pub(super) fn request(
+        &mut self,
+        message: impl FnOnce(RequestId) -> ClientMessage,
+    ) -> RequestId {
+        let id = self.client.next_request();
+        self.send(message(id));
+        id
+    }
+
+    /// Proposes a change. The client sends it again after a reconnect.
+    pub(super) fn propose(&mut self, change: Change) -> Option<ProposalId> {
+        let (id, message) = self.client.propose(vec![change])?;
+        self.outbox.push(message);
+        Some(id)
+    }
+
+    /// Takes the terminal input at the front of the outbox.
+    pub(super) fn take_terminal_input(&mut self) -> Vec<ClientMessage> {
+        let is_input =
+            |message: &&ClientMessage| matches!(message, ClientMessage::TermInput { .. });
+        let count = self.outbox.iter().take_while(is_input).count();
+        self.outbox.drain(..count).collect()
+    }
+
+    pub(super) fn leader_of(&self, buffer: BufferId) -> AttachmentId {
+        self.node()
+            .log()
+            .lease(Shard::Buffer(buffer))
+            .map_or(SERVER, |lease| lease.holder)
+    }
+
+    pub(super) fn name_of(&self, attachment: AttachmentId) -> String {
+        if attachment == SERVER {
+            return "the daemon".into();
+        }
+        let attached = self.node().state().meta().attachments.get(&attachment);
+        match attached {
+            Some(attached) => format!("{attachment} ({})", attached.name),
+            None => attachment.to_string(),
+        }
+    }
+
+    pub(super) fn watching_message(&self) -> String {
+        format!(
+            "watching, led by {}; press F2 to take over",
+            self.name_of(self.client.leader())
+        )
+    }
+}

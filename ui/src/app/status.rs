@@ -1,0 +1,142 @@
+//! The status text in the top row.
+
+use apex_core::exec::Invocation;
+use apex_core::ids::{SERVER, TermId, ViewId};
+use apex_core::term::Term;
+use apex_core::text::Span;
+use unicode_width::UnicodeWidthStr as _;
+
+use super::intent::Intent;
+use super::notices::Notices;
+use super::terminal::win;
+use super::workspace::Workspace;
+use crate::view::Status;
+
+/// Chooses the most important thing to show. `warning` is about the connection or lost text.
+pub(super) fn status(
+    ws: &Workspace,
+    notices: &Notices,
+    warning: Option<String>,
+    progress: Option<String>,
+) -> Status {
+    let alarm = |text| Status {
+        text,
+        is_alarm: true,
+    };
+    let plain = |text| Status {
+        text,
+        is_alarm: false,
+    };
+    if !ws.message.text.is_empty() {
+        return ws.message.clone();
+    }
+    if !ws.session.is_attached() {
+        return plain("attaching".into());
+    }
+    if let Some(status) = warning.map(alarm).or(progress.map(plain)) {
+        return status;
+    }
+    if !ws.session.is_leading() {
+        return alarm(ws.session.watching_message());
+    }
+    if ws.focus.is_some_and(|view| win::is_input_hidden(ws, view)) {
+        return alarm("hidden input: keys go directly to the program".into());
+    }
+    if let Some(text) = focus_status(ws) {
+        return plain(text);
+    }
+    match (
+        notices.status(ws.geometry.size.width),
+        annotation_status(ws),
+    ) {
+        (Some(notice), _) if notice.is_alarm => notice,
+        (_, Some(annotation)) => annotation,
+        (Some(notice), None) => match running_commands(ws).as_str() {
+            "" => notice,
+            running => plain(format!("{running} | {}", notice.text)),
+        },
+        (None, None) => plain(running_commands(ws)),
+    }
+}
+
+/// Describes the focused view if it is a terminal or a buffer that this UI does not lead.
+fn focus_status(ws: &Workspace) -> Option<String> {
+    let view = ws.focus?;
+    if let Some((_, term)) = ws.terminal(view) {
+        return Some(program_status(term));
+    }
+    let leader = ws.session.leader_of(ws.state().buffer_of(view)?);
+    if leader == SERVER {
+        return Some("this file is being read".into());
+    }
+    (leader != ws.node().attachment()).then(|| {
+        format!(
+            "this buffer is led by {}; type to request it",
+            ws.session.name_of(leader)
+        )
+    })
+}
+
+fn program_status(term: &Term) -> String {
+    match term.exit {
+        None => term.title.clone(),
+        Some(0) => "the program has exited; Del closes its window".into(),
+        Some(code @ 129..=192) => format!("the program was killed by signal {}", code - 128),
+        Some(code) => format!("the program has exited with status {code}"),
+    }
+}
+
+/// Returns the most severe annotation at the cursor.
+fn annotation_status(ws: &Workspace) -> Option<Status> {
+    let (_, buffer, view) = ws.text(ws.focus?)?;
+    let q = view.dot.q0;
+    let layers = buffer.layers();
+    let (_, worst) = layers
+        .flat_map(|(_, _, layer)| layer.touching(Span::at(q)))
+        .filter(|(_, note)| !note.message.is_empty())
+        .max_by_key(|(_, note)| note.severity)?;
+    let line = worst.message.lines().next().unwrap_or_default();
+    Some(Status {
+        text: line.to_owned(),
+        is_alarm: false,
+    })
+}
+
+/// Returns the names of the running commands, separated by spaces.
+fn running_commands(ws: &Workspace) -> String {
+    let state = ws.state();
+    let running = state.meta().processes.iter();
+    // Programs in terminals have windows that show them.
+    let running = running.filter(|(id, _)| state.term(TermId::new(id.raw())).is_none());
+    let names: Vec<&str> = running
+        .map(|(_, process)| process)
+        .filter_map(|p| p.command.split_whitespace().next())
+        .collect();
+    names.join(" ")
+}
+
+/// Returns `Kill` if a B2 click at column `x` is on the name of a running command.
+pub(super) fn kill_at(ws: &Workspace, status: &Status, click: &Intent, x: u16) -> Option<Intent> {
+    let Intent::Run(Invocation::Execute {
+        view: ViewId::Top, ..
+    }) = click
+    else {
+        return None;
+    };
+    let commands = running_commands(ws);
+    if commands.is_empty() || !status.text.starts_with(&commands) {
+        return None;
+    }
+    // The status is right-aligned and followed by a space.
+    let start = usize::from(ws.geometry.size.width).saturating_sub(status.text.width() + 1);
+    let column = usize::from(x).checked_sub(start)?;
+    let mut end = 0;
+    let path = commands.split(' ').find(|name| {
+        end += name.width() + 1;
+        column < end
+    })?;
+    Some(Intent::command(
+        ViewId::Top,
+        format!("Kill {}", path.rsplit('/').next()?),
+    ))
+}

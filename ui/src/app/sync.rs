@@ -1,0 +1,11 @@
+//! Keeps the user's work safe through start-up, takeovers, disconnects and daemon restarts.
+
+mod closed;
+pub(super) mod connection;
+pub(super) mod exit;
+pub(super) mod pending;
+pub(super) mod positions;
+pub(super) mod recovery;
+mod sole_copies;
+pub(super) mod startup;
+mod step;

@@ -1,0 +1,160 @@
+//! The `Exit` command, and the report of work that the daemon has not stored.
+
+use apex_core::buffer::Buffer;
+use apex_core::exec::Engine;
+use apex_core::ids::{Seq, Shard};
+
+use super::pending::Pending;
+use super::recovery::Recovery;
+use crate::app::events::Effect;
+use crate::app::workspace::Workspace;
+use crate::spool::Typed;
+
+#[derive(Debug, Default)]
+pub(crate) struct ExitGuard {
+    /// The last warning about private text.
+    private_warning: String,
+}
+
+impl ExitGuard {
+    /// Exits, unless there are unsaved changes that the user has not been warned about.
+    pub(crate) fn exit(&mut self, ws: &mut Workspace, engine: &mut Engine, recovery: &Recovery) {
+        let mut names = Vec::new();
+        for (id, buffer) in ws
+            .state()
+            .buffers()
+            .filter(|(_, buffer)| buffer.is_unsaved())
+        {
+            // A Put in progress is awaited on the way out.
+            let is_saving = engine.saving().any(|saved| saved == (id, buffer.version()));
+            if !is_saving
+                && (ws.session.is_leading() || buffer.is_private())
+                && engine.warn_once(id, buffer.version())
+            {
+                names.push(match buffer.name() {
+                    "" => "an unnamed window",
+                    name => name,
+                });
+            }
+        }
+        let names = names.join(", ");
+        if let Some(warning) = private_warning(ws, engine, recovery)
+            && (warning != self.private_warning || !names.is_empty())
+        {
+            ws.error(&format!("Exit again leaves; {warning}"));
+            self.private_warning = warning;
+            return;
+        }
+        let is_offline = ws.session.is_offline();
+        if !names.is_empty() {
+            let state = if is_offline {
+                "offline with unsaved changes"
+            } else {
+                "unsaved changes stay in the session"
+            };
+            return ws.error(&format!("Exit again to quit; {state}: {names}"));
+        }
+        let label = &ws.state().meta().label;
+        let message = if is_offline {
+            format!(
+                "apexd was disconnected; `apex --session {label}` opens its copy of the session"
+            )
+        } else {
+            format!("session {label} is still running; reopen it with `apex --session {label}`")
+        };
+        ws.effects.push(Effect::Leave(message));
+    }
+}
+
+/// Warns if exiting would lose unsaved private text or leave it only in the daemon's memory.
+fn private_warning(ws: &Workspace, engine: &Engine, recovery: &Recovery) -> Option<String> {
+    recovery.warning().or_else(|| {
+        let is_saving = |id| engine.saving().any(|(saved, _)| saved == id);
+        let (_, buffer) = ws
+            .state()
+            .private_buffers()
+            .find(|(id, buffer)| buffer.is_unsaved() && !is_saving(*id))?;
+        let when = if ws.session.is_offline() {
+            "on exit"
+        } else {
+            "if the daemon stops"
+        };
+        Some(format!(
+            "unsaved private text is lost {when}: {}",
+            buffer.name()
+        ))
+    })
+}
+
+/// Returns whether any input, edit or save has yet to be confirmed.
+pub(crate) fn has_unconfirmed(ws: &Workspace, engine: &Engine, pending: &Pending) -> bool {
+    let client = &ws.session.client;
+    !pending.is_empty()
+        || client.is_recovering()
+        || client.unkept_count() > 0
+        || engine.saving().next().is_some()
+}
+
+/// Describes everything unconfirmed, for printing after the UI has exited.
+pub(crate) fn report(
+    ws: &Workspace,
+    engine: &Engine,
+    pending: &Pending,
+    recovery: &Recovery,
+) -> Option<String> {
+    if !ws.session.is_attached() {
+        return None;
+    }
+    let (mut lines, typed) = (Vec::new(), pending.text(ws));
+    if !typed.is_empty() {
+        lines.push(format!("typed but not yet applied:\n{typed}"));
+    }
+    if pending.has_commands() {
+        lines.push("a queued command was not run; check that your files are saved".into());
+    }
+    // Their target is unknown, so they could be a secret.
+    if !pending.inputs().is_empty() {
+        lines.push(format!(
+            "the last {} keys were not applied",
+            pending.inputs().len()
+        ));
+    }
+    lines.extend(unjournaled_text(ws));
+    if ws.session.is_offline() {
+        lines.extend(private_warning(ws, engine, recovery));
+    }
+    if ws.session.client.is_recovering() {
+        lines.push("edits made before another UI took over have not been recovered yet".into());
+    }
+    for (buffer, _) in engine.saving() {
+        let name = ws.state().buffer(buffer).map_or("a file", Buffer::name);
+        lines.push(format!("{name}: apexd has not confirmed the save"));
+    }
+    (!lines.is_empty()).then(|| lines.join("\n"))
+}
+
+fn unjournaled_text(ws: &Workspace) -> Vec<String> {
+    let Some(node) = ws.session.client.node() else {
+        return Vec::new();
+    };
+    let mut lines = Vec::new();
+    for (id, _) in node
+        .state()
+        .buffers()
+        .filter(|(_, buffer)| !buffer.is_private())
+    {
+        let own = node.log().after(Shard::Buffer(id), Seq::default());
+        let own = own.filter(|record| record.entry.attachment == node.attachment());
+        let mut typed = Typed::default();
+        own.for_each(|record| typed.take(&record.entry.op));
+        let typed = typed.finish();
+        if !typed.is_empty() {
+            let name = match node.state().shown_name(id) {
+                "" => "a tag or an unnamed buffer",
+                name => name,
+            };
+            lines.push(format!("typed in {name}, but not yet journaled:\n{typed}"));
+        }
+    }
+    lines
+}

@@ -1,0 +1,231 @@
+//! Restores text that this UI has and a restarted daemon does not, and reports divergence.
+
+use std::collections::BTreeSet;
+
+use apex_core::buffer::Buffer;
+use apex_core::entry::{AttachmentKind, BufferKind, MetaOp};
+use apex_core::exec::path::directory_of;
+use apex_core::ids::{BufferId, Incarnation, NoticeId};
+use apex_core::message::{ClientMessage, ErrorCode, ServerMessage};
+use apex_core::node::marks::Divergence;
+use apex_core::private;
+use apex_core::state::State;
+
+use super::closed::Closed;
+use super::connection::{Connection, is_snapshot};
+use super::sole_copies::SoleCopies;
+use crate::app::events::Effect;
+use crate::app::notices::WARNING_LEVEL;
+use crate::app::workspace::Workspace;
+
+#[derive(Debug, Default)]
+pub(crate) struct Recovery {
+    /// The state that the message being handled may replace, and the daemon run it came from.
+    previous: Option<(Incarnation, State)>,
+    sole_copies: SoleCopies,
+    /// Private buffers that a restart closed.
+    closed: Vec<Closed>,
+    /// Buffers of which the daemon now has an older version. The UI that made the edits normally
+    /// resends them; if it is gone, the missing lines go to `+Recovered`.
+    newer: Vec<(BufferId, Buffer)>,
+    has_reported_divergence: bool,
+}
+
+impl Recovery {
+    pub(crate) fn before_message(
+        &mut self,
+        ws: &Workspace,
+        connection: &Connection,
+        message: &ServerMessage,
+    ) {
+        if matches!(connection, Connection::Up) {
+            self.sole_copies.observe(message);
+        }
+        if connection
+            .rejection(message)
+            .is_some_and(|error| error.code == ErrorCode::NotFound)
+        {
+            self.sole_copies.keep_all(ws.state());
+        }
+        let client = &ws.session.client;
+        self.previous = client
+            .welcome()
+            .zip(client.node())
+            .filter(|_| is_snapshot(message))
+            .map(|(welcome, node)| (welcome.incarnation, node.state().clone()));
+    }
+
+    /// Keeps what a snapshot from a restarted daemon lacks.
+    pub(crate) fn after_message(&mut self, ws: &Workspace) {
+        let Some((run, before)) = self.previous.take() else {
+            return;
+        };
+        if ws
+            .session
+            .client
+            .welcome()
+            .is_none_or(|now| now.incarnation == run)
+        {
+            return;
+        }
+        self.closed
+            .extend(Closed::find(&before, ws.node(), ws.focus));
+        if self.sole_copies.compare(&before, ws.state(), ws.focus) {
+            return;
+        }
+        for (id, old) in before.buffers() {
+            if old.kind() == BufferKind::File
+                && old.is_modified()
+                && !old.is_private()
+                && ws
+                    .state()
+                    .buffer(id)
+                    .is_none_or(|now| now.version() < old.version())
+            {
+                self.newer.push((id, old.clone()));
+            }
+        }
+    }
+
+    /// Restores as much as this UI's leases allow.
+    pub(crate) fn restore(&mut self, ws: &mut Workspace) {
+        self.closed
+            .retain(|closed| !closed.is_superseded(ws.state()));
+        if ws.session.is_offline() {
+            return;
+        }
+        if ws.session.is_leading() {
+            self.closed.retain(|closed| !restore_private(ws, closed));
+        }
+        if ws.session.client.is_recovering() {
+            return;
+        }
+        let restored = self.sole_copies.restore(ws.node_mut());
+        if let Some(view) = restored.focus {
+            ws.set_focus(view);
+        }
+        if let Some(message) = restored.message {
+            ws.error(&message);
+        }
+        if !self.newer.is_empty() && ws.session.is_leading() && !has_other_ui(ws) {
+            for (id, copy) in self.newer.drain(..) {
+                recover_lines(ws, id, &copy);
+            }
+        }
+    }
+
+    /// Returns the buffers that would be lost if this UI exited now.
+    pub(crate) fn sole_copies(&self) -> Vec<Buffer> {
+        self.sole_copies.remaining()
+    }
+
+    /// Returns a warning if this UI has unsaved private text that it cannot restore yet.
+    pub(crate) fn warning(&self) -> Option<String> {
+        let name = self
+            .closed
+            .iter()
+            .find(|closed| closed.is_unsaved())?
+            .name();
+        Some(format!(
+            "only this UI has the private text of {name}; F2 restores it"
+        ))
+    }
+
+    /// Posts a notice about the first divergence, with the location of its dump.
+    pub(crate) fn report_divergence(&mut self, ws: &mut Workspace, dump: Result<String, String>) {
+        if std::mem::replace(&mut self.has_reported_divergence, true) {
+            return;
+        }
+        let end = match dump {
+            Ok(path) => format!("a diagnostic dump is in {path}"),
+            Err(error) => format!("the diagnostic dump could not be written: {error}"),
+        };
+        let text = format!(
+            "this UI went out of sync (a bug in apex) and reloaded the daemon's state; {end}"
+        );
+        // The daemon assigns the id.
+        let op = MetaOp::Notify {
+            notice: NoticeId::new(0),
+            owner: ws.node().attachment(),
+            level: WARNING_LEVEL,
+            text,
+        };
+        ws.session
+            .request(|request| ClientMessage::MetaRequest { request, op });
+    }
+}
+
+pub(crate) fn dump_divergence(ws: &mut Workspace, divergence: &Divergence) {
+    let name = divergence.ours.shard.to_string().replace('/', "-");
+    let bytes = divergence.to_file();
+    ws.effects.push(Effect::Keep { name, bytes });
+}
+
+/// Returns whether the buffer was restored.
+fn restore_private(ws: &mut Workspace, closed: &Closed) -> bool {
+    match closed.restore(ws.node_mut()) {
+        Ok(Some(view)) => ws.set_focus(view),
+        Ok(None) => {}
+        Err(error) => {
+            ws.error(&format!("cannot restore {}: {error}", closed.name()));
+            return false;
+        }
+    }
+    clear_closed_notice(ws, closed.name());
+    true
+}
+
+fn clear_closed_notice(ws: &mut Workspace, name: &str) {
+    let text = private::closed_notice(name);
+    let notices = ws.state().meta().notices.iter();
+    let stale = notices.filter(|(_, notice)| notice.text == text);
+    for notice in stale.map(|(id, _)| *id).collect::<Vec<NoticeId>>() {
+        let op = MetaOp::NotifyClear(notice);
+        ws.session
+            .request(|request| ClientMessage::MetaRequest { request, op });
+    }
+}
+
+fn recover_lines(ws: &mut Workspace, id: BufferId, copy: &Buffer) {
+    let current = ws
+        .state()
+        .buffer(id)
+        .map_or_else(String::new, |now| now.text().to_string());
+    let lines = missing_lines(&copy.text().to_string(), &current);
+    if lines.is_empty() {
+        return;
+    }
+    let target = format!("{}+Recovered", directory_of(copy.name()));
+    let text = format!("text that apexd lost from {}:\n{lines}\n", copy.name());
+    match ws.node_mut().append_scratch(&target, &text) {
+        Ok(_) => ws.error(&"apexd lost edits made in another UI; see +Recovered"),
+        Err(error) => ws.error(&error),
+    }
+}
+
+fn has_other_ui(ws: &Workspace) -> bool {
+    let me = ws.node().attachment();
+    let mut others = ws.state().meta().attachments.iter();
+    others.any(|(id, other)| *id != me && other.kind == AttachmentKind::Ui)
+}
+
+/// Returns the nonblank lines of `text` that are not in `other`.
+fn missing_lines(text: &str, other: &str) -> String {
+    let there: BTreeSet<&str> = other.lines().collect();
+    let missing = text
+        .lines()
+        .filter(|line| !line.trim().is_empty() && !there.contains(line));
+    missing.map(|line| format!("{line}\n")).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn lines_that_another_text_has_are_not_missing() {
+        assert_eq!(missing_lines("a\nb\n\nc\n", "c\na\n"), "b\n");
+        assert_eq!(missing_lines("typed here", "typed"), "typed here\n");
+        assert_eq!(missing_lines("a\n", "a\nb"), "");
+    }
+}

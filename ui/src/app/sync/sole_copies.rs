@@ -1,0 +1,194 @@
+//! Buffers of which this UI has the only copy, because the daemon's journal was damaged or removed.
+//!
+//! The UI puts each one back once it leads the session. If the restored buffer has been edited in
+//! the meantime, the copy goes to `+Recovered` instead. Copies that remain when the UI exits are
+//! saved as files.
+
+use apex_core::buffer::Buffer;
+use apex_core::edit::{self, Splice};
+use apex_core::entry::{BufferKind, BufferOp};
+use apex_core::format::{ENCODING, EOL};
+use apex_core::ids::{BufferId, Shard, Version, ViewId};
+use apex_core::journal::SALVAGED_SETTING;
+use apex_core::limits;
+use apex_core::message::{ErrorCode, ServerMessage};
+use apex_core::node::windows::Placement;
+use apex_core::node::{Node, NodeError};
+use apex_core::state::State;
+use apex_core::text::{Span, Text};
+
+use apex_core::exec::path::directory_of;
+
+/// The most characters in one entry.
+const PIECE_COUNT_MAX: usize = limits::PIECE_LEN_MAX / 4;
+
+/// The buffers that wait to be put back.
+#[derive(Debug, Default)]
+pub(super) struct SoleCopies {
+    waiting: Vec<(BufferId, Buffer)>,
+    /// The buffer that had the keyboard focus, if its window was lost.
+    focused: Option<BufferId>,
+    /// Copies that can only be saved as files.
+    homeless: Vec<Buffer>,
+    /// Whether the user deleted the session, and with it the unsaved text.
+    is_discarded: bool,
+}
+
+/// What the UI must show after copies were put back.
+#[derive(Debug, Default)]
+pub(super) struct Restored {
+    pub(super) message: Option<String>,
+    /// The view that replaces the one that had the keyboard focus.
+    pub(super) focus: Option<ViewId>,
+}
+
+impl SoleCopies {
+    /// Compares this UI's state with the one that replaced it. Returns whether the daemon restored
+    /// the new one from a damaged journal.
+    pub(super) fn compare(&mut self, old: &State, new: &State, focus: Option<ViewId>) -> bool {
+        let [before, after] = [old, new].map(|state| state.meta().settings.get(SALVAGED_SETTING));
+        if after.is_none() || before == after {
+            return false;
+        }
+        let lost_focus = focus.filter(|view| new.buffer_of(*view).is_none());
+        self.focused = lost_focus.and_then(|view| old.buffer_of(view));
+        for (id, copy) in old.buffers().filter(|(_, copy)| !copy.is_private()) {
+            let is_lost = new.buffer(id).map_or(copy.is_unsaved(), |restored| {
+                (copy.is_unsaved() || copy.kind() == BufferKind::File)
+                    && salvaged_version(restored) < Some(copy.version())
+            });
+            if is_lost {
+                self.waiting.push((id, copy.clone()));
+            }
+        }
+        true
+    }
+
+    /// Notes a message on an established connection. If the last one is a `NotFound` error, the
+    /// user deleted the session.
+    pub(super) fn observe(&mut self, message: &ServerMessage) {
+        self.is_discarded = matches!(message, ServerMessage::Error { error, shards }
+            if error.code == ErrorCode::NotFound && shards.is_empty());
+    }
+
+    /// Keeps the unsaved buffers of a session that the daemon no longer has.
+    pub(super) fn keep_all(&mut self, state: &State) {
+        let buffers = state.buffers().map(|(_, buffer)| buffer);
+        let unsaved = buffers.filter(|buffer| buffer.is_unsaved() && !buffer.is_private());
+        self.homeless.extend(unsaved.cloned());
+    }
+
+    /// Puts back the copies whose buffers this UI leads.
+    pub(super) fn restore(&mut self, node: &mut Node) -> Restored {
+        let mut restored = Restored::default();
+        for (id, copy) in std::mem::take(&mut self.waiting) {
+            let state = node.state();
+            let named = || state.buffer_named(copy.name());
+            let named = || named().filter(|_| !copy.name().is_empty());
+            let target = state.buffer(id).map(|_| id).or_else(named);
+            if target.and_then(|id| state.buffer(id)).map(Buffer::text) == Some(copy.text()) {
+                continue;
+            }
+            if !node.leads(Shard::Layout) || target.is_some_and(|id| !node.leads(Shard::Buffer(id)))
+            {
+                self.waiting.push((id, copy));
+                continue;
+            }
+            restored.message = Some(match put_back(node, target, &copy) {
+                Ok(Some(view)) => {
+                    if self.focused == Some(id) {
+                        restored.focus = Some(view);
+                    }
+                    "damaged journal: this UI restored your text (F3: Notices)".into()
+                }
+                Ok(None) => "damaged journal: your text is in +Recovered (F3: Notices)".into(),
+                Err(error) => {
+                    self.homeless.push(copy);
+                    format!("cannot restore a buffer: {error}; it is saved to a file when you exit")
+                }
+            });
+        }
+        restored
+    }
+
+    /// Returns the copies that were not put back.
+    pub(super) fn remaining(&self) -> Vec<Buffer> {
+        if self.is_discarded {
+            return Vec::new();
+        }
+        let waiting = self.waiting.iter().map(|(_, copy)| copy);
+        waiting.chain(&self.homeless).cloned().collect()
+    }
+}
+
+fn salvaged_version(buffer: &Buffer) -> Option<Version> {
+    let version = buffer.setting(SALVAGED_SETTING)?;
+    version.parse().ok().map(Version::new)
+}
+
+/// Puts a copy into the session. Returns its view, or `None` if it went to `+Recovered`.
+fn put_back(
+    node: &mut Node,
+    target: Option<BufferId>,
+    copy: &Buffer,
+) -> Result<Option<ViewId>, NodeError> {
+    let id = match target {
+        Some(id) => id,
+        None => node.new_buffer(copy.kind(), copy.name())?,
+    };
+    let current = node.state().buffer(id);
+    let current = current.ok_or(NodeError::Missing("the buffer"))?;
+    if target.is_some() && salvaged_version(current) != Some(current.version()) {
+        let name = format!("{}+Recovered", directory_of(copy.name()));
+        let title = format!("{} before the journal was damaged:\n", copy.name());
+        node.append_scratch(&name, &title)?;
+        for piece in pieces(copy.text()) {
+            node.append_scratch(&name, &piece)?;
+        }
+        return Ok(None);
+    }
+    if let Some(splice) = edit::difference(current.text(), copy.text()) {
+        replace(node, id, &splice)?;
+    }
+    for key in [ENCODING, EOL] {
+        let (key, value) = (key.to_owned(), copy.setting(key).map(str::to_owned));
+        node.append_buffer(id, BufferOp::Setting { key, value })?;
+    }
+    let shown = ViewId::Body(match node.window_of_buffer(id) {
+        Some(window) => window,
+        None => node.new_window(id, Placement::Active)?,
+    });
+    for (view, place) in copy.views() {
+        let is_open = node.state().buffer_of(view) == Some(id);
+        let view = if is_open { view } else { shown };
+        node.select(view, place.dot)?;
+        node.set_origin(view, place.origin)?;
+    }
+    Ok(Some(shown))
+}
+
+/// Applies a splice of any size as one undo step.
+fn replace(node: &mut Node, id: BufferId, splice: &Splice) -> Result<(), NodeError> {
+    let group = Some(node.new_group());
+    let mut at = splice.at;
+    for piece in pieces(&Text::from(splice.text.as_str())) {
+        let splices = vec![Splice::new(at, piece.as_str())].into();
+        let dot = None;
+        node.append_buffer(
+            id,
+            BufferOp::Edit {
+                splices,
+                group,
+                dot,
+            },
+        )?;
+        at = Span::at(at.q0 + piece.chars().count() as u64);
+    }
+    Ok(())
+}
+
+/// Splits a text into pieces that each fit into an entry; there is at least one.
+fn pieces(text: &Text) -> impl Iterator<Item = String> + '_ {
+    let starts = (0..text.len().max(1)).step_by(PIECE_COUNT_MAX);
+    starts.map(|start| text.slice(Span::new(start, start + PIECE_COUNT_MAX as u64)))
+}

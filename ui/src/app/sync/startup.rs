@@ -1,0 +1,293 @@
+//! Start-up: lists the working directory in a new session, opens the files on the command line,
+//! and recovers what earlier UIs left behind. Input is held back until its target is on the screen.
+
+use std::collections::BTreeSet;
+
+use apex_core::entry::{AttachmentKind, BufferKind};
+use apex_core::exec::Invocation;
+use apex_core::exec::path::directory_of;
+use apex_core::ids::{
+    AttachmentId, BufferId, Millis, ProposalId, RequestId, SERVER, Shard, ViewId, WindowId,
+};
+use apex_core::limits::TRANSFER_MS;
+use apex_core::message::{Answer, ClientMessage, ErrorMessage};
+use apex_core::node::client::{private_recovery, recovery};
+use apex_core::node::windows::Placement;
+use apex_core::node::{Node, NodeError};
+use apex_core::proposal::Outcome;
+
+use super::pending::Pending;
+use crate::app::commands::Commands;
+use crate::app::events::{Effect, Opening};
+use crate::app::workspace::Workspace;
+use crate::input::Action;
+use crate::input::key::UserInput;
+use crate::view::is_guide;
+
+/// How long input is held back while start-up makes no progress.
+const STALL_MS: u64 = 6 * TRANSFER_MS;
+
+#[derive(Debug, Default)]
+pub(crate) struct Startup {
+    pub(crate) opening: Opening,
+    /// Whether the files are opened as private buffers.
+    pub(crate) is_private: bool,
+    home: Option<Home>,
+    opened_count: usize,
+    /// Whether the last file has an address, which is resolved when it has loaded.
+    has_address: bool,
+    deadline: Option<Millis>,
+    is_finished: bool,
+    /// The proposals that carry text from the recovery files.
+    recovering: BTreeSet<ProposalId>,
+}
+
+/// The listing of the working directory, which replaces a new session's only window.
+#[derive(Clone, Copy, Debug)]
+struct Home {
+    request: RequestId,
+    replaces: WindowId,
+    buffer: Option<BufferId>,
+}
+
+impl Startup {
+    pub(crate) fn new(opening: Opening) -> Self {
+        Self {
+            opening,
+            ..Self::default()
+        }
+    }
+
+    pub(crate) const fn is_finished(&self) -> bool {
+        self.is_finished
+    }
+
+    pub(crate) fn is_recovering(&self) -> bool {
+        !self.recovering.is_empty()
+    }
+
+    pub(crate) fn deadline(&self) -> Option<Millis> {
+        self.deadline.filter(|_| !self.is_finished)
+    }
+
+    /// Returns whether an input exits without waiting for start-up: Exit with nothing typed before
+    /// it, or a second Exit.
+    pub(crate) fn is_abandoned_by(&self, input: &UserInput, pending: &Pending) -> bool {
+        let exit = Some(UserInput::Action(Action::Command("Exit")));
+        !self.is_finished
+            && pending.inputs().back().is_none_or(|last| last == input)
+            && input.clone().resolve(&self.opening.keymap) == exit
+    }
+
+    /// Takes the next step. Returns the files to open once their time has come.
+    pub(crate) fn advance(&mut self, ws: &mut Workspace) -> Vec<Invocation> {
+        if !ws.session.is_leading() || ws.session.is_offline() {
+            self.home = None;
+            return Vec::new();
+        }
+        if let Some(path) = self.opening.directory.take()
+            && let Some(replaces) = fresh_window(ws.node(), &path)
+        {
+            let request = ws.session.request(|request| ClientMessage::FileOpen {
+                request,
+                directory: "/".into(),
+                path,
+            });
+            self.home = Some(Home {
+                request,
+                replaces,
+                buffer: None,
+            });
+        }
+        if let Some(home) = self.home {
+            let Some(buffer) = home.buffer.filter(|id| ws.state().buffer(*id).is_some()) else {
+                return Vec::new();
+            };
+            self.home = None;
+            if let Err(error) = show_home(ws, buffer, home.replaces) {
+                ws.error(&error);
+            }
+        }
+        if let Some(error) = self.opening.complaint.take() {
+            ws.error(&error);
+        }
+        for (name, text) in self.opening.typed.drain(..) {
+            self.recovering.extend(
+                ws.session
+                    .propose(recovery(directory_of(&name), &name, &text)),
+            );
+        }
+        let last_column = ws
+            .state()
+            .layout()
+            .and_then(|layout| layout.columns.last())
+            .map(|column| Placement::Column(column.id));
+        let mut invocations = Vec::new();
+        for file in self.opening.files.drain(..) {
+            self.opened_count += 1;
+            self.has_address = !file.address.is_empty();
+            invocations.push(Invocation::Open {
+                placement: last_column.filter(|_| is_guide(&file.path)),
+                path: file.path,
+                address: file.address,
+                is_private: self.is_private,
+            });
+        }
+        invocations
+    }
+
+    /// Ends start-up once the target of the held input is ready or will not appear.
+    pub(crate) fn try_finish(
+        &mut self,
+        ws: &mut Workspace,
+        commands: &Commands,
+        pending: &mut Pending,
+    ) {
+        if self.is_finished {
+            return;
+        }
+        let (tally, is_leading) = (commands.tally(), ws.session.is_leading());
+        let awaits_address = self.has_address
+            && tally.focused > 0
+            && ws.focus.is_some_and(|view| !ws.leads_text(view));
+        let is_working = is_leading
+            && !ws.session.is_offline()
+            && (self.home.is_some() || commands.engine.is_opening() || awaits_address);
+        if is_working || self.deadline.is_none() {
+            self.deadline = Some(ws.now.after(STALL_MS));
+        }
+        let is_ready = (is_leading || ws.session.is_watcher)
+            && tally.focused + tally.failed >= self.opened_count;
+        self.is_finished = !is_working && (is_ready || self.deadline <= Some(ws.now));
+        let wanted_files = self.opened_count + self.opening.files.len() > 0;
+        if self.is_finished && wanted_files && tally.focused == 0 && !ws.session.is_watcher {
+            self.divert_input(ws, pending);
+        }
+    }
+
+    /// Keeps keys meant for a file that did not open out of whichever buffer has the focus.
+    fn divert_input(&self, ws: &mut Workspace, pending: &mut Pending) {
+        let mut text = String::new();
+        while let Some(input) = pending.pop_input() {
+            match input.resolve(&self.opening.keymap) {
+                Some(UserInput::Action(Action::Insert(c))) => text.push(c),
+                Some(UserInput::Paste(pasted)) => text.push_str(&pasted),
+                _ => {}
+            }
+        }
+        if !text.is_empty() {
+            let change = if self.is_private {
+                private_recovery
+            } else {
+                recovery
+            };
+            let directory = ws.directory(ViewId::Top);
+            ws.session
+                .propose(change(&directory, "a file that did not open", &text));
+        }
+    }
+
+    pub(crate) fn on_reply(
+        &mut self,
+        ws: &mut Workspace,
+        request: RequestId,
+        answer: &Result<Answer, ErrorMessage>,
+    ) {
+        match (self.home.take_if(|home| home.request == request), answer) {
+            (Some(home), Ok(Answer::Opened { buffer, .. })) => {
+                self.home = Some(Home {
+                    buffer: Some(*buffer),
+                    ..home
+                });
+            }
+            (Some(_), Err(error)) => ws.error(&error.message),
+            _ => {}
+        }
+    }
+
+    /// Returns whether the proposal carried recovered text. If it is refused, the recovery files
+    /// stay for the next UI.
+    pub(crate) fn on_decided(
+        &mut self,
+        ws: &mut Workspace,
+        id: ProposalId,
+        outcome: &Outcome,
+    ) -> bool {
+        if !self.recovering.remove(&id) {
+            return false;
+        }
+        match outcome {
+            Ok(_) => {
+                ws.info("the last edits of a previous UI are in +Recovered");
+                if self.recovering.is_empty() {
+                    ws.effects.push(Effect::Recovered);
+                }
+            }
+            Err(refusal) => {
+                self.recovering.clear();
+                ws.error(&format!(
+                    "cannot add the recovered edits to +Recovered yet: {refusal}"
+                ));
+            }
+        }
+        true
+    }
+}
+
+fn show_home(ws: &mut Workspace, buffer: BufferId, replaces: WindowId) -> Result<(), NodeError> {
+    let known = ws.node().window_of_buffer(buffer);
+    // A remote daemon may not have the directory.
+    if let Some(file) = ws
+        .state()
+        .buffer(buffer)
+        .filter(|found| found.kind() != BufferKind::Directory)
+    {
+        ws.error(&format!(
+            "the daemon cannot open the directory {}; open another one",
+            file.name()
+        ));
+        if known.is_none() {
+            ws.node_mut().delete_shard(Shard::Buffer(buffer))?;
+        }
+        return Ok(());
+    }
+    let window = match known {
+        Some(window) => window,
+        None => ws
+            .node_mut()
+            .new_window(buffer, Placement::Below(replaces))?,
+    };
+    if ws
+        .focus
+        .is_none_or(|focus| focus.window() == Some(replaces))
+    {
+        ws.set_focus(ViewId::Body(window));
+    }
+    if window != replaces {
+        ws.node_mut().close_window(replaces)?;
+    }
+    Ok(())
+}
+
+/// Returns the only window of a session that no client has used before `node`, if it lists a
+/// directory other than `directory`.
+#[must_use]
+pub fn fresh_window(node: &Node, directory: &str) -> Option<WindowId> {
+    // Attachments are numbered from 1 without reuse; tools may have attached earlier.
+    let attached = &node.state().meta().attachments;
+    let is_tool = |id: &AttachmentId| {
+        attached
+            .get(id)
+            .is_some_and(|other| other.kind == AttachmentKind::Tool)
+    };
+    let before = (SERVER.next().raw()..node.attachment().raw()).map(AttachmentId::new);
+    let is_first = before.into_iter().all(|id| is_tool(&id));
+    let mut windows = node.state().windows().map(|(id, _)| id);
+    let (Some(only), None, true) = (windows.next(), windows.next(), is_first) else {
+        return None;
+    };
+    let buffer = node.state().buffer_of(ViewId::Body(only))?;
+    let buffer = node.state().buffer(buffer)?;
+    let is_other = buffer.name().trim_end_matches('/') != directory.trim_end_matches('/');
+    (buffer.kind() == BufferKind::Directory && is_other).then_some(only)
+}

@@ -1,0 +1,128 @@
+//! One entry in the queue of pending input, and how positions move across edits.
+
+use apex_core::edit::{self, Bias, Splice};
+use apex_core::exec::path::directory_of;
+use apex_core::exec::{Invocation, Ticket};
+use apex_core::ids::{BufferId, ProposalId, Version, ViewId};
+use apex_core::node::client::{private_recovery, recovery};
+use apex_core::proposal::Change;
+use apex_core::text::Span;
+use unicode_segmentation::UnicodeSegmentation as _;
+
+use crate::app::intent::Edit;
+use crate::app::workspace::Workspace;
+use crate::input::Erase;
+
+#[derive(Debug)]
+pub(super) struct Step {
+    pub(super) buffer: BufferId,
+    pub(super) view: ViewId,
+    /// The selection to act at. Steps with the same view and selection form a run, in which each
+    /// one starts where the previous one ends.
+    pub(super) at: Span,
+    pub(super) task: Task,
+    pub(super) sent: Option<Sent>,
+    /// How often the step was proposed against a version that the leader did not have.
+    pub(super) stale_count: u8,
+    /// Recorded here because a step can outlive its buffer.
+    pub(super) is_private: bool,
+}
+
+#[derive(Debug)]
+pub(super) enum Task {
+    Edit(Edit),
+    /// A command that has not started. `base` is the version of the text that was clicked, or
+    /// `None` if the command applies to the step's selection.
+    Command {
+        invocation: Invocation,
+        base: Option<Version>,
+    },
+    /// A running command that needs the buffer's lease.
+    Lease(Ticket),
+    /// Text that could not be applied and goes to `+Recovered`.
+    Recover(String),
+}
+
+/// The proposal that carries a step.
+#[derive(Debug)]
+pub(super) struct Sent {
+    pub(super) id: ProposalId,
+    pub(super) splice: Splice,
+    /// The start of the step's selection when it was proposed.
+    pub(super) from: u64,
+    pub(super) is_accepted: bool,
+}
+
+impl Step {
+    pub(super) fn text(&self) -> Option<&str> {
+        match &self.task {
+            Task::Edit(edit) => edit.text(),
+            Task::Recover(text) => Some(text),
+            Task::Command { .. } | Task::Lease(_) => None,
+        }
+    }
+
+    pub(super) const fn edit(&self) -> Option<&Edit> {
+        match &self.task {
+            Task::Edit(edit) => Some(edit),
+            _ => None,
+        }
+    }
+
+    pub(super) fn is_sent_as(&self, id: ProposalId) -> bool {
+        self.sent.as_ref().is_some_and(|sent| sent.id == id)
+    }
+
+    pub(super) fn is_private(&self, ws: &Workspace) -> bool {
+        self.is_private || ws.state().is_private(self.buffer)
+    }
+
+    /// Merges a later key into unsent typing. Returns whether it did.
+    pub(super) fn merge(&mut self, edit: &Edit) -> bool {
+        let (Task::Edit(Edit::Type(text)), None) = (&mut self.task, &self.sent) else {
+            return false;
+        };
+        match (
+            edit,
+            text.grapheme_indices(true)
+                .next_back()
+                .map(|(start, _)| start),
+        ) {
+            (Edit::Type(more), _) => text.push_str(more),
+            (Edit::Erase(Erase::Char), Some(last)) => text.truncate(last),
+            _ => return false,
+        }
+        true
+    }
+
+    /// Returns the change that adds the step's text to `+Recovered`.
+    pub(super) fn recovery(&self, ws: &Workspace) -> Change {
+        let name = ws.state().shown_name(self.buffer);
+        let change = if self.is_private(ws) {
+            private_recovery
+        } else {
+            recovery
+        };
+        change(directory_of(name), name, self.text().unwrap_or_default())
+    }
+}
+
+/// Returns the view and span of the text that an invocation points at.
+pub(super) const fn target(invocation: &mut Invocation) -> Option<(ViewId, &mut Span)> {
+    match invocation {
+        Invocation::Execute { view, at, .. }
+        | Invocation::Look { view, at }
+        | Invocation::LookBack { view, at } => Some((*view, at)),
+        _ => None,
+    }
+}
+
+/// Maps a selection across an edit. `bias` places a cursor relative to text inserted at it; a
+/// nonempty selection never grows to include text inserted at its ends.
+pub(super) fn map_span(splices: &[Splice], span: Span, bias: Bias) -> Span {
+    if span.is_empty() {
+        return Span::at(edit::map(splices, span.q0, bias));
+    }
+    let q0 = edit::map(splices, span.q0, Bias::Right);
+    Span::new(q0, edit::map(splices, span.q1, Bias::Left).max(q0))
+}

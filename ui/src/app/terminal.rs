@@ -1,0 +1,288 @@
+//! Input for the programs that run in terminal windows.
+
+mod echo;
+pub(super) mod views;
+pub(super) mod win;
+
+use apex_core::ids::{TermId, ViewId};
+use apex_core::limits;
+use apex_core::message::ClientMessage;
+use apex_core::term::{Term, mode};
+use apex_core::text::Span;
+
+use self::echo::Echo;
+use super::intent::{Edit, Intent};
+use super::scroll::scroll_page;
+use super::workspace::{NO_FOCUS, Workspace};
+use crate::input::key::{Code, Key};
+use crate::input::{Action, Button, Mouse, MouseKind, encode};
+use crate::layout::Target;
+
+const READ_ONLY: &str = "terminal output is read-only; use Snarf to copy it";
+/// Arrow keys sent per wheel step to a full-screen program without mouse support.
+const WHEEL_KEYS_COUNT: usize = 3;
+
+#[derive(Debug, Default)]
+pub(super) struct TerminalInput {
+    pub(super) echo: Echo,
+    /// The view whose program receives the mouse until the button is released.
+    grab: Option<(ViewId, Button)>,
+    last_used: Option<TermId>,
+}
+
+/// A key that apex handles even while a program has the focus.
+enum Reserved {
+    Action(Action),
+    Page { is_down: bool },
+    Prompt { is_down: bool },
+}
+
+impl TerminalInput {
+    /// Returns the terminal that has received input since the last call.
+    pub(super) const fn take_used(&mut self) -> Option<TermId> {
+        self.last_used.take()
+    }
+
+    /// Sends a key to the focused program, or returns the action that the key is reserved for.
+    pub(super) fn key(&mut self, ws: &mut Workspace, key: Key) -> Option<Action> {
+        let view = ws.focus?;
+        let (id, term) = program(ws, view)?;
+        let bytes = key.encode(term.modes);
+        match reserved(key) {
+            Some(Reserved::Action(action)) => return Some(action),
+            Some(Reserved::Page { is_down }) => scroll_page(ws, view, is_down),
+            Some(Reserved::Prompt { is_down }) => go_to_prompt(ws, view, is_down),
+            None if bytes.is_empty() => {}
+            None if self.write(ws, view, id, &bytes) => self.predict(ws, id, key),
+            None => self.echo.end(),
+        }
+        None
+    }
+
+    fn predict(&mut self, ws: &Workspace, id: TermId, key: Key) {
+        let edit = match key.code {
+            _ if key.ctrl || key.alt || !echo::is_enabled(ws.state().meta()) => None,
+            Code::Char(c) => Some(echo::Edit::Insert(c)),
+            Code::Backspace => Some(echo::Edit::Back),
+            Code::Delete => Some(echo::Edit::Delete),
+            Code::Left => Some(echo::Edit::Left),
+            Code::Right => Some(echo::Edit::Right),
+            _ => None,
+        };
+        match edit.zip(ws.state().term(id)) {
+            Some((edit, term)) => self.echo.press((id, term), edit, ws.now),
+            None => self.echo.end(),
+        }
+    }
+
+    /// Compares the predicted echo with the program's output.
+    pub(super) fn check_echo(&mut self, ws: &Workspace) {
+        let term = self.echo.term().and_then(|id| ws.state().term(id));
+        match term.filter(|term| term.is_running()) {
+            Some(term) => self.echo.follow(term, ws.now),
+            None => self.echo.forget(),
+        }
+    }
+
+    /// Handles an edit in a terminal or at a password prompt. Returns what is left for the editor.
+    pub(super) fn filter(
+        &mut self,
+        ws: &mut Workspace,
+        view: ViewId,
+        edit: Edit,
+        clipboard: &str,
+    ) -> Option<Edit> {
+        let text = if edit == Edit::Paste {
+            Some(clipboard)
+        } else {
+            edit.text()
+        };
+        if win::is_input_hidden(ws, view)
+            && let Some(text) = text.or_else(|| win::erase_key(&edit))
+        {
+            win::send(ws, view, text);
+            return None;
+        }
+        let Some((id, term)) = ws.terminal(view).filter(|_| edit.changes_text()) else {
+            return Some(edit);
+        };
+        match text {
+            Some(text) if term.is_running() => {
+                self.send(ws, view, id, &encode::paste(text, term.modes));
+            }
+            Some(_) => ws.error(&"the program has exited; Del closes its window"),
+            None if edit == Edit::Cut => return Some(Edit::Copy),
+            None => ws.error(&READ_ONLY),
+        }
+        None
+    }
+
+    /// Sends input whose echo cannot be predicted.
+    pub(super) fn send(&mut self, ws: &mut Workspace, view: ViewId, term: TermId, bytes: &[u8]) {
+        self.echo.end();
+        self.write(ws, view, term, bytes);
+    }
+
+    fn write(&mut self, ws: &mut Workspace, view: ViewId, term: TermId, bytes: &[u8]) -> bool {
+        if !ws.require_lead() || !ws.require_connection() {
+            return false;
+        }
+        ws.scrolled_back.remove(&view);
+        self.last_used = Some(term);
+        for piece in bytes.chunks(limits::PIECE_LEN_MAX) {
+            ws.session.outbox.push(ClientMessage::TermInput {
+                term,
+                bytes: piece.to_vec().into(),
+            });
+        }
+        true
+    }
+
+    /// Runs `Send`: enters the argument, the selection or the clipboard as a line.
+    pub(super) fn send_line(
+        &mut self,
+        ws: &mut Workspace,
+        view: ViewId,
+        argument: &str,
+        clipboard: &str,
+    ) -> Option<Intent> {
+        let Some(body) = ws.window_for(view).map(ViewId::Body) else {
+            ws.error(&NO_FOCUS);
+            return None;
+        };
+        let mut selected = ws.selection_text(body);
+        // A selection in the command's own view is the word `Send`.
+        if selected.is_empty() && ws.selected != Some(view) {
+            selected = ws.last_selection();
+        }
+        let Some(text) = [argument, &selected, clipboard]
+            .into_iter()
+            .find(|text| !text.is_empty())
+        else {
+            ws.error(&"nothing to send; select or copy some text first");
+            return None;
+        };
+        if let Some((term, _)) = program(ws, body) {
+            self.send(ws, body, term, &line_of(text));
+            return None;
+        }
+        if win::is_input_hidden(ws, body) {
+            win::send(ws, body, &format!("{}\n", text.trim_end_matches('\n')));
+            return None;
+        }
+        ws.set_dot(body, Span::at(ws.end_of(body)));
+        let line = format!("{}\n", text.strip_suffix('\n').unwrap_or(text));
+        Some(Intent::Edit(body, Edit::Insert(line)))
+    }
+
+    /// Offers a mouse event to the program under the pointer. Returns whether it was used.
+    pub(super) fn mouse(&mut self, ws: &mut Workspace, mouse: Mouse) -> bool {
+        if let Some((view, button)) = self.grab {
+            self.report_mouse(ws, view, mouse);
+            if mouse.kind == MouseKind::Up(button) {
+                self.grab = None;
+            }
+            return true;
+        }
+        let Target::Text(view) = ws.geometry.visible.target(mouse.x, mouse.y) else {
+            return false;
+        };
+        let is_used = matches!(mouse.kind, MouseKind::Down(_) | MouseKind::Wheel(_))
+            && self.report_mouse(ws, view, mouse);
+        if is_used && let MouseKind::Down(button) = mouse.kind {
+            ws.set_focus(view);
+            self.grab = Some((view, button));
+        }
+        is_used
+    }
+
+    fn report_mouse(&mut self, ws: &mut Workspace, view: ViewId, mouse: Mouse) -> bool {
+        let Some(((id, term), area)) = program(ws, view).zip(ws.geometry.text_area(view)) else {
+            return false;
+        };
+        if ws.scrolled_back.contains(&view) || mouse.is_marked || !ws.session.is_leading() {
+            return false;
+        }
+        let x = mouse
+            .x
+            .saturating_sub(area.x)
+            .min(area.width.saturating_sub(1));
+        let y = mouse
+            .y
+            .saturating_sub(area.y)
+            .min(area.height.saturating_sub(1));
+        let (modes, wheel_keys) = (term.modes, mode::ALTERNATE | mode::WHEEL_KEYS);
+        let held = self.grab.map_or(Button::First, |(_, button)| button);
+        let bytes = match mouse.kind {
+            kind if modes & mode::MOUSE != 0 => encode::mouse(kind, held, (x, y), modes),
+            MouseKind::Wheel(rows) if modes & wheel_keys == wheel_keys => {
+                let key = Key::new(if rows < 0 { Code::Up } else { Code::Down });
+                Some(key.encode(modes).repeat(WHEEL_KEYS_COUNT))
+            }
+            _ => return false,
+        };
+        if let Some(bytes) = bytes {
+            self.send(ws, view, id, &bytes);
+        }
+        true
+    }
+}
+
+/// Returns a view's terminal while its program is running.
+fn program(ws: &Workspace, view: ViewId) -> Option<(TermId, &Term)> {
+    ws.terminal(view).filter(|(_, term)| term.is_running())
+}
+
+/// Returns whether keys go to a program in a terminal window.
+pub(super) fn has_focus(ws: &Workspace) -> bool {
+    ws.session.is_leading() && ws.focus.is_some_and(|view| program(ws, view).is_some())
+}
+
+pub(super) fn is_reserved(key: Key) -> bool {
+    reserved(key).is_some()
+}
+
+fn reserved(key: Key) -> Option<Reserved> {
+    let is_down = matches!(key.code, Code::Down | Code::PageDown);
+    let is_shift_only = key.shift && !key.ctrl && !key.alt;
+    match key.code {
+        Code::Up | Code::Down | Code::Left | Code::Right if key.alt && !key.ctrl => {
+            key.default_action().map(Reserved::Action)
+        }
+        Code::Up | Code::Down if key.ctrl && key.shift && !key.alt => {
+            Some(Reserved::Prompt { is_down })
+        }
+        Code::F(_) if is_shift_only => Key::new(key.code).default_action().map(Reserved::Action),
+        Code::PageUp | Code::PageDown if is_shift_only => Some(Reserved::Page { is_down }),
+        _ => None,
+    }
+}
+
+/// Scrolls to the next or previous shell prompt.
+fn go_to_prompt(ws: &mut Workspace, view: ViewId, is_down: bool) {
+    let Some((_, term)) = ws.terminal(view) else {
+        return;
+    };
+    let (origin, screen) = (ws.text(view).map_or(0, |(_, _, v)| v.origin), term.screen());
+    let prompts = term.prompts.iter();
+    let mut prompts = prompts.filter_map(|line| term.start_of_line(*line));
+    let found = if is_down {
+        prompts.find(|start| *start > origin)
+    } else {
+        prompts.take_while(|start| *start < origin).last()
+    };
+    match found {
+        Some(start) => ws.set_origin(view, start.min(screen)),
+        None if is_down => ws.set_origin(view, screen),
+        None => {
+            ws.info("no earlier prompt found; the shell must mark its prompts with OSC 133");
+        }
+    }
+}
+
+/// Returns the keys that type a text and press Enter.
+fn line_of(text: &str) -> Vec<u8> {
+    let text = text.replace("\r\n", "\n");
+    let line = text.trim_end_matches('\n').replace('\n', "\r") + "\r";
+    line.into_bytes()
+}

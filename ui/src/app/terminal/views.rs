@@ -1,0 +1,122 @@
+//! Keeps terminals and their windows in step: scrolling, size, focus reports and the bell.
+
+use std::collections::BTreeMap;
+
+use apex_core::ids::{TermId, ViewId};
+use apex_core::message::ClientMessage;
+use apex_core::term::mode;
+use apex_core::text::Span;
+
+use crate::app::events::Effect;
+use crate::app::workspace::Workspace;
+
+#[derive(Debug, Default)]
+pub(crate) struct TerminalViews {
+    known: BTreeMap<TermId, Known>,
+    /// The program that was last told that it has the focus.
+    focused: Option<TermId>,
+    /// Whether another desktop application has the focus.
+    pub(crate) is_in_background: bool,
+}
+
+/// A terminal's state at the last update.
+#[derive(Debug)]
+struct Known {
+    /// Characters dropped from the start of the scrollback.
+    dropped: u64,
+    bells: u64,
+    requested_size: Option<(u16, u16)>,
+}
+
+impl TerminalViews {
+    /// Scrolls to new output, and rings the bell if a program did.
+    pub(crate) fn follow_output(&mut self, ws: &mut Workspace) {
+        let state = ws.session.node().state();
+        self.known.retain(|id, _| state.term(*id).is_some());
+        let mut has_rung = false;
+        for (id, term) in state.terms() {
+            let known = self.known.entry(id).or_insert(Known {
+                dropped: term.gone(),
+                bells: term.bells,
+                requested_size: None,
+            });
+            has_rung |= term.bells > known.bells;
+            let dropped = term.gone().saturating_sub(known.dropped);
+            (known.dropped, known.bells) = (term.gone(), term.bells);
+            let shift = |q: u64| q.saturating_sub(dropped);
+            for view in state.windows_of(id.text()).map(ViewId::Body) {
+                let local = ws.local.entry(view).or_default();
+                local.dot = Span::new(shift(local.dot.q0), shift(local.dot.q1));
+                local.origin = if ws.scrolled_back.contains(&view) {
+                    shift(local.origin)
+                } else {
+                    term.screen()
+                };
+            }
+        }
+        if has_rung {
+            ws.effects.push(Effect::Ring);
+        }
+    }
+
+    /// Tells programs about changes to their window size and focus.
+    pub(crate) fn notify_programs(&mut self, ws: &mut Workspace) {
+        if ws.session.is_leading() && !ws.session.is_offline() {
+            self.resize(ws);
+            self.report_focus(ws);
+        }
+    }
+
+    /// Fits each terminal to the smallest of its visible windows.
+    fn resize(&mut self, ws: &mut Workspace) {
+        for (id, known) in &mut self.known {
+            let Some(term) = ws.state().term(*id).filter(|term| term.is_running()) else {
+                continue;
+            };
+            let current = (
+                term.columns,
+                u16::try_from(term.rows.len()).unwrap_or(u16::MAX),
+            );
+            let wanted = ws
+                .state()
+                .windows_of(id.text())
+                .filter_map(|window| ws.geometry.visible.text_area(ViewId::Body(window)))
+                .filter(|area| area.height > 0 && area.width > 1)
+                .map(|area| (area.width, area.height))
+                .reduce(|a, b| (a.0.min(b.0), a.1.min(b.1)));
+            if let Some((columns, rows)) = wanted
+                && (columns, rows) != known.requested_size.unwrap_or(current)
+            {
+                known.requested_size = wanted;
+                ws.session.outbox.push(ClientMessage::TermResize {
+                    term: *id,
+                    columns,
+                    rows,
+                });
+            }
+        }
+    }
+
+    fn report_focus(&mut self, ws: &mut Workspace) {
+        let wants_reports = |id: &TermId| {
+            ws.state()
+                .term(*id)
+                .is_some_and(|term| term.is_running() && term.has(mode::FOCUS))
+        };
+        let focus = ws.focus.filter(|_| !self.is_in_background);
+        let new = focus
+            .and_then(|view| Some(ws.terminal(view)?.0))
+            .filter(wants_reports);
+        let old = std::mem::replace(&mut self.focused, new).filter(wants_reports);
+        for (term, report) in [(old, b"\x1b[O"), (new, b"\x1b[I")] {
+            if old != new
+                && let Some(term) = term
+            {
+                ws.session.outbox.push(ClientMessage::TermInput {
+                    term,
+                    bytes: report.to_vec().into(),
+                });
+            }
+        }
+    }
+}

@@ -1,0 +1,205 @@
+//! The order and placement of input through start-up, loading, jobs and takeovers.
+
+use apex_core::limits::TRANSFER_MS;
+
+use super::random::Dice;
+use super::*;
+
+impl World {
+    /// Presses keys without delivering any messages. Words that do not name a key are typed.
+    fn press(&mut self, ui: usize, keys: &str) {
+        for word in keys.split(' ') {
+            let actions = action_named(word).map_or_else(
+                || word.chars().map(Action::Insert).collect(),
+                |action| vec![action],
+            );
+            for action in actions {
+                self.update(ui, Event::Input(Input::Action(action)));
+            }
+        }
+    }
+
+    fn flush(&mut self, ui: usize) {
+        for message in self.uis[ui].app.flush() {
+            self.tell_daemon(ui, message);
+        }
+    }
+
+    fn finish_jobs(&mut self) {
+        while let Some(job) = self.uis[0].app.take_jobs().pop() {
+            self.uis[0].app.finish_job(self.now, job.run());
+        }
+        self.run();
+    }
+}
+
+fn starting_on(address: &str) -> World {
+    let mut world = World::new(80, 40);
+    world.disk.insert("/t/g".into(), "one\ntwo\n".into());
+    world.is_slow = true;
+    world.enter(80, 40, Takeover::Transfer);
+    world.uis[1].app.startup.opening.files.push(FileArgument {
+        path: "/t/g".into(),
+        address: address.into(),
+    });
+    world
+}
+
+#[test]
+fn keys_typed_at_start_up_reach_the_file_and_its_address() {
+    for (address, expected) in [("", "abcone\ntwo\n"), ("#6", "one\ntwabco\n")] {
+        let mut world = starting_on(address);
+        world.press(1, "ac Left b Ctrl-S");
+        world.run();
+        world.read_on();
+        assert_eq!(world.disk["/t/g"], expected);
+        world.check_hashes();
+    }
+}
+
+#[test]
+fn keys_for_a_file_that_does_not_open_are_recovered() {
+    let mut world = starting_on("");
+    world.uis[1].app.startup.opening.files[0].path = "/forbidden".into();
+    world.press(1, "words Ctrl-S");
+    world.run();
+    assert_eq!(world.text_of("/t/").unwrap(), "a.txt\nsub/\n");
+    assert!(world.text_of("/t/+Recovered").unwrap().contains("words"));
+}
+
+#[test]
+fn typing_into_a_loading_file_does_not_wait_for_acknowledgements() {
+    let mut world = starting_on("");
+    world.run();
+    for key in ["a", "b", "c"] {
+        world.press(1, key);
+        world.flush(1);
+        world.uis[1]
+            .from_daemon
+            .retain(|message| !matches!(message, ServerMessage::ProposeResult { .. }));
+        world.run();
+    }
+    assert_eq!(world.text_of("/t/g").unwrap(), "abcone\n");
+    assert!(world.uis[1].app.owed().unwrap().ends_with("\nabc"));
+}
+
+fn running_edit() -> World {
+    let mut world = World::new(80, 24);
+    world.open("/t/f", "aaa|");
+    world.uis[0].app.use_workers();
+    world.edit(0, ",s/a/b/g");
+    world
+}
+
+#[test]
+fn type_ahead_follows_a_short_edit() {
+    let mut world = running_edit();
+    world.press(0, "Ctrl-End a Ctrl-S");
+    world.finish_jobs();
+    assert_eq!(world.disk["/t/f"], "bbba");
+}
+
+#[test]
+fn put_waits_for_a_long_edit() {
+    let mut world = running_edit();
+    world.act(0, "wait 500\nkey Ctrl-S");
+    world.finish_jobs();
+    assert_eq!(world.disk["/t/f"], "bbb");
+}
+
+#[test]
+fn a_long_edit_shows_progress_and_can_be_cancelled() {
+    for cancel in ["Esc", "Ctrl-C", "F8 Kill Enter"] {
+        let mut world = running_edit();
+        world.pass(199);
+        assert_eq!(world.status(0), "");
+        world.pass(1);
+        assert!(world.status(0).contains("Esc cancels"));
+        world.press(0, cancel);
+        world.finish_jobs();
+        assert_eq!(world.text_of("/t/f").unwrap(), "aaa", "{cancel}");
+    }
+}
+
+#[test]
+fn a_displaced_cursor_follows_the_leaders_undo() {
+    let mut world = World::new(80, 24);
+    let view = ViewId::Body(world.open("/t/f", "ab|cdef"));
+    world.join(80, 24, Takeover::Transfer);
+    world.act(1, "key Home\ntype 12\nkey Ctrl-Z");
+    assert_eq!(world.shown(0, view), "ab|cdef");
+}
+
+/// One user edits a line while messages are delayed and the lead changes hands at random.
+fn edit_across_takeovers(seed: u64, may_steal: bool) {
+    let (mut dice, mut world) = (Dice(seed), World::new(200, 40));
+    world.disk.insert("/t/g".into(), "\n1\n2\n3\n".into());
+    world.is_slow = seed.is_multiple_of(2);
+    world.uis[0].app.open("/t/", "g");
+    world.run();
+    world.join(200, 40, Takeover::Transfer);
+    let (mut line, mut at) = (String::new(), 0);
+
+    for letter in ('a'..='z').cycle().take(120) {
+        let (ui, choice) = (dice.below(2), dice.below(20));
+
+        match choice {
+            0..4 => {
+                world.press(0, &letter.to_string());
+                line.insert(at, letter);
+                at += 1;
+            }
+            4 if at > 0 => {
+                world.press(0, "Backspace");
+                at -= 1;
+                line.remove(at);
+            }
+            5 if at > 0 && !may_steal => {
+                world.press(0, "Left");
+                at -= 1;
+            }
+            6 if may_steal => world.uis[ui]
+                .app
+                .ws
+                .session
+                .outbox
+                .push(Client::take_over(true)),
+            6 | 7 => world.press(ui, "F2"),
+            8 if dice.below(4) == 0 => world.read_on(),
+            9..14 => world.flush(ui),
+            _ => {
+                for _ in 0..=dice.below(4) {
+                    if let Some(message) = world.uis[ui].from_daemon.pop_front() {
+                        world.update(ui, Event::Message(message));
+                    }
+                }
+            }
+        }
+    }
+    world.press(0, "Ctrl-S");
+    world.read_on();
+    for _ in 0..4 {
+        world.pass(TRANSFER_MS);
+    }
+    let expected = line + "\n1\n2\n3\n";
+    assert_eq!(world.text_of("/t/+Recovered"), None, "seed {seed}");
+    assert_eq!(world.text_of("/t/g").unwrap(), expected, "seed {seed}");
+    // A displaced UI may be refused the Put, but it never saves only some of the keys.
+    let saved = &world.disk["/t/g"];
+    assert!(
+        *saved == expected || saved == "\n1\n2\n3\n",
+        "seed {seed}: saved {saved:?}"
+    );
+    assert!(!world.uis[0].app.is_owing(), "seed {seed}");
+    world.check_hashes();
+}
+
+#[test]
+fn keys_stay_in_order_across_random_transfers() {
+    (0..200).for_each(|seed| edit_across_takeovers(seed, false));
+}
+
+#[test]
+fn keys_stay_in_order_across_random_steals() {
+    (0..200).for_each(|seed| edit_across_takeovers(seed, true));
+}

@@ -1,0 +1,295 @@
+//! The document model that parts operate on: the session, with this UI's focus and selections.
+//!
+//! It contains no part and calls none. State that belongs to one feature goes in that part.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Display;
+
+use apex_core::buffer::{Buffer, View};
+use apex_core::exec;
+use apex_core::ids::{BufferId, Millis, Shard, TermId, ViewId, WindowId};
+use apex_core::message::Hello;
+use apex_core::node::Node;
+use apex_core::state::State;
+use apex_core::term::Term;
+use apex_core::text::Span;
+
+use super::events::Effect;
+use super::geometry::Geometry;
+use super::session::Session;
+use crate::layout::Size;
+use crate::layout::wrap::Shape;
+use crate::view::{self, Status};
+
+pub(super) const NO_FOCUS: &str =
+    "no window has the focus; click in one or press Alt and an arrow key";
+
+#[derive(Debug)]
+pub(super) struct Workspace {
+    pub(super) session: Session,
+    pub(super) geometry: Geometry,
+    pub(super) now: Millis,
+    pub(super) focus: Option<ViewId>,
+    /// Increases when the focus moves, so that parts can expire state that is tied to it.
+    pub(super) focus_epoch: u64,
+    /// The last focused window, which commands in the top row and column tags act on.
+    pub(super) last_window: Option<WindowId>,
+    /// The view with the most recent selection, which is the argument of a 2-1 chord.
+    pub(super) selected: Option<ViewId>,
+    /// Selections and scroll positions that override the session's: in buffers that this UI does
+    /// not lead, and in views with pending input.
+    pub(super) local: BTreeMap<ViewId, View>,
+    /// Terminal views that are scrolled back and do not follow new output.
+    pub(super) scrolled_back: BTreeSet<ViewId>,
+    /// Shown in the top row until the next input.
+    pub(super) message: Status,
+    pub(super) effects: Vec<Effect>,
+}
+
+impl Workspace {
+    pub(super) fn new(hello: Hello, size: Size) -> Self {
+        let mut geometry = Geometry::default();
+        geometry.size = size;
+        Self {
+            session: Session::new(hello),
+            geometry,
+            now: Millis::new(0),
+            focus: None,
+            focus_epoch: 0,
+            last_window: None,
+            selected: None,
+            local: BTreeMap::new(),
+            scrolled_back: BTreeSet::new(),
+            message: Status::default(),
+            effects: Vec::new(),
+        }
+    }
+
+    pub(super) const fn node(&self) -> &Node {
+        self.session.node()
+    }
+
+    pub(super) const fn node_mut(&mut self) -> &mut Node {
+        self.session.node_mut()
+    }
+
+    pub(super) fn state(&self) -> &State {
+        self.node().state()
+    }
+
+    /// Returns a view's buffer, with the selection and scroll position that the user sees.
+    pub(super) fn text(&self, id: ViewId) -> Option<(BufferId, &Buffer, View)> {
+        let buffer_id = self.state().buffer_of(id)?;
+        let buffer = self.state().buffer(buffer_id)?;
+        let len = buffer.text().len();
+        let view = match self.local.get(&id) {
+            Some(local) => View {
+                dot: local.dot.clamped(len),
+                origin: local.origin.min(len),
+            },
+            None => buffer.view(id).unwrap_or_default(),
+        };
+        Some((buffer_id, buffer, view))
+    }
+
+    pub(super) fn dot(&self, id: ViewId) -> Span {
+        self.text(id)
+            .map_or(Span::default(), |(_, _, view)| view.dot)
+    }
+
+    /// Returns the selection with its ends moved out of a BOM or CRLF, where a tool may put them.
+    pub(super) fn aligned_dot(&self, view: ViewId) -> Span {
+        self.text(view)
+            .map_or(Span::default(), |(_, buffer, shown)| {
+                buffer.text().align_span(shown.dot)
+            })
+    }
+
+    pub(super) fn selection_text(&self, view: ViewId) -> String {
+        self.text(view)
+            .map_or_else(String::new, |(_, buffer, shown)| {
+                buffer.text().slice(shown.dot)
+            })
+    }
+
+    /// Returns the text of the most recent selection in any view.
+    pub(super) fn last_selection(&self) -> String {
+        self.selected
+            .map(|view| self.selection_text(view))
+            .unwrap_or_default()
+    }
+
+    pub(super) fn end_of(&self, view: ViewId) -> u64 {
+        self.text(view)
+            .map_or(0, |(_, buffer, _)| buffer.text().len())
+    }
+
+    pub(super) fn leads_text(&self, id: ViewId) -> bool {
+        let buffer = self.state().buffer_of(id);
+        buffer.is_some_and(|buffer| self.node().leads(Shard::Buffer(buffer)))
+    }
+
+    /// Returns a view's wrapping parameters and its height.
+    pub(super) fn shape(&self, id: ViewId) -> Option<(Shape, u16)> {
+        let area = self.geometry.text_area(id)?;
+        let (buffer_id, buffer, _) = self.text(id)?;
+        let shape = view::shape(self.state(), (buffer_id, buffer), area);
+        Some((shape, area.height))
+    }
+
+    pub(super) fn terminal(&self, view: ViewId) -> Option<(TermId, &Term)> {
+        let ViewId::Body(_) = view else { return None };
+        let state = self.state();
+        let id = state.buffer_of(view)?.term();
+        Some((id, state.term(id)?))
+    }
+
+    /// Returns a view's window, or the last focused one for the top row and column tags.
+    pub(super) fn window_for(&self, view: ViewId) -> Option<WindowId> {
+        let exists = |window: &WindowId| self.state().window(*window).is_some();
+        view.window().or(self.last_window).filter(exists)
+    }
+
+    pub(super) fn directory(&self, view: ViewId) -> String {
+        exec::directory(self.node(), view, self.last_window)
+    }
+
+    /// Returns the view in which commands from keys and the prompt run.
+    pub(super) fn command_view(&self) -> ViewId {
+        self.focus.unwrap_or(ViewId::Top)
+    }
+
+    pub(super) fn set_dot(&mut self, view: ViewId, dot: Span) {
+        let Some((_, buffer, old)) = self.text(view) else {
+            return;
+        };
+        let dot = dot.clamped(buffer.text().len());
+        if self.is_local(view) {
+            self.local.insert(view, View { dot, ..old });
+        } else if let Err(error) = self.node_mut().select(view, dot) {
+            self.error(&error);
+        }
+    }
+
+    pub(super) fn set_origin(&mut self, view: ViewId, origin: u64) {
+        let Some((_, _, old)) = self.text(view).filter(|(_, _, old)| old.origin != origin) else {
+            return;
+        };
+        if self.is_local(view) {
+            self.local.insert(view, View { origin, ..old });
+        } else if let Err(error) = self.node_mut().set_origin(view, origin) {
+            self.error(&error);
+        }
+        if self
+            .terminal(view)
+            .is_some_and(|(_, term)| origin < term.screen())
+        {
+            self.scrolled_back.insert(view);
+        } else {
+            self.scrolled_back.remove(&view);
+        }
+    }
+
+    fn is_local(&self, view: ViewId) -> bool {
+        self.local.contains_key(&view) || !self.leads_text(view)
+    }
+
+    /// Makes a view's selection local, so that it no longer follows the session's.
+    pub(super) fn pin(&mut self, view: ViewId) {
+        if let Some((_, _, shown)) = self.text(view) {
+            self.local.entry(view).or_insert(shown);
+        }
+    }
+
+    /// Writes a local selection to the session, if this UI leads the buffer.
+    pub(super) fn unpin(&mut self, view: ViewId) {
+        if self.leads_text(view)
+            && let Some(local) = self.local.remove(&view)
+        {
+            self.set_dot(view, local.dot);
+            self.set_origin(view, local.origin.min(self.end_of(view)));
+        }
+    }
+
+    pub(super) fn set_focus(&mut self, view: ViewId) {
+        if self.focus != Some(view) {
+            self.focus_epoch += 1;
+            if self.node().renaming().is_some()
+                && let Err(error) = exec::commit_rename(self.session.node_mut(), self.last_window)
+            {
+                self.error(&error);
+            }
+        }
+        self.focus = Some(view);
+        self.last_window = view.window().or(self.last_window);
+        if self.session.is_leading()
+            && let Err(error) = self.node_mut().focus(Some(view))
+        {
+            self.error(&error);
+        }
+    }
+
+    /// Returns the focused view, or tells the user that there is none.
+    pub(super) fn require_focus(&mut self) -> Option<ViewId> {
+        if self.focus.is_none() {
+            self.info(NO_FOCUS);
+        }
+        self.focus
+    }
+
+    /// Returns whether this UI leads the session, and shows an error if not.
+    pub(super) fn require_lead(&mut self) -> bool {
+        if !self.session.is_leading() {
+            self.error(&self.session.watching_message());
+        }
+        self.session.is_leading()
+    }
+
+    /// Returns whether the daemon is connected, and shows an error if not.
+    pub(super) fn require_connection(&mut self) -> bool {
+        if self.session.is_offline() {
+            self.error(&exec::OFFLINE);
+        }
+        !self.session.is_offline()
+    }
+
+    /// Updates tags, focus and layout after the session has changed.
+    pub(super) fn refresh(&mut self) {
+        if let Err(error) = self.node_mut().refresh_tags() {
+            self.error(&error);
+        }
+        let node = self.session.node();
+        let exists = |view: &ViewId| node.state().buffer_of(*view).is_some();
+        if !self.focus.as_ref().is_some_and(exists) {
+            self.focus = node.focus_view().filter(exists);
+            self.focus_epoch += 1;
+            self.last_window = self.last_window.or(self.focus.and_then(ViewId::window));
+        }
+        self.arrange();
+    }
+
+    pub(super) fn arrange(&mut self) {
+        match self.session.client.node() {
+            Some(node) => self.geometry.update(node.state()),
+            None => self.geometry.update(&State::new()),
+        }
+    }
+
+    pub(super) fn error(&mut self, error: &impl Display) {
+        self.message = Status {
+            text: error.to_string(),
+            is_alarm: true,
+        };
+    }
+
+    pub(super) fn info(&mut self, text: impl Into<String>) {
+        self.message = Status {
+            text: text.into(),
+            is_alarm: false,
+        };
+    }
+
+    pub(super) fn last_error(&self) -> Option<String> {
+        (self.message.is_alarm && !self.message.text.is_empty()).then(|| self.message.text.clone())
+    }
+}
