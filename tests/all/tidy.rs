@@ -1,6 +1,7 @@
 //! The rules of the house that no lint can hold, held against every file of the checkout.
 
 mod frozen;
+mod imports;
 mod rules;
 
 use std::collections::BTreeSet;
