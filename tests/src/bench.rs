@@ -85,6 +85,8 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
             let all = [
                 (keys::Place::New, 5),
                 (keys::Place::Windows(20), 2),
+                (keys::Place::Files(10), 3),
+                (keys::Place::Files(1000), 3),
                 long[0],
                 long[1],
                 (keys::Place::Reading(1_000_000_000), 2),

@@ -58,6 +58,8 @@ pub enum Place {
     Reading(usize),
     /// A new file among so many windows of apex.
     Windows(usize),
+    /// A new file that fills its column, with this many files open in all.
+    Files(usize),
 }
 
 impl Place {
@@ -67,6 +69,7 @@ impl Place {
             Self::Long(len) => format!("a file of {} MB", len / 1_000_000),
             Self::Reading(len) => format!("{} MB, while they are read", len / 1_000_000),
             Self::Windows(count) => format!("{count} windows"),
+            Self::Files(count) => format!("{count} open files"),
         }
     }
 }
@@ -104,7 +107,7 @@ impl Program {
         match place {
             Place::New => true,
             Place::Long(_) => self != Self::Cat,
-            Place::Windows(_) | Place::Reading(_) => self == Self::Apex,
+            Place::Windows(_) | Place::Files(_) | Place::Reading(_) => self == Self::Apex,
         }
     }
 
@@ -118,20 +121,27 @@ impl Program {
         command.args(arguments);
         let path = match place {
             Place::Long(len) | Place::Reading(len) => long_file(home, FILE, len)?,
-            Place::New | Place::Windows(_) => home.file(FILE, b""),
+            Place::New | Place::Windows(_) | Place::Files(_) => home.file(FILE, b""),
         };
-        if let Place::Windows(count) = place {
-            for number in 1..count {
-                home.ok(&[
-                    "open",
-                    crate::harness::home::text(&home.file(&number.to_string(), b"")),
-                ]);
+        if let Place::Windows(count) | Place::Files(count) = place {
+            let files: Vec<_> = (1..count)
+                .map(|number| home.file(&number.to_string(), b""))
+                .collect();
+            for batch in files.chunks(100) {
+                let mut arguments = vec!["open"];
+                arguments.extend(batch.iter().map(|file| crate::harness::home::text(file)));
+                home.ok(&arguments);
             }
         }
         if self != Self::Cat {
             command.arg(path);
         }
         let mut terminal = Terminal::spawn_for(home, command)?;
+        if matches!(place, Place::Files(_)) {
+            // Alt-F hides the other windows, so the same text is visible for any count.
+            terminal.until(|screen| screen.find("Newcol").is_some())?;
+            terminal.press(b"\x1bf")?;
+        }
         let sign = match (self, place) {
             (Self::Cat, _) => "> ",
             (_, Place::Long(_) | Place::Reading(_)) => SIGN,
@@ -301,6 +311,7 @@ pub fn run(places: &[(Place, usize)], count: usize) -> Result<Table, BenchError>
         "bytes",
     ];
     let mut table = Table::new(title, &columns);
+    let mut results = Vec::new();
     for (place, rounds) in places {
         let there = Program::ALL
             .into_iter()
@@ -319,6 +330,12 @@ pub fn run(places: &[(Place, usize)], count: usize) -> Result<Table, BenchError>
         let (vim50, vim99) = vim.unwrap_or((f64::NAN, f64::NAN));
         for (program, samples, painted) in &all {
             let (p50, p99) = (samples.median(), tail(samples));
+            results.push(Measured {
+                program: *program,
+                place: *place,
+                p50,
+                p99,
+            });
             let cells = [
                 place.name(),
                 program.name().to_owned(),
@@ -331,8 +348,51 @@ pub fn run(places: &[(Place, usize)], count: usize) -> Result<Table, BenchError>
             table.row(cells);
         }
     }
-    table.remark("goal: apex below vim and kak, where they are installed");
+    state_goals(&mut table, &results);
     Ok(table)
+}
+
+/// Key latencies in microseconds.
+struct Measured {
+    program: Program,
+    place: Place,
+    p50: f64,
+    p99: f64,
+}
+
+fn state_goals(table: &mut Table, results: &[Measured]) {
+    let find = |program, place| {
+        results
+            .iter()
+            .find(|row| (row.program, row.place) == (program, place))
+    };
+    let apex = |place| find(Program::Apex, place);
+    let relative = |a: Option<&Measured>, b: Option<&Measured>| Some(a?.p50 / b?.p50);
+    let goals = [
+        (
+            "p50 relative to vim",
+            1.25,
+            relative(apex(Place::New), find(Program::Vim, Place::New)),
+        ),
+        (
+            "p50 with 1,000 open files relative to 10",
+            1.5,
+            relative(apex(Place::Files(1000)), apex(Place::Files(10))),
+        ),
+        (
+            "p99 in ms while 1 GB loads (one 60 Hz frame)",
+            1000.0 / 60.0,
+            apex(Place::Reading(1_000_000_000)).map(|row| row.p99 / 1000.0),
+        ),
+    ];
+    for (name, limit, value) in goals {
+        let result = match value {
+            Some(value) if value <= limit => format!("{value:.2}, met"),
+            Some(value) => format!("{value:.2}, MISSED"),
+            None => "not measured".into(),
+        };
+        table.remark(format!("goal: {name} at most {limit:.2}: {result}"));
+    }
 }
 
 fn tail(samples: &Samples) -> f64 {
