@@ -106,6 +106,9 @@ impl Session {
 
 macro_rules! in_both_modes {
     ($($test:ident,)*) => {
+        mod attached {
+            $(#[test] fn $test() { super::$test(&mut super::Session::new(true)); })*
+        }
         mod headless {
             $(#[test] fn $test() { super::$test(&mut super::Session::new(false)); })*
         }
@@ -266,6 +269,16 @@ fn takeover(s: &mut Session) {
     let path = s.path.clone();
     let error = s.during_pipe(|home, _, _| screen(home, &path));
     assert!(error.contains("interrupted"), "{error}");
+}
+
+#[test]
+fn ctrl_c_cancels_a_command_that_shows_progress() {
+    let error = Session::new(true).during_pipe(|_, _, ui| {
+        let ui = ui.unwrap();
+        ui.wait_for("Esc cancels");
+        ui.keys("\x03");
+    });
+    assert!(error.contains("cancelled"), "{error}");
 }
 
 #[test]
