@@ -73,6 +73,9 @@ impl fmt::Display for NodeError {
             Self::Log(error) => error.fmt(f),
             Self::Apply(shard, error) => write!(f, "{shard}: {error}"),
             Self::Bytes => f.write_str("cannot decode the entry"),
+            Self::Missing(private::DAEMON_SUPPORT) => {
+                f.write_str(&crate::private::unsupported().message)
+            }
             Self::Missing(what) => write!(f, "{what} does not exist"),
             Self::Withdrawn => f.write_str("the entries belong to a withdrawn proposal"),
             Self::Limit(what, most) => write!(f, "{what}: more than {most}"),
@@ -118,6 +121,8 @@ pub struct Node {
     hashes: BTreeMap<Shard, Hashed>,
     buffer_hashes: BTreeMap<BufferId, BufferHash>,
     salt: private::Salt,
+    /// Whether the daemon predates private buffers and encodings.
+    pub(crate) has_old_daemon: bool,
 }
 
 /// One thing done for a proposal.
@@ -163,6 +168,7 @@ impl Node {
             hashes: BTreeMap::new(),
             buffer_hashes: BTreeMap::new(),
             salt: private::Salt::default(),
+            has_old_daemon: false,
         }
     }
 

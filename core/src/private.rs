@@ -16,6 +16,8 @@ use crate::buffer::private::is_marker;
 use crate::entry::Op;
 use crate::ids::Shard;
 use crate::log::Record;
+use crate::message::extension::UPGRADE_COMMAND;
+use crate::message::{ErrorCode, ErrorMessage};
 use crate::state::State;
 
 /// The session setting with the patterns of private files, separated by colons.
@@ -44,6 +46,13 @@ pub fn recovered_name(prefix: &str) -> String {
 #[must_use]
 pub fn closed_notice(name: &str) -> String {
     format!("private buffer {name} was closed when the daemon stopped; only saved changes remain")
+}
+
+/// Returns the error for private text on a daemon that would journal it.
+#[must_use]
+pub fn unsupported() -> ErrorMessage {
+    let message = format!("apexd is too old for private text; run `{UPGRADE_COMMAND}`");
+    ErrorMessage::new(ErrorCode::Protocol, message)
 }
 
 /// Returns whether a buffer with this name must be private: it matches a pattern, holds output

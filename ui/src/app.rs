@@ -133,6 +133,10 @@ impl App {
         }
     }
 
+    pub(crate) const fn set_old_daemon(&mut self, is_old: bool) {
+        self.ws.session.client.set_old_daemon(is_old);
+    }
+
     pub(crate) const fn open_privately(&mut self) {
         self.startup.is_private = true;
     }

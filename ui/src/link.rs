@@ -217,13 +217,18 @@ impl Link {
         Ok(())
     }
 
+    /// Returns whether the daemon lacks extensions.
+    pub(crate) fn has_old_daemon(&self) -> bool {
+        !self.peer.build.ends_with(extension::BUILD_SUFFIX)
+    }
+
     /// Sends an extension request. It gets a reply even if the daemon is too old to know it.
     pub(crate) fn send_extension(
         &mut self,
         id: RequestId,
         request: Request,
     ) -> Result<(), LinkError> {
-        if !self.peer.build.ends_with(extension::BUILD_SUFFIX) {
+        if self.has_old_daemon() {
             self.unsupported.push_back(id);
             return Ok(());
         }

@@ -109,6 +109,7 @@ pub(crate) async fn run_ui_with(
 
     let mut app = App::new(hello, opening, Terminal::size()?);
     app.use_workers();
+    app.set_old_daemon(line.has_old_daemon());
     if is_private {
         app.open_privately();
     }
@@ -421,6 +422,7 @@ impl Running {
         match heard {
             Heard::Message(message) => self.update(Event::Message(message), terminal),
             Heard::Connected => {
+                self.app.set_old_daemon(self.line.has_old_daemon());
                 self.line.send(&self.app.rejoin());
                 Ok(())
             }

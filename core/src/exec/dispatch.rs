@@ -293,7 +293,12 @@ pub fn commit_rename(node: &mut Node, last_window: Option<WindowId>) -> Result<(
     for (id, name) in relative {
         let name = join(&directory(node, ViewId::Top, last_window), &name);
         let group = Some(node.new_group());
-        node.append_buffer(id, BufferOp::Name { name, group })?;
+        if let Err(error) = node.append_buffer(id, BufferOp::Name { name, group }) {
+            // Keeping the relative name would make every later command fail here too.
+            let name = String::new();
+            node.append_buffer(id, BufferOp::Name { name, group })?;
+            return Err(error);
+        }
     }
     Ok(())
 }

@@ -18,6 +18,8 @@ use crate::ids::{BufferId, RequestId, SessionId, WindowId};
 
 /// Suffix of the build string in the preamble of a daemon that answers extension requests.
 pub const BUILD_SUFFIX: &str = "+ext";
+/// The shell command that replaces the running daemon with the installed one.
+pub const UPGRADE_COMMAND: &str = "apex daemon stop && apex daemon start";
 
 /// A request to the daemon.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -80,6 +82,6 @@ pub enum ClientFrame {
 pub fn unsupported() -> ErrorMessage {
     ErrorMessage::new(
         ErrorCode::Protocol,
-        "the running daemon is too old for this request; upgrade it with `apexd --replace`",
+        alloc::format!("apexd is too old for this; run `{UPGRADE_COMMAND}`"),
     )
 }

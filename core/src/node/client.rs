@@ -130,6 +130,7 @@ pub struct Client {
     kept: Option<BufferId>,
     pace: Pace,
     checker: Checker,
+    has_old_daemon: bool,
 }
 
 impl Client {
@@ -160,6 +161,7 @@ impl Client {
             kept: None,
             pace: Pace::new(),
             checker: Checker::new(),
+            has_old_daemon: false,
         }
     }
 
@@ -184,6 +186,14 @@ impl Client {
     /// Returns the node, to lead with it. Ship what was appended with [`Self::flush`].
     pub const fn node_mut(&mut self) -> Option<&mut Node> {
         self.node.as_mut()
+    }
+
+    /// Records whether the daemon lacks extensions, and with them private buffers and encodings.
+    pub const fn set_old_daemon(&mut self, is_old: bool) {
+        self.has_old_daemon = is_old;
+        if let Some(node) = &mut self.node {
+            node.has_old_daemon = is_old;
+        }
     }
 
     /// Returns whether this client leads the layout, and so the session's windows.

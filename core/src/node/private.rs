@@ -15,6 +15,8 @@ use crate::text::Span;
 /// Lease entries in the metalog carry a buffer's chain hash, against which a short secret could be
 /// guessed offline. This setting is never journaled and makes the hash unpredictable.
 const SALT_SETTING: &str = "private.salt";
+/// What [`NodeError::Missing`] names if the daemon would journal private text.
+pub(super) const DAEMON_SUPPORT: &str = "support for private buffers";
 /// Characters that always fit into one `Load` entry.
 const PIECE_COUNT: u64 = limits::PIECE_LEN_MAX as u64 / 4;
 
@@ -30,6 +32,14 @@ impl Salt {
 }
 
 impl Node {
+    /// Fails if the daemon would journal a private buffer like any other.
+    pub(crate) const fn require_private_support(&self) -> Result<(), NodeError> {
+        if self.has_old_daemon {
+            return Err(NodeError::Missing(DAEMON_SUPPORT));
+        }
+        Ok(())
+    }
+
     /// Makes a buffer and the tags of its windows private. Earlier entries stay in the journal.
     ///
     /// # Errors
@@ -53,6 +63,9 @@ impl Node {
     /// Makes a buffer private if it has, or is about to get, a private name.
     pub(super) fn protect(&mut self, id: BufferId, name: &str) -> Result<(), NodeError> {
         if is_private_name(&self.state, name) {
+            // After a refusal, the tag must show the old name again.
+            self.touched.insert(id);
+            self.require_private_support()?;
             self.make_private(id)?;
         }
         Ok(())
@@ -69,6 +82,7 @@ impl Node {
         kind: BufferKind,
         name: &str,
     ) -> Result<BufferId, NodeError> {
+        self.require_private_support()?;
         let id = self.new_buffer(kind, name)?;
         self.make_private(id)?;
         for op in old.setting_ops() {

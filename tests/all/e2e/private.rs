@@ -8,6 +8,7 @@ use apex_core::buffer::Buffer;
 use apex_core::entry::SaveCause;
 use apex_core::text::Span;
 use apex_tests::harness::home::Patience;
+use apex_tests::harness::proxy::Proxy;
 use apex_tests::harness::{Home, Peer, Pty};
 
 use super::{EXIT, PUT, TIDY, TO_END, screen, text, wait_end, wait_saved};
@@ -197,4 +198,42 @@ fn tools_see_neither_private_files_nor_buffers_made_private_later() {
             .map(|line| line.split_whitespace().collect::<Vec<_>>());
         assert!(lines.all(|line| line[0] != format!("buffer/{id}") || line[1] == "0"));
     }
+}
+
+#[test]
+fn an_old_daemon_gets_no_private_text_and_no_encoding() {
+    let home = Home::new();
+    let _daemon = home.daemon();
+    let proxy = Proxy::old_daemon(&home);
+    let apex = |arguments: &[&str]| {
+        Pty::apex_of(&home, arguments, |command| {
+            command.env("APEX_RUNTIME_DIR", proxy.runtime())
+        })
+    };
+    let (secret, plain) = (secret_file(&home), home.file("plain", b"public"));
+    let mut ui = apex(&[text(&plain)]);
+    ui.wait_for("public");
+    run(&mut ui, "Private");
+    ui.wait_for("too old for private text");
+    let (mut peer, errors) = (Peer::follow(&home), home.files().join("+Errors"));
+    for (done, command) in ["Encoding latin1", "New pass.X/site"]
+        .into_iter()
+        .enumerate()
+    {
+        run(&mut ui, command);
+        peer.wait_buffer(&errors, |buffer| {
+            buffer.text().to_string().matches("too old").count() > done
+        });
+    }
+    run(&mut ui, "Edit f pass.X/new");
+    ui.keys(&format!("{TO_END}!"));
+    wait_end(&mut peer, &plain, "!");
+    for way in ["open", "--wait", "--private"] {
+        let refused = apex(&[way, text(&secret)]);
+        refused.wait_for("too old for private text");
+        assert_ne!(refused.end().0, 0);
+    }
+    let peer = Peer::follow(&home);
+    assert_eq!(peer.state().private_buffers().count(), 0);
+    assert_eq!(peer.buffer(&plain).unwrap().1.setting("encoding"), None);
 }

@@ -11,7 +11,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard};
 
 use apex_core::message::{ClientMessage, ServerMessage};
-use apex_core::wire::{Frames, PreambleReader};
+use apex_core::wire::{Frames, Preamble, PreambleReader};
 
 use super::PATIENCE;
 use super::home::Home;
@@ -54,6 +54,16 @@ impl Proxy {
     /// Starts one in front of the user's daemon, which runs already.
     #[must_use]
     pub fn new(home: &Home) -> Self {
+        Self::start(home, None)
+    }
+
+    /// Like [`Self::new`], but presents the daemon as one that lacks extensions.
+    #[must_use]
+    pub fn old_daemon(home: &Home) -> Self {
+        Self::start(home, Some(Preamble::new("apexd 0.1.0")))
+    }
+
+    fn start(home: &Home, preamble: Option<Preamble>) -> Self {
         let runtime = home.path().join("proxy");
         DirBuilder::new().mode(0o700).create(&runtime).unwrap();
         let listener = UnixListener::bind(runtime.join("apexd.sock")).unwrap();
@@ -69,8 +79,13 @@ impl Proxy {
                 let whole = [&program, &daemon].map(|end| end.try_clone().unwrap());
                 all.lock().unwrap().extend(whole);
                 let ends = (program.try_clone().unwrap(), daemon.try_clone().unwrap());
-                pass(Way::Up, (program, daemon), &of_connections);
-                pass(Way::Down, (ends.1, ends.0), &of_connections);
+                pass(Way::Up, (program, daemon), None, &of_connections);
+                pass(
+                    Way::Down,
+                    (ends.1, ends.0),
+                    preamble.clone(),
+                    &of_connections,
+                );
             }
         });
         Self {
@@ -126,13 +141,23 @@ impl Proxy {
 }
 
 /// Lets one direction of a connection pass: a thread reads, another one writes, so that what is
-/// held back is known.
-fn pass(way: Way, (mut from, mut to): (UnixStream, UnixStream), shared: &Shared) {
+/// held back is known. `preamble` replaces the sender's own.
+fn pass(
+    way: Way,
+    (mut from, mut to): (UnixStream, UnixStream),
+    preamble: Option<Preamble>,
+    shared: &Shared,
+) {
     let queue = Queue::default();
     let (reading, shared) = (queue.clone(), shared.clone());
     let of_reader = shared.clone();
     std::thread::spawn(move || {
         let mut decoder = Decoder::default();
+        let replacement = preamble.map_or_else(Vec::new, |preamble| {
+            skip_preamble(&mut from);
+            preamble.encode()
+        });
+        let mut from = replacement.as_slice().chain(from);
         let mut bytes = vec![0; 64 << 10];
         loop {
             let len = from.read(&mut bytes).unwrap_or(0);
@@ -169,6 +194,11 @@ fn pass(way: Way, (mut from, mut to): (UnixStream, UnixStream), shared: &Shared)
             }
         }
     });
+}
+
+fn skip_preamble(from: &mut UnixStream) {
+    let (mut reader, mut byte) = (PreambleReader::default(), [0]);
+    while from.read_exact(&mut byte).is_ok() && reader.push(&byte).unwrap().is_none() {}
 }
 
 /// Reads one direction of a connection.

@@ -180,6 +180,14 @@ impl Asker {
         within(ANSWER_SECONDS, what, self.answer(id)).await
     }
 
+    /// Fails if the daemon would journal a private buffer like any other.
+    pub(super) fn require_private_support(&self) -> Result<(), CliError> {
+        if self.link.has_old_daemon() {
+            return Err(CliError::Answer(apex_core::private::unsupported()));
+        }
+        Ok(())
+    }
+
     /// Sends an extension request without waiting. Returns the id of its reply.
     pub(crate) fn send_extension(&mut self, request: Request) -> Result<RequestId, CliError> {
         self.last_request = self.last_request.next();

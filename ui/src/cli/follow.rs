@@ -20,6 +20,7 @@ use apex_core::message::{
 };
 use apex_core::node::Node;
 use apex_core::node::client::{Client, ClientEvent};
+use apex_core::private::is_private_name;
 use apex_core::proposal::{Change, Landed, Outcome, Refusal};
 use tokio::time::Instant;
 
@@ -187,6 +188,9 @@ impl Following {
         path: &str,
         is_private: bool,
     ) -> Result<Opened, CliError> {
+        if is_private || is_private_name(self.node().state(), path) {
+            self.asker.require_private_support()?;
+        }
         let what = "the open request";
         let message = |request| ClientMessage::FileOpen {
             request,

@@ -46,6 +46,9 @@ pub(super) async fn run(
         return Err(CliError::Screen(UiError::NotATerminal));
     }
     let mut asker = Asker::connect(context, Missing::Start).await?;
+    if is_private {
+        asker.require_private_support()?;
+    }
     let is_remote = context.route.is_remote();
     let dir = spool_dir(is_remote).map_err(CliError::System)?;
     let (mut left, mut words) = Orphan::find(&dir);

@@ -113,6 +113,11 @@ impl Line {
         }
     }
 
+    /// Returns whether it is connected to a daemon that lacks extensions.
+    pub(crate) fn has_old_daemon(&self) -> bool {
+        matches!(&self.state, State::Up(link) if link.has_old_daemon())
+    }
+
     /// Sends an extension request, or drops it while disconnected.
     pub(crate) fn send_extension(&mut self, id: RequestId, request: Request) {
         if let State::Up(link) = &mut self.state

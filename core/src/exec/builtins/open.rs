@@ -19,6 +19,7 @@ use crate::message::{Answer, ClientMessage};
 use crate::name;
 use crate::node::tags::split_tag;
 use crate::node::windows::Placement;
+use crate::private::{self, is_private_name};
 use crate::regexp::Dialect;
 use crate::text::Span;
 
@@ -40,6 +41,11 @@ pub(crate) struct Target {
 }
 
 pub(crate) fn open(cx: &mut Context<'_>, directory: &str, path: &str, target: Target) -> Result {
+    if cx.env.node().has_old_daemon
+        && (target.is_private || is_private_name(cx.env.state(), &join(directory, path)))
+    {
+        return Err(private::unsupported().into());
+    }
     if target.is_private {
         return cx.ask_extension(
             Purpose::Open,

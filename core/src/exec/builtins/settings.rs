@@ -7,14 +7,14 @@ use alloc::vec::Vec;
 use crate::buffer::Buffer;
 use crate::entry::{BufferKind, MetaOp, WindowOp};
 use crate::exec::call::Call;
-use crate::exec::context::{Context, Purpose};
+use crate::exec::context::Context;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::exec::path::join;
 use crate::format::{Eol, EolCounts, Reformat, charset_of};
 use crate::ids::{BufferId, Version, ViewId, WindowId};
 use crate::message::ClientMessage;
-use crate::message::extension::Request;
+use crate::message::extension;
 use crate::name;
 use crate::node::Node;
 use crate::state::State;
@@ -146,6 +146,7 @@ pub(crate) fn private(cx: &mut Context<'_>, call: &Call) -> Result {
     let body = body
         .ok_or_else(|| Error::alert("Private needs a text window; a terminal cannot be private"))?;
     let (id, buffer) = cx.env.buffer(body)?;
+    cx.env.node().require_private_support()?;
     if buffer.is_private() {
         cx.status("this buffer is already private");
         return Ok(());
@@ -191,6 +192,10 @@ pub(crate) fn encoding(cx: &mut Context<'_>, call: &Call) -> Result {
         cx.say(&format!("Encoding {}", charset_of(cx.env.buffer(body)?.1)));
         return Ok(());
     }
+    if cx.env.node().has_old_daemon {
+        // It would write UTF-8 whatever the setting says.
+        return Err(extension::unsupported().into());
+    }
     let plan = move |buffer: &Buffer| (buffer.version(), Reformat::encoding(buffer, &name), name);
     cx.with_lease(body, move |cx| {
         cx.scan(body, plan, move |cx, (base, change, name)| {
@@ -202,21 +207,9 @@ pub(crate) fn encoding(cx: &mut Context<'_>, call: &Call) -> Result {
             };
             reformat(cx, body, base, change)?;
             cx.say(&format!("{action} {name}"));
-            check_daemon(cx)
+            Ok(())
         })
     })
-}
-
-/// Fails if the daemon is too old to know encodings, because it would write UTF-8.
-fn check_daemon(cx: &mut Context<'_>) -> Result {
-    if !cx.env.has_ui() {
-        return Ok(());
-    }
-    cx.ask_extension(
-        Purpose::Query,
-        Request::ResolvePaths(Vec::new()),
-        |_, reply| Ok(reply.answer.map(drop)?),
-    )
 }
 
 pub(crate) fn eol(cx: &mut Context<'_>, call: &Call) -> Result {

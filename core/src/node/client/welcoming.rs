@@ -62,6 +62,7 @@ impl Client {
         let counter = counter.max(welcome.counter_floor);
         let mut node = Node::mirror(welcome.attachment, state, &welcome.marks, counter);
         node.salt.mix(welcome.secret);
+        node.has_old_daemon = self.has_old_daemon;
         let missed = core::mem::replace(&mut self.missed, Missed::new());
         // Another run of the daemon that knows this client has said which shards lost something.
         let is_known = self.lost.is_some();

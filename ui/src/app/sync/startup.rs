@@ -14,6 +14,7 @@ use apex_core::message::{Answer, ClientMessage, ErrorMessage};
 use apex_core::node::client::{private_recovery, recovery};
 use apex_core::node::windows::Placement;
 use apex_core::node::{Node, NodeError};
+use apex_core::private::is_private_name;
 use apex_core::proposal::Outcome;
 
 use super::pending::Pending;
@@ -32,6 +33,8 @@ pub(crate) struct Startup {
     pub(crate) opening: Opening,
     /// Whether the files are opened as private buffers.
     pub(crate) is_private: bool,
+    /// Whether one of the files is private by its name.
+    has_private_name: bool,
     home: Option<Home>,
     opened_count: usize,
     /// Whether the last file has an address, which is resolved when it has loaded.
@@ -125,6 +128,7 @@ impl Startup {
         let mut invocations = Vec::new();
         for file in self.opening.files.drain(..) {
             self.opened_count += 1;
+            self.has_private_name |= is_private_name(ws.state(), &file.path);
             self.has_address = !file.address.is_empty();
             invocations.push(Invocation::Open {
                 placement: last_column.filter(|_| is_guide(&file.path)),
@@ -176,7 +180,7 @@ impl Startup {
             }
         }
         if !text.is_empty() {
-            let change = if self.is_private {
+            let change = if self.is_private || self.has_private_name {
                 private_recovery
             } else {
                 recovery
