@@ -45,7 +45,7 @@ pub fn recovered_name(prefix: &str) -> String {
 /// Returns the notice that a restarted daemon shows for a private file.
 #[must_use]
 pub fn closed_notice(name: &str) -> String {
-    format!("private buffer {name} was closed when the daemon stopped; only saved changes remain")
+    format!("private buffer {name} was closed by a restart; reopen the saved file with --private")
 }
 
 /// Returns the error for private text on a daemon that would journal it.

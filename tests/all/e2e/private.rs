@@ -159,7 +159,10 @@ fn without_a_ui_a_restart_closes_the_buffer_and_leaves_the_file() {
     let peer = Peer::follow(&home);
     assert!(peer.buffer(&path).is_none());
     let mut notices = peer.state().meta().notices.values();
-    assert!(notices.any(|notice| notice.text.contains(text(&path))));
+    assert!(
+        notices
+            .any(|notice| notice.text.contains(text(&path)) && notice.text.contains("--private"))
+    );
     home.ok(&["open", text(&path)]);
     assert_eq!(home.ok(&["cat", text(&path)]), SECRET);
     assert_not_stored(&home);
@@ -236,4 +239,21 @@ fn an_old_daemon_gets_no_private_text_and_no_encoding() {
     let peer = Peer::follow(&home);
     assert_eq!(peer.state().private_buffers().count(), 0);
     assert_eq!(peer.buffer(&plain).unwrap().1.setting("encoding"), None);
+}
+
+#[test]
+fn stop_asks_first_when_the_ui_has_just_been_killed() {
+    let home = Home::new();
+    let daemon = home.daemon();
+    let (path, mut pty) = private_screen(&home);
+    pty.keys("+");
+    wait_end(&mut Peer::follow(&home), &path, "+");
+    pty.kill();
+    let mut stop = Pty::apex(&home, &["daemon", "stop"]);
+    stop.wait_for("stop anyway?");
+    stop.keys("\r");
+    assert_ne!(stop.end().0, 0);
+    assert!(home.ok(&["cat", text(&path)]).ends_with('+'));
+    assert_eq!(home.run(&["daemon", "stop"]).code, Some(0));
+    assert!(daemon.wait());
 }

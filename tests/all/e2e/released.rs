@@ -71,6 +71,14 @@ fn a_stop_marker_and_a_quarantine_report_are_read() {
     let warnings = home.run(&["ls"]).stderr;
     assert_eq!(warnings.lines().count(), 1, "{warnings}");
     assert!(warnings.contains("checkpoint is missing"), "{warnings}");
+    let report = home.run(&["doctor"]).text();
+    let finding = report
+        .lines()
+        .find(|line| line.contains("checkpoint is missing"));
+    assert!(
+        finding.is_some_and(|line| line.starts_with("warning")),
+        "{report}"
+    );
 }
 
 #[test]

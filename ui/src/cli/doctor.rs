@@ -28,6 +28,7 @@ pub(super) async fn run(context: &Context, output: &mut Output) -> Result<(), Cl
     let path = match daemon::Daemon::query(context).await {
         Ok(daemon) => {
             report.add("daemon", [daemon.check()]);
+            report.add("journals", daemon.check_journals());
             report.add("tools", tools::check(&daemon.tools));
             daemon.search_path()
         }

@@ -46,17 +46,22 @@ pub(super) async fn run(
 
 /// Prints the daemon's warnings about damaged state to standard error.
 pub(super) async fn warn_of_damage(asker: &mut Asker) -> Result<(), CliError> {
+    for warning in damage_warnings(asker).await? {
+        complain(&format!("apex: warning: {warning}\n"));
+    }
+    Ok(())
+}
+
+/// Returns the daemon's warnings about damaged journals and recovery files.
+pub(super) async fn damage_warnings(asker: &mut Asker) -> Result<Vec<String>, CliError> {
     let what = "the status request";
     let Answer::Lines(lines) = asker.query(what, None, Query::Status).await? else {
         return Err(CliError::Unexpected(what));
     };
-    for warning in lines
+    let warnings = lines
         .iter()
-        .filter_map(|line| line.strip_prefix("warning "))
-    {
-        complain(&format!("apex: warning: {warning}\n"));
-    }
-    Ok(())
+        .filter_map(|line| line.strip_prefix("warning "));
+    Ok(warnings.map(String::from).collect())
 }
 
 #[derive(Serialize)]

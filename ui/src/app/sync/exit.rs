@@ -41,7 +41,7 @@ impl ExitGuard {
         if let Some(warning) = private_warning(ws, engine, recovery)
             && (warning != self.private_warning || !names.is_empty())
         {
-            ws.error(&format!("Exit again leaves; {warning}"));
+            ws.error(&format!("Exit again to quit; {warning}"));
             self.private_warning = warning;
             return;
         }

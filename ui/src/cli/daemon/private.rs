@@ -10,10 +10,11 @@ use crate::cli::ask::Asker;
 use crate::cli::error::CliError;
 use crate::cli::output::complain;
 
-/// Warns about each unsaved private buffer. On a terminal, asks before dropping text of which no UI
-/// has a copy. A daemon that cannot answer must still be stoppable, so its errors are ignored.
+/// Warns about each unsaved private buffer. On a terminal, asks first, even if a UI is listed:
+/// one that was killed stays listed for its grace time. A daemon that cannot answer must still be
+/// stoppable, so its errors are ignored.
 pub(super) async fn warn(asker: &mut Asker) -> Result<(), CliError> {
-    let mut is_lost = false;
+    let mut is_at_risk = false;
     for session in asker.sessions().await.unwrap_or_default() {
         let request = Request::UnsavedPrivate(session.id);
         let answer = asker.ask_extension("the private buffer request", request);
@@ -29,10 +30,10 @@ pub(super) async fn warn(asker: &mut Asker) -> Result<(), CliError> {
         };
         for name in names {
             complain(&format!("warning: unsaved private text in {name} {fate}\n"));
-            is_lost |= !has_ui;
+            is_at_risk = true;
         }
     }
-    if is_lost && io::stdin().is_terminal() && io::stderr().is_terminal() {
+    if is_at_risk && io::stdin().is_terminal() && io::stderr().is_terminal() {
         complain("stop anyway? [y/N] ");
         let mut reply = String::new();
         io::stdin()

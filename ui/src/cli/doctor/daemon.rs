@@ -11,16 +11,18 @@ use apex_core::message::{Answer, Query, ToolInfo};
 use super::report::Finding;
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
+use crate::cli::status::damage_warnings;
 use crate::link::start::Launch;
 
 /// How to restart the daemon, and what that costs.
 pub(super) const RESTART: &str =
-    "run `apex daemon stop` and start apex again; buffers are kept, running commands are not";
+    "run `apex daemon stop && apex daemon start`; buffers are kept, running commands are not";
 
 /// What a running daemon reports about itself.
 pub(super) struct Daemon {
     process: String,
     socket: String,
+    damage: Vec<String>,
     pub(super) tools: Vec<ToolInfo>,
 }
 
@@ -35,6 +37,7 @@ impl Daemon {
         Ok(Self {
             process: status.remove("process").unwrap_or_default(),
             socket: status.remove("socket").unwrap_or_default(),
+            damage: damage_warnings(&mut connection).await?,
             tools,
         })
     }
@@ -58,6 +61,13 @@ impl Daemon {
             return Finding::warning(text, RESTART);
         }
         Finding::ok(format!("process {process} is listening on {socket}"))
+    }
+
+    pub(super) fn check_journals(&self) -> impl Iterator<Item = Finding> {
+        let fix = "look in those files for text that you miss, then move or delete them";
+        self.damage
+            .iter()
+            .map(move |warning| Finding::warning(warning, fix))
     }
 
     /// Returns the daemon's `PATH`, which is the one that tools find programs on.
