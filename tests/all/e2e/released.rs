@@ -6,6 +6,7 @@ use std::path::Path;
 use apex_core::entry::AttachmentKind;
 use apex_core::ids::{Shard, ViewId};
 use apex_core::message::Takeover;
+use apex_core::text::Span;
 use apex_tests::harness::home::text;
 use apex_tests::harness::{Home, Peer, Pty};
 
@@ -115,4 +116,19 @@ fn the_grant_and_the_lock_of_an_installed_tool_hold() {
             .join("data/apex/plugins/conform-c.wasm")
             .exists()
     );
+}
+
+#[test]
+fn utf16_keeps_one_bom_when_a_client_edits_it_like_a_character() {
+    let home = Home::new();
+    let _daemon = home.daemon();
+    for (name, at) in [("displaced", Span::at(0)), ("deleted", Span::new(0, 1))] {
+        let path = home.file(name, b"\xFF\xFEa\0\xFF\xFE");
+        home.ok(&["open", text(&path)]);
+        Peer::follow(&home).edit(&path, at, "x").unwrap();
+        for _ in 0..2 {
+            home.ok(&["put", text(&path)]);
+            assert_eq!(fs::read(&path).unwrap(), b"\xFF\xFEx\0a\0\xFF\xFE");
+        }
+    }
 }

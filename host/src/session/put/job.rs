@@ -147,9 +147,22 @@ impl Job {
             && !has_bom(&text)
             && (has_bom(self.buffer.text()) || self.original().is_some_and(|f| f.bom().is_some()))
         {
+            if let Some(at) = self.displaced_bom(charset) {
+                text.replace(at, "");
+            }
             text.replace(Span::at(0), &BOM.to_string());
         }
         charset.encode(&text).map(Some)
+    }
+
+    /// Finds the file's BOM after an older UI or a tool has inserted text before it. If the buffer
+    /// has fewer U+FEFF than the file, the BOM was deleted and the others are content.
+    fn displaced_bom(&self, charset: Charset) -> Option<Span> {
+        let text = self.part.is_none().then(|| self.buffer.text())?;
+        let first = text.find(&BOM.to_string(), 0)?;
+        let bytes = std::fs::read(files::path_of(&self.buffer.saved()?.path)).ok()?;
+        let count = text.chunks().flat_map(|chunk| chunk.matches(BOM)).count();
+        (count >= charset.decode(&bytes)?.matches(BOM).count()).then_some(first)
     }
 
     /// Returns whether edits added UTF-8 to a file that is mostly in another encoding, or the
