@@ -4,9 +4,10 @@ use std::ffi::OsStr;
 use std::fs;
 use std::os::unix::ffi::OsStrExt as _;
 
+use apex_core::text::Span;
 use apex_tests::harness::home::{Patience, text};
 use apex_tests::harness::pty::Button;
-use apex_tests::harness::{Home, Pty};
+use apex_tests::harness::{Home, Peer, Pty};
 
 use crate::e2e::{PUT, screen};
 
@@ -90,4 +91,27 @@ fn an_error_escapes_the_name_that_it_reports() {
         .run(&[OsStr::new("cat"), OsStr::from_bytes(b"x\x1b[2J\xe9")])
         .stderr;
     assert!(error.contains(r"x\x1b[2J\xe9"), "{error:?}");
+}
+
+#[test]
+fn the_command_line_spells_out_a_completed_name() {
+    let home = Home::new();
+    let mut ui = screen(&home, &home.file("start", b""));
+    fs::write(home.files().join(OsStr::from_bytes(b"d\x1b\xe9z")), "").unwrap();
+    ui.keys(&format!("{PROMPT}New d\t"));
+    ui.wait_for(r"New 'd^[\xE9z'");
+}
+
+#[test]
+fn a_name_cannot_break_or_reorder_a_line_on_a_terminal() {
+    let home = Home::new();
+    let _daemon = home.daemon();
+    let path = home.file("a\nb\u{202e}c", b"");
+    home.ok(&["open", text(&path)]);
+    Peer::follow(&home).edit(&path, Span::at(0), "x").unwrap();
+    Pty::apex(&home, &["ls"]).wait_for(r"a\x0ab\u202ec");
+    assert!(home.ok(&["ls"]).contains(text(&path)));
+    let usage = Pty::apex(&home, &["ls", "a\x1b[2Jb\u{202e}"]);
+    usage.wait_for(r"'ab\u202e'");
+    assert_eq!(usage.end().0, 2);
 }

@@ -13,7 +13,7 @@ use crate::link::runtime::{RuntimeDir, Surroundings};
 use crate::link::start::Launch;
 use ask::Context;
 use error::{CliError, EXIT_CODES};
-use output::{Output, complain};
+use output::{Output, complain, printable};
 
 pub mod error;
 
@@ -164,7 +164,15 @@ enum Command {
 /// Runs the program and returns its exit code.
 #[must_use]
 pub fn main() -> ExitCode {
-    let arguments = Arguments::parse();
+    let arguments = match Arguments::try_parse() {
+        Ok(arguments) => arguments,
+        // clap quotes arguments as they are.
+        Err(error) if error.use_stderr() && has_unprintable_argument() => {
+            complain(&error.to_string());
+            return ExitCode::from(2);
+        }
+        Err(error) => error.exit(),
+    };
     let result = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
@@ -177,6 +185,10 @@ pub fn main() -> ExitCode {
         complain(&error.words());
     }
     ExitCode::from(error.exit_code())
+}
+
+fn has_unprintable_argument() -> bool {
+    std::env::args_os().any(|argument| argument.to_str().is_none_or(|text| printable(text) != text))
 }
 
 async fn run(arguments: Arguments) -> Result<(), CliError> {

@@ -59,9 +59,12 @@ pub(super) async fn run(
         }
         return output.text(&buffers_text(&buffers));
     }
-    let sessions = asker.sessions().await?;
+    let mut sessions = asker.sessions().await?;
     if arguments.json {
         return output.json(&sessions.iter().map(SessionJson::new).collect::<Vec<_>>());
+    }
+    for name in sessions.iter_mut().flat_map(|info| &mut info.modified) {
+        *name = output.field(name);
     }
     output.text(&sessions_text(&sessions))
 }

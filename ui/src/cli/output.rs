@@ -55,6 +55,14 @@ impl<W: Write> Output<W> {
         self.bytes(text.as_bytes())
     }
 
+    /// Returns text for use within one line. For a terminal, its newlines are escaped.
+    pub(super) fn field(&self, text: &str) -> String {
+        if self.is_terminal {
+            return text.replace('\n', "\\x0a");
+        }
+        text.into()
+    }
+
     /// Writes bytes as they are.
     ///
     /// # Errors
@@ -79,10 +87,10 @@ impl<W: Write> Output<W> {
         self.json_text(&serde_json::to_string(value).map_err(output_error)?)
     }
 
-    /// JSON allows DEL and C1 controls unescaped, but a terminal may act on them.
+    /// JSON allows DEL, C1 and bidi controls unescaped, but a terminal may act on them.
     fn json_text(&mut self, json: &str) -> Result<(), CliError> {
         let escaped = escape(json, |c| {
-            (self.is_terminal && c > ' ' && c.is_control())
+            (self.is_terminal && c > ' ' && (c.is_control() || is_bidi_control(c)))
                 .then(|| format!("\\u{:04x}", u32::from(c)))
         });
         writeln!(self.writer, "{escaped}").map_err(CliError::Output)
@@ -110,8 +118,12 @@ pub fn complain(words: &str) {
 }
 
 /// Writes control characters other than newline and tab, and bytes that are not UTF-8, as `\xNN`.
-fn printable(text: &str) -> String {
+/// Bidi controls become `\uNNNN`.
+pub(super) fn printable(text: &str) -> String {
     escape(text, |c| {
+        if is_bidi_control(c) {
+            return Some(format!("\\u{:04x}", u32::from(c)));
+        }
         let control = u8::try_from(c)
             .ok()
             .filter(|_| c.is_control() && !"\n\t".contains(c));
@@ -119,6 +131,11 @@ fn printable(text: &str) -> String {
             .or(escaped_byte(c))
             .map(|byte| format!("\\x{byte:02x}"))
     })
+}
+
+/// Returns whether a character has Unicode's `Bidi_Control` property: it can reorder a line.
+const fn is_bidi_control(c: char) -> bool {
+    matches!(c, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 
 fn escape(text: &str, replacement: impl Fn(char) -> Option<String>) -> String {

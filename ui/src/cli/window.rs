@@ -349,7 +349,7 @@ async fn tell_events(
                     "{:4}  {window}  {}  {}",
                     event.event, event.name, event.text
                 );
-                output.line(line.trim_end())?;
+                output.line(output.field(line.trim_end()))?;
             }
         }
         output.flush()?;

@@ -511,6 +511,22 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
     }
 }
 
+/// Returns a line with its control characters and raw bytes spelled out as in a body.
+pub(crate) fn spelled(line: &str) -> String {
+    let cluster = |cluster: &str| {
+        if cluster.starts_with(|c| spell(c).is_none()) {
+            return cluster.to_owned();
+        }
+        let forms = cluster.chars().map(|c| match spell(c) {
+            Some((_, Shown::Byte(byte))) => format!("\\x{byte:02X}"),
+            Some((_, Shown::Spelled(form))) => form.to_string(),
+            _ => c.to_string(),
+        });
+        forms.collect()
+    };
+    line.graphemes(true).map(cluster).collect()
+}
+
 /// Returns the form of a code point that a terminal must not or cannot show as it is.
 fn spell(c: char) -> Option<(u16, Shown)> {
     if let Some(byte) = escaped_byte(c) {

@@ -5,6 +5,7 @@ use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 use super::Entry;
 use super::grid::Grid;
 use crate::layout::Rect;
+use crate::layout::wrap::spelled;
 use crate::theme::{Role, Surface};
 
 /// Paints a line of input in the top row, scrolled to its cursor. Returns the cursor's cell.
@@ -13,6 +14,7 @@ pub(crate) fn prompt(grid: &mut Grid, entry: &Entry) -> Option<(u16, u16)> {
     let role = Role::plain(Surface::Status);
     grid.fill(area, role);
     let (before, after) = entry.text.split_at(entry.at);
+    let (before, after) = (spelled(before), spelled(&format!("{after}{}", entry.hint)));
     let mut hidden = before
         .width()
         .saturating_sub(usize::from(area.width).saturating_sub(1));
@@ -21,7 +23,7 @@ pub(crate) fn prompt(grid: &mut Grid, entry: &Entry) -> Option<(u16, u16)> {
         hidden = hidden.saturating_sub(c.width().unwrap_or(0));
         is_hidden
     });
-    grid.words(area, &format!("{shown}{after}{}", entry.hint), role);
+    grid.words(area, &format!("{shown}{after}"), role);
     let x = area.x + u16::try_from(shown.width()).unwrap_or(0);
     area.contains(x, 0).then_some((x, 0))
 }
@@ -29,6 +31,7 @@ pub(crate) fn prompt(grid: &mut Grid, entry: &Entry) -> Option<(u16, u16)> {
 /// Paints items in columns below the top row, on at most half of the screen.
 pub(crate) fn list(grid: &mut Grid, items: &[String]) {
     let role = Role::plain(Surface::Status);
+    let items: Vec<String> = items.iter().map(|item| spelled(item)).collect();
     let width = items.iter().map(|item| item.width()).max().unwrap_or(0) + 2;
     let columns = (usize::from(grid.size.width) / width).max(1);
     let (last, mut remaining) = (grid.size.height / 2, items.len());
