@@ -240,7 +240,7 @@ impl Regexp {
 pub(crate) struct Summary {
     /// Whether the pattern explicitly matches a CR.
     pub(crate) names_cr: bool,
-    /// The escaped letters to warn about.
+    /// The escaped letters to warn about, and `?` if a repeat looks lazy.
     pub(crate) plain_escapes: BTreeSet<char>,
 }
 

@@ -58,7 +58,7 @@ fn scripts_change_only_what_the_user_means() {
 }
 
 #[test]
-fn only_escapes_that_mean_their_letter_cause_a_warning() {
+fn only_plain_escapes_and_lazy_repeats_cause_a_warning() {
     let warning = |script, dialect| {
         Command::parse_for_user(script, &mut Memory::default(), dialect)
             .unwrap()
@@ -70,6 +70,10 @@ fn only_escapes_that_mean_their_letter_cause_a_warning() {
         EscapeWarning::about(['b', 'q', 'r'].into())
     );
     assert_eq!(warning(script, Dialect::Sam), None);
+    let lazy = warning("x/<.*?>/d", Dialect::Extended).unwrap();
+    assert!(alloc::format!("{lazy}").contains("not lazy"));
+    assert_eq!(warning("x/<.*?>/d", Dialect::Sam), None);
+    assert_eq!(warning(r"x/\*?[*?](a+)?/d", Dialect::Extended), None);
     assert_eq!(
         warning(r"s/(\d\n\.\\q)/\1\t\&\\q/", Dialect::Extended),
         None

@@ -31,7 +31,8 @@ impl Dialect {
     }
 }
 
-/// Escaped letters that were read as plain letters. Displays as a one-line warning.
+/// Escaped letters that were read as plain letters, and `?` for a repeat that only looks lazy.
+/// Displays as a one-line warning.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EscapeWarning(BTreeSet<char>);
 
@@ -44,7 +45,14 @@ impl EscapeWarning {
 impl fmt::Display for EscapeWarning {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("warning: ")?;
-        for letter in &self.0 {
+        if self.0.contains(&'?') {
+            f.write_str("*?, +? and ?? are not lazy here; use a class such as [^,]*")?;
+            if self.0.len() == 1 {
+                return Ok(());
+            }
+            f.write_str("; ")?;
+        }
+        for letter in self.0.iter().filter(|letter| **letter != '?') {
             write!(f, "\\{letter} is just the letter {letter} here; ")?;
         }
         f.write_str("write \\\\ for a backslash")

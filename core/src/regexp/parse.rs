@@ -249,6 +249,9 @@ impl Parser<'_> {
     fn repeat(&mut self, item: Item, c: char) -> Result<(), RegexpError> {
         self.need_left(c)?;
         self.items.push(item);
+        if self.is_extended && self.rest.clone().next() == Some('?') {
+            self.summary.plain_escapes.insert('?');
+        }
         Ok(())
     }
 
