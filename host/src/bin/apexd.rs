@@ -27,7 +27,8 @@ static ALLOCATOR: MiMalloc = MiMalloc;
 ///
 /// It supports systemd's socket activation and readiness notification.
 #[derive(Debug, Parser)]
-#[command(name = "apexd", version)]
+// Without colour, clap also strips escape sequences from the arguments that it quotes.
+#[command(name = "apexd", version, color = clap::ColorChoice::Never)]
 struct Arguments {
     /// Load tools from DIR instead of the bundled ones. May be repeated; if two directories have
     /// the same tool, the earlier one wins.
