@@ -654,6 +654,13 @@ impl Session {
             ClientMessage::Hello(ref hello) if !peer.is_welcomed => {
                 peer.is_follower = hello.is_follower;
                 secret = Secret(uuid::Uuid::new_v4());
+                // Hosted tools never resume, and an old attachment's words would linger in tags.
+                if matches!(peer.asker.peer, Peer::Tool(_)) {
+                    let now = self.now();
+                    self.authority
+                        .detach_former_tool(now, &hello.name, &mut self.out);
+                    self.carry_out();
+                }
             }
             ClientMessage::Query { request, query, .. } => {
                 let asker = peer.asker.clone();

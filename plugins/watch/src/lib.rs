@@ -5,7 +5,7 @@
 
 #![cfg(target_family = "wasm")]
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use apex::tool::proposals::{self, Change};
@@ -45,6 +45,8 @@ const INFO: u32 = 2;
 
 /// What the tags of a buffer's windows say.
 static SAID: Mutex<BTreeMap<u64, &str>> = Mutex::new(BTreeMap::new());
+/// Buffers whose tags may still have the words of an earlier instance.
+static INHERITED: Mutex<BTreeSet<u64>> = Mutex::new(BTreeSet::new());
 /// The buffer of each undecided proposal that changes tags.
 static TAG_CHANGES: Mutex<BTreeMap<u64, u64>> = Mutex::new(BTreeMap::new());
 /// The buffer of each undecided proposal that reloads a file.
@@ -54,6 +56,7 @@ struct Watch;
 
 impl lifecycle::Guest for Watch {
     fn start(_settings: Vec<(String, String)>) -> Result<lifecycle::Interest, Error> {
+        lock(&INHERITED).extend(session::buffers().iter().map(|info| info.id));
         Ok(lifecycle::Interest {
             follow: vec!["buffer:*".to_owned()],
             history: false,
@@ -136,7 +139,8 @@ fn say(buffer: u64, words: &'static str) -> Result<(), Error> {
         "" => lock(&SAID).remove(&buffer),
         words => lock(&SAID).insert(buffer, words),
     };
-    if before.unwrap_or_default() == words {
+    let is_inherited = lock(&INHERITED).remove(&buffer);
+    if !is_inherited && before.unwrap_or_default() == words {
         return Ok(());
     }
     repeat_as(buffer, words)

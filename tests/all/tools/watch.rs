@@ -46,6 +46,25 @@ fn a_changed_file_is_read_again_unless_that_would_lose_text() {
 }
 
 #[test]
+fn a_daemon_restart_leaves_no_old_attachment_and_no_old_words() {
+    let home = Home::new();
+    let daemon = home.daemon();
+    let path = home.file("a.txt", b"one\n");
+    let pty = screen(&home, &path);
+    home.add_tool("watch");
+    home.wait_tool("watch", |tool| tool["state"] == "running");
+    fs::remove_file(&path).unwrap();
+    pty.wait_for("gone-from-disk Put");
+    home.ok(&["daemon", "stop"]);
+    assert!(daemon.wait());
+    fs::write(&path, "one\n").unwrap();
+    let _daemon = home.daemon();
+    home.wait_tool("watch", |tool| tool["state"] == "running");
+    assert_eq!(home.ok(&["ls"]).matches("watch").count(), 1);
+    pty.wait_gone("gone-from-disk");
+}
+
+#[test]
 fn the_window_of_a_directory_follows_it_and_keeps_what_is_typed_there() {
     let home = Home::new();
     let files = home.files();

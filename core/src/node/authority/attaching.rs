@@ -268,6 +268,21 @@ impl Authority {
         self.settle(now, out);
     }
 
+    /// Ends the grace time of the disconnected tools with this name, which will not resume.
+    pub fn detach_former_tool(&mut self, now: Millis, name: &str, out: &mut Vec<Output>) {
+        let attached = &self.node.state().meta().attachments;
+        let former = self.parties.iter().filter(|(id, party)| {
+            party.kind == AttachmentKind::Tool
+                && party.connection.is_none()
+                && attached.get(*id).is_some_and(|tool| tool.name == name)
+        });
+        let former: Vec<AttachmentId> = former.map(|(id, _)| *id).collect();
+        for id in former {
+            self.detach(now, id);
+            self.settle(now, out);
+        }
+    }
+
     /// An attachment leaves: what it led goes to SERVER, what it owned goes.
     pub(super) fn detach(&mut self, now: Millis, id: AttachmentId) {
         let Some(party) = self.parties.remove(&id) else {
