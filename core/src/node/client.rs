@@ -92,6 +92,7 @@ pub enum ClientEvent {
 
 /// One attachment's side of the protocol.
 #[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub struct Client {
     hello: Hello,
     node: Option<Node>,

@@ -210,7 +210,7 @@ fn an_old_daemon_gets_no_private_text_and_no_encoding() {
     let proxy = Proxy::old_daemon(&home);
     let apex = |arguments: &[&str]| {
         Pty::apex_of(&home, arguments, |command| {
-            command.env("APEX_RUNTIME_DIR", proxy.runtime())
+            command.env("APEX_RUNTIME_DIR", proxy.runtime());
         })
     };
     let (secret, plain) = (secret_file(&home), home.file("plain", b"public"));

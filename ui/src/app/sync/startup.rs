@@ -33,8 +33,6 @@ pub(crate) struct Startup {
     pub(crate) opening: Opening,
     /// Whether the files are opened as private buffers.
     pub(crate) is_private: bool,
-    /// Whether one of the files is private by its name.
-    has_private_name: bool,
     home: Option<Home>,
     opened_count: usize,
     /// Whether the last file has an address, which is resolved when it has loaded.
@@ -126,9 +124,10 @@ impl Startup {
             .and_then(|layout| layout.columns.last())
             .map(|column| Placement::Column(column.id));
         let mut invocations = Vec::new();
+        let mut has_private_name = false;
         for file in self.opening.files.drain(..) {
             self.opened_count += 1;
-            self.has_private_name |= is_private_name(ws.state(), &file.path);
+            has_private_name |= is_private_name(ws.state(), &file.path);
             self.has_address = !file.address.is_empty();
             invocations.push(Invocation::Open {
                 placement: last_column.filter(|_| is_guide(&file.path)),
@@ -137,6 +136,8 @@ impl Startup {
                 is_private: self.is_private,
             });
         }
+        // Keys meant for such a file stay private if it fails to open.
+        self.is_private |= has_private_name;
         invocations
     }
 
@@ -180,7 +181,7 @@ impl Startup {
             }
         }
         if !text.is_empty() {
-            let change = if self.is_private || self.has_private_name {
+            let change = if self.is_private {
                 private_recovery
             } else {
                 recovery
