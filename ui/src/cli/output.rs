@@ -135,7 +135,8 @@ pub(super) fn printable(text: &str) -> String {
 
 /// Returns whether a character has Unicode's `Bidi_Control` property: it can reorder a line.
 const fn is_bidi_control(c: char) -> bool {
-    matches!(c, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+    matches!(c, '\u{61c}' | '\u{200e}' | '\u{200f}')
+        || matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 
 fn escape(text: &str, replacement: impl Fn(char) -> Option<String>) -> String {
