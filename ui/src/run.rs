@@ -219,8 +219,7 @@ impl Running {
         // A file that grows past the user's limit is an error, not the end: that is the default.
         let _too_long = signal(SignalKind::from_raw(Signal::XFSZ.as_raw()))?;
         self.line.send(&self.app.hello());
-        self.app
-            .update(now(), Event::Input(Input::Resize(Terminal::size()?)));
+        self.update(Event::Input(Input::Resize(Terminal::size()?)), terminal)?;
         terminal.show(self.app.frame())?;
         loop {
             let [terminated, hung_up, interrupted] = &mut ended;

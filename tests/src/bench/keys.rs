@@ -327,7 +327,7 @@ pub fn run(places: &[(Place, usize)], count: usize) -> Result<Table, BenchError>
         }
         let vim = all.iter().find(|(program, ..)| *program == Program::Vim);
         let vim = vim.map(|(_, samples, _)| (samples.median(), tail(samples)));
-        let (vim50, vim99) = vim.unwrap_or((f64::NAN, f64::NAN));
+
         for (program, samples, painted) in &all {
             let (p50, p99) = (samples.median(), tail(samples));
             results.push(Measured {
@@ -341,8 +341,8 @@ pub fn run(places: &[(Place, usize)], count: usize) -> Result<Table, BenchError>
                 program.name().to_owned(),
                 figure(p50),
                 figure(p99),
-                ratio(p50, vim50),
-                ratio(p99, vim99),
+                vim.map_or_else(|| "-".into(), |(vim50, _)| ratio(p50, vim50)),
+                vim.map_or_else(|| "-".into(), |(_, vim99)| ratio(p99, vim99)),
                 painted.to_string(),
             ];
             table.row(cells);

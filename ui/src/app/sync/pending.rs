@@ -18,7 +18,6 @@ use std::collections::{BTreeSet, VecDeque};
 use apex_core::buffer::View;
 use apex_core::edit::{self, Bias, Splice};
 use apex_core::entry::AttachmentKind;
-use apex_core::exec::search::word_at;
 use apex_core::exec::{Invocation, Ticket};
 use apex_core::ids::{BufferId, Millis, ProposalId, SERVER, Shard, Version, ViewId};
 use apex_core::message::ClientMessage;
@@ -26,7 +25,7 @@ use apex_core::proposal::{Change, Outcome, Refusal};
 use apex_core::text::Span;
 
 use super::connection::LEASE_REQUEST_PREFIX;
-use super::step::{Sent, Step, Task, map_span, target};
+use super::step::{Sent, Step, Task, is_command, map_span, ordered_view, target};
 use crate::app::clipboard::Clipboard;
 use crate::app::editor::splices;
 use crate::app::intent::Edit;
@@ -196,6 +195,9 @@ impl Pending {
         ws: &mut Workspace,
         mut invocation: Invocation,
     ) -> Option<Invocation> {
+        if is_command(ws, &invocation, "Exit") {
+            return self.admit_exit(ws, invocation);
+        }
         let Some(source) = ordered_view(ws, &invocation) else {
             return Some(invocation);
         };
@@ -215,6 +217,35 @@ impl Pending {
         if ws.require_connection() {
             self.push(ws, view, task);
         }
+        None
+    }
+
+    /// Queues Exit behind a waiting command, such as a Put of a file that is still loading. A
+    /// second Exit does not wait.
+    fn admit_exit(&mut self, ws: &mut Workspace, invocation: Invocation) -> Option<Invocation> {
+        let is_exit = |step: &Step| matches!(&step.task, Task::Command { invocation, .. } if is_command(ws, invocation, "Exit"));
+        let may_wait =
+            ws.session.is_leading() && !ws.session.is_offline() && !self.steps.iter().any(is_exit);
+        let last = self
+            .steps
+            .iter()
+            .rfind(|step| matches!(step.task, Task::Command { .. } | Task::Lease(_)));
+        let Some(view) = last.filter(|_| may_wait).map(|step| step.view) else {
+            return Some(invocation);
+        };
+        let invocation = Invocation::Command {
+            view,
+            text: "Exit".into(),
+        };
+        self.push(
+            ws,
+            view,
+            Task::Command {
+                invocation,
+                base: None,
+            },
+        );
+        ws.info("exiting after the queued commands; Exit again to quit without them");
         None
     }
 
@@ -729,23 +760,6 @@ fn explain_wait(ws: &mut Workspace, buffer: BufferId) {
             "{LEASE_REQUEST_PREFIX}{} for this buffer",
             ws.session.name_of(leader)
         )),
-    }
-}
-
-/// Returns the view of an invocation that must stay in order with typing. Exit and Kill never
-/// wait, because they are the way out when something is stuck.
-fn ordered_view(ws: &Workspace, invocation: &Invocation) -> Option<ViewId> {
-    let waits = |text: &str| !matches!(text.split_whitespace().next(), Some("Exit" | "Kill"));
-    match invocation {
-        Invocation::Command { view, text } => waits(text).then_some(*view),
-        Invocation::Execute { view, at, .. } => {
-            let text = ws.text(*view)?.1.text();
-            waits(&text.slice(word_at(text, at.q0.min(text.len())))).then_some(*view)
-        }
-        Invocation::Look { view, .. }
-        | Invocation::LookBack { view, .. }
-        | Invocation::Search { view, .. } => Some(*view),
-        _ => None,
     }
 }
 

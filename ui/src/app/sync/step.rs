@@ -2,6 +2,7 @@
 
 use apex_core::edit::{self, Bias, Splice};
 use apex_core::exec::path::directory_of;
+use apex_core::exec::search::word_at;
 use apex_core::exec::{Invocation, Ticket};
 use apex_core::ids::{BufferId, ProposalId, Version, ViewId};
 use apex_core::node::client::{private_recovery, recovery};
@@ -104,6 +105,30 @@ impl Step {
             recovery
         };
         change(directory_of(name), name, self.text().unwrap_or_default())
+    }
+}
+
+pub(super) fn is_command(ws: &Workspace, invocation: &Invocation, name: &str) -> bool {
+    match invocation {
+        Invocation::Command { text, .. } => text.split_whitespace().next() == Some(name),
+        Invocation::Execute { view, at, .. } => ws.text(*view).is_some_and(|(_, buffer, _)| {
+            let text = buffer.text();
+            text.slice(word_at(text, at.q0.min(text.len()))) == name
+        }),
+        _ => false,
+    }
+}
+
+/// Returns the view of an invocation that must stay in order with typing. Kill never waits.
+pub(super) fn ordered_view(ws: &Workspace, invocation: &Invocation) -> Option<ViewId> {
+    match invocation {
+        _ if is_command(ws, invocation, "Kill") => None,
+        Invocation::Command { view, .. }
+        | Invocation::Execute { view, .. }
+        | Invocation::Look { view, .. }
+        | Invocation::LookBack { view, .. }
+        | Invocation::Search { view, .. } => Some(*view),
+        _ => None,
     }
 }
 

@@ -83,6 +83,17 @@ fn typing_into_a_loading_file_does_not_wait_for_acknowledgements() {
     assert!(world.uis[1].app.owed().unwrap().ends_with("\nabc"));
 }
 
+#[test]
+fn exit_waits_for_the_put_of_a_loading_file() {
+    let mut world = starting_on("");
+    world.press(1, "ab Ctrl-S Ctrl-Q");
+    world.run();
+    assert_eq!(world.uis[1].left, None);
+    world.read_on();
+    assert_eq!(world.disk["/t/g"], "abone\ntwo\n");
+    assert!(world.uis[1].left.is_some());
+}
+
 fn running_edit() -> World {
     let mut world = World::new(80, 24);
     world.open("/t/f", "aaa|");
