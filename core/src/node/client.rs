@@ -425,7 +425,8 @@ impl Client {
         events: &mut Vec<ClientEvent>,
     ) {
         let mut records = Vec::with_capacity(entries.len());
-        let mut is_leadership = false;
+        // The shards whose leases changed.
+        let mut moved = BTreeSet::new();
         for (shard, bytes) in entries {
             self.confirm(*shard, bytes);
             let Some(node) = &mut self.node else { return };
@@ -438,11 +439,11 @@ impl Client {
                 Ok(None) => {}
                 Ok(Some(record)) => {
                     if let Op::Meta(op) = &record.entry.op {
-                        is_leadership |= self.take_meta(op, out);
+                        moved.extend(self.take_meta(op, out));
                     } else {
                         let seq = record.entry.seq;
                         // The last entry before a grant that was heard of already.
-                        is_leadership |= !was_leading && node.leads(*shard);
+                        moved.extend((!was_leading && node.leads(*shard)).then_some(*shard));
                         node.log.drop_others(*shard, node.attachment);
                         // What the daemon appended before it granted the shard may come behind.
                         if let Some(acked) = self.acked.get_mut(shard) {
@@ -468,12 +469,15 @@ impl Client {
         if !records.is_empty() {
             events.push(ClientEvent::Entries(records));
         }
-        if is_leadership {
-            self.begin_leading();
-            self.answer_requests(out);
+        if !moved.is_empty() {
+            let node = self.node.as_mut().filter(|_| !self.is_resyncing);
+            if !node.is_some_and(|node| node.adopt_new_shards(&moved)) {
+                self.begin_leading();
+                self.answer_requests(out);
+            }
             events.push(ClientEvent::LeadershipChanged);
         }
-        if self.mend_layout() || is_leadership {
+        if self.mend_layout() || !moved.is_empty() {
             self.flush(out);
         }
         self.retry(out);
@@ -540,11 +544,9 @@ impl Client {
         node.is_some_and(|node| node.mend_layout() == Ok(true))
     }
 
-    /// Acts on a metalog entry. Returns whether leases came or went.
-    fn take_meta(&mut self, op: &MetaOp, out: &mut Vec<ClientMessage>) -> bool {
-        let Some(node) = &mut self.node else {
-            return false;
-        };
+    /// Acts on a metalog entry. Returns the shard whose lease came or went.
+    fn take_meta(&mut self, op: &MetaOp, out: &mut Vec<ClientMessage>) -> Option<Shard> {
+        let node = self.node.as_mut()?;
         let me = node.attachment();
         if let Some(shard) = self.unconfirmed.hear(op) {
             node.log.forget_end(shard);
@@ -572,24 +574,24 @@ impl Client {
                     self.shipped.insert(*shard, head);
                     self.acked.insert(*shard, head);
                 }
-                true
+                Some(*shard)
             }
             MetaOp::LeaseRequest { shard, by } if *by != me && node.leads(*shard) => {
-                self.give(*shard, *by, out)
+                self.give(*shard, *by, out).then_some(*shard)
             }
             MetaOp::LeaseReclaim {
                 shard, head, chain, ..
             } => {
                 self.take_reclaim(*shard, (*head, *chain), out);
-                true
+                Some(*shard)
             }
             MetaOp::Detach(id) => {
                 // A refusal means that another party leads the buffer and forgets in it.
                 let _ = node.forget(*id).is_ok();
                 self.flush(out);
-                false
+                None
             }
-            _ => false,
+            _ => None,
         }
     }
 

@@ -8,7 +8,7 @@ use super::tags::COLUMN_TAG;
 use super::windows::Placement;
 use super::{Node, NodeError};
 use crate::buffer::Buffer;
-use crate::entry::{Body, BufferKind, LayoutOp};
+use crate::entry::{Body, BufferKind, BufferOp, LayoutOp};
 use crate::ids::{BufferId, SERVER, Shard, ViewId, WindowId};
 use crate::layout::Column;
 
@@ -49,17 +49,58 @@ impl Node {
         Ok(self.show_unseen()? || is_mended)
     }
 
+    /// Starts leading shards that were just created, without scanning the whole session: opening
+    /// one file grants three leases. Returns false, with nothing changed, if one of the shards
+    /// might need a repair or has been requested by another client.
+    pub(super) fn adopt_new_shards(&mut self, shards: &BTreeSet<Shard>) -> bool {
+        if !shards.iter().all(|shard| self.is_new_and_intact(*shard)) {
+            return false;
+        }
+        for shard in shards {
+            let Shard::Buffer(id) = *shard else { continue };
+            let Some(buffer) = self.state.buffer(id).filter(|_| self.leads(*shard)) else {
+                continue;
+            };
+            let views = self.state.windows_of(id).map(ViewId::Body);
+            let missing: Vec<ViewId> = views.filter(|view| buffer.view(*view).is_none()).collect();
+            // This node leads the buffer, so appending cannot fail.
+            self.forget_gone(id).ok();
+            for view in missing {
+                self.append_buffer(id, BufferOp::ViewAdd(view)).ok();
+            }
+        }
+        true
+    }
+
+    /// Returns whether a shard is on its first lease, is not requested, and needs no repair.
+    pub(super) fn is_new_and_intact(&self, shard: Shard) -> bool {
+        let lease = self.state.meta().lease(shard);
+        let is_first = lease.is_some_and(|lease| lease.epoch.raw() == 1 && lease.pending.is_none());
+        let has_window = |view: ViewId| {
+            view.window()
+                .is_none_or(|id| self.state.window(id).is_some())
+        };
+        is_first
+            && match shard {
+                Shard::Buffer(id) => self.state.buffer(id).is_none_or(|buffer| {
+                    let needs_window = buffer.kind() == BufferKind::Tag || is_changed(buffer);
+                    buffer.views().all(|(view, _)| has_window(view))
+                        && (!needs_window || self.state.windows_with(id).next().is_some())
+                }),
+                Shard::Window(id) => {
+                    !self.is_half(id)
+                        && self
+                            .state
+                            .layout()
+                            .is_some_and(|layout| layout.place(id).is_some())
+                }
+                Shard::Meta | Shard::Layout | Shard::Term(_) => false,
+            }
+    }
+
     /// Shows each text that was changed and has no window: whoever closed the last one did not come
     /// to close the text, or changed it in a window that was never made.
     fn show_unseen(&mut self) -> Result<bool, NodeError> {
-        let is_changed = |buffer: &Buffer| match buffer.kind() {
-            BufferKind::File | BufferKind::Directory => buffer
-                .undo_group()
-                .or_else(|| buffer.redo_group())
-                .is_some(),
-            BufferKind::Scratch => !buffer.text().is_empty(),
-            BufferKind::Tag => false,
-        };
         let changed = self
             .state
             .buffers()
@@ -69,6 +110,7 @@ impl Node {
         let unseen: Vec<BufferId> = unseen.collect();
         for buffer in &unseen {
             self.new_window(*buffer, Placement::LastColumn)?;
+            self.is_unmended = true;
         }
         Ok(!unseen.is_empty())
     }
@@ -147,6 +189,7 @@ impl Node {
                 && self.window_of_buffer(text).is_none()
             {
                 self.new_window(text, Placement::LastColumn)?;
+                self.is_unmended = true;
             }
         }
         Ok(!ended.is_empty())
@@ -173,5 +216,17 @@ impl Node {
         all.map(|(id, _)| id)
             .filter(|id| !tags.contains(id))
             .collect()
+    }
+}
+
+/// Returns whether a buffer holds edits or output that the user must be able to see.
+fn is_changed(buffer: &Buffer) -> bool {
+    match buffer.kind() {
+        BufferKind::File | BufferKind::Directory => buffer
+            .undo_group()
+            .or_else(|| buffer.redo_group())
+            .is_some(),
+        BufferKind::Scratch => !buffer.text().is_empty(),
+        BufferKind::Tag => false,
     }
 }

@@ -108,7 +108,7 @@ impl Node {
                 return self.forget_shard(*shard);
             }
             Op::Meta(MetaOp::LeaseGrant { shard, .. }) => {
-                self.is_unmended = true;
+                self.is_unmended |= !self.is_new_and_intact(*shard);
                 return self.leave_name(*shard);
             }
             Op::Meta(MetaOp::LeaseReclaim { shard, .. }) => return self.leave_name(*shard),

@@ -187,6 +187,7 @@ impl Node {
             return Err(NodeError::Missing("the buffer"));
         }
         let place = self.place_for(placement)?;
+        let needed_repair = self.is_unmended;
         let id = WindowId::new(self.alloc());
         let tag = self.new_tag(ViewId::Tag(id), "")?;
         if self.state.is_private(body) {
@@ -203,6 +204,8 @@ impl Node {
             self.append_buffer(body, BufferOp::ViewAdd(ViewId::Body(id)))?;
         }
         self.place(id, &place)?;
+        // The window is complete, so it is no reason to scan the layout.
+        self.is_unmended = needed_repair;
         self.refresh_tags()?;
         Ok(id)
     }
