@@ -223,7 +223,10 @@ impl Pending {
     /// Queues Exit behind a waiting command, such as a Put of a file that is still loading. A
     /// second Exit does not wait.
     fn admit_exit(&mut self, ws: &mut Workspace, invocation: Invocation) -> Option<Invocation> {
-        let is_exit = |step: &Step| matches!(&step.task, Task::Command { invocation, .. } if is_command(ws, invocation, "Exit"));
+        let is_exit = |step: &Step| match &step.task {
+            Task::Command { invocation, .. } => is_command(ws, invocation, "Exit"),
+            _ => false,
+        };
         let may_wait =
             ws.session.is_leading() && !ws.session.is_offline() && !self.steps.iter().any(is_exit);
         let last = self
