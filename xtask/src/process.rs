@@ -35,10 +35,16 @@ impl Step {
     )]
     pub(crate) fn new(program: impl AsRef<OsStr>) -> Self {
         let line = program.as_ref().to_string_lossy().into_owned();
-        Self {
-            command: Command::new(program),
-            line,
+        let mut command = Command::new(program);
+        // `cargo run` sets these for xtask. ring's build script watches them, so passing them on
+        // would rebuild the daemon after every switch between xtask and plain cargo.
+        for (key, _) in std::env::vars_os() {
+            let name = key.to_string_lossy();
+            if name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_") {
+                command.env_remove(&key);
+            }
         }
+        Self { command, line }
     }
 
     /// Adds an argument.
