@@ -32,6 +32,24 @@ fn end_grace(world: &mut World, index: usize) {
 }
 
 #[test]
+fn opening_a_file_does_not_scan_other_windows_for_repairs() {
+    let (mut world, ui, _, _, view) = started();
+    let node = world.peer(ui).node();
+    let other = node.state().buffer_of(view).unwrap();
+    // A scan would add this view back.
+    node.append_buffer(other, BufferOp::ViewDel(view)).unwrap();
+    node.is_unmended = false;
+    let new = node.new_buffer(BufferKind::File, "/tmp/new").unwrap();
+    node.new_window(new, Placement::Active).unwrap();
+    assert!(!node.is_unmended);
+    world.peer(ui).flush();
+    world.run();
+    assert!(is_seen(&world, new));
+    let state = world.peer(ui).node().state();
+    assert_eq!(state.buffer(other).unwrap().view(view), None);
+}
+
+#[test]
 fn a_window_is_made_also_where_nothing_has_the_focus() {
     let (mut world, ui, _, _, _) = started();
     world.peer(ui).node().focus(None).unwrap();
