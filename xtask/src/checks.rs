@@ -57,7 +57,7 @@ pub(crate) fn run(is_long: bool) -> Result<(), ChoreError> {
     dist::build_programs()?;
     let skipped = files::target().join("skipped-tests");
     files::write_if_changed(&skipped, b"")?;
-    let tests = cargo("test --workspace --release").env("APEX_SKIPPED", &skipped);
+    let tests = cargo("test --workspace --release --no-fail-fast").env("APEX_SKIPPED", &skipped);
     if is_long {
         // One after the other: each takes all that the machine has.
         tests.env("APEX_LONG", "1").words("-- --test-threads=1")
