@@ -1,0 +1,1 @@
+//! Publishes and downloads tools through OCI registries and HTTPS.
