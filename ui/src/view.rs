@@ -20,6 +20,7 @@ use crate::theme::{Look, Mark, Role, Surface, Tone};
 
 mod expected;
 pub mod grid;
+mod looks;
 pub(crate) mod overlays;
 
 pub use expected::Expected;

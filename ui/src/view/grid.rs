@@ -4,15 +4,13 @@
 //! of several code points, which are rare, stand beside the cells, and so do the looks that
 //! programs ask for.
 
-use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use apex_core::term::Style;
 use unicode_width::UnicodeWidthChar;
 
+pub use super::looks::Looks;
 use crate::layout::{Rect, Size};
-use crate::theme::{Look, Role};
+use crate::theme::Role;
 
 /// From here on a cell's number is the index of a cluster, not a character.
 const CLUSTERS_FROM: u32 = 1 << 31;
@@ -50,43 +48,6 @@ impl Cell {
 
     const fn is_cluster(self) -> bool {
         self.number >= CLUSTERS_FROM
-    }
-}
-
-/// The looks of all grids that are compared with each other, by their numbers. Cloning shares them.
-#[derive(Clone, Debug, Default)]
-pub struct Looks(Rc<RefCell<LookTable>>);
-
-#[derive(Debug, Default)]
-struct LookTable {
-    numbers: BTreeMap<Style, Look>,
-    styles: Vec<Style>,
-}
-
-impl Looks {
-    /// Returns the number of a style. When there are no more, it looks plain.
-    #[must_use]
-    pub fn number(&self, style: Style) -> Look {
-        if style == Style::default() {
-            return Look::default();
-        }
-        let mut table = self.0.borrow_mut();
-        if let Some(look) = table.numbers.get(&style) {
-            return *look;
-        }
-        let Ok(number) = u16::try_from(table.styles.len() + 1) else {
-            return Look::default();
-        };
-        table.styles.push(style);
-        table.numbers.insert(style, Look(number));
-        Look(number)
-    }
-
-    /// Returns the style of a number; none for a plain look.
-    #[must_use]
-    pub fn style(&self, look: Look) -> Option<Style> {
-        let index = usize::from(look.0).checked_sub(1)?;
-        self.0.borrow().styles.get(index).copied()
     }
 }
 
