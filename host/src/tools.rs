@@ -34,6 +34,8 @@ mod bindings;
 
 pub mod cache;
 
+mod sections;
+
 pub mod watch;
 
 pub mod filter;
@@ -77,6 +79,8 @@ mod supervisor;
 pub mod check;
 
 pub mod rehearsal;
+
+pub mod share;
 
 pub use self::supervisor::ToolHost;
 

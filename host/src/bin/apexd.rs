@@ -12,7 +12,7 @@ use apex_host::daemon::{self, DaemonConfig};
 use apex_host::diary::Diary;
 use apex_host::link::{LinkError, Listener};
 use apex_host::seam::{RESTART_WAIT_MS, ToolConfig, ToolHandle};
-use apex_host::tools::{ToolHost, check, filter, rehearsal};
+use apex_host::tools::{ToolHost, check, filter, rehearsal, share};
 use apex_host::{journal, systemd};
 use clap::{Parser, Subcommand};
 use mimalloc::MiMalloc;
@@ -69,6 +69,9 @@ enum Order {
         /// The component, with its manifest beside it.
         file: PathBuf,
     },
+    /// Packs, publishes and downloads tools; used by `apex tool`.
+    #[command(hide = true)]
+    Share(share::Arguments),
     /// Replays a recorded session to a tool; used by `apex tool test`.
     Rehearse {
         /// The component, with its manifest beside it.
@@ -111,6 +114,10 @@ fn carry_out(paths: Result<Paths, ConfigError>, order: &Order) -> std::io::Resul
         Order::Check { file } => cache_dir(paths)
             .and_then(|cache| check::check(&cache, file))
             .map(|lines| lines.into_iter().map(|line| line + "\n").collect()),
+        Order::Share(arguments) => paths
+            .map_err(|error| error.to_string())
+            .and_then(|paths| share::run(&paths, arguments))
+            .map(|()| String::new()),
         Order::Rehearse { file, session } => {
             cache_dir(paths).and_then(|cache| rehearsal::rehearse(&cache, file, session))
         }

@@ -22,6 +22,7 @@ use super::limits;
 use super::manifest::Manifest;
 use super::programs;
 use super::prompt;
+use super::sections::{self, COMPONENT_EXPORTS, MODULE_EXPORTS};
 use super::watch;
 use crate::config::Paths;
 
@@ -34,46 +35,17 @@ const START: &[u8] = b"\x06_start";
 /// preview. What follows sessions is a tool, whatever else it can do.
 #[must_use]
 pub fn is_filter(bytes: &[u8]) -> bool {
-    /// Ids of the sections with the exports.
-    const OF_COMPONENT: u8 = 11;
-    const OF_MODULE: u8 = 7;
+    let has = |id: u8, name: &[u8]| {
+        sections::of(bytes)
+            .any(|section| section.id == id && memchr::memmem::find(section.body, name).is_some())
+    };
     match bytes {
-        [0, b'a', b's', b'm', _, _, 1, 0, rest @ ..] => {
-            let has = |name: &[u8]| has_export(rest, OF_COMPONENT, name);
-            has(RUN) && !has(b"apex:tool/lifecycle@")
+        [0, b'a', b's', b'm', _, _, 1, 0, ..] => {
+            has(COMPONENT_EXPORTS, RUN) && !has(COMPONENT_EXPORTS, b"apex:tool/lifecycle@")
         }
-        [0, b'a', b's', b'm', 1, 0, 0, 0, rest @ ..] => has_export(rest, OF_MODULE, START),
+        [0, b'a', b's', b'm', 1, 0, 0, 0, ..] => has(MODULE_EXPORTS, START),
         _ => false,
     }
-}
-
-/// Returns whether a name stands in a section of this id.
-fn has_export(mut sections: &[u8], id: u8, name: &[u8]) -> bool {
-    while let Some((found, rest)) = sections.split_first() {
-        let Some((len, rest)) = number(rest) else {
-            return false;
-        };
-        let Some((section, rest)) = rest.split_at_checked(len) else {
-            return false;
-        };
-        if *found == id && section.windows(name.len()).any(|part| part == name) {
-            return true;
-        }
-        sections = rest;
-    }
-    false
-}
-
-/// Reads a number as WebAssembly writes it: seven bits a byte, the lowest first.
-fn number(bytes: &[u8]) -> Option<(usize, &[u8])> {
-    let mut value = 0;
-    for (index, byte) in bytes.iter().take(5).enumerate() {
-        value |= usize::from(byte & 0x7f) << (7 * index);
-        if byte & 0x80 == 0 {
-            return Some((value, &bytes[index + 1..]));
-        }
-    }
-    None
 }
 
 /// The scripts by which commands find filters.

@@ -256,6 +256,14 @@ impl Grants {
         })
     }
 
+    /// Withdraws a path's development grant, so another tool installed there cannot inherit it.
+    pub(super) fn revoke_dev(&mut self, path: &Path) -> Result<(), GrantsError> {
+        if !self.file.devs.iter().any(|dev| is_same(&dev.path, path)) {
+            return Ok(());
+        }
+        self.change(|file| file.devs.retain(|dev| !is_same(&dev.path, path)))
+    }
+
     /// Changes the file as it is now, so that what was written by hand meanwhile stays.
     fn change(&mut self, change: impl FnOnce(&mut File)) -> Result<(), GrantsError> {
         let mut file = read(&self.path)?;

@@ -7,7 +7,7 @@
 use std::fmt;
 use std::fs;
 use std::io;
-use std::os::unix::fs::symlink;
+use std::os::unix::fs::{DirBuilderExt as _, symlink};
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
@@ -47,8 +47,15 @@ pub struct Pin {
     pub version: Option<String>,
     /// Of the component, in hex; empty for a link, behind which the file changes.
     pub sha256: String,
-    /// The file that it was copied from, or that the link leads to.
+    /// The file or address that it was copied from, or the file that the link leads to.
     pub from: PathBuf,
+}
+
+impl Pin {
+    /// Returns the address of a downloaded tool.
+    pub(super) fn address(&self) -> Option<&str> {
+        self.from.to_str().filter(|_| self.from.is_relative())
+    }
 }
 
 /// Why a tool was not installed or removed.
@@ -108,20 +115,34 @@ impl Installed {
     /// Its lock cannot be read.
     pub fn read(dir: &Path) -> Result<Self, InstallError> {
         let path = dir.join(LOCK);
-        let no_lock = |why: String| InstallError::NoTool {
-            path: path.clone(),
-            why,
+        let is_missing = matches!(path.try_exists(), Ok(false));
+        let tools = if is_missing {
+            Vec::new()
+        } else {
+            pins_in(&path)?
         };
-        let lock = match fs::read_to_string(&path) {
-            Ok(text) => toml::from_str(&text).map_err(|error| {
-                let message = error.message();
-                no_lock(format!("invalid lock file: {message}; fix or remove it"))
-            })?,
-            Err(error) if error.kind() == io::ErrorKind::NotFound => Lock::default(),
-            Err(error) => return Err(no_lock(error.to_string())),
-        };
-        let dir = dir.to_owned();
+        let (dir, lock) = (dir.to_owned(), Lock { tools });
         Ok(Self { dir, lock })
+    }
+
+    /// Makes other downloads into the directory wait until the returned file is closed.
+    pub(super) fn lock_directory(dir: &Path) -> Result<fs::File, InstallError> {
+        let path = dir.to_owned();
+        fs::DirBuilder::new()
+            .recursive(true)
+            .mode(0o700)
+            .create(dir)
+            .and_then(|()| fs::File::open(dir))
+            .and_then(|file| file.lock().map(|()| file))
+            .map_err(|source| InstallError::Io { path, source })
+    }
+
+    pub(super) fn pins(&self) -> &[Pin] {
+        &self.lock.tools
+    }
+
+    pub(super) fn path_of(&self, name: &str) -> PathBuf {
+        self.dir.join(format!("{name}.wasm"))
     }
 
     /// Copies a component with its manifest into the directory, in place of one of the same name.
@@ -160,14 +181,31 @@ impl Installed {
             sha256: contents.sha256,
             from: from.clone(),
         };
+        let beside = contents
+            .manifest
+            .ok()
+            .filter(|_| from.with_extension("toml").exists());
+        self.store(pin.clone(), &contents.bytes, beside.as_deref())?;
+        Ok((pin, manifest))
+    }
+
+    /// Writes a component and its separate manifest. An old manifest would hide an embedded one.
+    pub(super) fn store(
+        &mut self,
+        pin: Pin,
+        bytes: &[u8],
+        manifest: Option<&str>,
+    ) -> Result<(), InstallError> {
+        let component = self.path_of(&pin.name);
         // The manifest first: with another one in between, the old component could not run.
-        let component = self.dir.join(format!("{name}.wasm"));
-        if let Ok(text) = &contents.manifest {
+        if let Some(text) = manifest {
             write(&component.with_extension("toml"), text.as_bytes())?;
         }
-        write(&component, &contents.bytes)?;
-        self.keep(pin.clone())?;
-        Ok((pin, manifest))
+        write(&component, bytes)?;
+        if manifest.is_none() {
+            remove_file(component.with_extension("toml"))?;
+        }
+        self.keep(pin)
     }
 
     fn keep(&mut self, pin: Pin) -> Result<(), InstallError> {
@@ -195,7 +233,8 @@ impl Installed {
             return Err(no_tool("there is no such file; build it first"));
         }
         let manifest = component.with_extension("toml");
-        if !manifest.is_file() {
+        let text = watch::read(component).and_then(|contents| contents.manifest);
+        if text.is_err() && !manifest.is_file() {
             let why = format!("there is no manifest {} beside it", manifest.display());
             return Err(no_tool(&why));
         }
@@ -210,8 +249,7 @@ impl Installed {
                 .and_then(|()| symlink(component.with_extension(end), &path))
                 .map_err(|source| InstallError::Io { path, source })?;
         }
-        let manifest = fs::read_to_string(link.with_extension("toml")).ok();
-        let manifest = manifest.and_then(|text| Manifest::parse(&text).ok());
+        let manifest = text.ok().and_then(|text| Manifest::parse(&text).ok());
         self.keep(Pin {
             name: name.into_owned(),
             id: manifest.map(|manifest| manifest.id),
@@ -232,7 +270,7 @@ impl Installed {
             let (name, dir) = (name.to_owned(), self.dir.clone());
             return Err(InstallError::Unknown { name, dir });
         };
-        let component = self.dir.join(format!("{name}.wasm"));
+        let component = self.path_of(name);
         remove_files(&component)?;
         let pin = self.lock.tools.remove(index);
         self.write_lock()?;
@@ -250,8 +288,26 @@ impl Installed {
     }
 }
 
+/// Reads a lock file.
+pub(super) fn pins_in(path: &Path) -> Result<Vec<Pin>, InstallError> {
+    let unreadable = |why: String| InstallError::NoTool {
+        path: path.to_owned(),
+        why,
+    };
+    let invalid = |why: &str| unreadable(format!("invalid lock file: {why}; fix or remove it"));
+    let text = fs::read_to_string(path).map_err(|error| unreadable(error.to_string()))?;
+    let lock: Lock = toml::from_str(&text).map_err(|error| invalid(error.message()))?;
+    match lock.tools.iter().find(|pin| pin.name.contains('/')) {
+        Some(pin) => Err(invalid(&format!(
+            "the name {:?} leaves the plugin directory",
+            pin.name
+        ))),
+        None => Ok(lock.tools),
+    }
+}
+
 /// Returns the component that a path means: itself, or the one in a folder that has a manifest.
-fn component_in(place: &Path) -> Result<PathBuf, InstallError> {
+pub(super) fn component_in(place: &Path) -> Result<PathBuf, InstallError> {
     if !place.is_dir() {
         return Ok(place.to_owned());
     }
@@ -276,15 +332,17 @@ fn component_in(place: &Path) -> Result<PathBuf, InstallError> {
 
 /// Removes a component and its manifest, if they are there.
 fn remove_files(component: &Path) -> Result<(), InstallError> {
-    for path in [component.with_extension("toml"), component.to_owned()] {
-        match fs::remove_file(&path) {
-            Err(source) if source.kind() != io::ErrorKind::NotFound => {
-                return Err(InstallError::Io { path, source });
-            }
-            _ => {}
+    remove_file(component.with_extension("toml"))?;
+    remove_file(component.to_owned())
+}
+
+fn remove_file(path: PathBuf) -> Result<(), InstallError> {
+    match fs::remove_file(&path) {
+        Err(source) if source.kind() != io::ErrorKind::NotFound => {
+            Err(InstallError::Io { path, source })
         }
+        _ => Ok(()),
     }
-    Ok(())
 }
 
 fn write(path: &Path, bytes: &[u8]) -> Result<(), InstallError> {

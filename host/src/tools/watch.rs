@@ -21,6 +21,7 @@ use tokio::sync::{Notify, mpsc, watch};
 
 use super::limits;
 use super::manifest::hex;
+use super::sections;
 
 /// What the watch tells.
 #[derive(Clone, Debug)]
@@ -290,7 +291,7 @@ fn is_component(path: &Path) -> bool {
         && name.is_some_and(|name| !name.starts_with('.') && !name.chars().any(char::is_control))
 }
 
-/// Reads a component and its manifest.
+/// Reads a component and the manifest beside it, or else the one embedded in it.
 ///
 /// # Errors
 /// The component cannot be read.
@@ -299,22 +300,32 @@ pub fn read(path: &Path) -> Result<Contents, String> {
         .map_err(|error| format!("it cannot be read: {error}"))?;
     let sha256 = hex(&Sha256::digest(&bytes));
     let manifest_path = path.with_extension("toml");
-    let manifest = read_regular(&manifest_path, limits::MANIFEST_LEN_MAX)
-        .map_err(|error| match error.kind() {
-            io::ErrorKind::NotFound => format!(
-                "it has no manifest; write {} beside it",
-                manifest_path.file_name().unwrap_or_default().display()
-            ),
-            _ => format!("its manifest cannot be read: {error}"),
-        })
-        .and_then(|bytes| {
-            String::from_utf8(bytes).map_err(|_| "its manifest is not UTF-8".to_owned())
-        });
+    let manifest = match read_regular(&manifest_path, limits::MANIFEST_LEN_MAX) {
+        Ok(text) => manifest_text(&text),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => {
+            let name = manifest_path.file_name().unwrap_or_default().display();
+            embedded_manifest(&bytes)
+                .unwrap_or_else(|| Err(format!("it has no manifest; write {name} beside it")))
+        }
+        Err(error) => Err(format!("its manifest cannot be read: {error}")),
+    };
     Ok(Contents {
         bytes: bytes.into(),
         sha256,
         manifest,
     })
+}
+
+pub(super) fn embedded_manifest(component: &[u8]) -> Option<Result<String, String>> {
+    sections::manifest(component).map(manifest_text)
+}
+
+fn manifest_text(bytes: &[u8]) -> Result<String, String> {
+    let len_max = limits::MANIFEST_LEN_MAX;
+    if bytes.len() as u64 > len_max {
+        return Err(format!("its manifest is longer than {len_max} bytes"));
+    }
+    String::from_utf8(bytes.to_vec()).map_err(|_| "its manifest is not UTF-8".to_owned())
 }
 
 /// Reads a regular file of at most so many bytes, without waiting on anything else.

@@ -2,7 +2,9 @@
 
 mod apexd;
 pub(super) mod bundled;
+mod dev;
 mod new;
+mod share;
 mod top;
 
 use std::ffi::{OsStr, OsString};
@@ -76,12 +78,24 @@ enum Order {
     },
     /// Installs a copy of a tool for this user, or builds and installs the bundled tools.
     Install {
-        /// A component, or the directory that contains it.
+        /// A component, the directory that contains it, `oci://...` or `https://...`.
         #[arg(required_unless_present = "bundled")]
         place: Option<OsString>,
         /// Builds the bundled tools, which `cargo install` omits. Needs Rust but no checkout.
         #[arg(long, conflicts_with = "place")]
         bundled: bool,
+        #[command(flatten)]
+        download: share::Download,
+    },
+    #[command(flatten)]
+    Share(share::Share),
+    /// Rebuilds a tool when its sources change, runs each build and follows its log.
+    ///
+    /// Like `apex tool grant --dev`, this grants whatever the tool's manifest requests.
+    Dev {
+        /// The directory with the tool's Makefile.
+        #[arg(default_value = ".")]
+        directory: OsString,
     },
     /// Removes an installed tool.
     Remove {
@@ -138,6 +152,16 @@ pub(super) async fn run(
         Order::Revoke { name } => ToolOrder::Revoke(name),
         Order::Reload { name } => ToolOrder::Reload(name),
         Order::Wants { name } => ToolOrder::Wants(name),
+        Order::Share(share) => return share.run(context),
+        Order::Dev { directory } => {
+            share::require_local(context)?;
+            return dev::run(context, Path::new(&place(context, &directory)?), output).await;
+        }
+        Order::Install {
+            place: Some(address),
+            download,
+            ..
+        } if download.applies_to(&address) => return download.run(context, &address),
         Order::Install {
             place: Some(path), ..
         } => ToolOrder::Install(place(context, &path)?),

@@ -196,15 +196,24 @@ impl Supervisor {
     }
 
     fn install(&mut self, from: &Path) -> Ordered {
-        let installed = self.installed()?.install(from);
-        let (pin, manifest) = installed.map_err(|error| not_installed(&error))?;
+        let (mut installed, mut grants) = (self.installed()?, self.grants()?);
+        let before = installed.pins().to_vec();
+        let (pin, manifest) = installed
+            .install(from)
+            .map_err(|error| not_installed(&error))?;
         let name = &pin.name;
-        let grants = self.grants()?;
-        let path = self.config.plugin_dirs.last();
-        let path = path.map(|dir| dir.join(format!("{name}.wasm")));
-        let is_granted = path.zip(manifest.as_ref()).is_some_and(|(path, manifest)| {
-            grants.standing(&path, manifest, &pin.sha256).is_granted()
-        });
+        let path = installed.path_of(name);
+        if !before
+            .iter()
+            .any(|old| old.name == pin.name && old.from == pin.from)
+        {
+            grants
+                .revoke_dev(&path)
+                .map_err(|error| not_written(&error))?;
+        }
+        let is_granted = manifest
+            .as_ref()
+            .is_some_and(|manifest| grants.standing(&path, manifest, &pin.sha256).is_granted());
         let version = pin.version.as_deref().unwrap_or("without a manifest");
         let mut lines = vec![format!("installed {name} {version}, sha256 {}", pin.sha256)];
         let wants = manifest.map_or_else(Vec::new, |manifest| manifest.wants);
