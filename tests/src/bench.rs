@@ -16,6 +16,8 @@ pub mod terminal;
 
 pub mod keys;
 
+pub mod helix;
+
 pub mod streams;
 
 pub mod terminals;

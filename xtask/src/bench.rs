@@ -8,6 +8,7 @@ use crate::files;
 use crate::guests;
 use crate::process::Step;
 use crate::say::say;
+use crate::toolchain;
 
 /// The benches of `tests/core-bench`, which need neither apex's programs nor its tools.
 const OF_CORE: [&str; 4] = ["edit", "scale", "snapshot", "regexp"];
@@ -27,6 +28,10 @@ pub(crate) fn run(names: &[OsString]) -> Result<(), ChoreError> {
             .folder(&files::root())
             .run()?;
         guests::build()?;
+        let helix = toolchain::of("conda").words("helix=25.07.1 hx");
+        if let Err(error) = helix.run_quietly() {
+            say(&format!("{error}; comparisons with Helix need hx on PATH"));
+        }
         "bench"
     };
     let bench = Step::new(files::target().join("release").join(program)).unset("APEX_PEERS");

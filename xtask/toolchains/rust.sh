@@ -1,5 +1,6 @@
 #!/bin/sh
 # Runs cargo for the wasm32-wasip2 target: rust.sh FOLDER build|clippy [ARGUMENT...]
+# `rust.sh FOLDER setup` only installs the packages that the current directory needs.
 #
 # It prefers the Rust on PATH, and adds the target with rustup if necessary. Where rustup cannot,
 # it uses the distribution's packages. Debian's have no standard library for this target, so cargo
@@ -62,6 +63,21 @@ END
   export APEX_WASM_LINKER PATH="${wrapper%/*}:$PATH"
 }
 
+# Tells the cc crate how to compile C for WASI. Rust's own C library is linked, so headers suffice.
+find_clang() {
+  [ -z "${CC_wasm32_wasip2-}" ] || return 0
+  sdk=${WASI_SDK_PATH:-/opt/wasi-sdk}
+  clang=$(command -v "$sdk/bin/clang" || command -v clang) || return 1
+  for sysroot in "$sdk/share/wasi-sysroot" /usr/share/wasi-sysroot /usr/wasm32-wasi /usr; do
+    for headers in "$sysroot"/include/wasm32-wasi* "$sysroot/include"; do
+      [ -f "$headers/wasi/api.h" ] || continue
+      export CC_wasm32_wasip2="$clang" CFLAGS_wasm32_wasip2="-w -nostdlibinc -isystem $headers"
+      return
+    done
+  done
+  return 1
+}
+
 case $choice in
 '' | own | debian) ;;
 *) fail "APEX_GUESTS is \"$choice\"; set it to own or debian, or unset it." ;;
@@ -69,8 +85,13 @@ esac
 command -v cargo >/dev/null || fail "cargo is not on PATH; install Rust from https://rustup.rs"
 own_is_ready || debian_is_ready || install_target ||
   fail "Cannot build tools without Rust's $target target. With rustup: rustup target add $target"
+if grep -qs '^name = "cc"$' Cargo.lock; then
+  find_clang || { sh "$here/packages.sh" --missing wasi-clang && find_clang; } ||
+    fail "Cannot build ${PWD##*/} without clang and wasi-libc. For wasi-sdk, set WASI_SDK_PATH."
+fi
+[ "$action" != setup ] || exit 0
 
-unset RUSTFLAGS CARGO_ENCODED_RUSTFLAGS CARGO_BUILD_TARGET CARGO_TARGET_DIR
+unset CFLAGS RUSTFLAGS CARGO_ENCODED_RUSTFLAGS CARGO_BUILD_TARGET CARGO_TARGET_DIR
 if own_is_ready; then exec cargo "$action" --target $target "$@"; fi
 
 PATH=$(rustc --print sysroot)/lib/rustlib/$(rustc --print host-tuple)/bin:$folder/bin:$PATH
