@@ -31,6 +31,9 @@ pub mod proxy;
 
 pub mod peer;
 
+mod editor;
+
+pub use editor::Editor;
 pub use home::{Ended, Home};
 pub use peer::{Peer, Raw};
 pub use proxy::{Proxy, Way};

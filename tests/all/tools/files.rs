@@ -352,6 +352,8 @@ fn of_a_component_that_is_replaced_while_it_is_loaded_only_the_last_state_counts
     home.wait_tool("many", |tool| state(tool) == "invalid");
     home.ok(&["tool", "grant", "--dev", text(&component)]);
     let good = built("trap", "wasm");
+    // The shared cache has these components from earlier runs.
+    fs::remove_file(home.path().join("cache/apex/components")).unwrap();
     let mut starts = 0;
     for round in b'a'..b'f' {
         // Bytes that were not compiled before, and take their time.

@@ -141,7 +141,7 @@ pub struct Cost {
 /// # Errors
 /// apex does not show what was typed.
 pub fn cost(tool: &str, count: usize) -> Result<Cost, BenchError> {
-    let home = Home::new();
+    let home = Home::with_empty_cache();
     let is_running = |tool: &serde_json::Value| tool["state"] == "running";
     let daemon = home.daemon();
     home.ok(&["new", "main"]);

@@ -2,16 +2,19 @@
 
 use std::ffi::OsStr;
 use std::fs::{self, DirBuilder};
-use std::io::{BufRead, BufReader};
+use std::io::{BufRead, BufReader, Write as _};
 use std::os::fd::OwnedFd;
-use std::os::unix::fs::DirBuilderExt;
+use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt as _, symlink};
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Instant;
 
 use super::PATIENCE;
+
+const COMPONENT_CACHE: &str = "cache/apex/components";
 
 /// The directories; gone when dropped, and the daemon with them.
 #[derive(Debug)]
@@ -44,11 +47,26 @@ impl Home {
         let mut builder = DirBuilder::new();
         builder.mode(0o700).recursive(true);
         for name in [
-            "run/apex", "state", "data", "config", "cache", "plugins", "files",
+            "run/apex",
+            "state",
+            "data",
+            "config",
+            "cache/apex",
+            "plugins",
+            "files",
         ] {
             builder.create(path.join(name)).unwrap();
         }
+        symlink(shared_cache(), path.join(COMPONENT_CACHE)).unwrap();
         Self(path)
+    }
+
+    /// Returns a user who does not share compiled components with the other tests.
+    #[must_use]
+    pub fn with_empty_cache() -> Self {
+        let home = Self::new();
+        fs::remove_file(home.0.join(COMPONENT_CACHE)).unwrap();
+        home
     }
 
     /// The directory that everything of this user is in.
@@ -278,7 +296,6 @@ impl Drop for Home {
             rustix::process::kill_process(peer.pid, rustix::process::Signal::KILL).ok();
         }
         if std::thread::panicking() {
-            use std::io::Write;
             let stderr = std::io::stderr();
             writeln!(stderr.lock(), "---- apexd.log ----\n{}", self.log()).ok();
         }
@@ -327,6 +344,29 @@ impl Ended {
     pub fn text(&self) -> String {
         String::from_utf8(self.stdout.clone()).unwrap()
     }
+}
+
+/// Returns cargo's target directory.
+#[must_use]
+pub fn target() -> PathBuf {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+    root.join(std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()))
+}
+
+/// Returns the cache of compiled components that all tests share.
+fn shared_cache() -> &'static Path {
+    static CACHE: OnceLock<PathBuf> = OnceLock::new();
+    CACHE.get_or_init(|| {
+        let cache = target().join("test-components");
+        let mut builder = DirBuilder::new();
+        builder.mode(0o700).recursive(true).create(&cache).unwrap();
+        // Daemons that start together would each create a key, and reject each other's images.
+        let mut options = fs::OpenOptions::new();
+        options.write(true).create(true).truncate(false).mode(0o600);
+        let mut key = options.open(cache.join("key")).unwrap();
+        key.write_all(&[0; 32]).unwrap();
+        cache
+    })
 }
 
 /// A built program: in `$APEX_BIN`, beside this executable, or in its parent directory.

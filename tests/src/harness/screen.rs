@@ -6,7 +6,7 @@ use alacritty_terminal::index::{Column, Line};
 use alacritty_terminal::term::cell::Flags;
 use alacritty_terminal::term::test::TermSize;
 use alacritty_terminal::term::{Config, Term, TermMode};
-use alacritty_terminal::vte::ansi::Processor;
+use alacritty_terminal::vte::ansi::{Color, Processor};
 
 mod svg;
 
@@ -80,6 +80,13 @@ impl Screen {
             let found = row.windows(wanted.len()).find(|part| is_it(part))?;
             Some((u16::try_from(found[0].0).ok()?, u16::try_from(y).ok()?))
         })
+    }
+
+    /// Returns the foreground colour of the first cell of a text.
+    #[must_use]
+    pub fn colour_of(&self, text: &str) -> Option<Color> {
+        let (x, y) = self.find(text)?;
+        Some(self.term.grid()[Line(y.into())][Column(x.into())].fg)
     }
 
     /// Returns the screen as an SVG image. The program must use true colour.
