@@ -30,6 +30,8 @@ pub mod terminal;
 
 pub mod outlet;
 
+mod channel;
+
 pub mod seam;
 
 pub mod registry;

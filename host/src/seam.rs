@@ -34,6 +34,7 @@ use apex_core::meta::Grant;
 use apex_core::state::State;
 use tokio::sync::{OwnedSemaphorePermit, mpsc, oneshot, watch};
 
+use crate::channel::Channel;
 use crate::disk::{DiskError, Written};
 use crate::files::known::KnownFiles;
 use crate::files::{Found, GuardError, Loaded};
@@ -423,6 +424,8 @@ pub struct SessionLink {
     pub(crate) connections: ConnectionIds,
     /// What the session has read and written of its files.
     pub(crate) known: KnownFiles,
+    /// The channel between the session's tools and UIs.
+    pub(crate) channel: Channel,
     /// What the tool host wishes to follow.
     wish: watch::Sender<Wish>,
 }
@@ -449,6 +452,7 @@ impl SessionLink {
             back,
             connections,
             known: KnownFiles::default(),
+            channel: Channel::default(),
             wish,
         };
         (link, wished)

@@ -5,6 +5,7 @@
 //! rescued, and no other session notices.
 
 mod background;
+mod channel;
 mod delivery;
 mod diverged;
 mod exec;
@@ -21,6 +22,7 @@ mod listing;
 mod lookup;
 mod merge;
 mod open;
+mod preview;
 mod private;
 mod put;
 mod query;

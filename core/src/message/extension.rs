@@ -4,7 +4,9 @@
 //! change. The daemon answers each request with an ordinary [`super::ServerMessage::Reply`].
 //! Variants are encoded by index: add new ones at the end only.
 
+pub mod channel;
 pub mod exec;
+pub mod overlay;
 pub mod trust;
 
 use alloc::string::String;
@@ -66,6 +68,17 @@ pub enum Request {
     ServeCommands,
     /// Reports the result of an [`exec::Packet::Run`]. There is no reply.
     CommandFinished(u64, exec::Report),
+    /// Subscribes a UI to messages from tools, which arrive as [`channel::ToUi`] replies.
+    OpenChannel,
+    /// Sends a message from a subscribed UI to tools. There is a reply only if it is too long.
+    ToTool(channel::ToTool),
+    /// Reads part of a file for a picker's preview. The answer is [`super::Answer::Lines`].
+    Preview {
+        /// An absolute path.
+        path: String,
+        /// The number of lines to skip.
+        skip: u32,
+    },
 }
 
 /// One frame from a client.

@@ -5,7 +5,7 @@ use apex_core::message::extension::{self, Request};
 use apex_core::node::authority::Asker;
 
 use super::open::Opener;
-use super::{Session, exec, private};
+use super::{Session, channel, exec, preview, private};
 use crate::extensions::SessionRequest;
 
 impl Session {
@@ -39,6 +39,12 @@ impl Session {
                 self.answer(asker, listener.map(|_| Answer::Done));
             }
             Request::RunCommand(submission) => exec::submit(self, asker, submission),
+            Request::OpenChannel => channel::subscribe(self, asker, queued.client.peer),
+            Request::ToTool(message) => channel::receive(self, asker, &message),
+            Request::Preview { path, skip } => self.background.run(
+                move || preview::read(&path, skip),
+                move |session, answer| session.answer(asker, answer),
+            ),
             Request::ServeCommands => exec::subscribe(self, asker),
             Request::CommandFinished(id, report) => exec::finish(self, asker, id, report),
             Request::NextFileError(buffer) => self.file_errors.subscribe(asker, buffer),

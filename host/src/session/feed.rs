@@ -10,6 +10,7 @@ use apex_core::private::PrivateShards;
 use tokio::sync::{Semaphore, watch};
 
 use super::Wake;
+use crate::channel::Channel;
 use crate::seam::{
     Grants, RECORD_QUEUE_COUNT_MAX, SessionLink, SessionOpened, SessionRecords, SessionSnapshot,
     ToolHandle, ToolHostMessage, Wish,
@@ -61,6 +62,10 @@ impl Feed {
             is_behind: false,
             private: PrivateShards::new(),
         }
+    }
+
+    pub(super) const fn channel(&self) -> &Channel {
+        &self.link.channel
     }
 
     /// Tells the tool host that the session is there.

@@ -1,0 +1,297 @@
+//! A session's channel between tools and UIs. No sender ever waits, and every queue is bounded.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::{Arc, Mutex};
+
+use apex_core::bytes::Bytes;
+use apex_core::ids::{AttachmentId, RequestId};
+use apex_core::limits::APPEND_LEN_MAX;
+use apex_core::message::extension::channel::{ToTool, ToUi};
+use apex_core::message::{Answer, ServerMessage};
+use apex_core::state::State;
+use tokio::sync::Notify;
+
+use crate::lock::lock;
+use crate::outlet::Outlet;
+
+/// The most bytes that wait for one UI. Beyond that, it has to subscribe again.
+const UI_QUEUE_LEN_MAX: usize = 32 << 20;
+/// The memory that a queued message takes besides its bytes.
+const OVERHEAD_LEN: usize = 64;
+/// Messages enter a connection's queue only while it is shorter than this, so that entries and
+/// replies do not wait behind a long list.
+const OUTLET_SHARE_LEN: usize = 64 << 10;
+/// The most messages that wait for one tool. Beyond that, the oldest is dropped.
+const TOOL_QUEUE_COUNT_MAX: usize = 256;
+/// The longest message from a UI, in bytes.
+pub(crate) const UI_MESSAGE_LEN_MAX: usize = 64 << 10;
+
+/// The channel. Cheap to clone, and usable from any thread.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Channel(Arc<Mutex<Members>>);
+
+#[derive(Debug, Default)]
+struct Members {
+    uis: BTreeMap<AttachmentId, Arc<Subscriber>>,
+    tools: BTreeMap<AttachmentId, Arc<Inbox>>,
+}
+
+#[derive(Debug)]
+struct Subscriber {
+    outlet: Outlet,
+    request: RequestId,
+    backlog: Mutex<Backlog>,
+    changed: Notify,
+}
+
+#[derive(Debug, Default)]
+struct Backlog {
+    messages: VecDeque<Bytes>,
+    len: usize,
+    is_closed: bool,
+}
+
+#[derive(Debug, Default)]
+struct Inbox {
+    messages: Mutex<VecDeque<(AttachmentId, ToTool)>>,
+    changed: Notify,
+}
+
+impl Channel {
+    /// Subscribes a UI, replacing its previous subscription.
+    pub(crate) fn subscribe(&self, ui: AttachmentId, outlet: Outlet, request: RequestId) {
+        let subscriber = Arc::new(Subscriber {
+            outlet,
+            request,
+            backlog: Mutex::default(),
+            changed: Notify::new(),
+        });
+        let previous = lock(&self.0).uis.insert(ui, Arc::clone(&subscriber));
+        if let Some(previous) = previous {
+            lock(&previous.backlog).close();
+            previous.changed.notify_one();
+            self.send_to_tools(ui, &ToTool::Disconnected);
+        }
+        let channel = self.clone();
+        tokio::spawn(async move {
+            tokio::select! {
+                () = subscriber.forward() => {}
+                // No queue is shorter than 0, so this waits for the connection to close.
+                () = subscriber.outlet.shorter_than(0) => {}
+            }
+            let mut members = lock(&channel.0);
+            if members
+                .uis
+                .get(&ui)
+                .is_some_and(|current| Arc::ptr_eq(current, &subscriber))
+            {
+                members.uis.remove(&ui);
+                members.send_to_tools(ui, &ToTool::Disconnected);
+            }
+        });
+    }
+
+    pub(crate) fn is_subscribed(&self, ui: AttachmentId) -> bool {
+        lock(&self.0).uis.contains_key(&ui)
+    }
+
+    /// Sends a message to one UI, or to all of them. It must encode to at most 4 MiB.
+    pub(crate) fn send_to_ui(&self, ui: Option<AttachmentId>, message: &ToUi) {
+        let bytes = Bytes::from(message.encode());
+        if bytes.len() > APPEND_LEN_MAX {
+            return tracing::error!("dropped an oversized message to a UI");
+        }
+        for (id, subscriber) in &lock(&self.0).uis {
+            if ui.is_none_or(|ui| ui == *id) {
+                subscriber.send(bytes.clone());
+            }
+        }
+    }
+
+    pub(crate) fn send_to_tools(&self, ui: AttachmentId, message: &ToTool) {
+        lock(&self.0).send_to_tools(ui, message);
+    }
+
+    /// Connects an instance of a tool.
+    pub(crate) fn connect(&self, tool: AttachmentId) -> Port {
+        let inbox = Arc::new(Inbox::default());
+        lock(&self.0).tools.insert(tool, Arc::clone(&inbox));
+        Port {
+            channel: self.clone(),
+            tool,
+            inbox,
+        }
+    }
+}
+
+impl Members {
+    fn send_to_tools(&self, ui: AttachmentId, message: &ToTool) {
+        for (tool, inbox) in &self.tools {
+            if message
+                .recipient()
+                .is_some_and(|recipient| recipient != *tool)
+            {
+                continue;
+            }
+            let mut messages = lock(&inbox.messages);
+            messages.retain(|(sender, older)| *sender != ui || !message.supersedes(older));
+            if messages.len() >= TOOL_QUEUE_COUNT_MAX {
+                messages.pop_front();
+            }
+            messages.push_back((ui, message.clone()));
+            inbox.changed.notify_one();
+        }
+    }
+}
+
+impl Backlog {
+    fn close(&mut self) {
+        *self = Self {
+            is_closed: true,
+            ..Self::default()
+        };
+    }
+}
+
+impl Subscriber {
+    fn send(&self, bytes: Bytes) {
+        let mut backlog = lock(&self.backlog);
+        if backlog.is_closed {
+            return;
+        }
+        if backlog.messages.is_empty() && self.outlet.figures().len < OUTLET_SHARE_LEN as u64 {
+            return self.write(bytes);
+        }
+        backlog.len += bytes.len() + OVERHEAD_LEN;
+        backlog.messages.push_back(bytes);
+        if backlog.len > UI_QUEUE_LEN_MAX {
+            backlog.close();
+            self.write(ToUi::Overflowed.encode().into());
+        }
+        self.changed.notify_one();
+    }
+
+    fn write(&self, bytes: Bytes) {
+        self.outlet.send(&ServerMessage::Reply {
+            request: self.request,
+            answer: Ok(Answer::Piece {
+                bytes,
+                is_last: false,
+            }),
+        });
+    }
+
+    /// Moves the backlog to the connection as that drains, until the subscription ends.
+    async fn forward(&self) {
+        loop {
+            self.outlet.shorter_than(OUTLET_SHARE_LEN).await;
+            {
+                let mut backlog = lock(&self.backlog);
+                if backlog.is_closed || self.outlet.is_closed() {
+                    return;
+                }
+                if let Some(bytes) = backlog.messages.pop_front() {
+                    backlog.len -= bytes.len() + OVERHEAD_LEN;
+                    self.write(bytes);
+                    continue;
+                }
+            }
+            self.changed.notified().await;
+        }
+    }
+}
+
+/// The receiving end of one tool instance. Dropping it tells the UIs that the instance has ended.
+#[derive(Debug)]
+pub(crate) struct Port {
+    channel: Channel,
+    tool: AttachmentId,
+    inbox: Arc<Inbox>,
+}
+
+impl Port {
+    /// Waits for a message that a tool which has seen `state` can understand, and returns it with
+    /// its sender. Cancelling the wait loses nothing.
+    pub(crate) async fn receive(&self, state: &State) -> (AttachmentId, ToTool) {
+        loop {
+            if let Some(next) = self.take(state) {
+                return next;
+            }
+            self.inbox.changed.notified().await;
+        }
+    }
+
+    fn take(&self, state: &State) -> Option<(AttachmentId, ToTool)> {
+        let mut messages = lock(&self.inbox.messages);
+        let ready = messages.iter().position(|(_, message)| {
+            message.required_version().is_none_or(|(id, version)| {
+                state
+                    .buffer(id)
+                    .is_some_and(|buffer| buffer.version() >= version)
+            })
+        })?;
+        messages.remove(ready)
+    }
+}
+
+impl Drop for Port {
+    fn drop(&mut self) {
+        lock(&self.channel.0).tools.remove(&self.tool);
+        self.channel.send_to_ui(None, &ToUi::ToolStopped(self.tool));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use apex_core::message::extension::overlay::{Event, Update};
+
+    use super::*;
+
+    const UI: AttachmentId = AttachmentId::new(1);
+    const TOOL: AttachmentId = AttachmentId::new(2);
+
+    #[tokio::test]
+    async fn a_ui_that_stops_reading_is_unsubscribed() {
+        let (channel, outlet) = (Channel::default(), Outlet::new());
+        let port = channel.connect(TOOL);
+        channel.subscribe(UI, outlet.clone(), RequestId::new(1));
+        let large = ToUi::Overlay(TOOL, Update::Status(1, "x".repeat(1 << 20)));
+        for _ in 0..40 {
+            channel.send_to_ui(None, &large);
+        }
+        assert!(outlet.figures().len < 2 << 20);
+        outlet.next(&mut Vec::new()).await;
+        assert_eq!(
+            port.receive(&State::new()).await,
+            (UI, ToTool::Disconnected)
+        );
+        assert!(!channel.is_subscribed(UI));
+    }
+
+    #[test]
+    fn a_busy_tool_gets_a_bounded_queue_and_only_the_latest_query() {
+        let (channel, state) = (Channel::default(), State::new());
+        let (port, other) = (channel.connect(TOOL), channel.connect(TOOL.next()));
+        let query = |generation| {
+            ToTool::Overlay(
+                TOOL,
+                Event::Query {
+                    id: 1,
+                    generation,
+                    text: String::new(),
+                },
+            )
+        };
+        channel.send_to_tools(UI, &query(1));
+        channel.send_to_tools(UI, &query(2));
+        assert_eq!(port.take(&state), Some((UI, query(2))));
+        for id in 0..1000 {
+            channel.send_to_tools(UI, &ToTool::Overlay(TOOL, Event::Cancelled(id)));
+        }
+        assert_eq!(
+            std::iter::from_fn(|| port.take(&state)).count(),
+            TOOL_QUEUE_COUNT_MAX
+        );
+        assert_eq!(other.take(&state), None);
+    }
+}

@@ -1,0 +1,47 @@
+//! This UI's subscription to the channel that connects it to tools.
+
+use apex_core::ids::RequestId;
+use apex_core::message::extension::Request;
+use apex_core::message::extension::channel::{ToTool, ToUi};
+use apex_core::node::client::ClientEvent;
+
+use super::session::Session;
+
+#[derive(Debug)]
+pub(super) enum Received {
+    /// A new subscription has started. Everything received or sent before is obsolete.
+    Reset,
+    Message(ToUi),
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Channel {
+    subscription: Option<RequestId>,
+}
+
+impl Channel {
+    /// Keeps the subscription alive, and returns the channel's share of an event.
+    pub(super) fn receive(&mut self, session: &mut Session, event: &ClientEvent) -> Option<Received> {
+        match event {
+            ClientEvent::Welcome | ClientEvent::Resumed => {}
+            ClientEvent::Reply { request, answer: Ok(answer) } if self.subscription == Some(*request) => {
+                match ToUi::from_answer(answer)? {
+                    ToUi::Overflowed => {}
+                    message => return Some(Received::Message(message)),
+                }
+            }
+            _ => return None,
+        }
+        let id = session.client.next_request();
+        self.subscription = Some(id);
+        session.extensions.push((id, Request::OpenChannel));
+        Some(Received::Reset)
+    }
+}
+
+/// Sends a message after the edits made so far. Does nothing while offline.
+pub(super) fn send(session: &mut Session, message: ToTool) {
+    if !session.is_offline() {
+        session.extensions.push((RequestId::default(), Request::ToTool(message)));
+    }
+}
