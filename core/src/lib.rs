@@ -48,6 +48,8 @@ pub mod buffer;
 
 pub mod format;
 
+pub mod language;
+
 pub mod mru;
 
 pub mod window;
@@ -60,6 +62,8 @@ pub mod meta;
 
 pub mod plumb;
 pub mod state;
+
+pub mod preset;
 
 pub mod log;
 
