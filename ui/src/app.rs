@@ -1,10 +1,12 @@
-//! The UI model. [`App`] routes events to parts, which own their state and do the work.
+//! The UI model. [`App`] handles events from the front end and the daemon, and passes input to the
+//! router. Both delegate to parts, which own their state and do the work.
 //!
 //! A front end calls [`App::update`], paints [`App::frame`] and then sends [`App::flush`], so the
 //! user sees a key before the daemon hears of it. Nothing here blocks, reads files or knows the
 //! terminal.
 
 mod actions;
+mod bindings;
 mod clipboard;
 mod commands;
 mod editor;
@@ -15,6 +17,7 @@ mod notices;
 mod overlay;
 mod questions;
 mod render;
+mod router;
 mod scroll;
 mod session;
 mod status;
@@ -26,38 +29,27 @@ mod workspace;
 use std::rc::Rc;
 
 use apex_core::buffer::Buffer;
-use apex_core::entry::{MetaOp, Op};
-use apex_core::exec::{self, Engine, Env, Job, JobResult, UiCommand};
+use apex_core::entry::Op;
+use apex_core::exec::{self, Engine, Job, JobResult};
 use apex_core::ids::{Millis, RequestId, Shard, ViewId};
 use apex_core::message::extension::Request;
 use apex_core::message::{ClientMessage, Hello, ServerMessage};
 use apex_core::node::client::{Client, ClientEvent};
 
-use self::clipboard::Clipboard;
-use self::commands::Commands;
-use self::editor::Editor;
-use self::editor::complete::Completer;
-use self::editor::find::Find;
-use self::editor::mouse::Pointer;
 pub use self::events::{Effect, Event, FileArgument, Opening};
-use self::intent::{Edit, Intent};
-use self::notices::Notices;
-use self::overlay::prompt::{History, Prompt};
-use self::overlay::{Overlays, Response};
 use self::render::{Layers, Renderer};
+use self::router::Router;
 use self::scroll::AutoScroll;
 use self::sync::connection::{self, Connection};
-use self::sync::exit::{self, ExitGuard};
-use self::sync::pending::{Pending, Ready};
+use self::sync::exit;
 use self::sync::positions::Positions;
-use self::sync::recovery::{self, Recovery};
+use self::sync::recovery;
 use self::sync::startup::Startup;
 pub use self::sync::startup::fresh_window;
 use self::terminal::views::TerminalViews;
-use self::terminal::{TerminalInput, win};
 use self::workspace::Workspace;
-use crate::input::key::{Key, UserInput};
-use crate::input::{Action, Button, Input, Mouse, MouseKind};
+use crate::input::key::UserInput;
+use crate::input::{Action, Input};
 use crate::layout::Size;
 use crate::spool::HeldTexts;
 use crate::theme::Theme;
@@ -80,25 +72,13 @@ enum Deferred {
 #[derive(Debug)]
 pub struct App {
     ws: Workspace,
-    editor: Editor,
-    pointer: Pointer,
-    find: Find,
-    completer: Completer,
-    clipboard: Clipboard,
-    overlays: Overlays,
-    history: History,
-    commands: Commands,
-    terminal: TerminalInput,
+    router: Router,
     terminal_views: TerminalViews,
-    notices: Notices,
     auto_scroll: AutoScroll,
     renderer: Renderer,
     startup: Startup,
     connection: Connection,
-    pending: Pending,
     positions: Positions,
-    recovery: Recovery,
-    exit_guard: ExitGuard,
     deferred: Deferred,
 }
 
@@ -106,29 +86,15 @@ impl App {
     /// Creates a UI that attaches with `hello`.
     #[must_use]
     pub fn new(hello: Hello, opening: Opening, size: Size) -> Self {
-        let mut commands = Commands::default();
-        commands.is_remote = opening.is_remote;
         Self {
             ws: Workspace::new(hello, size),
-            editor: Editor::default(),
-            pointer: Pointer::default(),
-            find: Find::default(),
-            completer: Completer::default(),
-            clipboard: Clipboard::default(),
-            overlays: Overlays::default(),
-            history: History::default(),
-            commands,
-            terminal: TerminalInput::default(),
+            router: Router::new(&opening),
             terminal_views: TerminalViews::default(),
-            notices: Notices::default(),
             auto_scroll: AutoScroll::default(),
             renderer: Renderer::default(),
             startup: Startup::new(opening),
             connection: Connection::Up,
-            pending: Pending::default(),
             positions: Positions::default(),
-            recovery: Recovery::default(),
-            exit_guard: ExitGuard::default(),
             deferred: Deferred::Nothing,
         }
     }
@@ -144,21 +110,21 @@ impl App {
     /// Leaves long computations to the caller, through [`Self::take_jobs`] and
     /// [`Self::finish_job`]. By default they run inside [`Self::update`].
     pub const fn use_workers(&mut self) {
-        self.commands.has_workers = true;
+        self.router.commands.has_workers = true;
     }
 
     /// Takes the jobs to run on other threads.
     pub fn take_jobs(&mut self) -> Vec<Job> {
-        self.commands.take_jobs()
+        self.router.commands.take_jobs()
     }
 
     /// Handles the result of a job, and returns what the front end must do.
     pub fn finish_job(&mut self, now: Millis, result: JobResult) -> Vec<Effect> {
         self.ws.now = now;
-        self.pending.begin_job_turn(&mut self.ws);
-        let effects = self.commands.finish_job(&mut self.ws, result);
-        self.route_effects(effects);
-        self.pending.end_turn(&mut self.ws);
+        self.router.pending.begin_job_turn(&mut self.ws);
+        let effects = self.router.commands.finish_job(&mut self.ws, result);
+        self.router.route_effects(&mut self.ws, effects);
+        self.router.pending.end_turn(&mut self.ws);
         self.update(now, Event::Due)
     }
 
@@ -175,17 +141,18 @@ impl App {
             Event::Message(message) => self.route_message(message),
             Event::Lost(why) if ws.session.is_attached() => {
                 self.connection.lose(ws, why);
-                self.call_engine(Engine::disconnected);
+                self.router.call_engine(&mut self.ws, Engine::disconnected);
             }
             Event::Lost(why) => {
                 self.end(format!("disconnected before the session was loaded: {why}"));
             }
             Event::Barred(why) => self.end(why),
-            Event::Kept(dump) => self.recovery.report_divergence(ws, dump),
-            Event::Clipboard(text) => self.clipboard.receive(text),
+            Event::Kept(dump) => self.router.recovery.report_divergence(ws, dump),
+            Event::Clipboard(text) => self.router.clipboard.receive(text),
             Event::Failed(error) => ws.error(&error),
             Event::Probed { probe, found } => {
-                self.call_engine(|engine, env| engine.probed(env, probe, found));
+                self.router
+                    .call_engine(&mut self.ws, |engine, env| engine.probed(env, probe, found));
             }
             Event::Rest => {
                 for event in ws.session.client.rest(&mut ws.session.outbox) {
@@ -193,11 +160,11 @@ impl App {
                 }
             }
             Event::Due => {
-                self.terminal.echo.expire(now);
-                self.pointer.tick(ws);
+                self.router.terminal.echo.expire(now);
+                self.router.pointer.tick(ws);
             }
         }
-        if is_typing && self.pending.is_empty() {
+        if is_typing && self.router.pending.is_empty() {
             self.terminal_views.follow_output(&mut self.ws);
             self.deferred = Deferred::Settle;
         } else {
@@ -212,12 +179,12 @@ impl App {
         !self.is_holding_input()
             && match event {
                 Event::Input(input @ (Input::Key(_) | Input::Action(_)))
-                    if self.overlays.is_empty() =>
+                    if self.router.overlays.is_empty() =>
                 {
-                    match UserInput::new(input.clone()).and_then(|input| self.resolve(input)) {
-                        Some(UserInput::Key(key)) => {
-                            self.has_program() && !terminal::is_reserved(key)
-                        }
+                    match UserInput::new(input.clone())
+                        .and_then(|input| self.router.resolve(&self.ws, input))
+                    {
+                        Some(UserInput::Key(_)) => self.has_program(),
                         Some(UserInput::Action(Action::Insert(_) | Action::Erase(_))) => {
                             matches!(self.ws.focus, Some(ViewId::Body(_)))
                         }
@@ -249,41 +216,35 @@ impl App {
             return self.ws.arrange();
         }
         loop {
-            self.recovery.restore(&mut self.ws);
+            self.router.recovery.restore(&mut self.ws);
             for open in self.startup.advance(&mut self.ws) {
-                self.call_engine(|engine, env| engine.start(env, open));
+                self.router
+                    .call_engine(&mut self.ws, |engine, env| engine.start(env, open));
             }
-            self.run_pending();
-            self.call_engine(Engine::poll);
-            self.run_pending();
+            self.router.run_pending(&mut self.ws);
+            self.router.call_engine(&mut self.ws, Engine::poll);
+            self.router.run_pending(&mut self.ws);
             self.ws.refresh();
-            self.startup
-                .try_finish(&mut self.ws, &self.commands, &mut self.pending);
+            self.startup.try_finish(
+                &mut self.ws,
+                &self.router.commands,
+                &mut self.router.pending,
+            );
             self.auto_scroll.update(&mut self.ws);
             self.terminal_views.follow_output(&mut self.ws);
             self.terminal_views.notify_programs(&mut self.ws);
             if self.is_holding_input() {
                 return;
             }
-            let Some(input) = self.pending.pop_input() else {
+            let Some(input) = self.router.pending.pop_input() else {
                 return;
             };
-            self.route_input(input);
+            self.router.route_input(&mut self.ws, input);
         }
-    }
-
-    fn run_pending(&mut self) {
-        while self.commands.busy_until(self.ws.now).is_none()
-            && let Some(ready) = self.pending.advance(&mut self.ws, &mut self.clipboard)
-        {
-            self.carry_out(ready);
-            self.pending.end_turn(&mut self.ws);
-        }
-        self.pending.release_views(&mut self.ws);
     }
 
     fn is_holding_input(&self) -> bool {
-        !self.startup.is_finished() || self.commands.busy_until(self.ws.now).is_some()
+        !self.startup.is_finished() || self.router.commands.busy_until(self.ws.now).is_some()
     }
 
     fn accept_input(&mut self, input: Input) {
@@ -300,211 +261,12 @@ impl App {
         let Some(input) = UserInput::new(input) else {
             return;
         };
-        if self.startup.is_abandoned_by(&input, &self.pending) {
+        if self.startup.is_abandoned_by(&input, &self.router.pending) {
             self.ws.effects.push(Effect::Leave(String::new()));
-        } else if self.is_holding_input() || !self.pending.inputs().is_empty() {
-            self.pending.push_input(&mut self.ws, input);
+        } else if self.is_holding_input() || !self.router.pending.inputs().is_empty() {
+            self.router.pending.push_input(&mut self.ws, input);
         } else {
-            self.route_input(input);
-        }
-    }
-
-    /// Applies the key bindings, unless a program gets the key as it is.
-    fn resolve(&self, input: UserInput) -> Option<UserInput> {
-        let is_raw =
-            |key| terminal::has_focus(&self.ws) || win::control_key(&self.ws, key).is_some();
-        match input {
-            UserInput::Key(key) if self.overlays.is_empty() && is_raw(key) => Some(input),
-            _ => input.resolve(&self.startup.opening.keymap),
-        }
-    }
-
-    fn route_input(&mut self, input: UserInput) {
-        let Some(input) = self.resolve(input) else {
-            return;
-        };
-        self.ws.message = Status::default();
-        let intent = match (self.overlays.handle(&input, self.clipboard.text()), input) {
-            (Response::Keep(intent) | Response::Close(intent), _) => intent,
-            (_, UserInput::Key(key)) => return self.route_key(key),
-            (_, UserInput::Action(action)) => return self.route_action(action),
-            (_, UserInput::Mouse(mouse)) => return self.route_mouse(mouse),
-            (_, UserInput::Execute(text)) => Some(Intent::command(self.ws.command_view(), text)),
-            (_, UserInput::Paste(text)) => self
-                .ws
-                .require_focus()
-                .map(|view| Intent::Edit(view, Edit::Insert(text))),
-        };
-        self.route(intent);
-    }
-
-    fn route_key(&mut self, key: Key) {
-        if let Some((view, text)) = self.ws.focus.zip(win::control_key(&self.ws, key)) {
-            win::send(&mut self.ws, view, text);
-        } else if let Some(action) = self.terminal.key(&mut self.ws, key) {
-            self.route_action(action);
-        }
-    }
-
-    fn route_action(&mut self, action: Action) {
-        let (view, ws) = (self.ws.command_view(), &mut self.ws);
-        let intent = match action {
-            Action::Escape if self.find.is_active(ws) => return self.find.cancel(ws),
-            Action::Escape | Action::Command("Snarf") if self.commands.engine.is_cancellable() => {
-                return self.call_engine(Engine::cancel);
-            }
-            Action::Insert('\n') if self.find.is_active(ws) => self.find.accept(ws),
-            Action::Find => self.find.start(ws),
-            Action::Complete => return self.completer.complete_at_cursor(ws),
-            Action::Prompt => return self.overlays.push(Prompt::new(&self.history)),
-            Action::TakeOffered => return self.clipboard.accept_offer(ws),
-            Action::Help => return commands::show_keys(ws, &self.startup.opening.keymap),
-            _ => actions::perform(ws, action),
-        };
-        self.route(intent);
-        if matches!(action, Action::Execute | Action::ExecuteWithArgument) {
-            windows::leave_tag(&mut self.ws, view);
-        }
-    }
-
-    fn route_mouse(&mut self, mouse: Mouse) {
-        if self.pointer.is_idle() && self.terminal.mouse(&mut self.ws, mouse) {
-            return;
-        }
-        if mouse.kind == MouseKind::Down(Button::First) {
-            self.editor.reset();
-        }
-        let intent = self.pointer.handle(&mut self.ws, mouse);
-        self.route(intent.map(|intent| {
-            status::kill_at(&self.ws, &self.status(), &intent, mouse.x).unwrap_or(intent)
-        }));
-    }
-
-    fn route(&mut self, intent: Option<Intent>) {
-        let Some(intent) = intent else { return };
-        let ws = &mut self.ws;
-        match intent {
-            Intent::Edit(view, edit) => {
-                if let Some(edit) = self.terminal.filter(ws, view, edit, self.clipboard.text())
-                    && let Some(edit) = self.pending.admit_edit(ws, view, edit)
-                {
-                    self.carry_out(Ready::Edit(view, edit));
-                }
-            }
-            Intent::Run(invocation) => {
-                if let Some(invocation) = self.pending.admit_command(ws, invocation) {
-                    self.carry_out(Ready::Command(invocation));
-                }
-            }
-            Intent::Submit(line) => {
-                self.history.add(&line);
-                self.route(Some(Intent::command(self.ws.command_view(), line)));
-            }
-            Intent::Complete(line) => {
-                let next = self.completer.complete_line(ws, &line);
-                self.route(next);
-            }
-            Intent::Suggest { typed, candidates } => {
-                self.overlays
-                    .suggest(&typed, &candidates, ws.geometry.size.width);
-            }
-        }
-    }
-
-    fn carry_out(&mut self, ready: Ready) {
-        match ready {
-            Ready::Edit(view, edit) => {
-                let next = self
-                    .editor
-                    .apply(&mut self.ws, &mut self.clipboard, view, &edit);
-                if edit.changes_text() {
-                    self.find.update(&mut self.ws);
-                }
-                self.route(next);
-            }
-            Ready::Command(invocation) => {
-                self.editor.end_undo_step();
-                let effects = self.commands.start(&mut self.ws, invocation);
-                self.route_effects(effects);
-            }
-            Ready::Lease(ticket, result) => {
-                self.call_engine(|engine, env| engine.resume(env, ticket, result));
-            }
-        }
-    }
-
-    fn call_engine(&mut self, call: impl FnOnce(&mut Engine, Env<'_>) -> Vec<exec::Effect>) {
-        if let Some(term) = self.terminal.take_used() {
-            self.commands.engine.forget_warning(term.text());
-        }
-        if self.ws.session.is_attached() {
-            let effects = self.commands.call(&mut self.ws, call);
-            self.route_effects(effects);
-        }
-    }
-
-    fn route_effects(&mut self, effects: Vec<exec::Effect>) {
-        for effect in effects {
-            let ws = &mut self.ws;
-            let Some(effect) = self.commands.apply(ws, effect) else {
-                continue;
-            };
-            match effect {
-                exec::Effect::Job(job) => {
-                    self.call_engine(|engine, env| engine.job_done(env, job.run()));
-                }
-                exec::Effect::AwaitLease { ticket, view, .. } => {
-                    self.pending.await_lease(ws, view, ticket);
-                }
-                exec::Effect::SelectEach {
-                    view,
-                    version,
-                    spans,
-                } => self.editor.selections.select(ws, view, version, spans),
-                exec::Effect::Stepped {
-                    view,
-                    group,
-                    is_undo,
-                } => self.editor.after_undo(ws, view, group, is_undo),
-                exec::Effect::Type { view, term, bytes } => {
-                    self.terminal.send(ws, view, term, &bytes);
-                }
-                exec::Effect::Copy(text) => self.clipboard.copy(text, &mut ws.effects),
-                exec::Effect::Ui {
-                    ticket,
-                    view,
-                    command,
-                } => {
-                    ws.message = Status::default();
-                    self.route_ui_command(view, command);
-                    let result = self.ws.last_error().map_or(Ok(()), Err);
-                    self.call_engine(|engine, env| engine.resume(env, ticket, result));
-                }
-                _ => {}
-            }
-        }
-    }
-
-    fn route_ui_command(&mut self, view: ViewId, command: UiCommand) {
-        let ws = &mut self.ws;
-        match command {
-            UiCommand::Cut => self.route(Some(Intent::Edit(view, Edit::Cut))),
-            UiCommand::Snarf => self.route(Some(Intent::Edit(view, Edit::Copy))),
-            UiCommand::Paste => self.route(Some(Intent::Edit(view, Edit::Paste))),
-            UiCommand::Send(text) => {
-                let next = self
-                    .terminal
-                    .send_line(ws, view, &text, self.clipboard.text());
-                self.route(next);
-            }
-            UiCommand::Theme(name) => commands::set_theme(ws, &name),
-            UiCommand::Exit => self
-                .exit_guard
-                .exit(ws, &mut self.commands.engine, &self.recovery),
-            UiCommand::Keys => commands::show_keys(ws, &self.startup.opening.keymap),
-            UiCommand::Notices => self.notices.show(ws),
-            UiCommand::Grants => questions::show_grants(ws),
-            other => ws.error(&format!("this UI does not support {other:?}")),
+            self.router.route_input(&mut self.ws, input);
         }
     }
 
@@ -512,9 +274,11 @@ impl App {
         let ws = &mut self.ws;
         let was_attached = ws.session.is_attached();
         if was_attached && let ServerMessage::Copied { term, text } = message {
-            return self.clipboard.offer(ws, term, text);
+            return self.router.clipboard.offer(ws, term, text);
         }
-        self.recovery.before_message(ws, &self.connection, &message);
+        self.router
+            .recovery
+            .before_message(ws, &self.connection, &message);
         if let Some(error) = self.connection.rejection(&message) {
             if let Some(why) = connection::on_rejected(ws, error) {
                 self.end(why);
@@ -522,9 +286,11 @@ impl App {
             return;
         }
         self.connection.save_views(ws, &message);
-        let events = self.positions.receive(ws, &mut self.pending, message);
-        self.recovery.after_message(ws);
-        self.terminal.check_echo(ws);
+        let events = self
+            .positions
+            .receive(ws, &mut self.router.pending, message);
+        self.router.recovery.after_message(ws);
+        self.router.terminal.check_echo(ws);
         if !was_attached && ws.session.is_attached() {
             ws.refresh();
             clipboard::request(ws);
@@ -537,21 +303,21 @@ impl App {
     fn route_client_event(&mut self, event: &ClientEvent) {
         let ws = &mut self.ws;
         match event {
-            _ if self.commands.engine.owns(event) => {}
+            _ if self.router.commands.engine.owns(event) => {}
             ClientEvent::Welcome | ClientEvent::Resumed => {
                 self.connection = Connection::Up;
-                self.pending.on_reconnect();
+                self.router.pending.on_reconnect();
                 connection::clear_lease_message(ws);
                 if matches!(event, ClientEvent::Welcome) {
-                    self.editor.end_undo_step();
-                    self.notices.load(ws.state().meta());
+                    self.router.editor.end_undo_step();
+                    self.router.notices.load(ws.state().meta());
                     questions::update_all(ws);
                 }
             }
             ClientEvent::Entries(records) => {
                 for record in records {
                     if let Op::Meta(op) = &record.entry.op {
-                        self.route_meta(op);
+                        self.router.route_meta(&mut self.ws, op);
                     }
                 }
             }
@@ -562,11 +328,11 @@ impl App {
                     ws.error(&error.message);
                 }
                 self.startup.on_reply(ws, *request, answer);
-                let next = self.completer.on_reply(ws, *request, answer);
-                self.route(next);
+                let next = self.router.completer.on_reply(ws, *request, answer);
+                self.router.route(&mut self.ws, next);
             }
             ClientEvent::Decided { id, outcome } => {
-                if !self.pending.on_decided(ws, *id, outcome)
+                if !self.router.pending.on_decided(ws, *id, outcome)
                     && !self.startup.on_decided(ws, *id, outcome)
                     && let Err(refusal) = outcome
                 {
@@ -580,22 +346,8 @@ impl App {
             ClientEvent::Error(error) => connection::on_attach_refused(ws, error),
             ClientEvent::Overtaken { .. } | ClientEvent::FollowUp(_) => {}
         }
-        self.call_engine(|engine, env| engine.handle(env, event));
-    }
-
-    fn route_meta(&mut self, op: &MetaOp) {
-        self.notices.on_meta(&mut self.ws, op);
-        questions::on_meta(&mut self.ws, op);
-        if let MetaOp::LeaseRefuse {
-            shard: Shard::Buffer(buffer),
-            by,
-        } = op
-            && *by == self.ws.node().attachment()
-        {
-            for failed in self.pending.on_refused(&mut self.ws, *buffer) {
-                self.carry_out(failed);
-            }
-        }
+        self.router
+            .call_engine(&mut self.ws, |engine, env| engine.handle(env, event));
     }
 
     fn end(&mut self, why: String) {
@@ -604,18 +356,18 @@ impl App {
     }
 
     fn status(&self) -> Status {
-        let offline = self.connection.status(|| self.pending.text(&self.ws));
-        let warning = offline.or_else(|| self.recovery.warning());
-        let progress = self.commands.engine.progress(self.ws.now);
-        status::status(&self.ws, &self.notices, warning, progress)
+        let offline = self
+            .connection
+            .status(|| self.router.pending.text(&self.ws));
+        self.router.status(&self.ws, offline)
     }
 
     fn paint(&self, is_incremental: bool) -> Frame {
         let layers = Layers {
             status: self.status(),
-            sweep: self.pointer.sweep(),
-            echo: self.terminal.echo.shown(),
-            selections: self.editor.selections.shown(&self.ws),
+            sweep: self.router.pointer.sweep(),
+            echo: self.router.terminal.echo.shown(),
+            selections: self.router.editor.selections.shown(&self.ws),
         };
         self.renderer.paint(&self.ws, &layers, is_incremental)
     }
@@ -624,14 +376,15 @@ impl App {
     #[must_use]
     pub fn grid(&self) -> Grid {
         let mut grid = Rc::unwrap_or_clone(self.paint(false).grid);
-        self.overlays.paint(&mut grid);
+        self.router.overlays.paint(&mut grid);
         grid
     }
 
     /// Paints the screen, reusing what has not changed since the last frame.
     pub fn frame(&mut self) -> Rc<Grid> {
         let frame = self.paint(true);
-        self.renderer.present(&self.ws, frame, &self.overlays)
+        self.renderer
+            .present(&self.ws, frame, &self.router.overlays)
     }
 
     /// Returns whether deferred work has changed the screen since the last frame.
@@ -645,7 +398,7 @@ impl App {
 
     /// Returns whether the predicted terminal echo has changed since the last call.
     pub fn take_expected(&mut self) -> bool {
-        self.terminal.echo.take_changed()
+        self.router.terminal.echo.take_changed()
     }
 
     /// Returns the session's theme.
@@ -657,7 +410,7 @@ impl App {
     /// Returns whether keys go to a program in a terminal window.
     #[must_use]
     pub fn has_program(&self) -> bool {
-        self.overlays.is_empty() && terminal::has_focus(&self.ws)
+        self.router.overlays.is_empty() && terminal::has_focus(&self.ws)
     }
 
     /// Returns whether an event only sends a key to a program, and so needs no repaint.
@@ -681,12 +434,12 @@ impl App {
     #[must_use]
     pub fn deadline(&self) -> Option<Millis> {
         let deadlines = [
-            self.commands.engine.deadline(),
-            self.commands.busy_until(self.ws.now),
-            self.pending.deadline(self.ws.now),
+            self.router.commands.engine.deadline(),
+            self.router.commands.busy_until(self.ws.now),
+            self.router.pending.deadline(self.ws.now),
             self.startup.deadline(),
-            self.pointer.deadline(),
-            self.terminal.echo.deadline(),
+            self.router.pointer.deadline(),
+            self.router.terminal.echo.deadline(),
         ];
         deadlines.into_iter().flatten().min()
     }
@@ -750,7 +503,11 @@ impl App {
         self.ws.session.is_attached()
             && !self.ws.session.is_offline()
             && (self.startup.is_recovering()
-                || exit::has_unconfirmed(&self.ws, &self.commands.engine, &self.pending))
+                || exit::has_unconfirmed(
+                    &self.ws,
+                    &self.router.commands.engine,
+                    &self.router.pending,
+                ))
     }
 
     /// Describes the edits and saves that are not confirmed.
@@ -758,20 +515,20 @@ impl App {
     pub fn owed(&self) -> Option<String> {
         exit::report(
             &self.ws,
-            &self.commands.engine,
-            &self.pending,
-            &self.recovery,
+            &self.router.commands.engine,
+            &self.router.pending,
+            &self.router.recovery,
         )
     }
 
     /// Returns the queued text by buffer, except private text.
     #[must_use]
     pub fn held_texts(&self) -> HeldTexts {
-        self.pending.texts(&self.ws)
+        self.router.pending.texts(&self.ws)
     }
 
     pub(crate) fn sole_copies(&self) -> Vec<Buffer> {
-        self.recovery.sole_copies()
+        self.router.recovery.sole_copies()
     }
 }
 

@@ -13,6 +13,7 @@ pub mod decode;
 pub mod encode;
 pub mod key;
 pub mod keymap;
+pub(crate) mod named;
 
 use keymap::Keymap;
 
@@ -371,7 +372,7 @@ pub const BINDINGS: &[Binding] = &[
     key(
         KeyCode::Esc,
         Action::Escape,
-        "select the text just typed, or cut the selection",
+        "cancel or deselect; in a tag, select the text just typed",
     ),
     key(
         KeyCode::Backspace,
@@ -402,7 +403,11 @@ pub const BINDINGS: &[Binding] = &[
     key(KeyCode::Enter, Action::Insert('\n'), "insert a line break"),
     shift(KeyCode::Enter, Action::Insert('\n'), ""),
     ctrl(KeyCode::Char('j'), Action::Insert('\n'), ""),
-    key(KeyCode::Tab, Action::Insert('\t'), "insert a tab"),
+    key(
+        KeyCode::Tab,
+        Action::Insert('\t'),
+        "indent at the cursor, or indent the selected lines",
+    ),
     ctrl(KeyCode::Char('i'), Action::Insert('\t'), ""),
 ];
 
@@ -410,7 +415,7 @@ pub const BINDINGS: &[Binding] = &[
 const HELP_HEAD: &str = "\
 Any word can be executed (B2, F5) or looked up (B3, F6): put the cursor on it,
 or select it. Commands appear in the tag, the line at the top of each window.
-To run another command, press F4, type it, press Esc to select it, then F5.
+To run another command, press Alt-X and type it, or find it with Alt-P.
 
 ";
 const HELP_TAIL: &str = "
@@ -422,9 +427,8 @@ A command that is not listed below runs in the shell, and its output
 appears in +Errors. Term opens a shell in a window; `Term vi` runs vi there.
 Run `apex --help` in a shell for the command-line interface.
 
-A program in a terminal window receives every key except Alt-arrows and the
-shifted F keys, which act as the plain F keys do elsewhere. Shift-PageUp
-scrolls back, and Ctrl-Shift-Up scrolls to the previous prompt.
+A program in a terminal window receives every key except the terminal keys
+above, Alt-arrows, and Shift-F1 to Shift-F9, which act as F1 to F9.
 ";
 /// Cells that the names of keys take in the help.
 const HELP_NAMES_WIDTH: usize = 21;
@@ -444,6 +448,22 @@ pub fn help() -> String {
         // Writing to a string does not fail.
         let names = names(group);
         let _written = writeln!(text, "{names:HELP_NAMES_WIDTH$} {}", first.help);
+    }
+    for action in named::ACTIONS
+        .iter()
+        .filter(|action| !action.keys.is_empty())
+    {
+        text += &format!("{:HELP_NAMES_WIDTH$} {}\n", action.keys, action.help);
+    }
+    text += "\nIn a terminal:\n";
+    for action in named::ACTIONS
+        .iter()
+        .filter(|action| !action.terminal_keys.is_empty())
+    {
+        text += &format!(
+            "{:HELP_NAMES_WIDTH$} {}\n",
+            action.terminal_keys, action.help
+        );
     }
     text + HELP_TAIL
 }

@@ -4,6 +4,8 @@
 
 mod path;
 
+mod config;
+
 pub mod link;
 
 pub mod keep;

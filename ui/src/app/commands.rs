@@ -6,11 +6,11 @@ use apex_core::ids::{Millis, ViewId};
 use apex_core::message::ClientMessage;
 use apex_core::text::Span;
 
+use super::bindings::Bindings;
 use super::events;
 use super::scroll::{Reveal, reveal};
 use super::windows::uncover_rows;
 use super::workspace::Workspace;
-use crate::input::keymap::Keymap;
 use crate::theme::Theme;
 
 /// How long input waits for the result of an Edit. After that the UI responds while it runs.
@@ -148,17 +148,11 @@ impl Commands {
 }
 
 /// Runs `Keys`: shows the key bindings and commands in a window.
-pub(super) fn show_keys(ws: &mut Workspace, keymap: &Keymap) {
+pub(super) fn show_keys(ws: &mut Workspace, bindings: &Bindings) {
     if !ws.require_lead() {
         return;
     }
-    let own = keymap.help();
-    let heading = if own.is_empty() {
-        ""
-    } else {
-        "\nYour key bindings:\n"
-    };
-    let text = crate::input::help() + &exec::help() + heading + &own;
+    let text = crate::input::help() + &exec::help() + &bindings.help(ws);
     let known = ws
         .state()
         .buffer_named(KEYS_WINDOW)

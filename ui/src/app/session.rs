@@ -53,6 +53,13 @@ impl Session {
         self.client.node_mut().expect("the session is attached")
     }
 
+    /// Returns whether the session uses acme's keys and layout.
+    pub(super) fn is_acme(&self) -> bool {
+        self.client
+            .node()
+            .is_some_and(|node| apex_core::preset::is_acme(node.state()))
+    }
+
     pub(super) fn setting(&self, key: &str) -> Option<&str> {
         self.client
             .node()?

@@ -12,10 +12,9 @@ use apex_core::text::Span;
 
 use self::echo::Echo;
 use super::intent::{Edit, Intent};
-use super::scroll::scroll_page;
 use super::workspace::{NO_FOCUS, Workspace};
 use crate::input::key::{Code, Key};
-use crate::input::{Action, Button, Mouse, MouseKind, encode};
+use crate::input::{Button, Mouse, MouseKind, encode};
 use crate::layout::Target;
 
 const READ_ONLY: &str = "terminal output is read-only; use Snarf to copy it";
@@ -30,33 +29,27 @@ pub(super) struct TerminalInput {
     last_used: Option<TermId>,
 }
 
-/// A key that apex handles even while a program has the focus.
-enum Reserved {
-    Action(Action),
-    Page { is_down: bool },
-    Prompt { is_down: bool },
-}
-
 impl TerminalInput {
     /// Returns the terminal that has received input since the last call.
     pub(super) const fn take_used(&mut self) -> Option<TermId> {
         self.last_used.take()
     }
 
-    /// Sends a key to the focused program, or returns the action that the key is reserved for.
-    pub(super) fn key(&mut self, ws: &mut Workspace, key: Key) -> Option<Action> {
-        let view = ws.focus?;
-        let (id, term) = program(ws, view)?;
+    /// Sends a key to the focused program.
+    pub(super) fn key(&mut self, ws: &mut Workspace, key: Key) {
+        let view = ws.command_view();
+        let Some((id, term)) = program(ws, view) else {
+            return;
+        };
         let bytes = key.encode(term.modes);
-        match reserved(key) {
-            Some(Reserved::Action(action)) => return Some(action),
-            Some(Reserved::Page { is_down }) => scroll_page(ws, view, is_down),
-            Some(Reserved::Prompt { is_down }) => go_to_prompt(ws, view, is_down),
-            None if bytes.is_empty() => {}
-            None if self.write(ws, view, id, &bytes) => self.predict(ws, id, key),
-            None => self.echo.end(),
+        if bytes.is_empty() {
+            return;
         }
-        None
+        if self.write(ws, view, id, &bytes) {
+            self.predict(ws, id, key);
+        } else {
+            self.echo.end();
+        }
     }
 
     fn predict(&mut self, ws: &Workspace, id: TermId, key: Key) {
@@ -238,28 +231,8 @@ pub(super) fn has_focus(ws: &Workspace) -> bool {
     ws.session.is_leading() && ws.focus.is_some_and(|view| program(ws, view).is_some())
 }
 
-pub(super) fn is_reserved(key: Key) -> bool {
-    reserved(key).is_some()
-}
-
-fn reserved(key: Key) -> Option<Reserved> {
-    let is_down = matches!(key.code, Code::Down | Code::PageDown);
-    let is_shift_only = key.shift && !key.ctrl && !key.alt;
-    match key.code {
-        Code::Up | Code::Down | Code::Left | Code::Right if key.alt && !key.ctrl => {
-            key.default_action().map(Reserved::Action)
-        }
-        Code::Up | Code::Down if key.ctrl && key.shift && !key.alt => {
-            Some(Reserved::Prompt { is_down })
-        }
-        Code::F(_) if is_shift_only => Key::new(key.code).default_action().map(Reserved::Action),
-        Code::PageUp | Code::PageDown if is_shift_only => Some(Reserved::Page { is_down }),
-        _ => None,
-    }
-}
-
 /// Scrolls to the next or previous shell prompt.
-fn go_to_prompt(ws: &mut Workspace, view: ViewId, is_down: bool) {
+pub(super) fn go_to_prompt(ws: &mut Workspace, view: ViewId, is_down: bool) {
     let Some((_, term)) = ws.terminal(view) else {
         return;
     };

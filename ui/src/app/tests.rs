@@ -24,7 +24,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use apex_core::edit::Splice;
 use apex_core::entry::BufferKind;
-use apex_core::entry::{ApplyLimits, BufferOp, Saved};
+use apex_core::entry::{ApplyLimits, BufferOp, MetaOp, Saved};
 use apex_core::exec::Invocation;
 use apex_core::ids::{
     BufferId, ConnectionId, Incarnation, ProcessId, SERVER, Secret, SessionId, WindowId,
@@ -38,11 +38,17 @@ use apex_core::node::windows::Placement;
 use apex_core::proposal::Change;
 use apex_core::text::Span;
 
+use super::intent::Intent;
 use super::*;
-use crate::input::action_named;
+use crate::input::key::Key;
+use crate::input::{Button, Mouse, MouseKind, action_named};
 use crate::view;
 
 impl App {
+    fn route(&mut self, intent: Option<Intent>) {
+        self.router.route(&mut self.ws, intent);
+    }
+
     fn run(&mut self, view: ViewId, command: &str) {
         self.route(Some(Intent::command(view, command)));
     }
@@ -604,8 +610,8 @@ impl World {
                     .chars()
                     .for_each(|c| self.input(ui, Input::Action(Action::Insert(c)))),
                 "key" => {
-                    let action = action_named(&rest).unwrap_or_else(|| panic!("no key {rest}"));
-                    self.input(ui, Input::Action(action));
+                    let key = Key::parse(&rest).unwrap();
+                    self.input(ui, action_named(&rest).map_or(key.into(), Input::Action));
                 }
                 "paste" => self.input(ui, Input::Paste(rest)),
                 "leave" => self.input(ui, Input::Keyboard(false)),

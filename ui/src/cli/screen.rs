@@ -1,9 +1,8 @@
 //! `apex` without a command: a session in the terminal.
 
 use std::ffi::OsString;
+use std::fs;
 use std::io::{self, IsTerminal};
-use std::path::PathBuf;
-use std::{env, fs};
 
 use apex_core::entry::AttachmentKind;
 use apex_core::ids::{BufferId, Seq, SessionId, Shard};
@@ -15,6 +14,7 @@ use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
 use crate::cli::output::Output;
 use crate::cli::place::{Place, absolute};
+use crate::config;
 use crate::input::keymap::Keymap;
 use crate::keep::spool_dir;
 use crate::link::LinkError;
@@ -65,7 +65,7 @@ pub(super) async fn run(
             "cannot recover the edits of an earlier UI: {error}"
         ));
     }
-    let keymap = keymap().unwrap_or_else(|error| {
+    let keymap = config::load("keys.toml", Keymap::parse).unwrap_or_else(|error| {
         words.push(error);
         Keymap::default()
     });
@@ -94,28 +94,6 @@ pub(super) async fn run(
     } else {
         output.line(farewell)
     }
-}
-
-/// Returns the user's own keys, from `$XDG_CONFIG_HOME/apex/keys.toml`.
-fn keymap() -> Result<Keymap, String> {
-    let variable = |name| env::var_os(name).filter(|value| !value.is_empty());
-    let home = || Some(PathBuf::from(variable("HOME")?).join(".config"));
-    let Some(config) = variable("XDG_CONFIG_HOME").map(PathBuf::from).or_else(home) else {
-        return Ok(Keymap::default());
-    };
-    let path = config.join("apex/keys.toml");
-    let text = match fs::read_to_string(&path) {
-        Ok(text) => text,
-        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Keymap::default()),
-        Err(error) => {
-            return Err(format!(
-                "ignoring the key bindings in {}: {error}",
-                path.display()
-            ));
-        }
-    };
-    Keymap::parse(&text)
-        .map_err(|error| format!("ignoring the key bindings in {}: {error}", path.display()))
 }
 
 /// Leaves of what earlier screens left behind that of the context's session which the daemon does

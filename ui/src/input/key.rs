@@ -1,10 +1,13 @@
 //! apex's own key and input types. The parts of the UI use these, so they do not depend on a
 //! terminal library.
 
+use std::fmt;
+
 use crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
 
 use super::keymap::Keymap;
-use super::{Action, Input, Mouse, action, encode};
+use super::named::Named;
+use super::{Action, Input, Mouse, action, encode, key_name, prefix};
 
 /// A key without its modifiers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -105,6 +108,54 @@ impl Key {
         KeyEvent::new(code, modifiers)
     }
 
+    /// Parses a name such as `Ctrl-G`, and returns the key in canonical form.
+    pub(crate) fn parse(name: &str) -> Result<Self, String> {
+        let (mut key, mut rest) = (Self::new(Code::Esc), name);
+        while let Some((modifier, tail)) = rest.split_once('-') {
+            match modifier {
+                "Ctrl" => key.ctrl = true,
+                "Alt" => key.alt = true,
+                "Shift" => key.shift = true,
+                _ => break,
+            }
+            rest = tail;
+        }
+        let number = rest
+            .strip_prefix('F')
+            .and_then(|number| number.parse().ok());
+        let code = match (rest.parse::<char>(), number) {
+            (Ok(c), _) if key.ctrl || key.alt => Some(Code::Char(c.to_ascii_lowercase())),
+            (_, Some(number @ 1..=24)) => Some(Code::F(number)),
+            _ if rest == "Space" => Some(Code::Char(' ')),
+            _ => NAMED_KEYS
+                .iter()
+                .find(|(_, code)| key_name(*code) == rest)
+                .map(|pair| pair.0),
+        };
+        key.code = code.ok_or_else(|| {
+            format!("unknown key {name}; use a name such as Ctrl-G, Alt-Shift-Up, F9 or PageDown")
+        })?;
+        Ok(key.canonical())
+    }
+
+    /// Returns one form for the different ways in which terminals report a key.
+    pub(super) const fn canonical(self) -> Self {
+        let (code, shift) = match self.code {
+            Code::BackTab => (Code::Tab, true),
+            Code::Char('4') if self.ctrl => (Code::Char('\\'), false),
+            Code::Char('5') if self.ctrl => (Code::Char(']'), false),
+            Code::Char('6') if self.ctrl => (Code::Char('^'), false),
+            Code::Char('7' | '_') if self.ctrl => (Code::Char('/'), false),
+            Code::Char(c @ 'A'..='Z') => (Code::Char(c.to_ascii_lowercase()), true),
+            code => (code, self.shift),
+        };
+        Self {
+            code,
+            shift,
+            ..self
+        }
+    }
+
     pub(crate) fn default_action(self) -> Option<Action> {
         action(self.to_event())
     }
@@ -112,6 +163,13 @@ impl Key {
     /// Returns the bytes that a program with these terminal modes expects for the key.
     pub(crate) fn encode(self, modes: u64) -> Vec<u8> {
         encode::key(self.to_event(), modes)
+    }
+}
+
+impl fmt::Display for Key {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let event = self.to_event();
+        f.pad(&(prefix(event.modifiers) + &key_name(event.code)))
     }
 }
 
@@ -126,6 +184,7 @@ impl From<Key> for Input {
 pub(crate) enum UserInput {
     Key(Key),
     Action(Action),
+    Named(Named),
     Execute(String),
     Mouse(Mouse),
     Paste(String),
@@ -148,9 +207,15 @@ impl UserInput {
         let Self::Key(key) = self else {
             return Some(self);
         };
-        match keymap.input(key.to_event()) {
-            Some(bound) => Self::new(bound?),
-            None => key.default_action().map(Self::Action),
+        keymap.resolve(key, |_| None)
+    }
+
+    /// Returns the command line that the input runs.
+    pub(crate) fn command(&self) -> Option<&str> {
+        match self {
+            Self::Action(Action::Command(name)) => Some(name),
+            Self::Execute(line) => Some(line),
+            _ => None,
         }
     }
 }

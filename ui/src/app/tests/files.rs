@@ -92,7 +92,7 @@ fn look_takes_names_with_blanks_when_they_are_swept() {
 #[test]
 fn which_files_another_machine_has_its_daemon_says() {
     let mut world = World::new(80, 24);
-    world.uis[0].app.commands.is_remote = true;
+    world.uis[0].app.router.commands.is_remote = true;
     world.disk.insert("/t/a.rs".into(), "here\n".into());
     let window = world.open("/t/f", "a.rs none x\nnone|");
     world.act(0, "b3 none x");
@@ -577,7 +577,7 @@ fn a_selected_name_of_a_file_is_passed_in_full() {
     world.act(0, "b1 a b§ .. §");
     world.open("/t/g", "cat|");
     for is_remote in [false, true] {
-        world.uis[0].app.commands.is_remote = is_remote;
+        world.uis[0].app.router.commands.is_remote = is_remote;
         world.act(0, CHORD);
         let ran = world.ran.pop().unwrap();
         assert_eq!(ran, ("/t/".to_owned(), "cat '/t/d/a b'".to_owned()));

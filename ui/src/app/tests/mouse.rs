@@ -24,7 +24,7 @@ fn one_two_cuts_and_one_three_pastes() {
     let mut world = World::new(80, 24);
     let window = world.open("/t/f", "one two|");
     world.act(0, snarf);
-    assert_eq!(world.uis[0].app.clipboard.text(), "one ");
+    assert_eq!(world.uis[0].app.router.clipboard.text(), "one ");
     world.act(0, "press1 two\npress3 two\nrelease3 two\nrelease1 two");
     assert_eq!(world.shown(0, ViewId::Body(window)), "one «one »two");
     world.act(0, "press1 two\npress3 two\npress2 two\nrelease1 two");

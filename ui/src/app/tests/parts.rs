@@ -1,6 +1,19 @@
 //! Each part on its own, with a workspace but without the dispatcher or a daemon.
 
 use super::*;
+use crate::app::clipboard::Clipboard;
+use crate::app::editor::Editor;
+use crate::app::editor::complete::Completer;
+use crate::app::editor::find::Find;
+use crate::app::editor::mouse::Pointer;
+use crate::app::intent::Edit;
+use crate::app::notices::Notices;
+use crate::app::overlay::prompt::{History, Prompt};
+use crate::app::overlay::{Overlays, Response};
+use crate::app::sync::exit::ExitGuard;
+use crate::app::sync::pending::Pending;
+use crate::app::sync::recovery::Recovery;
+use crate::app::terminal::TerminalInput;
 use crate::input::{Erase, Motion};
 
 fn workspace(source: &str) -> (Workspace, ViewId) {

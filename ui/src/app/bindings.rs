@@ -1,0 +1,114 @@
+//! Decides what a key does, given the focus, the user's bindings and the running tools.
+
+use apex_core::exec;
+use apex_core::state::State;
+
+use super::terminal::{self, win};
+use super::workspace::Workspace;
+use crate::input::key::{Code, Key, UserInput};
+use crate::input::keymap::Keymap;
+
+#[derive(Debug, Default)]
+pub(super) struct Bindings {
+    pub(super) keymap: Keymap,
+    /// Whether the next key goes to the focused program even if it is reserved.
+    pub(super) is_quoting: bool,
+}
+
+impl Bindings {
+    /// Replaces a key with its binding. A key that a program should receive stays a key, and an
+    /// unbound key gives `None`.
+    pub(super) fn resolve(
+        &self,
+        ws: &Workspace,
+        input: UserInput,
+        has_overlay: bool,
+    ) -> Option<UserInput> {
+        let UserInput::Key(key) = input else {
+            return Some(input);
+        };
+        if !has_overlay && terminal::has_focus(ws) {
+            return self
+                .keymap
+                .reserved(key)
+                .filter(|_| !self.is_quoting)
+                .or(Some(input));
+        }
+        if !has_overlay && win::control_key(ws, key).is_some() {
+            return Some(input);
+        }
+        self.lookup(ws, key)
+    }
+
+    fn lookup(&self, ws: &Workspace, key: Key) -> Option<UserInput> {
+        self.keymap.resolve(key, |key| {
+            let (_, command) = tool_keys(ws.state()).find(|(bound, _)| *bound == key)?;
+            Some(UserInput::Execute(command.into()))
+        })
+    }
+
+    /// Returns the names of the keys that perform an action or command outside terminals.
+    pub(super) fn keys_for(&self, ws: &Workspace, input: &UserInput) -> Vec<String> {
+        let is_wanted = |bound: UserInput| {
+            bound == *input
+                || bound
+                    .command()
+                    .is_some_and(|text| Some(text) == input.command())
+        };
+        let mut names = Vec::new();
+        for key in self
+            .keymap
+            .keys()
+            .chain(tool_keys(ws.state()).map(|(key, _)| key))
+        {
+            if self.lookup(ws, key).is_some_and(is_wanted) && !names.contains(&key.to_string()) {
+                names.push(key.to_string());
+            }
+        }
+        names
+    }
+
+    /// Lists the keys of tools and of the user, for the help.
+    pub(super) fn help(&self, ws: &Workspace) -> String {
+        let mut tools = String::new();
+        for (key, command) in tool_keys(ws.state()) {
+            let name = key.to_string();
+            if self
+                .keys_for(ws, &UserInput::Execute(command.into()))
+                .contains(&name)
+            {
+                tools += &format!("{name:21} {command}\n");
+            }
+        }
+        let mut text = String::new();
+        for (title, lines) in [
+            ("Keys of tools", tools),
+            ("Your key bindings", self.keymap.help()),
+        ] {
+            if !lines.is_empty() {
+                text += &format!("\n{title}:\n{lines}");
+            }
+        }
+        text
+    }
+}
+
+/// Returns the default keys of tools. The setting `keys.TOOL` has a line `KEY COMMAND` for each.
+/// A tool can bind only commands that it currently offers, and no key that types.
+fn tool_keys(state: &State) -> impl Iterator<Item = (Key, &str)> {
+    let meta = state.meta();
+    let tools = meta
+        .settings
+        .iter()
+        .filter_map(|(key, lines)| Some((key.strip_prefix("keys.")?, lines)));
+    tools.flat_map(move |(tool, lines)| {
+        lines.lines().filter_map(move |line| {
+            let (name, command) = line.split_once(' ')?;
+            let key = Key::parse(name).ok()?;
+            let is_own = meta.tool_of(command.split(' ').next()?) == Some(tool)
+                && exec::is_tool_command(state, command);
+            (is_own && (key.ctrl || key.alt || matches!(key.code, Code::F(_))))
+                .then_some((key, command))
+        })
+    })
+}

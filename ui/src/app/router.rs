@@ -1,0 +1,298 @@
+//! Routes the user's input, and the intents and command effects that follow from it, to the parts.
+
+use apex_core::entry::MetaOp;
+use apex_core::exec::{self, Engine, Env, UiCommand};
+use apex_core::ids::{Shard, ViewId};
+
+use super::bindings::Bindings;
+use super::clipboard::Clipboard;
+use super::commands::{self, Commands};
+use super::editor::Editor;
+use super::editor::complete::Completer;
+use super::editor::find::Find;
+use super::editor::mouse::Pointer;
+use super::events::Opening;
+use super::intent::{Edit, Intent};
+use super::notices::Notices;
+use super::overlay::prompt::{History, Prompt};
+use super::overlay::{Overlays, Response};
+use super::sync::exit::ExitGuard;
+use super::sync::pending::{Pending, Ready};
+use super::sync::recovery::Recovery;
+use super::terminal::{self, TerminalInput, win};
+use super::workspace::Workspace;
+use super::{actions, questions, scroll, status, windows};
+use crate::input::key::{Key, UserInput};
+use crate::input::named::Named;
+use crate::input::{Action, Button, Mouse, MouseKind};
+use crate::view::Status;
+
+/// Owns the parts that input can reach.
+#[derive(Debug, Default)]
+pub(super) struct Router {
+    bindings: Bindings,
+    pub(super) editor: Editor,
+    pub(super) pointer: Pointer,
+    find: Find,
+    pub(super) completer: Completer,
+    pub(super) clipboard: Clipboard,
+    pub(super) overlays: Overlays,
+    history: History,
+    pub(super) commands: Commands,
+    pub(super) terminal: TerminalInput,
+    pub(super) notices: Notices,
+    pub(super) pending: Pending,
+    pub(super) recovery: Recovery,
+    exit_guard: ExitGuard,
+}
+
+impl Router {
+    pub(super) fn new(opening: &Opening) -> Self {
+        let mut router = Self::default();
+        router.bindings.keymap.clone_from(&opening.keymap);
+        router.commands.is_remote = opening.is_remote;
+        router
+    }
+
+    /// Applies the key bindings, unless a program gets the key as it is.
+    pub(super) fn resolve(&self, ws: &Workspace, input: UserInput) -> Option<UserInput> {
+        self.bindings.resolve(ws, input, !self.overlays.is_empty())
+    }
+
+    /// Returns the text for the top row. `offline` describes a lost connection.
+    pub(super) fn status(&self, ws: &Workspace, offline: Option<String>) -> Status {
+        let warning = offline.or_else(|| self.recovery.warning());
+        let progress = self.commands.engine.progress(ws.now);
+        status::status(ws, &self.notices, warning, progress)
+    }
+
+    pub(super) fn run_pending(&mut self, ws: &mut Workspace) {
+        while self.commands.busy_until(ws.now).is_none()
+            && let Some(ready) = self.pending.advance(ws, &mut self.clipboard)
+        {
+            self.carry_out(ws, ready);
+            self.pending.end_turn(ws);
+        }
+        self.pending.release_views(ws);
+    }
+
+    pub(super) fn route_input(&mut self, ws: &mut Workspace, input: UserInput) {
+        let Some(input) = self.resolve(ws, input) else {
+            return;
+        };
+        ws.message = Status::default();
+        self.bindings.is_quoting = false;
+        let intent = match (self.overlays.handle(&input, self.clipboard.text()), input) {
+            (Response::Keep(intent) | Response::Close(intent), _) => intent,
+            (_, UserInput::Key(key)) => return self.route_key(ws, key),
+            (_, UserInput::Action(action)) => return self.route_action(ws, action),
+            (_, UserInput::Named(named)) => return self.route_named(ws, named),
+            (_, UserInput::Mouse(mouse)) => return self.route_mouse(ws, mouse),
+            (_, UserInput::Execute(text)) => Some(Intent::command(ws.command_view(), text)),
+            (_, UserInput::Paste(text)) => ws
+                .require_focus()
+                .map(|view| Intent::Edit(view, Edit::Insert(text))),
+        };
+        self.route(ws, intent);
+    }
+
+    fn route_key(&mut self, ws: &mut Workspace, key: Key) {
+        if let Some((view, text)) = ws.focus.zip(win::control_key(ws, key)) {
+            win::send(ws, view, text);
+        } else {
+            self.terminal.key(ws, key);
+        }
+    }
+
+    fn route_action(&mut self, ws: &mut Workspace, action: Action) {
+        let view = ws.command_view();
+        let intent = match action {
+            Action::Escape if self.find.is_active(ws) => return self.find.cancel(ws),
+            Action::Escape | Action::Command("Snarf") if self.commands.engine.is_cancellable() => {
+                return self.call_engine(ws, Engine::cancel);
+            }
+            Action::Insert('\n') if self.find.is_active(ws) => self.find.accept(ws),
+            Action::Find => self.find.start(ws),
+            Action::Complete => return self.completer.complete_at_cursor(ws),
+            Action::Prompt => return self.overlays.push(Prompt::new(&self.history)),
+            Action::TakeOffered => return self.clipboard.accept_offer(ws),
+            Action::Help => return commands::show_keys(ws, &self.bindings),
+            _ => actions::perform(ws, action),
+        };
+        self.route(ws, intent);
+        if matches!(action, Action::Execute | Action::ExecuteWithArgument) {
+            windows::leave_tag(ws, view);
+        }
+    }
+
+    fn route_named(&mut self, ws: &mut Workspace, named: Named) {
+        let view = ws.command_view();
+        match named {
+            Named::ScrollPageUp => scroll::scroll_page(ws, view, false),
+            Named::ScrollPageDown => scroll::scroll_page(ws, view, true),
+            Named::PreviousPrompt => terminal::go_to_prompt(ws, view, false),
+            Named::NextPrompt => terminal::go_to_prompt(ws, view, true),
+            Named::SendNextKey => {
+                self.bindings.is_quoting = true;
+                ws.info("the next key goes to the program");
+            }
+        }
+    }
+
+    fn route_mouse(&mut self, ws: &mut Workspace, mouse: Mouse) {
+        if self.pointer.is_idle() && self.terminal.mouse(ws, mouse) {
+            return;
+        }
+        if mouse.kind == MouseKind::Down(Button::First) {
+            self.editor.reset();
+        }
+        let intent = self.pointer.handle(ws, mouse);
+        let kill = intent
+            .as_ref()
+            .filter(|_| !ws.session.is_offline())
+            .and_then(|click| status::kill_at(ws, &self.status(ws, None), click, mouse.x));
+        self.route(ws, kill.or(intent));
+    }
+
+    pub(super) fn route(&mut self, ws: &mut Workspace, intent: Option<Intent>) {
+        let Some(intent) = intent else { return };
+        match intent {
+            Intent::Edit(view, edit) => {
+                if let Some(edit) = self.terminal.filter(ws, view, edit, self.clipboard.text())
+                    && let Some(edit) = self.pending.admit_edit(ws, view, edit)
+                {
+                    self.carry_out(ws, Ready::Edit(view, edit));
+                }
+            }
+            Intent::Run(invocation) => {
+                if let Some(invocation) = self.pending.admit_command(ws, invocation) {
+                    self.carry_out(ws, Ready::Command(invocation));
+                }
+            }
+            Intent::Submit(line) => {
+                self.history.add(&line);
+                self.route(ws, Some(Intent::command(ws.command_view(), line)));
+            }
+            Intent::Complete(line) => {
+                let next = self.completer.complete_line(ws, &line);
+                self.route(ws, next);
+            }
+            Intent::Suggest { typed, candidates } => {
+                self.overlays
+                    .suggest(&typed, &candidates, ws.geometry.size.width);
+            }
+        }
+    }
+
+    fn carry_out(&mut self, ws: &mut Workspace, ready: Ready) {
+        match ready {
+            Ready::Edit(view, edit) => {
+                let next = self.editor.apply(ws, &mut self.clipboard, view, &edit);
+                if edit.changes_text() {
+                    self.find.update(ws);
+                }
+                self.route(ws, next);
+            }
+            Ready::Command(invocation) => {
+                self.editor.end_undo_step();
+                let effects = self.commands.start(ws, invocation);
+                self.route_effects(ws, effects);
+            }
+            Ready::Lease(ticket, result) => {
+                self.call_engine(ws, |engine, env| engine.resume(env, ticket, result));
+            }
+        }
+    }
+
+    pub(super) fn call_engine(
+        &mut self,
+        ws: &mut Workspace,
+        call: impl FnOnce(&mut Engine, Env<'_>) -> Vec<exec::Effect>,
+    ) {
+        if let Some(term) = self.terminal.take_used() {
+            self.commands.engine.forget_warning(term.text());
+        }
+        if ws.session.is_attached() {
+            let effects = self.commands.call(ws, call);
+            self.route_effects(ws, effects);
+        }
+    }
+
+    pub(super) fn route_effects(&mut self, ws: &mut Workspace, effects: Vec<exec::Effect>) {
+        for effect in effects {
+            let Some(effect) = self.commands.apply(ws, effect) else {
+                continue;
+            };
+            match effect {
+                exec::Effect::Job(job) => {
+                    self.call_engine(ws, |engine, env| engine.job_done(env, job.run()));
+                }
+                exec::Effect::AwaitLease { ticket, view, .. } => {
+                    self.pending.await_lease(ws, view, ticket);
+                }
+                exec::Effect::SelectEach {
+                    view,
+                    version,
+                    spans,
+                } => self.editor.selections.select(ws, view, version, spans),
+                exec::Effect::Stepped {
+                    view,
+                    group,
+                    is_undo,
+                } => self.editor.after_undo(ws, view, group, is_undo),
+                exec::Effect::Type { view, term, bytes } => {
+                    self.terminal.send(ws, view, term, &bytes);
+                }
+                exec::Effect::Copy(text) => self.clipboard.copy(text, &mut ws.effects),
+                exec::Effect::Ui {
+                    ticket,
+                    view,
+                    command,
+                } => {
+                    ws.message = Status::default();
+                    self.route_ui_command(ws, view, command);
+                    let result = ws.last_error().map_or(Ok(()), Err);
+                    self.call_engine(ws, |engine, env| engine.resume(env, ticket, result));
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn route_ui_command(&mut self, ws: &mut Workspace, view: ViewId, command: UiCommand) {
+        match command {
+            UiCommand::Cut => self.route(ws, Some(Intent::Edit(view, Edit::Cut))),
+            UiCommand::Snarf => self.route(ws, Some(Intent::Edit(view, Edit::Copy))),
+            UiCommand::Paste => self.route(ws, Some(Intent::Edit(view, Edit::Paste))),
+            UiCommand::Send(text) => {
+                let next = self
+                    .terminal
+                    .send_line(ws, view, &text, self.clipboard.text());
+                self.route(ws, next);
+            }
+            UiCommand::Theme(name) => commands::set_theme(ws, &name),
+            UiCommand::Exit => self
+                .exit_guard
+                .exit(ws, &mut self.commands.engine, &self.recovery),
+            UiCommand::Keys => commands::show_keys(ws, &self.bindings),
+            UiCommand::Notices => self.notices.show(ws),
+            UiCommand::Grants => questions::show_grants(ws),
+            other => ws.error(&format!("this UI does not support {other:?}")),
+        }
+    }
+
+    pub(super) fn route_meta(&mut self, ws: &mut Workspace, op: &MetaOp) {
+        self.notices.on_meta(ws, op);
+        questions::on_meta(ws, op);
+        if let MetaOp::LeaseRefuse {
+            shard: Shard::Buffer(buffer),
+            by,
+        } = op
+            && *by == ws.node().attachment()
+        {
+            for failed in self.pending.on_refused(ws, *buffer) {
+                self.carry_out(ws, failed);
+            }
+        }
+    }
+}
