@@ -50,6 +50,12 @@ mod children;
 
 mod files;
 
+mod callbacks;
+
+mod deferred;
+
+mod requests;
+
 pub mod guest;
 
 mod trust_gate;

@@ -6,11 +6,13 @@
 //! 3. What a tool asked for leaves when its call has returned, together with what the calls right
 //!    behind it ask for when they are short. Nothing waits for a call that is not there yet.
 
+mod callbacks;
 mod commands;
 mod desk;
 mod looks;
 mod mail;
 mod pace;
+mod recovery;
 mod renewal;
 
 use std::collections::{BTreeMap, VecDeque};
@@ -32,6 +34,7 @@ pub(super) use self::mail::{Mail, Registry};
 use self::pace::Pace;
 use self::renewal::Wear;
 use super::bindings::{Entry, wit::types::Error};
+use super::callbacks::Callback;
 use super::changes;
 use super::children::{Children, Deed};
 use super::engine::Meter;
@@ -48,9 +51,10 @@ use super::log::{ToolLog, visible};
 use super::manifest::Cap;
 use super::membership::{Membership, reset};
 use super::replica::{Backlog, Batch, Next};
-use super::restarts::{Restarts, Verdict, WINDOW};
+use super::restarts::Restarts;
 use super::starting::Start;
 use super::status::{Doing, Status};
+use crate::seam::tools::ToolPort;
 use crate::seam::{SessionGone, SessionLink};
 use crate::trust::TrustStore;
 
@@ -143,6 +147,7 @@ enum Wake {
     Child(u64, Deed),
     Files,
     Trust,
+    Callback(Callback),
 }
 
 struct Actor {
@@ -251,6 +256,7 @@ impl Actor {
             log: Arc::clone(&part.log),
             counters: Arc::default(),
             trust: part.trust.clone(),
+            port: ToolPort::new(&part.link, connection),
         };
         let (seen, cursor) = part.backlog.start().await;
         let restarts = Restarts::new(part.restart_wait_ms);
@@ -277,6 +283,7 @@ impl Actor {
             match self.live().await {
                 Err(End::Renewed) => {}
                 Err(End::Stopped(stop)) => {
+                    self.desk.abandon_commands(&self.identity, &self.seen);
                     // What the calls before the last one asked for stands.
                     if let Err(end) = self.send_desk().await {
                         return end;
@@ -333,6 +340,7 @@ impl Actor {
                     self.carry_out(&mut life).await?;
                 }
                 Wake::Files => self.tell_files(&mut life).await?,
+                Wake::Callback(callback) => self.call_back(&mut life, callback).await?,
                 Wake::Trust => {
                     let requests = &mut life.instance.guest().wishes;
                     let answers = self.desk.trust.review(&self.identity, requests);
@@ -378,6 +386,7 @@ impl Actor {
                     None => std::future::pending().await,
                 }
             } => Wake::Files,
+            Some(callback) = life.instance.guest().requests.next() => Wake::Callback(callback),
         }
     }
 
@@ -472,6 +481,7 @@ impl Actor {
             if let Some(suspect) = &mut self.suspect {
                 if suspect.is_retold {
                     self.skip_suspect();
+                    self.resynchronize(life).await?;
                     continue;
                 }
                 suspect.is_retold = true;
@@ -499,11 +509,7 @@ impl Actor {
                              reset",
                         );
                         self.move_on(state, upto);
-                        life.membership.renew(&self.seen);
-                        if let Some(files) = &mut life.files {
-                            files.follow(&self.seen);
-                        }
-                        self.tell_reset(life).await?;
+                        self.resynchronize(life).await?;
                     }
                 }
             }
@@ -562,23 +568,6 @@ impl Actor {
         self.carry_out(life).await
     }
 
-    fn skip_suspect(&mut self) {
-        let Some(Suspect { batch, .. }) = self.suspect.take() else {
-            return;
-        };
-        let note = format!(
-            "skipped entries {} to {}, on which it crashed twice",
-            batch.upto.saturating_sub(batch.count() as u64) + 1,
-            batch.upto
-        );
-        self.part.log.push_host(&note);
-        let history = self.part.status.words().1;
-        self.part
-            .status
-            .say(Doing::Running, format!("{history}; {note}"));
-        self.move_on(batch.state, batch.upto);
-    }
-
     fn move_on(&mut self, state: Arc<State>, upto: u64) {
         self.seen = state;
         self.part.status.cursor.store(upto, Ordering::Relaxed);
@@ -612,6 +601,11 @@ impl Actor {
             match mail {
                 Mail::Message(ServerMessage::ProposeResult { id, outcome }) => {
                     self.decide(life, id, outcome).await?;
+                }
+                Mail::Message(ServerMessage::Reply { request, answer })
+                    if ToolPort::issued(request) =>
+                {
+                    self.take_response(life, request, answer).await?;
                 }
                 mail => self.take_mail(mail)?,
             }
@@ -675,6 +669,7 @@ impl Actor {
     async fn send_desk(&mut self) -> Result<(), End> {
         let messages = self.desk.messages();
         if messages.is_empty() {
+            self.desk.run_deferred();
             return Ok(());
         }
         let proposals = messages
@@ -693,57 +688,8 @@ impl Actor {
             }
         }
         self.part.link.send(self.connection, messages).await?;
+        self.desk.run_deferred();
         Ok(())
-    }
-
-    /// Waits before the next instance, or gives the tool up.
-    async fn recover(&mut self, stop: &Stop) -> Result<(), End> {
-        let most = limits::RESTART_COUNT_MAX;
-        if self.part.trial_end.is_some_and(|end| Instant::now() < end) {
-            return Err(End::Failed(stop.to_string()));
-        }
-        let Verdict::Wait { nth, wait } = self.restarts.next(Instant::now()) else {
-            return Err(End::Failed(format!(
-                "{stop}; disabled after {most} restarts within {} s; retry with `apex tool \
-                 reload {}`",
-                WINDOW.as_secs(),
-                self.part.name
-            )));
-        };
-        self.part.log.push_host(&stop.to_string());
-        let batch = match &self.suspect {
-            Some(suspect) if suspect.is_retold => " after the entries on which it crashed twice",
-            Some(_) => " with the same entries once more",
-            None => "",
-        };
-        let next = format!(
-            "restarting{batch} in {} s (restart {nth} of {most} within {} s)",
-            wait.as_secs(),
-            WINDOW.as_secs()
-        );
-        self.part.say(Doing::Restarting, format!("{stop}; {next}"));
-        self.history = format!("{stop}; restarted{batch} (restart {nth} of {most})");
-        self.part.status.restarts.fetch_add(1, Ordering::Relaxed);
-        self.rest(wait).await
-    }
-
-    /// Waits while nothing runs; what is decided meanwhile is told to nobody.
-    async fn rest(&mut self, wait: Duration) -> Result<(), End> {
-        let until = Instant::now() + wait;
-        for mail in std::mem::take(&mut self.mails) {
-            self.miss(mail)?;
-        }
-        loop {
-            let mails = tokio::select! {
-                biased;
-                _ = self.part.leave.wait_for(|leave| *leave) => return Err(End::Left),
-                mails = self.mailbox.recv() => mails.ok_or(End::Gone)?,
-                () = sleep_until(until) => return Ok(()),
-            };
-            for mail in mails {
-                self.miss(mail)?;
-            }
-        }
     }
 
     /// Takes note of mail that needs no call, or that came while nothing runs.

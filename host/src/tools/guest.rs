@@ -18,11 +18,14 @@ use wasmtime_wasi::WasiCtxBuilder;
 
 use super::bindings::wit::types::Error;
 use super::children::Input;
+use super::deferred::Action;
 use super::engine::{Budget, Meter, Metered};
 use super::follow::Patterns;
 use super::grants::Rights;
 use super::log::{Printed, ToolLog};
 use super::programs::Program;
+use super::requests::Requests;
+use crate::seam::tools::ToolPort;
 use crate::trust::TrustStore;
 
 /// What a tool asked for in a call.
@@ -107,9 +110,24 @@ pub(super) enum Wish {
     },
     /// Ends a program.
     Kill(u64),
+    /// Runs an action. The import that queues it must limit how many there are.
+    Run(Action),
+    /// Like `Run`, once the tool's earlier proposals are decided.
+    Defer(Action),
+    /// Adds to the output of a command.
+    Print(u64, String),
 }
 
 impl Wish {
+    /// Returns whether it counts towards the limit of requests in one call.
+    pub(super) const fn is_request(&self) -> bool {
+        !self.is_end()
+            && !matches!(
+                self,
+                Self::Propose { .. } | Self::Run(_) | Self::Defer(_) | Self::Print(..)
+            )
+    }
+
     /// Returns whether it ends something and asks for nothing.
     pub(super) const fn is_end(&self) -> bool {
         matches!(
@@ -165,6 +183,8 @@ pub(super) struct Identity {
     pub(super) counters: Arc<Counters>,
     /// The trust decisions; `None` in a replay.
     pub(super) trust: Option<TrustStore>,
+    /// Sends requests to its session.
+    pub(super) port: ToolPort,
 }
 
 /// What is kept of one instance in its store.
@@ -185,6 +205,10 @@ pub struct Guest {
     pub(super) inputs: BTreeMap<u64, Arc<Input>>,
     /// How the lines of a text end, at which version of it.
     pub(super) line_ends: BTreeMap<BufferId, (Version, u32)>,
+    /// Its unfinished requests and commands, and its queue of callbacks.
+    pub(super) requests: Requests,
+    /// Whether it was built for interface 1.0.
+    pub(super) is_legacy: bool,
 }
 
 impl fmt::Debug for Guest {
@@ -214,6 +238,8 @@ impl Guest {
         let guest = Self {
             budget: Budget::of_ms(0),
             meter,
+            requests: Requests::new(identity.port.clone()),
+            is_legacy: true,
             identity,
             state,
             wishes: Vec::new(),

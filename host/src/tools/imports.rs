@@ -1,5 +1,7 @@
 //! What tools may call: the imports of `wit/`, each checked against the live rights.
 
+mod editor;
+mod files;
 mod process;
 mod project;
 
@@ -25,8 +27,16 @@ use super::limits;
 use super::log::visible;
 use super::manifest::Cap;
 
-/// Names of what this apex can do beyond version 1.0.0 of the interface. Drafts are not listed.
-const FEATURES: [&str; 0] = [];
+/// The interfaces added since version 1.0.
+const FEATURES: &[&str] = &[
+    "decorations",
+    "editor",
+    "files",
+    "project",
+    "responses",
+    "save-hook",
+    "viewports",
+];
 
 impl Guest {
     fn check(&self, cap: Cap, subject: &str) -> Result<(), Error> {
@@ -103,7 +113,7 @@ impl Guest {
     /// Counts the wishes of this call other than proposals and ends.
     fn check_request(&self) -> Result<(), Error> {
         let most = limits::REQUESTS_PER_CALL_MAX;
-        let is_request = |wish: &&Wish| !matches!(wish, Wish::Propose { .. }) && !wish.is_end();
+        let is_request = |wish: &&Wish| wish.is_request();
         if self.wishes.iter().filter(is_request).count() < most {
             return Ok(());
         }
@@ -334,7 +344,9 @@ impl wit::session::Host for Guest {
     }
 
     fn features(&mut self) -> Vec<String> {
-        FEATURES.map(str::to_owned).to_vec()
+        // Imports are static, so a 1.0 component cannot use any of them.
+        let usable = FEATURES.iter().filter(|_| !self.is_legacy);
+        usable.map(|name| (*name).to_owned()).collect()
     }
 }
 
@@ -556,6 +568,7 @@ impl wit::desk::Host for Guest {
     }
 
     fn done(&mut self, call: u64, outcome: Result<(), Error>) {
+        self.requests.output_lens.remove(&call);
         self.end(Wish::Done { call, outcome });
     }
 }

@@ -20,6 +20,7 @@ use wasmtime::{Store, WasmBacktrace};
 use super::bindings::Entry;
 use super::bindings::exports;
 use super::bindings::wit::types::{Error, Executed};
+use super::callbacks::{Callback, CallbackExports};
 use super::children::Deed;
 use super::clock::{Clock, Running};
 use super::engine::{Budget, OverBudget, limit_store};
@@ -64,6 +65,7 @@ struct InstanceExports {
     alarms: Option<exports::alarms::Guest>,
     children: Option<exports::children::Guest>,
     transfer: Option<exports::transfer::Guest>,
+    callbacks: CallbackExports,
 }
 
 /// Why an instance is done for.
@@ -115,6 +117,7 @@ impl Instance {
     ) -> Result<Self, Stop> {
         let call_ms = loaded.manifest.call_ms;
         let mut store = Store::new(loaded.pre.engine(), data);
+        store.data_mut().own_mut::<Guest>().is_legacy = is_legacy(loaded);
         limit_store(&mut store);
         let _running = begin(&loaded.clock, &mut store, call_ms);
         let wall_ms = call_ms * limits::CALL_WALL_FACTOR;
@@ -264,9 +267,21 @@ impl Instance {
         }
     }
 
+    /// Calls an export of interface 1.1. Returns false if the tool will finish later.
+    pub(super) async fn callback(&mut self, callback: &Callback) -> Result<bool, Stop> {
+        call!(self, self.wall_ms(), self.exports.callbacks, call(callback))
+    }
+
     const fn wall_ms(&self) -> u64 {
         self.call_ms * limits::CALL_WALL_FACTOR
     }
+}
+
+/// Returns whether a component imports nothing newer than interface 1.0.
+fn is_legacy(loaded: &Loaded) -> bool {
+    let component = loaded.pre.component().component_type();
+    let mut imports = component.imports(loaded.pre.engine());
+    imports.all(|(name, _)| !name.starts_with("apex:tool/") || name.ends_with("@1.0.0"))
 }
 
 /// Waits for a call, but not longer than this. Most calls are over when they are first looked at:
@@ -326,6 +341,7 @@ impl InstanceExports {
             alarms: optional!(alarms),
             children: optional!(children),
             transfer: optional!(transfer),
+            callbacks: CallbackExports::load(&loaded.pre, store, made)?,
         })
     }
 }

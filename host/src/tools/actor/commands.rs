@@ -1,8 +1,11 @@
 //! The commands that a tool offers, when somebody executes them.
 
+use apex_core::entry::Exec;
+
 use super::super::bindings::{code, error};
 use super::super::events;
 use super::{Actor, End, Life};
+use crate::seam::tools::CommandEvent;
 
 impl Actor {
     /// Runs the commands whose text has come as far as they name it.
@@ -27,30 +30,39 @@ impl Actor {
             // Of two tools with one command, that of the last one counts.
             let tool = self.seen.meta().tool_of(&word);
             let is_own = tool.is_none_or(|tool| tool == &*self.part.name);
-            if !is_own || !life.commands.contains(&word) {
-                continue;
+            if is_own && life.commands.contains(&word) {
+                self.run_command(life, &word, &exec).await?;
+            } else if is_own && tool.is_some() {
+                self.desk
+                    .notify_script(&self.identity, exec.id, CommandEvent::Interrupted);
             }
-            self.enter(life);
-            let executed = events::executed(&exec, &self.seen);
-            let answer = match life.instance.run(&word, &executed).await {
-                Ok(answer) => answer,
-                Err(stop) => {
-                    // Whoever executed it waits for it.
-                    let log = format!("see `apex tool log {}` for its output", self.part.name);
-                    let why = error(code::FAILED, format!("{stop}; {log}"));
-                    self.desk
-                        .command_failed(&self.identity, &exec, &self.seen, &why);
-                    return Err(stop.into());
-                }
-            };
-            match answer {
-                Ok(true) => {}
-                Ok(false) => self.desk.leave_running(exec.id.raw(), &exec, &self.seen),
-                Err(error) => self
-                    .desk
-                    .command_failed(&self.identity, &exec, &self.seen, &error),
+        }
+        Ok(())
+    }
+
+    async fn run_command(&mut self, life: &mut Life, name: &str, exec: &Exec) -> Result<(), End> {
+        let call = exec.id.raw();
+        self.enter(life);
+        self.desk.begin_command(call, exec, &self.seen);
+        life.instance.guest().requests.begin_command(call);
+        let executed = events::executed(exec, &self.seen);
+        let answer = match life.instance.run(name, &executed).await {
+            Ok(answer) => answer,
+            Err(stop) => {
+                let log = format!("see `apex tool log {}` for its output", self.part.name);
+                let why = error(code::FAILED, format!("{stop}; {log}"));
+                self.desk.done(&self.identity, call, Err(why));
+                return Err(stop.into());
             }
-            self.carry_out(life).await?;
+        };
+        self.carry_out(life).await?;
+        let guest = life.instance.guest();
+        if !matches!(answer, Ok(false)) {
+            guest.requests.output_lens.remove(&call);
+            self.desk.done(&self.identity, call, answer.map(drop));
+        } else if guest.is_legacy {
+            self.desk
+                .notify_script(&self.identity, exec.id, CommandEvent::Detached);
         }
         Ok(())
     }

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
 use apex_core::buffer::{Buffer, errors_name};
-use apex_core::entry::{Exec, MetaOp};
+use apex_core::entry::{AttachmentKind, Exec, MetaOp};
 use apex_core::ids::{AttachmentId, ExecId, NoticeId, ProposalId, RequestId, RuleId, ViewId};
 use apex_core::message::ClientMessage;
 use apex_core::meta::{Rule, command_setting};
@@ -19,12 +19,14 @@ use super::super::bindings::exports::commands::Command;
 use super::super::bindings::wit::types::Error;
 use super::super::changes::deeds;
 use super::super::children::Children;
+use super::super::deferred::{Action, Deferred};
 use super::super::events::Told;
 use super::super::follow::Patterns;
 use super::super::guest::{Identity, Wish};
 use super::super::imports::directory;
 use super::super::log::visible;
 use super::super::trust_gate::TrustGate;
+use crate::seam::tools::{CommandEvent, ToolRequest};
 
 /// Level of a notice that something went wrong, as the core counts.
 const WARNING: u8 = 2;
@@ -49,9 +51,18 @@ pub(super) struct Desk {
     rules: Numbered<RuleId>,
     /// Settings that the tool set; they go when it goes.
     settings: BTreeSet<String>,
-    /// Commands still at work, and the directory whose +Errors hears of their end.
-    running: BTreeMap<u64, String>,
+    /// Commands still at work.
+    running: BTreeMap<u64, RunningCommand>,
+    deferred: Deferred,
     pub(super) trust: TrustGate,
+}
+
+#[derive(Debug)]
+struct RunningCommand {
+    /// The directory of the +Errors window for its output and errors.
+    directory: String,
+    /// The output so far, if a script ran it.
+    script_output: Option<String>,
 }
 
 /// Which notice or rule of the tool is which of the session. Both come in the same order: the
@@ -192,16 +203,77 @@ impl Desk {
                     self.take(requests.into_iter(), identity, timers, children);
                 }
                 Wish::Kill(id) => children.kill(id),
+                Wish::Run(_) | Wish::Defer(_) if identity.rights.is_revoked() => {}
+                Wish::Run(action) => action.run(),
+                Wish::Defer(action) => self.defer(action),
+                Wish::Print(call, text) => self.print(identity, call, text),
             }
         }
         patterns
     }
 
-    fn done(&mut self, identity: &Identity, call: u64, outcome: Result<(), Error>) {
-        let directory = self.running.remove(&call);
-        if let (Some(directory), Err(error)) = (directory, outcome) {
-            self.report(identity, &directory, &error);
+    /// Queues an action until the proposals made so far are decided.
+    pub(super) fn defer(&mut self, action: Action) {
+        self.deferred
+            .push(self.undecided.keys().next_back().copied(), action);
+    }
+
+    pub(super) fn run_deferred(&mut self) {
+        self.deferred
+            .run_ready(self.undecided.keys().next().copied());
+    }
+
+    fn print(&mut self, identity: &Identity, call: u64, text: String) {
+        let Some(command) = self.running.get_mut(&call) else {
+            return;
+        };
+        if let Some(output) = &mut command.script_output {
+            return output.push_str(&text);
         }
+        let name = errors_name(&command.directory);
+        let id = identity.counters.next_proposal();
+        self.send_proposal(id, vec![Change::Append { name, text }], identity);
+    }
+
+    /// Finishes a command and reports its result.
+    pub(super) fn done(&mut self, identity: &Identity, call: u64, outcome: Result<(), Error>) {
+        let Some(command) = self.running.remove(&call) else {
+            return;
+        };
+        if let Err(error) = &outcome {
+            self.report(identity, &command.directory, error);
+        }
+        if let Some(output) = command.script_output {
+            let error = outcome.err().map(|error| {
+                let message = visible(&error.message, apex_core::limits::MESSAGE_LEN_MAX / 2);
+                format!("{}: {message}", identity.tool)
+            });
+            self.notify_script(
+                identity,
+                ExecId::new(call),
+                CommandEvent::Finished { output, error },
+            );
+        }
+    }
+
+    pub(super) fn notify_script(&mut self, identity: &Identity, id: ExecId, event: CommandEvent) {
+        let port = identity.port.clone();
+        self.defer(Action::new(move || {
+            port.notify(ToolRequest::Command(id, event))
+        }));
+    }
+
+    /// Stops scripts from waiting for the commands in `state`, which the tool may have missed.
+    pub(super) fn interrupt_commands(&mut self, identity: &Identity, state: &State) {
+        if let Some(last) = state.meta().execs.back() {
+            self.notify_script(identity, last.id, CommandEvent::Interrupted);
+        }
+    }
+
+    /// Forgets the commands of an instance that has crashed.
+    pub(super) fn abandon_commands(&mut self, identity: &Identity, state: &State) {
+        self.running.clear();
+        self.interrupt_commands(identity, state);
     }
 
     fn add_rule(&mut self, number: u64, wanted: Rule) {
@@ -316,14 +388,20 @@ impl Desk {
         );
     }
 
-    /// Notes a command that goes on after its call.
-    pub(super) fn leave_running(&mut self, call: u64, exec: &Exec, state: &State) {
+    /// Notes a command that is about to run.
+    pub(super) fn begin_command(&mut self, call: u64, exec: &Exec, state: &State) {
         /// Commands that never end are forgotten, oldest first.
         const RUNNING_COUNT_MAX: usize = 1024;
         if self.running.len() >= RUNNING_COUNT_MAX {
             self.running.pop_first();
         }
-        self.running.insert(call, directory_of(exec, state));
+        let caller = state.meta().attachments.get(&exec.asked_by);
+        let is_script = caller.is_some_and(|caller| caller.kind != AttachmentKind::Ui);
+        let command = RunningCommand {
+            directory: directory_of(exec, state),
+            script_output: is_script.then(String::new),
+        };
+        self.running.insert(call, command);
     }
 
     /// Tells of a command that failed where it was executed.

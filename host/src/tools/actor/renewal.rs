@@ -49,6 +49,7 @@ impl Actor {
             && life.execs.is_empty()
             && life.looks.is_empty()
             && life.instance.guest().inputs.is_empty()
+            && life.instance.guest().requests.is_idle()
             && !self.desk.has_running()
     }
 

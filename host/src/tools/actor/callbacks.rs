@@ -1,0 +1,67 @@
+//! Delivers the session's responses and other queued callbacks to the instance.
+
+use apex_core::ids::{BufferId, RequestId};
+use apex_core::message::{Answer, ErrorMessage};
+
+use super::{Actor, End, Life};
+use crate::tools::bindings::wit::editor::Host as _;
+use crate::tools::callbacks::Callback;
+use crate::tools::deferred::Action;
+use crate::tools::manifest::Cap;
+
+impl Actor {
+    pub(super) async fn take_response(
+        &mut self,
+        life: &mut Life,
+        request: RequestId,
+        answer: Result<Answer, ErrorMessage>,
+    ) -> Result<(), End> {
+        let requests = &mut life.instance.guest().requests;
+        match requests.replied(request, answer) {
+            // Otherwise a hook could propose the same fix again while its first is undecided.
+            Some(callback @ Callback::BeforePut { .. }) => {
+                let queue = requests.callbacks();
+                self.desk.defer(Action::new(move || {
+                    tokio::spawn(async move { drop(queue.send(callback).await) });
+                }));
+                Ok(())
+            }
+            Some(callback) => self.call_back(life, callback).await,
+            None => Ok(()),
+        }
+    }
+
+    pub(super) async fn call_back(
+        &mut self,
+        life: &mut Life,
+        callback: Callback,
+    ) -> Result<(), End> {
+        if self.part.rights.is_revoked() || !life.instance.guest().requests.accept(&callback) {
+            return Ok(());
+        }
+        self.enter(life);
+        if let Callback::BeforePut {
+            put,
+            buffer,
+            version,
+        } = callback
+        {
+            if !self.may_hook(buffer, version) || life.instance.callback(&callback).await? {
+                life.instance.guest().continue_put(put);
+            }
+        } else {
+            life.instance.callback(&callback).await?;
+        }
+        self.carry_out(life).await
+    }
+
+    fn may_hook(&self, buffer: u64, version: u64) -> bool {
+        self.seen
+            .buffer(BufferId::new(buffer))
+            .is_some_and(|buffer| {
+                let subject = format!("buffer:{}", buffer.name());
+                let has = |cap| self.part.rights.check(cap, &subject).is_ok();
+                buffer.version().raw() == version && has(Cap::Follow) && has(Cap::Propose)
+            })
+    }
+}

@@ -1,0 +1,78 @@
+//! Calls into the exports that interface 1.1 added. Any thread can queue one for an instance.
+
+use apex_wasi::data::Data;
+use wasmtime::Store;
+use wasmtime::component::{Instance, InstancePre};
+
+use super::bindings::exports::responses::{self, FileChange, LineMatch, Response};
+use super::bindings::exports::save_hook;
+use super::bindings::wit::types::Error;
+
+/// How many callbacks can wait for one instance before their senders have to wait.
+pub(super) const QUEUE_COUNT_MAX: usize = 64;
+
+/// A call to make.
+#[derive(Debug)]
+pub(super) enum Callback {
+    Listed(u64, Vec<String>),
+    Matched(u64, Vec<LineMatch>),
+    Changed(u64, Vec<FileChange>),
+    Finished(u64, Result<Response, Error>),
+    LeaseEnded(u64),
+    BeforePut { put: u64, buffer: u64, version: u64 },
+}
+
+/// The exports that a component has.
+pub(super) struct CallbackExports {
+    responses: Option<responses::Guest>,
+    save_hook: Option<save_hook::Guest>,
+}
+
+impl CallbackExports {
+    pub(super) fn load(
+        pre: &InstancePre<Data>,
+        store: &mut Store<Data>,
+        instance: &Instance,
+    ) -> wasmtime::Result<Self> {
+        macro_rules! optional {
+            ($module:ident) => {{
+                let name = format!("apex:tool/{}@1.1.0", stringify!($module).replace('_', "-"));
+                match pre.component().get_export_index(None, name.as_str()) {
+                    Some(_) => Some($module::GuestIndices::new(pre)?.load(&mut *store, instance)?),
+                    None => None,
+                }
+            }};
+        }
+        Ok(Self {
+            responses: optional!(responses),
+            save_hook: optional!(save_hook),
+        })
+    }
+
+    /// Makes a call if the component has its export. Returns false if the tool will finish later.
+    pub(super) async fn call(
+        &self,
+        store: &mut Store<Data>,
+        callback: &Callback,
+    ) -> wasmtime::Result<bool> {
+        macro_rules! call {
+            ($export:ident . $method:ident($($argument:expr),*)) => {
+                match &self.$export {
+                    Some(export) => export.$method(store, $($argument),*).await?,
+                    None => return Ok(true),
+                }
+            };
+        }
+        match callback {
+            Callback::Listed(id, paths) => call!(responses.call_listed(*id, paths)),
+            Callback::Matched(id, lines) => call!(responses.call_matched(*id, lines)),
+            Callback::Changed(id, changes) => call!(responses.call_changed(*id, changes)),
+            Callback::Finished(id, result) => call!(responses.call_finished(*id, result.as_ref())),
+            Callback::LeaseEnded(buffer) => call!(responses.call_lease_ended(*buffer)),
+            Callback::BeforePut { put, buffer, .. } => {
+                return Ok(call!(save_hook.call_before_put(*put, *buffer)));
+            }
+        }
+        Ok(true)
+    }
+}
