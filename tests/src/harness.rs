@@ -31,6 +31,8 @@ pub mod proxy;
 
 pub mod peer;
 
+pub mod sshd;
+
 mod editor;
 
 pub use editor::Editor;

@@ -26,6 +26,10 @@ packages() {
   *:sha256sum) echo coreutils ;;
   dnf:shellcheck) echo ShellCheck ;;
   *:setpriv) echo util-linux ;;
+  apt-get:ssh) echo openssh-client ;;
+  dnf:ssh) echo openssh-clients ;;
+  pacman:ssh | pacman:*/sshd) echo openssh ;;
+  *:*/sshd) echo openssh-server ;;
   *:strip) echo binutils ;;
   apt-get:top) echo procps ;;
   *:top) echo procps-ng ;;

@@ -98,7 +98,10 @@ impl Sshd {
         }
         let apex = program("apex");
         login += &format!("PATH='{}':$PATH\n", text(apex.parent().unwrap()));
-        self.script("login", &(login + "cd; exec sh -c \"$SSH_ORIGINAL_COMMAND\""));
+        self.script(
+            "login",
+            &(login + "cd; exec sh -c \"$SSH_ORIGINAL_COMMAND\""),
+        );
         let config = format!(
             "HostKey {key}\nAuthorizedKeysFile {key}.pub\nAuthenticationMethods publickey\n\
              StrictModes no\nUsePAM yes\nPermitUserRC no\nSetEnv HOME={dir}\n\
@@ -113,7 +116,10 @@ impl Sshd {
         };
         let (path, log) = (format!("{dir}/sshd_config"), format!("{dir}/log"));
         fs::write(&path, config).unwrap();
-        home.program(Path::new("/usr/sbin/sshd"), &["-i", "-f", &path, "-E", &log])
+        home.program(
+            Path::new("/usr/sbin/sshd"),
+            &["-i", "-f", &path, "-E", &log],
+        )
     }
 
     fn configure_client(&self, options: &str) {
