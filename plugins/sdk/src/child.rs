@@ -1,0 +1,188 @@
+//! Runs programs: [`Child`] for a conversation, [`Jobs`] for one input and one output.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use crate::{ChildEvent, Error, Event, ExitStatus, Result, process, timers};
+
+const WRITE_LEN_MAX: usize = 256 << 10;
+const OUTPUT_MIB_MAX: usize = 8;
+const TIMEOUT_SECONDS: u64 = 30;
+/// A job's timer has the tag of its process id with this bit set.
+const JOB_TIMER: u64 = 1 << 63;
+
+/// A running program with buffered input. Its output arrives as [`Event::Child`].
+#[derive(Debug)]
+pub struct Child {
+    id: u64,
+    input: VecDeque<u8>,
+    is_closing: bool,
+}
+
+impl Child {
+    /// Starts a program without a shell.
+    pub fn spawn(argv: &[impl AsRef<str>], directory: &str) -> Result<Self> {
+        let argv: Vec<String> = argv.iter().map(|word| word.as_ref().to_owned()).collect();
+        process::start(&argv, directory, &[]).map(Self::from_id)
+    }
+
+    /// Wraps a process that was started in another way.
+    pub fn from_id(id: u64) -> Self {
+        Self {
+            id,
+            input: VecDeque::new(),
+            is_closing: false,
+        }
+    }
+
+    /// Returns the id in its events.
+    pub fn id(&self) -> u64 {
+        self.id
+    }
+
+    /// Returns how many bytes of input it has not accepted yet.
+    pub fn queued_len(&self) -> usize {
+        self.input.len()
+    }
+
+    /// Queues input, and sends as much as the program accepts.
+    pub fn write(&mut self, bytes: &[u8]) {
+        self.input.extend(bytes);
+        self.flush();
+    }
+
+    /// Closes the input once the queue is empty.
+    pub fn close_input(&mut self) {
+        self.is_closing = true;
+        self.flush();
+    }
+
+    /// Sends queued input. Call it for each [`ChildEvent::Writable`].
+    pub fn flush(&mut self) {
+        while !self.input.is_empty() {
+            let (front, _) = self.input.as_slices();
+            // A write fails only after the program has exited, which is an event of its own.
+            let Ok(len @ 1..) = process::write(self.id, &front[..front.len().min(WRITE_LEN_MAX)])
+            else {
+                return;
+            };
+            self.input.drain(..len as usize);
+        }
+        if self.is_closing {
+            process::close_stdin(self.id);
+        }
+    }
+
+    /// Kills the program and its children.
+    pub fn kill(&self) {
+        process::kill(self.id);
+    }
+}
+
+/// The result of a program that has exited.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Output {
+    pub status: ExitStatus,
+    pub stdout: Vec<u8>,
+    pub stderr: Vec<u8>,
+}
+
+impl Output {
+    /// Returns standard output if the program succeeded, or else standard error as an error.
+    pub fn success(self) -> Result<Vec<u8>> {
+        let message = match (self.status, String::from_utf8_lossy(&self.stderr).trim()) {
+            (ExitStatus::Code(0), _) => return Ok(self.stdout),
+            (ExitStatus::Code(code), "") => format!("the program exited with code {code}"),
+            (ExitStatus::Signal(signal), "") => format!("signal {signal} killed the program"),
+            (_, message) => message.to_owned(),
+        };
+        Err(Error::failed(message))
+    }
+}
+
+#[derive(Debug)]
+struct Job<T> {
+    purpose: T,
+    program: String,
+    child: Child,
+    stdout: Vec<u8>,
+    stderr: Vec<u8>,
+}
+
+/// Programs whose output is collected, each with a value that says what it is for.
+///
+/// A job is killed after 30 seconds or 8 MiB of output. Timer tags from 2^63 up are reserved.
+#[derive(Debug)]
+pub struct Jobs<T>(BTreeMap<u64, Job<T>>);
+
+impl<T> Default for Jobs<T> {
+    fn default() -> Self {
+        Self(BTreeMap::new())
+    }
+}
+
+impl<T> Jobs<T> {
+    /// Starts a program with all of its input.
+    pub fn start(&mut self, argv: &[&str], directory: &str, input: &[u8], purpose: T) -> Result {
+        let mut child = Child::spawn(argv, directory)?;
+        timers::set(TIMEOUT_SECONDS * 1000, JOB_TIMER | child.id).inspect_err(|_| child.kill())?;
+        child.write(input);
+        child.close_input();
+        let job = Job {
+            purpose,
+            program: argv[0].to_owned(),
+            child,
+            stdout: Vec::new(),
+            stderr: Vec::new(),
+        };
+        self.0.insert(job.child.id, job);
+        Ok(())
+    }
+
+    /// Returns the purposes of the running jobs.
+    pub fn running(&self) -> impl ExactSizeIterator<Item = &T> {
+        self.0.values().map(|job| &job.purpose)
+    }
+
+    /// Takes any event, and returns the job that it ends, if any.
+    pub fn handle(&mut self, event: &Event) -> Option<(T, Result<Output>)> {
+        let (id, event) = match event {
+            Event::Child(id, event) => (*id, event),
+            Event::Timer(tag) if tag & JOB_TIMER != 0 => {
+                return self.abort(tag ^ JOB_TIMER, &format!("{TIMEOUT_SECONDS} seconds"));
+            }
+            _ => return None,
+        };
+        let job = self.0.get_mut(&id)?;
+        match event {
+            ChildEvent::Stdout(bytes) => job.stdout.extend(bytes),
+            ChildEvent::Stderr(bytes) => job.stderr.extend(bytes),
+            ChildEvent::Writable => job.child.flush(),
+            ChildEvent::Exited(status) => {
+                let job = self.remove(id)?;
+                let output = Output {
+                    status: *status,
+                    stdout: job.stdout,
+                    stderr: job.stderr,
+                };
+                return Some((job.purpose, Ok(output)));
+            }
+        }
+        if job.stdout.len() + job.stderr.len() > OUTPUT_MIB_MAX << 20 {
+            return self.abort(id, &format!("{OUTPUT_MIB_MAX} MiB of output"));
+        }
+        None
+    }
+
+    fn abort(&mut self, id: u64, limit: &str) -> Option<(T, Result<Output>)> {
+        let job = self.remove(id)?;
+        job.child.kill();
+        let message = format!("{} was stopped after {limit}", job.program);
+        Some((job.purpose, Err(Error::failed(message))))
+    }
+
+    fn remove(&mut self, id: u64) -> Option<Job<T>> {
+        self.0
+            .remove(&id)
+            .inspect(|_| timers::cancel(JOB_TIMER | id))
+    }
+}

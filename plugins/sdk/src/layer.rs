@@ -1,0 +1,70 @@
+//! Builds a layer of decorations.
+
+use crate::decorations::{self, Decoration};
+use crate::types::Version;
+use crate::{BufferId, Result, Span};
+
+/// The importance of a diagnostic.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Severity {
+    Hint = 3,
+    Information,
+    Warning,
+    Error,
+}
+
+/// Decorations for one version of a buffer. Styles are theme names, such as `keyword`.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Layer {
+    styles: Vec<String>,
+    items: Vec<Decoration>,
+}
+
+impl Layer {
+    /// The most items that [`Self::show`] accepts.
+    pub const ITEM_COUNT_MAX: usize = 20_000;
+
+    /// Paints a span.
+    pub fn style(&mut self, at: Span, style: &str) {
+        self.push(at, 0, style, String::new());
+    }
+
+    /// Shows a sign in the gutter of each line that a span touches.
+    pub fn sign(&mut self, at: Span, style: &str, sign: char) {
+        self.push(at, 1, style, sign.into());
+    }
+
+    /// Shows text after the line where a span starts.
+    pub fn end_of_line(&mut self, at: Span, style: &str, text: String) {
+        self.push(at, 2, style, text);
+    }
+
+    /// Adds a diagnostic.
+    pub fn diagnostic(&mut self, at: Span, severity: Severity, text: String) {
+        self.items.push(Decoration {
+            at,
+            kind: severity as u32,
+            style: 0,
+            text,
+        });
+    }
+
+    /// Replaces the tool's layer of this name in a buffer.
+    pub fn show(&self, buffer: BufferId, version: Version, name: &str) -> Result {
+        decorations::set(buffer, version, name, None, &self.styles, &self.items)
+    }
+
+    fn push(&mut self, at: Span, kind: u32, style: &str, text: String) {
+        let known = self.styles.iter().position(|name| name == style);
+        let style = known.unwrap_or_else(|| {
+            self.styles.push(style.to_owned());
+            self.styles.len() - 1
+        }) as u32;
+        self.items.push(Decoration {
+            at,
+            kind,
+            style,
+            text,
+        });
+    }
+}
