@@ -73,6 +73,8 @@ pub mod journal;
 
 pub mod node;
 
+pub mod decoration;
+
 pub mod exec;
 
 #[cfg(test)]
