@@ -1,8 +1,10 @@
 //! The bytes of a terminal as events: UTF-8, control characters, xterm's sequences for keys with
 //! modifiers, SGR mouse reports, bracketed paste, and its answer to who asks for the clipboard.
 //!
-//! Our own, because crossterm's reader waits for the rest of a cut sequence with everything else
-//! standing still, and may leave bytes unread until the next key.
+//! crossterm's parser is private to its blocking reader, and decodes neither rxvt's and Konsole's
+//! modified keys nor kitty's base-layout keys.
+
+mod keys;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
@@ -10,7 +12,9 @@ use crossterm::event::{
     Event, KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind,
 };
 
-/// Longest sequence that is waited for; a longer one is no sequence.
+/// The most bytes that are kept of an unfinished sequence, other than a paste or the clipboard.
+const UNFINISHED_LEN_MAX: usize = 4096;
+/// Sequences with longer parameters are ignored.
 const SEQUENCE_LEN_MAX: usize = 64;
 const PASTE_END: &[u8] = b"\x1b[201~";
 /// How the terminal's answer with the clipboard begins (OSC 52), behind an escape.
@@ -43,17 +47,21 @@ impl Decoder {
     pub fn push(&mut self, bytes: &[u8], events: &mut Vec<Event>) {
         self.bytes.extend_from_slice(bytes);
         self.decode(events);
+        let len = self.bytes.len();
+        if len > UNFINISHED_LEN_MAX
+            && self.paste.is_none()
+            && !self.bytes[1..].starts_with(CLIPBOARD)
+        {
+            // The last byte may be half of the terminator.
+            self.bytes.drain(UNFINISHED_LEN_MAX - 1..len - 1);
+        }
     }
 
     /// Returns whether bytes wait that may be whole by themselves: an escape key, or a cut
     /// sequence.
     #[must_use]
     pub fn is_waiting(&self) -> bool {
-        let is_clipboard = self
-            .bytes
-            .get(1..)
-            .is_some_and(|b| b.starts_with(CLIPBOARD));
-        self.paste.is_none() && !self.bytes.is_empty() && !is_clipboard
+        self.paste.is_none() && !self.bytes.is_empty() && !is_unmistakable(&self.bytes[1..])
     }
 
     /// Takes what the terminal said is on the clipboard, if it did.
@@ -73,10 +81,11 @@ impl Decoder {
             [0x1b, c @ (b'[' | b'O')] => {
                 events.push(key(KeyCode::Char(char::from(*c)), KeyModifiers::ALT));
             }
-            // No clipboard follows: it was typed.
-            [0x1b, b']', rest @ ..] => {
-                events.push(key(KeyCode::Char(']'), KeyModifiers::ALT));
+            // No control string follows: it was typed.
+            [0x1b, c @ (b']' | b'P' | b'_' | b'^' | b'X'), rest @ ..] => {
+                events.push(key(KeyCode::Char(char::from(*c)), KeyModifiers::ALT));
                 self.push(rest, events);
+                self.flush(events);
             }
             // A sequence that the terminal never ended means nothing.
             _ => {}
@@ -131,17 +140,11 @@ fn key(code: KeyCode, modifiers: KeyModifiers) -> Event {
 fn step(bytes: &[u8]) -> Step {
     match bytes {
         [] | [0x1b] => Step::Cut,
-        [0x1b, b'[', rest @ ..] => control_sequence(rest),
-        [0x1b, b'O', rest @ ..] => match rest {
-            [] => Step::Cut,
-            [last, ..] => Step::Took(
-                3,
-                letter_key(*last).map(|code| key(code, KeyModifiers::NONE)),
-            ),
-        },
+        [0x1b, introducer @ (b'[' | b'O'), rest @ ..] => control_sequence(*introducer, rest),
         [0x1b, rest @ ..] if CLIPBOARD.starts_with(&rest[..rest.len().min(CLIPBOARD.len())]) => {
             clipboard(rest)
         }
+        [0x1b, b']' | b'P' | b'_' | b'^' | b'X', ..] => control_string(&bytes[1..]),
         [0x1b, rest @ ..] => with_alt(step(rest)),
         [first, ..] => plain(*first, bytes),
     }
@@ -188,7 +191,7 @@ fn plain(first: u8, bytes: &[u8]) -> Step {
         0x7f => key(KeyCode::Backspace, KeyModifiers::NONE),
         0 => control(b' '),
         0x01..=0x1a => control(first - 1 + b'a'),
-        0x1b..=0x1f => control(first - 0x1c + b'4'),
+        0x1b..=0x1f => control(first + 0x40),
         0x20..=0x7e => key(KeyCode::Char(char::from(first)), KeyModifiers::NONE),
         _ => return character(bytes),
     };
@@ -211,33 +214,70 @@ fn character(bytes: &[u8]) -> Step {
     Step::Took(len, c.map(|c| key(KeyCode::Char(c), KeyModifiers::NONE)))
 }
 
-/// Decodes what follows `ESC [`.
-fn control_sequence(rest: &[u8]) -> Step {
-    // An old mouse report has three bytes behind its M.
-    if let [b'M', report @ ..] = rest {
-        return if report.len() < 3 {
-            Step::Cut
-        } else {
-            Step::Took(6, None)
-        };
+/// Decodes what follows `ESC [` or `ESC O`.
+fn control_sequence(introducer: u8, rest: &[u8]) -> Step {
+    match (introducer, rest) {
+        // An X10 mouse report.
+        (b'[', [b'M', _, _, _, ..]) => return Step::Took(6, None),
+        (b'[', [b'M', ..] | [b'[']) => return Step::Cut,
+        // F1 to F5 on the Linux console.
+        (b'[', [b'[', last @ b'A'..=b'E', ..]) => {
+            return Step::Took(
+                4,
+                Some(key(KeyCode::F(last - b'A' + 1), KeyModifiers::NONE)),
+            );
+        }
+        (b'[', [b'[', 0x20..=0x7e, ..]) => return Step::Took(4, None),
+        _ => {}
     }
-    let Some(last) = rest.iter().position(|byte| (0x40..=0x7e).contains(byte)) else {
-        let is_endless = rest.len() > SEQUENCE_LEN_MAX;
-        return if is_endless {
-            Step::Took(2, None)
-        } else {
-            Step::Cut
-        };
+    // rxvt ends shifted keys with `$`, which elsewhere is an intermediate byte.
+    let digits = rest.iter().take_while(|byte| byte.is_ascii_digit()).count();
+    let dollar = (digits > 0 && rest.get(digits) == Some(&b'$')).then_some(digits);
+    let Some(end) = dollar.or_else(|| rest.iter().position(|byte| !(0x20..0x40).contains(byte)))
+    else {
+        return Step::Cut;
     };
-    let len = last + 3;
-    let parameters = std::str::from_utf8(&rest[..last]).unwrap_or_default();
-    let event = match (rest[last], parameters.strip_prefix('<')) {
-        (final_byte @ (b'M' | b'm'), Some(report)) => mouse(report, final_byte == b'm'),
-        (b'~', None) if parameters == "200" => return Step::Paste(len),
-        (final_byte, None) => sequence_key(final_byte, parameters),
-        (_, Some(_)) => None,
+    let parameters = std::str::from_utf8(&rest[..end]).unwrap_or_default();
+    let event = match (rest[end], parameters.strip_prefix('<')) {
+        // The sequence was interrupted by another key.
+        (..0x20 | 0x7f.., _) => return Step::Took(end + 2, None),
+        _ if end > SEQUENCE_LEN_MAX => None,
+        (last, _) if introducer == b'O' => keys::ss3(parameters, last).map(Event::Key),
+        (last @ (b'M' | b'm'), Some(report)) => mouse(report, last == b'm'),
+        (b'~', _) if parameters == "200" => return Step::Paste(end + 3),
+        (b'I', _) if end == 0 => Some(Event::FocusGained),
+        (b'O', _) if end == 0 => Some(Event::FocusLost),
+        (last, _) => keys::csi(parameters, last).map(Event::Key),
     };
-    Step::Took(len, event)
+    Step::Took(end + 3, event)
+}
+
+/// Skips a control string, given the bytes after its escape. Without a terminator, it was a key
+/// pressed with Alt.
+fn control_string(rest: &[u8]) -> Step {
+    let end = rest
+        .iter()
+        .position(u8::is_ascii_control)
+        .unwrap_or(rest.len());
+    match rest[end..] {
+        [] | [0x1b] => Step::Cut,
+        [0x07, ..] => Step::Took(end + 2, None),
+        [0x1b, b'\\', ..] => Step::Took(end + 3, None),
+        _ if is_unmistakable(rest) => Step::Took(end + 1, None),
+        _ => with_alt(step(rest)),
+    }
+}
+
+/// Returns whether the bytes after an escape can only be the start of a sequence. Its end is then
+/// awaited however slow the link is, so that it is not taken for text.
+fn is_unmistakable(rest: &[u8]) -> bool {
+    match rest {
+        [b'[' | b'O', _, ..] | [b'P', _, b'|' | b'$' | b'+', ..] | [b'_', b'G', _, b'=', ..] => {
+            true
+        }
+        [b']', b'0'..=b'9', tail @ ..] => tail.contains(&b';'),
+        _ => false,
+    }
 }
 
 fn numbers(parameters: &str) -> [u32; 3] {
@@ -251,111 +291,6 @@ fn numbers(parameters: &str) -> [u32; 3] {
             .unwrap_or(0);
     }
     numbers
-}
-
-fn modifiers(parameter: u32) -> KeyModifiers {
-    let bits = parameter.saturating_sub(1);
-    let mut modifiers = KeyModifiers::NONE;
-    for (bit, modifier) in [
-        (1, KeyModifiers::SHIFT),
-        (2, KeyModifiers::ALT),
-        (4, KeyModifiers::CONTROL),
-    ] {
-        if bits & bit != 0 {
-            modifiers |= modifier;
-        }
-    }
-    modifiers
-}
-
-fn sequence_key(last: u8, parameters: &str) -> Option<Event> {
-    let [first, second, third] = numbers(parameters);
-    match last {
-        b'~' if first == 27 => code_key(third, modifiers(second)),
-        b'~' => Some(key(numbered_key(first)?, modifiers(second))),
-        b'u' => code_key(first, modifiers(second)),
-        b'Z' => Some(key(KeyCode::BackTab, KeyModifiers::SHIFT)),
-        b'I' => Some(Event::FocusGained),
-        b'O' => Some(Event::FocusLost),
-        _ => Some(key(letter_key(last)?, modifiers(second))),
-    }
-}
-
-/// Returns the key of a code point with modifiers.
-fn code_key(code: u32, modifiers: KeyModifiers) -> Option<Event> {
-    let code = match char::from_u32(code)? {
-        '\r' => KeyCode::Enter,
-        '\t' => KeyCode::Tab,
-        '\u{1b}' => KeyCode::Esc,
-        '\u{7f}' => KeyCode::Backspace,
-        c => keypad_key(c).unwrap_or(KeyCode::Char(c)),
-    };
-    Some(key(code, modifiers))
-}
-
-/// Returns the key of the keypad that kitty's keyboard protocol gives a code of its own.
-fn keypad_key(c: char) -> Option<KeyCode> {
-    Some(match u32::from(c) {
-        digit @ 57_399..=57_408 => KeyCode::Char(char::from_digit(digit - 57_399, 10)?),
-        57_409 => KeyCode::Char('.'),
-        57_410 => KeyCode::Char('/'),
-        57_411 => KeyCode::Char('*'),
-        57_412 => KeyCode::Char('-'),
-        57_413 => KeyCode::Char('+'),
-        57_414 => KeyCode::Enter,
-        57_417 => KeyCode::Left,
-        57_418 => KeyCode::Right,
-        57_419 => KeyCode::Up,
-        57_420 => KeyCode::Down,
-        57_421 => KeyCode::PageUp,
-        57_422 => KeyCode::PageDown,
-        57_423 => KeyCode::Home,
-        57_424 => KeyCode::End,
-        57_425 => KeyCode::Insert,
-        57_426 => KeyCode::Delete,
-        _ => return None,
-    })
-}
-
-const fn letter_key(last: u8) -> Option<KeyCode> {
-    Some(match last {
-        b'A' => KeyCode::Up,
-        b'B' => KeyCode::Down,
-        b'C' => KeyCode::Right,
-        b'D' => KeyCode::Left,
-        b'H' => KeyCode::Home,
-        b'F' => KeyCode::End,
-        b'P' => KeyCode::F(1),
-        b'Q' => KeyCode::F(2),
-        b'R' => KeyCode::F(3),
-        b'S' => KeyCode::F(4),
-        b'M' => KeyCode::Enter,
-        _ => return None,
-    })
-}
-
-const fn numbered_key(number: u32) -> Option<KeyCode> {
-    Some(match number {
-        1 | 7 => KeyCode::Home,
-        2 => KeyCode::Insert,
-        3 => KeyCode::Delete,
-        4 | 8 => KeyCode::End,
-        5 => KeyCode::PageUp,
-        6 => KeyCode::PageDown,
-        11 => KeyCode::F(1),
-        12 => KeyCode::F(2),
-        13 => KeyCode::F(3),
-        14 => KeyCode::F(4),
-        15 => KeyCode::F(5),
-        17 => KeyCode::F(6),
-        18 => KeyCode::F(7),
-        19 => KeyCode::F(8),
-        20 => KeyCode::F(9),
-        21 => KeyCode::F(10),
-        23 => KeyCode::F(11),
-        24 => KeyCode::F(12),
-        _ => return None,
-    })
 }
 
 fn mouse(report: &str, is_release: bool) -> Option<Event> {
@@ -542,7 +477,7 @@ mod tests {
             decode(b"\x1b[?1;2ca"),
             [key(KeyCode::Char('a'), KeyModifiers::NONE)]
         );
-        assert!(decode(&[b"\x1b[".as_slice(), &[b'1'; 100]].concat()).len() > 90);
+        assert!(decode(&[b"\x1b[".as_slice(), &[b'1'; 100]].concat()).is_empty());
         assert_eq!(decode(b"\x1b[12;"), []);
     }
 }

@@ -8,6 +8,7 @@ use super::{Button, MouseKind};
 /// Returns the bytes of a key for a program with these modes; none for a key that has none.
 #[must_use]
 pub fn key(event: KeyEvent, modes: u64) -> Vec<u8> {
+    let event = with_shift(event);
     if let Some(bytes) = clear_key(event, modes) {
         return bytes;
     }
@@ -87,6 +88,19 @@ fn clear_key(event: KeyEvent, modes: u64) -> Option<Vec<u8>> {
     is_sent.then(|| bytes.into_bytes())
 }
 
+/// Makes the key and its Shift modifier agree. Terminals report one or the other.
+fn with_shift(mut event: KeyEvent) -> KeyEvent {
+    let has_shift = event.modifiers.contains(KeyModifiers::SHIFT);
+    event.code = match event.code {
+        KeyCode::Tab if has_shift => KeyCode::BackTab,
+        KeyCode::Char(c) if has_shift || c.is_uppercase() => KeyCode::Char(c.to_ascii_uppercase()),
+        KeyCode::F(number @ 13..=24) => KeyCode::F(number - 12),
+        _ => return event,
+    };
+    event.modifiers |= KeyModifiers::SHIFT;
+    event
+}
+
 fn with_alt(has_alt: bool, mut bytes: Vec<u8>) -> Vec<u8> {
     if has_alt {
         bytes.insert(0, 0x1b);
@@ -121,7 +135,7 @@ fn character(c: char, modifiers: KeyModifiers) -> Vec<u8> {
         '\\' => vec![0x1c],
         ']' => vec![0x1d],
         '^' => vec![0x1e],
-        '_' | '/' => vec![0x1f],
+        '_' | '/' | '-' => vec![0x1f],
         '?' | '8' => vec![0x7f],
         _ => plain(),
     }
