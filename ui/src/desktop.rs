@@ -8,11 +8,14 @@ use std::ffi::OsStr;
 use std::io;
 use std::path::Path;
 use std::process::Stdio;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use tokio::io::AsyncWriteExt as _;
 use tokio::process::Command;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
+use tokio::task::JoinHandle;
 
 /// How long such a program may take, in milliseconds.
 const PROGRAM_MS: u64 = 2000;
@@ -78,6 +81,10 @@ pub struct Desktop {
     programs: Option<&'static Programs>,
     tell: UnboundedSender<Told>,
     told: UnboundedReceiver<Told>,
+    /// The latest task. Each waits for the one before it, so that a paste sees the preceding copy.
+    last_task: Mutex<Option<JoinHandle<()>>>,
+    /// Counts copies and reads. A read reports its result only if it is still the latest.
+    serial: Arc<AtomicU64>,
 }
 
 impl Desktop {
@@ -91,6 +98,8 @@ impl Desktop {
             programs: find(has, &path),
             tell,
             told,
+            last_task: Mutex::default(),
+            serial: Arc::default(),
         }
     }
 
@@ -111,7 +120,10 @@ impl Desktop {
         };
         let Some(words) = words else { return true };
         let (tell, text) = (self.tell.clone(), text.to_owned());
-        tokio::spawn(async move {
+        if place == Place::Clipboard {
+            self.serial.fetch_add(1, Ordering::Relaxed);
+        }
+        self.enqueue(async move {
             let is_taken = in_time(give(words, &text)).await.is_ok();
             if !is_taken && place == Place::Clipboard {
                 // Nobody listens any more once the screen ends.
@@ -128,13 +140,30 @@ impl Desktop {
             return false;
         };
         let tell = self.tell.clone();
-        tokio::spawn(async move {
+        let serial = Arc::clone(&self.serial);
+        let own = serial.fetch_add(1, Ordering::Relaxed) + 1;
+        self.enqueue(async move {
             // An empty clipboard is an error to most of them.
-            if let Ok(text) = in_time(output(programs.paste)).await {
+            let text = in_time(output(programs.paste)).await.unwrap_or_default();
+            if serial.load(Ordering::Relaxed) == own {
                 let _ended = tell.send(Told::Holds(text));
             }
         });
         true
+    }
+
+    fn enqueue(&self, work: impl Future<Output = ()> + Send + 'static) {
+        let mut last = self
+            .last_task
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner);
+        let previous = last.take();
+        *last = Some(tokio::spawn(async move {
+            if let Some(previous) = previous {
+                drop(previous.await);
+            }
+            work.await;
+        }));
     }
 
     /// Waits for what became of a wish.
@@ -145,6 +174,9 @@ impl Desktop {
         };
         if matches!(told, Told::Refused(_)) {
             self.programs = None;
+        } else if self.programs.is_none() {
+            // After a failed copy, the desktop has older text than the UI.
+            return Told::Holds(String::new());
         }
         told
     }
