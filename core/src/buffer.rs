@@ -200,6 +200,13 @@ impl Buffer {
         self.history.last().map(Group::id)
     }
 
+    /// Returns the groups that can be undone, newest first.
+    pub fn undo_groups(&self) -> impl Iterator<Item = &Group> {
+        let (top, below, _) = self.history.parts();
+        top.into_iter()
+            .chain(below.iter().rev().map(|group| &**group))
+    }
+
     /// Returns the group that Redo would redo.
     #[must_use]
     pub fn redo_group(&self) -> Option<GroupId> {

@@ -16,6 +16,8 @@ pub mod config;
 
 mod lock;
 
+mod diff;
+
 mod private_file;
 
 pub mod files;

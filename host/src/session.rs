@@ -4,6 +4,7 @@
 //! are tasks of their own that report back. A panic is caught here: the session ends, its texts are
 //! rescued, and no other session notices.
 
+mod agent;
 mod background;
 mod channel;
 mod delivery;
@@ -16,6 +17,7 @@ mod figures;
 mod file_errors;
 mod get;
 mod grants;
+mod history;
 mod hosting;
 mod keeping;
 mod listing;
@@ -162,6 +164,7 @@ pub(crate) struct Session {
     puts: put::Puts,
     file_errors: file_errors::FileErrors,
     gets: get::Gets,
+    authors: history::Authors,
     listings: listing::Listings,
     commands: run::Commands,
     terminals: terminals::Terminals,
@@ -280,6 +283,7 @@ impl Session {
             inputs: inputs.clone(),
         };
         let state = Self {
+            authors: history::Authors::new(authority.node().state()),
             authority,
             keeping: Keeping::default(),
             extensions: config.desk.extensions.open(session),

@@ -76,6 +76,8 @@ mod window;
 
 mod win;
 
+mod mcp;
+
 mod generate;
 
 mod tutor;
@@ -153,6 +155,7 @@ enum Command {
     Status(status::Arguments),
     Window(window::Arguments),
     Win(win::Arguments),
+    Mcp(mcp::Arguments),
     Tutor(tutor::Arguments),
     Doctor(doctor::Arguments),
     Daemon(daemon::Arguments),
@@ -276,6 +279,7 @@ async fn run_command(
         Command::Proxy(arguments) => proxy::run(&arguments).await,
         Command::Window(arguments) => window::run(context, &arguments, output).await,
         Command::Win(arguments) => win::run(context, &arguments, output).await,
+        Command::Mcp(arguments) => Box::pin(mcp::run(context, &arguments)).await,
         Command::Tutor(_) => tutor::run(context, output).await,
         Command::Doctor(_) => doctor::run(context, output).await,
         Command::Completions(arguments) => generate::completions(&arguments, output),

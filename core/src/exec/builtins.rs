@@ -1,5 +1,6 @@
 //! The implementations of the built-in commands.
 
+pub(super) mod changes;
 pub(super) mod clipboard;
 pub(super) mod dump;
 pub(super) mod edit;

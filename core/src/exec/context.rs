@@ -640,7 +640,8 @@ impl Context<'_> {
         self.capture(text);
     }
 
-    fn capture(&mut self, text: &str) {
+    /// Outputs text to a script only.
+    pub(crate) fn capture(&mut self, text: &str) {
         if self.task().report.output.len() + text.len() > OUTPUT_LEN_MAX {
             return self.note_truncation();
         }

@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::builtins::{
-    clipboard, dump, edit, files, history, look, permissions, settings, shell, windows,
+    changes, clipboard, dump, edit, files, history, look, permissions, settings, shell, windows,
 };
 use super::call::Call;
 use super::context::Context;
@@ -93,6 +93,12 @@ impl Command {
 }
 
 const COMMANDS: &[Command] = &[
+    Command::new(
+        "Changes",
+        "list recent edits as diffs, by author",
+        changes::list,
+    )
+    .taking("[AUTHOR]", Completion::Words(&["agent", "tool", "user"])),
     Command::new(
         "Cut",
         "delete the selection and copy it to the clipboard",
@@ -227,6 +233,11 @@ const COMMANDS: &[Command] = &[
         look::look,
     )
     .taking("[TEXT]", Completion::None),
+    Command::new(
+        "Merge",
+        "combine unsaved edits with the changed file on disk",
+        changes::merge,
+    ),
     Command::new("New", "open files, or an empty window", windows::new)
         .taking("[FILE...]", Completion::Files),
     Command::new("Newcol", "add a column", windows::newcol),
@@ -256,6 +267,12 @@ const COMMANDS: &[Command] = &[
     .taking("[FILE]", Completion::Files),
     Command::new("Putall", "save all modified files", files::put_all),
     Command::new("Redo", "redo the last undone change", history::redo),
+    Command::new(
+        "Revert",
+        "take back one edit from Changes, keeping later ones",
+        changes::revert,
+    )
+    .taking("[ID]", Completion::None),
     Command::new(
         "Send",
         "send TEXT or the selection to the window's program",

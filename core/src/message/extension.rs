@@ -4,9 +4,12 @@
 //! change. The daemon answers each request with an ordinary [`super::ServerMessage::Reply`].
 //! Variants are encoded by index: add new ones at the end only.
 
+pub mod agent;
 pub mod channel;
 pub mod exec;
+pub mod history;
 pub mod overlay;
+pub mod payload;
 pub mod trust;
 
 use alloc::string::String;
@@ -79,6 +82,10 @@ pub enum Request {
         /// The number of lines to skip.
         skip: u32,
     },
+    /// Lists, reverts or merges changes. The answer is a [`payload`].
+    History(history::HistoryRequest),
+    /// Accesses a project for an agent. The answer is a [`payload`].
+    Agent(agent::Root, agent::AgentRequest),
 }
 
 /// One frame from a client.

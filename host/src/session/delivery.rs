@@ -96,6 +96,10 @@ impl Session {
                 tell(&followers, &ServerMessage::Entries(entries));
             }
         }
+        self.authors.note(&records, self.now());
+        self.gets
+            .bases
+            .note(&records, self.authority.node().state());
         self.feed.publish(records);
         self.has_told |= is_heard;
     }

@@ -187,6 +187,14 @@ fn apply(session: &mut Session, effect: Effect) {
                 bytes: bytes.into(),
             }),
         ),
+        Effect::Extension(id, Request::History(request)) => {
+            let asker = Asker {
+                connection: Some(loopback(session)),
+                attachment: SERVER,
+                request: id,
+            };
+            super::history::request(session, asker, request);
+        }
         Effect::Extension(id, request) => ask_trust_store(session, id, request),
         Effect::Probe { probe, paths } => session.background.run(
             || files::existing(paths),
@@ -230,7 +238,7 @@ fn scroll(session: &mut Session, view: ViewId, position: u64) {
     let _ = node.set_origin(view, origin).is_ok();
 }
 
-/// Answers a trust request, the only extension request that the engine makes without a UI.
+/// Answers a trust request of the engine.
 fn ask_trust_store(session: &mut Session, id: RequestId, request: Request) {
     let connection = loopback(session);
     let (peer, store) = (

@@ -5,7 +5,7 @@ use apex_core::message::extension::{self, Request};
 use apex_core::node::authority::Asker;
 
 use super::open::Opener;
-use super::{Session, channel, exec, preview, private};
+use super::{Session, agent, channel, exec, history, preview, private};
 use crate::extensions::SessionRequest;
 
 impl Session {
@@ -45,6 +45,14 @@ impl Session {
                 move || preview::read(&path, skip),
                 move |session, answer| session.answer(asker, answer),
             ),
+            Request::History(request) => history::request(self, asker, request),
+            Request::Agent(root, request) => {
+                let state = self.authority.node().state().clone();
+                self.background.run(
+                    move || agent::answer(&state, &root, request),
+                    move |session, answer| session.answer(asker, answer),
+                );
+            }
             Request::ServeCommands => exec::subscribe(self, asker),
             Request::CommandFinished(id, report) => exec::finish(self, asker, id, report),
             Request::NextFileError(buffer) => self.file_errors.subscribe(asker, buffer),

@@ -5,8 +5,10 @@
 //! 2. A reload discards only the edits that existed when it was requested.
 //! 3. The last edit and the `Saved` entry are one proposal, so a watcher never sees a completely
 //!    reloaded buffer as modified.
+//! 4. A merge is a reload that keeps the unsaved edits, and so leaves the buffer modified.
 
 mod compare;
+mod merging;
 
 use std::collections::BTreeMap;
 
@@ -14,11 +16,12 @@ use apex_core::buffer::Buffer;
 use apex_core::entry::{BufferKind, SaveCause, Saved};
 use apex_core::format::ENCODING;
 use apex_core::ids::{BufferId, Version};
+use apex_core::message::extension::payload;
 use apex_core::message::{Answer, ErrorCode, ErrorMessage};
 use apex_core::node::authority::Asker;
 use apex_core::proposal::{Change, Outcome, Refusal};
 
-use self::compare::{Difference, compare};
+use self::compare::{Difference, Goal, compare};
 use super::open::{NO_CONTENT, directory_of};
 use super::{OnDecided, Session};
 use crate::files::Known;
@@ -28,6 +31,7 @@ use crate::files::Known;
 pub(super) struct Gets {
     waiting: BTreeMap<BufferId, Requests>,
     running: BTreeMap<BufferId, Get>,
+    pub(super) bases: merging::Bases,
 }
 
 /// Requests that one read of the file answers together.
@@ -38,6 +42,7 @@ struct Requests {
     version: Version,
     /// Set when the leader turned out to be too old to record an encoding.
     is_raw: bool,
+    is_merge: bool,
 }
 
 #[derive(Debug)]
@@ -73,6 +78,7 @@ impl Gets {
         waiting.askers.extend(requests.askers);
         waiting.version = waiting.version.max(requests.version);
         waiting.is_raw |= requests.is_raw;
+        waiting.is_merge |= requests.is_merge;
     }
 }
 
@@ -92,7 +98,12 @@ impl Get {
         if self.difference.steps.is_empty() {
             let settings = self.difference.settings.iter();
             changes.extend(settings.map(|(key, value)| Change::setting(buffer, base, key, *value)));
-            changes.extend(self.saved(buffer, self.content));
+            let content = if self.difference.is_modified {
+                NO_CONTENT
+            } else {
+                self.content
+            };
+            changes.extend(self.saved(buffer, content));
         }
         changes
     }
@@ -111,11 +122,20 @@ impl Get {
 
 impl Session {
     pub(super) fn get(&mut self, asker: Asker, id: BufferId) {
+        self.request_get(asker, id, false);
+    }
+
+    pub(super) fn merge(&mut self, asker: Asker, id: BufferId) {
+        self.request_get(asker, id, true);
+    }
+
+    fn request_get(&mut self, asker: Asker, id: BufferId, is_merge: bool) {
         let buffer = self.authority.node().state().buffer(id);
         let requests = Requests {
             askers: vec![asker],
             version: buffer.map(Buffer::version).unwrap_or_default(),
             is_raw: false,
+            is_merge,
         };
         self.gets.enqueue(id, requests);
         self.start_get(id);
@@ -129,12 +149,17 @@ impl Session {
         let Some(requests) = self.gets.waiting.remove(&id) else {
             return;
         };
-        let buffer = match self.reloadable(id, requests.version) {
+        let buffer = match self.reloadable(id, &requests) {
             Ok(buffer) => buffer,
             Err(error) => return self.end_get(id, requests, &Err(error)),
         };
         let listed = self.listing_of(id, buffer).unwrap_or_default();
         let is_raw = requests.is_raw;
+        let goal = if requests.is_merge {
+            Goal::Merge(self.gets.bases.get(id))
+        } else {
+            Goal::Disk
+        };
         let get = Get {
             requests,
             name: buffer.name().to_owned(),
@@ -146,12 +171,12 @@ impl Session {
         self.gets.running.insert(id, get);
         let state = self.authority.node().state().clone();
         self.background.run(
-            move || compare(&state, id, &listed, is_raw),
+            move || compare(&state, id, &listed, is_raw, goal),
             move |session, result| session.compared(id, result),
         );
     }
 
-    fn reloadable(&self, id: BufferId, requested: Version) -> Result<&Buffer, ErrorMessage> {
+    fn reloadable(&self, id: BufferId, requests: &Requests) -> Result<&Buffer, ErrorMessage> {
         let fail = |code, message: String| Err(ErrorMessage::new(code, message));
         let Some(buffer) = self.authority.node().state().buffer(id) else {
             return fail(ErrorCode::NotFound, format!("no buffer {id}"));
@@ -163,7 +188,7 @@ impl Session {
         if self.opens.is_loading(id) {
             return fail(ErrorCode::Retry, format!("{name} is still being read"));
         }
-        if buffer.is_modified() && buffer.version() != requested {
+        if buffer.is_modified() && buffer.version() != requests.version && !requests.is_merge {
             return Err(edited(name));
         }
         Ok(buffer)
@@ -224,6 +249,7 @@ impl Session {
 
     fn complete_get(&mut self, id: BufferId, mut get: Get) {
         let buffer = self.authority.node().state().buffer(id);
+        let is_modified = buffer.is_some_and(Buffer::is_modified);
         let is_utf8 = buffer.is_some_and(|buffer| buffer.setting(ENCODING).is_none());
         let mut settings = get.difference.settings.iter();
         if is_utf8 && settings.any(|(key, value)| *key == ENCODING && value.is_some()) {
@@ -237,8 +263,16 @@ impl Session {
         if let Some(known) = get.difference.known.filter(|_| !get.is_outdated) {
             self.known.insert(id, get.name, known);
             self.incomplete.remove(&id);
+            if is_modified {
+                self.gets.bases.insert(id, &get.difference.disk);
+            }
         }
-        self.end_get(id, get.requests, &Ok(Answer::Done));
+        let conflicts = get.difference.conflicts.as_ref();
+        self.end_get(
+            id,
+            get.requests,
+            &conflicts.map_or(Ok(Answer::Done), payload::encode),
+        );
     }
 
     fn restart_get(&mut self, id: BufferId, get: Get) {
@@ -271,6 +305,6 @@ impl Session {
 }
 
 fn edited(name: &str) -> ErrorMessage {
-    let message = format!("reloading {name} stopped because it was edited; Get reloads it");
+    let message = format!("reloading {name} stopped because it was edited; run Merge or Get");
     ErrorMessage::new(ErrorCode::Retry, message)
 }

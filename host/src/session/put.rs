@@ -223,6 +223,7 @@ impl Session {
         self.known.insert(buffer, name.into(), known);
         self.incomplete.remove(&buffer);
         self.gets.outdate(buffer);
+        self.gets.bases.insert(buffer, put.buffer.text());
         let saved = Saved {
             version,
             content: put.buffer.content(),

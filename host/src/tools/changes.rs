@@ -1,16 +1,13 @@
 //! What a tool proposes, as the core's changes, and what became of it, as the tool hears it.
 
-use std::time::Duration;
-
 use apex_core::address;
 use apex_core::buffer::errors_name;
-use apex_core::edit::{self, Joined, Splice};
+use apex_core::edit::{self, Splice};
 use apex_core::entry::{Annotation, Body, BufferKind};
 use apex_core::ids::{BufferId, Version, ViewId, WindowId};
 use apex_core::proposal::{Change, Outcome, Refusal};
 use apex_core::state::State;
 use apex_core::text::Span;
-use similar::{Algorithm, DiffOp, TextDiffConfig};
 
 use super::bindings::exports::outcomes::Landed;
 use super::bindings::wit::{proposals, types};
@@ -18,6 +15,7 @@ use super::bindings::{code, error};
 use super::grants::Rights;
 use super::limits;
 use super::manifest::Cap;
+use crate::diff::differences;
 
 /// Turns the changes of one proposal into the core's, checking rights, places and sizes.
 #[derive(Debug)]
@@ -337,71 +335,6 @@ fn text_len(change: &Change) -> usize {
         | Change::TagSegment { text, .. }
         | Change::Look { text, .. } => text.len(),
         _ => 0,
-    }
-}
-
-/// Returns the splices that turn one text into another and leave what is equal alone: lines
-/// first, then the characters of what replaces what. Two replacements never touch.
-pub(super) fn differences(old: &str, new: &str) -> Vec<Splice> {
-    let mut config = TextDiffConfig::default();
-    config
-        .algorithm(Algorithm::Myers)
-        .timeout(Duration::from_millis(limits::DIFF_MS));
-    let lines = config.diff_lines(old, new);
-    let old_at = Offsets::new(lines.iter_old_slices());
-    let new_at = Offsets::new(lines.iter_new_slices());
-    let mut splices = Joined::default();
-    for op in lines.ops() {
-        if matches!(op, DiffOp::Equal { .. }) {
-            continue;
-        }
-        let old_part = old_at.bytes(&op.old_range());
-        let new_part = new_at.bytes(&op.new_range());
-        let start = old_at.chars(op.old_range().start);
-        refine(start, &old[old_part], &new[new_part], &config, &mut splices);
-    }
-    splices.into_splices()
-}
-
-/// Adds the differences of two short texts, character by character; of long ones, whole.
-fn refine(start: u64, old: &str, new: &str, config: &TextDiffConfig, splices: &mut Joined) {
-    /// Longer replacements are not worth the time, nor any clearer.
-    const REFINED_LEN_MAX: usize = 16 << 10;
-    if old.is_empty() || new.is_empty() || old.len() + new.len() > REFINED_LEN_MAX {
-        let at = Span::new(start, start + old.chars().count() as u64);
-        return splices.push(at, new);
-    }
-    let chars = config.diff_chars(old, new);
-    let new_at = Offsets::new(chars.iter_new_slices());
-    for op in chars.ops() {
-        if !matches!(op, DiffOp::Equal { .. }) {
-            let (from, to) = (op.old_range().start as u64, op.old_range().end as u64);
-            let at = Span::new(start + from, start + to);
-            splices.push(at, &new[new_at.bytes(&op.new_range())]);
-        }
-    }
-}
-
-/// Where each piece of a text begins, in bytes and in code points.
-struct Offsets(Vec<(usize, u64)>);
-
-impl Offsets {
-    fn new<'a, I: Iterator<Item = &'a str>>(pieces: I) -> Self {
-        let mut at = (0, 0);
-        let mut offsets = vec![at];
-        for piece in pieces {
-            at = (at.0 + piece.len(), at.1 + piece.chars().count() as u64);
-            offsets.push(at);
-        }
-        Self(offsets)
-    }
-
-    fn bytes(&self, pieces: &std::ops::Range<usize>) -> std::ops::Range<usize> {
-        self.0[pieces.start].0..self.0[pieces.end].0
-    }
-
-    fn chars(&self, piece: usize) -> u64 {
-        self.0[piece].1
     }
 }
 

@@ -81,7 +81,7 @@ pub const PROPOSAL_LEN_MAX: usize = 4 << 20;
 pub const PROPOSALS_PER_CALL_MAX: usize = 256;
 /// How long finding the differences of a `replace` may take, in milliseconds; what is left is
 /// replaced as one piece.
-pub const DIFF_MS: u64 = 200;
+pub const DIFF_MS: u64 = crate::diff::TIME_MS_MAX;
 /// Proposals that a tool may make a second, on and on; what is more waits. Each costs the screen
 /// that leads up to 40 µs (2026-12-21).
 pub const PROPOSALS_PER_SECOND: u64 = 1_000;

@@ -33,7 +33,7 @@ wit_bindgen::generate!({
 export!(Watch);
 
 /// What the tag says when the file is newer than the text, and when it has gone.
-const NEWER: &str = "newer-on-disk Get";
+const NEWER: &str = "newer-on-disk Get Merge";
 const GONE: &str = "gone-from-disk Put";
 /// The name of the tool's piece of a tag.
 const PIECE: &str = "disk";

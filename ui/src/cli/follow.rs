@@ -11,12 +11,12 @@ use apex_core::buffer::errors_name;
 use apex_core::bytes::Bytes;
 use apex_core::entry::{BufferKind, BufferOp, MetaOp, Op};
 use apex_core::exec::path::directory_of;
-use apex_core::ids::{AttachmentId, BufferId, ProposalId, RequestId, SERVER, Shard};
+use apex_core::ids::{AttachmentId, BufferId, ProposalId, RequestId, SERVER, Shard, Version};
 use apex_core::limits;
 use apex_core::log::{Record, SharedRecord};
 use apex_core::message::extension::Request;
 use apex_core::message::{
-    Answer, BufferInfo, ClientMessage, ErrorCode, ErrorMessage, Query, ServerMessage,
+    Answer, ClientMessage, ErrorCode, ErrorMessage, Hello, Query, ServerMessage,
 };
 use apex_core::node::Node;
 use apex_core::node::client::{Client, ClientEvent};
@@ -100,12 +100,12 @@ impl Following {
     ///
     /// # Errors
     /// Why the daemon refused.
-    pub async fn join(
-        mut asker: Asker,
-        context: &Context,
-        command: &str,
-    ) -> Result<Self, CliError> {
-        let client = Client::new(hello(context, command, true));
+    pub async fn join(asker: Asker, context: &Context, command: &str) -> Result<Self, CliError> {
+        Self::join_as(asker, hello(context, command, true)).await
+    }
+
+    pub(super) async fn join_as(mut asker: Asker, hello: Hello) -> Result<Self, CliError> {
+        let client = Client::new(hello);
         asker.send(&client.hello())?;
         let mut following = Self {
             asker,
@@ -252,8 +252,12 @@ impl Following {
     }
 
     /// Proposes saving a buffer, and waits until the save has succeeded or failed.
-    pub(super) async fn put(&mut self, info: &BufferInfo) -> Result<(), CliError> {
-        let (buffer, version) = (info.id, info.version);
+    pub(super) async fn put(
+        &mut self,
+        buffer: BufferId,
+        version: Version,
+        name: &str,
+    ) -> Result<(), CliError> {
         self.subscribe(Request::NextFileError(buffer))?;
         self.propose(vec![Change::Put { buffer, version }]).await?;
         let is_saved = |record: &SharedRecord| {
@@ -264,7 +268,7 @@ impl Following {
             )
         };
         while !self.records.iter().any(is_saved) {
-            if let Some(failure) = self.failure(&info.name) {
+            if let Some(failure) = self.failure(name) {
                 return Err(failure);
             }
             within(DECIDE_SECONDS, "the save request", self.step()).await?;

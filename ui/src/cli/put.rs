@@ -20,7 +20,7 @@ pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), 
     let mut asker = Asker::connect(context, Missing::Fail).await?;
     let info = &super::lookup::buffer(&mut asker, context, &arguments.buffer).await?;
     let mut following = Following::join(asker, context, "put").await?;
-    let written = following.put(info).await;
+    let written = following.put(info.id, info.version, &info.name).await;
     let left = following.leave().await;
     written.and(left)
 }

@@ -185,7 +185,7 @@ fn show_diff(cx: &mut Context<'_>, buffer: BufferId) -> Result {
         if reply.text.is_empty() || file.is_empty() || !cx.env.is_leading() {
             return Ok(());
         }
-        let advice = "In its window, Put! overwrites the file and Get reloads it.";
+        let advice = "In its window, Merge keeps both, Put! overwrites and Get reloads.";
         let text = format!("{file} changed on disk. {advice}\n{}", reply.text);
         let node = cx.env.node_mut();
         let (diff, _) = node.scratch_window(&format!("{file}+Diff"), Placement::LastColumn)?;
@@ -193,7 +193,7 @@ fn show_diff(cx: &mut Context<'_>, buffer: BufferId) -> Result {
     })
 }
 
-fn close_diff(cx: &mut Context<'_>, buffer: BufferId) -> Result {
+pub(super) fn close_diff(cx: &mut Context<'_>, buffer: BufferId) -> Result {
     let diff = cx
         .env
         .state()

@@ -2,14 +2,18 @@
 
 use std::collections::VecDeque;
 
+use apex_core::buffer::Buffer;
 use apex_core::edit::{self, Splice};
 use apex_core::entry::BufferKind;
 use apex_core::format::{ENCODING, EOL, EolCounts};
 use apex_core::ids::BufferId;
 use apex_core::message::{ErrorCode, ErrorMessage};
 use apex_core::state::State;
+use apex_core::text::Text;
 use rustix::io::Errno;
 
+use super::merging;
+use crate::diff::{TEXT_LEN_MAX, differences};
 use crate::disk::{self, DiskError};
 use crate::files::decoding::TextFile;
 use crate::files::{self, Found, Known};
@@ -26,6 +30,46 @@ pub(super) struct Difference {
     pub(super) known: Option<Known>,
     /// The names that were read, for a directory.
     pub(super) listing: Option<String>,
+    /// The text of the file.
+    pub(super) disk: Text,
+    /// Whether the buffer still differs from it afterwards.
+    pub(super) is_modified: bool,
+    /// The number of conflicts, for a merge.
+    pub(super) conflicts: Option<usize>,
+}
+
+/// The text that the buffer should have.
+pub(super) enum Goal {
+    Disk,
+    /// The changes of both the buffer and the disk since this text, if it is known.
+    Merge(Option<Text>),
+}
+
+impl Difference {
+    fn merge(&mut self, buffer: &Buffer, base: Option<Text>) -> Result<Vec<Splice>, ErrorMessage> {
+        let refuse = |why: &str| {
+            Err(ErrorMessage::new(
+                ErrorCode::Denied,
+                format!("cannot merge {}: {why}", buffer.name()),
+            ))
+        };
+        let too_large = "the file or the change is too large; `Put NAME` saves your text elsewhere";
+        if buffer.saved().map(|saved| saved.digest) == self.known.map(|known| known.digest) {
+            return refuse("it has not changed on disk");
+        }
+        if buffer.text().len_bytes().max(self.disk.len_bytes()) > TEXT_LEN_MAX {
+            return refuse(too_large);
+        }
+        let (merged, conflicts) = merging::merge(buffer, base, &self.disk);
+        let splices = differences(&buffer.text().to_string(), &merged);
+        // Each step would be an Undo of its own.
+        if edit::steps(splices.clone()).len() > 1 {
+            return refuse(too_large);
+        }
+        self.is_modified = merged != self.disk.to_string();
+        self.conflicts = Some(conflicts);
+        Ok(splices)
+    }
 }
 
 /// Compares a buffer with the disk. `listed` is the previous listing of a directory, and `is_raw`
@@ -35,6 +79,7 @@ pub(super) fn compare(
     id: BufferId,
     listed: &str,
     is_raw: bool,
+    goal: Goal,
 ) -> Result<Difference, ErrorMessage> {
     let buffer = state
         .buffer(id)
@@ -73,7 +118,11 @@ pub(super) fn compare(
                 stamp: Some(loaded.stamp),
             };
             difference.known = (buffer.kind() == BufferKind::File).then_some(known);
-            edit::difference(buffer.text(), &text).into_iter().collect()
+            difference.disk = text;
+            match goal {
+                Goal::Disk => Vec::from_iter(edit::difference(buffer.text(), &difference.disk)),
+                Goal::Merge(base) => difference.merge(buffer, base)?,
+            }
         }
     };
     difference

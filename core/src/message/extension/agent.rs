@@ -1,0 +1,80 @@
+//! File access for `apex mcp`. The daemon confines it to a project, because the files may be on
+//! another machine. These types are encoded by position, so their fields cannot change.
+
+use alloc::string::String;
+
+use serde::{Deserialize, Serialize};
+
+use crate::ids::BufferId;
+
+/// The start of an agent's attachment name.
+pub const NAME_PREFIX: &str = "agent ";
+
+/// The directory that an agent may access.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Root {
+    /// This directory.
+    Exactly(String),
+    /// The root of the project that contains this directory.
+    ProjectOf(String),
+}
+
+/// Encoded by index: add variants at the end only.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum AgentRequest {
+    /// The payload is the canonical root, a `String`.
+    Root,
+    /// The payload is a `Vec<File>` of the accessible buffers.
+    Buffers,
+    /// Resolves a path from the root. The payload is a [`File`].
+    File(String),
+    /// The payload is a `Vec<Match>`, sorted by path and line.
+    Search(Search),
+}
+
+/// An accessible file.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct File {
+    /// Its canonical path, relative to the root.
+    pub path: String,
+    /// Its text.
+    pub content: Content,
+}
+
+/// Where the text of a file is.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Content {
+    /// In a buffer.
+    Open(BufferId),
+    /// On disk only.
+    Disk(String),
+    /// On disk, and too large for an answer. The client has to open it.
+    Large,
+    /// The file does not exist.
+    Missing,
+}
+
+/// A search of buffers and of files that are not ignored.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Search {
+    /// The text or regular expression.
+    pub pattern: String,
+    /// Whether it is a regular expression.
+    pub is_regex: bool,
+    /// The file or directory to search, from the root.
+    pub path: String,
+    /// The most matches to return.
+    pub limit: usize,
+}
+
+/// A matching line.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Match {
+    /// The file, relative to the root.
+    pub path: String,
+    /// The line number, from 1.
+    pub line: u64,
+    /// The line, shortened if it is long.
+    pub text: String,
+}

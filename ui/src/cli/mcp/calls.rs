@@ -1,0 +1,206 @@
+//! The calls that an agent can make. The comments on fields become their JSON Schema descriptions.
+
+use std::num::{NonZeroU32, NonZeroUsize};
+
+use apex_core::message::{ErrorCode, ErrorMessage};
+use apex_core::proposal::Refusal;
+use rmcp::model::{JsonObject, Tool, ToolAnnotations};
+use rmcp::schemars::{self, JsonSchema};
+use serde::{Deserialize, Serialize};
+
+use crate::cli::error::CliError;
+
+#[derive(Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Call {
+    ListBuffers(Nothing),
+    Selection(Nothing),
+    Read(Read),
+    Search(Search),
+    Diagnostics(Diagnostics),
+    Edit(Edit),
+    Show(Show),
+    Save(Save),
+}
+
+#[derive(Deserialize, JsonSchema)]
+pub(super) struct Nothing {}
+
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Read {
+    pub(super) path: String,
+    /// The first line to return (default 1).
+    pub(super) line: Option<NonZeroU32>,
+    /// The column to start at, for continuing a long line.
+    pub(super) column: Option<NonZeroU32>,
+    /// The most lines to return (default 2000).
+    pub(super) limit: Option<NonZeroU32>,
+    /// Reads this version instead of the newest, so that pages fit together.
+    pub(super) version: Option<String>,
+}
+
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Search {
+    /// The text to find. Case is ignored unless it has an upper-case letter.
+    pub(super) pattern: String,
+    /// Treats the pattern as a regular expression in ripgrep's syntax.
+    #[serde(default)]
+    pub(super) regex: bool,
+    /// A file or directory to search (default: the whole project).
+    #[serde(default)]
+    pub(super) path: String,
+    /// The most matches to return (default 100, at most 1000).
+    pub(super) limit: Option<NonZeroUsize>,
+}
+
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Diagnostics {
+    /// Only this file (default: all open files).
+    pub(super) path: Option<String>,
+}
+
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Edit {
+    pub(super) files: Vec<FileEdit>,
+}
+
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(inline)]
+pub(super) struct FileEdit {
+    pub(super) path: String,
+    /// The version that `read` or the previous `edit` returned.
+    pub(super) version: String,
+    /// Replacements in that version. They must not overlap.
+    pub(super) edits: Vec<Replacement>,
+}
+
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(inline)]
+pub(super) struct Replacement {
+    /// The text to replace, which must be unique. If empty, inserts before `line`.
+    pub(super) old_text: String,
+    pub(super) new_text: String,
+    /// The line where `old_text` starts, if it is empty or occurs more than once.
+    pub(super) line: Option<NonZeroU32>,
+}
+
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Show {
+    pub(super) path: String,
+    pub(super) line: Option<NonZeroU32>,
+    pub(super) column: Option<NonZeroU32>,
+}
+
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Save {
+    pub(super) path: String,
+    /// Saves only if the buffer still has this version.
+    pub(super) version: Option<String>,
+}
+
+/// A failed call, as the agent receives it.
+#[derive(Debug, Serialize)]
+#[serde(tag = "error", content = "message", rename_all = "snake_case")]
+pub(super) enum Failure {
+    Invalid(String),
+    Denied(String),
+    Conflict(String),
+    Disconnected(String),
+    Failed(String),
+}
+
+impl Failure {
+    pub(super) fn conflict(path: &str) -> Self {
+        Self::Conflict(format!(
+            "{path} has changed since that version; read it again"
+        ))
+    }
+}
+
+impl From<CliError> for Failure {
+    fn from(error: CliError) -> Self {
+        match error {
+            CliError::Refused(
+                Refusal::Conflict { .. } | Refusal::Stale { .. } | Refusal::Several(_),
+            ) => Self::conflict("a file"),
+            CliError::Answer(error) => error.into(),
+            CliError::Link(_) | CliError::Silent { .. } | CliError::Refused(Refusal::Retry(_)) => {
+                Self::Disconnected(format!(
+                    "{error}; read the file to see if a change was applied"
+                ))
+            }
+            _ => Self::Failed(error.to_string()),
+        }
+    }
+}
+
+impl From<ErrorMessage> for Failure {
+    fn from(error: ErrorMessage) -> Self {
+        match error.code {
+            ErrorCode::Denied => Self::Denied(error.message),
+            ErrorCode::BadOp => Self::Invalid(error.message),
+            _ => Self::Failed(error.message),
+        }
+    }
+}
+
+pub(super) fn describe(is_read_only: bool) -> Vec<Tool> {
+    fn tool<T: JsonSchema + 'static>(name: &'static str, description: &'static str) -> Tool {
+        Tool::new(name, description, JsonObject::new()).with_input_schema::<T>()
+    }
+    let reads = [
+        tool::<Nothing>(
+            "list_buffers",
+            "Lists the open files and whether they are modified.",
+        ),
+        tool::<Nothing>(
+            "selection",
+            "Returns the user's current file, cursor and selected text.",
+        ),
+        tool::<Read>(
+            "read",
+            "Returns a file's text, including unsaved changes, and its version. If there is more, \
+             `next` holds the arguments for the next page. A missing file reads as empty.",
+        ),
+        tool::<Search>(
+            "search",
+            "Finds lines in the project, including unsaved changes.",
+        ),
+        tool::<Diagnostics>(
+            "diagnostics",
+            "Lists the errors and warnings in open files.",
+        ),
+    ];
+    let writes = [
+        tool::<Edit>(
+            "edit",
+            "Edits one or more files atomically, as one undo step, and returns their new \
+             versions. Changes made elsewhere since your version are kept. On a conflict nothing \
+             changes: read again. The files stay unsaved. To create a file, read it, then edit it.",
+        ),
+        tool::<Show>(
+            "show",
+            "Shows a location to the user and moves the cursor there.",
+        ),
+        tool::<Save>(
+            "save",
+            "Writes a buffer to disk, including the user's unsaved changes.",
+        ),
+    ];
+    let hint = |tool: Tool, is_read: bool| {
+        tool.annotate(ToolAnnotations::new().read_only(is_read).open_world(false))
+    };
+    let mut tools = Vec::from(reads.map(|tool| hint(tool, true)));
+    if !is_read_only {
+        tools.extend(writes.map(|tool| hint(tool, false)));
+    }
+    tools
+}
