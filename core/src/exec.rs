@@ -13,8 +13,11 @@ mod engine;
 mod env;
 mod error;
 mod job;
+mod location;
+mod output;
 pub mod path;
 mod remote;
+pub mod rule;
 pub mod search;
 mod table;
 #[cfg(test)]

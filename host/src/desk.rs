@@ -113,6 +113,7 @@ pub struct Desk {
     /// Where connection ids come from.
     pub connections: ConnectionIds,
     pub(crate) extensions: extensions::Queues,
+    pub(crate) environments: crate::environment::Registry,
     /// Set by the daemon, which knows the configuration directory.
     pub(crate) trust: Option<TrustStore>,
 }
@@ -127,6 +128,7 @@ impl Desk {
                 inputs,
                 connections: ConnectionIds::default(),
                 trust: None,
+                environments: crate::environment::Registry::default(),
                 extensions: extensions::Queues::default(),
             },
             receiver,

@@ -24,6 +24,10 @@ pub mod files;
 
 mod project;
 
+mod locate;
+
+mod environment;
+
 mod trust;
 
 pub mod process;

@@ -15,10 +15,11 @@ use apex_core::text::{Decoder, Span, Text, encode};
 use rustix::process::{Pid, Signal};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::unix::pipe;
-use tokio::process::{Child, ChildStdin, Command};
+use tokio::process::{Child, ChildStdin};
 
 use crate::config::{OUTPUT_LEN_MAX, OUTPUT_PIECE_LEN_MAX};
-use crate::{files, systemd};
+use crate::environment::Environment;
+use crate::files;
 
 /// Code points of its input that a command is given at once.
 const INPUT_PIECE_COUNT: u64 = 16 << 10;
@@ -170,21 +171,25 @@ struct Stream {
 /// # Errors
 /// When its directory is missing or the system refuses.
 pub fn start(job: &Job, environment: &[(&str, &OsStr)]) -> Result<Running, ProcessError> {
+    let mut job = job.clone();
+    let added = environment
+        .iter()
+        .map(|(name, value)| ((*name).to_owned(), files::name_of(value.as_ref())));
+    job.environment.splice(..0, added);
+    start_in(&job, &Environment::of_daemon())
+}
+
+/// As [`start`], in a complete environment instead of the daemon's.
+pub(crate) fn start_in(job: &Job, environment: &Environment) -> Result<Running, ProcessError> {
     let directory = files::path_of(&job.directory);
     if let Err(error) = std::fs::metadata(&directory).and_then(|_| std::fs::read_dir(&directory)) {
         return Err(ProcessError::Directory(directory, error));
     }
     check(job)?;
-    let mut command = Command::new("sh");
-    command
-        .arg("-c")
-        .arg(os_string(&job.command))
-        .current_dir(&directory)
-        .process_group(0);
+    let mut command = environment.shell(os_string(&job.command));
+    command.current_dir(&directory).process_group(0);
     // Programs ask this before they colour or page their output.
     command.env("TERM", "dumb");
-    command.env_remove(systemd::NOTIFY_VARIABLE);
-    command.envs(environment.iter().copied());
     command.envs(
         job.environment
             .iter()

@@ -86,6 +86,19 @@ fn root_outside<'a>(directory: &'a Path, home: &Path) -> Option<&'a Path> {
         .or_else(|| Some(directory).filter(is_eligible))
 }
 
+/// Returns whether a directory is the root of a repository.
+pub(crate) fn is_repository(directory: &Path) -> bool {
+    VCS_MARKERS.iter().any(|name| directory.join(name).exists())
+}
+
+/// Returns whether a directory is the root of a repository or has a build manifest.
+pub(crate) fn is_marked(directory: &Path) -> bool {
+    is_repository(directory)
+        || BUILD_MANIFESTS
+            .iter()
+            .any(|name| directory.join(name).exists())
+}
+
 /// Resolves symbolic links in the part of an absolute path that exists.
 pub(crate) fn resolve(path: &Path) -> PathBuf {
     let resolved = path.ancestors().find_map(|existing| {

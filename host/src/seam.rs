@@ -36,6 +36,7 @@ use tokio::sync::{OwnedSemaphorePermit, mpsc, oneshot, watch};
 
 use crate::channel::Channel;
 use crate::disk::{DiskError, Written};
+use crate::environment::Environments;
 use crate::files::known::KnownFiles;
 use crate::files::{Found, GuardError, Loaded};
 use crate::outlet::Outlet;
@@ -424,6 +425,8 @@ pub struct SessionLink {
     pub(crate) connections: ConnectionIds,
     /// What the session has read and written of its files.
     pub(crate) known: KnownFiles,
+    /// The environments of the session's programs.
+    pub(crate) environments: Environments,
     /// The channel between the session's tools and UIs.
     pub(crate) channel: Channel,
     /// What the tool host wishes to follow.
@@ -452,6 +455,7 @@ impl SessionLink {
             back,
             connections,
             known: KnownFiles::default(),
+            environments: Environments::default(),
             channel: Channel::default(),
             wish,
         };

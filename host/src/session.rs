@@ -6,6 +6,7 @@
 
 mod agent;
 mod background;
+mod build;
 mod channel;
 mod delivery;
 mod diverged;
@@ -24,6 +25,7 @@ mod listing;
 mod lookup;
 mod merge;
 mod open;
+mod plumbing;
 mod preview;
 mod private;
 mod put;
@@ -32,13 +34,13 @@ mod read;
 mod relay;
 mod rescue;
 mod run;
+mod shell;
 mod shutdown;
 mod terminals;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ffi::OsString;
 use std::panic::AssertUnwindSafe;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use apex_core::buffer::errors_name;
 use apex_core::entry::{ApplyLimits, MetaOp};
@@ -57,6 +59,7 @@ use self::feed::Feed;
 use self::keeping::Keeping;
 use crate::clock::Clock;
 use crate::desk::{Desk, SessionDoor};
+use crate::environment::Environments;
 use crate::extensions::SessionRequest;
 use crate::files::known::KnownFiles;
 use crate::files::{self, Found};
@@ -167,6 +170,7 @@ pub(crate) struct Session {
     authors: history::Authors,
     listings: listing::Listings,
     commands: run::Commands,
+    environments: Environments,
     terminals: terminals::Terminals,
     relay: relay::Relay,
     executor: exec::Executor,
@@ -186,21 +190,8 @@ impl SessionConfig {
         self.journals_dir.join(session.to_string())
     }
 
-    /// Returns where commands look for programs: where the user does, then among filters, then
-    /// beside this one, where `apex` is.
-    fn search_path(&self) -> OsString {
-        let own = std::env::current_exe();
-        let own = own.ok().and_then(|path| Some(path.parent()?.to_owned()));
-        let first = std::env::var_os("PATH").filter(|path| !path.is_empty());
-        let dirs = [Some(self.filters_dir.clone()), own].into_iter().flatten();
-        let mut path = OsString::new();
-        for dir in first.into_iter().chain(dirs.map(PathBuf::into_os_string)) {
-            if !path.is_empty() {
-                path.push(":");
-            }
-            path.push(dir);
-        }
-        path
+    fn runtime_dir(&self) -> &Path {
+        self.filters_dir.parent().unwrap_or(&self.filters_dir)
     }
 }
 
@@ -271,12 +262,15 @@ impl Session {
     fn start(authority: Authority, config: SessionConfig, begin: Begin) -> Started {
         let (inputs, receiver) = mpsc::channel(SESSION_QUEUE_COUNT_MAX);
         let session = authority.session();
-        let link = SessionLink::new(
+        let mut link = SessionLink::new(
             inputs.clone(),
             config.tools.sender(),
             config.desk.connections.clone(),
         );
         let known = link.0.known.clone();
+        let (registry, is_new) = (&config.desk.environments, matches!(begin, Begin::New));
+        let environments = registry.open(session, config.runtime_dir(), is_new);
+        link.0.environments = environments.clone();
         let feed = Feed::new(session, config.tools.clone(), link);
         let door = SessionDoor {
             session,
@@ -302,6 +296,7 @@ impl Session {
             gets: get::Gets::default(),
             listings: listing::Listings::new(),
             commands: run::Commands::default(),
+            environments,
             terminals: terminals::Terminals::default(),
             relay: relay::Relay::default(),
             executor: exec::Executor::default(),
@@ -549,6 +544,7 @@ impl Session {
 
     /// Carries out what the inputs up to now led to.
     fn carry_out(&mut self) {
+        self.environments.set_leader(self.leading_peer());
         self.end_unseen_terminals();
         self.deliver();
         exec::advance(self);
@@ -579,6 +575,7 @@ impl Session {
                 self.authority.disconnect(now, connection, &mut self.out);
                 self.peers.remove(&connection);
                 self.file_errors.unsubscribe(connection);
+                self.environments.detach(connection);
             }
             SessionInput::Room { connection } => {
                 self.authority.resync(now, connection, &mut self.out);
@@ -624,6 +621,7 @@ impl Session {
 
     fn connect(&mut self, connection: ConnectionId, peer: Peer) {
         self.refresh_warnings();
+        plumbing::refresh(self);
         let asker = Asker {
             session: self.authority.session(),
             connection,

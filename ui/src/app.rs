@@ -113,6 +113,10 @@ impl App {
         self.router.commands.has_workers = true;
     }
 
+    pub(crate) fn take_urls(&mut self) -> Vec<String> {
+        std::mem::take(&mut self.router.commands.urls)
+    }
+
     /// Takes the jobs to run on other threads.
     pub fn take_jobs(&mut self) -> Vec<Job> {
         self.router.commands.take_jobs()

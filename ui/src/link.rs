@@ -30,6 +30,7 @@ pub mod runtime;
 
 pub mod start;
 
+pub(crate) mod login;
 pub mod remote;
 
 pub mod route;

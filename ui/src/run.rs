@@ -3,6 +3,7 @@
 //! A key is decoded, applied, shown and only then told to the daemon. Nothing runs while nothing
 //! happens.
 
+mod browser;
 mod jobs;
 
 use std::fmt;
@@ -20,6 +21,7 @@ use tokio::io::Interest;
 use tokio::io::unix::AsyncFd;
 use tokio::signal::unix::{SignalKind, signal};
 
+use self::browser::Browser;
 use self::jobs::Jobs;
 use crate::app::{App, Effect, Event, Opening};
 use crate::desktop::{Desktop, Place, Told};
@@ -121,6 +123,7 @@ pub(crate) async fn run_ui_with(
         decoder: Decoder::default(),
         translator: Translator::default(),
         jobs: Jobs::new(),
+        browser: Browser::default(),
         is_changed: true,
         farewell: None,
         spool,
@@ -181,6 +184,7 @@ enum Woken {
     Heard(Heard),
     Desktop(Told),
     Job(JobResult),
+    Unopened(String),
     Ended,
     Due,
     Nothing,
@@ -195,6 +199,7 @@ struct Running {
     decoder: Decoder,
     translator: Translator,
     jobs: Jobs,
+    browser: Browser,
     /// Whether something happened since the last frame.
     is_changed: bool,
     /// Set once the user leaves: how it ended.
@@ -237,6 +242,7 @@ impl Running {
                 heard = self.line.hear() => Woken::Heard(heard),
                 told = self.desktop.hear() => Woken::Desktop(told),
                 Some(result) = self.jobs.finished() => Woken::Job(result),
+                Some(url) = self.browser.failed() => Woken::Unopened(url),
                 _ = resized.recv() => Woken::Resized,
                 _ = terminated.recv() => Woken::Ended,
                 _ = hung_up.recv() => Woken::Ended,
@@ -320,6 +326,9 @@ impl Running {
         for (id, request) in self.app.take_extensions() {
             self.line.send_extension(id, request);
         }
+        for url in self.app.take_urls() {
+            self.browser.open(url);
+        }
         for job in self.app.take_jobs() {
             if let Err(error) = self.jobs.start(job) {
                 let message = format!("cannot start the command: {error}; press Esc and try again");
@@ -378,6 +387,12 @@ impl Running {
                 self.is_changed = true;
                 let effects = self.app.finish_job(now(), result);
                 self.apply(effects, terminal)
+            }
+            Woken::Unopened(url) => {
+                let message = format!("no browser (set $BROWSER); copied: {url}");
+                self.apply(vec![Effect::Copy(url.clone())], terminal)?;
+                self.update(Event::Clipboard(url), terminal)?;
+                self.update(Event::Failed(message), terminal)
             }
             Woken::Due => self.update(Event::Due, terminal),
             Woken::Nothing => self.update(Event::Rest, terminal),

@@ -1,14 +1,19 @@
 //! The implementations of the built-in commands.
 
+pub(super) mod build;
 pub(super) mod changes;
 pub(super) mod clipboard;
 pub(super) mod dump;
 pub(super) mod edit;
 pub(super) mod files;
 pub(super) mod history;
+pub(super) mod local;
+mod locate;
 pub(super) mod look;
+pub(super) mod next_error;
 pub(super) mod open;
 pub(super) mod permissions;
+mod plumbing;
 pub(super) mod settings;
 pub(super) mod shell;
 pub(super) mod tools;

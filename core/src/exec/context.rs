@@ -16,6 +16,7 @@ use super::effect::{Effect, Ticket, UiCommand};
 use super::env::{Driver, Env};
 use super::error::{Error, OFFLINE, Result, Severity};
 use super::job::{Job, Value};
+use super::output::Output;
 use crate::buffer::{Buffer, errors_name};
 use crate::command::Memory;
 use crate::command::monitor::Monitor;
@@ -113,6 +114,8 @@ pub(crate) struct Task {
     pub(crate) monitor: Arc<Monitor>,
     pub(super) started: Millis,
     pub(super) wait_count: usize,
+    /// Whether its turn comes only after all saves.
+    follows_saves: bool,
     next: Option<Then<()>>,
 }
 
@@ -133,6 +136,7 @@ pub(crate) struct Runtime {
     /// The version at which the user was warned about losing each buffer.
     pub(crate) warned: BTreeMap<BufferId, Version>,
     pub(crate) memory: Memory,
+    pub(crate) output: Output,
     /// The clipboard when there is no UI.
     pub(crate) snarf: String,
     last_id: u64,
@@ -161,8 +165,14 @@ impl Runtime {
         })
     }
 
-    /// Returns whether a job is computing on the same buffer as a task.
+    /// Returns whether a task must wait for a save, or for a job on the same buffer.
     pub(super) fn is_blocked(&self, task: u64) -> bool {
+        if self.tasks.get(&task).is_some_and(|task| task.follows_saves) {
+            return self
+                .tasks
+                .values()
+                .any(|task| matches!(&*task.title, "Put" | "Put!" | "Putall"));
+        }
         let buffer = |id| self.tasks.get(&id).and_then(|task| task.buffer);
         self.waits
             .values()
@@ -327,6 +337,15 @@ impl Context<'_> {
         let key = Key::Condition(self.runtime.next_id());
         self.wait(key, Wait::Turn(Box::new(|cx, ()| then(cx))));
         Ok(())
+    }
+
+    /// Continues when the running saves have finished.
+    pub(crate) fn after_saves(
+        &mut self,
+        then: impl FnOnce(&mut Context<'_>) -> Result + Send + 'static,
+    ) -> Result {
+        self.task().follows_saves = true;
+        self.in_turn(then)
     }
 
     /// Continues when a condition holds or a deadline has passed.
@@ -636,6 +655,7 @@ impl Context<'_> {
 
     /// Outputs lines to the error window, or to its private counterpart.
     pub(crate) fn print(&mut self, text: &str, is_private: bool) {
+        self.expect_output(is_private);
         self.append(text, is_private);
         self.capture(text);
     }
@@ -661,13 +681,23 @@ impl Context<'_> {
         }
     }
 
-    fn append(&mut self, text: &str, is_private: bool) {
+    /// Has the error window brought into view when its next text arrives.
+    pub(crate) fn expect_output(&mut self, is_private: bool) {
+        let name = self.error_window(is_private);
+        self.runtime.output.expect(&self.env, name);
+    }
+
+    fn error_window(&mut self, is_private: bool) -> String {
         let directory = &self.task().directory;
-        let name = if is_private {
+        if is_private {
             private::errors_name(directory)
         } else {
             errors_name(directory)
-        };
+        }
+    }
+
+    fn append(&mut self, text: &str, is_private: bool) {
+        let name = self.error_window(is_private);
         let text = terminated(text);
         if self.env.is_leading()
             && let Ok((_, window)) = self.env.node_mut().append_scratch(&name, &text)

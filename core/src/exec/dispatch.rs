@@ -263,6 +263,11 @@ pub(super) fn run(cx: &mut Context<'_>, line: Line) -> Result {
         return cx.in_turn(move |cx| (command.run)(cx, &call));
     }
     cx.in_turn(move |cx| {
+        let is_private = cx
+            .task()
+            .buffer
+            .is_some_and(|id| cx.env.state().is_private(id));
+        cx.expect_output(is_private);
         let chord = line.chord.as_deref();
         if is_for_tool {
             tools::run(cx, tools::entry(&cx.env, view, at, &line.text, chord)?)

@@ -36,6 +36,8 @@ pub enum UiCommand {
     Notices,
     /// Show permission requests.
     Grants,
+    /// Open a URL in the browser.
+    OpenUrl(String),
 }
 
 /// An action for the driver. Effects must be applied in order, before any further input.
@@ -105,6 +107,8 @@ pub enum Effect {
     },
     /// Scroll appended output into view.
     RevealEnd(ViewId),
+    /// Make an output window visible without focusing it.
+    Uncover(ViewId),
     /// Windows were closed, so the focus may have moved.
     Closed,
     /// An undo group was undone or redone.

@@ -15,6 +15,7 @@ use super::remote::{self, Subscription};
 use crate::ids::{BufferId, Millis, Version};
 use crate::message::extension::exec::Submission;
 use crate::node::client::ClientEvent;
+use crate::text::Span;
 
 /// How long a command runs before its progress is shown, and the interval between updates.
 const PROGRESS_MS: u64 = 200;
@@ -94,7 +95,7 @@ impl Engine {
 
     /// Resumes commands that wait for the session to change or for [`Self::deadline`].
     pub fn poll(&mut self, env: Env<'_>) -> Vec<Effect> {
-        self.enter(env, |_| {})
+        self.enter(env, show_new_output)
     }
 
     /// Answers an [`Effect::Probe`] with the paths that exist.
@@ -250,6 +251,21 @@ impl Engine {
     /// Makes the next command that would discard a buffer warn again.
     pub fn forget_warning(&mut self, buffer: BufferId) {
         self.runtime.warned.remove(&buffer);
+    }
+}
+
+fn show_new_output(cx: &mut Context<'_>) {
+    while cx.env.has_ui()
+        && let Some(view) = cx.runtime.output.take_arrived(&cx.env)
+    {
+        if let Ok((_, buffer)) = cx.env.buffer(view) {
+            let at = Span::at(buffer.text().len());
+            cx.effects.extend([
+                Effect::Select { view, at },
+                Effect::Uncover(view),
+                Effect::RevealEnd(view),
+            ]);
+        }
     }
 }
 

@@ -6,7 +6,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::builtins::{
-    changes, clipboard, dump, edit, files, history, look, permissions, settings, shell, windows,
+    build, changes, clipboard, dump, edit, files, history, local, look, next_error, permissions,
+    settings, shell, windows,
 };
 use super::call::Call;
 use super::context::Context;
@@ -93,6 +94,12 @@ impl Command {
 }
 
 const COMMANDS: &[Command] = &[
+    Command::new(
+        "Build",
+        "run COMMAND, or the last one, at the project root",
+        build::build,
+    )
+    .taking("[COMMAND]", Completion::Shell),
     Command::new(
         "Changes",
         "list recent edits as diffs, by author",
@@ -226,7 +233,12 @@ const COMMANDS: &[Command] = &[
         dump::load,
     )
     .taking("[FILE]", Completion::Files),
-    Command::new("Local", "run a shell command", edit::local).taking("COMMAND", Completion::Shell),
+    Command::new(
+        "Local",
+        "set a variable for the session's new programs",
+        local::local,
+    )
+    .taking("NAME=VALUE", Completion::Shell),
     Command::new(
         "Look",
         "find the next occurrence of TEXT or of the selection",
@@ -242,6 +254,11 @@ const COMMANDS: &[Command] = &[
         .taking("[FILE...]", Completion::Files),
     Command::new("Newcol", "add a column", windows::newcol),
     Command::new(
+        "NextError",
+        "go to the next error, match or diagnostic",
+        next_error::next,
+    ),
+    Command::new(
         "Notices",
         "list messages from tools and the daemon",
         |cx, call| cx.in_ui(call.view, UiCommand::Notices),
@@ -251,6 +268,11 @@ const COMMANDS: &[Command] = &[
         "Paste",
         "replace the selection with the clipboard",
         clipboard::paste,
+    ),
+    Command::new(
+        "PrevError",
+        "go to the previous error, match or diagnostic",
+        next_error::previous,
     ),
     Command::new(
         "Private",

@@ -10,6 +10,7 @@ pub mod exec;
 pub mod history;
 pub mod overlay;
 pub mod payload;
+pub mod shell;
 pub mod trust;
 
 use alloc::string::String;
@@ -86,6 +87,8 @@ pub enum Request {
     History(history::HistoryRequest),
     /// Accesses a project for an agent. The answer is a [`payload`].
     Agent(agent::Root, agent::AgentRequest),
+    /// A request about environments, projects or builds.
+    Shell(shell::ShellRequest),
 }
 
 /// One frame from a client.

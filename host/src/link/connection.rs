@@ -6,6 +6,7 @@ use std::io::Write as _;
 use std::time::Duration;
 
 use apex_core::ids::{ConnectionId, RequestId, SessionId};
+use apex_core::message::extension::shell::ShellRequest;
 use apex_core::message::extension::{self, ClientFrame, Request};
 use apex_core::message::{
     Answer, ClientMessage, ErrorCode, ErrorMessage, Hello, Query, ServerMessage, SessionName,
@@ -19,10 +20,12 @@ use tokio::time::timeout;
 
 use crate::config::{HANDSHAKE_TIMEOUT_MS, READ_LEN};
 use crate::desk::{Ask, Desk, SessionDoor};
+use crate::environment::Origin;
 use crate::extensions::SessionRequest;
-use crate::files::paths;
+use crate::files::{path_of, paths};
 use crate::outlet::{Next, Outlet};
 use crate::seam::{Asker, Peer, SessionInput};
+use crate::{locate, project};
 
 /// What this build calls itself in the first frame.
 pub const BUILD: &str = concat!("apexd ", env!("CARGO_PKG_VERSION"));
@@ -72,6 +75,7 @@ pub async fn serve(stream: UnixStream, desk: Desk) {
         frames: Frames::default(),
         has_spoken: false,
         joined: None,
+        origin: Origin::default(),
     };
     let writing = write(writer, outlet.clone(), &asked);
     tokio::pin!(writing);
@@ -126,6 +130,7 @@ struct Connection {
     /// Whether a message of the peer came.
     has_spoken: bool,
     joined: Option<SessionDoor>,
+    origin: Origin,
 }
 
 impl Connection {
@@ -254,9 +259,23 @@ impl Connection {
     }
 
     /// Answers the requests that need no session, and forwards the others.
-    async fn take_extension(&self, id: RequestId, request: Request) {
+    async fn take_extension(&mut self, id: RequestId, request: Request) {
         let taken = match request {
             Request::Unknown => Err(extension::unsupported()),
+            Request::Shell(ShellRequest::Login(login)) => {
+                self.origin.environment = Some(login.into());
+                Ok(())
+            }
+            Request::Shell(ShellRequest::Interactive(directory)) => {
+                self.origin.directory = Some(project::resolve(&path_of(&directory)));
+                Ok(())
+            }
+            Request::Shell(request @ ShellRequest::Project(_)) => {
+                let answer = tokio::task::spawn_blocking(move || locate::answer(&request)).await;
+                return self
+                    .asker()
+                    .reply(id, answer.unwrap_or_else(|_| Err(ended())));
+            }
             Request::ResolvePaths(names) => {
                 let resolving = tokio::task::spawn_blocking(move || paths::canonical_names(&names));
                 let answer = resolving.await.map(Answer::Lines).map_err(|_| ended());
@@ -354,6 +373,9 @@ impl Connection {
             .await
             .map_err(End::Refused)?;
         let connection = self.id;
+        if let Some(environments) = self.desk.environments.get(door.session) {
+            environments.attach(connection, std::mem::take(&mut self.origin), &hello);
+        }
         let peer = Peer::Socket(self.outlet.clone());
         for input in [
             SessionInput::Connect { connection, peer },

@@ -195,6 +195,14 @@ fn apply(session: &mut Session, effect: Effect) {
             };
             super::history::request(session, asker, request);
         }
+        Effect::Extension(id, Request::Shell(request)) => {
+            let asker = Asker {
+                connection: Some(loopback(session)),
+                attachment: SERVER,
+                request: id,
+            };
+            super::shell::handle(session, asker, request);
+        }
         Effect::Extension(id, request) => ask_trust_store(session, id, request),
         Effect::Probe { probe, paths } => session.background.run(
             || files::existing(paths),

@@ -53,6 +53,7 @@ impl Session {
                     move |session, answer| session.answer(asker, answer),
                 );
             }
+            Request::Shell(request) => super::shell::handle(self, asker, request),
             Request::ServeCommands => exec::subscribe(self, asker),
             Request::CommandFinished(id, report) => exec::finish(self, asker, id, report),
             Request::NextFileError(buffer) => self.file_errors.subscribe(asker, buffer),

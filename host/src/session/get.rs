@@ -14,6 +14,7 @@ use std::collections::BTreeMap;
 
 use apex_core::buffer::Buffer;
 use apex_core::entry::{BufferKind, SaveCause, Saved};
+use apex_core::exec::path::directory_of;
 use apex_core::format::ENCODING;
 use apex_core::ids::{BufferId, Version};
 use apex_core::message::extension::payload;
@@ -22,7 +23,7 @@ use apex_core::node::authority::Asker;
 use apex_core::proposal::{Change, Outcome, Refusal};
 
 use self::compare::{Difference, Goal, compare};
-use super::open::{NO_CONTENT, directory_of};
+use super::open::NO_CONTENT;
 use super::{OnDecided, Session};
 use crate::files::Known;
 
@@ -294,7 +295,8 @@ impl Session {
                 .any(|asker| asker.connection.is_none())
         {
             let buffer = self.authority.node().state().buffer(id);
-            let directory = directory_of(buffer.map_or("/", Buffer::name)).to_owned();
+            let directory =
+                directory_of(buffer.map_or("/", Buffer::name).trim_end_matches('/')).to_owned();
             self.tell_error(&directory, &error.message);
         }
         for asker in requests.askers {

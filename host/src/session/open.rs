@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use apex_core::buffer::Buffer;
 use apex_core::entry::{BufferKind, BufferOp, SaveCause, Saved};
+use apex_core::exec::path::directory_of;
 use apex_core::format::{EOL, EolCounts};
 use apex_core::ids::{BufferId, Shard, Version};
 use apex_core::limits;
@@ -123,7 +124,7 @@ impl Session {
                 "the daemon stopped while loading {name}; the buffer holds only its first part \
                  and cannot overwrite the file; Get reloads it"
             );
-            self.tell_error(directory_of(&name), &line);
+            self.tell_error(directory_of(name.trim_end_matches('/')), &line);
         }
     }
 
@@ -147,7 +148,7 @@ impl Session {
             Ok(buffer) => self.join_open(opener, buffer),
             Err(message) => {
                 let error = ErrorMessage::new(ErrorCode::System, message);
-                self.open_failed(&opener, directory_of(name), error);
+                self.open_failed(&opener, directory_of(name.trim_end_matches('/')), error);
             }
         }
     }
@@ -395,14 +396,6 @@ fn read(buffer: BufferId, file: TextFile, inputs: &mpsc::Sender<SessionInput>) {
     }
 }
 
-/// Returns the directory of an absolute name.
-pub(super) fn directory_of(name: &str) -> &str {
-    match name.trim_end_matches('/').rsplit_once('/') {
-        None | Some(("", _)) => "/",
-        Some((directory, _)) => directory,
-    }
-}
-
 /// Returns the longest start of a text of at most `len` bytes.
 pub(super) fn cut(text: &str, len: usize) -> &str {
     let mut end = text.len().min(len);
@@ -415,13 +408,6 @@ pub(super) fn cut(text: &str, len: usize) -> &str {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn the_directory_of_a_name_is_what_stands_before_its_last_part() {
-        for (name, expect) in [("/a/b", "/a"), ("/a/b/", "/a"), ("/a", "/"), ("/", "/")] {
-            assert_eq!(directory_of(name), expect, "{name}");
-        }
-    }
 
     #[test]
     fn a_cut_keeps_code_points_whole() {

@@ -8,6 +8,7 @@ use std::path::PathBuf;
 
 use apex_core::buffer::Buffer;
 use apex_core::entry::{BufferKind, SaveCause, Saved};
+use apex_core::exec::path::directory_of;
 use apex_core::format::{EOL, Eol};
 use apex_core::ids::{BufferId, Epoch, Millis, Version};
 use apex_core::message::{Answer, ErrorCode, ErrorMessage};
@@ -16,7 +17,6 @@ use apex_core::proposal::Change;
 use apex_core::text::Span;
 
 use self::job::{Done, Job};
-use super::open::directory_of;
 use super::{OnDecided, Session, lookup};
 use crate::config::PUT_WAIT_MS;
 use crate::disk::{Written, backup, temporary};
@@ -149,7 +149,7 @@ impl Session {
         }
         let name = buffer.name();
         let target = wish.path.as_deref().unwrap_or(name);
-        let path = paths::join(directory_of(name), target)
+        let path = paths::join(directory_of(name.trim_end_matches('/')), target)
             .map_err(|error| ErrorMessage::new(ErrorCode::NotFound, error.to_string()))?;
         if self.opens.is_loading(wish.buffer) {
             let words = format!("{name} is still being read; try Put again when it has loaded");
@@ -279,6 +279,6 @@ impl Session {
             .buffer(buffer)
             .map(|b| b.name().to_owned());
         let name = name.unwrap_or_default();
-        self.tell_error(directory_of(&name), &error.message);
+        self.tell_error(directory_of(name.trim_end_matches('/')), &error.message);
     }
 }

@@ -1,15 +1,16 @@
 //! Commands of a session: their output goes to the error window of their directory.
 
 use std::collections::BTreeMap;
-use std::ffi::OsStr;
 use std::sync::Arc;
 use std::time::Duration;
 
 use apex_core::buffer::errors_name;
 use apex_core::edit::Splice;
 use apex_core::entry::MetaOp;
+use apex_core::exec::path::join;
 use apex_core::ids::ProcessId;
 use apex_core::limits::YIELD_LEN_MAX;
+use apex_core::message::extension::shell::BUILD_WINDOW;
 use apex_core::message::{Answer, ErrorCode, ErrorMessage, Pipe, PipeInput, PipeOutput, ToolLoad};
 use apex_core::node::authority::Asker;
 use apex_core::node::recent::CarryError;
@@ -31,8 +32,18 @@ pub(super) struct Commands {
     running: BTreeMap<ProcessId, Command>,
 }
 
+/// Where a command's output is shown.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Destination {
+    Errors,
+    PrivateErrors,
+    Build,
+}
+
 #[derive(Debug)]
 struct Command {
+    /// `None` once a newer build has taken its window.
+    destination: Option<Destination>,
     group: Group,
     /// The name of the window that its output goes to.
     errors: String,
@@ -45,6 +56,18 @@ struct Command {
 impl Commands {
     pub(super) fn count(&self) -> usize {
         self.running.len()
+    }
+
+    /// Stops the commands that print to a window, and discards the rest of their output.
+    pub(super) fn supersede(&mut self, window: &str) {
+        for command in self
+            .running
+            .values_mut()
+            .filter(|command| command.errors == window)
+        {
+            command.destination = None;
+            command.kill.notify_one();
+        }
     }
 
     /// Ends them all, at once.
@@ -108,6 +131,16 @@ impl Session {
     }
 
     pub(super) fn run_command(&mut self, asker: Asker, job: &Job, is_input_private: bool) {
+        let state = self.authority.node().state();
+        let destination = if is_input_private || private::is_from_private_window(state, job) {
+            Destination::PrivateErrors
+        } else {
+            Destination::Errors
+        };
+        self.start_command(asker, job, destination);
+    }
+
+    pub(super) fn start_command(&mut self, asker: Asker, job: &Job, destination: Destination) {
         if self.commands.running.len() >= PROCESS_COUNT_MAX {
             let words = format!(
                 "the limit of {PROCESS_COUNT_MAX} running commands has been reached; stop some \
@@ -115,10 +148,7 @@ impl Session {
             );
             return self.answer(asker, Err(ErrorMessage::new(ErrorCode::Limit, words)));
         }
-        let label = self.config.label.clone();
-        let path = self.config.search_path();
-        let environment = [("APEX_SESSION", OsStr::new(&label)), ("PATH", &path)];
-        let running = match process::start(job, &environment) {
+        let running = match process::start_in(job, &self.environment(&job.directory)) {
             Ok(running) => running,
             Err(error) => {
                 let error = ErrorMessage::new(ErrorCode::System, error.to_string());
@@ -127,12 +157,13 @@ impl Session {
         };
         let process = self.authority.node_mut().new_process();
         let (owner, command) = (asker.attachment, job.command.clone());
-        let state = self.authority.node().state();
-        let (logged, errors) = if is_input_private || private::is_from_private_window(state, job) {
-            let errors = apex_core::private::errors_name(&job.directory);
-            (private::COMMAND_PLACEHOLDER.into(), errors)
-        } else {
-            (command.clone(), errors_name(&job.directory))
+        let (logged, errors) = match destination {
+            Destination::PrivateErrors => (
+                private::COMMAND_PLACEHOLDER.into(),
+                apex_core::private::errors_name(&job.directory),
+            ),
+            Destination::Errors => (command.clone(), errors_name(&job.directory)),
+            Destination::Build => (command.clone(), join(&job.directory, BUILD_WINDOW)),
         };
         self.append_meta(MetaOp::ProcStart {
             process,
@@ -141,6 +172,7 @@ impl Session {
         });
         let kill = Arc::new(Notify::new());
         let entry = Command {
+            destination: Some(destination),
             group: running.group(),
             errors,
             command,
@@ -181,6 +213,7 @@ impl Session {
             return;
         };
         let (errors, name) = (command.errors.clone(), command.command.clone());
+        let destination = command.destination;
         let text = match event {
             None => {
                 self.commands.running.remove(&process);
@@ -210,10 +243,21 @@ impl Session {
                 if let Some(asker) = asker {
                     self.answer(asker, Ok(Answer::Exited(code)));
                 }
-                status_line(&name, code)
+                match destination {
+                    Some(Destination::Build) => {
+                        let status = status_line("Build failed", code);
+                        Some(format!(
+                            "\n{}",
+                            status
+                                .as_deref()
+                                .unwrap_or("Build succeeded: exit status 0\n")
+                        ))
+                    }
+                    _ => status_line(&name, code),
+                }
             }
         };
-        match text {
+        match text.filter(|_| destination.is_some()) {
             Some(text) => {
                 let change = Change::Append { name: errors, text };
                 self.propose(vec![change], OnDecided::Release(permit));

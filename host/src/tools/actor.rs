@@ -256,6 +256,7 @@ impl Actor {
             log: Arc::clone(&part.log),
             counters: Arc::default(),
             trust: part.trust.clone(),
+            environments: part.link.environments.clone(),
             port: ToolPort::new(&part.link, connection),
         };
         let (seen, cursor) = part.backlog.start().await;

@@ -13,11 +13,12 @@ use std::sync::{Arc, Mutex};
 
 use tokio::io::AsyncWriteExt as _;
 use tokio::net::unix::pipe;
-use tokio::process::{Child, ChildStdin, Command};
+use tokio::process::{Child, ChildStdin};
 use tokio::sync::{Notify, mpsc};
 
 use super::limits;
-use super::programs::{Program, is_passed_on};
+use super::programs::Program;
+use crate::environment::Environment;
 use crate::files::path_of;
 use crate::lock::lock;
 use crate::process::Group;
@@ -131,9 +132,15 @@ impl Children {
     }
 
     /// Starts a program under a number. That it does not start is told as its end.
-    pub(super) fn start(&self, id: u64, program: &Program, input: Arc<Input>) {
+    pub(super) fn start(
+        &self,
+        id: u64,
+        program: &Program,
+        environment: &Environment,
+        input: Arc<Input>,
+    ) {
         let sender = self.sender.clone();
-        match spawn(program) {
+        match spawn(program, environment) {
             Ok((child, group, outputs)) => {
                 lock(&self.groups).insert(id, group);
                 let groups = Arc::clone(&self.groups);
@@ -197,17 +204,16 @@ impl Deeds {
     }
 }
 
-fn spawn(program: &Program) -> io::Result<(Child, Group, [pipe::Receiver; 2])> {
-    let path = std::env::var_os("PATH").unwrap_or_default();
-    let file = program.file(&path);
+fn spawn(
+    program: &Program,
+    environment: &Environment,
+) -> io::Result<(Child, Group, [pipe::Receiver; 2])> {
+    let file = program.file(environment.path());
     let file = file.ok_or_else(|| io::Error::other("there is no such program"))?;
-    let passed_on = std::env::vars_os().filter(|(name, _)| name.to_str().is_some_and(is_passed_on));
-    let mut command = Command::new(file);
+    let mut command = environment.program(&file);
     command
         .args(program.words[1..].iter().map(|word| path_of(word)))
         .current_dir(&program.directory)
-        .env_clear()
-        .envs(passed_on)
         .env("TERM", "dumb")
         .envs(
             program
@@ -341,7 +347,12 @@ mod tests {
         run(async {
             let (mut children, input) = (Children::new(), Arc::new(Input::default()));
             let script = "cat; echo $SET $NOTHING >&2; pwd; exit 3";
-            children.start(1, &program(&["sh", "-c", script]), Arc::clone(&input));
+            children.start(
+                1,
+                &program(&["sh", "-c", script]),
+                &Environment::of_daemon(),
+                Arc::clone(&input),
+            );
             assert_eq!(input.offer(b"read "), 5);
             input.close();
             let (out, errors, end) = ended(&mut children).await;
@@ -355,7 +366,12 @@ mod tests {
         run(async {
             let mut children = Children::new();
             let script = "echo first; yes & exit 0";
-            children.start(1, &program(&["sh", "-c", script]), Arc::default());
+            children.start(
+                1,
+                &program(&["sh", "-c", script]),
+                &Environment::of_daemon(),
+                Arc::default(),
+            );
             let (out, _, end) = ended(&mut children).await;
             assert!(out.starts_with("first\n"));
             assert_eq!(end, Deed::Exited { code: 0, signal: 0 });
@@ -366,7 +382,12 @@ mod tests {
     fn what_cannot_be_started_says_so_and_ends() {
         run(async {
             let mut children = Children::new();
-            children.start(1, &program(&["no-such-program"]), Arc::default());
+            children.start(
+                1,
+                &program(&["no-such-program"]),
+                &Environment::of_daemon(),
+                Arc::default(),
+            );
             let (_, errors, end) = ended(&mut children).await;
             assert!(
                 errors.contains("no-such-program in /: there is no such"),
@@ -389,7 +410,12 @@ mod tests {
             let most = limits::CHILD_INPUT_LEN_MAX;
             assert_eq!(input.offer(&vec![b'x'; most + 1]), most);
             assert_eq!(input.offer(b"x"), 0);
-            children.start(1, &program(&["wc", "-c"]), Arc::clone(&input));
+            children.start(
+                1,
+                &program(&["wc", "-c"]),
+                &Environment::of_daemon(),
+                Arc::clone(&input),
+            );
             assert_eq!(children.next().await, (1, Deed::Writable));
             assert_eq!(input.offer(b"x"), 1);
             input.close();
@@ -405,7 +431,12 @@ mod tests {
         run(async {
             let (mut children, held) = (Children::new(), Arc::new(Input::default()));
             let script = "sleep 1000 & echo $!; wait";
-            children.start(1, &program(&["sh", "-c", script]), held);
+            children.start(
+                1,
+                &program(&["sh", "-c", script]),
+                &Environment::of_daemon(),
+                held,
+            );
             let Deed::Output(1, line) = children.next().await.1 else {
                 panic!("it prints first");
             };

@@ -25,6 +25,7 @@ use super::grants::Rights;
 use super::log::{Printed, ToolLog};
 use super::programs::Program;
 use super::requests::Requests;
+use crate::environment::{Environment, Environments};
 use crate::seam::tools::ToolPort;
 use crate::trust::TrustStore;
 
@@ -96,6 +97,8 @@ pub(super) enum Wish {
         id: u64,
         /// Which, and where.
         program: Program,
+        /// The variables that it inherits, and its umask.
+        environment: Environment,
         /// What it reads.
         input: Arc<Input>,
         /// The project that must stay trusted while it runs.
@@ -183,6 +186,8 @@ pub(super) struct Identity {
     pub(super) counters: Arc<Counters>,
     /// The trust decisions; `None` in a replay.
     pub(super) trust: Option<TrustStore>,
+    /// The environments of its session.
+    pub(super) environments: Environments,
     /// Sends requests to its session.
     pub(super) port: ToolPort,
 }

@@ -264,6 +264,8 @@ struct File {
 struct FileWant {
     cap: String,
     #[serde(default)]
+    inherit: Vec<String>,
+    #[serde(default)]
     scope: String,
     #[serde(default)]
     directory: String,
@@ -367,8 +369,23 @@ pub fn digest(hex: &str) -> [u8; 32] {
     bytes
 }
 
-fn want(file: FileWant) -> Result<Want, ManifestError> {
+/// Returns `inherit` as a prefix of the scope, where grants show it and pin it.
+fn inherit_prefix(cap: Cap, globs: &[String]) -> Result<String, ManifestError> {
+    let word = |glob: &String| {
+        if cap == Cap::Run && is_variable(&glob.replace('*', "_")) {
+            return Ok(format!("${glob} "));
+        }
+        Err(ManifestError::Toml(format!(
+            "cannot inherit {glob:?}: only process.run inherits, by names such as \"CARGO_*\""
+        )))
+    };
+    globs.iter().map(word).collect()
+}
+
+fn want(mut file: FileWant) -> Result<Want, ManifestError> {
     let cap = Cap::parse(&file.cap)?;
+    file.scope
+        .insert_str(0, &inherit_prefix(cap, &file.inherit)?);
     check_text("scope", &file.scope)?;
     check_text("directory", &file.directory)?;
     check_text("reason", &file.reason)?;

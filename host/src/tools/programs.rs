@@ -39,7 +39,7 @@ pub struct Program {
 impl<'a> Pattern<'a> {
     /// Returns none for what names no program.
     fn parse(scope: &'a str) -> Option<Self> {
-        let mut words = scope.split_whitespace().peekable();
+        let mut words = command_line(scope).split_whitespace().peekable();
         let mut environment = Vec::new();
         while let Some(set) = words.next_if(|word| word.contains('=')) {
             environment.push(set.split_once('=')?);
@@ -74,6 +74,19 @@ impl<'a> Pattern<'a> {
         };
         is_long && (0..known.len()).all(matches) && program.environment.iter().all(is_set)
     }
+}
+
+/// Returns the globs of the variables that a scope lets its programs inherit: its leading `$GLOB`s.
+pub(super) fn inherited(scope: &str) -> impl Iterator<Item = &str> {
+    scope.split(' ').map_while(|word| word.strip_prefix('$'))
+}
+
+/// Returns a scope without its inherited variables.
+pub(super) fn command_line(mut scope: &str) -> &str {
+    while scope.starts_with('$') {
+        scope = scope.split_once(' ').unwrap_or_default().1;
+    }
+    scope
 }
 
 /// Returns whether a scope names command lines.
@@ -150,7 +163,7 @@ impl std::fmt::Display for Program {
     }
 }
 
-/// Returns whether a variable of the daemon's environment is passed on to the programs of tools:
+/// Returns whether a variable of the project's environment is passed on to the programs of tools:
 /// what programs need to find themselves, their files and their language, and no secrets.
 #[must_use]
 pub fn is_passed_on(name: &str) -> bool {

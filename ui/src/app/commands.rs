@@ -17,6 +17,8 @@ use crate::theme::Theme;
 const JOB_WAIT_MS: u64 = 200;
 /// How long input waits for the window of a file that is being opened.
 const OPEN_WAIT_MS: u64 = 1000;
+/// The least height of a window with new output.
+const OUTPUT_ROWS_MIN: u16 = 6;
 const KEYS_WINDOW: &str = "+Keys";
 const KEYS_ROWS_MIN: u16 = 16;
 const THEME_SETTING: &str = "theme";
@@ -27,6 +29,8 @@ pub(super) struct Commands {
     pub(super) is_remote: bool,
     /// Whether the front end runs jobs on other threads. Otherwise they run inline.
     pub(super) has_workers: bool,
+    /// URLs for the front end to open.
+    pub(super) urls: Vec<String>,
     jobs: Vec<Job>,
     running_count: usize,
     /// When the user last started a command.
@@ -121,6 +125,10 @@ impl Commands {
                 if !(at.q0..at.q1).contains(&ws.text(view)?.2.origin) {
                     reveal(ws, view, at.q0, Reveal::Quarter);
                 }
+            }
+            Effect::Uncover(view) => {
+                ws.arrange();
+                uncover_rows(ws, view.window()?, OUTPUT_ROWS_MIN);
             }
             Effect::RevealEnd(view) => {
                 ws.arrange();

@@ -276,6 +276,10 @@ impl Router {
                 .exit(ws, &mut self.commands.engine, &self.recovery),
             UiCommand::Keys => commands::show_keys(ws, &self.bindings),
             UiCommand::Notices => self.notices.show(ws),
+            UiCommand::OpenUrl(url) => {
+                ws.info(format!("opening {url}"));
+                self.commands.urls.push(url);
+            }
             UiCommand::Grants => questions::show_grants(ws),
             other => ws.error(&format!("this UI does not support {other:?}")),
         }

@@ -121,8 +121,14 @@ impl Session {
     }
 
     pub(super) fn watching_message(&self) -> String {
+        // A displaced UI edits through proposals to the leader.
+        let keys = if self.is_watcher {
+            ""
+        } else {
+            "your keys still edit; "
+        };
         format!(
-            "watching, led by {}; press F2 to take over",
+            "{keys}watching, led by {}; press F2 to take over",
             self.name_of(self.client.leader())
         )
     }

@@ -5,10 +5,14 @@ use std::io::{self, Read, Write};
 use std::net::Shutdown;
 use std::os::unix::net::UnixStream;
 
+use apex_core::ids::RequestId;
+use apex_core::message::extension::ClientFrame;
+use apex_core::wire::{PreambleReader, encode_client_frame};
+
 use crate::cli::error::CliError;
 use crate::link::runtime::{RuntimeDir, Surroundings};
 use crate::link::start::{Launch, connect_or_start};
-use crate::link::{LinkError, connect_bare};
+use crate::link::{LinkError, connect_bare, login};
 
 /// Bytes read at once: what a pipe holds.
 const READ_LEN: usize = 64 << 10;
@@ -48,7 +52,9 @@ fn join(socket: &UnixStream) -> io::Result<()> {
     let to_daemon = socket.try_clone()?;
     let listening = std::thread::spawn(move || {
         // A daemon that takes nothing more may have said why.
-        pass(&input, &to_daemon).ok();
+        pass_preamble(&input, &to_daemon)
+            .and_then(|()| pass(&input, &to_daemon))
+            .ok();
         to_daemon.shutdown(Shutdown::Write).ok();
     });
     let heard = pass(socket, &output);
@@ -57,6 +63,25 @@ fn join(socket: &UnixStream) -> io::Result<()> {
         listening.join().ok();
     }
     heard
+}
+
+/// Copies the client's preamble, then sends this login's environment. Older daemons skip that.
+fn pass_preamble(mut from: impl Read, mut to: impl Write) -> io::Result<()> {
+    let (mut reader, mut chunk) = (PreambleReader::default(), vec![0; READ_LEN]);
+    loop {
+        let len = from.read(&mut chunk)?;
+        match reader.push(&chunk[..len]) {
+            Ok(Some((_, _, rest))) => {
+                let login = encode_client_frame(&ClientFrame::Extension(
+                    RequestId::default(),
+                    login::request(),
+                ));
+                return to.write_all(&[&chunk[..len - rest.len()], &login, &rest].concat());
+            }
+            Ok(None) if len > 0 => to.write_all(&chunk[..len])?,
+            _ => return to.write_all(&chunk[..len]),
+        }
+    }
 }
 
 /// Copies what comes as it comes, until there is no more; fails when it cannot be written. Where

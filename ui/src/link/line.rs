@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use apex_core::ids::RequestId;
 use apex_core::message::extension::Request;
+use apex_core::message::extension::shell::ShellRequest;
 use apex_core::message::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
 use tokio::time::{Instant, sleep};
 
@@ -45,6 +46,8 @@ enum State {
 pub struct Line {
     route: Route,
     state: State,
+    /// The working directory of a UI whose environment the session uses.
+    directory: Option<String>,
     /// Why the connection is of no use any more, until that was heard.
     failed: Option<LinkError>,
     /// Whether the daemon has said that it ends.
@@ -61,10 +64,26 @@ impl Line {
         Self {
             route,
             state: State::Up(link),
+            directory: None,
             failed: None,
             is_ended: false,
             pause_ms: 0,
             since: Instant::now(),
+        }
+    }
+
+    /// Offers this login's environment for the project at `directory`. Call it before `Hello`.
+    pub(crate) fn share_environment(&mut self, directory: String) {
+        self.directory = Some(directory);
+        self.announce();
+    }
+
+    fn announce(&mut self) {
+        if let Some(directory) = self.directory.clone().filter(|_| !self.has_old_daemon()) {
+            self.send_extension(
+                RequestId::default(),
+                Request::Shell(ShellRequest::Interactive(directory)),
+            );
         }
     }
 
@@ -83,6 +102,7 @@ impl Line {
                     self.state = State::Up(link);
                     self.is_ended = false;
                     self.since = Instant::now();
+                    self.announce();
                     Heard::Connected
                 }
                 Err(error) => self.lose(error),

@@ -45,6 +45,21 @@ const DEFAULTS: [(&str, &str, &str); 2] = [
     ("ConnectTimeout", "none", "15"),
 ];
 
+/// Settings for interactive logins that would break the link: how a line of `ssh -G` starts, and
+/// the option that overrides it. They are passed only if needed, because older ssh lacks some.
+const OVERRIDES: [(&str, &str); 7] = [
+    ("remotecommand ", "-oRemoteCommand=none"),
+    ("localforward ", "-oClearAllForwardings=yes"),
+    ("remoteforward ", "-oClearAllForwardings=yes"),
+    ("dynamicforward ", "-oClearAllForwardings=yes"),
+    ("sessiontype none", "-oSessionType=default"),
+    ("stdinnull yes", "-oStdinNull=no"),
+    (
+        "forkafterauthentication yes",
+        "-oForkAfterAuthentication=no",
+    ),
+];
+
 /// `[USER@]HOST`, or whatever else ssh takes for one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Destination(String);
@@ -240,15 +255,19 @@ impl Remote {
     }
 }
 
-/// Returns the options that a configuration, as `ssh -G` prints it, leaves open.
+/// Returns the options to add to a configuration, given as `ssh -G` prints it.
 fn open_options(configured: &str) -> Vec<String> {
     let settings = || configured.lines().filter_map(|line| line.split_once(' '));
     let is_open = |(option, unset, _): &&(&str, &str, &str)| {
         let setting = settings().find(|(name, _)| name.eq_ignore_ascii_case(option));
         setting.is_none_or(|(_, value)| value == *unset)
     };
+    let overrides = OVERRIDES
+        .iter()
+        .filter(|(start, _)| configured.lines().any(|line| line.starts_with(start)));
     let open = DEFAULTS.iter().filter(is_open);
     open.map(|(option, _, value)| format!("-o{option}={value}"))
+        .chain(overrides.map(|(_, option)| (*option).to_owned()))
         .collect()
 }
 

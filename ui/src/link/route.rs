@@ -1,9 +1,11 @@
 //! The ways to a daemon: over the socket of this machine, or over ssh.
 
+use apex_core::ids::RequestId;
+
 use super::remote::Remote;
 use super::runtime::RuntimeDir;
 use super::start::{Launch, StartError, connect_or_start};
-use super::{Link, LinkError};
+use super::{Link, LinkError, login};
 
 /// A way to a daemon.
 #[derive(Clone, Debug)]
@@ -21,7 +23,7 @@ impl Route {
     /// [`LinkError`]: why there is no connection.
     pub async fn connect(&self) -> Result<Link, LinkError> {
         match self {
-            Self::Socket(dir, _) => Link::connect(dir).await,
+            Self::Socket(dir, _) => with_login(Link::connect(dir).await?),
             Self::Ssh(remote) => Ok(remote.connect(false).await?),
         }
     }
@@ -32,7 +34,7 @@ impl Route {
     /// [`LinkError`]: why there is no connection; what the daemon said if it did not come up.
     pub async fn connect_or_start(&self) -> Result<Link, LinkError> {
         match self {
-            Self::Socket(dir, launch) => connect_or_start(dir, *launch).await,
+            Self::Socket(dir, launch) => with_login(connect_or_start(dir, *launch).await?),
             Self::Ssh(remote) => Ok(remote.connect(true).await?),
         }
     }
@@ -52,4 +54,12 @@ impl Route {
     pub const fn is_remote(&self) -> bool {
         matches!(self, Self::Ssh(_))
     }
+}
+
+/// Sends this process's environment. Over ssh, `apex proxy` sends the remote one instead.
+fn with_login(mut link: Link) -> Result<Link, LinkError> {
+    if !link.has_old_daemon() {
+        link.send_extension(RequestId::default(), login::request())?;
+    }
+    Ok(link)
 }

@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 
 use self::reader::{Contents, Dump, Window};
 use super::open::{self, Target};
-use super::shell::{self, quoted};
+use super::shell;
 use crate::edit::Splice;
 use crate::entry::{BufferKind, LayoutOp};
 use crate::exec::call::Call;
@@ -31,7 +31,7 @@ use crate::text::Span;
 fn file(env: &Env<'_>, call: &Call) -> String {
     match call.argument.as_str() {
         "" => "\"$HOME/acme.dump\"".into(),
-        name => quoted(&join(&env.directory(call.view), &unquote(name))),
+        name => crate::name::quote(&join(&env.directory(call.view), &unquote(name))).into_owned(),
     }
 }
 

@@ -27,7 +27,7 @@ use crate::exec::path::join;
 use crate::ids::ViewId;
 use crate::limits::EDIT_LEN_MAX;
 use crate::message::{Answer, ClientMessage};
-use crate::name::unquote;
+use crate::name::{quote, unquote};
 use crate::private::is_private_name;
 
 /// Exit codes of `sh` for a command that is not executable or not found.
@@ -67,10 +67,6 @@ pub(crate) fn get(cx: &mut Context<'_>, call: &Call) -> Result {
     )
 }
 
-pub(crate) fn local(cx: &mut Context<'_>, call: &Call) -> Result {
-    shell_command(cx, call.view, &call.argument, None)
-}
-
 /// Runs a shell command, which a leading `|`, `<` or `>` connects to the selection.
 pub(crate) fn shell_command(
     cx: &mut Context<'_>,
@@ -85,7 +81,7 @@ pub(crate) fn shell_command(
         .trim_start()
         .to_owned();
     if let Some(argument) = chord {
-        line = format!("{line} {}", shell::quoted(argument));
+        line = format!("{line} {}", quote(argument));
     }
     let variables = shell::variables(&cx.env, view, chord.is_some());
     match text.chars().next() {

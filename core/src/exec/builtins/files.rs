@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::shell::{self, quoted};
+use super::shell;
 use crate::entry::{BufferKind, SaveCause};
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose};
@@ -169,7 +169,7 @@ fn show_diff(cx: &mut Context<'_>, buffer: BufferId) -> Result {
         at: Span::new(0, text.text().len()),
     };
     let (file, diff) = (
-        quoted(text.name()),
+        crate::name::quote(text.name()),
         "diff -u --label 'on disk' --label 'here' --",
     );
     let command = match charset_of(text).setting() {

@@ -8,6 +8,7 @@ use alloc::vec::Vec;
 
 use super::open::{self, Target};
 use super::settings::include_directories;
+use super::{locate, plumbing};
 use crate::address::user as address;
 use crate::buffer::Buffer;
 use crate::entry::BufferKind;
@@ -16,6 +17,7 @@ use crate::exec::context::Context;
 use crate::exec::effect::Effect;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
+use crate::exec::location::{self, Location};
 use crate::exec::path::join;
 use crate::exec::search::{find_next, find_previous, is_word, run_at, swept, word_at};
 use crate::ids::ViewId;
@@ -30,6 +32,17 @@ const SYSTEM_INCLUDES: [&str; 2] = ["/usr/include/", "/usr/local/include/"];
 
 /// An absolute path and an address in it.
 type Candidate = (String, String);
+
+/// What Look tries if the text names no file in the window's own directory.
+#[derive(Default)]
+struct Fallback {
+    /// Locations to find in the parent directories and the project.
+    locations: Vec<Location>,
+    /// Where the text is in its window.
+    position: u64,
+    /// The text to search for. Without one, Look fails.
+    needle: Option<String>,
+}
 
 pub(crate) fn look(cx: &mut Context<'_>, call: &Call) -> Result {
     let needle = if call.argument.is_empty() {
@@ -54,6 +67,9 @@ pub(crate) fn look_at(cx: &mut Context<'_>, view: ViewId, at: Span) -> Result {
         let link = link.into();
         return follow_link(cx, view, link);
     }
+    if let Some(plumbed) = plumbing::find(&cx.env, text, at) {
+        return plumbing::perform(cx, view, plumbed);
+    }
     let (word, span) = if at.is_empty() {
         (word_at(text, at.q0), name_at(text, at.q0))
     } else {
@@ -68,7 +84,12 @@ pub(crate) fn look_at(cx: &mut Context<'_>, view: ViewId, at: Span) -> Result {
         return go_to(cx, cx.env.body(view)?, address);
     }
     let directory = cx.env.directory(view);
-    let mut files = candidates(&directory, &name);
+    let printed = if at.is_empty() {
+        location::clicked(text, at.q0)
+    } else {
+        locations_in(&name)
+    };
+    let mut files = all_candidates(&directory, &name, &printed);
     if is_between_angles(text, span) {
         let own = include_directories(&cx.env, view);
         files.extend(
@@ -83,6 +104,9 @@ pub(crate) fn look_at(cx: &mut Context<'_>, view: ViewId, at: Span) -> Result {
     let is_body = matches!(view, ViewId::Body(_));
     if is_body {
         cx.select(view, word)?;
+        if printed.iter().any(|location| !location.address.is_empty()) {
+            cx.runtime.output.choose(&cx.env, Some(view));
+        }
     }
     // A line of a listing is one name, even if a part of it names an open file.
     if let Some(line) = listed.filter(|line| *line != name) {
@@ -93,7 +117,17 @@ pub(crate) fn look_at(cx: &mut Context<'_>, view: ViewId, at: Span) -> Result {
     if files.is_empty() && is_body {
         return search_from(cx, view, needle, word, find_next);
     }
-    open_or_search(cx, view, files, needle)
+    let locations = printed.into_iter().chain(relative_path(&name)).collect();
+    open_or_search(
+        cx,
+        view,
+        files,
+        Fallback {
+            locations,
+            position: at.q0,
+            needle: Some(needle),
+        },
+    )
 }
 
 /// Looks up text as if it had been swept in a body.
@@ -101,11 +135,44 @@ pub(crate) fn look_up(cx: &mut Context<'_>, body: ViewId, text: &str) -> Result 
     if let Some(address) = bare_address(text) {
         return go_to(cx, body, address);
     }
-    let files = candidates(&cx.env.directory(body), text);
+    let whole = Text::from(text);
+    match plumbing::find(&cx.env, &whole, Span::new(0, whole.len())) {
+        Some(plumbed) => plumbing::perform(cx, body, plumbed),
+        None => open_text(cx, body, text, Some(text.into())),
+    }
+}
+
+/// Opens the existing file that a text names.
+pub(super) fn open_named(cx: &mut Context<'_>, view: ViewId, text: &str) -> Result {
+    open_text(cx, view, text, None)
+}
+
+fn open_text(cx: &mut Context<'_>, view: ViewId, text: &str, needle: Option<String>) -> Result {
+    let mut locations = locations_in(text);
+    let files = all_candidates(&cx.env.directory(view), text, &locations);
+    locations.extend(relative_path(text));
     match find_open(&cx.env, &files) {
         Some((body, address)) => go_to(cx, body, address),
-        None => open_or_search(cx, body, files, text.into()),
+        None => open_or_search(
+            cx,
+            view,
+            files,
+            Fallback {
+                locations,
+                position: 0,
+                needle,
+            },
+        ),
     }
+}
+
+/// Shows a file, without asking the daemon if it already has a window.
+pub(super) fn show(cx: &mut Context<'_>, path: &str, target: Target) -> Result {
+    if let Some((body, _)) = find_open(&cx.env, &[(path.into(), String::new())]) {
+        return go_to(cx, body, &target.address);
+    }
+    cx.env.require_lead()?;
+    open::open(cx, "/", path, target)
 }
 
 /// Like [`look_up`], but does not open files, which needs another permission.
@@ -114,9 +181,15 @@ pub(crate) fn look_for_tool(cx: &mut Context<'_>, body: ViewId, text: &str) -> R
     match find_open(&cx.env, &files) {
         Some((body, address)) => go_to(cx, body, address),
         // Only the daemon can resolve `..`. It has checked that the tool may open any path.
-        None if text.split('/').any(|part| part == "..") => {
-            open_or_search(cx, body, files, text.into())
-        }
+        None if text.split('/').any(|part| part == "..") => open_or_search(
+            cx,
+            body,
+            files,
+            Fallback {
+                needle: Some(text.into()),
+                ..Fallback::default()
+            },
+        ),
         None => search(cx, body, text.into()),
     }
 }
@@ -162,10 +235,8 @@ fn search_from(
 }
 
 fn follow_link(cx: &mut Context<'_>, view: ViewId, link: String) -> Result {
-    if let Some(rest) = link.strip_prefix("file://")
-        && let Some(slash) = rest.find('/')
-    {
-        return look_up(cx, view, &rest[slash..]);
+    if let Some(plumbed) = plumbing::link(&link) {
+        return plumbing::perform(cx, view, plumbed);
     }
     cx.status(format!("copied: {link}"));
     cx.emit(Effect::Copy(link));
@@ -197,27 +268,81 @@ fn open_or_search(
     cx: &mut Context<'_>,
     view: ViewId,
     files: Vec<Candidate>,
-    needle: String,
+    fallback: Fallback,
 ) -> Result {
-    if files.is_empty() {
-        return search(cx, view, needle);
-    }
+    let Some((likeliest, _)) = files.first().cloned() else {
+        return search(cx, view, fallback.needle.unwrap_or_default());
+    };
     let paths = files.iter().map(|(path, _)| path.clone()).collect();
     cx.probe(paths, move |cx, found| {
-        let Some((path, address)) = files.into_iter().find(|(path, _)| found.contains(path)) else {
-            return search(cx, view, needle);
-        };
-        cx.env.require_lead()?;
-        open::open(
-            cx,
-            "/",
-            &path,
-            Target {
-                address,
-                ..Target::default()
-            },
-        )
+        if let Some((path, address)) = files.into_iter().find(|(path, _)| found.contains(path)) {
+            return show(
+                cx,
+                &path,
+                Target {
+                    address,
+                    ..Target::default()
+                },
+            );
+        }
+        let Fallback {
+            locations,
+            position,
+            needle,
+        } = fallback;
+        locate::first(cx, view, locations, move |cx, found| {
+            match (found, needle) {
+                (Some(found), _) => {
+                    let path = found.path(cx, view, position)?;
+                    show(
+                        cx,
+                        &path,
+                        Target {
+                            address: found.address,
+                            ..Target::default()
+                        },
+                    )
+                }
+                (None, Some(needle)) => search(cx, view, needle),
+                (None, None) => Err(Error::alert(format!("no such file: {likeliest}"))),
+            }
+        })
     })
+}
+
+fn locations_in(text: &str) -> Vec<Location> {
+    if text.trim_end().contains('\n') {
+        return Vec::new();
+    }
+    location::clicked(&Text::from(format!(" {text}").as_str()), 0)
+}
+
+/// Returns a name to find in parent directories. A plain word such as `bin` is not one.
+fn relative_path(name: &str) -> Option<Location> {
+    let (file, address) = address::split(name.trim_end_matches([':', '.']));
+    let is_path = file.contains(['/', '.']) && !file.starts_with('/') && !file.contains('\n');
+    is_path.then(|| Location {
+        names: location::spellings(file),
+        address: address.into(),
+    })
+}
+
+/// Combines the readings of a name with the locations around it. An explicit address comes first.
+fn all_candidates(directory: &str, name: &str, printed: &[Location]) -> Vec<Candidate> {
+    let mut files = candidates(directory, name);
+    let at = if name.trim_end_matches(':').contains(':') {
+        files.len()
+    } else {
+        0
+    };
+    let located = printed.iter().flat_map(|location| {
+        location
+            .names
+            .iter()
+            .map(|name| (join(directory, name), location.address.clone()))
+    });
+    files.splice(at..at, located);
+    files
 }
 
 /// Returns the address in text such as `:12`.
@@ -261,7 +386,7 @@ fn is_between_angles(text: &Text, name: Span) -> bool {
 
 /// Returns the file name with its address, or the address, at a click.
 fn name_at(text: &Text, q: u64) -> Span {
-    let run = run_at(text, q, |c| is_word(c) || ".-+/:@#".contains(c));
+    let run = run_at(text, q, |c| is_word(c) || ".-+/:@#~".contains(c));
     let mut colons = (run.q0..run.q1).filter(|q| text.char_at(*q) == Some(':'));
     // An address has characters that no name has, and goes on where the name ends.
     let end = colons.find_map(|colon| {

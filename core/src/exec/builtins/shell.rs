@@ -20,11 +20,6 @@ const INITIAL_SIZE: (u16, u16) = (80, 24);
 
 pub(super) type Variables = Vec<(String, String)>;
 
-/// Returns text as one shell word.
-pub(super) fn quoted(text: &str) -> String {
-    format!("'{}'", text.replace('\'', "'\\''"))
-}
-
 /// Returns the environment variables, named as in acme, that tell a command where it was run.
 pub(super) fn variables(env: &Env<'_>, view: ViewId, has_chord: bool) -> Variables {
     let mut variables = Vec::new();

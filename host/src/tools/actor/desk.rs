@@ -190,13 +190,14 @@ impl Desk {
                 Wish::Start { .. } if identity.rights.is_revoked() => {}
                 Wish::Start {
                     id,
+                    environment,
                     program,
                     input,
                     trusted_root,
                 } => {
                     self.trust.started(id, trusted_root);
                     identity.log.push_host(&format!("runs {program}"));
-                    children.start(id, &program, input);
+                    children.start(id, &program, &environment, input);
                 }
                 Wish::AskTrust { root, program } => {
                     let requests = self.trust.ask(root, &program, identity);
@@ -398,7 +399,7 @@ impl Desk {
         let caller = state.meta().attachments.get(&exec.asked_by);
         let is_script = caller.is_some_and(|caller| caller.kind != AttachmentKind::Ui);
         let command = RunningCommand {
-            directory: directory_of(exec, state),
+            directory: working_directory(exec, state),
             script_output: is_script.then(String::new),
         };
         self.running.insert(call, command);
@@ -412,7 +413,7 @@ impl Desk {
         state: &State,
         error: &Error,
     ) {
-        self.report(identity, &directory_of(exec, state), error);
+        self.report(identity, &working_directory(exec, state), error);
     }
 
     fn report(&mut self, identity: &Identity, directory: &str, error: &Error) {
@@ -476,7 +477,7 @@ impl Desk {
 }
 
 /// Returns where a command was executed: a tag belongs to the text below it.
-fn directory_of(exec: &Exec, state: &State) -> String {
+fn working_directory(exec: &Exec, state: &State) -> String {
     let body = exec.view.window().map(ViewId::Body);
     let body = body.and_then(|view| state.buffer_of(view));
     let buffer = state.buffer(body.unwrap_or(exec.buffer));

@@ -6,13 +6,35 @@ use super::super::bindings::wit;
 use super::super::bindings::wit::types::Error;
 use super::super::bindings::{code, error};
 use super::super::children::Input;
+use super::super::follow::glob;
 use super::super::guest::{Guest, Wish};
 use super::super::limits;
-use super::super::programs::Program;
+use super::super::manifest::Cap;
+use super::super::programs::{self, Program};
 use super::super::trust_gate;
+use crate::environment::Environment;
 use crate::{files, project};
 
 impl Guest {
+    /// Returns the part of the project's environment that the tool's permissions give a program.
+    fn inherited(&self, program: &Program) -> Environment {
+        let granted = self.identity.rights.granted(Cap::Run);
+        let covering = granted
+            .iter()
+            .filter(|want| want.covers_run(program) || want.covers_project_run(program));
+        let patterns: Vec<&str> = covering
+            .flat_map(|want| programs::inherited(&want.scope))
+            .collect();
+        let is_inherited = |name: &str| {
+            programs::is_passed_on(name) || patterns.iter().any(|pattern| glob(pattern, name))
+        };
+        let mut environment = self.identity.environments.lookup(&program.directory);
+        environment
+            .variables
+            .retain(|name, _| name.to_str().is_some_and(is_inherited));
+        environment
+    }
+
     fn input(&self, id: u64) -> Result<&Arc<Input>, Error> {
         let input = self.inputs.get(&id);
         input.ok_or_else(|| error(code::NOT_FOUND, format!("no program {id} runs")))
@@ -59,15 +81,17 @@ fn program(
     })
 }
 
-fn check_installed(program: &Program) -> Result<(), Error> {
-    let path = std::env::var_os("PATH").unwrap_or_default();
+fn check_installed(program: &Program, environment: &Environment) -> Result<(), Error> {
     let missing = || {
         error(
             code::NOT_FOUND,
             format!("there is no program {} here", program.words[0]),
         )
     };
-    program.file(&path).map(drop).ok_or_else(missing)
+    program
+        .file(environment.path())
+        .map(drop)
+        .ok_or_else(missing)
 }
 
 impl wit::process::Host for Guest {
@@ -87,13 +111,14 @@ impl wit::process::Host for Guest {
         }
         self.check_request()?;
         let mut program = program(argv, &directory, environment)?;
+        let environment = self.inherited(&program);
         let mut trusted_root = None;
         if self.identity.rights.needs_trust(&program)? {
             let (store, name) = (self.identity.trust.as_ref(), program.words[0].clone());
             let directory = program.directory.clone();
             program.prefer_project_copy(project::root(&directory).unwrap_or(&directory));
             // There is no point in asking about a program that is not installed.
-            check_installed(&program)?;
+            check_installed(&program, &environment)?;
             trusted_root = Some(trust_gate::check(
                 store,
                 &directory,
@@ -101,13 +126,14 @@ impl wit::process::Host for Guest {
                 &mut self.wishes,
             )?);
         } else {
-            check_installed(&program)?;
+            check_installed(&program, &environment)?;
         }
         let (id, input) = (self.identity.counters.next_program(), Arc::default());
         self.inputs.insert(id, Arc::clone(&input));
         self.wishes.push(Wish::Start {
             id,
             program,
+            environment,
             input,
             trusted_root,
         });

@@ -53,14 +53,7 @@ fn check_tool(tool: &ToolInfo) -> Finding {
         note,
         ..
     } = tool;
-    let argument = if name
-        .chars()
-        .all(|c| c.is_alphanumeric() || "-_.".contains(c))
-    {
-        name.clone()
-    } else {
-        format!("'{}'", name.replace('\'', r"'\''"))
-    };
+    let argument = apex_core::name::quote(name);
     match state.as_str() {
         "waiting" => Finding::warning(
             format!("{name} is waiting for your permission"),

@@ -114,7 +114,7 @@ fn write(cx: &mut Context<'_>, script: &Script, index: usize, at: Span, name: &s
     let is_own = name.is_empty() || path == file.name;
     if !is_own && cx.env.terminal(draft.view).is_some() {
         // Put needs a lease, and a terminal has none.
-        let command = format!("set -C; cat >{}", shell::quoted(&path));
+        let command = format!("set -C; cat >{}", crate::name::quote(&path));
         return shell::capture(
             cx,
             &command,

@@ -1,0 +1,67 @@
+//! `Build`: runs a command at the project root, with its output in `+Build`.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::shell;
+use crate::exec::call::Call;
+use crate::exec::context::{Context, Purpose};
+use crate::exec::error::{Error, Result};
+use crate::exec::path::join;
+use crate::message::extension::shell::{BUILD_WINDOW, ShellRequest};
+use crate::message::extension::{Request, unsupported};
+use crate::message::{Answer, Run};
+
+pub(crate) fn build(cx: &mut Context<'_>, call: &Call) -> Result {
+    cx.env.require_lead()?;
+    let is_private = cx
+        .task()
+        .buffer
+        .is_some_and(|id| cx.env.state().is_private(id));
+    if is_private && !call.argument.is_empty() {
+        return Err(Error::alert(
+            "Build would journal this command; run it from a window that is not private",
+        ));
+    }
+    let mut run = Run {
+        directory: cx.task().directory.clone(),
+        command: call.argument.clone(),
+        input: String::new(),
+        environment: if is_private {
+            Vec::new()
+        } else {
+            shell::variables(&cx.env, call.view, false)
+        },
+    };
+    let request = Request::Shell(ShellRequest::Project(run.directory.clone()));
+    cx.ask_extension(Purpose::Query, request, move |cx, reply| {
+        let Answer::Lines(lines) = reply.answer? else {
+            return Err(unsupported().into());
+        };
+        run.directory = lines.into_iter().next().ok_or_else(unsupported)?;
+        cx.after_saves(|cx| start(cx, run))
+    })
+}
+
+fn start(cx: &mut Context<'_>, run: Run) -> Result {
+    let root = run.directory.clone();
+    cx.runtime.output.expect(&cx.env, join(&root, BUILD_WINDOW));
+    cx.ask_extension(
+        Purpose::Other,
+        Request::Shell(ShellRequest::Build(run)),
+        move |cx, reply| {
+            reply.answer.map_err(|error| Error::alert(error.message))?;
+            let warning = cx.env.state().buffers().find_map(|(_, buffer)| {
+                let name = buffer.name().strip_prefix(&root)?;
+                buffer
+                    .is_unsaved()
+                    .then(|| format!("building without the unsaved changes in {name}"))
+            });
+            if let Some(warning) = warning {
+                cx.warn(Error::hint(warning));
+            }
+            Ok(())
+        },
+    )
+}

@@ -1,0 +1,146 @@
+//! Tracks the windows that commands print to, so that new output can be shown and walked.
+
+use alloc::collections::BTreeMap;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::env::Env;
+use crate::buffer::Buffer;
+use crate::entry::BufferKind;
+use crate::ids::{BufferId, Version, ViewId};
+use crate::message::extension::shell::BUILD_WINDOW;
+use crate::text::Text;
+
+/// The most windows whose latest command is remembered.
+const WINDOW_COUNT_MAX: usize = 16;
+
+/// The latest command that prints to a window.
+struct Run {
+    window: String,
+    /// The version of the window's buffer when the command started.
+    before: Option<Version>,
+    /// Where its output starts.
+    start: u64,
+    is_shown: bool,
+}
+
+#[derive(Default)]
+pub(crate) struct Output {
+    /// Oldest first.
+    runs: Vec<Run>,
+    /// The version of each scratch buffer at the last step through a list.
+    seen: BTreeMap<BufferId, Version>,
+    /// Whether no command has started since that step.
+    is_quiet: bool,
+    pub(crate) list: Option<List>,
+}
+
+/// The list of locations that is being walked.
+pub(crate) struct List {
+    pub(crate) view: ViewId,
+    version: Option<Version>,
+    /// Whether the last step found no further location.
+    pub(crate) is_exhausted: bool,
+    /// Each file as it was when the list first led to it. Line numbers refer to that text.
+    pub(crate) files: BTreeMap<BufferId, (Version, Text)>,
+}
+
+fn named<'a>(env: &'a Env<'_>, name: &str) -> Option<&'a Buffer> {
+    env.state().buffer(env.state().buffer_named(name)?)
+}
+
+fn scratch_buffers<'a>(env: &'a Env<'_>) -> impl Iterator<Item = (BufferId, &'a Buffer)> {
+    let state = env.state();
+    state.buffers().filter(|(id, buffer)| {
+        buffer.kind() == BufferKind::Scratch && state.term(id.term()).is_none()
+    })
+}
+
+impl Output {
+    /// Records that a command is about to print to a window.
+    pub(crate) fn expect(&mut self, env: &Env<'_>, window: String) {
+        let buffer = named(env, &window);
+        let kept = buffer.filter(|_| !window.ends_with(BUILD_WINDOW));
+        self.is_quiet = false;
+        self.runs.retain(|run| run.window != window);
+        self.runs.push(Run {
+            window,
+            before: buffer.map(Buffer::version),
+            start: kept.map_or(0, |buffer| buffer.text().len()),
+            is_shown: false,
+        });
+        if self.runs.len() > WINDOW_COUNT_MAX {
+            self.runs.remove(0);
+        }
+    }
+
+    /// Returns a window in which a command's first output has arrived, once.
+    pub(super) fn take_arrived(&mut self, env: &Env<'_>) -> Option<ViewId> {
+        self.runs
+            .iter_mut()
+            .filter(|run| !run.is_shown)
+            .find_map(|run| {
+                let window = env
+                    .node()
+                    .window_of_buffer(env.state().buffer_named(&run.window)?)?;
+                run.is_shown = named(env, &run.window).map(Buffer::version) != run.before;
+                run.is_shown.then_some(ViewId::Body(window))
+            })
+    }
+
+    /// Returns where the latest command's output starts in a buffer.
+    pub(crate) fn start(&self, buffer: &Buffer) -> u64 {
+        let run = self.runs.iter().find(|run| run.window == buffer.name());
+        run.map(|run| run.start)
+            .filter(|start| *start < buffer.text().len())
+            .unwrap_or(0)
+    }
+
+    /// Returns the windows that commands have written since the last step, the latest first.
+    pub(crate) fn fresh(&self, env: &Env<'_>) -> Vec<ViewId> {
+        let rank = |buffer: &Buffer| match self
+            .runs
+            .iter()
+            .rev()
+            .position(|run| run.window == buffer.name())
+        {
+            Some(0) => Some(0),
+            // A tool may have answered the latest command in a window of its own.
+            None => (!self.is_quiet).then_some(1),
+            Some(age) => Some(age + 1),
+        };
+        let mut windows: Vec<_> = scratch_buffers(env)
+            .filter(|(id, buffer)| self.seen.get(id) != Some(&buffer.version()))
+            .filter_map(|(id, buffer)| {
+                Some((
+                    rank(buffer)?,
+                    core::cmp::Reverse(env.node().window_of_buffer(id)?),
+                ))
+            })
+            .collect();
+        windows.sort_unstable();
+        windows
+            .into_iter()
+            .map(|(_, window)| ViewId::Body(window.0))
+            .collect()
+    }
+
+    /// Makes a window the current list, or ends the walk.
+    pub(crate) fn choose(&mut self, env: &Env<'_>, view: Option<ViewId>) {
+        self.is_quiet = true;
+        self.seen = scratch_buffers(env)
+            .map(|(id, buffer)| (id, buffer.version()))
+            .collect();
+        let old = self.list.take();
+        self.list = view.map(|view| {
+            let version = env.buffer(view).ok().map(|(_, buffer)| buffer.version());
+            let same = old.filter(|old| old.view == view && old.version == version);
+            List {
+                view,
+                version,
+                is_exhausted: false,
+                files: same.map(|old| old.files).unwrap_or_default(),
+            }
+        });
+    }
+}

@@ -1,0 +1,70 @@
+//! Chooses and starts a project's build command.
+
+use apex_core::entry::MetaOp;
+use apex_core::exec::path::join;
+use apex_core::message::extension::shell::BUILD_WINDOW;
+use apex_core::message::{ErrorCode, ErrorMessage, Run};
+use apex_core::node::authority::Asker;
+use apex_core::proposal::Change;
+
+use super::run::Destination;
+use super::{OnDecided, Session};
+use crate::files::path_of;
+
+/// The setting with the command for projects that have not been given one.
+const DEFAULT_SETTING: &str = "build.command";
+
+/// The usual command for each kind of project, by a file in its root.
+const CONVENTIONS: &[(&str, &str)] = &[
+    ("Cargo.toml", "cargo build"),
+    ("go.mod", "go build ./..."),
+    ("Makefile", "make"),
+    ("package.json", "npm run build"),
+    ("pom.xml", "mvn compile"),
+    ("gradlew", "./gradlew build"),
+    ("build.zig", "zig build"),
+];
+
+pub(super) fn start(session: &mut Session, asker: Asker, mut run: Run) {
+    let hash = blake3::hash(run.directory.as_bytes()).to_hex();
+    let key = format!("build.last.{}", &hash[..16]);
+    if run.command.is_empty() {
+        let settings = &session.authority.node().state().meta().settings;
+        let configured = settings.get(&key).or_else(|| settings.get(DEFAULT_SETTING));
+        let Some(command) = configured.cloned().or_else(|| conventional(&run.directory)) else {
+            let message = format!(
+                "no build command yet; run `Build COMMAND` once for {}",
+                run.directory
+            );
+            return session.answer(asker, Err(ErrorMessage::new(ErrorCode::NotFound, message)));
+        };
+        run.command = command;
+    } else {
+        let value = Some(run.command.clone());
+        session.append_meta(MetaOp::Setting { key, value });
+        session.settle();
+    }
+    let name = join(&run.directory, BUILD_WINDOW);
+    session.commands.supersede(&name);
+    // Appending to an emptied window leaves its cursor at the end, where it follows the output.
+    let clear = Change::Board {
+        name: name.clone(),
+        text: String::new(),
+        column: None,
+    };
+    let heading = Change::Append {
+        name,
+        text: format!("$ {}\n", run.command),
+    };
+    for change in [clear, heading] {
+        session.propose(vec![change], OnDecided::Tell("the start of a build"));
+    }
+    session.start_command(asker, &run.into(), Destination::Build);
+}
+
+fn conventional(root: &str) -> Option<String> {
+    let found = CONVENTIONS
+        .iter()
+        .find(|(file, _)| path_of(root).join(file).exists());
+    found.map(|(_, command)| (*command).into())
+}

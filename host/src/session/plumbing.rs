@@ -1,0 +1,113 @@
+//! Reads the user's `plumbing.toml` and publishes its rules as session settings.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use apex_core::entry::MetaOp;
+use apex_core::exec::rule::{Action, Rule, SETTING_PREFIX};
+use apex_core::ids::SERVER;
+use serde::Deserialize;
+use toml::Spanned;
+
+use super::Session;
+use crate::project;
+
+const RULE_COUNT_MAX: usize = 100;
+const WARNING_PREFIX: &str = "ignoring the plumbing rules: ";
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct File {
+    #[serde(default)]
+    rule: Vec<Entry>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Entry {
+    pattern: Spanned<String>,
+    open: Option<String>,
+    url: Option<String>,
+    run: Option<String>,
+}
+
+impl Entry {
+    fn rule(&self) -> Result<Rule<'_>, String> {
+        let (action, template) = match (&self.open, &self.url, &self.run) {
+            (Some(template), None, None) => (Action::Open, template),
+            (None, Some(template), None) => (Action::Url, template),
+            (None, None, Some(template)) => (Action::Run, template),
+            _ => return Err("a rule needs exactly one of `open`, `url` and `run`".into()),
+        };
+        Rule::new(self.pattern.get_ref(), action, template)
+    }
+}
+
+/// Makes the session's rules equal to the file's. Rules in an imported session are thus dropped.
+pub(super) fn refresh(session: &mut Session) {
+    let read = read(&session.config.settings_path.with_file_name("plumbing.toml"));
+    let mut warning = read
+        .as_ref()
+        .err()
+        .map(|error| format!("{WARNING_PREFIX}{error:.1000}"));
+    let rules = read.unwrap_or_default();
+    let meta = session.authority.node().state().meta();
+    let published = meta
+        .settings
+        .keys()
+        .filter(|key| key.starts_with(SETTING_PREFIX));
+    let mut ops: Vec<MetaOp> = published
+        .filter(|key| !rules.contains_key(*key))
+        .chain(rules.keys())
+        .filter(|key| meta.settings.get(*key) != rules.get(*key))
+        .map(|key| MetaOp::Setting {
+            key: key.clone(),
+            value: rules.get(key).cloned(),
+        })
+        .collect();
+    for (id, notice) in &meta.notices {
+        if notice.owner == SERVER
+            && notice.text.starts_with(WARNING_PREFIX)
+            && warning.take_if(|text| *text == notice.text).is_none()
+        {
+            ops.push(MetaOp::NotifyClear(*id));
+        }
+    }
+    if ops.is_empty() && warning.is_none() {
+        return;
+    }
+    ops.into_iter().for_each(|op| session.append_meta(op));
+    if let Some(text) = warning {
+        session.notify(2, text);
+    }
+    session.settle();
+}
+
+fn read(path: &Path) -> Result<BTreeMap<String, String>, String> {
+    let text = project::read_config(path)
+        .map_err(|error| error.to_string())?
+        .unwrap_or_default();
+    let located = |offset: usize, cause: &str| {
+        let line = 1 + text
+            .bytes()
+            .take(offset)
+            .filter(|byte| *byte == b'\n')
+            .count();
+        format!("{}:{line}: {cause}", path.display())
+    };
+    let file: File = toml::from_str(&text)
+        .map_err(|error| located(error.span().map_or(0, |span| span.start), error.message()))?;
+    let mut settings = BTreeMap::new();
+    for (index, entry) in file.rule.iter().enumerate() {
+        let offset = entry.pattern.span().start;
+        if index == RULE_COUNT_MAX {
+            return Err(located(
+                offset,
+                &format!("more than {RULE_COUNT_MAX} rules"),
+            ));
+        }
+        let rule = entry.rule().map_err(|cause| located(offset, &cause))?;
+        settings.insert(format!("{SETTING_PREFIX}{index:02}"), rule.to_setting());
+    }
+    Ok(settings)
+}
