@@ -50,6 +50,8 @@ pub mod format;
 
 pub mod language;
 
+pub mod indent;
+
 pub mod mru;
 
 pub mod window;

@@ -13,12 +13,14 @@ mod editor;
 mod events;
 mod geometry;
 mod intent;
+mod jumps;
 mod notices;
 mod overlay;
 mod questions;
 mod render;
 mod router;
 mod scroll;
+mod search;
 mod session;
 mod status;
 mod sync;
@@ -36,6 +38,7 @@ use apex_core::message::extension::Request;
 use apex_core::message::{ClientMessage, Hello, ServerMessage};
 use apex_core::node::client::{Client, ClientEvent};
 
+pub(crate) use self::clipboard::LEN_MAX as TERMINAL_COPY_LEN_MAX;
 pub use self::events::{Effect, Event, FileArgument, Opening};
 use self::render::{Layers, Renderer};
 use self::router::Router;
@@ -101,6 +104,10 @@ impl App {
 
     pub(crate) const fn set_old_daemon(&mut self, is_old: bool) {
         self.ws.session.client.set_old_daemon(is_old);
+    }
+
+    pub(crate) const fn set_clipboard_program(&mut self, is_present: bool) {
+        self.router.clipboard.has_program = is_present;
     }
 
     pub(crate) const fn open_privately(&mut self) {
@@ -181,6 +188,7 @@ impl App {
     /// tags and layout are updated.
     fn is_typing(&self, event: &Event) -> bool {
         !self.is_holding_input()
+            && !self.router.search.is_open()
             && match event {
                 Event::Input(input @ (Input::Key(_) | Input::Action(_)))
                     if self.router.overlays.is_empty() =>
@@ -220,6 +228,7 @@ impl App {
             return self.ws.arrange();
         }
         loop {
+            self.router.resume_paste(&mut self.ws);
             self.router.recovery.restore(&mut self.ws);
             for open in self.startup.advance(&mut self.ws) {
                 self.router
@@ -237,6 +246,9 @@ impl App {
             self.auto_scroll.update(&mut self.ws);
             self.terminal_views.follow_output(&mut self.ws);
             self.terminal_views.notify_programs(&mut self.ws);
+            if self.startup.is_finished() {
+                self.router.observe_jumps(&self.ws);
+            }
             if self.is_holding_input() {
                 return;
             }
@@ -248,7 +260,9 @@ impl App {
     }
 
     fn is_holding_input(&self) -> bool {
-        !self.startup.is_finished() || self.router.commands.busy_until(self.ws.now).is_some()
+        !self.startup.is_finished()
+            || self.router.clipboard.deadline().is_some()
+            || self.router.commands.busy_until(self.ws.now).is_some()
     }
 
     fn accept_input(&mut self, input: Input) {
@@ -367,7 +381,12 @@ impl App {
     }
 
     fn paint(&self, is_incremental: bool) -> Frame {
+        let matches = self.router.search.matches(&self.ws);
         let layers = Layers {
+            entry: self.router.search.entry(),
+            matches: matches
+                .as_ref()
+                .map(|(view, spans)| (*view, spans.as_slice())),
             status: self.status(),
             sweep: self.router.pointer.sweep(),
             echo: self.router.terminal.echo.shown(),
@@ -442,6 +461,7 @@ impl App {
             self.router.commands.busy_until(self.ws.now),
             self.router.pending.deadline(self.ws.now),
             self.startup.deadline(),
+            self.router.clipboard.deadline(),
             self.router.pointer.deadline(),
             self.router.terminal.echo.deadline(),
         ];

@@ -23,7 +23,7 @@ use tokio::signal::unix::{SignalKind, signal};
 
 use self::browser::Browser;
 use self::jobs::Jobs;
-use crate::app::{App, Effect, Event, Opening};
+use crate::app::{App, Effect, Event, Opening, TERMINAL_COPY_LEN_MAX};
 use crate::desktop::{Desktop, Place, Told};
 use crate::input::decode::Decoder;
 use crate::input::{Input, Translator};
@@ -223,6 +223,8 @@ impl Running {
         let mut ended = ends()?;
         // A file that grows past the user's limit is an error, not the end: that is the default.
         let _too_long = signal(SignalKind::from_raw(Signal::XFSZ.as_raw()))?;
+        self.app
+            .set_clipboard_program(self.desktop.copy_program().is_some());
         self.line.send(&self.app.hello());
         self.update(Event::Input(Input::Resize(Terminal::size()?)), terminal)?;
         terminal.show(self.app.frame())?;
@@ -378,7 +380,10 @@ impl Running {
                 self.take_messages(stdin, terminal)
             }
             Woken::Desktop(Told::Holds(text)) => self.update(Event::Clipboard(text), terminal),
-            Woken::Desktop(Told::Refused(text)) => Ok(terminal.copy(&text)?),
+            Woken::Desktop(Told::Refused(text)) => {
+                self.app.set_clipboard_program(false);
+                self.copy_through_terminal(&text, terminal)
+            }
             Woken::Ended => {
                 self.farewell = Some(String::new());
                 Ok(())
@@ -458,7 +463,7 @@ impl Running {
             match effect {
                 Effect::Copy(text) => {
                     if !self.desktop.take(Place::Clipboard, &text) {
-                        terminal.copy(&text)?;
+                        self.copy_through_terminal(&text, terminal)?;
                     }
                 }
                 Effect::Select(text) => {
@@ -490,6 +495,18 @@ impl Running {
             }
         }
         Ok(())
+    }
+
+    fn copy_through_terminal(
+        &mut self,
+        text: &str,
+        terminal: &mut Terminal,
+    ) -> Result<(), UiError> {
+        if text.len() <= TERMINAL_COPY_LEN_MAX {
+            return Ok(terminal.copy(text)?);
+        }
+        let message = "copied within apex only: over 100 kB needs wl-copy, xclip or xsel";
+        self.update(Event::Failed(message.into()), terminal)
     }
 
     fn send(&mut self, messages: &[ClientMessage]) {

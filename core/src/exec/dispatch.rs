@@ -14,6 +14,7 @@ use super::error::Result;
 use super::path::{directory_of, join};
 use super::search::{is_word, run_at, swept};
 use super::table::{self, Completion};
+use crate::address::user::is_address;
 use crate::buffer::Buffer;
 use crate::entry::{BufferKind, BufferOp};
 use crate::ids::{BufferId, Shard, ViewId, WindowId};
@@ -250,6 +251,21 @@ pub(super) fn run(cx: &mut Context<'_>, line: Line) -> Result {
     cx.task().title = word.into();
     cx.task().directory = cx.env.directory(view);
     let is_for_tool = table::is_tool_command(cx.env.state(), word);
+    if let Some(address) = line.text.strip_prefix(':')
+        && !is_for_tool
+        && !address.starts_with(' ')
+        && !address.is_empty()
+        && is_address(address)
+    {
+        // A line number places the cursor, so that the next key does not replace the line.
+        let column = if address.parse::<u64>().is_ok_and(|line| line > 0) {
+            ":1"
+        } else {
+            ""
+        };
+        let (body, target) = (cx.env.body(view)?, line.text.clone() + column);
+        return cx.in_turn(move |cx| look::look_up(cx, body, &target));
+    }
     if let Some(command) = table::find(word).filter(|_| !is_for_tool) {
         let argument = if rest.is_empty() {
             line.chord.unwrap_or_default()

@@ -211,10 +211,13 @@ const COMMANDS: &[Command] = &[
     .taking("[DIR...]", Completion::Directories),
     Command::new(
         "Indent",
-        "set auto-indent (ON or OFF sets it for all buffers)",
+        "auto-indent on or off, or indent by tabs or N spaces",
         settings::indent,
     )
-    .taking("[on|off]", Completion::Words(&["on", "off", "ON", "OFF"])),
+    .taking(
+        "[HOW]",
+        Completion::Words(&["on", "off", "ON", "OFF", "tabs"]),
+    ),
     Command::new("Keys", "list the keys and commands", |cx, call| {
         cx.in_ui(call.view, UiCommand::Keys)
     })
@@ -227,6 +230,12 @@ const COMMANDS: &[Command] = &[
     )
     .taking("[NAME]", Completion::Processes)
     .immediate(),
+    Command::new(
+        "Language",
+        "show or set the language of the buffer",
+        settings::language,
+    )
+    .taking("[NAME]", Completion::None),
     Command::new(
         "Load",
         "restore a layout saved by Dump or by acme",

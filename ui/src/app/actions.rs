@@ -24,6 +24,12 @@ pub(super) fn perform(ws: &mut Workspace, action: Action) -> Option<Intent> {
         Action::Command(name) => return Some(command(ws, name)),
         _ => {
             let view = ws.require_focus()?;
+            if action == Action::Insert('\t')
+                && matches!(view, ViewId::Body(_))
+                && !ws.session.is_acme()
+            {
+                return Some(Intent::Edit(view, Edit::Tab));
+            }
             return edit(action)
                 .map(|edit| Intent::Edit(view, edit))
                 .or_else(|| invocation(ws, view, action).map(Intent::Run));

@@ -1,15 +1,28 @@
 //! The snarf buffer and the desktop clipboard.
 //!
-//! The desktop clipboard is read when the UI gains focus, so Paste never waits for it.
+//! The desktop clipboard is read before each paste, because tmux and some terminals do not
+//! report focus changes. Later input waits until the paste is done.
 
-use apex_core::ids::{TermId, ViewId};
+use apex_core::exec;
+use apex_core::ids::{Millis, TermId, ViewId};
 use apex_core::term::Term;
 
 use super::events::Effect;
+use super::intent::Intent;
 use super::workspace::Workspace;
+use crate::input::key::UserInput;
 
-/// The longest text that is sent to the desktop, in bytes.
-const LEN_MAX: usize = 100_000;
+/// The longest text, in bytes, for the primary selection or for a copy through the terminal.
+pub(crate) const LEN_MAX: usize = 100_000;
+const READ_WAIT_MS: u64 = 2000;
+
+/// A paste that waits for the desktop clipboard.
+#[derive(Debug)]
+pub(super) enum Paste {
+    Key(UserInput),
+    Chord(Intent),
+    Command(Box<exec::Effect>),
+}
 
 #[derive(Debug, Default)]
 pub(super) struct Clipboard {
@@ -18,6 +31,14 @@ pub(super) struct Clipboard {
     desktop: String,
     /// Text that a program wants to copy, until the user allows it.
     offered: Option<String>,
+    /// Whether the front end has a program that reads and writes the desktop clipboard.
+    pub(super) has_program: bool,
+    /// Set while a paste that has waited is carried out.
+    pub(super) is_fresh: bool,
+    /// Whether the terminal has failed to answer a query, so that waiting is pointless.
+    is_terminal_silent: bool,
+    waiting: Option<Paste>,
+    deadline: Option<Millis>,
 }
 
 impl Clipboard {
@@ -26,15 +47,39 @@ impl Clipboard {
     }
 
     pub(super) fn copy(&mut self, text: String, effects: &mut Vec<Effect>) {
-        if text.len() <= LEN_MAX {
+        if self.has_program || text.len() <= LEN_MAX {
             self.desktop.clone_from(&text);
-            effects.push(Effect::Copy(text.clone()));
         }
+        effects.push(Effect::Copy(text.clone()));
         self.text = text;
+    }
+
+    /// Returns whether a paste must wait for [`Self::read_for`].
+    pub(super) fn is_stale(&self, ws: &Workspace) -> bool {
+        let is_readable = self.has_program || may_ask_terminal(ws) && !self.is_terminal_silent;
+        is_readable && !self.is_fresh && self.waiting.is_none()
+    }
+
+    pub(super) fn read_for(&mut self, ws: &mut Workspace, paste: Paste) {
+        self.waiting = Some(paste);
+        self.deadline = Some(ws.now.after(READ_WAIT_MS));
+        request(ws);
+    }
+
+    pub(super) const fn deadline(&self) -> Option<Millis> {
+        self.deadline
+    }
+
+    /// Takes the waiting paste once the desktop has answered or the time is up.
+    pub(super) fn take_ready(&mut self, now: Millis) -> Option<Paste> {
+        self.is_terminal_silent |= self.deadline.take_if(|end| *end <= now).is_some();
+        self.waiting.take_if(|_| self.deadline.is_none())
     }
 
     /// Adopts the desktop clipboard if it has changed.
     pub(super) fn receive(&mut self, text: String) {
+        self.deadline = None;
+        self.is_terminal_silent = false;
         if !text.is_empty() && text != self.desktop {
             self.desktop.clone_from(&text);
             self.text = text;
@@ -65,10 +110,14 @@ impl Clipboard {
     }
 }
 
+/// Many terminals prompt on every query, so that is opt-in.
+fn may_ask_terminal(ws: &Workspace) -> bool {
+    ws.session.setting("clipboard.ask") == Some("yes")
+}
+
 /// Asks the front end for the desktop clipboard.
 pub(super) fn request(ws: &mut Workspace) {
-    // Many terminals prompt on every query, so that is opt-in.
-    let may_ask_terminal = ws.session.setting("clipboard.ask") == Some("yes");
+    let may_ask_terminal = may_ask_terminal(ws);
     ws.effects.push(Effect::AskClipboard { may_ask_terminal });
 }
 

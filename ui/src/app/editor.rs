@@ -4,6 +4,8 @@
 
 pub(super) mod complete;
 pub(super) mod find;
+mod indentation;
+mod lines;
 mod motion;
 pub(super) mod mouse;
 mod pairs;
@@ -55,7 +57,10 @@ impl Editor {
         if self.scope.replace(scope) != Some(scope) {
             self.reset();
         }
-        if !matches!(edit, Edit::Type(_) | Edit::Newline | Edit::Erase(_)) {
+        if !matches!(
+            edit,
+            Edit::Type(_) | Edit::Tab | Edit::Newline | Edit::Erase(_)
+        ) {
             self.end_undo_step();
         }
         match edit {
@@ -70,6 +75,18 @@ impl Editor {
                 ws.selected = Some(view);
                 self.cursor = Cursor::default();
             }
+            Edit::SelectNext => {
+                self.selections.add_next(ws, view);
+                ws.selected = Some(view);
+            }
+            Edit::MatchingBracket => match pairs::partner(ws.text(view)?.1.text(), ws.dot(view).q0)
+            {
+                Some(q) => {
+                    ws.set_dot(view, Span::at(q));
+                    reveal(ws, view, q, Reveal::Near);
+                }
+                None => ws.info("no matching bracket"),
+            },
             Edit::Escape => return self.escape(ws, view),
             Edit::Copy | Edit::Cut if ws.aligned_dot(view).is_empty() => {}
             Edit::Copy | Edit::Cut => {
@@ -79,7 +96,13 @@ impl Editor {
                 }
             }
             Edit::Paste if clipboard.text().is_empty() => {}
-            Edit::Paste | Edit::Type(_) | Edit::Newline | Edit::Insert(_) | Edit::Erase(_) => {
+            Edit::Paste
+            | Edit::Tab
+            | Edit::Lines(_)
+            | Edit::Type(_)
+            | Edit::Newline
+            | Edit::Insert(_)
+            | Edit::Erase(_) => {
                 self.change(ws, view, edit, clipboard.text());
             }
         }
@@ -89,6 +112,12 @@ impl Editor {
     fn change(&mut self, ws: &mut Workspace, view: ViewId, edit: &Edit, clipboard: &str) {
         self.cursor = Cursor::default();
         ws.unpin(view);
+        if let Some(what) = splices::line_edit(edit, ws.aligned_dot(view)) {
+            if matches!(view, ViewId::Body(_)) {
+                self.selections.change_lines(ws, view, what);
+            }
+            return self.reset();
+        }
         if self.selections.change(ws, view, edit, clipboard) {
             return self.end_undo_step();
         }
@@ -110,7 +139,8 @@ impl Editor {
         if let Err(error) = ws.node_mut().replace(view, splice, after, group) {
             return ws.error(&error);
         }
-        self.undo_step = matches!(edit, Edit::Type(_) | Edit::Erase(_)).then_some((group, end));
+        self.undo_step =
+            matches!(edit, Edit::Type(_) | Edit::Tab | Edit::Erase(_)).then_some((group, end));
         ws.selected = Some(view);
         reveal(ws, view, after.q0, Reveal::Near);
     }
@@ -131,6 +161,12 @@ impl Editor {
             return None;
         }
         let dot = ws.aligned_dot(view);
+        // Selecting the text just typed in a body would let the next key replace it.
+        if !ws.session.is_acme() && (!dot.is_empty() || matches!(view, ViewId::Body(_))) {
+            ws.set_dot(view, Span::at(dot.q1));
+            self.reset();
+            return None;
+        }
         if !dot.is_empty() {
             return Some(Intent::Edit(view, Edit::Cut));
         }

@@ -12,6 +12,9 @@ pub(super) enum Edit {
     Type(String),
     /// A line break, with automatic indentation.
     Newline,
+    /// Indents at the cursor, or indents the selected lines.
+    Tab,
+    Lines(LineEdit),
     /// Text that is an undo step of its own.
     Insert(String),
     Erase(Erase),
@@ -21,8 +24,21 @@ pub(super) enum Edit {
     Move(Motion),
     Extend(Motion),
     SelectAll,
-    /// Selects the text just typed, or cuts the selection.
+    SelectNext,
+    MatchingBracket,
+    /// Deselects. With the acme preset, selects the text just typed or cuts the selection.
     Escape,
+}
+
+/// An operation on the lines that the selection touches.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum LineEdit {
+    Indent,
+    Outdent,
+    Comment,
+    MoveUp,
+    MoveDown,
+    Duplicate,
 }
 
 impl Edit {
@@ -30,6 +46,7 @@ impl Edit {
     pub(super) fn text(&self) -> Option<&str> {
         match self {
             Self::Type(text) | Self::Insert(text) => Some(text),
+            Self::Tab => Some("\t"),
             Self::Newline => Some("\n"),
             _ => None,
         }
@@ -38,7 +55,13 @@ impl Edit {
     pub(super) const fn changes_text(&self) -> bool {
         !matches!(
             self,
-            Self::Copy | Self::Move(_) | Self::Extend(_) | Self::SelectAll | Self::Escape
+            Self::Copy
+                | Self::Move(_)
+                | Self::Extend(_)
+                | Self::SelectAll
+                | Self::Escape
+                | Self::SelectNext
+                | Self::MatchingBracket
         )
     }
 

@@ -17,6 +17,9 @@ use crate::view::{self, Expected, Frame, Scene, Status, Sweep};
 #[derive(Debug)]
 pub(super) struct Layers<'a> {
     pub(super) status: Status,
+    /// The search bar, which replaces the top row.
+    pub(super) entry: Option<view::Entry>,
+    pub(super) matches: Option<(ViewId, &'a [Span])>,
     pub(super) sweep: Option<Sweep>,
     pub(super) echo: Option<Expected<'a>>,
     pub(super) selections: Option<(ViewId, &'a [Span])>,
@@ -46,7 +49,7 @@ impl Renderer {
             focus: ws.focus,
             sweep: layers.sweep,
             status: &layers.status,
-            entry: None,
+            entry: layers.entry.as_ref(),
             looks: &self.looks,
             expected: layers.echo,
             seen: &self.seen,

@@ -5,17 +5,19 @@ use apex_core::exec::{self, Engine, Env, UiCommand};
 use apex_core::ids::{Shard, ViewId};
 
 use super::bindings::Bindings;
-use super::clipboard::Clipboard;
+use super::clipboard::{Clipboard, Paste};
 use super::commands::{self, Commands};
 use super::editor::Editor;
 use super::editor::complete::Completer;
 use super::editor::find::Find;
 use super::editor::mouse::Pointer;
 use super::events::Opening;
-use super::intent::{Edit, Intent};
+use super::intent::{Edit, Intent, LineEdit};
+use super::jumps::Jumps;
 use super::notices::Notices;
 use super::overlay::prompt::{History, Prompt};
 use super::overlay::{Overlays, Response};
+use super::search::Search;
 use super::sync::exit::ExitGuard;
 use super::sync::pending::{Pending, Ready};
 use super::sync::recovery::Recovery;
@@ -24,7 +26,7 @@ use super::workspace::Workspace;
 use super::{actions, questions, scroll, status, windows};
 use crate::input::key::{Key, UserInput};
 use crate::input::named::Named;
-use crate::input::{Action, Button, Mouse, MouseKind};
+use crate::input::{Action, Button, Motion, Mouse, MouseKind};
 use crate::view::Status;
 
 /// Owns the parts that input can reach.
@@ -34,6 +36,8 @@ pub(super) struct Router {
     pub(super) editor: Editor,
     pub(super) pointer: Pointer,
     find: Find,
+    pub(super) search: Search,
+    jumps: Jumps,
     pub(super) completer: Completer,
     pub(super) clipboard: Clipboard,
     pub(super) overlays: Overlays,
@@ -56,7 +60,11 @@ impl Router {
 
     /// Applies the key bindings, unless a program gets the key as it is.
     pub(super) fn resolve(&self, ws: &Workspace, input: UserInput) -> Option<UserInput> {
-        self.bindings.resolve(ws, input, !self.overlays.is_empty())
+        self.bindings.resolve(
+            ws,
+            input,
+            !self.overlays.is_empty() || self.search.is_open(),
+        )
     }
 
     /// Returns the text for the top row. `offline` describes a lost connection.
@@ -82,6 +90,16 @@ impl Router {
         };
         ws.message = Status::default();
         self.bindings.is_quoting = false;
+        if input.command() == Some("Paste") && self.clipboard.is_stale(ws) {
+            return self.clipboard.read_for(ws, Paste::Key(input));
+        }
+        self.jumps.on_input();
+        if self.overlays.is_empty() && self.search.is_open() {
+            if self.search.handle(ws, &input, self.clipboard.text()) {
+                return;
+            }
+            self.observe_jumps(ws);
+        }
         let intent = match (self.overlays.handle(&input, self.clipboard.text()), input) {
             (Response::Keep(intent) | Response::Close(intent), _) => intent,
             (_, UserInput::Key(key)) => return self.route_key(ws, key),
@@ -96,6 +114,32 @@ impl Router {
         self.route(ws, intent);
     }
 
+    /// Carries out a paste that has waited for the desktop clipboard.
+    pub(super) fn resume_paste(&mut self, ws: &mut Workspace) {
+        let Some(paste) = self.clipboard.take_ready(ws.now) else {
+            return;
+        };
+        self.clipboard.is_fresh = true;
+        match paste {
+            Paste::Key(input) => self.route_input(ws, input),
+            Paste::Chord(intent) => self.route(ws, Some(intent)),
+            Paste::Command(effect) => self.route_effects(ws, vec![*effect]),
+        }
+        self.clipboard.is_fresh = false;
+    }
+
+    /// Updates the jump history. A whole search counts as one jump.
+    pub(super) fn observe_jumps(&mut self, ws: &Workspace) {
+        if !self.search.is_open() && self.pointer.is_idle() && !self.find.is_active(ws) {
+            self.jumps.observe(ws);
+        }
+    }
+
+    fn route_edit(&mut self, ws: &mut Workspace, edit: Edit) {
+        let intent = ws.require_focus().map(|view| Intent::Edit(view, edit));
+        self.route(ws, intent);
+    }
+
     fn route_key(&mut self, ws: &mut Workspace, key: Key) {
         if let Some((view, text)) = ws.focus.zip(win::control_key(ws, key)) {
             win::send(ws, view, text);
@@ -106,13 +150,17 @@ impl Router {
 
     fn route_action(&mut self, ws: &mut Workspace, action: Action) {
         let view = ws.command_view();
+        if action == Action::Escape {
+            self.search.clear_highlights();
+        }
         let intent = match action {
             Action::Escape if self.find.is_active(ws) => return self.find.cancel(ws),
             Action::Escape | Action::Command("Snarf") if self.commands.engine.is_cancellable() => {
                 return self.call_engine(ws, Engine::cancel);
             }
             Action::Insert('\n') if self.find.is_active(ws) => self.find.accept(ws),
-            Action::Find => self.find.start(ws),
+            Action::Find if ws.session.is_acme() => self.find.start(ws),
+            Action::Find => return self.search.open(ws, false),
             Action::Complete => return self.completer.complete_at_cursor(ws),
             Action::Prompt => return self.overlays.push(Prompt::new(&self.history)),
             Action::TakeOffered => return self.clipboard.accept_offer(ws),
@@ -128,6 +176,26 @@ impl Router {
     fn route_named(&mut self, ws: &mut Workspace, named: Named) {
         let view = ws.command_view();
         match named {
+            Named::Indent => self.route_edit(ws, Edit::Lines(LineEdit::Indent)),
+            Named::Outdent => self.route_edit(ws, Edit::Lines(LineEdit::Outdent)),
+            Named::ToggleComment => self.route_edit(ws, Edit::Lines(LineEdit::Comment)),
+            Named::MoveLineUp => self.route_edit(ws, Edit::Lines(LineEdit::MoveUp)),
+            Named::MoveLineDown => self.route_edit(ws, Edit::Lines(LineEdit::MoveDown)),
+            Named::DuplicateLine => self.route_edit(ws, Edit::Lines(LineEdit::Duplicate)),
+            Named::SelectNext => self.route_edit(ws, Edit::SelectNext),
+            Named::MatchingBracket => self.route_edit(ws, Edit::MatchingBracket),
+            Named::NextMatch => self.search.step(ws, true),
+            Named::PreviousMatch => self.search.step(ws, false),
+            Named::Replace => self.search.open(ws, true),
+            Named::ToggleRegex => self.search.toggle_regex(ws),
+            Named::GoToLine => {
+                self.route_action(ws, Action::Prompt);
+                self.route_input(ws, UserInput::Paste(":".into()));
+            }
+            Named::JumpBack | Named::JumpForward => {
+                let open = self.jumps.go(ws, named == Named::JumpBack);
+                self.route(ws, open);
+            }
             Named::ScrollPageUp => scroll::scroll_page(ws, view, false),
             Named::ScrollPageDown => scroll::scroll_page(ws, view, true),
             Named::PreviousPrompt => terminal::go_to_prompt(ws, view, false),
@@ -147,6 +215,7 @@ impl Router {
             self.editor.reset();
         }
         let intent = self.pointer.handle(ws, mouse);
+        self.jumps.follow(ws);
         let kill = intent
             .as_ref()
             .filter(|_| !ws.session.is_offline())
@@ -157,6 +226,9 @@ impl Router {
     pub(super) fn route(&mut self, ws: &mut Workspace, intent: Option<Intent>) {
         let Some(intent) = intent else { return };
         match intent {
+            Intent::Edit(_, Edit::Paste) if self.clipboard.is_stale(ws) => {
+                self.clipboard.read_for(ws, Paste::Chord(intent));
+            }
             Intent::Edit(view, edit) => {
                 if let Some(edit) = self.terminal.filter(ws, view, edit, self.clipboard.text())
                     && let Some(edit) = self.pending.admit_edit(ws, view, edit)
@@ -188,6 +260,16 @@ impl Router {
         match ready {
             Ready::Edit(view, edit) => {
                 let next = self.editor.apply(ws, &mut self.clipboard, view, &edit);
+                if !self.find.is_active(ws)
+                    && !matches!(
+                        edit,
+                        Edit::Move(Motion::Start | Motion::End)
+                            | Edit::MatchingBracket
+                            | Edit::SelectAll
+                    )
+                {
+                    self.jumps.follow(ws);
+                }
                 if edit.changes_text() {
                     self.find.update(ws);
                 }
@@ -244,6 +326,13 @@ impl Router {
                     self.terminal.send(ws, view, term, &bytes);
                 }
                 exec::Effect::Copy(text) => self.clipboard.copy(text, &mut ws.effects),
+                exec::Effect::Ui {
+                    command: UiCommand::Paste,
+                    ..
+                } if self.clipboard.is_stale(ws) => {
+                    self.clipboard
+                        .read_for(ws, Paste::Command(Box::new(effect)));
+                }
                 exec::Effect::Ui {
                     ticket,
                     view,

@@ -28,6 +28,8 @@ pub struct Decoder {
     paste: Option<usize>,
     /// What the terminal said is on the clipboard, and nobody has taken yet.
     clipboard: Option<String>,
+    /// The latest answer to a query for the background colour (OSC 11).
+    background: Option<String>,
 }
 
 /// What the bytes begin with.
@@ -67,6 +69,11 @@ impl Decoder {
     /// Takes what the terminal said is on the clipboard, if it did.
     pub const fn take_clipboard(&mut self) -> Option<String> {
         self.clipboard.take()
+    }
+
+    /// Takes the background colour that the terminal reported, such as `rgb:ffff/ffff/ffff`.
+    pub(crate) const fn take_background(&mut self) -> Option<String> {
+        self.background.take()
     }
 
     /// Takes what waits as it is, because nothing followed.
@@ -109,6 +116,10 @@ impl Decoder {
             }
             match step(&self.bytes[at..]) {
                 Step::Took(len, event) => {
+                    if let Some(reply) = self.bytes[at..at + len].strip_prefix(b"\x1b]11;") {
+                        let colour = reply.iter().take_while(|byte| byte.is_ascii_graphic());
+                        self.background = Some(colour.copied().map(char::from).collect());
+                    }
                     at += len;
                     events.extend(event);
                 }

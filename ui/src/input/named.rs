@@ -6,6 +6,21 @@ use super::{Action, Button, Direction, Erase, Motion};
 /// An action of the UI beyond those in [`Action`], which is public and so cannot grow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Named {
+    NextMatch,
+    PreviousMatch,
+    Replace,
+    ToggleRegex,
+    SelectNext,
+    GoToLine,
+    MatchingBracket,
+    JumpBack,
+    JumpForward,
+    Indent,
+    Outdent,
+    ToggleComment,
+    MoveLineUp,
+    MoveLineDown,
+    DuplicateLine,
     ScrollPageUp,
     ScrollPageDown,
     PreviousPrompt,
@@ -72,6 +87,94 @@ const fn named(name: &'static str, named: Named, help: &'static str) -> Definiti
 
 /// Key bindings, the help and the manual are derived from this table.
 pub(crate) const ACTIONS: &[Definition] = &[
+    basic(
+        "palette",
+        Action::Command("Palette"),
+        "find a command or action by name",
+    )
+    .keys("Alt-P")
+    .terminal_keys("Alt-Shift-P"),
+    basic(
+        "windows",
+        Action::Command("Windows"),
+        "switch to an open window",
+    )
+    .keys("Alt-W")
+    .terminal_keys("Alt-Shift-W"),
+    basic(
+        "sessions",
+        Action::Command("Sessions"),
+        "switch to another session",
+    )
+    .keys("Alt-S")
+    .terminal_keys("Alt-Shift-S"),
+    basic("build", Action::Command("Build"), "build the project").keys("Alt-B"),
+    basic(
+        "next-error",
+        Action::Command("NextError"),
+        "go to the next error or location",
+    )
+    .keys("Alt-."),
+    basic(
+        "previous-error",
+        Action::Command("PrevError"),
+        "go to the previous error or location",
+    )
+    .keys("Alt-,"),
+    named("next-match", Named::NextMatch, "go to the next match").keys("Ctrl-N"),
+    named(
+        "previous-match",
+        Named::PreviousMatch,
+        "go to the previous match",
+    )
+    .keys("Ctrl-B Shift-F3"),
+    named("replace", Named::Replace, "replace, asking at each match").keys("Ctrl-R"),
+    named(
+        "toggle-regex",
+        Named::ToggleRegex,
+        "switch searches between text and regular expressions",
+    ),
+    named(
+        "select-next",
+        Named::SelectNext,
+        "select the word, then add its next occurrence",
+    )
+    .keys("Ctrl-D"),
+    named("go-to-line", Named::GoToLine, "go to a line").keys("Ctrl-G"),
+    named(
+        "matching-bracket",
+        Named::MatchingBracket,
+        "go to the matching bracket",
+    )
+    .keys("Ctrl-]"),
+    named(
+        "jump-back",
+        Named::JumpBack,
+        "go back to before the last jump",
+    )
+    .keys("Ctrl-O"),
+    named(
+        "jump-forward",
+        Named::JumpForward,
+        "go forward in the jump history",
+    )
+    .keys("Alt-I"),
+    named("indent", Named::Indent, "indent the lines"),
+    named("outdent", Named::Outdent, "unindent the lines").keys("Shift-Tab Alt-Tab"),
+    named(
+        "toggle-comment",
+        Named::ToggleComment,
+        "comment or uncomment the lines",
+    )
+    .keys("Ctrl-/ Alt-;"),
+    named("move-line-up", Named::MoveLineUp, "move the lines up").keys("Ctrl-Up"),
+    named("move-line-down", Named::MoveLineDown, "move the lines down").keys("Ctrl-Down"),
+    named(
+        "duplicate-line",
+        Named::DuplicateLine,
+        "duplicate the lines",
+    )
+    .keys("Alt-Y"),
     named("scroll-page-up", Named::ScrollPageUp, "scroll up a page").terminal_keys("Shift-PageUp"),
     named(
         "scroll-page-down",

@@ -13,14 +13,15 @@ use crate::exec::error::{Error, Result};
 use crate::exec::path::join;
 use crate::format::{Eol, EolCounts, Reformat, charset_of};
 use crate::ids::{BufferId, Version, ViewId, WindowId};
+use crate::indent::{self, Indent};
 use crate::message::ClientMessage;
 use crate::message::extension;
-use crate::name;
 use crate::node::Node;
 use crate::state::State;
+use crate::{language, name, preset};
 
 const TAB: &str = "tab";
-const TAB_DEFAULT: &str = "4";
+const LANGUAGE_LEN_MAX: usize = 64;
 const INDENT: &str = "indent";
 /// The window setting that lists the directories for `<name>`, one per line.
 const INCLUDE: &str = "incl";
@@ -52,10 +53,7 @@ pub(crate) fn id(cx: &mut Context<'_>, call: &Call) -> Result {
 pub(crate) fn tab(cx: &mut Context<'_>, call: &Call) -> Result {
     let body = cx.env.body(call.view)?;
     if call.argument.is_empty() {
-        let text = format!(
-            "Tab {}",
-            cx.env.buffer(body)?.1.setting(TAB).unwrap_or(TAB_DEFAULT)
-        );
+        let text = format!("Tab {}", indent::tab_width(cx.env.buffer(body)?.1));
         return print(cx, body, &text);
     }
     if !matches!(call.argument.parse::<u16>(), Ok(1..=64)) {
@@ -70,7 +68,13 @@ pub fn is_indented(state: &State, buffer: BufferId) -> bool {
     let own = state
         .buffer(buffer)
         .and_then(|buffer| buffer.setting(INDENT));
-    own.or_else(|| state.meta().settings.get(INDENT).map(String::as_str)) == Some("on")
+    match own.or_else(|| state.meta().settings.get(INDENT).map(String::as_str)) {
+        Some(value) => matches!(value, "on" | "true"),
+        None => {
+            !preset::is_acme(state)
+                && state.buffer(buffer).map(Buffer::kind) == Some(BufferKind::File)
+        }
+    }
 }
 
 pub(crate) fn indent(cx: &mut Context<'_>, call: &Call) -> Result {
@@ -94,8 +98,27 @@ pub(crate) fn indent(cx: &mut Context<'_>, call: &Call) -> Result {
             };
             cx.request(|request| ClientMessage::MetaRequest { request, op })
         }
-        _ => Err(Error::alert("Indent takes on, off, ON or OFF")),
+        unit if Indent::parse(unit).is_some() => set(cx, body, indent::SETTING, unit.into()),
+        _ => Err(Error::alert(
+            "Indent takes on, off, ON or OFF, `tabs`, or from 1 to 64 spaces",
+        )),
     }
+}
+
+pub(crate) fn language(cx: &mut Context<'_>, call: &Call) -> Result {
+    let body = cx.env.body(call.view)?;
+    if call.argument.is_empty() {
+        let name = language::name_of(cx.env.buffer(body)?.1).unwrap_or("unknown");
+        let text = format!("Language {name}");
+        cx.say(&text);
+        return Ok(());
+    }
+    if call.argument.len() > LANGUAGE_LEN_MAX || call.argument.contains(char::is_whitespace) {
+        return Err(Error::alert(
+            "Language takes one name, such as rust or python",
+        ));
+    }
+    set(cx, body, language::SETTING, call.argument.to_lowercase())
 }
 
 pub(super) fn include_directories(env: &Env<'_>, view: ViewId) -> String {

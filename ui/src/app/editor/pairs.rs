@@ -5,6 +5,9 @@ use apex_core::text::{Span, Text};
 
 use apex_core::exec::search::{is_word, run_at};
 
+const BRACKETS: [(char, char); 3] = [('(', ')'), ('[', ']'), ('{', '}')];
+/// How far a bracket's partner is searched for, in characters.
+const BRACKET_COUNT_MAX: usize = 1_000_000;
 /// Most characters of a tag of HTML or XML that is looked at.
 const TAG_COUNT_MAX: usize = 4096;
 
@@ -44,6 +47,31 @@ pub(super) fn double_click(text: &Text, q: u64) -> Span {
         }
     }
     run_at(text, q, is_word)
+}
+
+/// Returns the opening bracket that `close` would match at `q`.
+pub(super) fn opener(text: &Text, q: u64, close: char) -> Option<u64> {
+    let (open, _) = BRACKETS.into_iter().find(|pair| pair.1 == close)?;
+    Some(q - matching(text.chars_before(q).take(BRACKET_COUNT_MAX), close, open)? - 1)
+}
+
+/// Returns the partner of the bracket at or before `q`, or else the nearest enclosing bracket.
+pub(super) fn partner(text: &Text, q: u64) -> Option<u64> {
+    let partner_at = |q: u64| {
+        let c = text.char_at(q)?;
+        let Some((open, close)) = BRACKETS.into_iter().find(|pair| pair.0 == c) else {
+            return opener(text, q, c);
+        };
+        Some(q + 1 + matching(text.chars_from(q + 1).take(BRACKET_COUNT_MAX), open, close)?)
+    };
+    partner_at(q)
+        .or_else(|| partner_at(q.checked_sub(1)?))
+        .or_else(|| {
+            BRACKETS
+                .iter()
+                .filter_map(|pair| opener(text, q, pair.1))
+                .max()
+        })
 }
 
 /// Returns how many characters lie before the one that matches `open`.

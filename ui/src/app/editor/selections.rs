@@ -2,16 +2,19 @@
 //! step.
 
 use std::collections::VecDeque;
+use std::iter::successors;
 use std::rc::Rc;
 
 use apex_core::edit::Splice;
 use apex_core::entry::Dot;
+use apex_core::exec::search::word_at;
 use apex_core::ids::{GroupId, Version, ViewId};
 use apex_core::node::rewriting::Rewrite;
 use apex_core::text::Span;
 
+use super::lines::{self, Plan};
 use super::splices;
-use crate::app::intent::Edit;
+use crate::app::intent::{Edit, LineEdit};
 use crate::app::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
 
@@ -85,7 +88,10 @@ impl Selections {
             && let Some((_, buffer, _)) = ws.text(step.view)
         {
             let spans = if is_undo { &step.before } else { &step.after };
-            self.select(ws, step.view, buffer.version(), spans.to_vec());
+            match spans[..] {
+                [only] => ws.set_dot(step.view, only),
+                _ => self.select(ws, step.view, buffer.version(), spans.to_vec()),
+            }
         }
     }
 
@@ -118,7 +124,7 @@ impl Selections {
             .active(ws)
             .filter(|active| active.view == view)
             .cloned();
-        let Some((old, buffer)) = active.zip(ws.state().buffer_of(view)) else {
+        let Some(old) = active else {
             return false;
         };
         let mut splices: Vec<_> = old
@@ -138,32 +144,113 @@ impl Selections {
         let group = old.group.unwrap_or_else(|| ws.node_mut().new_group());
         let mut spans = spans_after(&splices, *edit == Edit::Paste);
         spans.dedup();
-        let at = spans.last().copied().unwrap_or_default();
+        self.apply(ws, old, Plan { splices, spans }, group);
+        if let Some(active) = &mut self.active {
+            active.group = (!ends_line).then_some(group);
+        }
+        true
+    }
+
+    /// Returns a view's selections, even if there is only one.
+    fn current(&self, ws: &Workspace, view: ViewId) -> Option<Active> {
+        let version = ws.text(view)?.1.version();
+        let several = self
+            .active(ws)
+            .filter(|active| active.view == view)
+            .cloned();
+        several.or_else(|| {
+            Some(Active {
+                view,
+                version,
+                spans: Rc::from([ws.aligned_dot(view)]),
+                group: None,
+            })
+        })
+    }
+
+    /// Edits the lines of every selection, as one undo step.
+    pub(super) fn change_lines(&mut self, ws: &mut Workspace, view: ViewId, what: LineEdit) {
+        let Some((old, (_, buffer, _))) = self.current(ws, view).zip(ws.text(view)) else {
+            return;
+        };
+        match lines::plan(buffer, &old.spans, what) {
+            None => ws.error(&lines::NO_COMMENT_SYNTAX),
+            Some(plan) if plan.splices.is_empty() => {}
+            Some(plan) => {
+                let group = ws.node_mut().new_group();
+                self.apply(ws, old, plan, group);
+            }
+        }
+    }
+
+    fn apply(&mut self, ws: &mut Workspace, old: Active, plan: Plan, group: GroupId) {
+        let (view, at) = (old.view, plan.spans.last().copied().unwrap_or_default());
+        let Some(buffer) = ws.state().buffer_of(view) else {
+            return;
+        };
         let rewrite = Rewrite {
             buffer,
             base: old.version,
-            splices,
+            splices: plan.splices,
             dot: Some(Dot { view, at }),
         };
         if let Err(refusal) = ws.node_mut().rewrite(vec![rewrite], group) {
-            ws.error(&refusal);
-            return true;
+            return ws.error(&refusal);
         }
-        let spans: Rc<[Span]> = spans.into();
+        let spans: Rc<[Span]> = plan.spans.into();
+        let is_multiple = old.spans.len() > 1 || old.group.is_some();
         self.remember(UndoStep {
             group,
             view,
             before: old.spans,
             after: spans.clone(),
         });
-        self.active = ws.text(view).map(|(_, buffer, _)| Active {
-            view,
-            version: buffer.version(),
-            spans,
-            group: (!ends_line).then_some(group),
-        });
+        self.active = ws
+            .text(view)
+            .filter(|_| is_multiple)
+            .map(|(_, buffer, _)| Active {
+                view,
+                version: buffer.version(),
+                spans,
+                group: None,
+            });
         reveal(ws, view, at.q1, Reveal::Near);
-        true
+    }
+
+    /// Selects the word at the cursor, or adds the next occurrence of the selection. Whole words
+    /// match only whole words.
+    pub(super) fn add_next(&mut self, ws: &mut Workspace, view: ViewId) {
+        let Some((old, (_, buffer, _))) = self.current(ws, view).zip(ws.text(view)) else {
+            return;
+        };
+        let (text, dot) = (buffer.text(), ws.aligned_dot(view));
+        if dot.is_empty() {
+            return ws.set_dot(view, word_at(text, dot.q0));
+        }
+        if !ws.leads_text(view) {
+            return ws.error(&"cannot add a selection: this UI does not lead the buffer");
+        }
+        let is_word = |at: &Span| word_at(text, at.q0) == *at;
+        let (needle, wants_word) = (&text.slice(dot), old.spans.iter().all(is_word));
+        let from = |q| {
+            successors(text.find(needle, q), move |at: &Span| {
+                text.find(needle, at.q1)
+            })
+        };
+        let is_free = |at: &Span| {
+            old.spans
+                .iter()
+                .all(|old| old.q1 <= at.q0 || at.q1 <= old.q0)
+        };
+        let found = from(dot.q1)
+            .chain(from(0))
+            .find(|at| (!wants_word || is_word(at)) && is_free(at));
+        let Some(found) = found else {
+            return ws.info("every occurrence is selected");
+        };
+        self.select(ws, view, old.version, [&old.spans[..], &[found]].concat());
+        ws.info(format!("{} selections", old.spans.len() + 1));
+        reveal(ws, view, found.q0, Reveal::Quarter);
     }
 
     fn remember(&mut self, step: UndoStep) {

@@ -1,13 +1,15 @@
 //! The text change that an edit makes, whether it is applied locally or proposed.
 
+use apex_core::buffer::Buffer;
 use apex_core::edit::Splice;
-use apex_core::exec;
+use apex_core::entry::BufferKind;
 use apex_core::ids::ViewId;
 use apex_core::text::Span;
 use apex_core::text::lines::LineEnding;
+use apex_core::{exec, indent};
 
-use super::motion;
-use crate::app::intent::Edit;
+use super::{indentation, lines, motion};
+use crate::app::intent::{Edit, LineEdit};
 use crate::app::workspace::Workspace;
 use crate::input::Erase;
 
@@ -20,11 +22,17 @@ pub(crate) fn for_edit(
     clipboard: &str,
 ) -> Splice {
     match edit {
-        Edit::Type(text) | Edit::Insert(text) => replacement(ws, view, at, text),
-        Edit::Newline => {
-            let indent = indentation(ws, view, at.q0).unwrap_or_default();
-            replacement(ws, view, at, &format!("\n{indent}"))
+        Edit::Type(text) => {
+            aligned_closer(ws, view, at, text).unwrap_or_else(|| replacement(ws, view, at, text))
         }
+        Edit::Insert(text) => replacement(ws, view, at, text),
+        Edit::Newline => {
+            indented_newline(ws, view, at).unwrap_or_else(|| replacement(ws, view, at, "\n"))
+        }
+        Edit::Tab if at.is_empty() => match source_file(ws, view) {
+            Some(buffer) => Splice::new(at, indentation::tab(buffer, at.q0)),
+            None => Splice::new(at, "\t"),
+        },
         Edit::Paste if !clipboard.is_empty() => replacement(ws, view, at, clipboard),
         Edit::Erase(what) if at.is_empty() => Splice::new(erased(ws, view, at.q0, *what), ""),
         Edit::Erase(_) | Edit::Cut => Splice::new(at, ""),
@@ -45,18 +53,65 @@ pub(super) fn replacement(ws: &Workspace, view: ViewId, at: Span, text: &str) ->
     Splice::new(at, &*buffer.text().adapt(at.q0, text, fallback))
 }
 
-/// Returns the indentation for a line break at `q`, if automatic indentation is on.
-fn indentation(ws: &Workspace, view: ViewId, q: u64) -> Option<String> {
+/// Returns a view's buffer if soft tabs and block indentation apply to it.
+fn source_file(ws: &Workspace, view: ViewId) -> Option<&Buffer> {
+    let (_, buffer, _) = ws.text(view)?;
+    (buffer.kind() == BufferKind::File && !ws.session.is_acme()).then_some(buffer)
+}
+
+/// Returns an indented line break, if automatic indentation is on.
+fn indented_newline(ws: &Workspace, view: ViewId, mut at: Span) -> Option<Splice> {
     let (id, buffer, _) = ws.text(view)?;
     if !matches!(view, ViewId::Body(_)) || !exec::is_indented(ws.state(), id) {
         return None;
     }
-    let start = buffer.text().line_content(q).q0;
-    let line = buffer
-        .text()
-        .chars_from(start)
-        .take(usize::try_from(q.saturating_sub(start)).ok()?);
-    Some(line.take_while(|c| matches!(c, ' ' | '\t')).collect())
+    let margin = indentation::leading(buffer.text(), at.q0).clamped(at.q0);
+    let mut text = format!("\n{}", buffer.text().slice(margin));
+    if source_file(ws, view).is_some() {
+        if indentation::opens_block(buffer, at) {
+            text += &indent::of(buffer).text();
+        } else if margin.q1 == at.q0 {
+            // Leave no line of only whitespace behind.
+            at.q0 = margin.q0;
+        }
+    }
+    Some(replacement(ws, view, at, &text))
+}
+
+/// Returns the splice that types a closing bracket below the start of its block.
+fn aligned_closer(ws: &Workspace, view: ViewId, at: Span, typed: &str) -> Option<Splice> {
+    let buffer = source_file(ws, view)?;
+    let margin = indentation::for_closer(buffer, at.q0, typed)?;
+    let start = buffer.text().line_content(at.q0).q0;
+    exec::is_indented(ws.state(), ws.state().buffer_of(view)?)
+        .then(|| Splice::new(Span::new(start, at.q1), margin + typed))
+}
+
+/// Returns the operation on whole lines that an edit stands for with the selection `at`.
+pub(super) const fn line_edit(edit: &Edit, at: Span) -> Option<LineEdit> {
+    match edit {
+        Edit::Lines(what) => Some(*what),
+        Edit::Tab if !at.is_empty() => Some(LineEdit::Indent),
+        _ => None,
+    }
+}
+
+/// Returns an edit of whole lines as one splice, and the selection after it.
+pub(crate) fn for_lines(
+    ws: &Workspace,
+    view: ViewId,
+    at: Span,
+    edit: &Edit,
+) -> Option<(Splice, Span)> {
+    let (_, buffer, _) = ws.text(view)?;
+    let plan = lines::plan(buffer, &[at], line_edit(edit, at)?)?;
+    let (mut whole, mut text) = (Span::at(plan.splices.first()?.at.q0), String::new());
+    for splice in &plan.splices {
+        text += &buffer.text().slice(Span::new(whole.q1, splice.at.q0));
+        text += splice.text.as_str();
+        whole.q1 = splice.at.q1;
+    }
+    Some((Splice::new(whole, text), *plan.spans.first()?))
 }
 
 fn erased(ws: &Workspace, view: ViewId, q: u64, what: Erase) -> Span {
@@ -65,7 +120,9 @@ fn erased(ws: &Workspace, view: ViewId, q: u64, what: Erase) -> Span {
     };
     let text = buffer.text();
     match what {
-        Erase::Char => Span::new(motion::previous(text, q, shape), q),
+        Erase::Char => source_file(ws, view)
+            .and_then(|buffer| indentation::soft_tab_before(buffer, q))
+            .unwrap_or_else(|| Span::new(motion::previous(text, q, shape), q)),
         Erase::Next => Span::new(q, motion::next(text, q, shape)),
         Erase::Word => Span::new(motion::word_left(text, q), q),
         Erase::Line => {

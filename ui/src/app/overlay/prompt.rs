@@ -40,6 +40,10 @@ pub(crate) struct Prompt {
 }
 
 impl Prompt {
+    pub(crate) const fn entry(&self) -> &Entry {
+        &self.entry
+    }
+
     pub(crate) fn new(history: &History) -> Self {
         Self {
             entry: Entry::default(),

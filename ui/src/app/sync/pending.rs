@@ -487,7 +487,9 @@ impl Pending {
         };
         let (base, text) = (text.version(), text.text());
         let at = text.align_span(step.at.clamped(text.len()));
-        let splice = splices::for_edit(ws, step.view, at, edit, clipboard.text());
+        let (splice, selection) = splices::for_lines(ws, step.view, at, edit).unzip();
+        let splice =
+            splice.unwrap_or_else(|| splices::for_edit(ws, step.view, at, edit, clipboard.text()));
         if splices::is_noop(&splice) {
             self.steps.remove(index);
             return;
@@ -512,6 +514,9 @@ impl Pending {
             },
             splice,
         );
+        if let Some(sent) = &mut self.steps[index].sent {
+            sent.selection = selection;
+        }
     }
 
     fn send(&mut self, ws: &mut Workspace, index: usize, change: Change, splice: Splice) {
@@ -520,6 +525,7 @@ impl Pending {
             id,
             splice,
             from: step.at.q0,
+            selection: None,
             is_accepted: false,
         });
     }
@@ -550,19 +556,17 @@ impl Pending {
         let Some(step) = self.steps.remove(index) else {
             return;
         };
-        let end = splices
-            .first()
-            .map_or(step.at.q0, |splice| splice.at.q0 + splice.count());
+        let after = step.selection_after(splices);
         let dot = |view, span| {
             if (view, span) == (step.view, step.at) {
-                Span::at(end)
+                after
             } else {
                 map_span(splices, span, Bias::Left)
             }
         };
         self.map_positions(ws, step.buffer, dot, |q| edit::map(splices, q, Bias::Left));
-        if ws.dot(step.view) == Span::at(end) {
-            reveal(ws, step.view, end, Reveal::Near);
+        if ws.dot(step.view) == after {
+            reveal(ws, step.view, after.q1, Reveal::Near);
         }
         if step.sent.as_ref().is_some_and(|sent| !sent.is_accepted) {
             self.unconfirmed.push(step);

@@ -51,6 +51,8 @@ pub(super) struct Sent {
     pub(super) splice: Splice,
     /// The start of the step's selection when it was proposed.
     pub(super) from: u64,
+    /// The selection after `splice`, unless it is a cursor at its end.
+    pub(super) selection: Option<Span>,
     pub(super) is_accepted: bool,
 }
 
@@ -68,6 +70,23 @@ impl Step {
             Task::Edit(edit) => Some(edit),
             _ => None,
         }
+    }
+
+    /// Returns the selection after the leader has applied the step as `splices`.
+    pub(super) fn selection_after(&self, splices: &[Splice]) -> Span {
+        let Some(applied) = splices.first() else {
+            return Span::at(self.at.q0);
+        };
+        let Some(Sent {
+            splice,
+            selection: Some(at),
+            ..
+        }) = &self.sent
+        else {
+            return Span::at(applied.at.q0 + applied.count());
+        };
+        let shift = |q: u64| (q + applied.at.q0).saturating_sub(splice.at.q0);
+        Span::new(shift(at.q0), shift(at.q1))
     }
 
     pub(super) fn is_sent_as(&self, id: ProposalId) -> bool {

@@ -1,0 +1,171 @@
+//! The jump history.
+//!
+//! Jumps are observed, not reported: any move to another line or window that was not made by typing
+//! or ordinary cursor motion is one. That covers commands, pickers, tools and scripts alike.
+
+use apex_core::edit::{self, Bias};
+use apex_core::entry::BufferKind;
+use apex_core::exec::Invocation;
+use apex_core::ids::{BufferId, Millis, Version, ViewId, WindowId};
+use apex_core::text::Span;
+
+use super::intent::Intent;
+use super::scroll::{Reveal, reveal};
+use super::windows::uncover_rows;
+use super::workspace::Workspace;
+
+const MARK_COUNT_MAX: usize = 100;
+/// How long after entering a window a move is part of the same jump. A file's address is selected
+/// only when it has loaded.
+const ARRIVAL_MS: u64 = 1000;
+const ROWS_MIN: u16 = 3;
+
+#[derive(Debug, Default)]
+pub(super) struct Jumps {
+    back: Vec<Mark>,
+    forward: Vec<Mark>,
+    here: Option<Mark>,
+    arriving_until: Option<Millis>,
+    /// The closed file that is being opened to return to a mark.
+    reopening: Option<String>,
+}
+
+#[derive(Debug)]
+struct Mark {
+    window: WindowId,
+    buffer: BufferId,
+    version: Version,
+    q: u64,
+    /// The file to open if the buffer has been closed.
+    path: Option<String>,
+}
+
+impl Mark {
+    /// Terminals have no marks, because their programs receive the jump keys.
+    fn at_cursor(ws: &Workspace) -> Option<Self> {
+        let window = ws.window_for(ws.focus?)?;
+        let (id, buffer, view) = ws.text(ViewId::Body(window))?;
+        let is_file = buffer.kind() == BufferKind::File && buffer.name().starts_with('/');
+        ws.terminal(ViewId::Body(window)).is_none().then(|| Self {
+            window,
+            buffer: id,
+            version: buffer.version(),
+            q: view.dot.q0,
+            path: (is_file && !buffer.is_private()).then(|| buffer.name().into()),
+        })
+    }
+
+    /// Moves the mark through the edits made since it was last updated.
+    fn update(&mut self, ws: &Workspace) {
+        let Some(buffer) = ws.state().buffer(self.buffer) else {
+            return;
+        };
+        for splices in ws
+            .node()
+            .changes_since(self.buffer, self.version)
+            .unwrap_or_default()
+        {
+            self.q = edit::map(splices, self.q, Bias::Left);
+        }
+        self.version = buffer.version();
+    }
+
+    fn is_on_line_of(&self, ws: &Workspace, other: &Self) -> bool {
+        self.window == other.window
+            && ws.state().buffer(self.buffer).is_some_and(|buffer| {
+                buffer.text().line_of(self.q) == buffer.text().line_of(other.q)
+            })
+    }
+}
+
+impl Jumps {
+    pub(super) const fn on_input(&mut self) {
+        self.arriving_until = None;
+    }
+
+    /// Accepts a move within the current window without recording it.
+    pub(super) fn follow(&mut self, ws: &Workspace) {
+        if let Some(here) = &mut self.here
+            && let Some((_, buffer, view)) = ws.text(ViewId::Body(here.window))
+        {
+            (here.version, here.q) = (buffer.version(), view.dot.q0);
+        }
+    }
+
+    /// Records the previous position if the cursor has jumped.
+    pub(super) fn observe(&mut self, ws: &Workspace) {
+        for mark in self.back.iter_mut().chain(&mut self.forward) {
+            mark.update(ws);
+        }
+        let Some(now) = Mark::at_cursor(ws) else {
+            return;
+        };
+        let is_jump = match &self.here {
+            Some(here) if here.window == now.window => {
+                here.version == now.version
+                    && !here.is_on_line_of(ws, &now)
+                    && self.arriving_until.is_none_or(|end| end < ws.now)
+            }
+            _ => {
+                self.arriving_until = Some(ws.now.after(ARRIVAL_MS));
+                self.reopening
+                    .take()
+                    .is_none_or(|path| now.path != Some(path))
+            }
+        };
+        if let Some(from) = self.here.replace(now).filter(|_| is_jump) {
+            self.forward.clear();
+            if self.back.len() >= MARK_COUNT_MAX {
+                self.back.remove(0);
+            }
+            self.back.push(from);
+        }
+    }
+
+    /// Goes back or forward. Returns the intent that opens the file, if it has been closed.
+    pub(super) fn go(&mut self, ws: &mut Workspace, is_back: bool) -> Option<Intent> {
+        self.observe(ws);
+        let (from, to) = if is_back {
+            (&mut self.back, &mut self.forward)
+        } else {
+            (&mut self.forward, &mut self.back)
+        };
+        while let Some(mark) = from.pop() {
+            if self
+                .here
+                .as_ref()
+                .is_some_and(|here| here.is_on_line_of(ws, &mark))
+            {
+                continue;
+            }
+            let own = ws.state().window(mark.window).map(|_| mark.window);
+            if let Some(window) = own.or_else(|| ws.node().window_of_buffer(mark.buffer)) {
+                let view = ViewId::Body(window);
+                ws.set_focus(view);
+                ws.set_dot(view, Span::at(mark.q));
+                uncover_rows(ws, window, ROWS_MIN);
+                ws.arrange();
+                reveal(ws, view, ws.dot(view).q0, Reveal::Quarter);
+                to.extend(std::mem::replace(&mut self.here, Mark::at_cursor(ws)));
+                return None;
+            }
+            if let Some(path) = mark.path {
+                to.extend(Mark::at_cursor(ws));
+                self.reopening = Some(path.clone());
+                let address = format!("#{}", mark.q);
+                return Some(Intent::Run(Invocation::Open {
+                    path,
+                    address,
+                    placement: None,
+                    is_private: false,
+                }));
+            }
+        }
+        ws.info(if is_back {
+            "no earlier position"
+        } else {
+            "no later position"
+        });
+        None
+    }
+}

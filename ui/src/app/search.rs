@@ -1,0 +1,442 @@
+//! The search bar: incremental search, next and previous match, and replace with confirmation.
+
+mod pattern;
+mod replace;
+
+use apex_core::buffer::View;
+use apex_core::exec::search::word_at;
+use apex_core::ids::{Version, ViewId};
+use apex_core::regexp::{self, Dialect};
+use apex_core::text::Span;
+
+use self::pattern::{Pattern, SCAN_COUNT_MAX};
+use self::replace::{Replace, ReplaceError};
+use super::overlay::prompt::{History, Prompt};
+use super::overlay::{Overlay, Response};
+use super::scroll::{Reveal, reveal};
+use super::workspace::{NO_FOCUS, Workspace};
+use crate::input::Action;
+use crate::input::key::UserInput;
+use crate::input::named::Named;
+use crate::view::Entry;
+
+/// The longest selection, in characters, that is offered as a query.
+const QUERY_COUNT_MAX: u64 = 1000;
+
+#[derive(Debug, Default)]
+pub(super) struct Search {
+    bar: Option<Bar>,
+    pattern: Option<Pattern>,
+    is_regex: bool,
+    history: History,
+    /// Matches are highlighted until Esc is pressed or the buffer changes.
+    highlighted: Option<(ViewId, Version)>,
+}
+
+#[derive(Debug)]
+struct Bar {
+    view: ViewId,
+    /// The selection and scroll position that Esc restores.
+    start: View,
+    /// The selected lines that a replacement is limited to, and their buffer's version.
+    scope: Option<(Span, Version)>,
+    stage: Stage,
+    line: Prompt,
+    /// The query to use while the line is empty.
+    suggestion: String,
+    /// The match count, or what is wrong with the query.
+    note: String,
+    has_match: bool,
+}
+
+#[derive(Debug)]
+enum Stage {
+    Find,
+    ReplaceWhat,
+    ReplaceWith,
+    Confirm(Box<Replace>),
+}
+
+/// What happens to the bar after an input.
+enum Outcome {
+    Keep,
+    Close,
+    /// It closes, and the input goes to the window.
+    Pass,
+}
+
+impl Search {
+    pub(super) const fn is_open(&self) -> bool {
+        self.bar.is_some()
+    }
+
+    pub(super) const fn clear_highlights(&mut self) {
+        self.highlighted = None;
+    }
+
+    pub(super) fn open(&mut self, ws: &mut Workspace, is_replace: bool) {
+        let Some(view) = focus_body(ws) else { return };
+        let Some((_, buffer, start)) = ws.text(view) else {
+            return;
+        };
+        let (text, dot) = (buffer.text(), start.dot);
+        let is_block = text.line_of(dot.q0) != text.line_of(dot.q1);
+        let is_usable = !is_block && (1..=QUERY_COUNT_MAX).contains(&dot.len());
+        let suggestion = match &self.pattern {
+            Some(last) if !is_usable || last.find(text, dot) == Some(dot) => last.query.clone(),
+            _ if !is_usable => String::new(),
+            _ if self.is_regex => regexp::escape(&text.slice(dot)),
+            _ => text.slice(dot),
+        };
+        self.bar = Some(Bar {
+            view,
+            start,
+            scope: (is_replace && is_block).then_some((dot, buffer.version())),
+            stage: if is_replace {
+                Stage::ReplaceWhat
+            } else {
+                Stage::Find
+            },
+            line: Prompt::new(&self.history),
+            suggestion,
+            note: String::new(),
+            has_match: false,
+        });
+    }
+
+    pub(super) fn toggle_regex(&mut self, ws: &mut Workspace) {
+        self.is_regex = !self.is_regex;
+        ws.info(if self.is_regex {
+            "searches use regular expressions"
+        } else {
+            "searches use literal text"
+        });
+    }
+
+    /// Selects the next or previous match. Before any search, the query is the text at the cursor.
+    pub(super) fn step(&mut self, ws: &mut Workspace, is_forward: bool) {
+        let Some(view) = focus_body(ws) else { return };
+        let Some((_, buffer, shown)) = ws.text(view) else {
+            return;
+        };
+        let (text, mut dot) = (buffer.text(), shown.dot);
+        if self.pattern.is_none() {
+            dot = if dot.is_empty() {
+                word_at(text, dot.q0)
+            } else {
+                dot
+            };
+            if (1..=QUERY_COUNT_MAX).contains(&dot.len()) {
+                self.pattern = Pattern::new(&text.slice(dot), None).ok();
+            }
+        }
+        let Some(pattern) = &self.pattern else {
+            return ws.info("nothing to search for; press Ctrl-F");
+        };
+        let Some(found) = pattern.beside(text, dot, is_forward) else {
+            return ws.info(format!("no match for {}", pattern.query));
+        };
+        let has_wrapped = if is_forward {
+            found <= dot
+        } else {
+            found >= dot
+        };
+        let note = pattern.position(text, found) + if has_wrapped { ", wrapped" } else { "" };
+        ws.info(note);
+        self.show(ws, view, found);
+    }
+
+    fn show(&mut self, ws: &mut Workspace, view: ViewId, found: Span) {
+        self.highlighted = ws.text(view).map(|(_, buffer, _)| (view, buffer.version()));
+        ws.set_dot(view, found);
+        ws.selected = Some(view);
+        reveal(ws, view, found.q0, Reveal::Quarter);
+    }
+
+    /// Offers an input to the bar. Returns whether it was used.
+    pub(super) fn handle(
+        &mut self,
+        ws: &mut Workspace,
+        input: &UserInput,
+        clipboard: &str,
+    ) -> bool {
+        let Some(mut bar) = self.bar.take() else {
+            return false;
+        };
+        let outcome = match (&mut bar.stage, input) {
+            _ if ws.text(bar.view).is_none() => Ok(Outcome::Close),
+            (Stage::Confirm(replace), _) => self.confirm(ws, bar.view, replace, input),
+            (_, UserInput::Action(Action::Escape)) => {
+                self.restore(ws, &bar);
+                Ok(Outcome::Close)
+            }
+            (Stage::ReplaceWith, UserInput::Action(Action::Insert('\n'))) => {
+                self.start_replacing(ws, &mut bar)
+            }
+            (Stage::ReplaceWith, _) => Ok(bar.edit(input, clipboard)),
+            _ => Ok(self.edit_query(ws, &mut bar, input, clipboard)),
+        };
+        match outcome {
+            Ok(Outcome::Keep) => self.bar = Some(bar),
+            Ok(Outcome::Close) => {}
+            Ok(Outcome::Pass) => return false,
+            Err(error) => {
+                self.deselect(ws, bar.view);
+                ws.error(&error);
+            }
+        }
+        true
+    }
+
+    fn edit_query(
+        &mut self,
+        ws: &mut Workspace,
+        bar: &mut Bar,
+        input: &UserInput,
+        clipboard: &str,
+    ) -> Outcome {
+        match input {
+            UserInput::Action(Action::Insert('\n')) => return self.accept(ws, bar),
+            UserInput::Named(Named::Replace) => bar.stage = Stage::ReplaceWhat,
+            UserInput::Action(Action::Insert('\t')) | UserInput::Named(Named::ToggleRegex) => {
+                self.is_regex = !self.is_regex;
+                self.preview(ws, bar);
+            }
+            UserInput::Action(Action::Find)
+            | UserInput::Named(Named::NextMatch | Named::PreviousMatch) => {
+                if self.compile(ws, bar) {
+                    ws.set_focus(bar.view);
+                    self.step(ws, *input != UserInput::Named(Named::PreviousMatch));
+                    bar.note = std::mem::take(&mut ws.message.text);
+                    bar.has_match = true;
+                }
+            }
+            _ => {
+                let before = bar.line.entry().text.clone();
+                let outcome = bar.edit(input, clipboard);
+                if bar.line.entry().text != before {
+                    self.preview(ws, bar);
+                }
+                return outcome;
+            }
+        }
+        Outcome::Keep
+    }
+
+    /// Makes the bar's query the current pattern. Returns false if it is empty or invalid.
+    fn compile(&mut self, ws: &Workspace, bar: &mut Bar) -> bool {
+        if bar.query().is_empty() {
+            return false;
+        }
+        let dialect = self
+            .is_regex
+            .then(|| Dialect::from_settings(&ws.state().meta().settings));
+        match Pattern::new(bar.query(), dialect) {
+            Ok(pattern) => {
+                self.pattern = Some(pattern);
+                true
+            }
+            Err(error) => {
+                bar.note = error.to_string();
+                false
+            }
+        }
+    }
+
+    /// Selects the first match of what has been typed so far.
+    fn preview(&mut self, ws: &mut Workspace, bar: &mut Bar) {
+        self.restore(ws, bar);
+        bar.has_match = false;
+        bar.note.clear();
+        if bar.line.entry().text.is_empty() || !self.compile(ws, bar) {
+            return;
+        }
+        let (Some(pattern), Some((_, buffer, _))) = (&self.pattern, ws.text(bar.view)) else {
+            return;
+        };
+        let text = buffer.text();
+        let is_large = text.len() > SCAN_COUNT_MAX;
+        let find_from = |q: u64| pattern.find(text, Span::new(q, q + SCAN_COUNT_MAX));
+        let found = match bar.scope {
+            Some((range, _)) => pattern.find(text, range),
+            None if is_large => find_from(bar.start.dot.q0),
+            None => find_from(bar.start.dot.q0).or_else(|| find_from(0)),
+        };
+        bar.note = match found {
+            Some(found) => pattern.position(text, found),
+            None if is_large => "no match nearby; Enter searches the rest".into(),
+            None => "no match".into(),
+        };
+        if let Some(found) = found {
+            bar.has_match = true;
+            self.show(ws, bar.view, found);
+        }
+    }
+
+    fn restore(&mut self, ws: &mut Workspace, bar: &Bar) {
+        self.clear_highlights();
+        ws.set_dot(bar.view, bar.start.dot);
+        ws.set_origin(bar.view, bar.start.origin.min(ws.end_of(bar.view)));
+    }
+
+    /// Leaves no match selected, so that one answer too many cannot overwrite it.
+    fn deselect(&mut self, ws: &mut Workspace, view: ViewId) {
+        self.clear_highlights();
+        ws.set_dot(view, Span::at(ws.dot(view).q0));
+    }
+
+    fn accept(&mut self, ws: &mut Workspace, bar: &mut Bar) -> Outcome {
+        if bar.query().is_empty() {
+            return Outcome::Close;
+        }
+        if !self.compile(ws, bar) {
+            return Outcome::Keep;
+        }
+        self.history.add(bar.query());
+        ws.set_focus(bar.view);
+        if matches!(bar.stage, Stage::ReplaceWhat) {
+            bar.stage = Stage::ReplaceWith;
+            bar.line = Prompt::new(&self.history);
+            return Outcome::Keep;
+        }
+        if bar.has_match {
+            ws.info(bar.note.as_str());
+        } else {
+            self.step(ws, true);
+        }
+        Outcome::Close
+    }
+
+    fn start_replacing(
+        &mut self,
+        ws: &mut Workspace,
+        bar: &mut Bar,
+    ) -> Result<Outcome, ReplaceError> {
+        let (Some(pattern), Some((_, buffer, _))) = (&self.pattern, ws.text(bar.view)) else {
+            return Ok(Outcome::Close);
+        };
+        let range = match bar.scope {
+            Some((range, version)) if version == buffer.version() => range,
+            Some(_) => return Err(ReplaceError::Changed),
+            None => Span::new(0, buffer.text().len()),
+        };
+        let replace = Replace::new(ws, bar.view, pattern, range, bar.line.entry().text.clone())?;
+        let Some(first) = replace.current(ws) else {
+            ws.info(format!("no match for {}", pattern.query));
+            self.deselect(ws, bar.view);
+            return Ok(Outcome::Close);
+        };
+        self.show(ws, bar.view, first);
+        bar.stage = Stage::Confirm(Box::new(replace));
+        Ok(Outcome::Keep)
+    }
+
+    fn confirm(
+        &mut self,
+        ws: &mut Workspace,
+        view: ViewId,
+        replace: &mut Replace,
+        input: &UserInput,
+    ) -> Result<Outcome, ReplaceError> {
+        let (count, outcome) = match input {
+            UserInput::Action(Action::Insert(answer)) => match answer.to_ascii_lowercase() {
+                'y' | '\n' => (Some(1), Outcome::Close),
+                'n' => (Some(0), Outcome::Close),
+                'a' => (Some(usize::MAX), Outcome::Close),
+                'q' => (None, Outcome::Close),
+                _ => return Ok(Outcome::Keep),
+            },
+            UserInput::Action(Action::Erase(_)) | UserInput::Paste(_) => return Ok(Outcome::Keep),
+            UserInput::Action(Action::Escape) => (None, Outcome::Close),
+            _ => (None, Outcome::Pass),
+        };
+        if let Some((count, pattern)) = count.zip(self.pattern.as_ref()) {
+            replace.decide(ws, pattern, count)?;
+            if let Some(next) = replace.current(ws) {
+                self.show(ws, view, next);
+                return Ok(Outcome::Keep);
+            }
+        }
+        self.deselect(ws, view);
+        ws.info(replace.summary());
+        Ok(outcome)
+    }
+
+    /// Returns the matches to highlight in the visible part of a view.
+    pub(super) fn matches(&self, ws: &Workspace) -> Option<(ViewId, Vec<Span>)> {
+        let ((view, version), pattern) = self.highlighted.zip(self.pattern.as_ref())?;
+        let (_, buffer, shown) = ws
+            .text(view)
+            .filter(|(_, buffer, _)| buffer.version() == version)?;
+        let (text, area) = (buffer.text(), ws.geometry.text_area(view)?);
+        let cells = usize::from(area.width) * usize::from(area.height);
+        let below = text.line_start(text.line_of(shown.origin) + u64::from(area.height));
+        // A cell can hold combining characters as well.
+        let range = Span::new(shown.origin, below.min(shown.origin + 4 * cells as u64));
+        Some((view, pattern.all(text, range, cells)))
+    }
+
+    /// Returns the contents of the bar, if it is open.
+    pub(super) fn entry(&self) -> Option<Entry> {
+        let bar = self.bar.as_ref()?;
+        let (mode, other) = if self.is_regex {
+            (" regex", "text")
+        } else {
+            ("", "regex")
+        };
+        let line = bar.line.entry();
+        let hint = if line.text.is_empty() && !bar.suggestion.is_empty() {
+            format!("[{}]   {}   (Tab: {other})", bar.suggestion, bar.note)
+        } else {
+            format!("   {}   (Tab: {other})", bar.note)
+        };
+        let (label, hint) = match &bar.stage {
+            Stage::Find => (format!("Find{mode}: "), hint),
+            Stage::ReplaceWhat if bar.scope.is_some() => {
+                (format!("Replace{mode} in selection: "), hint)
+            }
+            Stage::ReplaceWhat => (format!("Replace{mode}: "), hint),
+            Stage::ReplaceWith => ("Replace with: ".into(), String::new()),
+            Stage::Confirm(replace) => {
+                let text = replace.question();
+                return Some(Entry {
+                    at: text.len(),
+                    text,
+                    hint: String::new(),
+                });
+            }
+        };
+        Some(Entry {
+            at: label.len() + line.at,
+            text: label + line.text.as_str(),
+            hint,
+        })
+    }
+}
+
+impl Bar {
+    fn query(&self) -> &str {
+        let typed = &self.line.entry().text;
+        if typed.is_empty() {
+            &self.suggestion
+        } else {
+            typed
+        }
+    }
+
+    fn edit(&mut self, input: &UserInput, clipboard: &str) -> Outcome {
+        match self.line.handle(input, clipboard) {
+            Response::Keep(_) => Outcome::Keep,
+            _ => Outcome::Pass,
+        }
+    }
+}
+
+fn focus_body(ws: &mut Workspace) -> Option<ViewId> {
+    let body = ws.window_for(ws.command_view()).map(ViewId::Body);
+    match body {
+        Some(view) => ws.set_focus(view),
+        None => ws.info(NO_FOCUS),
+    }
+    body
+}

@@ -1,0 +1,148 @@
+//! Replaces matches one at a time, as one undo step.
+//!
+//! The matches are found once, at the start, so that a replacement is never matched itself.
+
+use std::collections::VecDeque;
+
+use apex_core::edit::Splice;
+use apex_core::ids::{GroupId, Version, ViewId};
+use apex_core::node::rewriting::Rewrite;
+use apex_core::text::{Span, Text};
+
+use super::pattern::Pattern;
+use crate::app::editor::splices;
+use crate::app::workspace::Workspace;
+
+const MATCH_COUNT_MAX: usize = 1_000_000;
+
+#[derive(Debug, thiserror::Error)]
+pub(super) enum ReplaceError {
+    #[error("over {MATCH_COUNT_MAX} matches; select fewer lines or use Edit")]
+    TooMany,
+    #[error("replace stopped: the buffer was changed or closed; start it again")]
+    Changed,
+    #[error("cannot replace: the buffer is read-only, loading or led by another client")]
+    NotLeading,
+    #[error("cannot replace: {0}")]
+    Refused(String),
+}
+
+#[derive(Debug)]
+pub(super) struct Replace {
+    view: ViewId,
+    template: String,
+    original: Text,
+    /// Undecided matches in `original`: those from `start` on, then those before it.
+    queue: VecDeque<Span>,
+    start: u64,
+    /// The buffer's length when the matches before `start` were reached.
+    len_at_wrap: Option<u64>,
+    version: Version,
+    group: GroupId,
+    total: usize,
+    replaced: usize,
+}
+
+impl Replace {
+    /// Starts at the view's selection.
+    pub(super) fn new(
+        ws: &mut Workspace,
+        view: ViewId,
+        pattern: &Pattern,
+        range: Span,
+        template: String,
+    ) -> Result<Self, ReplaceError> {
+        let group = ws.node_mut().new_group();
+        let (_, buffer, shown) = ws.text(view).ok_or(ReplaceError::Changed)?;
+        let text = buffer.text();
+        let mut matches = pattern.all(text, range, MATCH_COUNT_MAX + 1);
+        if matches.len() > MATCH_COUNT_MAX {
+            return Err(ReplaceError::TooMany);
+        }
+        // `^` matches after the range's last line ending, which is outside its lines.
+        let end = range.q1.min(text.len());
+        matches.pop_if(|last| last.q0 == end && text.chars_before(end).next() == Some('\n'));
+        let first = matches.partition_point(|at| at.q0 < shown.dot.q0);
+        matches.rotate_left(first);
+        Ok(Self {
+            view,
+            template,
+            original: text.clone(),
+            total: matches.len(),
+            start: matches.first().map_or(0, |at| at.q0),
+            queue: matches.into(),
+            len_at_wrap: None,
+            version: buffer.version(),
+            group,
+            replaced: 0,
+        })
+    }
+
+    /// Maps an undecided match to the current text, which has `len` characters.
+    fn locate(&self, at: Span, len: u64) -> Span {
+        let base = if at.q0 >= self.start {
+            self.original.len()
+        } else {
+            self.len_at_wrap.unwrap_or(len)
+        };
+        Span::new(at.q0 + len - base, at.q1 + len - base)
+    }
+
+    pub(super) fn current(&self, ws: &Workspace) -> Option<Span> {
+        Some(self.locate(*self.queue.front()?, ws.end_of(self.view)))
+    }
+
+    pub(super) fn question(&self) -> String {
+        let number = self.total + 1 - self.queue.len();
+        format!(
+            "Replace {number} of {}? y: yes  n: no  a: all  q: quit ",
+            self.total
+        )
+    }
+
+    pub(super) fn summary(&self) -> String {
+        format!("replaced {} of {}", self.replaced, self.total)
+    }
+
+    /// Replaces up to `count` matches, or skips one if `count` is zero.
+    pub(super) fn decide(
+        &mut self,
+        ws: &mut Workspace,
+        pattern: &Pattern,
+        count: usize,
+    ) -> Result<(), ReplaceError> {
+        let unchanged = ws
+            .text(self.view)
+            .filter(|(_, buffer, _)| buffer.version() == self.version);
+        let (buffer, ..) = unchanged.ok_or(ReplaceError::Changed)?;
+        if !ws.leads_text(self.view) || ws.local.contains_key(&self.view) {
+            return Err(ReplaceError::NotLeading);
+        }
+        let splice = |at: &Span| {
+            let text = pattern.expand(&self.original, *at, &self.template);
+            splices::replacement(ws, self.view, self.locate(*at, ws.end_of(self.view)), &text)
+        };
+        let mut splices: Vec<Splice> = self.queue.iter().take(count).map(splice).collect();
+        let count = splices.len();
+        splices.retain(|splice| !splices::is_noop(splice));
+        splices.sort_by_key(|splice| splice.at);
+        if !splices.is_empty() {
+            let rewrite = Rewrite {
+                buffer,
+                base: self.version,
+                splices,
+                dot: None,
+            };
+            ws.node_mut()
+                .rewrite(vec![rewrite], self.group)
+                .map_err(|refusal| ReplaceError::Refused(refusal.to_string()))?;
+        }
+        self.version = ws.text(self.view).ok_or(ReplaceError::Changed)?.1.version();
+        self.replaced += count;
+        self.queue.drain(..count.max(1).min(self.queue.len()));
+        if self.queue.front().is_some_and(|at| at.q0 < self.start) {
+            self.len_at_wrap.get_or_insert(ws.end_of(self.view));
+        }
+        Ok(())
+    }
+}
