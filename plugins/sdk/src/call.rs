@@ -1,7 +1,7 @@
 //! One invocation of a command.
 
 use crate::proposals::{self, Change};
-use crate::{BufferInfo, Error, ErrorKind, Result, Span, desk, editor, session};
+use crate::{BufferInfo, Error, ErrorKind, Event, Result, Span, WindowId, desk, editor, session};
 
 /// One invocation of a command.
 pub type Call = crate::types::Executed;
@@ -42,13 +42,42 @@ impl Call {
         editor::print(self.call, text)
     }
 
-    /// Proposes a selection in the window's body.
-    pub fn select(&self, at: Span) -> Result {
-        proposals::propose(&[Change::Select((self.window, at))]).map(drop)
-    }
-
     /// Ends a command that returned [`crate::Progress::Pending`].
     pub fn finish(&self, result: Result) {
         desk::done(self.call, result.as_ref().copied());
+    }
+}
+
+/// Moves selections so that a command repeated in quick succession continues from its last result,
+/// even if the UI has not applied that yet.
+#[derive(Debug, Default)]
+pub struct Selector(Option<Proposed>);
+
+#[derive(Debug)]
+struct Proposed {
+    id: u64,
+    window: WindowId,
+    at: Span,
+}
+
+impl Selector {
+    /// Returns the selection that a command should start from.
+    pub fn current(&self, call: &Call) -> Span {
+        let proposed = self.0.as_ref().filter(|last| last.window == call.window);
+        proposed.map_or(call.body_selection, |last| last.at)
+    }
+
+    /// Proposes a selection in a window's body.
+    pub fn select(&mut self, window: WindowId, at: Span) -> Result {
+        let id = proposals::propose(&[Change::Select((window, at))])?;
+        self.0 = Some(Proposed { id, window, at });
+        Ok(())
+    }
+
+    /// Takes every event of the tool.
+    pub fn handle(&mut self, event: &Event) {
+        if let Event::Decided(id, _) = event {
+            self.0.take_if(|last| last.id == *id);
+        }
     }
 }

@@ -54,6 +54,11 @@ impl Layer {
         decorations::set(buffer, version, name, None, &self.styles, &self.items)
     }
 
+    /// Like [`Self::show`], but replaces only one span of the layer.
+    pub fn show_within(&self, buffer: BufferId, version: Version, name: &str, at: Span) -> Result {
+        decorations::set(buffer, version, name, Some(at), &self.styles, &self.items)
+    }
+
     fn push(&mut self, at: Span, kind: u32, style: &str, text: String) {
         let known = self.styles.iter().position(|name| name == style);
         let style = known.unwrap_or_else(|| {

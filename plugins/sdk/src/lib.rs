@@ -51,7 +51,7 @@ pub use bindings::exports::apex::tool::outcomes::Landed;
 pub use bindings::exports::apex::tool::overlay_events::{Choice, CompletionRequest};
 pub use bindings::exports::apex::tool::responses::{FileChange, LineMatch, Response};
 pub use buffer::{Settings, show_output};
-pub use call::Call;
+pub use call::{Call, Selector};
 pub use child::{Child, Jobs, Output};
 pub use error::{ErrorKind, Level, Result, log};
 pub use event::{ChildEvent, Event, ExitStatus, OverlayEvent, RequestEvent, SaveCause};
