@@ -14,6 +14,7 @@ mod lessons;
 
 mod life;
 
+mod mcp;
 mod names;
 
 mod pressure;

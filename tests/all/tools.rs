@@ -20,6 +20,7 @@ mod markdown;
 mod plumbing;
 mod project;
 mod rehearsal;
+mod sharing;
 mod terminals;
 mod todo;
 mod upgrades;

@@ -15,6 +15,8 @@
 
 use std::time::Duration;
 
+pub mod agent;
+
 pub mod home;
 
 pub mod disk;

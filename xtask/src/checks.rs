@@ -14,7 +14,7 @@ use crate::say::say;
 use crate::toolchain;
 
 /// The programs that the checks need. They are installed together, so that sudo is needed once.
-const PROGRAMS: &str = "bash cc go gzip less make node npm python3 setpriv sha256sum \
+const PROGRAMS: &str = "bash cc go gzip less make node npm openssl python3 setpriv sha256sum \
                         shellcheck strip tar tmux top vim fish ssh /usr/sbin/sshd";
 
 /// Runs every check, the quick ones first, and stops at the first that fails. A long run gives the
@@ -22,6 +22,7 @@ const PROGRAMS: &str = "bash cc go gzip less make node npm python3 setpriv sha25
 pub(crate) fn run(is_long: bool) -> Result<(), ChoreError> {
     let root = files::root();
     toolchain::require(PROGRAMS)?;
+    toolchain::of("sharing").run_quietly()?;
     need_component("rustfmt", "fmt")?;
     need_component("clippy", "clippy")?;
     let cargo = |words| Step::new("cargo").words(words).folder(&root);

@@ -1,6 +1,8 @@
 //! The built-in commands through `apex window`. Every test runs twice: with a leading UI, and
 //! with the daemon alone.
 
+mod changes;
+
 use std::fs;
 use std::path::PathBuf;
 use std::thread;
@@ -10,6 +12,7 @@ use apex_core::message::Takeover;
 use apex_tests::harness::home::{Ended, text};
 use apex_tests::harness::{Home, Peer, Pty};
 
+use self::changes::{merge, merge_formats, revert};
 use super::screen;
 
 const TEXT: &str = "one\ntwo\nthree\n";
@@ -128,6 +131,9 @@ in_both_modes! {
     dump_and_load,
     kill,
     takeover,
+    revert,
+    merge,
+    merge_formats,
 }
 
 fn edit_and_undo(s: &mut Session) {

@@ -10,6 +10,7 @@ use std::process::Stdio;
 use apex_core::ids::RequestId;
 use apex_core::message::{ClientMessage, ServerMessage};
 use apex_core::wire::{self, Frames, Preamble, PreambleReader};
+use apex_tests::harness::agent::Agent;
 use apex_tests::harness::home::{Patience, program, text};
 use apex_tests::harness::{Ended, Home, Peer, Pty};
 use rustix::process::{Pid, Signal, kill_process};
@@ -353,4 +354,21 @@ fn a_destination_that_ssh_would_take_for_an_option_never_gets_there() {
         assert!(ended.stderr.contains("[USER@]HOST"), "{}", ended.stderr);
     }
     assert!(!fs::exists(machines.path("log")).unwrap());
+}
+
+#[test]
+fn an_agent_edits_over_ssh_and_reconnects() {
+    let machines = Machines::new();
+    machines.there.file("a", b"there");
+    let mut command = machines
+        .here
+        .command(&["--ssh", "there", "mcp", "--root", "files"]);
+    let mut agent = Agent::start(command.env("APEX_SSH", &machines.ssh));
+    let edit = agent.prepare("a", "there", "edited");
+    machines.cut();
+    assert_eq!(agent.read("a")["error"], "disconnected");
+    machines.mend();
+    agent.edit(&[edit]);
+    assert_eq!(machines.there.ok(&["cat", "a"]), "edited");
+    assert_eq!(agent.read("../a")["error"], "denied");
 }

@@ -1,0 +1,109 @@
+//! `Changes`, `Revert` and `Merge`.
+
+use std::fs;
+
+use apex_tests::harness::agent::Agent;
+
+use super::Session;
+
+/// Returns the `Revert` command of the newest change by an author.
+fn newest(s: &Session, author: &str) -> String {
+    s.exec(&format!("Changes {author}"))
+        .split("  ")
+        .next()
+        .unwrap()
+        .into()
+}
+
+pub(super) fn revert(s: &mut Session) {
+    s.home.file("b", b"keep\ndrop\n");
+    let mut agent = Agent::start(&mut s.home.command(&["mcp"]));
+    let edits = [
+        agent.prepare("a", "two", "TWO"),
+        agent.prepare("b", "drop\n", ""),
+    ];
+    agent.edit(&edits);
+    drop(agent);
+    let listed = s.exec("Changes agent");
+    for part in [
+        "agent tester",
+        "/a:1\n one\n-two\n+TWO\n three\n",
+        "-drop\n",
+    ] {
+        assert!(listed.contains(part), "{listed}");
+    }
+    let by_agent = newest(s, "agent");
+    s.exec("Edit ,s/W/V/");
+    s.fails(&by_agent, "conflicts with a later edit");
+    assert_eq!(s.home.ok(&["cat", "b"]), "keep\n");
+    s.exec(&newest(s, ""));
+    s.exec(&by_agent);
+    assert_eq!(s.body(), super::TEXT);
+    s.fails(&by_agent, "already reverted");
+    assert_eq!(s.home.ok(&["cat", "b"]), "keep\ndrop\n");
+
+    s.exec("Edit u3");
+    s.exec("Edit 2i/é /");
+    s.exec("Changes tester");
+    s.switch("+Changes");
+    s.exec("Revert");
+    assert_eq!(s.home.ok(&["cat", "a"]), "one\né two\nthree\n");
+    s.fails("Revert 999.1", "no open file has that change");
+    s.fails("Revert 99999999999999.1", "needs the id");
+}
+
+pub(super) fn merge(s: &mut Session) {
+    s.exec("Edit ,s/one/mine/");
+    s.fails("Merge", "has not changed on disk");
+    for theirs in ["theirs", "again"] {
+        fs::write(&s.path, format!("one\ntwo\n{theirs}\n")).unwrap();
+        assert_eq!(s.exec("Merge"), "merged without conflicts\n");
+        assert_eq!(s.body(), format!("mine\ntwo\n{theirs}\n"));
+    }
+    s.fails("Del", "modified");
+    s.exec("Put");
+    assert_eq!(fs::read(&s.path).unwrap(), b"mine\ntwo\nagain\n");
+
+    s.exec("Edit ,s/two/ours/");
+    fs::write(&s.path, "mine\n2\nagain\nmore\n").unwrap();
+    assert!(s.exec("Merge").contains("1 conflict"));
+    assert_eq!(
+        s.body(),
+        "mine\n<<<<<<< buffer\nours\n=======\n2\n>>>>>>> disk\nagain\nmore\n"
+    );
+    s.exec("Undo");
+    assert_eq!(s.body(), "mine\nours\nagain\n");
+}
+
+pub(super) fn merge_formats(s: &mut Session) {
+    fs::write(&s.path, "\u{feff}a\r\nb").unwrap();
+    s.exec("Get");
+    s.exec("Edit ,s/a/x/");
+    fs::write(&s.path, "\u{feff}y\r\nb").unwrap();
+    s.exec("Merge");
+    assert_eq!(
+        s.body(),
+        "\u{feff}<<<<<<< buffer\r\nx\r\n=======\r\ny\r\n>>>>>>> disk\r\nb"
+    );
+
+    s.home.ok(&["open", "new"]);
+    s.switch("/new");
+    s.exec("Edit a/same\\nmine/");
+    s.home.file("new", b"same\ntheirs\n");
+    s.exec("Merge");
+    assert_eq!(
+        s.body(),
+        "same\n<<<<<<< buffer\nmine\n=======\ntheirs\n>>>>>>> disk\n"
+    );
+}
+
+#[test]
+fn a_merge_finds_its_base_after_a_restart() {
+    let s = Session::new(false);
+    s.exec("Edit ,s/one/mine/");
+    s.home.ok(&["daemon", "stop"]);
+    fs::write(&s.path, "one\ntwo\ntheirs\n").unwrap();
+    s.home.ok(&["daemon", "start"]);
+    s.exec("Merge");
+    assert_eq!(s.body(), "mine\ntwo\ntheirs\n");
+}

@@ -1,0 +1,177 @@
+//! `apex mcp`, through its standard input and output.
+
+use std::fs;
+use std::io::{BufRead as _, BufReader};
+use std::os::unix::fs::symlink;
+use std::process::Stdio;
+
+use apex_tests::harness::agent::Agent;
+use apex_tests::harness::home::{program, target, text};
+use apex_tests::harness::{Home, Peer};
+use serde_json::json;
+
+use crate::e2e::{TO_END, screen};
+
+#[test]
+fn the_official_client_edits_while_the_user_types() {
+    let home = Home::new();
+    let path = home.file("a.txt", b"TOP\n=|");
+    let mut ui = screen(&home, &path);
+    ui.keys(&format!("{TO_END}\x1b[Da"));
+    ui.wait_for("=a|");
+    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/all/mcp/edits.py");
+    let python = target().join("toolchains/mcp/bin/python");
+    let mut client = home.program(&python, &[script, text(&program("apex"))]);
+    let mut client = client.stdout(Stdio::piped()).spawn().unwrap();
+    let (mut typed, mut applied) = (String::from("a"), Vec::new());
+    let results = BufReader::new(client.stdout.take().unwrap()).lines();
+    for (result, key) in results.zip("bc é😀d ".chars().cycle()) {
+        applied.push(result.unwrap() == "true");
+        ui.keys(&key.to_string());
+        typed.push(key);
+    }
+    assert!(client.wait().unwrap().success());
+    let expected = format!("\n={typed}|");
+    Peer::follow(&home).wait_buffer(&path, |it| it.text().to_string().contains(&expected));
+    let text = home.ok(&["cat", "a.txt"]);
+    assert_eq!(applied.len(), 1000);
+    for (number, is_applied) in applied.into_iter().enumerate() {
+        assert_eq!(
+            text.matches(&format!("<{number}>")).count(),
+            usize::from(is_applied)
+        );
+        assert!(
+            is_applied || number % 2 == 1,
+            "edit {number} is away from the cursor"
+        );
+    }
+}
+
+#[test]
+fn edits_are_atomic_rebased_and_applied_once() {
+    let home = Home::new();
+    let a = home.file("a", b"one\ntwo");
+    let b = home.file("b", "\u{feff}x\r\ny\r\n".as_bytes());
+    let mut ui = screen(&home, &a);
+    let mut agent = Agent::start(&mut home.command(&["mcp"]));
+    let in_b = agent.prepare("b", "x\ny", "x\nz\ny");
+    let (clashing, apart) = (
+        agent.prepare("a", "two", "2"),
+        agent.prepare("a", "one", "one!"),
+    );
+    ui.keys(&format!("{TO_END}\x1b[DW"));
+    Peer::follow(&home).wait_buffer(&a, |it| it.text().to_string() == "one\ntwWo");
+    assert_eq!(agent.edit(&[in_b.clone(), clashing])["error"], "conflict");
+    assert_eq!(agent.read("b")["text"], "x\r\ny\r\n");
+
+    let new = agent.prepare("new", "", "fresh\n");
+    let result = agent.edit(&[in_b, apart.clone(), new]);
+    assert_eq!(
+        result["files"][1]["version"],
+        agent.read("a")["version"],
+        "{result}"
+    );
+    assert_eq!(agent.edit(&[apart])["error"], "conflict");
+    assert_eq!(agent.read("a")["text"], "one!\ntwWo");
+    let found = agent.call("search", &json!({ "pattern": "twW" }));
+    assert_eq!(
+        found["matches"],
+        json!([{ "path": "a", "line": 2, "text": "twWo" }])
+    );
+    let selection = agent.call("selection", &json!({}));
+    assert_eq!(selection["start"], json!({ "line": 2, "column": 4 }));
+    let ambiguous = agent.prepare("a", "o", "0");
+    assert_eq!(agent.edit(&[ambiguous])["error"], "invalid");
+
+    for path in ["b", "new"] {
+        assert_eq!(agent.call("save", &json!({ "path": path }))["path"], path);
+    }
+    assert_eq!(fs::read_to_string(b).unwrap(), "\u{feff}x\r\nz\r\ny\r\n");
+    assert_eq!(fs::read(home.files().join("new")).unwrap(), b"fresh\n");
+    fs::write(&a, "outside").unwrap();
+    assert_eq!(
+        agent.call("save", &json!({ "path": "a" }))["error"],
+        "failed"
+    );
+    assert_eq!(fs::read(&a).unwrap(), b"outside");
+    agent.call("show", &json!({ "path": "b", "line": 2 }));
+    let selection = agent.call("selection", &json!({}));
+    assert_eq!(
+        [&selection["path"], &selection["end"]["line"]],
+        [&json!("b"), &json!(2)]
+    );
+}
+
+#[test]
+fn only_the_public_files_of_the_project_are_accessible() {
+    let home = Home::new();
+    let (root, outside) = (home.files(), home.path().join("outside"));
+    fs::write(&outside, "secret").unwrap();
+    fs::create_dir(root.join(".git")).unwrap();
+    for name in [".git/config", "diary", "public"] {
+        home.file(name, b"secret");
+    }
+    for (link, to) in [
+        ("up", ".."),
+        ("gone", "../new"),
+        ("vcs", ".git"),
+        ("alias", "diary"),
+    ] {
+        symlink(to, root.join(link)).unwrap();
+    }
+    fs::hard_link(&outside, root.join("hard")).unwrap();
+    home.ok(&["open", "public", "up/outside", ".git/config"]);
+    home.ok(&["open", "--private", "diary"]);
+    let mut agent = Agent::start(&mut home.command(&["mcp"]));
+    let paths = "../outside up/outside no/../../outside gone hard .git/new vcs/config diary alias";
+    for path in paths.split(' ').chain([text(&outside)]) {
+        for call in ["read", "show", "save", "diagnostics"] {
+            let result = agent.call(call, &json!({ "path": path }));
+            assert_eq!(result["error"], "denied", "{call} {path}");
+        }
+        let mut edit = agent.prepare("public", "secret", "");
+        edit["path"] = json!(path);
+        assert_eq!(agent.edit(&[edit])["error"], "denied", "{path}");
+    }
+    let found = agent.call("search", &json!({ "pattern": "secret" }));
+    assert_eq!(
+        found["matches"],
+        json!([{ "path": "public", "line": 1, "text": "secret" }])
+    );
+    let listed = agent.call("list_buffers", &json!({}));
+    assert_eq!(
+        listed["buffers"],
+        json!([{ "path": "public", "modified": false }])
+    );
+    assert_eq!(agent.call("selection", &json!({})), json!({ "path": null }));
+    assert!(
+        home.run(&["mcp", "--root", ".."])
+            .stderr
+            .contains("not a project directory")
+    );
+}
+
+#[test]
+fn a_read_only_server_pages_large_files_and_cannot_write() {
+    let home = Home::new();
+    let whole = format!("{}{}\r\nend", "line\r\n".repeat(3000), "😀".repeat(255_999));
+    home.file("big", whole.as_bytes());
+    let mut agent = Agent::start(&mut home.command(&["mcp", "--read-only"]));
+    let (mut next, mut pages) = (json!({ "path": "big" }), Vec::new());
+    while !next.is_null() {
+        let mut page = agent.call("read", &next);
+        pages.push(page["text"].as_str().unwrap().to_owned());
+        next = page["next"].take();
+    }
+    assert!(pages.len() > 9 && pages.concat() == whole);
+    assert_eq!(
+        agent.call("read", &json!({ "path": "big", "line": 0 }))["error"],
+        "invalid"
+    );
+    let listed = agent.request("tools/list", &json!({}));
+    assert_eq!(listed["result"]["tools"].as_array().unwrap().len(), 5);
+    for name in ["edit", "save", "show"] {
+        let response = agent.request("tools/call", &json!({ "name": name }));
+        assert_eq!(response["error"]["code"], -32602);
+    }
+}
