@@ -1,5 +1,7 @@
 //! Where the daemon finds and keeps its things, its settings file, and its own bounds.
 
+mod discovery;
+
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::fmt;

@@ -85,6 +85,7 @@ struct Daemon {
 
 /// Serves until `shutdown` is done, or until nothing has happened for long enough.
 pub async fn run(config: DaemonConfig, listener: Listener, shutdown: impl Future<Output = ()>) {
+    config.paths.publish();
     let clock = Clock::start();
     let (mut desk, mut inputs) = Desk::new();
     let changes = config.tools.trust_changes.clone();
@@ -122,6 +123,7 @@ pub async fn run(config: DaemonConfig, listener: Listener, shutdown: impl Future
             Wake::Imported(import) => daemon.take_import(import),
             Wake::CheckSocket => {
                 let is_there = daemon.listener.renew();
+                daemon.config.paths.publish();
                 let wait_ms = if is_there {
                     SOCKET_CHECK_MS
                 } else {
@@ -141,6 +143,7 @@ pub async fn run(config: DaemonConfig, listener: Listener, shutdown: impl Future
         daemon.note_idle();
     }
     drop(inputs);
+    daemon.config.paths.unpublish();
     daemon.end().await;
 }
 
@@ -388,6 +391,7 @@ impl Daemon {
     /// Has each session check that its journal still exists.
     async fn check_journals(&mut self) {
         self.state_watch.renew().await;
+        self.config.paths.publish();
         tokio::spawn(ask_all(self.inputs(), |reply| SessionInput::Kept { reply }));
     }
 

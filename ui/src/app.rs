@@ -43,6 +43,7 @@ pub use self::events::{Effect, Event, FileArgument, Opening};
 use self::render::{Layers, Renderer};
 use self::router::Router;
 use self::scroll::AutoScroll;
+use self::sync::awaited::Awaited;
 use self::sync::connection::{self, Connection};
 use self::sync::exit;
 use self::sync::positions::Positions;
@@ -80,6 +81,7 @@ pub struct App {
     auto_scroll: AutoScroll,
     renderer: Renderer,
     startup: Startup,
+    awaited: Option<Awaited>,
     connection: Connection,
     positions: Positions,
     deferred: Deferred,
@@ -98,6 +100,7 @@ impl App {
             startup: Startup::new(opening),
             connection: Connection::Up,
             positions: Positions::default(),
+            awaited: None,
             deferred: Deferred::Nothing,
         }
     }
@@ -108,6 +111,10 @@ impl App {
 
     pub(crate) const fn set_clipboard_program(&mut self, is_present: bool) {
         self.router.clipboard.has_program = is_present;
+    }
+
+    pub(crate) fn exit_with_files(&mut self) {
+        self.awaited = Some(Awaited::default());
     }
 
     pub(crate) const fn open_privately(&mut self) {
@@ -238,11 +245,20 @@ impl App {
             self.router.call_engine(&mut self.ws, Engine::poll);
             self.router.run_pending(&mut self.ws);
             self.ws.refresh();
+            let was_starting = !self.startup.is_finished();
             self.startup.try_finish(
                 &mut self.ws,
                 &self.router.commands,
                 &mut self.router.pending,
             );
+            if let Some(awaited) = &mut self.awaited {
+                if was_starting {
+                    awaited.note_opened(&self.ws, &self.router.commands);
+                }
+                if self.startup.is_finished() {
+                    awaited.exit_if_closed(&mut self.ws);
+                }
+            }
             self.auto_scroll.update(&mut self.ws);
             self.terminal_views.follow_output(&mut self.ws);
             self.terminal_views.notify_programs(&mut self.ws);

@@ -9,9 +9,9 @@ use clap::Parser;
 
 use crate::link::remote::{Destination, Remote};
 use crate::link::route::Route;
-use crate::link::runtime::{RuntimeDir, Surroundings};
 use crate::link::start::Launch;
-use ask::Context;
+use crate::run::FileOptions;
+use ask::{Context, Missing};
 use error::{CliError, EXIT_CODES};
 use output::{Output, complain, printable};
 
@@ -26,6 +26,10 @@ pub mod ask;
 pub mod join;
 
 pub mod follow;
+
+mod discovery;
+
+mod project;
 
 mod lookup;
 mod ls;
@@ -72,6 +76,8 @@ mod screen;
 
 mod wait;
 
+mod launch;
+
 mod window;
 
 mod win;
@@ -92,6 +98,7 @@ const SESSION_DEFAULT: &str = "main";
 /// Without a command, apex starts its daemon if needed, takes over the session from any other UI,
 /// and opens each FILE. ADDR is a line (`12`), a line and column (`3:5`) or a character offset
 /// (`#34`). To open a file that has the name of a command, use `apex ./ls` or `apex -- ls`.
+/// `+LINE FILE` also goes to a line, and `-` reads standard input.
 ///
 /// The daemon is $APEXD, or the `apexd` in the same directory as apex. $APEX_PLUGINS is a
 /// colon-separated list of extra tool directories. The daemon's socket is in $APEX_RUNTIME_DIR, or
@@ -106,6 +113,9 @@ struct Arguments {
     /// The session to use (default: $APEX_SESSION, or `main`).
     #[arg(long, global = true, value_name = "NAME")]
     session: Option<String>,
+    /// Uses the session of the project that contains the first FILE, or the working directory.
+    #[arg(long, global = true, conflicts_with = "session")]
+    project: bool,
     /// Uses the sessions and files of another machine; relative paths start at its home directory.
     #[arg(
         long,
@@ -120,7 +130,7 @@ struct Arguments {
     /// Takes over the session without waiting for the leading UI to hand it over.
     #[arg(long)]
     steal: bool,
-    /// Opens the files in a running UI and waits until their windows are closed (for $EDITOR).
+    /// Opens the files and waits until their windows are closed (for $EDITOR).
     #[arg(long, conflicts_with_all = ["watch", "steal"])]
     wait: bool,
     /// Keeps the files out of the journal, exports and tools.
@@ -209,39 +219,23 @@ async fn run(arguments: Arguments) -> Result<(), CliError> {
             "this command does not support --ssh; run `ssh {destination} apex ...` instead"
         )));
     }
-    let session = session_label(arguments.session, std::env::var_os("APEX_SESSION"))?;
-    let context = match arguments.ssh {
-        Some(destination) => {
-            let remote = Remote::find(destination).await;
-            Context::afar(Route::Ssh(remote), session).await?
-        }
-        None => {
-            let dir = RuntimeDir::find(&Surroundings::of_process())?;
-            let route = Route::Socket(dir, Launch::of_process);
-            Context::new(route, session, working_directory()?)
-        }
-    };
+    let context = Box::pin(context(&arguments)).await?;
     let mut output = Output::stdout();
-    if arguments.wait {
-        return Box::pin(wait::run(
-            &context,
-            &arguments.files,
-            arguments.private,
-            &mut output,
-        ))
-        .await;
-    }
     let Some(command) = arguments.command else {
         let takeover = match (arguments.watch, arguments.steal) {
             (true, _) => Takeover::Watch,
             (false, true) => Takeover::Steal,
             (false, false) => Takeover::Transfer,
         };
-        Box::pin(screen::run(
+        let options = FileOptions {
+            is_private: arguments.private,
+            waits: arguments.wait,
+        };
+        Box::pin(launch::run(
             &context,
             takeover,
-            &arguments.files,
-            arguments.private,
+            arguments.files,
+            options,
             &mut output,
         ))
         .await?;
@@ -249,6 +243,48 @@ async fn run(arguments: Arguments) -> Result<(), CliError> {
     };
     Box::pin(run_command(command, &context, &mut output)).await?;
     output.flush()
+}
+
+/// Chooses the daemon and the session.
+async fn context(arguments: &Arguments) -> Result<Context, CliError> {
+    let inherited = std::env::var_os("APEX_SESSION").filter(|label| !label.is_empty());
+    let is_per_project = arguments.session.is_none()
+        && (arguments.project || inherited.is_none() && project::is_default());
+    let session = session_label(arguments.session.clone(), inherited)?;
+    let mut context = match arguments.ssh.clone() {
+        Some(destination) => {
+            Context::afar(Route::Ssh(Remote::find(destination).await), session).await?
+        }
+        None => {
+            let route = Route::Socket(discovery::runtime_dir()?, Launch::of_process);
+            Context::new(route, session, working_directory()?)
+        }
+    };
+    let missing = match arguments.command {
+        Some(
+            Command::Daemon(_)
+            | Command::Doctor(_)
+            | Command::Proxy(_)
+            | Command::Completions(_)
+            | Command::Man(_)
+            | Command::Replay(_),
+        ) => return Ok(context),
+        Some(Command::Ls(_) | Command::Status(_) | Command::Tool(_)) => Missing::Fail,
+        _ => Missing::Start,
+    };
+    if is_per_project {
+        // The file of an $EDITOR call is often a temporary one outside the project.
+        let first = launch::places(&context, &arguments.files)?
+            .into_iter()
+            .next()
+            .filter(|_| !arguments.wait);
+        let path = first.map_or_else(
+            || crate::path::name_of(&context.directory),
+            |place| place.path,
+        );
+        project::select(&mut context, path, missing).await?;
+    }
+    Ok(context)
 }
 
 async fn run_command(

@@ -91,17 +91,26 @@ pub async fn run_ui(
     opening: Opening,
     (spool, left): (Spool, Vec<Orphan>),
 ) -> Result<String, UiError> {
-    run_ui_with(line, hello, opening, spool, left, false).await
+    run_ui_with(line, hello, opening, spool, left, FileOptions::default()).await
 }
 
-/// As [`run_ui`]; with `is_private`, the files of `opening` become private buffers.
+/// How the files on the command line are treated.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct FileOptions {
+    /// Whether they become private buffers.
+    pub(crate) is_private: bool,
+    /// Whether the UI exits when their windows are closed.
+    pub(crate) waits: bool,
+}
+
+/// As [`run_ui`], with options for the files of `opening`.
 pub(crate) async fn run_ui_with(
     line: Line,
     hello: Hello,
     opening: Opening,
     spool: Spool,
     left: Vec<Orphan>,
-    is_private: bool,
+    options: FileOptions,
 ) -> Result<String, UiError> {
     let stdin = rustix::stdio::stdin();
     if !rustix::termios::isatty(stdin) || !rustix::termios::isatty(rustix::stdio::stdout()) {
@@ -112,7 +121,10 @@ pub(crate) async fn run_ui_with(
     let mut app = App::new(hello, opening, Terminal::size()?);
     app.use_workers();
     app.set_old_daemon(line.has_old_daemon());
-    if is_private {
+    if options.waits {
+        app.exit_with_files();
+    }
+    if options.is_private {
         app.open_privately();
     }
     let mut screen = Running {

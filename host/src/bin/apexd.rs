@@ -86,7 +86,12 @@ fn main() -> std::io::Result<ExitCode> {
     let handed_over = systemd::handed_over();
     let arguments = Arguments::parse();
     let uid = rustix::process::geteuid().as_raw();
-    let paths = Paths::new(|name| std::env::var_os(name), uid);
+    let mut paths = Paths::new(|name| std::env::var_os(name), uid);
+    let has_socket =
+        matches!(handed_over, Ok(Some(_))) || std::env::var_os("APEX_RUNTIME_DIR").is_some();
+    if arguments.replace && !has_socket {
+        paths = paths.map(Paths::of_owner);
+    }
     if let Some(order) = &arguments.order {
         return carry_out(paths, order);
     }

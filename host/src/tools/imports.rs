@@ -191,10 +191,9 @@ fn buffer_info(id: BufferId, buffer: &Buffer, line_end: u32) -> BufferInfo {
 
 /// Returns the directory of a name: all of it for a directory, `/` for what has none.
 pub(super) fn directory(name: &str) -> &str {
-    match name.rfind('/') {
-        Some(0) | None => "/",
-        Some(_) if name.ends_with('/') => name.trim_end_matches('/'),
-        Some(at) => &name[..at],
+    match apex_core::exec::path::directory_of(name).trim_end_matches('/') {
+        "" => "/",
+        directory => directory,
     }
 }
 

@@ -1,5 +1,6 @@
 //! Keeps the user's work safe through start-up, takeovers, disconnects and daemon restarts.
 
+pub(super) mod awaited;
 mod closed;
 pub(super) mod connection;
 pub(super) mod exit;

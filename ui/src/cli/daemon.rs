@@ -9,7 +9,6 @@ use crate::cli::error::CliError;
 use crate::cli::output::Output;
 use crate::cli::status;
 use crate::link::LinkError;
-use crate::link::runtime::{RuntimeDir, Surroundings};
 
 /// Starts, stops and inspects the daemon.
 ///
@@ -55,7 +54,7 @@ pub(super) async fn run(
         Order::Stop => stop(context).await,
         Order::Status(arguments) => status::run(context, arguments, output).await,
         Order::Logs => {
-            let runtime = RuntimeDir::find(&Surroundings::of_process())?;
+            let runtime = super::discovery::runtime_dir()?;
             // It is there once the newest one has been long.
             if let Ok(bytes) = std::fs::read(runtime.older_log()) {
                 output.bytes(&bytes)?;

@@ -10,7 +10,6 @@ use apex_core::message::extension::ClientFrame;
 use apex_core::wire::{PreambleReader, encode_client_frame};
 
 use crate::cli::error::CliError;
-use crate::link::runtime::{RuntimeDir, Surroundings};
 use crate::link::start::{Launch, connect_or_start};
 use crate::link::{LinkError, connect_bare, login};
 
@@ -30,7 +29,7 @@ pub(super) struct Arguments {
 /// # Errors
 /// [`CliError`].
 pub(super) async fn run(arguments: &Arguments) -> Result<(), CliError> {
-    let dir = RuntimeDir::find(&Surroundings::of_process())?;
+    let dir = super::discovery::runtime_dir()?;
     let stream = match connect_bare(&dir).await {
         Err(LinkError::NoDaemon { .. }) if !arguments.no_start => {
             connect_or_start(&dir, Launch::of_process).await?;

@@ -1,6 +1,5 @@
 //! `apex` without a command: a session in the terminal.
 
-use std::ffi::OsString;
 use std::fs;
 use std::io::{self, IsTerminal};
 
@@ -19,8 +18,32 @@ use crate::input::keymap::Keymap;
 use crate::keep::spool_dir;
 use crate::link::LinkError;
 use crate::link::line::Line;
-use crate::run::{UiError, run_ui_with};
+use crate::run::{FileOptions, UiError, run_ui_with};
 use crate::spool::{Orphan, Spool};
+
+/// How to start a UI.
+#[derive(Clone, Debug)]
+pub(super) struct Request {
+    pub(super) takeover: Takeover,
+    pub(super) places: Vec<Place>,
+    pub(super) options: FileOptions,
+    /// Whether the session already shows standard input, which replaces the directory listing.
+    pub(super) has_input: bool,
+    /// Whether the session's programs should get this process's environment.
+    pub(super) shares_environment: bool,
+}
+
+impl Request {
+    pub(super) fn new(places: Vec<Place>) -> Self {
+        Self {
+            takeover: Takeover::Transfer,
+            places,
+            options: FileOptions::default(),
+            has_input: false,
+            shares_environment: false,
+        }
+    }
+}
 
 /// Opens the context's session, and files in it, until the user leaves.
 ///
@@ -28,25 +51,21 @@ use crate::spool::{Orphan, Spool};
 /// [`CliError`].
 pub(super) async fn run(
     context: &Context,
-    takeover: Takeover,
-    files: &[OsString],
-    is_private: bool,
+    request: Request,
     output: &mut Output,
 ) -> Result<(), CliError> {
-    // Before the daemon starts and the screen is taken: a mistake is told where it was made.
-    let files = files
-        .iter()
-        .map(|file| {
-            let Place { path, address } = context.place(file)?;
-            Ok(FileArgument { path, address })
-        })
-        .collect::<Result<_, CliError>>()?;
-    let directory = Some(absolute(".", &context.directory)?);
+    let (takeover, options) = (request.takeover, request.options);
+    let files = request
+        .places
+        .into_iter()
+        .map(|Place { path, address }| FileArgument { path, address })
+        .collect();
+    let directory = absolute(".", &context.directory)?;
     if !io::stdin().is_terminal() || !io::stdout().is_terminal() {
         return Err(CliError::Screen(UiError::NotATerminal));
     }
     let mut asker = Asker::connect(context, Missing::Start).await?;
-    if is_private {
+    if options.is_private {
         asker.require_private_support()?;
     }
     let is_remote = context.route.is_remote();
@@ -71,7 +90,7 @@ pub(super) async fn run(
     });
     let opening = Opening {
         files,
-        directory,
+        directory: (!request.has_input).then(|| directory.clone()),
         typed: left.iter().flat_map(Orphan::typed).collect(),
         complaint: words.into_iter().next(),
         is_remote,
@@ -85,8 +104,11 @@ pub(super) async fn run(
         is_follower: true,
         resume: None,
     };
-    let line = Line::new(asker.into_link(), context.route.clone().behind_screen());
-    let farewell = run_ui_with(line, hello, opening, Spool::new(dir), left, is_private)
+    let mut line = Line::new(asker.into_link(), context.route.clone().behind_screen());
+    if request.shares_environment {
+        line.share_environment(directory);
+    }
+    let farewell = run_ui_with(line, hello, opening, Spool::new(dir), left, options)
         .await
         .map_err(CliError::Screen)?;
     if farewell.is_empty() {

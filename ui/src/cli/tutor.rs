@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use apex_core::message::{ClientMessage, Takeover};
+use apex_core::message::ClientMessage;
 
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
@@ -45,15 +45,8 @@ pub(super) async fn run(context: &Context, output: &mut Output) -> Result<(), Cl
         };
         asker.order("the order to end", delete).await?;
     }
-    let first = [FILES[0].0.into()];
-    Box::pin(screen::run(
-        &context,
-        Takeover::Transfer,
-        &first,
-        false,
-        output,
-    ))
-    .await
+    let request = screen::Request::new(vec![context.place(FILES[0].0.as_ref())?]);
+    Box::pin(screen::run(&context, request, output)).await
 }
 
 fn write(directory: &Path) -> std::io::Result<()> {

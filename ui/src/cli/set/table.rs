@@ -34,6 +34,16 @@ const SETTINGS: &[Setting] = &[
         help: "`slow-links` shows keys in a terminal before a slow echo arrives.",
     },
     Setting {
+        key: "build.command",
+        default: "unset",
+        help: "Command for `Build` in a project that has not been given one.",
+    },
+    Setting {
+        key: "session.per-project",
+        default: "off",
+        help: "`on` in settings.toml makes `--project` the default.",
+    },
+    Setting {
         key: "regexp.syntax",
         default: "unset",
         help: "`sam` limits regular expressions to the sam editor's syntax.",

@@ -1,0 +1,45 @@
+//! Selects one session per project root.
+
+use apex_core::message::Answer;
+use apex_core::message::extension::Request;
+use apex_core::message::extension::shell::ShellRequest;
+
+use crate::cli::ask::{Asker, Context, Missing};
+use crate::cli::error::CliError;
+use crate::config;
+use crate::link::LinkError;
+
+/// Returns whether the settings file turns `session.per-project` on. The daemon reports its errors.
+pub(super) fn is_default() -> bool {
+    let settings: toml::Table =
+        config::load("settings.toml", config::from_toml).unwrap_or_default();
+    let value = settings
+        .get("session.per-project")
+        .or_else(|| settings.get("session")?.get("per-project"));
+    value.is_some_and(|value| {
+        value.as_bool() == Some(true) || matches!(value.as_str(), Some("on" | "yes" | "true"))
+    })
+}
+
+/// Switches the context to the session of the project that contains `path`.
+pub(super) async fn select(
+    context: &mut Context,
+    path: String,
+    missing: Missing,
+) -> Result<(), CliError> {
+    let mut asker = match Asker::connect(context, missing).await {
+        // The command itself reports that no daemon runs, if it needs one.
+        Err(CliError::Link(LinkError::NoDaemon { .. })) => return Ok(()),
+        connected => connected?,
+    };
+    let what = "the project lookup";
+    let answer = asker
+        .ask_extension(what, Request::Shell(ShellRequest::Project(path)))
+        .await?;
+    let Answer::Lines(mut lines) = answer else {
+        return Err(CliError::Unexpected(what));
+    };
+    context.session = lines.pop().ok_or(CliError::Unexpected(what))?;
+    context.first.replace(Some(asker));
+    Ok(())
+}
