@@ -93,6 +93,12 @@ impl Command {
     }
 }
 
+/// The commands that no tool can replace. Do not add to it: existing tools may use any other name.
+const RESERVED: &str = "\
+    Cut Del Delcol Delete Deny Distrust Dump Edit Encoding Eol Exit Get Grant Grants ID Incl \
+    Indent Keys Kill Load Local Look New Newcol Notices Paste Private Put Put! Putall Redo \
+    Send Snarf Sort Tab Term Theme Trust Undo Zerox win";
+
 const COMMANDS: &[Command] = &[
     Command::new(
         "Build",
@@ -373,7 +379,7 @@ pub fn find(name: &str) -> Option<&'static Command> {
 #[must_use]
 pub fn is_tool_command(state: &State, line: &str) -> bool {
     let word = line.split_whitespace().next().unwrap_or_default();
-    find(word).is_none_or(|command| command.name != word) && state.meta().tool_of(word).is_some()
+    RESERVED.split(' ').all(|name| name != word) && state.meta().tool_of(word).is_some()
 }
 
 /// Returns the section of the help that lists the commands.
