@@ -18,6 +18,7 @@ pub mod rewriting;
 pub mod tags;
 mod terminals;
 pub mod undoing;
+mod unloading;
 pub mod windows;
 
 use alloc::collections::{BTreeMap, BTreeSet};

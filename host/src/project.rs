@@ -2,7 +2,11 @@
 //!
 //! These functions access the disk. Project files are untrusted input, so reads are bounded.
 
+pub(crate) mod buffers;
 mod editorconfig;
+pub(crate) mod search;
+pub(crate) mod walk;
+pub(crate) mod watch;
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -97,6 +101,15 @@ pub(crate) fn is_marked(directory: &Path) -> bool {
         || BUILD_MANIFESTS
             .iter()
             .any(|name| directory.join(name).exists())
+}
+
+/// Returns whether a path is, or is inside, a directory such as `.git`.
+pub(crate) fn is_vcs_metadata(path: &Path) -> bool {
+    path.iter().any(|part| {
+        VCS_MARKERS
+            .iter()
+            .any(|marker| part.eq_ignore_ascii_case(marker))
+    })
 }
 
 /// Resolves symbolic links in the part of an absolute path that exists.

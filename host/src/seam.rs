@@ -16,6 +16,8 @@
 //!    any number of messages, and what fills it is bounded by [`RECORD_QUEUE_COUNT_MAX`] per
 //!    session (a permit travels with each batch and comes back when the batch is dropped).
 
+pub(crate) mod tools;
+
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -425,6 +427,8 @@ pub struct SessionLink {
     pub(crate) connections: ConnectionIds,
     /// What the session has read and written of its files.
     pub(crate) known: KnownFiles,
+    /// The queue for the requests of hosted tools; none in a replay.
+    pub(crate) requests: Option<mpsc::UnboundedSender<tools::Envelope>>,
     /// The environments of the session's programs.
     pub(crate) environments: Environments,
     /// The channel between the session's tools and UIs.
@@ -455,6 +459,7 @@ impl SessionLink {
             back,
             connections,
             known: KnownFiles::default(),
+            requests: None,
             environments: Environments::default(),
             channel: Channel::default(),
             wish,

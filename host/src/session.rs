@@ -8,6 +8,7 @@ mod agent;
 mod background;
 mod build;
 mod channel;
+mod decisions;
 mod delivery;
 mod diverged;
 mod exec;
@@ -34,6 +35,7 @@ mod read;
 mod relay;
 mod rescue;
 mod run;
+mod services;
 mod shell;
 mod shutdown;
 mod terminals;
@@ -42,7 +44,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::panic::AssertUnwindSafe;
 use std::path::{Path, PathBuf};
 
-use apex_core::buffer::errors_name;
 use apex_core::entry::{ApplyLimits, MetaOp};
 use apex_core::ids::{
     BufferId, ConnectionId, Incarnation, Millis, ProposalId, RequestId, SERVER, Secret, SessionId,
@@ -50,11 +51,10 @@ use apex_core::ids::{
 use apex_core::limits;
 use apex_core::message::{Answer, ClientMessage, ErrorMessage};
 use apex_core::node::authority::{self, Authority, Genesis, Output, RecoverError};
-use apex_core::node::client::ClientEvent;
-use apex_core::proposal::{Change, Outcome};
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinHandle;
 
+use self::decisions::OnDecided;
 use self::feed::Feed;
 use self::keeping::Keeping;
 use crate::clock::Clock;
@@ -135,17 +135,6 @@ enum Wake {
     Kept(Progress),
 }
 
-/// What is done when a proposal of the host is decided.
-#[derive(Debug)]
-enum OnDecided {
-    /// Nothing but a line in the diary when it was refused.
-    Tell(&'static str),
-    /// A command may go on writing.
-    Release(oneshot::Sender<()>),
-    /// The text of a file was proposed for this get.
-    Get(BufferId),
-}
-
 /// The task's own data.
 pub(crate) struct Session {
     authority: Authority,
@@ -173,6 +162,7 @@ pub(crate) struct Session {
     environments: Environments,
     terminals: terminals::Terminals,
     relay: relay::Relay,
+    services: services::Services,
     executor: exec::Executor,
     out: Vec<Output>,
     /// When somebody last said something, or a task reported.
@@ -267,6 +257,8 @@ impl Session {
             config.tools.sender(),
             config.desk.connections.clone(),
         );
+        let background = background::Background::new();
+        services::connect(&mut link.0, &background);
         let known = link.0.known.clone();
         let (registry, is_new) = (&config.desk.environments, matches!(begin, Begin::New));
         let environments = registry.open(session, config.runtime_dir(), is_new);
@@ -283,7 +275,7 @@ impl Session {
             extensions: config.desk.extensions.open(session),
             config,
             inputs,
-            background: background::Background::new(),
+            background,
             peers: BTreeMap::new(),
             questions: query::Questions::default(),
             decisions: BTreeMap::new(),
@@ -299,6 +291,7 @@ impl Session {
             environments,
             terminals: terminals::Terminals::default(),
             relay: relay::Relay::default(),
+            services: services::Services::default(),
             executor: exec::Executor::default(),
             out: Vec::new(),
             heard_at: Millis::default(),
@@ -550,6 +543,7 @@ impl Session {
         exec::advance(self);
         self.deliver();
         self.start_puts();
+        services::advance(self);
         self.deliver();
         for (asker, error) in self.file_errors.take_replies() {
             self.answer(asker, Err(error));
@@ -661,6 +655,7 @@ impl Session {
                 // Hosted tools never resume, and an old attachment's words would linger in tags.
                 if matches!(peer.asker.peer, Peer::Tool(_)) {
                     let now = self.now();
+                    self.executor.add_hosted_tool(&hello.name, connection);
                     self.authority
                         .detach_former_tool(now, &hello.name, &mut self.out);
                     self.carry_out();
@@ -706,44 +701,6 @@ impl Session {
         if let Some(connection) = asker.connection {
             self.authority
                 .reply(connection, asker.request, answer, &mut self.out);
-        }
-    }
-
-    /// Proposes as SERVER: to the leading UI, or to itself.
-    fn propose(&mut self, changes: Vec<Change>, then: OnDecided) {
-        let now = self.now();
-        let id = self
-            .authority
-            .propose_as_server(now, changes, &mut self.out);
-        self.decisions.insert(id, then);
-    }
-
-    /// Appends a line to the error window of a directory.
-    fn tell_error(&mut self, directory: &str, line: &str) {
-        let text = format!("{line}\n");
-        let change = Change::Append {
-            name: errors_name(directory),
-            text,
-        };
-        self.propose(vec![change], OnDecided::Tell("an error message"));
-    }
-
-    fn decided(&mut self, id: ProposalId, outcome: Outcome) {
-        match (self.decisions.remove(&id), outcome) {
-            (Some(OnDecided::Get(get)), outcome) => self.get_decided(get, outcome),
-            // Sent so that the command goes on; dropped, it would stop.
-            (Some(OnDecided::Release(permit)), Ok(_)) => drop(permit.send(())),
-            (Some(OnDecided::Release(permit)), Err(refusal)) => {
-                let session = &self.config.label;
-                tracing::warn!(session, "a command's output was refused: {refusal}");
-                let _ = permit.send(());
-            }
-            (Some(OnDecided::Tell(what)), Err(refusal)) => {
-                let session = &self.config.label;
-                tracing::warn!(session, "{what} was refused: {refusal}");
-            }
-            (Some(OnDecided::Tell(_)), Ok(_)) => {}
-            (None, outcome) => exec::handle(self, &ClientEvent::Decided { id, outcome }),
         }
     }
 }

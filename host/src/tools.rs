@@ -64,6 +64,8 @@ mod imports;
 
 pub mod loader;
 
+mod call_timer;
+
 mod instance;
 
 pub mod replica;

@@ -89,6 +89,9 @@ pub enum Request {
     Agent(agent::Root, agent::AgentRequest),
     /// A request about environments, projects or builds.
     Shell(shell::ShellRequest),
+    /// Loads an existing file without a window, and replies like `FileOpen` once all of it is there.
+    /// The buffer is deleted when the client disconnects, unless it was edited or shown.
+    LoadFile(String),
 }
 
 /// One frame from a client.

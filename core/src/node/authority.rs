@@ -17,6 +17,7 @@ mod queries;
 mod recovery;
 mod requests;
 mod shards;
+mod tool_leases;
 
 use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};

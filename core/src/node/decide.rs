@@ -9,6 +9,7 @@ use super::recent::CarryError;
 use super::tags::segment_setting;
 use super::undoing::Direction;
 use super::undoing::formats::SETTING_LAYER;
+use super::unloading::UNLOAD_LAYER;
 use super::windows::Placement;
 use super::{Node, NodeError};
 use crate::buffer::Buffer;
@@ -381,6 +382,10 @@ impl Node {
                 Ok(self.landed(self.state.buffer_of(*view), view.window()))
             }
             Change::Show { buffer, address } => self.show(*buffer, address),
+            Change::Annotate { buffer, layer, .. } if author == SERVER && layer == UNLOAD_LAYER => {
+                self.unload(*buffer).map_err(refused)?;
+                Ok(Landed::default())
+            }
             Change::Annotate { buffer, layer, .. }
                 if author == SERVER && layer.starts_with(SETTING_LAYER) =>
             {

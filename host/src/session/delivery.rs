@@ -27,6 +27,13 @@ impl Session {
     fn deliver_one(&mut self, output: Output) {
         self.has_told |= !matches!(output, Output::Publish { .. });
         match output {
+            Output::Send(connection, ServerMessage::Propose(proposal))
+                if self.is_hosted_tool(connection) =>
+            {
+                let now = self.now();
+                self.authority
+                    .decide_for_tool(now, connection, &proposal, &mut self.out);
+            }
             Output::Send(connection, message) => self.send(connection, message),
             Output::Publish { except, records } => self.publish(except, records),
             Output::Welcome(connection, welcome, snapshot) => {
@@ -51,6 +58,16 @@ impl Session {
                 }
             }
         }
+    }
+
+    fn is_hosted_tool(&self, connection: ConnectionId) -> bool {
+        self.peers
+            .get(&connection)
+            .is_some_and(|peer| matches!(peer.asker.peer, Peer::Tool(_)))
+            && self
+                .authority
+                .attachment_of(connection)
+                .is_some_and(|id| self.authority.is_tool(id))
     }
 
     fn send(&mut self, connection: ConnectionId, message: ServerMessage) {

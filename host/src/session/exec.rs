@@ -4,13 +4,14 @@
 //! peer, which is not an attachment.
 
 mod router;
+mod tool_calls;
 
 use std::collections::BTreeMap;
 
 use apex_core::buffer::View;
 use apex_core::entry::MetaOp;
 use apex_core::exec::{Effect, Engine, Env};
-use apex_core::ids::{ConnectionId, Millis, RequestId, SERVER, ViewId};
+use apex_core::ids::{AttachmentId, ConnectionId, ExecId, Millis, RequestId, SERVER, ViewId};
 use apex_core::message::extension::exec::{Mode, Report, Submission};
 use apex_core::message::extension::{self, Request};
 use apex_core::message::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
@@ -22,6 +23,7 @@ use tokio::sync::mpsc;
 use self::router::{Command, Local, Router};
 use super::{NO_REQUEST, Session};
 use crate::files;
+use crate::seam::tools::CommandEvent;
 use crate::seam::{Peer, ToolHostMessage};
 
 /// The state of a session's script commands.
@@ -35,6 +37,10 @@ pub(super) struct Executor {
 }
 
 impl Executor {
+    pub(super) fn add_hosted_tool(&mut self, name: &str, connection: ConnectionId) {
+        self.router.tools.hosted.insert(name.into(), connection);
+    }
+
     pub(super) fn next_deadline(&self, now: Millis) -> Option<Millis> {
         self.router.next_deadline(now)
     }
@@ -77,6 +83,19 @@ pub(super) fn finish(session: &mut Session, ui: Asker, id: u64, report: Report) 
         report,
         &mut session.out,
     );
+}
+
+pub(super) fn tool_reported(
+    session: &mut Session,
+    tool: AttachmentId,
+    id: ExecId,
+    event: &CommandEvent,
+) {
+    session
+        .executor
+        .router
+        .tools
+        .report(&mut session.authority, tool, id, event, &mut session.out);
 }
 
 /// Routes the `window exec` or `window look` of an older CLI. Returns whether that consumed the

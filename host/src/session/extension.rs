@@ -5,6 +5,7 @@ use apex_core::message::extension::{self, Request};
 use apex_core::node::authority::Asker;
 
 use super::open::Opener;
+use super::services::loads;
 use super::{Session, agent, channel, exec, history, preview, private};
 use crate::extensions::SessionRequest;
 
@@ -54,6 +55,7 @@ impl Session {
                 );
             }
             Request::Shell(request) => super::shell::handle(self, asker, request),
+            Request::LoadFile(name) => loads::load(self, asker, name),
             Request::ServeCommands => exec::subscribe(self, asker),
             Request::CommandFinished(id, report) => exec::finish(self, asker, id, report),
             Request::NextFileError(buffer) => self.file_errors.subscribe(asker, buffer),

@@ -10,6 +10,9 @@ use crate::desk::Ask;
 impl Session {
     /// Does what only the host can do.
     pub(super) fn host(&mut self, asker: authority::Asker, request: HostRequest) {
+        if matches!(request, HostRequest::Run(_) | HostRequest::Pipe(_)) {
+            self.flush_puts();
+        }
         match request {
             HostRequest::Put {
                 buffer,

@@ -35,6 +35,8 @@ pub(super) enum Opener {
     Asker(Asker),
     /// A peer that wants the buffer to be private.
     Private(Asker),
+    /// A client that wants the whole text of this name, without a window.
+    Load(Asker, String),
     /// SERVER, which shows it at this address.
     Show(String),
 }
@@ -359,6 +361,7 @@ impl Session {
             Opener::Asker(asker) | Opener::Private(asker) => {
                 self.answer(asker, Ok(Answer::Opened { buffer, is_new }));
             }
+            Opener::Load(asker, name) => self.services.loads.opened(asker, buffer, name),
             Opener::Show(address) => {
                 let change = Change::Show { buffer, address };
                 self.propose(vec![change], OnDecided::Tell("showing a file"));
@@ -371,6 +374,7 @@ impl Session {
             Opener::Asker(asker) | Opener::Private(asker) if asker.request != NO_REQUEST => {
                 self.answer(*asker, Err(error));
             }
+            Opener::Load(asker, _) => self.answer(*asker, Err(error)),
             Opener::Asker(_) | Opener::Private(_) | Opener::Show(_) => {
                 self.tell_error(directory, &error.message);
             }

@@ -1,6 +1,7 @@
 //! Writing files: the text of the version that was named, past the guard, under the fence of
 //! whoever asked.
 
+mod hooks;
 mod job;
 
 use std::collections::{BTreeSet, VecDeque};
@@ -43,6 +44,7 @@ pub(super) struct Puts {
     /// Those that wait for another put of their buffer.
     queue: VecDeque<Put>,
     running: BTreeSet<BufferId>,
+    pub(super) hooks: hooks::Hooks,
 }
 
 /// A put whose text is there.
@@ -56,21 +58,35 @@ struct Put {
     name: String,
     /// Whether the buffer's file was only partly loaded at that version.
     is_incomplete: bool,
+    /// Whether it passed the fence and then waited for hooks, which must not make it fail.
+    was_held: bool,
+    /// Later requests for the same text, which this write also answers.
+    merged: Vec<(Asker, SaveCause)>,
 }
 
 impl Puts {
-    /// Returns whether a put waits for its version, or for another put.
+    /// Returns whether a put waits for its version, for a hook or for another put.
     pub(super) fn is_waiting(&self) -> bool {
-        !self.early.is_empty() || !self.queue.is_empty()
+        !self.early.is_empty() || !self.queue.is_empty() || !self.hooks.is_idle()
+    }
+
+    pub(super) fn is_idle(&self) -> bool {
+        !self.is_waiting() && self.running.is_empty()
     }
 
     /// Returns whether a buffer is being written or is queued for writing.
     pub(super) fn is_writing(&self, id: BufferId) -> bool {
-        self.running.contains(&id) || self.queue.iter().any(|put| put.wish.buffer == id)
+        self.running.contains(&id)
+            || self.hooks.holds(id)
+            || self.queue.iter().any(|put| put.wish.buffer == id)
     }
 
     pub(super) fn next_deadline(&self) -> Option<Millis> {
-        self.early.iter().map(|(_, _, deadline)| *deadline).min()
+        self.early
+            .iter()
+            .map(|(_, _, deadline)| *deadline)
+            .chain(self.hooks.next_deadline())
+            .min()
     }
 }
 
@@ -81,7 +97,12 @@ impl Session {
             return self.puts.early.push((asker, wish, deadline));
         }
         match self.prepare(asker, wish.clone()) {
-            Ok(put) => self.puts.queue.push_back(put),
+            Ok(put) => {
+                let now = self.now();
+                self.puts
+                    .hooks
+                    .admit(put, &self.authority, now, &mut self.puts.queue);
+            }
             Err(error) => self.put_failed(asker, wish.buffer, error),
         }
     }
@@ -101,7 +122,7 @@ impl Session {
 
     /// Starts the puts whose version is there and whose buffer is not being written.
     pub(super) fn start_puts(&mut self) {
-        if self.puts.early.is_empty() && self.puts.queue.is_empty() {
+        if !self.puts.is_waiting() {
             return;
         }
         for (asker, wish, deadline) in std::mem::take(&mut self.puts.early) {
@@ -111,6 +132,10 @@ impl Session {
                 self.put(asker, wish);
             }
         }
+        let now = self.now();
+        self.puts
+            .queue
+            .extend(self.puts.hooks.advance(&self.authority, now, &mut self.out));
         for put in std::mem::take(&mut self.puts.queue) {
             if self.puts.running.contains(&put.wish.buffer) {
                 self.puts.queue.push_back(put);
@@ -118,6 +143,12 @@ impl Session {
                 self.start_put(put);
             }
         }
+    }
+
+    /// Starts the Puts that wait for hooks.
+    pub(super) fn flush_puts(&mut self) {
+        self.puts.hooks.expire();
+        self.start_puts();
     }
 
     /// Returns whether the version to put is still on its way.
@@ -164,6 +195,8 @@ impl Session {
             buffer: buffer.clone(),
             name: path,
             is_incomplete: self.incomplete.contains(&wish.buffer),
+            was_held: false,
+            merged: Vec::new(),
             wish,
         })
     }
@@ -174,6 +207,7 @@ impl Session {
         if let Err(error) = self
             .authority
             .may_put(put.asker.attachment, id, put.wish.epoch)
+            && !put.was_held
         {
             return self.put_done(&put, Err(error));
         }
@@ -199,6 +233,7 @@ impl Session {
 
     fn put_done(&mut self, put: &Put, result: Result<Done, ErrorMessage>) {
         let id = put.wish.buffer;
+        let failure = result.as_ref().err().cloned();
         match result {
             Ok(done) => {
                 // Recorded first, so that the buffer is clean by the time the command finishes.
@@ -208,6 +243,11 @@ impl Session {
                 self.answer(put.asker, Ok(Answer::Done));
             }
             Err(error) => self.put_failed(put.asker, id, error),
+        }
+        for (asker, cause) in &put.merged {
+            // A hook's request would only show the user the same error again.
+            let failure = failure.clone().filter(|_| *cause != SaveCause::Tool);
+            self.answer(*asker, failure.map_or(Ok(Answer::Done), Err));
         }
         self.puts.running.remove(&id);
         self.known.end_write(id);

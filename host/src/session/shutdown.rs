@@ -24,6 +24,9 @@ impl Session {
     pub(super) async fn end(mut self, mut stop: Stop) -> Ended {
         let session = self.authority.session();
         private::log_unsaved(self.authority.node().state());
+        if stop.panic.is_none() {
+            self.flush_puts();
+        }
         self.commands.kill_all();
         self.keep();
         // After a panic the state may be inconsistent, so it must not replace the journal.

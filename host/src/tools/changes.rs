@@ -45,9 +45,13 @@ impl Drafter<'_> {
         let mut len = 0;
         for change in changes {
             let change = self.change(change, &drafted)?;
-            len += text_len(&change);
-            if len > limits::PROPOSAL_LEN_MAX {
-                let most = limits::PROPOSAL_LEN_MAX;
+            len += encoded_len(&change);
+            // A leader has a lower limit for what it appends, and layers are appended whole.
+            let most = match change {
+                Change::Annotate { .. } => apex_core::limits::PROPOSAL_LEN_MAX,
+                _ => limits::PROPOSAL_LEN_MAX,
+            };
+            if len > most {
                 return Err(error(
                     code::LIMIT,
                     format!("a proposal may have at most {most} bytes"),
@@ -322,20 +326,10 @@ pub(super) fn check_name(what: &str, name: &str) -> Result<(), types::Error> {
     ))
 }
 
-/// Returns the bytes of text in a change.
-fn text_len(change: &Change) -> usize {
-    match change {
-        Change::Edit { splices, .. } => splices.iter().map(|splice| splice.text.len()).sum(),
-        Change::Annotate { spans, .. } => spans
-            .iter()
-            .map(|span| span.style.len() + span.message.len())
-            .sum(),
-        Change::Board { text, .. }
-        | Change::Append { text, .. }
-        | Change::TagSegment { text, .. }
-        | Change::Look { text, .. } => text.len(),
-        _ => 0,
-    }
+/// Returns the size of a change on the wire.
+fn encoded_len(change: &Change) -> usize {
+    postcard::serialize_with_flavor(change, postcard::ser_flavors::Size::default())
+        .expect("a change always encodes")
 }
 
 /// Returns an outcome as the tool hears it: a deed that went wrong after the edits is an error.

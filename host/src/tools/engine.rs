@@ -73,7 +73,7 @@ fn config() -> Config {
         .wasm_backtrace_details(WasmBacktraceDetails::Enable)
         .wasm_gc(false)
         .wasm_memory64(false)
-        .wasm_tail_call(false)
+        .wasm_tail_call(true)
         .wasm_custom_page_sizes(false)
         .wasm_wide_arithmetic(false);
     config

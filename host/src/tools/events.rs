@@ -369,6 +369,17 @@ fn buffer_events(
         }
         BufferOp::ViewAdd(ViewId::Body(window)) => opened(id, window.raw(), true),
         BufferOp::ViewDel(ViewId::Body(window)) => opened(id, window.raw(), false),
+        BufferOp::Setting { key, .. }
+            if ["language", "tab", "indent", "tool."]
+                .iter()
+                .any(|start| key.starts_with(start)) =>
+        {
+            wit::Event::Other(wit::Other {
+                kind: "buffer-setting".into(),
+                schema: 1,
+                body: serde_json::json!({ "buffer": id.raw(), "key": key }).to_string(),
+            })
+        }
         BufferOp::Edit { .. }
         | BufferOp::Create { .. }
         | BufferOp::Origin { .. }

@@ -27,6 +27,9 @@ use super::limits;
 use super::log::visible;
 use super::manifest::Cap;
 
+/// The longest regular expression, address or list of patterns, in bytes.
+const EXPRESSION_LEN_MAX: usize = 4 << 20;
+
 /// The interfaces added since version 1.0.
 const FEATURES: &[&str] = &[
     "decorations",
@@ -288,6 +291,7 @@ impl wit::session::Host for Guest {
             );
             return Err(error(code::LIMIT, message));
         }
+        editor::check_limit(regexp.len(), EXPRESSION_LEN_MAX, "bytes in an expression")?;
         let mut regexp = Regexp::new(&regexp)
             .map_err(|why| error(code::OUT_OF_RANGE, format!("{regexp:?}: {why}")))?;
         let found = regexp.find_all(text, span(within), most);
@@ -351,6 +355,11 @@ impl wit::session::Host for Guest {
 
 /// Returns patterns that are some and are granted.
 pub(super) fn followable(patterns: &[String], guest: &Guest) -> Result<Patterns, Error> {
+    editor::check_limit(
+        patterns.iter().map(String::len).sum(),
+        EXPRESSION_LEN_MAX,
+        "bytes of patterns",
+    )?;
     let patterns = Patterns::parse(patterns).map_err(|why| error(code::OUT_OF_RANGE, why))?;
     for text in patterns.texts() {
         // A pattern is within a grant when the grant's glob matches it letter by letter; each shard
@@ -362,6 +371,7 @@ pub(super) fn followable(patterns: &[String], guest: &Guest) -> Result<Patterns,
 
 /// Returns where an address leads to, as the editor's own engine sees it.
 fn lead(text: &Text, dot: Span, address: &str) -> Result<Span, Error> {
+    editor::check_limit(address.len(), EXPRESSION_LEN_MAX, "bytes in an address")?;
     address::resolve_from(text, dot, address)
         .map_err(|why| error(code::OUT_OF_RANGE, format!("{address:?}: {why}")))
 }
@@ -568,6 +578,12 @@ impl wit::desk::Host for Guest {
 
     fn done(&mut self, call: u64, outcome: Result<(), Error>) {
         self.requests.output_lens.remove(&call);
+        let outcome = outcome.map_err(|why| {
+            error(
+                why.code,
+                visible(&why.message, apex_core::limits::MESSAGE_LEN_MAX),
+            )
+        });
         self.end(Wish::Done { call, outcome });
     }
 }

@@ -4,26 +4,22 @@
 //! way back into a component that trapped, or whose call was dropped.
 
 use std::fmt;
-use std::future::poll_fn;
-use std::pin::{Pin, pin};
+use std::pin::pin;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::task::{Context, Poll};
-use std::time::Duration;
+use std::sync::atomic::AtomicU64;
 
 use apex_wasi::data::Data;
-use tokio::time::error::Elapsed;
-use tokio::time::{Instant, timeout};
 use wasmtime::component::{Instance as WasmInstance, TypedFunc};
 use wasmtime::{Store, WasmBacktrace};
 
 use super::bindings::Entry;
 use super::bindings::exports;
 use super::bindings::wit::types::{Error, Executed};
+use super::call_timer::{Overrun, within};
 use super::callbacks::{Callback, CallbackExports};
 use super::children::Deed;
 use super::clock::{Clock, Running};
-use super::engine::{Budget, OverBudget, limit_store};
+use super::engine::{Budget, limit_store};
 use super::guest::{Guest, Wish};
 use super::limits;
 use super::loader::Loaded;
@@ -34,10 +30,10 @@ macro_rules! call {
     ($self:ident, $wall_ms:expr, $export:expr, $method:ident($($argument:expr),*)) => {{
         let wall_ms = $wall_ms;
         let call_ms = $self.call_ms;
-        let _running = begin(&$self.clock, &mut $self.store, call_ms);
+        let _running = begin(&$self.clock, &mut $self.store);
         let done = {
             let call = pin!($export.$method(&mut $self.store, $($argument),*));
-            within(wall_ms, call, &$self.busy_ns).await
+            within(call_ms, wall_ms, call, &$self.busy_ns).await
         };
         ended(done, wall_ms, call_ms, &$self.store)
     }};
@@ -119,11 +115,11 @@ impl Instance {
         let mut store = Store::new(loaded.pre.engine(), data);
         store.data_mut().own_mut::<Guest>().is_legacy = is_legacy(loaded);
         limit_store(&mut store);
-        let _running = begin(&loaded.clock, &mut store, call_ms);
+        let _running = begin(&loaded.clock, &mut store);
         let wall_ms = call_ms * limits::CALL_WALL_FACTOR;
         let made = {
             let call = pin!(loaded.pre.instantiate_async(&mut store));
-            within(wall_ms, call, &busy_ns).await
+            within(call_ms, wall_ms, call, &busy_ns).await
         };
         let made = ended(made, wall_ms, call_ms, &store)?;
         let exports = InstanceExports::load(loaded, &mut store, &made);
@@ -284,30 +280,10 @@ fn is_legacy(loaded: &Loaded) -> bool {
     imports.all(|(name, _)| !name.starts_with("apex:tool/") || name.ends_with("@1.0.0"))
 }
 
-/// Waits for a call, but not longer than this. Most calls are over when they are first looked at:
-/// only the others need a timer, and their time begins with it.
-async fn within<F: Future>(
-    wall_ms: u64,
-    mut call: Pin<&mut F>,
-    busy_ns: &AtomicU64,
-) -> Result<F::Output, Elapsed> {
-    let mut poll = |context: &mut Context<'_>| {
-        let began = Instant::now();
-        let polled = call.as_mut().poll(context);
-        let ns = u64::try_from(began.elapsed().as_nanos()).unwrap_or(u64::MAX);
-        busy_ns.fetch_add(ns, Ordering::Relaxed);
-        polled
-    };
-    match poll_fn(|context| Poll::Ready(poll(context))).await {
-        Poll::Ready(done) => Ok(done),
-        Poll::Pending => timeout(Duration::from_millis(wall_ms), poll_fn(poll)).await,
-    }
-}
-
-/// Gives a call its CPU time; it is interrupted as long as what is returned lives.
-fn begin(clock: &Clock, store: &mut Store<Data>, call_ms: u64) -> Running {
+/// Makes the guest yield at each tick while the result lives, so that [`within`] can stop it.
+fn begin(clock: &Clock, store: &mut Store<Data>) -> Running {
     let guest = store.data_mut().own_mut::<Guest>();
-    guest.begin_call(Budget::of_ms(call_ms));
+    guest.begin_call(Budget::of_ms(u64::MAX));
     // Epochs may have gone on while it did not run.
     store.set_epoch_deadline(1);
     clock.run()
@@ -348,7 +324,7 @@ impl InstanceExports {
 
 /// Returns what a call gave, or why the instance is done for.
 fn ended<R>(
-    done: Result<wasmtime::Result<R>, Elapsed>,
+    done: Result<wasmtime::Result<R>, Overrun>,
     wall_ms: u64,
     call_ms: u64,
     store: &Store<Data>,
@@ -356,12 +332,11 @@ fn ended<R>(
     let error = match done {
         Ok(Ok(result)) => return Ok(result),
         Ok(Err(error)) => error,
-        Err(_) => return Err(Stop::WallTime { ms: wall_ms }),
+        Err(Overrun::Cpu) => return Err(Stop::CpuTime { ms: call_ms }),
+        Err(Overrun::Wall) => return Err(Stop::WallTime { ms: wall_ms }),
     };
     let (refused, len_max) = store.data().own::<Guest>().memory();
-    Err(if error.is::<OverBudget>() {
-        Stop::CpuTime { ms: call_ms }
-    } else if refused > 0 {
+    Err(if refused > 0 {
         Stop::Memory { mib: len_max >> 20 }
     } else {
         Stop::Trap(trap_words(&error))

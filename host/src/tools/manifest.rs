@@ -99,6 +99,9 @@ pub const HERE: &str = ".";
 /// The `directory` of a program that runs project code, and so starts only in trusted projects.
 pub(super) const TRUSTED_PROJECT: &str = "trusted-project";
 
+/// The scope of a `dir.read` permission for each project that has a window.
+pub(super) const OPEN_PROJECT: &str = "open-project";
+
 /// What the scope of a right may be.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Scope {
@@ -403,8 +406,12 @@ fn want(mut file: FileWant) -> Result<Want, ManifestError> {
         ),
         Scope::Command => (programs::is_scope(&file.scope), programs::EXPECTED),
         Scope::Directory => (
-            file.scope.starts_with('/') || file.scope == HERE,
-            "an absolute path such as \"/usr/share/dict\", or \".\", where a filter runs",
+            file.scope.starts_with('/')
+                || file.scope == HERE
+                || file.scope == TRUSTED_PROJECT
+                || (file.scope == OPEN_PROJECT && cap == Cap::ReadDir),
+            "an absolute path such as \"/usr/share/dict\", \".\" (where a filter runs), \
+             \"trusted-project\" or, for reading, \"open-project\"",
         ),
         Scope::Variable => (
             is_variable(&file.scope),

@@ -1,6 +1,6 @@
 //! Describes requested permissions to the user who has to grant them.
 
-use super::manifest::{Cap, HERE, TRUSTED_PROJECT, Want};
+use super::manifest::{Cap, HERE, OPEN_PROJECT, TRUSTED_PROJECT, Want};
 
 /// Returns one line that says what a permission allows, followed by the author's reason.
 #[must_use]
@@ -24,10 +24,11 @@ pub(super) fn item(want: &Want) -> String {
 
 fn action(want: &Want) -> String {
     let scope = want.scope.as_str();
-    let directory = if scope == HERE {
-        "the current directory"
-    } else {
-        scope
+    let directory = match scope {
+        HERE => "the current directory",
+        OPEN_PROJECT => "each project that has a window",
+        TRUSTED_PROJECT => "each trusted project",
+        path => path,
     };
     match want.cap {
         Cap::Follow if scope == "meta" => "See the session's settings and activity".into(),

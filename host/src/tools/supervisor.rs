@@ -4,6 +4,7 @@
 //! back. So whatever one tool does, the replicas follow and every question is answered. It runs
 //! where the sessions run; guests are compiled and run on threads of their own.
 
+mod compile_queue;
 mod orders;
 mod versions;
 
@@ -189,6 +190,7 @@ struct Supervisor {
     scripts: Scripts,
     /// Which tools are starting.
     starts: Starts,
+    compiles: compile_queue::CompileQueue,
     /// Where sessions read what tools ask for.
     grants: watch::Sender<Grants>,
     trust: TrustStore,
@@ -232,6 +234,7 @@ async fn supervise(
         registry: Registry::default(),
         scripts,
         starts,
+        compiles: compile_queue::CompileQueue::default(),
         grants,
         trust,
         asked,

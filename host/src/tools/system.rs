@@ -1,12 +1,13 @@
 //! What a component gets of the system that it runs on: by its rights, and nothing besides.
 
+use std::path::Path;
 use std::sync::Arc;
 
 use apex_wasi::network::{self, Endpoint, Endpoints};
 use wasmtime_wasi::{FsPerms, WasiCtxBuilder};
 
 use super::grants::Rights;
-use super::manifest::{Cap, HERE};
+use super::manifest::{Cap, HERE, OPEN_PROJECT, TRUSTED_PROJECT};
 
 impl Rights {
     /// Returns the hosts and ports that may be reached now.
@@ -30,6 +31,7 @@ impl Rights {
     /// # Errors
     /// The first directory that cannot be opened, in words; not one that it can do without.
     pub fn admit(&self, wasi: &mut WasiCtxBuilder, is_filter: bool) -> Result<(), String> {
+        let writable = self.granted(Cap::WriteDir);
         for (cap, permissions) in [
             (Cap::ReadDir, FsPerms::ReadOnly),
             (Cap::WriteDir, FsPerms::ReadWrite),
@@ -40,6 +42,14 @@ impl Rights {
                     return Err(format!(
                         "{cap} needs an absolute path; only filters can use `.`"
                     ));
+                }
+                // A guest uses one directory for each path, so a read-only one must not hide another.
+                let is_redundant = cap == Cap::ReadDir
+                    && writable
+                        .iter()
+                        .any(|other| Path::new(&want.scope).starts_with(&other.scope));
+                if is_redundant || [OPEN_PROJECT, TRUSTED_PROJECT].contains(&want.scope.as_str()) {
+                    continue;
                 }
                 if let Err(error) = wasi.preopened_dir(&want.scope, &want.scope, permissions)
                     && !want.is_optional

@@ -77,10 +77,15 @@ pub async fn watch(
                 (looks, told)
             }
         });
-        let Ok((next_looks, (told, is_at_rest))) = looked.await else {
+        let Ok((next_looks, (mut told, is_at_rest))) = looked.await else {
             return;
         };
         looks = next_looks;
+        // The first component starts compiling before the others are queued.
+        told.sort_by_key(|sighting| match sighting {
+            Sighting::Found(found) => found.contents.as_ref().map_or(0, |file| file.bytes.len()),
+            Sighting::Gone(_) | Sighting::Settled(_) => 0,
+        });
         for sighting in told {
             if sightings.send(sighting).is_err() {
                 return;

@@ -1,7 +1,7 @@
 //! Programs: what runs once, from its start to its end, and may be killed at any moment.
 
 use wasmtime::component::{Component, Linker};
-use wasmtime::{Engine, Module, Store, StoreLimits};
+use wasmtime::{Engine, Module, ResourceLimiter, Store, StoreLimits};
 use wasmtime_wasi::WasiCtxBuilder;
 use wasmtime_wasi::p1::{self, WasiP1Ctx};
 use wasmtime_wasi::p2::bindings::sync::Command;
@@ -25,8 +25,11 @@ pub fn run_component(
     wasmtime_wasi::p2::add_to_linker_sync(&mut linker)?;
     network::add_to_linker(&mut linker)?;
     wasmtime_wasi_http::p2::add_only_http_to_linker_sync(&mut linker)?;
-    let mut store = Store::new(engine, Data::new(wasi.build(), endpoints, limits));
-    store.limiter(|data| data.own_mut::<StoreLimits>());
+    let mut store = Store::new(
+        engine,
+        Data::new(wasi.build(), endpoints, TotalLimits::new(limits)),
+    );
+    store.limiter(|data| data.own_mut::<TotalLimits>());
     store.set_epoch_deadline(NO_DEADLINE);
     let command = Command::instantiate(&mut store, component, &linker)?;
     let ended = command.wasi_cli_run().call_run(&mut store)?;
@@ -43,14 +46,69 @@ pub fn run_module(
     (mut wasi, limits): (WasiCtxBuilder, StoreLimits),
 ) -> wasmtime::Result<i32> {
     let mut linker = wasmtime::Linker::new(engine);
-    p1::add_to_linker_sync(&mut linker, |data: &mut (WasiP1Ctx, StoreLimits)| {
+    p1::add_to_linker_sync(&mut linker, |data: &mut (WasiP1Ctx, TotalLimits)| {
         &mut data.0
     })?;
-    let mut store = Store::new(engine, (wasi.build_p1(), limits));
+    let mut store = Store::new(engine, (wasi.build_p1(), TotalLimits::new(limits)));
     store.limiter(|data| &mut data.1);
     store.set_epoch_deadline(NO_DEADLINE);
     let instance = linker.instantiate(&mut store, module)?;
     let start = instance.get_typed_func::<(), ()>(&mut store, "_start")?;
     start.call(&mut store, ())?;
     Ok(0)
+}
+
+/// Applies the memory limit to the sum of a store's memories instead of to each.
+struct TotalLimits {
+    limits: StoreLimits,
+    memory_len: usize,
+}
+
+impl TotalLimits {
+    const fn new(limits: StoreLimits) -> Self {
+        Self {
+            limits,
+            memory_len: 0,
+        }
+    }
+}
+
+impl ResourceLimiter for TotalLimits {
+    fn memory_growing(
+        &mut self,
+        current: usize,
+        desired: usize,
+        maximum: Option<usize>,
+    ) -> wasmtime::Result<bool> {
+        let total = self
+            .memory_len
+            .saturating_add(desired.saturating_sub(current));
+        let is_allowed = maximum.is_none_or(|maximum| desired <= maximum)
+            && self.limits.memory_growing(self.memory_len, total, None)?;
+        if is_allowed {
+            self.memory_len = total;
+        }
+        Ok(is_allowed)
+    }
+
+    fn table_growing(
+        &mut self,
+        current: usize,
+        desired: usize,
+        maximum: Option<usize>,
+    ) -> wasmtime::Result<bool> {
+        self.limits.table_growing(current, desired, maximum)
+    }
+
+    fn instances(&self) -> usize {
+        self.limits.instances()
+    }
+
+    fn tables(&self) -> usize {
+        self.limits.tables()
+    }
+
+    fn memories(&self) -> usize {
+        self.limits.memories()
+    }
 }

@@ -337,7 +337,7 @@ impl Authority {
     ///
     /// # Errors
     /// The tool may not lead, or not these; nothing was done.
-    fn request_as_tool(
+    pub(super) fn request_as_tool(
         &mut self,
         now: Millis,
         from: AttachmentId,

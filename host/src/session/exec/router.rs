@@ -7,13 +7,15 @@ use std::collections::{BTreeMap, VecDeque};
 
 use apex_core::entry::{Exec, MetaOp};
 use apex_core::exec::is_tool_command;
-use apex_core::ids::{AttachmentId, ConnectionId, Millis, SERVER, Shard, ViewId};
+use apex_core::ids::{AttachmentId, ConnectionId, ExecId, Millis, SERVER, Shard, ViewId};
 use apex_core::limits;
 use apex_core::message::extension::exec::{Mode, Packet, Report, Submission};
 use apex_core::message::{Answer, ErrorCode, ErrorMessage};
 use apex_core::node::authority::{Asker, Authority, Output};
 use apex_core::node::{Node, NodeError};
 use apex_core::proposal::Change;
+
+use super::tool_calls::{Call, ToolCalls};
 
 /// How long a UI may take to subscribe before it counts as one that cannot, in milliseconds.
 const SUBSCRIBE_MS: u64 = 1_000;
@@ -61,6 +63,7 @@ pub(super) struct Router {
     /// The leader's connection, if it has not subscribed, and how long to wait for that.
     unsubscribed: Option<(ConnectionId, Millis)>,
     last_id: u64,
+    pub(super) tools: ToolCalls,
 }
 
 impl Router {
@@ -72,7 +75,9 @@ impl Router {
     }
 
     pub(super) fn enqueue(&mut self, command: Command, now: Millis) -> Result<(), ErrorMessage> {
-        if self.queue.len() + self.running.len() >= limits::PROPOSAL_QUEUE_COUNT_MAX {
+        if self.queue.len() + self.running.len() + self.tools.calls.len()
+            >= limits::PROPOSAL_QUEUE_COUNT_MAX
+        {
             return Err(ErrorMessage::new(
                 ErrorCode::Limit,
                 "too many commands are running; try again later",
@@ -131,6 +136,7 @@ impl Router {
         now: Millis,
         out: &mut Vec<Output>,
     ) -> Vec<Local> {
+        self.tools.sweep(authority, out);
         let mut local = self.sweep(authority, now, out);
         while let Some((command, deadline)) = self.queue.pop_front() {
             let script = command.script;
@@ -208,11 +214,7 @@ impl Router {
         now: Millis,
         out: &mut Vec<Output>,
     ) -> Result<Option<Local>, ErrorMessage> {
-        let Command {
-            script,
-            submission,
-            wants_report,
-        } = command;
+        let (script, submission) = (command.script, &command.submission);
         let state = authority.node().state();
         let is_private = state.is_private_view(ViewId::Body(submission.window));
         let is_for_tool = submission.mode != Mode::Look && is_tool_command(state, &submission.text);
@@ -220,9 +222,22 @@ impl Router {
             let message = "tools cannot access a private buffer";
             return Err(ErrorMessage::new(ErrorCode::Denied, message));
         }
+        if is_for_tool
+            && command.wants_report
+            && let Some(tool) = self.tools.provider(authority, &submission.text)
+        {
+            let (id, mode) = (
+                log(authority.node_mut(), script.attachment, submission)?,
+                submission.mode,
+            );
+            self.tools.calls.insert(id, Call { script, tool, mode });
+            authority.settle(now, out);
+            return Ok(None);
+        }
         if is_for_tool || matches!(runner, Runner::OlderUi) {
-            let report = start_unobserved(authority, script, submission, is_for_tool, now, out)?;
-            let answer = if wants_report {
+            let report =
+                start_unobserved(authority, script, command.submission, is_for_tool, now, out)?;
+            let answer = if command.wants_report {
                 Packet::Finished(report).to_answer()
             } else {
                 Answer::Done
@@ -239,10 +254,26 @@ impl Router {
             log(
                 authority.node_mut(),
                 ui.map_or(SERVER, |ui| ui.attachment),
-                &submission,
+                submission,
             )?;
         }
         authority.settle(now, out);
+        Ok(self.hand_over(authority, command, ui, out))
+    }
+
+    /// Sends a command to a UI, or returns it for the daemon to run.
+    fn hand_over(
+        &mut self,
+        authority: &mut Authority,
+        command: Command,
+        ui: Option<Asker>,
+        out: &mut Vec<Output>,
+    ) -> Option<Local> {
+        let Command {
+            script,
+            submission,
+            wants_report,
+        } = command;
         self.last_id += 1;
         let id = self.last_id;
         if wants_report {
@@ -258,7 +289,7 @@ impl Router {
             authority.reply_when_durable(script, Ok(Answer::Done), out);
         }
         let Some(ui) = ui else {
-            return Ok(Some(Local::Run(id, submission)));
+            return Some(Local::Run(id, submission));
         };
         reply(
             authority,
@@ -266,11 +297,11 @@ impl Router {
             Ok(Packet::Run(id, submission).to_answer()),
             out,
         );
-        Ok(None)
+        None
     }
 }
 
-/// Hands a command to a tool or an older UI, neither of which reports a result.
+/// Hands a command to an external tool or an older UI, neither of which reports a result.
 fn start_unobserved(
     authority: &mut Authority,
     script: Asker,
@@ -280,7 +311,7 @@ fn start_unobserved(
     out: &mut Vec<Output>,
 ) -> Result<Report, ErrorMessage> {
     let reason = if is_for_tool {
-        "tools do not report the results of their commands"
+        "external tools do not report the results of their commands"
     } else {
         "the leading UI is too old to report results"
     };
@@ -295,7 +326,9 @@ fn start_unobserved(
             let Submission { window, text, .. } = submission;
             authority.propose_as_server(now, vec![Change::Look { window, text }], out);
         }
-        _ => log(authority.node_mut(), script.attachment, &submission)?,
+        _ => {
+            log(authority.node_mut(), script.attachment, &submission)?;
+        }
     }
     let mut report = Report::default();
     if !is_for_tool {
@@ -310,7 +343,7 @@ fn log(
     node: &mut Node,
     asked_by: AttachmentId,
     submission: &Submission,
-) -> Result<(), ErrorMessage> {
+) -> Result<ExecId, ErrorMessage> {
     let view = ViewId::Body(submission.window);
     let missing = |_| ErrorMessage::new(ErrorCode::NotFound, "the window has been closed");
     let (buffer, at) = (
@@ -322,8 +355,9 @@ fn log(
         .buffer(buffer)
         .map(apex_core::buffer::Buffer::version)
         .unwrap_or_default();
+    let id = node.new_exec();
     let exec = Exec {
-        id: node.new_exec(),
+        id,
         asked_by,
         view,
         buffer,
@@ -334,7 +368,7 @@ fn log(
         is_look: false,
     };
     node.append_meta(MetaOp::Exec(Box::new(exec)))
-        .map(drop)
+        .map(|_| id)
         .map_err(|error: NodeError| ErrorMessage::new(ErrorCode::BadOp, error.to_string()))
 }
 

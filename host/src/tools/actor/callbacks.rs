@@ -5,9 +5,12 @@ use apex_core::message::{Answer, ErrorMessage};
 
 use super::{Actor, End, Life};
 use crate::tools::bindings::wit::editor::Host as _;
+use crate::tools::bindings::wit::files;
 use crate::tools::callbacks::Callback;
 use crate::tools::deferred::Action;
+use crate::tools::guest::Guest;
 use crate::tools::manifest::Cap;
+use crate::tools::requests::Pending;
 
 impl Actor {
     pub(super) async fn take_response(
@@ -36,6 +39,7 @@ impl Actor {
         life: &mut Life,
         callback: Callback,
     ) -> Result<(), End> {
+        let callback = recheck_watch(life.instance.guest(), callback);
         if self.part.rights.is_revoked() || !life.instance.guest().requests.accept(&callback) {
             return Ok(());
         }
@@ -64,4 +68,17 @@ impl Actor {
                 buffer.version().raw() == version && has(Cap::Follow) && has(Cap::Propose)
             })
     }
+}
+
+/// Ends a watch whose directory the tool may no longer read.
+fn recheck_watch(guest: &mut Guest, callback: Callback) -> Callback {
+    let Callback::Changed(id, _) = callback else {
+        return callback;
+    };
+    let Some(Pending::Scan(scan)) = guest.requests.pending.get(&id) else {
+        return callback;
+    };
+    let directory = scan.directory.clone();
+    files::Host::kind(guest, directory)
+        .map_or_else(|why| Callback::Finished(id, Err(why)), |_| callback)
 }

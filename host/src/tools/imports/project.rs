@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use apex_core::entry::BufferKind;
+use apex_core::indent::{self, Indent};
 
 use super::super::bindings::wit::project::{ConfigFile, Host};
 use super::super::bindings::wit::types::Error;
@@ -43,6 +44,15 @@ impl Host for Guest {
             settings.retain(|key, _| !key.starts_with("editorconfig."));
             settings.extend(project::settings(&path));
         }
+        if let Some(name) = apex_core::language::name_of(buffer) {
+            settings.insert("language".into(), name.into());
+        }
+        let (style, size) = match indent::of(buffer) {
+            Indent::Tab => ("tab", indent::tab_width(buffer)),
+            Indent::Spaces(count) => ("space", count),
+        };
+        settings.insert("indent.style".into(), style.into());
+        settings.insert("indent.size".into(), size.to_string());
         Ok(settings.into_iter().collect())
     }
 

@@ -29,6 +29,7 @@ fn supervisor(dir: &Path) -> (Supervisor, mpsc::UnboundedReceiver<LoadEnd>) {
         sessions: BTreeMap::new(),
         registry: Registry::default(),
         scripts: Scripts::new(&dir.join("filters")),
+        compiles: compile_queue::CompileQueue::default(),
         starts: Starts::new(&dir.join("starting")),
         grants: watch::Sender::new(None),
         asked: watch::channel(0).0,

@@ -16,6 +16,7 @@ use super::super::log::ToolLog;
 use super::super::slot::{FileState, Offer, Running, Slot, Version};
 use super::super::status::Doing;
 use super::super::watch::{Found, Sighting};
+use super::compile_queue::Job;
 use super::{LoadEnd, Supervisor};
 
 impl Supervisor {
@@ -125,10 +126,25 @@ impl Supervisor {
         };
         slot.file = FileState::Compiling(offer.clone());
         let start = self.starts.begin(&offer.sha256);
-        let (path, generation, loads) = (path.clone(), slot.generation, self.loads.clone());
+        self.compiles.push(Job {
+            path: path.clone(),
+            generation: slot.generation,
+            bytes,
+            offer,
+            start,
+        });
+        let (queue, loads) = (self.compiles.clone(), self.loads.clone());
+        let grants_path = self.config.grants_path.clone();
         self.workers.handle.spawn(async move {
             // The semaphore is never closed; were it, compiling at once would still be right.
             let permit = loader.permits().acquire_owned().await;
+            let Job {
+                path,
+                generation,
+                bytes,
+                offer,
+                start,
+            } = queue.pop(&grants_path).expect("each task has queued a job");
             let load = tokio::task::spawn_blocking(move || {
                 loader
                     .load(&bytes, &offer.sha256, offer.manifest)

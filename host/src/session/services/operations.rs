@@ -1,0 +1,221 @@
+//! Creates, renames and deletes files for tools, one at a time. Nothing is ever overwritten.
+
+use std::collections::VecDeque;
+use std::fs;
+use std::io::{self, Write as _};
+use std::path::{Path, PathBuf};
+
+use apex_core::buffer::Buffer;
+use apex_core::entry::{SaveCause, Saved};
+use apex_core::ids::BufferId;
+use apex_core::message::{Answer, ErrorCode, ErrorMessage};
+use apex_core::node::authority::Asker;
+use apex_core::proposal::Change;
+use apex_core::state::State;
+use rustix::fs::{CWD, RenameFlags, renameat_with};
+use rustix::io::Errno;
+
+use crate::files::{name_of, paths};
+use crate::project::buffers::Buffers;
+use crate::project::is_vcs_metadata;
+use crate::seam::tools::FileOperation;
+use crate::session::open::NO_CONTENT;
+use crate::session::{OnDecided, Session, lookup};
+
+#[derive(Debug, Default)]
+pub(super) struct Operations {
+    queue: VecDeque<(Asker, FileOperation)>,
+    is_running: bool,
+}
+
+#[derive(Debug, thiserror::Error)]
+enum OperationError {
+    #[error(transparent)]
+    System(#[from] io::Error),
+    #[error("it involves a private file or version control metadata")]
+    Protected,
+    #[error("it has unsaved changes; save or discard them first")]
+    Unsaved,
+    #[error("{0} is open; close it first")]
+    Open(String),
+}
+
+pub(super) fn enqueue(session: &mut Session, tool: Asker, operation: FileOperation) {
+    session
+        .services
+        .operations
+        .queue
+        .push_back((tool, operation));
+}
+
+/// Starts the next operation. It waits for Puts, which could recreate a moved or deleted file, and
+/// for the buffers of the previous rename to have their new names.
+pub(super) fn advance(session: &mut Session) {
+    let operations = &mut session.services.operations;
+    if operations.queue.is_empty()
+        || operations.is_running
+        || !session.puts.is_idle()
+        || session
+            .decisions
+            .values()
+            .any(|then| matches!(then, OnDecided::Reply(_)))
+    {
+        return;
+    }
+    let Some((tool, operation)) = operations.queue.pop_front() else {
+        return;
+    };
+    operations.is_running = true;
+    let state = session.authority.node().state().clone();
+    session.background.run(
+        move || run(&state, &operation),
+        move |session, result| {
+            session.services.operations.is_running = false;
+            match result.map(|names| renames(session.authority.node().state(), names)) {
+                Ok(changes) if changes.is_empty() => session.answer(tool, Ok(Answer::Done)),
+                Ok(changes) => session.propose(changes, OnDecided::Reply(tool)),
+                Err(error) => session.answer(tool, Err(error)),
+            }
+        },
+    );
+}
+
+/// Returns the changes that point buffers at their moved files.
+fn renames(state: &State, names: Vec<(BufferId, String)>) -> Vec<Change> {
+    let mut changes = Vec::new();
+    for (id, name) in names {
+        let Some(buffer) = state.buffer(id) else {
+            continue;
+        };
+        changes.push(Change::Name {
+            buffer: id,
+            name: name.clone(),
+        });
+        if let Some(saved) = buffer.saved().filter(|_| lookup::has_file(buffer)) {
+            // If the user types first, the rename gets a later version and the buffer stays modified.
+            let version = buffer.version().next();
+            let content = if buffer.is_modified() {
+                NO_CONTENT
+            } else {
+                version
+            };
+            let saved = Saved {
+                version,
+                content,
+                digest: saved.digest,
+                path: name,
+                cause: SaveCause::Load,
+            };
+            changes.push(Change::Saved { buffer: id, saved });
+        }
+    }
+    changes
+}
+
+/// Returns the new names of buffers. Blocks.
+fn run(state: &State, operation: &FileOperation) -> Result<Vec<(BufferId, String)>, ErrorMessage> {
+    let (verb, path, result) = match operation {
+        FileOperation::Create { path, text } => (
+            "create",
+            path,
+            create(state, path, text).map(|()| Vec::new()),
+        ),
+        FileOperation::Rename { from, to } => ("rename", from, rename(state, from, to)),
+        FileOperation::Delete(path) => ("delete", path, delete(state, path).map(|()| Vec::new())),
+    };
+    result.map_err(|error| {
+        let code = match &error {
+            OperationError::System(why) if why.kind() == io::ErrorKind::NotFound => {
+                ErrorCode::NotFound
+            }
+            OperationError::System(_) => ErrorCode::System,
+            _ => ErrorCode::Denied,
+        };
+        ErrorMessage::new(code, format!("cannot {verb} {}: {error}", path.display()))
+    })
+}
+
+fn create(state: &State, path: &Path, text: &str) -> Result<(), OperationError> {
+    prepare_target(state, path)?;
+    let mut file = fs::File::create_new(path)?;
+    let written = file
+        .write_all(text.as_bytes())
+        .and_then(|()| file.sync_all());
+    Ok(written.inspect_err(|_| drop(fs::remove_file(path)))?)
+}
+
+fn rename(
+    state: &State,
+    from: &Path,
+    to: &Path,
+) -> Result<Vec<(BufferId, String)>, OperationError> {
+    check_unprotected(state, from)?;
+    let names = buffers_under(state, from).map(|(id, buffer, rest)| {
+        let path: PathBuf = to.iter().chain(&rest).collect();
+        let slash = if buffer.name().ends_with('/') {
+            "/"
+        } else {
+            ""
+        };
+        (id, name_of(&path) + slash)
+    });
+    let names = names.collect();
+    prepare_target(state, to)?;
+    match renameat_with(CWD, from, CWD, to, RenameFlags::NOREPLACE) {
+        // Some network file systems lack the flag.
+        Err(Errno::INVAL | Errno::NOSYS) if to.symlink_metadata().is_err() => fs::rename(from, to)?,
+        result => result.map_err(io::Error::from)?,
+    }
+    crate::disk::sync_dir(to);
+    Ok(names)
+}
+
+fn delete(state: &State, path: &Path) -> Result<(), OperationError> {
+    if path.symlink_metadata()?.is_dir() {
+        return Ok(fs::remove_dir(path)?);
+    }
+    check_unprotected(state, path)?;
+    if buffers_under(state, path).any(|(_, buffer, _)| buffer.is_modified()) {
+        return Err(OperationError::Unsaved);
+    }
+    Ok(fs::remove_file(path)?)
+}
+
+fn prepare_target(state: &State, path: &Path) -> Result<(), OperationError> {
+    if let Some((_, buffer, _)) = buffers_under(state, path).next() {
+        return Err(OperationError::Open(buffer.name().into()));
+    }
+    Ok(path.parent().map_or(Ok(()), fs::create_dir_all)?)
+}
+
+/// Checks a whole tree, because a new name could make a private file readable.
+fn check_unprotected(state: &State, root: &Path) -> Result<(), OperationError> {
+    let buffers = Buffers::of(state, |_| false);
+    let mut rest = vec![root.to_owned()];
+    while let Some(path) = rest.pop() {
+        if buffers.is_private(&path) || is_vcs_metadata(&path) {
+            return Err(OperationError::Protected);
+        }
+        if path.symlink_metadata()?.is_dir() {
+            for entry in fs::read_dir(&path)? {
+                rest.push(entry?.path());
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Returns the buffers at or under a path, each with the rest of its own path.
+fn buffers_under<'a>(
+    state: &'a State,
+    path: &Path,
+) -> impl Iterator<Item = (BufferId, &'a Buffer, PathBuf)> {
+    lookup::on_disk(state).filter_map(move |(id, buffer)| {
+        let names = [
+            paths::canonical(buffer.name()),
+            crate::files::path_of(buffer.name()),
+        ];
+        let rest = names.iter().find_map(|name| name.strip_prefix(path).ok())?;
+        Some((id, buffer, rest.to_owned()))
+    })
+}
