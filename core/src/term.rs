@@ -227,6 +227,14 @@ impl Term {
         }))
     }
 
+    /// Returns a copy that is fit only for encoding, which omits the derived text.
+    pub(crate) fn without_scrollback(&self) -> Self {
+        Self {
+            scrollback: VecDeque::new(),
+            ..self.clone()
+        }
+    }
+
     /// Returns its lines as a text, whose name is that of its directory and its command.
     #[must_use]
     pub const fn text(&self) -> &Buffer {

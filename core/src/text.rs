@@ -244,6 +244,21 @@ impl Text {
         count
     }
 
+    /// Appends newlines in logarithmic time and space, by sharing them.
+    pub(crate) fn append_newlines(&mut self, count: u64) {
+        const BLOCK: u64 = 4096;
+        self.replace(Span::at(self.len), &"\n".repeat(index(count % BLOCK)));
+        let (mut block, mut left) = (Rope::from_str(&"\n".repeat(index(BLOCK))), count / BLOCK);
+        self.len += left * BLOCK;
+        while left > 0 {
+            if left % 2 == 1 {
+                self.rope.append(block.clone());
+            }
+            block.append(block.clone());
+            left /= 2;
+        }
+    }
+
     /// Finds a literal at or after `from`, without wrapping. Linear time, in place.
     #[must_use]
     pub fn find(&self, needle: &str, from: u64) -> Option<Span> {

@@ -28,6 +28,7 @@ use crate::link::{Accepted, Listener};
 use crate::registry::Register;
 use crate::seam::{Asker, SessionInput, ToolHandle, ToolHostMessage};
 use crate::session::{self, Ended, SessionConfig, Started};
+use crate::terminal::Holders;
 use crate::trust::TrustStore;
 use crate::{files, journal};
 
@@ -85,9 +86,38 @@ struct Daemon {
 
 /// Serves until `shutdown` is done, or until nothing has happened for long enough.
 pub async fn run(config: DaemonConfig, listener: Listener, shutdown: impl Future<Output = ()>) {
+    serve(config, listener, shutdown, None).await;
+}
+
+/// Like [`run`], with terminals that outlive the daemon. When `handover` is done, the daemon exits
+/// and leaves them running. The program must call [`crate::terminal::run_holder`] when it is
+/// started under the name [`crate::terminal::HOLDER_NAME`].
+pub async fn run_with_holders(
+    config: DaemonConfig,
+    listener: Listener,
+    shutdown: impl Future<Output = ()>,
+    handover: impl Future,
+) {
+    let holders = Holders::beside(config.paths.sessions());
+    let stop = async {
+        tokio::select! {
+            () = shutdown => {}
+            _ = handover => holders.hand_over(),
+        }
+    };
+    serve(config, listener, stop, Some(holders.clone())).await;
+}
+
+async fn serve(
+    config: DaemonConfig,
+    listener: Listener,
+    shutdown: impl Future<Output = ()>,
+    holders: Option<Holders>,
+) {
     config.paths.publish();
     let clock = Clock::start();
     let (mut desk, mut inputs) = Desk::new();
+    desk.holders = holders;
     let changes = config.tools.trust_changes.clone();
     desk.trust = Some(TrustStore::beside(&config.paths.grants(), changes));
     let mut daemon = Daemon {
@@ -539,6 +569,7 @@ impl Daemon {
             format!("sessions {}", self.sessions.len()),
             format!("connections {}", self.connections.len()),
         ];
+        lines.extend(self.desk.holders.as_ref().map(|_| "handover yes".into()));
         lines.extend(self.warnings().iter().map(|text| format!("warning {text}")));
         lines
     }
@@ -589,6 +620,15 @@ impl Daemon {
             // Without a tool host there is nobody to answer.
             drop(stopped.await);
             while self.session_tasks.join_next().await.is_some() {}
+            // Sessions that could not be restored may have terminals too.
+            if let Some(holders) = self
+                .desk
+                .holders
+                .as_ref()
+                .filter(|it| !it.is_handing_over())
+            {
+                holders.close(None).await;
+            }
         };
         if tokio::time::timeout(wait, ending).await.is_err() {
             tracing::error!("shutdown did not finish within {END_WAIT_MS} ms");

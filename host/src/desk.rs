@@ -6,6 +6,7 @@ use tokio::sync::{mpsc, oneshot};
 
 use crate::extensions;
 use crate::seam::{Asker, ConnectionIds, SessionInput};
+use crate::terminal::{Holders, Routes};
 use crate::trust::TrustStore;
 
 /// Most questions that wait for the daemon; past it whoever asks waits.
@@ -116,6 +117,9 @@ pub struct Desk {
     pub(crate) environments: crate::environment::Registry,
     /// Set by the daemon, which knows the configuration directory.
     pub(crate) trust: Option<TrustStore>,
+    /// Set if this program can run as a holder.
+    pub(crate) holders: Option<Holders>,
+    pub(crate) routes: Routes,
 }
 
 impl Desk {
@@ -128,6 +132,8 @@ impl Desk {
                 inputs,
                 connections: ConnectionIds::default(),
                 trust: None,
+                holders: None,
+                routes: Routes::default(),
                 environments: crate::environment::Registry::default(),
                 extensions: extensions::Queues::default(),
             },

@@ -2,6 +2,7 @@
 
 pub mod connection;
 pub mod gate;
+mod replace;
 
 use std::fmt;
 use std::fs::{DirBuilder, File, OpenOptions};
@@ -19,7 +20,7 @@ use notify::{Event, EventKind, RecommendedWatcher, RecursiveMode, Watcher as _};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::fs::FlockOperation;
 use rustix::net::sockopt::socket_acceptconn;
-use rustix::process::{Pid, Signal, kill_process, umask};
+use rustix::process::{Pid, umask};
 use tokio::net::{UnixListener, UnixStream};
 use tokio::sync::Notify;
 use tokio::time::Instant;
@@ -171,7 +172,7 @@ impl Listener {
         handed_over: Option<StdListener>,
     ) -> Result<Self, LinkError> {
         let removals = prepare(paths)?;
-        let until = Instant::now() + Duration::from_millis(REPLACE_WAIT_MS);
+        let mut until = Instant::now() + Duration::from_millis(REPLACE_WAIT_MS);
         let mut asked = String::new();
         loop {
             let pid = match take_lock(paths) {
@@ -185,8 +186,8 @@ impl Listener {
             };
             let process = pid.parse().ok().filter(|_| pid != asked);
             if let Some(process) = process.and_then(Pid::from_raw) {
-                // One that has just ended is no error: its lock is free then.
-                let _ = kill_process(process, Signal::TERM);
+                replace::stop(process).map_err(|error| LinkError::System(paths.socket(), error))?;
+                until = Instant::now() + Duration::from_millis(REPLACE_WAIT_MS);
                 asked = pid;
             }
             tokio::time::sleep(Duration::from_millis(20)).await;

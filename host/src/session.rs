@@ -310,6 +310,7 @@ impl Session {
                 1
             }
             Begin::Kept(number) => {
+                terminals::handover::adopt(self).await;
                 self.find_incomplete();
                 self.tell_found();
                 self.clean_up_puts();
@@ -376,6 +377,7 @@ impl Session {
                 Ok(Some(stop)) => stop,
                 Err(panic) => self.stop_of(panic.as_ref()),
             };
+            terminals::handover::stop(&mut self, &stop, &mut inputs).await;
             return self.end(stop).await;
         }
     }

@@ -6,24 +6,46 @@
 //! 2. What is typed is written at once where the program has room, else it waits in order, up to a
 //!    limit that is told.
 //! 3. A terminal ends with its program. What is ended from here is all that runs in it.
+//! 4. A holder process keeps the pty open, so that the next daemon can adopt the terminal.
 
+mod error;
+mod holder;
+mod holders;
+mod jobs;
+mod keys;
+mod ledger;
+mod palette;
+mod parent;
 mod pty;
+mod routes;
 mod screen;
+mod screen_log;
+mod spawn;
 
 use std::sync::Arc;
-use std::thread;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
+use std::{io, thread};
 
 use apex_core::message::Run;
-use apex_core::term::{Frame, mode};
+use apex_core::term::{Frame, Term, mode};
 use tokio::runtime::{Handle, RuntimeFlavor};
-use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::sync::{mpsc, oneshot};
-use tokio::time::{Instant, sleep_until};
+use tokio::time::{Instant, Interval, MissedTickBehavior, sleep_until};
 
-pub use self::pty::{Keys, TerminalError};
+pub use self::error::TerminalError;
+pub use self::holder::{HOLDER_NAME, run_holder};
+pub(crate) use self::holders::{Held, Holders};
+pub use self::keys::Keys;
+pub(crate) use self::palette::Palette;
+pub(crate) use self::parent::LOST_STATUS;
+use self::parent::Parent;
 use self::pty::{Program, Read};
+pub(crate) use self::routes::{Route, Routes};
 use self::screen::Screen;
+use self::screen_log::ScreenLog;
+use self::spawn::Handles;
+pub(crate) use self::spawn::Launch;
 
 /// How long after a frame the next one may come, in milliseconds; a key's echo comes at once.
 const FRAME_MS: u64 = 5;
@@ -33,7 +55,7 @@ const FLOOD_FRAME_MS: u64 = 16;
 const SCROLLED_MS: u64 = 2_000;
 /// How long a program pauses that does not print on and on, in milliseconds.
 const PAUSE_MS: u64 = 2;
-/// How often the echo mode is read after output. The kernel does not report changes.
+/// How often the echo mode and jobs are read after output. The kernel does not report changes.
 const ECHO_POLL: Duration = Duration::from_millis(25);
 /// For how long after output. UIs stop predicting after a shorter pause, until the next echo.
 const ECHO_POLL_SPAN: Duration = Duration::from_secs(3);
@@ -68,20 +90,36 @@ pub enum TerminalEvent {
 pub type Report = Box<dyn Fn(TerminalEvent, oneshot::Sender<()>) -> Telling + Send + Sync>;
 type Telling = std::pin::Pin<Box<dyn Future<Output = bool> + Send>>;
 
+/// The state that a session shares with all its terminals.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Shared {
+    pub(crate) palette: Palette,
+    /// Whether a terminal leaves its program to the next daemon when its controls are dropped.
+    pub(crate) is_handing_over: Arc<AtomicBool>,
+}
+
 /// A program that was started in a terminal.
 #[derive(Debug)]
 pub struct Terminal {
     program: Program,
     screen: Screen,
-    children: Signal,
+    log: ScreenLog,
+    parent: Parent,
+    command: String,
+    shared: Shared,
+    poll: Interval,
+    /// When a line was last entered.
+    entered_at: Instant,
     /// Whether there is something that was not told.
     is_changed: bool,
     /// Where the program is.
     directory: Option<String>,
     /// Whether there was more to read at the last look.
     is_flooding: bool,
-    /// Whether the last frame reported hidden input.
-    is_input_hidden: bool,
+    /// The mode bits that come from the system instead of the emulator.
+    system_modes: u64,
+    /// Whether the output since the last inspection was more than the echo of keys.
+    needs_inspection: bool,
     /// Bytes that came without a pause.
     burst_len: usize,
     /// When something was read last.
@@ -101,24 +139,14 @@ pub fn start(
     environment: &[(&str, &std::ffi::OsStr)],
     (size, line_count): ((u16, u16), usize),
 ) -> Result<Terminal, TerminalError> {
-    let program = Program::start(run, environment, size)?;
-    let children = signal(SignalKind::child()).map_err(TerminalError::System)?;
-    let long_ago = Instant::now()
-        .checked_sub(Duration::from_secs(1))
-        .unwrap_or_else(Instant::now);
-    Ok(Terminal {
-        program,
-        screen: Screen::new(size, line_count),
-        children,
-        directory: None,
-        is_changed: false,
-        is_flooding: false,
-        is_input_hidden: false,
-        burst_len: 0,
-        read_at: long_ago,
-        told_at: long_ago,
-        scrolled_at: long_ago,
-    })
+    let added = environment
+        .iter()
+        .map(|(name, value)| (name.into(), value.into()));
+    let variables = std::env::vars_os().chain(added).collect();
+    let launch = Launch::new(run, variables, size.0, size.1)?;
+    let terminal = Terminal::spawn(&launch, line_count)?;
+    terminal.keys().put(run.input.as_bytes())?;
+    Ok(terminal)
 }
 
 /// Returns whether this task may keep its thread for a while: others go on beside it.
@@ -133,11 +161,108 @@ enum Wake {
     Readable,
     Written,
     Due,
-    Children,
+    Exited(i32),
     EchoPoll,
 }
 
 impl Terminal {
+    /// Starts a program as a child of the daemon, which it does not outlive.
+    pub(crate) fn spawn(launch: &Launch, line_count: usize) -> Result<Self, TerminalError> {
+        let shown = Term::new(launch.columns, launch.rows, launch.name.clone());
+        let shown = shown.map_err(|error| TerminalError::Start(error.to_string()))?;
+        let spawned = launch
+            .spawn()
+            .map_err(|error| TerminalError::Start(error.to_string()));
+        let (handles, process) = spawned?;
+        Self::new(handles, Parent::Daemon(process), &shown, line_count)
+            .map_err(TerminalError::System)
+    }
+
+    /// Attaches to a holder's program. `shown` is the terminal as the session has it.
+    pub(crate) fn adopt(held: Held, shown: &Term, line_count: usize) -> io::Result<Self> {
+        Self::new(held.handles, Parent::Holder(held.link), shown, line_count)
+    }
+
+    fn new(handles: Handles, parent: Parent, shown: &Term, line_count: usize) -> io::Result<Self> {
+        let (log, saved) = ScreenLog::open(handles.screen)?;
+        let size = (
+            shown.columns,
+            u16::try_from(shown.rows.len()).unwrap_or(u16::MAX),
+        );
+        let screen = match &saved {
+            Some(saved) => Screen::restore(saved, shown, line_count),
+            None => Screen::new(size, line_count),
+        };
+        let program = Program::new(handles.pid, handles.master, handles.input)?;
+        program.resize(
+            saved
+                .as_ref()
+                .map_or(size, |saved| (saved.columns, saved.rows)),
+        );
+        let now = Instant::now();
+        let long_ago = now.checked_sub(Duration::from_secs(1)).unwrap_or(now);
+        let mut poll = tokio::time::interval(ECHO_POLL);
+        poll.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut terminal = Self {
+            program,
+            screen,
+            log,
+            parent,
+            command: shown.command.clone(),
+            shared: Shared::default(),
+            poll,
+            entered_at: now,
+            directory: None,
+            is_changed: false,
+            is_flooding: false,
+            system_modes: 0,
+            needs_inspection: false,
+            burst_len: 0,
+            read_at: long_ago,
+            told_at: long_ago,
+            scrolled_at: long_ago,
+        };
+        if saved.is_none() {
+            terminal.checkpoint();
+        }
+        Ok(terminal)
+    }
+
+    pub(crate) fn share(&mut self, shared: &Shared) {
+        self.screen.palette = shared.palette.clone();
+        self.shared = shared.clone();
+    }
+
+    /// Returns the frame that brings the session up to date with an adopted terminal.
+    pub(crate) fn first_frame(&mut self) -> Box<Frame> {
+        self.inspect();
+        let frame = self.draw();
+        // Otherwise the log is kept, in case this daemon is killed before it journals the frame.
+        if self.screen.is_renumbered() || self.log.needs_checkpoint(false) {
+            self.checkpoint();
+        }
+        frame
+    }
+
+    fn checkpoint(&mut self) {
+        self.is_changed |= self.screen.flush_update();
+        if let Err(error) = self.log.save(&self.screen.checkpoint()) {
+            tracing::warn!("cannot save a terminal's screen for the next daemon: {error}");
+        }
+    }
+
+    /// Terminates the program, or reports its latest output and leaves it to the next daemon.
+    async fn stop(mut self, report: &Report) {
+        let is_held = matches!(self.parent, Parent::Holder(_));
+        if !is_held || !self.shared.is_handing_over.load(Ordering::SeqCst) {
+            return self.parent.terminate(self.program.pid).await;
+        }
+        self.is_flooding = false;
+        self.screen.flush_update();
+        self.answer();
+        report(TerminalEvent::Frame(self.frame()), oneshot::channel().0).await;
+    }
+
     /// Returns where it is typed.
     #[must_use]
     pub fn keys(&self) -> Arc<Keys> {
@@ -147,7 +272,7 @@ impl Terminal {
     /// Returns the command that it runs, as it is to be shown.
     #[must_use]
     pub fn command(&self) -> &str {
-        &self.program.command
+        &self.command
     }
 
     /// Attends to the program until it has ended, or nobody is told any more.
@@ -156,44 +281,43 @@ impl Terminal {
         loop {
             match self.wake(&mut controls, &mut permit).await {
                 Wake::Control(Some(Control::Resize(size))) => {
-                    self.program.resize(size);
                     self.screen.resize(size);
+                    self.checkpoint();
+                    self.program.resize(size);
                     self.is_changed = true;
                 }
                 Wake::Control(Some(Control::Kill)) => self.program.kill_job(),
-                Wake::Control(None) => return self.program.end().await,
+                Wake::Control(None) => return self.stop(&report).await,
                 Wake::Permitted => {
                     permit = None;
-                    self.note_directory();
+                    if self.needs_inspection {
+                        self.inspect();
+                    }
                 }
                 Wake::Readable if self.is_flooding && has_threads() => {
                     tokio::task::block_in_place(|| self.read_flood());
                 }
                 Wake::Readable => self.read(READ_LEN_MAX, false),
-                Wake::Written => {}
-                Wake::EchoPoll => {
-                    self.is_changed |= self.program.is_input_hidden() != self.is_input_hidden;
+                Wake::Written => self.entered_at = Instant::now(),
+                Wake::EchoPoll => self.inspect(),
+                Wake::Exited(code) => return self.finish(code, permit, &report).await,
+                Wake::Due => {
+                    self.is_changed = true;
+                    self.screen.end_update();
                 }
-                Wake::Children => {
-                    if let Some(code) = self.program.exit_code() {
-                        return self.finish(code, permit, &report).await;
-                    }
-                    continue;
-                }
-                Wake::Due => self.screen.end_update(),
             }
             if let Some(text) = self.screen.take_copied() {
                 // Nothing waits for it, so nothing has to be permitted.
                 let (used, _) = oneshot::channel();
                 if !report(TerminalEvent::Copied(text), used).await {
-                    return self.program.end().await;
+                    return self.stop(&report).await;
                 }
             }
             if self.is_changed && permit.is_none() && self.is_due() {
                 let (used, told) = oneshot::channel();
                 let frame = self.frame();
                 if !report(TerminalEvent::Frame(frame), used).await {
-                    return self.program.end().await;
+                    return self.stop(&report).await;
                 }
                 permit = Some(told);
                 // The session tells it before anything else is looked at.
@@ -217,16 +341,16 @@ impl Terminal {
                 None => std::future::pending().await,
             }
         };
-        let is_polling = self.read_at.elapsed() < ECHO_POLL_SPAN;
+        let is_polling = self.read_at.max(self.entered_at).elapsed() < ECHO_POLL_SPAN;
         tokio::select! {
             biased;
             control = controls.recv() => Wake::Control(control),
             () = permitted => Wake::Permitted,
             () = sleep_until(due.unwrap_or(self.told_at)), if due.is_some() => Wake::Due,
-            Some(()) = self.children.recv() => Wake::Children,
+            code = self.parent.wait(self.program.pid) => Wake::Exited(code),
             () = self.program.keys.flush() => Wake::Written,
             () = self.program.readable() => Wake::Readable,
-            () = tokio::time::sleep(ECHO_POLL), if is_polling => Wake::EchoPoll,
+            _ = self.poll.tick(), if is_polling => Wake::EchoPoll,
         }
     }
 
@@ -238,7 +362,9 @@ impl Terminal {
                 break;
             };
             len += bytes.len();
+            self.log.record(bytes);
             self.screen.feed(bytes);
+            self.needs_inspection |= bytes.contains(&b'\n');
             self.is_changed = true;
             if !is_last && self.program.is_short() {
                 break;
@@ -257,6 +383,7 @@ impl Terminal {
     /// Reads on while the screen takes what was read before: both take about as long. Where the
     /// system has no thread to give, a fork bomb in this very terminal say, they take turns.
     fn read_flood(&mut self) {
+        self.log.pause();
         let end = Instant::now() + Duration::from_millis(FLOOD_FRAME_MS);
         let (program, screen) = (&mut self.program, &mut self.screen);
         let is_flooding = thread::scope(|scope| {
@@ -283,7 +410,7 @@ impl Terminal {
         let replies = self.screen.take_replies();
         if !replies.is_empty() {
             // A program that reads none of its own answers does without them.
-            drop(self.program.keys.answer(&replies));
+            drop(self.program.keys.accept(None, &replies));
         }
     }
 
@@ -298,13 +425,24 @@ impl Terminal {
 
     /// Returns whether the next frame may come now. The echo of what was typed never waits: nobody
     /// types so fast that it would cost much.
-    fn is_due(&self) -> bool {
-        self.program.keys.take_typed() || Instant::now() >= self.next_frame()
+    fn is_due(&mut self) -> bool {
+        let is_echo = self.program.keys.take_typed();
+        self.needs_inspection |= !is_echo;
+        is_echo || Instant::now() >= self.next_frame()
     }
 
-    /// Notes where the program is now: the next frame says so. To ask takes the system longer than
-    /// all the rest of a frame, so no frame waits for it.
-    fn note_directory(&mut self) {
+    fn set_system_mode(&mut self, bit: u64, is_set: bool) {
+        if (self.system_modes & bit != 0) != is_set {
+            self.system_modes ^= bit;
+            self.is_changed = true;
+        }
+    }
+
+    /// Reads the program's state for the next frame. This is too slow for a frame to wait for.
+    fn inspect(&mut self) {
+        self.needs_inspection = false;
+        self.set_system_mode(mode::HIDDEN_INPUT, self.program.is_input_hidden());
+        self.set_system_mode(mode::JOBS, self.program.has_jobs());
         let directory = self.screen.directory();
         let directory = directory.or_else(|| self.program.directory());
         if directory != self.directory {
@@ -313,17 +451,26 @@ impl Terminal {
         }
     }
 
+    /// Returns the next frame, and keeps the screen log consistent with it.
     fn frame(&mut self) -> Box<Frame> {
+        let frame = self.draw();
+        let is_renumbered = frame.recalled > 0 || frame.scrolled.len() >= self.screen.line_count;
+        let is_due = self.log.needs_checkpoint(self.is_flooding);
+        if is_renumbered || (is_due && self.screen.update_end().is_none()) {
+            self.checkpoint();
+        }
+        frame
+    }
+
+    fn draw(&mut self) -> Box<Frame> {
         let now = Instant::now();
         self.is_flooding &= now < self.read_at + Duration::from_millis(FRAME_MS);
         let is_late = now >= self.scrolled_at + Duration::from_millis(SCROLLED_MS);
         let has_scrolled = !self.is_flooding || is_late;
         let mut frame = self.screen.frame(has_scrolled);
         frame.cwd.clone_from(&self.directory);
-        self.is_input_hidden = self.program.is_input_hidden();
-        if self.is_input_hidden {
-            frame.modes |= mode::HIDDEN_INPUT;
-        }
+        self.set_system_mode(mode::HIDDEN_INPUT, self.program.is_input_hidden());
+        frame.modes |= self.system_modes;
         self.told_at = now;
         if has_scrolled {
             self.scrolled_at = now;
@@ -336,6 +483,7 @@ impl Terminal {
     async fn finish(mut self, code: i32, permit: Option<oneshot::Receiver<()>>, report: &Report) {
         self.read(LAST_LEN_MAX, true);
         self.is_flooding = false;
+        self.screen.flush_update();
         if let Some(told) = permit {
             drop(told.await);
         }
@@ -347,7 +495,13 @@ impl Terminal {
             if !report(event, used).await {
                 return;
             }
-            drop(told.await);
+            if told.await.is_err() {
+                return;
+            }
+        }
+        // The session has journaled the exit status, so the holder is no longer needed.
+        if let Parent::Holder(link) = self.parent {
+            link.close().await;
         }
     }
 }

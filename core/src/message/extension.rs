@@ -11,6 +11,7 @@ pub mod history;
 pub mod overlay;
 pub mod payload;
 pub mod shell;
+pub mod terminal;
 pub mod trust;
 
 use alloc::string::String;
@@ -25,7 +26,7 @@ use crate::ids::{BufferId, RequestId, SessionId, WindowId};
 /// Suffix of the build string in the preamble of a daemon that answers extension requests.
 pub const BUILD_SUFFIX: &str = "+ext";
 /// The shell command that replaces the running daemon with the installed one.
-pub const UPGRADE_COMMAND: &str = "apex daemon stop && apex daemon start";
+pub const UPGRADE_COMMAND: &str = "apex daemon restart";
 
 /// A request to the daemon.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -92,6 +93,16 @@ pub enum Request {
     /// Loads an existing file without a window, and replies like `FileOpen` once all of it is there.
     /// The buffer is deleted when the client disconnects, unless it was edited or shown.
     LoadFile(String),
+    /// Types into a terminal. Of the UIs, only the leading one may.
+    TerminalInput(terminal::Input),
+    /// Asks for [`crate::state::State::to_excerpt`], to paint while the snapshot loads. It needs
+    /// no `Hello`. The answer is one `Answer::Piece`, or `Answer::Done` for a small session.
+    Excerpt {
+        /// The session.
+        session: super::SessionName,
+        /// The height of the screen.
+        rows: u16,
+    },
 }
 
 /// One frame from a client.

@@ -24,6 +24,8 @@ pub const CLEAR_KEYS: u64 = 1 << 11;
 pub const ALL_KEYS: u64 = 1 << 12;
 /// The pty is in canonical mode with echo off, as at a password prompt.
 pub const HIDDEN_INPUT: u64 = 1 << 13;
+/// The terminal runs more than an idle shell.
+pub const JOBS: u64 = 1 << 14;
 /// Where the shape of the cursor begins: three bits, numbered as in DECSCUSR; 0 is the default.
 pub const CURSOR_SHIFT: u32 = 8;
 

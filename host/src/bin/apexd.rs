@@ -13,7 +13,7 @@ use apex_host::diary::Diary;
 use apex_host::link::{LinkError, Listener};
 use apex_host::seam::{RESTART_WAIT_MS, ToolConfig, ToolHandle};
 use apex_host::tools::{ToolHost, check, filter, rehearsal, share};
-use apex_host::{journal, systemd};
+use apex_host::{journal, systemd, terminal};
 use clap::{Parser, Subcommand};
 use mimalloc::MiMalloc;
 use rustix::process::Signal;
@@ -40,7 +40,7 @@ struct Arguments {
     /// Run no tools.
     #[arg(long)]
     no_tools: bool,
-    /// Stop the running daemon and take over its sessions.
+    /// Stop the running daemon and take over its sessions and terminals.
     #[arg(long)]
     replace: bool,
     /// Exit after this many seconds without a client, a running command or tool activity. Sessions
@@ -82,6 +82,12 @@ enum Order {
 }
 
 fn main() -> std::io::Result<ExitCode> {
+    if std::env::args_os()
+        .next()
+        .is_some_and(|name| name == terminal::HOLDER_NAME)
+    {
+        match terminal::run_holder()? {}
+    }
     // Before the first thread.
     let handed_over = systemd::handed_over();
     let arguments = Arguments::parse();
@@ -212,6 +218,7 @@ fn serve(
         // Before the socket, so that a signal is never met by the default action once it is there.
         let mut terminate = signal(SignalKind::terminate())?;
         let mut interrupt = signal(SignalKind::interrupt())?;
+        let mut handover = signal(SignalKind::user_defined1())?;
         // A file that grows past the user's limit is an error where it is written, not the end of
         // everything: that is the default action.
         let _too_long = signal(SignalKind::from_raw(Signal::XFSZ.as_raw()))?;
@@ -235,7 +242,7 @@ fn serve(
             tracing::info!("received a signal; shutting down");
         };
         let idle_exit = arguments.idle_exit.map(Duration::from_secs);
-        daemon::run(
+        daemon::run_with_holders(
             DaemonConfig {
                 paths,
                 tools,
@@ -243,6 +250,7 @@ fn serve(
             },
             listener,
             shutdown,
+            handover.recv(),
         )
         .await;
         Ok(())

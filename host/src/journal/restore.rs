@@ -96,15 +96,15 @@ fn replay_prefix(
     loop {
         let mut kept = prefix.clone();
         let incarnation = Incarnation(uuid::Uuid::new_v4());
-        let recovered = if salvage.is_incomplete {
+        if salvage.is_incomplete {
             kept.checkpoint.reserved = unused_numbers(&kept, &salvage.stranded);
-            // Resuming assumes that no synced entry was lost, so clients must attach again.
-            let session = kept.checkpoint.session;
-            Authority::recover_copy(kept, (session, incarnation), now)
-        } else {
-            Authority::recover(kept, incarnation, now)
-        };
-        let error = match recovered {
+        }
+        let error = match Authority::recover_with_terminals(kept, incarnation, now) {
+            Ok(mut authority) if salvage.is_incomplete => {
+                // Resuming assumes that no synced entry was lost, so clients must attach again.
+                authority.detach_all(now);
+                return Some(authority);
+            }
             Ok(authority) => return Some(authority),
             Err(error) => error,
         };

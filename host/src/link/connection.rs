@@ -288,6 +288,23 @@ impl Connection {
                 };
                 return self.asker().reply(id, answer);
             }
+            Request::TerminalInput(ref input) => {
+                match self
+                    .desk
+                    .routes
+                    .with(self.id, input.term, |keys| keys.receive(input))
+                {
+                    Some(Some(answer)) => return self.asker().reply(id, answer),
+                    Some(None) => Ok(()),
+                    None => self.forward_extension(id, request).await,
+                }
+            }
+            Request::Excerpt { ref session, .. } => {
+                match self.desk.find(session.clone(), false).await {
+                    Ok(door) => self.queue_extension(door.session, id, request).await,
+                    Err(error) => Err(error),
+                }
+            }
             Request::UnsavedPrivate(session) => self.queue_extension(session, id, request).await,
             request => self.forward_extension(id, request).await,
         };

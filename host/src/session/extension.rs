@@ -16,6 +16,14 @@ impl Session {
             let names = private::unsaved(self.authority.node().state());
             return queued.client.reply(queued.id, Ok(Answer::Lines(names)));
         }
+        if let Request::Excerpt { rows, .. } = queued.request {
+            let bytes = self.authority.node().state().to_excerpt(rows);
+            let answer = bytes.map_or(Answer::Done, |bytes| Answer::Piece {
+                bytes: bytes.into(),
+                is_last: true,
+            });
+            return queued.client.reply(queued.id, Ok(answer));
+        }
         let Some(attachment) = self.authority.attachment_of(queued.client.connection) else {
             return;
         };
@@ -56,6 +64,7 @@ impl Session {
             }
             Request::Shell(request) => super::shell::handle(self, asker, request),
             Request::LoadFile(name) => loads::load(self, asker, name),
+            Request::TerminalInput(input) => self.receive_input(asker, &input),
             Request::ServeCommands => exec::subscribe(self, asker),
             Request::CommandFinished(id, report) => exec::finish(self, asker, id, report),
             Request::NextFileError(buffer) => self.file_errors.subscribe(asker, buffer),

@@ -18,8 +18,7 @@ use crate::terminal::TerminalEvent;
 
 /// When a journal is tried again after it failed, in milliseconds.
 const RETRY_MS: u64 = 1_000;
-/// How long what a terminal shows may wait to be kept, in milliseconds: so much of it is lost when
-/// the daemon is killed, with the program that printed it.
+/// How long what a terminal shows may wait to be kept, in milliseconds.
 const FRAME_WAIT_MS: u64 = 100;
 /// How long a session that has nothing else to do looks for the journal, in microseconds.
 const LINGER_US: u64 = 60;
@@ -32,7 +31,7 @@ pub(super) struct Keeping {
     /// The checkpoint with which this run began.
     first: Place,
     /// The last item that was sent to the journal.
-    last: Place,
+    pub(super) last: Place,
     usage: Usage,
     phase: Phase,
     /// What came while [`Phase::Waiting`].
@@ -279,6 +278,7 @@ impl Session {
     pub(super) fn kept(&mut self, progress: &Progress) {
         let marks = progress.marks;
         self.authority.note_kept(marks, &mut self.out);
+        self.terminals.note_written(marks.written);
         self.keeping.timing.note(marks, self.config.clock.now_us());
         if progress.is_long {
             self.begin_file();

@@ -1,31 +1,41 @@
 //! The terminals of a session: their screens are entries that SERVER appends, and they end with the
 //! last window that shows them.
 
+pub(super) mod handover;
+
 use std::collections::BTreeMap;
-use std::ffi::OsStr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use apex_core::entry::{MetaOp, TermOp};
-use apex_core::ids::{ConnectionId, Millis, ProcessId, Shard, TermId};
+use apex_core::entry::{AttachmentKind, MetaOp, TermOp};
+use apex_core::ids::{ConnectionId, Millis, Place, ProcessId, Shard, TermId};
+use apex_core::message::extension::terminal::Input;
 use apex_core::message::{Answer, ErrorCode, ErrorMessage, Run, ServerMessage};
 use apex_core::node::authority::{Asker, Output};
 use tokio::sync::{mpsc, oneshot};
+use tokio::task::JoinSet;
 
 use super::Session;
 use crate::config::PROCESS_COUNT_MAX;
 use crate::seam::{SessionInput, TaskReport};
-use crate::terminal::{self, Control, Keys, Report, TerminalEvent};
+use crate::terminal::{
+    Control, Keys, Launch, Report, Route, Shared, Terminal, TerminalError, TerminalEvent,
+};
 
 /// The terminals whose programs run.
 #[derive(Debug, Default)]
 pub(super) struct Terminals {
     running: BTreeMap<TermId, Running>,
+    tasks: JoinSet<()>,
+    shared: Shared,
+    /// Exited terminals whose holders stay until the journal has been written this far.
+    exits: Vec<(Place, oneshot::Sender<()>)>,
 }
 
 #[derive(Debug)]
 struct Running {
     keys: Arc<Keys>,
+    route: Option<Route>,
     controls: mpsc::UnboundedSender<Control>,
     /// Whether a window has shown it; none did at first.
     was_seen: bool,
@@ -38,6 +48,13 @@ impl Terminals {
     pub(super) fn count(&self) -> usize {
         let running = self.running.values();
         running.filter(|running| !running.is_over).count()
+    }
+
+    /// Releases the holders whose exit statuses are now in the journal.
+    pub(super) fn note_written(&mut self, written: Place) {
+        for (_, permit) in self.exits.extract_if(.., |(place, _)| *place <= written) {
+            let _ = permit.send(());
+        }
     }
 
     /// Gives one another size.
@@ -82,35 +99,92 @@ impl Session {
             );
             return Err(refused(ErrorCode::Limit, words));
         }
-        let label = self.config.label.clone();
-        let path = self.config.search_path();
-        let environment = [("APEX_SESSION", OsStr::new(&label)), ("PATH", &path)];
-        let limits = self.authority.node().state().meta().limits;
-        let line_count = usize::try_from(limits.scrollback_count).unwrap_or(usize::MAX);
-        let terminal = terminal::start(run, &environment, (size, line_count));
-        let terminal = terminal.map_err(|error| refused(ErrorCode::System, error.to_string()))?;
-        let (command, keys) = (terminal.command().to_owned(), terminal.keys());
+        let failed = |error: TerminalError| refused(ErrorCode::System, error.to_string());
+        let environment = self.environment(&run.directory);
+        let mut launch = Launch::new(run, environment.variables, size.0, size.1).map_err(failed)?;
+        launch.umask = environment.umask;
+        let command = launch.name.clone();
         let node = self.authority.node_mut();
         let made = node.new_term(size, command.clone(), run.directory.clone());
         let (term, process) = made.map_err(|error| refused(ErrorCode::BadOp, error.to_string()))?;
+        // After a failure, the terminal is deleted like any other that has no window.
+        let terminal = handover::start(self, term, &launch).map_err(failed)?;
+        let keys = terminal.keys();
         let owner = asker.attachment;
         self.append_meta(MetaOp::ProcStart {
             process,
             owner,
             command,
         });
+        self.attend(term, terminal);
+        self.settle();
+        keys.put(run.input.as_bytes()).map_err(failed)?;
+        Ok(term)
+    }
+
+    fn attend(&mut self, term: TermId, mut terminal: Terminal) {
+        terminal.share(&self.terminals.shared);
+        self.terminals
+            .shared
+            .palette
+            .update(self.authority.node().state().meta());
         let (controls, told) = mpsc::unbounded_channel();
         let running = Running {
-            keys,
+            keys: terminal.keys(),
+            route: None,
             controls,
             was_seen: false,
             since: self.now(),
             is_over: false,
         };
         self.terminals.running.insert(term, running);
-        self.settle();
-        tokio::spawn(terminal.attend(told, reports(term, self.inputs.clone())));
-        Ok(term)
+        let tasks = &mut self.terminals.tasks;
+        while tasks.try_join_next().is_some() {}
+        tasks.spawn(terminal.attend(told, reports(term, self.inputs.clone())));
+    }
+
+    /// Accepts numbered input. Later input from the leading UI bypasses the session.
+    pub(super) fn receive_input(&mut self, asker: Asker, input: &Input) {
+        let leader = self
+            .leading_peer()
+            .filter(|peer| Some(*peer) == asker.connection);
+        let sender = self
+            .authority
+            .node()
+            .state()
+            .meta()
+            .attachments
+            .get(&asker.attachment);
+        let may_type = leader.is_some() || sender.is_some_and(|it| it.kind != AttachmentKind::Ui);
+        let refuse = |code, message: &str| Some(Err(ErrorMessage::new(code, message)));
+        let running = self.terminals.running.get_mut(&input.term);
+        let reply = match running.filter(|running| !running.is_over) {
+            None => refuse(ErrorCode::NotFound, "the terminal's program has exited"),
+            Some(running) if may_type || running.keys.has_received(input) => {
+                if let Some(leader) = leader.filter(|_| running.route.is_none()) {
+                    let routes = &self.config.desk.routes;
+                    running.route = Some(routes.open(leader, input.term, running.keys.clone()));
+                }
+                running.keys.receive(input)
+            }
+            Some(_) => refuse(ErrorCode::NotLeader, "another UI took over"),
+        };
+        if let Some(reply) = reply {
+            self.answer(asker, reply);
+        }
+    }
+
+    fn record_exit(&mut self, term: TermId, code: i32) {
+        let process = ProcessId::new(term.raw());
+        self.append_meta(MetaOp::ProcExit { process, code });
+        if let Err(error) = self
+            .authority
+            .node_mut()
+            .append_term(term, TermOp::Exit { code })
+        {
+            // Its last window was closed.
+            tracing::debug!("cannot record that a terminal exited: {error}");
+        }
     }
 
     /// Types into a terminal.
@@ -144,16 +218,10 @@ impl Session {
                 if let Some(running) = self.terminals.running.get_mut(&term) {
                     running.is_over = true;
                 }
-                let process = ProcessId::new(term.raw());
-                self.append_meta(MetaOp::ProcExit { process, code });
-                let ended = self
-                    .authority
-                    .node_mut()
-                    .append_term(term, TermOp::Exit { code });
-                if let Err(error) = ended {
-                    // Its last window was closed.
-                    tracing::debug!("cannot record that a terminal exited: {error}");
-                }
+                self.record_exit(term, code);
+                self.settle();
+                self.keep();
+                return self.terminals.exits.push((self.keeping.last, permit));
             }
         }
         self.settle();
@@ -169,7 +237,7 @@ impl Session {
     }
 
     /// Returns the connection of the UI that leads.
-    fn leading_peer(&self) -> Option<ConnectionId> {
+    pub(super) fn leading_peer(&self) -> Option<ConnectionId> {
         let chief = self.authority.chief()?;
         let mut followers = self.authority.followers();
         followers.find(|peer| self.authority.attachment_of(*peer) == Some(chief))
@@ -201,8 +269,16 @@ impl Session {
             return;
         }
         let (now, unseen) = (self.now(), self.authority.node().unseen_terms());
+        self.terminals
+            .shared
+            .palette
+            .update(self.authority.node().state().meta());
+        let leader = self.leading_peer();
         let running = &mut self.terminals.running;
         for (term, running) in running.iter_mut() {
+            running
+                .route
+                .take_if(|route| Some(route.connection) != leader);
             running.was_seen |= !unseen.contains(term);
         }
         running.retain(|_, running| !running.is_over || !running.was_seen);

@@ -4,10 +4,13 @@
 //! changes. The others are taken from it as they come, which keeps it fast too.
 
 mod bulk;
+mod checkpoint;
 mod heard;
 mod mended;
 mod pen;
+mod redraw;
 mod scrolled;
+mod unfinished;
 
 use std::mem::take;
 use std::sync::{Arc, Mutex};
@@ -21,12 +24,15 @@ use apex_core::entry::{TermLine, TermRun};
 use apex_core::limits;
 use apex_core::term::{Colour, Frame, Style, attribute, mode};
 use tokio::time::Instant;
-use vte::ansi::{Color, CursorShape, NamedColor, Processor, Rgb};
+use vte::ansi::{CharsetIndex, Color, CursorShape, NamedColor, Processor};
 
+pub(super) use self::checkpoint::Checkpoint;
 use self::heard::{Heard, Listener};
 use self::mended::{Mended, Region};
 use self::pen::Pen;
 use self::scrolled::Scrolled;
+use self::unfinished::Unfinished;
+use super::Palette;
 use crate::lock::lock;
 
 /// Lines that the emulator keeps of those that scrolled off.
@@ -40,13 +46,6 @@ const HISTORY_COUNT: usize = 5_000;
 const PIECE_LEN: usize = 1 << 10;
 /// Most characters of a link's address.
 const ADDRESS_COUNT_MAX: usize = 2048;
-/// Text and ground, as programs are told that ask for them: those of the theme.
-const INK: Rgb = Rgb { r: 0, g: 0, b: 0 };
-const GROUND: Rgb = Rgb {
-    r: 0xff,
-    g: 0xff,
-    b: 0xea,
-};
 
 /// What the emulator says besides its screen.
 #[derive(Clone, Debug, Default)]
@@ -79,7 +78,13 @@ impl Dimensions for Size {
 pub(super) struct Screen {
     term: Term<Said>,
     region: Region,
+    /// The active character set, which the emulator does not expose.
+    charset: CharsetIndex,
     parser: Processor,
+    unfinished: Unfinished,
+    pub(super) palette: Palette,
+    /// The absolute numbers of the session's scrollback lines, once it has applied all frames.
+    reported: std::ops::Range<u64>,
     said: Said,
     /// Lines of those that the emulator keeps which were taken.
     taken: usize,
@@ -88,7 +93,7 @@ pub(super) struct Screen {
     /// Lines that scrolled off and were not told, the oldest first.
     scrolled: Scrolled,
     /// Most of them that are worth telling.
-    line_count: usize,
+    pub(super) line_count: usize,
     /// Lines that were told and are there no more.
     recalled: u64,
     /// How many lines have scrolled off, those apart that came anew.
@@ -124,7 +129,11 @@ impl Screen {
         Self {
             term: Term::new(config, &Size(size), said.clone()),
             region: None,
+            charset: CharsetIndex::G0,
             parser: Processor::new(),
+            unfinished: Unfinished::default(),
+            palette: Palette::default(),
+            reported: 0..0,
             said,
             taken: 0,
             is_rewrapped: false,
@@ -151,6 +160,7 @@ impl Screen {
 
     /// Takes what the program prints.
     pub(super) fn feed(&mut self, bytes: &[u8]) {
+        self.unfinished.push(bytes);
         let mut rest = bytes;
         while let Some((end, heard)) = self.listener.next(rest) {
             self.feed_pieces(&rest[..end]);
@@ -182,7 +192,15 @@ impl Screen {
     /// Gives the emulator a piece.
     fn advance(&mut self, piece: &[u8]) {
         let (pen, region) = (Pen::new(&mut self.term), &mut self.region);
-        self.parser.advance(&mut Mended { pen, region }, piece);
+        let charset = &mut self.charset;
+        self.parser.advance(
+            &mut Mended {
+                pen,
+                region,
+                charset,
+            },
+            piece,
+        );
     }
 
     /// Returns when an update that the program holds back is shown although it has not ended.
@@ -196,11 +214,25 @@ impl Screen {
     /// Shows an update whose time is over.
     pub(super) fn end_update(&mut self) {
         if self.update_end().is_some_and(|end| end <= Instant::now()) {
+            self.flush_update();
+        }
+    }
+
+    /// Applies the output of an unfinished synchronized update. Returns whether there was one.
+    pub(super) fn flush_update(&mut self) -> bool {
+        let is_pending = self.update_end().is_some();
+        if is_pending {
+            let charset = &mut self.charset;
             let (pen, region) = (Pen::new(&mut self.term), &mut self.region);
-            self.parser.stop_sync(&mut Mended { pen, region });
+            self.parser.stop_sync(&mut Mended {
+                pen,
+                region,
+                charset,
+            });
             self.take_scrolled();
             self.take_said();
         }
+        is_pending
     }
 
     /// Returns where the program says that it is.
@@ -220,6 +252,9 @@ impl Screen {
 
     /// Returns the screen; with what scrolled off since that was told last, or without it.
     pub(super) fn frame(&mut self, has_scrolled: bool) -> Frame {
+        self.reported.end = self.scrollback_end(has_scrolled);
+        let oldest = self.reported.end.saturating_sub(self.line_count as u64);
+        self.reported.start = self.reported.start.max(oldest);
         let grid = self.term.grid();
         let rows = i32::try_from(grid.screen_lines()).unwrap_or(i32::MAX);
         let cursor = grid.cursor.point;
@@ -248,6 +283,17 @@ impl Screen {
                 Vec::new()
             },
         }
+    }
+
+    /// Returns the absolute number that the first row has in the session after the next frame.
+    fn scrollback_end(&self, has_scrolled: bool) -> u64 {
+        let added = if has_scrolled {
+            self.scrolled.len().min(self.line_count)
+        } else {
+            0
+        };
+        let end = self.reported.end.saturating_sub(self.recalled);
+        end.max(self.reported.start) + added as u64
     }
 
     /// Takes the lines that scrolled off since the last look.
@@ -305,8 +351,7 @@ impl Screen {
                 Event::ResetTitle => self.title = Some(String::new()),
                 Event::Bell => self.bells += 1,
                 Event::ColorRequest(index, reply) => {
-                    let is_ground = index == NamedColor::Background as usize;
-                    let colour = if is_ground { GROUND } else { INK };
+                    let colour = self.palette.colour(index);
                     self.replies.extend(reply(colour).into_bytes());
                 }
                 Event::TextAreaSizeRequest(reply) => {

@@ -89,7 +89,7 @@ pub(super) fn close(cx: &mut Context<'_>, window: WindowId) -> Result {
     Ok(())
 }
 
-/// Fails, once per version, if closing the windows would lose edits or a full-screen program.
+/// Fails, once per version, if closing the windows would lose edits or a running job.
 fn confirm(cx: &mut Context<'_>, command: &str, windows: &[WindowId]) -> Result {
     let mut warnings = String::new();
     for view in windows.iter().copied().map(ViewId::Body) {
@@ -113,9 +113,15 @@ fn confirm(cx: &mut Context<'_>, command: &str, windows: &[WindowId]) -> Result 
             .env
             .program(view)
             .is_some_and(|(_, term)| term.has(mode::ALTERNATE));
+        let has_jobs = cx
+            .env
+            .program(view)
+            .is_some_and(|(_, term)| term.has(mode::JOBS));
         if is_full_screen && cx.runtime.warn_once(id, RUNNING) {
             warnings +=
                 &format!("{name} is running a full-screen program; {command} again to kill it\n");
+        } else if has_jobs && cx.runtime.warn_once(id, RUNNING) {
+            warnings += &format!("{name} is running a job; {command} again to kill it\n");
         } else if buffer.is_unsaved() && cx.runtime.warn_once(id, buffer.version()) {
             warnings +=
                 &format!("{name} modified; Put to save it, or {command} again to discard it\n");

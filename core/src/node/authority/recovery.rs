@@ -18,6 +18,7 @@ use crate::canary::{self, Canary};
 use crate::entry::{AttachmentKind, MetaOp, Origin};
 use crate::ids::{
     AttachmentId, Epoch, Incarnation, Millis, Place, SERVER, SecretHash, Seq, SessionId, Shard,
+    TermId,
 };
 use crate::journal::{Checkpoint, Item, Kept, KeptParty, Reserved};
 use crate::limits;
@@ -79,6 +80,28 @@ impl Authority {
         incarnation: Incarnation,
         now: Millis,
     ) -> Result<Self, RecoverError> {
+        Self::recover_as(kept, incarnation, now, false)
+    }
+
+    /// Like [`Self::recover`], but leaves terminals running. The caller must record the exit of
+    /// each one that it cannot adopt.
+    ///
+    /// # Errors
+    /// As [`Self::recover`].
+    pub fn recover_with_terminals(
+        kept: Kept,
+        incarnation: Incarnation,
+        now: Millis,
+    ) -> Result<Self, RecoverError> {
+        Self::recover_as(kept, incarnation, now, true)
+    }
+
+    fn recover_as(
+        kept: Kept,
+        incarnation: Incarnation,
+        now: Millis,
+        keeps_terminals: bool,
+    ) -> Result<Self, RecoverError> {
         let Kept {
             checkpoint,
             mut items,
@@ -112,8 +135,10 @@ impl Authority {
         authority.close_private();
         authority.take_up(now, &replayed.parties);
         authority.fence_all(replayed.reserved.epoch);
-        authority.end_processes();
-        authority.node.end_terms(LOST_PROCESS_CODE);
+        authority.end_processes(keeps_terminals);
+        if !keeps_terminals {
+            authority.node.end_terms(LOST_PROCESS_CODE);
+        }
         let touched = authority.node.state().buffers().map(|(id, _)| id).collect();
         authority.node.touched = touched;
         // Tags are refreshed; nobody follows yet, and who joins has all up to here.
@@ -136,14 +161,19 @@ impl Authority {
     ) -> Result<Self, RecoverError> {
         kept.checkpoint.session = session;
         let mut authority = Self::recover(kept, incarnation, now)?;
-        authority.former_runs.clear();
-        let parties: Vec<AttachmentId> = authority.parties.keys().copied().collect();
+        authority.detach_all(now);
+        Ok(authority)
+    }
+
+    /// Detaches every client of a session that was just recovered, so that none can resume.
+    pub fn detach_all(&mut self, now: Millis) {
+        self.former_runs.clear();
+        let parties: Vec<AttachmentId> = self.parties.keys().copied().collect();
         for party in parties {
-            authority.detach(now, party);
+            self.detach(now, party);
         }
         // Nobody follows yet.
-        authority.settle(now, &mut Vec::new());
-        Ok(authority)
+        self.settle(now, &mut Vec::new());
     }
 
     /// Lets those come back who were there; who cannot prove who it is has left.
@@ -224,9 +254,11 @@ impl Authority {
         }
     }
 
-    fn end_processes(&mut self) {
-        let processes = self.node.state().meta().processes.keys();
+    fn end_processes(&mut self, keeps_terminals: bool) {
+        let state = self.node.state();
+        let processes = state.meta().processes.keys();
         let ended: Vec<MetaOp> = processes
+            .filter(|id| !keeps_terminals || state.term(TermId::new(id.raw())).is_none())
             .map(|process| MetaOp::ProcExit {
                 process: *process,
                 code: LOST_PROCESS_CODE,

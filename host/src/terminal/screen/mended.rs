@@ -5,6 +5,7 @@
 //! 3. More characters deleted than stand behind the cursor take none before it.
 //! 4. The alternate screen has its older names (`?47`, `?1047`), the saved cursor has its own
 //!    (`?1048`).
+//! 5. A restored cursor does not wrap if the text that filled its row is gone.
 
 use alacritty_terminal::grid::Dimensions as _;
 use alacritty_terminal::index::{Column, Line};
@@ -29,6 +30,7 @@ pub(super) type Region = Option<(i32, i32)>;
 pub(super) struct Mended<'a> {
     pub(super) pen: Pen<'a>,
     pub(super) region: &'a mut Region,
+    pub(super) charset: &'a mut CharsetIndex,
 }
 
 impl Mended<'_> {
@@ -107,7 +109,23 @@ impl Handler for Mended<'_> {
         self.pen.term().clear_screen(mode);
     }
 
+    fn restore_cursor_position(&mut self) {
+        self.pen.term().restore_cursor_position();
+        let grid = self.pen.term().grid_mut();
+        // A single blank may be a space between words, or the second half of a wide character.
+        let mut margin = grid[grid.cursor.point.line][..].iter().rev().take(2);
+        if margin.all(|cell| cell.c == ' ') {
+            grid.cursor.input_needs_wrap = false;
+        }
+    }
+
+    fn set_active_charset(&mut self, index: CharsetIndex) {
+        *self.charset = index;
+        self.pen.term().set_active_charset(index);
+    }
+
     fn reset_state(&mut self) {
+        *self.charset = CharsetIndex::G0;
         *self.region = None;
         self.pen.term().reset_state();
     }
@@ -139,7 +157,7 @@ impl Handler for Mended<'_> {
     fn unset_private_mode(&mut self, mode: PrivateMode) {
         match mode {
             PrivateMode::Unknown(mode) if ALTERNATE.contains(&mode) => self.swap(false),
-            PrivateMode::Unknown(CURSOR) => self.pen.term().restore_cursor_position(),
+            PrivateMode::Unknown(CURSOR) => self.restore_cursor_position(),
             _ => {
                 if mode == PrivateMode::Named(NamedPrivateMode::ColumnMode) {
                     *self.region = None;
@@ -181,7 +199,6 @@ impl Handler for Mended<'_> {
         move_backward_tabs(count: u16);
         move_forward_tabs(count: u16);
         save_cursor_position();
-        restore_cursor_position();
         clear_line(mode: LineClearMode);
         clear_tabs(mode: TabulationClearMode);
         set_tabs(interval: u16);
@@ -193,7 +210,6 @@ impl Handler for Mended<'_> {
         report_private_mode(mode: PrivateMode);
         set_keypad_application_mode();
         unset_keypad_application_mode();
-        set_active_charset(index: CharsetIndex);
         configure_charset(index: CharsetIndex, charset: StandardCharset);
         set_color(index: usize, colour: Rgb);
         dynamic_color_sequence(prefix: String, index: usize, terminator: &str);

@@ -19,7 +19,7 @@ const JOINER: char = '\u{200d}';
 const MARK_COUNT_MAX: usize = 31;
 /// Most characters that wait.
 const RUN_LEN: usize = 256;
-const CHARSETS: [CharsetIndex; 4] = [
+pub(super) const CHARSETS: [CharsetIndex; 4] = [
     CharsetIndex::G0,
     CharsetIndex::G1,
     CharsetIndex::G2,
@@ -199,7 +199,15 @@ mod tests {
             number = number.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);
             let piece = PIECES[(number >> 16) as usize % PIECES.len()].as_bytes();
             let (pen, region) = (Pen::new(&mut runs), &mut None);
-            parser.advance(&mut Mended { pen, region }, piece);
+            let charset = &mut CharsetIndex::G0;
+            parser.advance(
+                &mut Mended {
+                    pen,
+                    region,
+                    charset,
+                },
+                piece,
+            );
             bare_parser.advance(&mut bare, piece);
             assert_eq!(runs.grid().cursor, bare.grid().cursor);
             for row in (0..4).map(Line) {

@@ -5,6 +5,7 @@ use apex_core::term::Term as Shown;
 
 use super::*;
 
+mod checkpoints;
 mod escapes;
 
 const LIMITS: ApplyLimits = ApplyLimits {
@@ -388,4 +389,14 @@ fn a_link_has_its_address_and_the_clipboard_is_asked_for() {
     assert_eq!(links, [None, None, link, link, None]);
     assert_eq!(pair.screen.take_copied().as_deref(), Some("hi"));
     assert_eq!(pair.screen.take_copied(), None);
+}
+
+#[test]
+fn a_cursor_restored_at_the_right_margin_wraps_only_after_its_text() {
+    for (save, restore) in [("\x1b7", "\x1b8"), ("\x1b[s", "\x1b[u")] {
+        let text = Pair::new((4, 2)).print(&format!("abc {save}\x1b[H{restore}e"));
+        assert_eq!(text, "abc e\n");
+        let text = Pair::new((4, 2)).print(&format!("abcd{save}\x1b[S{restore}e"));
+        assert_eq!(text, "abcd\n   e\n\n");
+    }
 }

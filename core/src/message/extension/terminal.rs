@@ -1,0 +1,28 @@
+//! Terminal input that can be sent again without being repeated.
+
+use serde::{Deserialize, Serialize};
+
+use crate::bytes::Bytes;
+use crate::ids::TermId;
+
+/// A place in one client's input to one terminal.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Position {
+    /// A random number that the client chose.
+    pub stream: u64,
+    /// The number of earlier bytes in the stream.
+    pub offset: u64,
+}
+
+/// Input for a terminal. The daemon skips bytes that it already has, and refuses input after a gap.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Input {
+    /// The terminal.
+    pub term: TermId,
+    /// Where the bytes start. A client that never resends input may omit it.
+    pub position: Option<Position>,
+    /// The input. It is empty in a request that only asks for confirmation.
+    pub bytes: Bytes,
+    /// Whether success is confirmed. Errors are always reported.
+    pub wants_reply: bool,
+}

@@ -1,0 +1,122 @@
+//! Writes input to a pty, in order and without blocking.
+
+use std::fs::File;
+use std::io;
+use std::os::fd::OwnedFd;
+use std::sync::Mutex;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use apex_core::message::extension::terminal::{Input, Position};
+use apex_core::message::{Answer, ErrorCode, ErrorMessage};
+use rustix::io::Errno;
+use tokio::net::unix::pipe;
+use tokio::sync::Notify;
+
+use super::TerminalError;
+use super::ledger::{InputError, Ledger};
+use crate::lock::lock;
+
+/// A terminal's input.
+#[derive(Debug)]
+pub struct Keys {
+    pub(super) master: OwnedFd,
+    ledger: Mutex<Ledger>,
+    is_typed: AtomicBool,
+    /// Signalled when input is queued or a line is entered.
+    changed: Notify,
+}
+
+impl Keys {
+    pub(super) fn new(master: OwnedFd, ledger: File) -> io::Result<Self> {
+        Ok(Self {
+            master,
+            ledger: Mutex::new(Ledger::open(ledger)?),
+            is_typed: AtomicBool::new(false),
+            changed: Notify::new(),
+        })
+    }
+
+    /// Writes as much input as the pty takes, and queues the rest.
+    ///
+    /// # Errors
+    /// [`TerminalError::Full`] if the queue has no room.
+    pub fn put(&self, bytes: &[u8]) -> Result<(), TerminalError> {
+        self.is_typed.store(true, Ordering::Relaxed);
+        self.accept(None, bytes).map_err(|_| TerminalError::Full)
+    }
+
+    /// Like [`Self::put`], but skips what was accepted before. Returns the reply, if one is due.
+    pub(crate) fn receive(&self, input: &Input) -> Option<Result<Answer, ErrorMessage>> {
+        self.is_typed
+            .fetch_or(!input.bytes.is_empty(), Ordering::Relaxed);
+        match self.accept(input.position, &input.bytes) {
+            Ok(()) => input.wants_reply.then_some(Ok(Answer::Done)),
+            Err(error) => Some(Err(ErrorMessage::new(ErrorCode::Limit, error.to_string()))),
+        }
+    }
+
+    /// Returns whether all of the input was accepted before.
+    pub(crate) fn has_received(&self, input: &Input) -> bool {
+        let unseen = input
+            .position
+            .map(|at| lock(&self.ledger).unseen(at, &input.bytes));
+        matches!(unseen, Some(Ok([])))
+    }
+
+    pub(super) fn accept(&self, at: Option<Position>, bytes: &[u8]) -> Result<(), InputError> {
+        let mut ledger = lock(&self.ledger);
+        ledger.accept(at, bytes, |bytes| self.write(bytes))?;
+        if ledger.has_queue() || memchr::memchr2(b'\r', b'\n', bytes).is_some() {
+            self.changed.notify_one();
+        }
+        Ok(())
+    }
+
+    /// Returns whether something was typed since the last call.
+    pub(super) fn take_typed(&self) -> bool {
+        self.is_typed.swap(false, Ordering::Relaxed)
+    }
+
+    /// Waits until queued input was written, input was queued or a line was entered.
+    pub(super) async fn flush(&self) {
+        if !lock(&self.ledger).has_queue() {
+            return self.changed.notified().await;
+        }
+        if let Err(error) = self.write_queued().await {
+            tracing::error!("cannot write terminal input: {error}");
+            self.changed.notified().await;
+        }
+    }
+
+    async fn write_queued(&self) -> io::Result<()> {
+        // A permanent registration would wake the runtime whenever the program reads a key.
+        let writer = pipe::Sender::from_owned_fd_unchecked(self.master.try_clone()?)?;
+        let mut len = 0;
+        while len == 0 {
+            let ready = writer.ready(tokio::io::Interest::WRITABLE).await?;
+            lock(&self.ledger).flush(|bytes| {
+                len = match writer.try_write(bytes) {
+                    Ok(len) => len,
+                    Err(error)
+                        if error.kind() == io::ErrorKind::WouldBlock
+                            && !ready.is_write_closed() =>
+                    {
+                        0
+                    }
+                    Err(_) => bytes.len(),
+                };
+                len
+            })?;
+        }
+        Ok(())
+    }
+
+    /// Returns how many bytes the pty took. Input for a closed pty is discarded.
+    fn write(&self, bytes: &[u8]) -> usize {
+        match rustix::io::write(&self.master, bytes) {
+            Ok(len) => len,
+            Err(Errno::AGAIN | Errno::INTR) => 0,
+            Err(_) => bytes.len(),
+        }
+    }
+}

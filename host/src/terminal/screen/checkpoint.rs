@@ -1,0 +1,73 @@
+//! Saves and restores a screen, keeping its lines aligned with the session's scrollback.
+
+use alacritty_terminal::grid::Dimensions as _;
+use apex_core::term::Term;
+use vte::ansi::CharsetIndex;
+
+use super::redraw::Redraw;
+use super::{KEPT_COUNT, Screen};
+
+/// Output that recreates a screen in an empty emulator of the given size.
+#[derive(Debug)]
+pub(crate) struct Checkpoint {
+    /// The absolute number, in the session, of the first line that is drawn.
+    pub(crate) first_line: u64,
+    pub(crate) columns: u16,
+    pub(crate) rows: u16,
+    pub(crate) bytes: Vec<u8>,
+}
+
+impl Screen {
+    pub(in crate::terminal) fn checkpoint(&mut self) -> Checkpoint {
+        // After a resize behind the alternate screen, the whole history replaces what was taken.
+        let skipped = if self.is_rewrapped {
+            0
+        } else {
+            self.taken.saturating_sub(KEPT_COUNT)
+        };
+        let mut bytes = Redraw::all(&mut self.term, self.region, skipped).into_bytes();
+        if self.charset == CharsetIndex::G1 {
+            bytes.push(0x0e);
+        }
+        bytes.extend(self.unfinished.bytes());
+        Checkpoint {
+            first_line: self
+                .scrollback_end(true)
+                .saturating_sub((self.taken - skipped) as u64),
+            columns: u16::try_from(self.term.columns()).unwrap_or(u16::MAX),
+            rows: u16::try_from(self.term.screen_lines()).unwrap_or(u16::MAX),
+            bytes,
+        }
+    }
+
+    /// Returns whether the first frame of a restored screen moved its lines to other numbers.
+    pub(in crate::terminal) const fn is_renumbered(&self) -> bool {
+        self.top != self.reported.end
+    }
+
+    /// Replays a checkpoint. The next frame replaces the lines that `shown` already has of it.
+    pub(in crate::terminal) fn restore(
+        saved: &Checkpoint,
+        shown: &Term,
+        line_count: usize,
+    ) -> Self {
+        let mut screen = Self::new((saved.columns, saved.rows), line_count);
+        screen.reported = shown.first_line..shown.first_line + shown.scrollback.len() as u64;
+        screen.recalled = screen.reported.end.saturating_sub(saved.first_line);
+        screen.top = saved.first_line;
+        // Scrollback is collected between pieces, and is hidden once the alternate screen is shown.
+        for line in saved
+            .bytes
+            .split_inclusive(|byte| matches!(byte, b'\n' | b'?'))
+        {
+            screen.feed(line);
+        }
+        // The previous daemon has already acted on these.
+        screen
+            .prompts
+            .retain(|line| Some(line) > shown.prompts.last());
+        (screen.bells, screen.copied) = (0, None);
+        screen.replies.clear();
+        screen
+    }
+}

@@ -1,0 +1,227 @@
+//! Describes the emulator's state as escape sequences.
+
+use alacritty_terminal::grid::{Cursor, Dimensions as _, Grid};
+use alacritty_terminal::index::{Column, Line};
+use alacritty_terminal::term::cell::{Cell, Flags};
+use alacritty_terminal::term::{Term, TermMode};
+use apex_core::term::Colour;
+use unicode_width::UnicodeWidthChar as _;
+use vte::ansi::{CursorShape, Handler, KeyboardModes, KeyboardModesApplyBehavior, StandardCharset};
+
+use super::mended::Region;
+use super::pen::CHARSETS;
+use super::{LOOKS, Said, colour_of, is_blank};
+
+const MODES: [(TermMode, &str); 13] = [
+    (TermMode::INSERT, "4"),
+    (TermMode::LINE_FEED_NEW_LINE, "20"),
+    (TermMode::APP_CURSOR, "?1"),
+    (TermMode::LINE_WRAP, "?7"),
+    (TermMode::SHOW_CURSOR, "?25"),
+    (TermMode::MOUSE_REPORT_CLICK, "?1000"),
+    (TermMode::MOUSE_DRAG, "?1002"),
+    (TermMode::MOUSE_MOTION, "?1003"),
+    (TermMode::FOCUS_IN_OUT, "?1004"),
+    (TermMode::UTF8_MOUSE, "?1005"),
+    (TermMode::SGR_MOUSE, "?1006"),
+    (TermMode::ALTERNATE_SCROLL, "?1007"),
+    (TermMode::BRACKETED_PASTE, "?2004"),
+];
+const ATTRIBUTES: [(Flags, &str); 11] = [
+    (Flags::BOLD, ";1"),
+    (Flags::DIM, ";2"),
+    (Flags::ITALIC, ";3"),
+    (Flags::UNDERLINE, ";4"),
+    (Flags::DOUBLE_UNDERLINE, ";4:2"),
+    (Flags::UNDERCURL, ";4:3"),
+    (Flags::DOTTED_UNDERLINE, ";4:4"),
+    (Flags::DASHED_UNDERLINE, ";4:5"),
+    (Flags::INVERSE, ";7"),
+    (Flags::HIDDEN, ";8"),
+    (Flags::STRIKEOUT, ";9"),
+];
+
+#[derive(Default)]
+pub(super) struct Redraw {
+    out: String,
+    /// The attributes that `out` has selected.
+    style: Cell,
+}
+
+impl Redraw {
+    /// Describes everything but the oldest `skipped` lines of history. The emulator is mutated to
+    /// reach its private state, and then put back.
+    pub(super) fn all(term: &mut Term<Said>, region: Region, skipped: usize) -> String {
+        let (mut redraw, modes) = (Self::default(), *term.mode());
+        redraw.tab_stops(term);
+        if modes.contains(TermMode::ALT_SCREEN) {
+            let alternate = term.grid().clone();
+            term.swap_alt();
+            redraw.screen(term, skipped);
+            redraw.cursor(term.grid(), &term.grid().cursor, 0);
+            term.swap_alt();
+            *term.grid_mut() = alternate;
+            Handler::set_keyboard_mode(term, keyboard(modes), KeyboardModesApplyBehavior::Replace);
+            redraw.out += "\x1b[?1049h";
+        }
+        redraw.screen(term, skipped);
+        let mut origin = 0;
+        if let Some((top, bottom)) = region {
+            redraw.out += &format!("\x1b[{};{}r", top + 1, bottom + 1);
+        }
+        if modes.contains(TermMode::ORIGIN) {
+            redraw.out += "\x1b[?6h";
+            origin = region.map_or(0, |(top, _)| top);
+        }
+        redraw.cursor(term.grid(), &term.grid().cursor, origin);
+        redraw.modes(term);
+        redraw.out
+    }
+
+    fn tab_stops(&mut self, term: &mut Term<Said>) {
+        let column = std::mem::replace(&mut term.grid_mut().cursor.point.column, Column(0));
+        self.out += "\x1b[3g";
+        loop {
+            term.move_forward_tabs(1);
+            let stop = term.grid().cursor.point.column.0 + 1;
+            if stop == term.columns() {
+                break;
+            }
+            self.out += &format!("\x1b[{stop}G\x1bH");
+        }
+        term.grid_mut().cursor.point.column = column;
+    }
+
+    fn modes(&mut self, term: &Term<Said>) {
+        for (mode, number) in MODES {
+            let action = if term.mode().contains(mode) { 'h' } else { 'l' };
+            self.out += &format!("\x1b[{number}{action}");
+        }
+        if term.mode().contains(TermMode::APP_KEYPAD) {
+            self.out += "\x1b=";
+        }
+        let style = term.cursor_style();
+        let shape = match style.shape {
+            CursorShape::Underline => 4,
+            CursorShape::Beam => 6,
+            _ => 2,
+        };
+        self.out += &format!("\x1b[{} q", shape - u8::from(style.blinking));
+    }
+
+    /// Draws the active grid, and sets its saved cursor and keyboard mode.
+    fn screen(&mut self, term: &Term<Said>, skipped: usize) {
+        let grid = term.grid();
+        let history = i32::try_from(grid.history_size().saturating_sub(skipped)).unwrap_or(0);
+        let last = grid.bottommost_line().0;
+        self.out += "\x1b(B\x1b[H";
+        for line in -history..=last {
+            let next = (line < last).then(|| &grid[Line(line + 1)][Column(0)]);
+            self.row(&grid[Line(line)][..], next);
+        }
+        self.cursor(grid, &grid.saved_cursor, 0);
+        self.out += "\x1b7";
+        let flags = keyboard(*term.mode()).bits();
+        if flags != 0 {
+            self.out += &format!("\x1b[>{flags}u");
+        }
+    }
+
+    /// Draws a row and moves to the next one, whose first cell is `next`.
+    fn row(&mut self, cells: &[Cell], next: Option<&Cell>) {
+        self.style(&Cell::default());
+        self.out += "\x1b[K";
+        let flags = cells.last().map_or(Flags::empty(), |cell| cell.flags);
+        let Some(next) = next.filter(|_| flags.contains(Flags::WRAPLINE)) else {
+            let last = cells.iter().rposition(|cell| !is_blank(cell));
+            self.cells(&cells[..last.map_or(0, |last| last + 1)]);
+            self.out.extend(next.map(|_| "\r\n"));
+            return;
+        };
+        // A placeholder of the right width causes the wrap. The next row erases it.
+        let is_padded = flags.contains(Flags::LEADING_WIDE_CHAR_SPACER)
+            && next.flags.contains(Flags::WIDE_CHAR);
+        self.cells(&cells[..cells.len() - usize::from(is_padded)]);
+        self.out += if is_padded { "\u{3000}\r" } else { " \r" };
+    }
+
+    fn cells(&mut self, cells: &[Cell]) {
+        let mut cells = cells.iter().peekable();
+        while let Some(cell) = cells.next() {
+            self.style(cell);
+            let is_whole = match cell.c.width() {
+                Some(2) => cells
+                    .next_if(|next| next.flags.contains(Flags::WIDE_CHAR_SPACER))
+                    .is_some(),
+                width => width == Some(1),
+            };
+            if is_whole {
+                self.out.push(cell.c);
+                self.out.extend(cell.zerowidth().unwrap_or_default());
+            } else {
+                self.out.push(' ');
+            }
+        }
+    }
+
+    fn cursor(&mut self, grid: &Grid<Cell>, cursor: &Cursor<Cell>, origin: i32) {
+        let (line, mut column) = (cursor.point.line, cursor.point.column.0);
+        let mut reprinted: &[Cell] = &[];
+        if cursor.input_needs_wrap && column + 1 == grid.columns() {
+            // Only printing in the last column leaves a wrap pending.
+            let row = &grid[line][..];
+            column -= usize::from(row[column].flags.contains(Flags::WIDE_CHAR_SPACER));
+            reprinted = &row[column..];
+        }
+        self.out += &format!(
+            "\x1b(B\x1b[{};{}H",
+            (line.0 - origin).max(0) + 1,
+            column + 1
+        );
+        self.cells(reprinted);
+        self.style(&cursor.template);
+        for (index, designator) in CHARSETS.into_iter().zip("()*+".chars()) {
+            let is_ascii = cursor.charsets[index] == StandardCharset::Ascii;
+            self.out
+                .extend(['\x1b', designator, if is_ascii { 'B' } else { '0' }]);
+        }
+    }
+
+    fn style(&mut self, cell: &Cell) {
+        let look = |cell: &Cell| (cell.fg, cell.bg, cell.flags & LOOKS, cell.underline_color());
+        let link = cell.hyperlink();
+        if link != self.style.hyperlink() {
+            self.out += &format!(
+                "\x1b]8;;{}\x07",
+                link.as_ref().map_or("", |link| link.uri())
+            );
+        } else if look(cell) == look(&self.style) {
+            return;
+        }
+        self.style = cell.clone();
+        self.out += "\x1b[0";
+        let set = ATTRIBUTES
+            .iter()
+            .filter(|(flag, _)| cell.flags.contains(*flag));
+        self.out.extend(set.map(|(_, parameter)| *parameter));
+        for (code, colour) in [
+            (38, Some(cell.fg)),
+            (48, Some(cell.bg)),
+            (58, cell.underline_color()),
+        ] {
+            match colour.map_or(Colour::Default, colour_of) {
+                Colour::Default => {}
+                Colour::Indexed(index) => self.out += &format!(";{code};5;{index}"),
+                Colour::Rgb(r, g, b) => self.out += &format!(";{code};2;{r};{g};{b}"),
+            }
+        }
+        self.out.push('m');
+    }
+}
+
+fn keyboard(modes: TermMode) -> KeyboardModes {
+    let flags = KeyboardModes::all().iter();
+    flags
+        .filter(|flag| modes.contains(TermMode::from(*flag)))
+        .collect()
+}
