@@ -533,6 +533,8 @@ pub struct ToolHandle {
     grants: watch::Sender<Grants>,
     /// Notifies running tools that the trust of a project changed.
     pub(crate) trust_changes: watch::Sender<()>,
+    /// The `keys.TOOL` settings of granted tools. A change is announced through `grants`.
+    pub(crate) keys: watch::Sender<BTreeMap<String, String>>,
 }
 
 /// What tools ask for, by their names, and what the user said; none until the tool host has looked
@@ -551,6 +553,7 @@ impl ToolHandle {
                 sender,
                 grants,
                 trust_changes,
+                keys: watch::Sender::default(),
             },
             receiver,
         )

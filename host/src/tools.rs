@@ -16,6 +16,8 @@ pub mod log;
 
 pub mod programs;
 
+mod keys;
+
 pub mod manifest;
 
 pub mod prompt;

@@ -1,6 +1,7 @@
 //! The tool host's replica of a session: its snapshot, then its records, bounded in number, while
 //! the tool host wishes for them. Private buffers are left out of both.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use apex_core::ids::{Seq, SessionId, Shard};
@@ -94,6 +95,11 @@ impl Feed {
     /// Returns what tools ask the user for.
     pub(super) fn grants(&mut self) -> Grants {
         self.grants.borrow_and_update().clone()
+    }
+
+    /// Returns the settings that hold the default keys of tools.
+    pub(super) fn keys(&self) -> BTreeMap<String, String> {
+        self.tools.keys.borrow().clone()
     }
 
     /// Serves the newest wish.

@@ -5,6 +5,27 @@ use apex_core::entry::MetaOp;
 use super::Session;
 
 impl Session {
+    /// Returns the ops that bring the default keys of tools up to date.
+    fn key_changes(&self) -> Vec<MetaOp> {
+        let (old, new) = (
+            &self.authority.node().state().meta().settings,
+            self.feed.keys(),
+        );
+        let is_tool = |key: &&String| key.starts_with("keys.");
+        let removed = old
+            .keys()
+            .filter(is_tool)
+            .filter(|key| !new.contains_key(*key));
+        let changed = new.keys().filter(|key| old.get(*key) != new.get(*key));
+        removed
+            .chain(changed)
+            .map(|key| MetaOp::Setting {
+                key: key.clone(),
+                value: new.get(key).cloned(),
+            })
+            .collect()
+    }
+
     /// Tells what is asked and was not told, and what the user has said since.
     pub(super) fn tell_grants(&mut self) {
         let Some(grants) = self.feed.grants() else {
@@ -33,7 +54,7 @@ impl Session {
                 wants: grant.wants.clone(),
             })
         });
-        let ops: Vec<MetaOp> = decided.chain(asked).collect();
+        let ops: Vec<MetaOp> = decided.chain(asked).chain(self.key_changes()).collect();
         ops.into_iter().for_each(|op| self.append_meta(op));
         self.settle();
     }

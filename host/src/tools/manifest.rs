@@ -260,6 +260,8 @@ struct File {
     want: Vec<FileWant>,
     #[serde(default)]
     limits: FileLimits,
+    #[serde(default)]
+    keys: std::collections::BTreeMap<String, String>,
 }
 
 #[derive(Deserialize)]
@@ -294,6 +296,7 @@ impl Manifest {
         let file: File = toml::from_str(text)
             .map_err(|error| ManifestError::Toml(error.to_string().trim_end().to_owned()))?;
         check_id(&file.id)?;
+        super::keys::check(&file.keys).map_err(ManifestError::Toml)?;
         check_text("version", &file.version)?;
         check_text("summary", &file.summary)?;
         if file.want.len() > limits::WANT_COUNT_MAX {

@@ -59,13 +59,13 @@ impl ToolHost {
     #[must_use]
     pub fn start(config: ToolConfig) -> ToolHandle {
         let (handle, messages) = ToolHandle::new();
-        let grants = handle.grants().clone();
+        let (grants, keys) = (handle.grants().clone(), handle.keys.clone());
         let trust = TrustStore::beside(&config.grants_path, handle.trust_changes.clone());
         tokio::spawn(async move {
             // Nobody waits for its threads. Without them the receiver is dropped, which is how an
             // ended host looks.
             if let Ok(Ok(workers)) = tokio::task::spawn_blocking(Workers::start).await {
-                supervise(config, messages, workers, grants, trust).await;
+                supervise(config, messages, workers, grants, keys, trust).await;
             }
         });
         handle
@@ -193,6 +193,7 @@ struct Supervisor {
     compiles: compile_queue::CompileQueue,
     /// Where sessions read what tools ask for.
     grants: watch::Sender<Grants>,
+    keys: watch::Sender<BTreeMap<String, String>>,
     trust: TrustStore,
     /// Asks for a look at the directories.
     asked: watch::Sender<u64>,
@@ -206,6 +207,7 @@ async fn supervise(
     mut messages: mpsc::UnboundedReceiver<ToolHostMessage>,
     workers: Workers,
     grants: watch::Sender<Grants>,
+    keys: watch::Sender<BTreeMap<String, String>>,
     trust: TrustStore,
 ) {
     let (sightings_sender, mut sightings) = mpsc::unbounded_channel();
@@ -236,6 +238,7 @@ async fn supervise(
         starts,
         compiles: compile_queue::CompileQueue::default(),
         grants,
+        keys,
         trust,
         asked,
         waiting: Vec::new(),
@@ -262,13 +265,15 @@ async fn supervise(
             },
             Some(sighting) = sightings.recv() => at_leisure(|| supervisor.see(sighting)),
             Some(end) = load_ends.recv() => at_leisure(|| supervisor.loaded(end)),
-            () = async {
-                match deadline {
-                    Some(deadline) => tokio::time::sleep_until(deadline).await,
-                    None => std::future::pending().await,
-                }
-            } => at_leisure(|| supervisor.answer_waiting(u64::MAX)),
+            () = until(deadline) => at_leisure(|| supervisor.answer_waiting(u64::MAX)),
         }
+    }
+}
+
+async fn until(deadline: Option<Instant>) {
+    match deadline {
+        Some(deadline) => tokio::time::sleep_until(deadline).await,
+        None => std::future::pending().await,
     }
 }
 

@@ -19,6 +19,7 @@ fn supervisor(dir: &Path) -> (Supervisor, mpsc::UnboundedReceiver<LoadEnd>) {
         restart_wait_ms: 1,
     };
     let supervisor = Supervisor {
+        keys: watch::Sender::default(),
         trust: TrustStore::beside(&config.grants_path, watch::Sender::new(())),
         loader: Ok(Arc::new(Loader::new(Path::new("/dev/null")).unwrap())),
         config,

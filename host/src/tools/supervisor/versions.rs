@@ -330,8 +330,20 @@ impl Supervisor {
     pub(super) fn tell_grants(&self) {
         let grants: BTreeMap<String, Grant> =
             self.slots.values().filter_map(Slot::question).collect();
+        let bindings = self.slots.values().filter_map(|slot| {
+            let offer = match &slot.running {
+                Some(running) => &running.offer,
+                None => slot.offer().filter(|_| slot.standing.is_granted())?,
+            };
+            Some((
+                format!("keys.{}", slot.name),
+                crate::tools::keys::setting(&offer.text)?,
+            ))
+        });
+        let keys: BTreeMap<_, _> = bindings.collect();
+        let has_new_keys = self.keys.send_replace(keys.clone()) != keys;
         self.grants.send_if_modified(|told| {
-            let is_news = told.as_deref() != Some(&grants);
+            let is_news = has_new_keys || told.as_deref() != Some(&grants);
             if is_news {
                 *told = Some(Arc::new(grants));
             }
