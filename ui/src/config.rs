@@ -36,10 +36,12 @@ pub(crate) fn load<T: Default>(
 
 /// Parses TOML. An error is one line long.
 pub(crate) fn from_toml<T: DeserializeOwned>(text: &str) -> Result<T, String> {
-    toml::from_str(text).map_err(|error| {
-        let offset = error.span().map_or(0, |span| span.start);
-        error_at(text, offset, &error.message().trim().replace('\n', "; "))
-    })
+    toml::from_str(text).map_err(|error| toml_error(text, &error))
+}
+
+pub(crate) fn toml_error(text: &str, error: &toml::de::Error) -> String {
+    let offset = error.span().map_or(0, |span| span.start);
+    error_at(text, offset, &error.message().trim().replace('\n', "; "))
 }
 
 /// Prefixes an error with the line number of a byte offset.

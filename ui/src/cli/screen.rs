@@ -88,6 +88,9 @@ pub(super) async fn run(
         words.push(error);
         Keymap::default()
     });
+    if !context.route.is_remote() {
+        words.extend(super::set::file::warnings());
+    }
     let opening = Opening {
         files,
         directory: (!request.has_input).then(|| directory.clone()),

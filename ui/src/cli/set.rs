@@ -5,7 +5,10 @@ use apex_core::entry::MetaOp;
 use crate::cli::ask::Context;
 use crate::cli::error::CliError;
 use crate::cli::join::Joined;
+use crate::cli::output::complain;
 
+pub(super) mod file;
+pub(super) mod list;
 mod table;
 
 /// Changes a session setting, or restores its default if no value is given.
@@ -34,5 +37,14 @@ pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), 
         value: arguments.value.clone(),
     };
     joined.request("the setting", op).await?;
+    if arguments.value.is_some()
+        && let Some(warning) = table::warning(&arguments.key)
+    {
+        warn(&warning);
+    }
     joined.leave().await
+}
+
+fn warn(message: &str) {
+    complain(&format!("apex: warning: {message}\n"));
 }

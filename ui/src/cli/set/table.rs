@@ -1,22 +1,39 @@
 //! The table of session settings. `apex set --help` and the manual are generated from it.
 
+use crate::config::nearest;
+
 /// A setting that apex or a bundled tool reads.
-struct Setting {
-    key: &'static str,
-    default: &'static str,
-    help: &'static str,
+pub(super) struct Setting {
+    pub(super) key: &'static str,
+    pub(super) default: &'static str,
+    pub(super) help: &'static str,
 }
 
-const SETTINGS: &[Setting] = &[
+pub(super) const SETTINGS: &[Setting] = &[
+    Setting {
+        key: "preset",
+        default: "standard",
+        help: "`acme` uses acme's layout, and its Tab, Esc and search.",
+    },
     Setting {
         key: "theme",
-        default: "acme",
-        help: "Colour theme: `acme`, `dark` or `terminal`.",
+        default: "auto",
+        help: "`auto`, `light`, `dark`, `acme`, `terminal`, or a theme file's name.",
+    },
+    Setting {
+        key: "line-numbers",
+        default: "on",
+        help: "`off` hides line numbers, as the acme preset does by default.",
+    },
+    Setting {
+        key: "wrap",
+        default: "words",
+        help: "`characters` wraps lines anywhere, as the acme preset does by default.",
     },
     Setting {
         key: "indent",
-        default: "off",
-        help: "`on` starts a new line with the previous line's indentation.",
+        default: "on",
+        help: "`off` disables auto-indent, as the acme preset does by default.",
     },
     Setting {
         key: "clipboard.ask",
@@ -87,4 +104,39 @@ pub(super) fn help() -> String {
         format!("\n  {key} (default: {default})\n      {help}")
     });
     format!("Settings:{}", entries.collect::<String>())
+}
+
+/// Returns whether apex itself maintains a setting, to share state between its processes.
+pub(super) fn is_internal(key: &str) -> bool {
+    const PREFIXES: &[&str] = &[
+        "build.last.",
+        "claim.",
+        "command.",
+        "journal.",
+        "keys.",
+        "plumbing.",
+        "private.salt",
+        "theme.colours",
+        "win.",
+    ];
+    PREFIXES.iter().any(|prefix| key.starts_with(prefix))
+        || key.ends_with(".overlay-commands")
+        || key.ends_with(".provides-completions")
+}
+
+/// Returns a warning if a key is unknown. Tools that are not in the table may use any key.
+pub(super) fn warning(key: &str) -> Option<String> {
+    let known = || SETTINGS.iter().map(|setting| setting.key);
+    let is_foreign = tool_of(key).is_some() && known().all(|other| tool_of(other) != tool_of(key));
+    let is_valid = is_foreign || is_internal(key) || known().any(|other| other == key);
+    (!is_valid).then(|| {
+        format!(
+            "unknown setting {key}; did you mean {}?",
+            nearest(key, known())
+        )
+    })
+}
+
+fn tool_of(key: &str) -> Option<&str> {
+    Some(key.strip_prefix("tool.")?.split_once('.')?.0)
 }
