@@ -8,12 +8,11 @@ use apex_tests::harness::{Home, Pty};
 
 use super::text;
 
-/// Ctrl-A, Ctrl-C, Ctrl-V and Shift-End as a terminal sends them, and that it has the keyboard.
+/// Ctrl-A, Ctrl-C, Ctrl-V and Shift-End as a terminal sends them.
 const TO_START: &str = "\x01";
 const COPY: &str = "\x03";
 const PASTE: &str = "\x16";
 const SELECT_LINE: &str = "\x1b[1;2F";
-const RETURN: &str = "\x1b[I";
 
 #[test]
 fn what_is_copied_goes_to_the_desktop_and_comes_from_it() {
@@ -46,10 +45,13 @@ fn what_is_copied_goes_to_the_desktop_and_comes_from_it() {
         patience.check(|| pty.text());
     }
     fs::write(&held, "from another program").unwrap();
-    pty.keys(RETURN);
-    let patience = Patience::new();
-    while !pty.text().contains("from another program") {
-        pty.keys(PASTE);
+    // No focus event announces the change, and the keys after the paste must not overtake it.
+    pty.keys(&format!("{PASTE}\x05!"));
+    pty.wait_for("from another program!");
+    let large = "0123456789\n".repeat(10_000);
+    fs::write(&held, &large).unwrap();
+    pty.keys(&format!("\x1ba{PASTE}\x05end\x1ba{COPY}"));
+    while fs::read_to_string(&held).unwrap() != format!("{large}end") {
         patience.check(|| pty.text());
     }
 }

@@ -1,6 +1,7 @@
 //! The model as a user meets it: a text before, what the hands do, a text after. One authority,
 //! any number of UIs, a disk in memory; no terminal.
 
+mod coding;
 mod commands;
 mod each;
 mod editing;
@@ -18,6 +19,7 @@ mod random;
 mod rows;
 mod screens;
 mod script;
+mod search;
 mod windows;
 
 use std::collections::{BTreeMap, VecDeque};
@@ -722,6 +724,17 @@ fn marked(source: &str) -> (String, Span) {
         }
     }
     (text, dot)
+}
+
+impl World {
+    fn use_acme_preset(&mut self) {
+        let op = MetaOp::Setting {
+            key: "preset".into(),
+            value: Some("acme".into()),
+        };
+        self.authority.node_mut().append_meta(op).unwrap();
+        self.pass(1);
+    }
 }
 
 /// Opens a window of 80x24 on a text, does what the script says, and compares the body.

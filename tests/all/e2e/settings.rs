@@ -1,0 +1,64 @@
+//! `apex settings`, and mistakes in settings and key bindings.
+
+use std::fs;
+
+use apex_tests::harness::{Home, Pty};
+
+fn configure(home: &Home, name: &str, text: &str) {
+    let directory = home.path().join("config/apex");
+    fs::create_dir_all(&directory).unwrap();
+    fs::write(directory.join(name), text).unwrap();
+}
+
+#[test]
+fn settings_are_listed_and_misspelled_keys_get_a_warning() {
+    let home = Home::new();
+    let _daemon = home.daemon();
+    home.ok(&["open", "a.txt"]);
+    home.ok(&["set", "theme", "dark"]);
+    assert_eq!(home.run(&["set", "tool.mine.size", "3"]).stderr, "");
+    let set = home.run(&["set", "line_numbers", "off"]);
+    assert_eq!(set.code, Some(0));
+    assert!(
+        set.stderr.contains("did you mean line-numbers?"),
+        "{}",
+        set.stderr
+    );
+    let list = home.ok(&["settings"]);
+    for line in [
+        "theme = dark  (default: auto)",
+        "indent = on",
+        "tool.mine.size = 3",
+    ] {
+        assert!(list.contains(line), "{list}");
+    }
+    for (text, expected) in [
+        (
+            "\u{feff}\r\nthme = 'dark'\r\n",
+            "line 2: unknown setting thme; did you mean theme?",
+        ),
+        (
+            "[tool.tidy]\n\noff = ['a']",
+            "line 3: tool.tidy.off must be a string",
+        ),
+        ("\ntheme = dark", "settings.toml: line 2: "),
+    ] {
+        configure(&home, "settings.toml", text);
+        let warnings = home.run(&["settings"]).stderr;
+        assert!(warnings.contains(expected), "{warnings}");
+    }
+}
+
+#[test]
+fn actions_are_bound_by_name_and_mistakes_are_located() {
+    let home = Home::new();
+    let _daemon = home.daemon();
+    fs::write(home.files().join("a.py"), "pass\n").unwrap();
+    configure(&home, "keys.toml", "[actions]\nCtrl-T = 'toggle-comment'");
+    let mut ui = Pty::apex(&home, &["a.py"]);
+    ui.wait_for("pass");
+    ui.keys("\x14");
+    ui.wait_for("# pass");
+    configure(&home, "keys.toml", "[actions]\nCtrl-T = 'sav'");
+    Pty::apex(&home, &["a.py"]).wait_for("keys.toml: line 2: unknown action sav");
+}

@@ -1,0 +1,169 @@
+//! Indentation, line edits, occurrences and jumps.
+
+use super::*;
+
+/// Rows are a file name, its text, a script and the result.
+const EDITS: &[[&str; 4]] = &[
+    ["f.rs", "ab|", "key Tab", "ab  |"],
+    ["f.go", "|", "key Tab", "\t|"],
+    ["Makefile", "A = \\\n  b\n|", "key Tab", "A = \\\n  b\n\t|"],
+    [
+        "f.c",
+        "/*\n * a\n */\nb\n  c\n|",
+        "key Tab",
+        "/*\n * a\n */\nb\n  c\n  |",
+    ],
+    ["f.rs", "a\n\tb\n|", "key Tab", "a\n\tb\n\t|"],
+    ["f.rs", "«a\n\nb\n»c", "key Tab", "«    a\n\n    b\n»c"],
+    ["f.rs", "a«b»c", "key Tab", "    a«b»c"],
+    ["f.rs", "«a\n    b\n\tc»", "key Shift-Tab", "«a\nb\nc»"],
+    ["f.rs", "«a\nb»", "key Tab\nkey Ctrl-Z", "«a\nb»"],
+    ["f.rs", "|", "key Tab\nkey Tab\nkey Backspace", "    |"],
+    ["f.rs", "\n|", "type f {\\na\\n\\n}", "\nf {\n    a\n\n}|"],
+    ["f.py", "\nif a:|", "type \\nb", "\nif a:\n    b|"],
+    [
+        "f.rs",
+        "«  a\n\n    // b»",
+        "key Ctrl-/",
+        "«  // a\n\n  //   // b»",
+    ],
+    ["f.rs", "«// a\n  //b»", "key Ctrl-_", "«a\n  b»"],
+    ["f.rs", "/// a|", "key Ctrl-/", "// /// a|"],
+    ["f.md", "é|b\n", "key Ctrl-/", "<!-- é|b -->\n"],
+    ["f.md", "<!-- é|b -->\n", "key Ctrl-/", "é|b\n"],
+    ["f.css", "|", "key Ctrl-/\nkey Ctrl-/", "|"],
+    ["f", "a|", "key Ctrl-/", "a|"],
+    ["f", "a\nb|c", "key Ctrl-Up\nkey Ctrl-Up", "b|c\na"],
+    ["f", "«a\nb\n»c", "key Ctrl-Down", "c\n«a\nb»"],
+    ["f", "a|\nb\n", "key Ctrl-Down\nkey Ctrl-Down", "b\na|\n"],
+    ["f", "a\nb|c", "key Alt-Y", "a\nbc\nb|c"],
+    ["f", "«a\n»b", "key Alt-Y", "a\n«a\n»b"],
+    ["f", "|(a(b))c", "key Ctrl-]", "(a(b)|)c"],
+    ["f", "{a(b) c|d}", "key Ctrl-]", "|{a(b) cd}"],
+    [
+        "f",
+        "«a»b",
+        "key Esc\ntype x\nkey Esc\nkey Esc\ntype y",
+        "axy|b",
+    ],
+    [
+        "f",
+        "a|b abc ab ab",
+        "key Ctrl-D\nkey Ctrl-D\ntype x",
+        "x abc x| ab",
+    ],
+    [
+        "f.sh",
+        "a\nb\n«a»",
+        "key Ctrl-D\nkey Ctrl-D\nkey Ctrl-/\nkey Esc\nkey End",
+        "# a\nb\n# a|",
+    ],
+    ["f", "|a\nb\nc", "key Ctrl-G\ntype 2\\n", "a\n|b\nc"],
+    [
+        "f",
+        "a|\nb\nc",
+        "key F8\ntype :3\\n\nkey Ctrl-O",
+        "a|\nb\nc",
+    ],
+    [
+        "f",
+        "|a\nb\nc",
+        "key Down\nkey Ctrl-End\nkey Ctrl-O\ntype x\nkey Alt-I",
+        "a\nxb\nc|",
+    ],
+    ["f", "|a\nb", "key Down\nkey Ctrl-O", "a\n|b"],
+    ["f", "|", "key F8\ntype Indent 3\\n\nkey Tab", "   |"],
+    [
+        "f",
+        "a|",
+        "key F8\ntype Language lua\\n\nkey Ctrl-/",
+        "-- a|",
+    ],
+];
+
+#[test]
+fn edits_work_with_either_line_ending_and_a_bom() {
+    for [name, before, script, after] in EDITS {
+        for (bom, ending) in [("", "\n"), ("\u{feff}", "\r\n")] {
+            let convert = |text: &str| format!("{bom}{}", text.replace('\n', ending));
+            let mut world = World::new(80, 24);
+            let view = ViewId::Body(world.open(&format!("/t/{name}"), &convert(before)));
+            world.act(0, script);
+            assert_eq!(world.shown(0, view), convert(after), "{before:?}: {script}");
+            world.check_hashes();
+        }
+    }
+}
+
+#[test]
+fn a_displaced_ui_keeps_its_selection_through_line_edits() {
+    let mut world = World::new(80, 24);
+    let view = ViewId::Body(world.open("/t/f.py", "«a\nb\n»c\n"));
+    world.join(80, 24, Takeover::Transfer);
+    world.act(0, "key Tab\nkey Ctrl-/\nkey Ctrl-Down");
+    assert_eq!(world.shown(0, view), "c\n«    # a\n    # b\n»");
+}
+
+#[test]
+fn editorconfig_overrides_detection() {
+    let mut world = World::new(80, 24);
+    let view = ViewId::Body(world.open("/t/f.go", "\ta\n|"));
+    let ws = &mut world.uis[0].app.ws;
+    let buffer = ws.text(view).unwrap().0;
+    for (key, value) in [
+        ("editorconfig.indent_style", "space"),
+        ("editorconfig.indent_size", "3"),
+    ] {
+        ws.node_mut().set_buffer(buffer, key, Some(value)).unwrap();
+    }
+    world.act(0, "key Tab");
+    assert_eq!(world.shown(0, view), "\ta\n   |");
+}
+
+#[test]
+fn the_acme_preset_keeps_plain_tabs_and_cutting_escape() {
+    let mut world = World::new(80, 24);
+    world.use_acme_preset();
+    let view = ViewId::Body(world.open("/t/f.rs", "«a\nb»"));
+    world.act(0, "key Tab\ntype {\\nx\nkey Esc");
+    assert_eq!(world.shown(0, view), "«\t{\nx»");
+    world.act(0, "key Esc");
+    assert_eq!(world.shown(0, view), "|");
+}
+
+#[test]
+fn jumps_by_look_and_by_tools_are_recorded_and_closed_files_reopen() {
+    let mut world = World::new(80, 40);
+    world.disk.insert("/t/g".into(), "one\ntwo\nthree\n".into());
+    world.open("/t/f", "|g:2");
+    let focused = |world: &World| world.shown(0, world.uis[0].app.ws.focus.unwrap());
+    world.act(0, "key F6\nwait 2000");
+    let buffer = world.authority.node().state().buffer_named("/t/g").unwrap();
+    world.propose(vec![Change::Show {
+        buffer,
+        address: "3".into(),
+    }]);
+    for (script, expected) in [
+        ("key Ctrl-O", "one\n|two\nthree\n"),
+        ("key Ctrl-O", "|g:2"),
+        ("key Alt-I\nkey Alt-I", "one\ntwo\n|three\n"),
+        ("key Alt-D\nkey Ctrl-O", "one\ntwo\n|three\n"),
+    ] {
+        world.act(0, script);
+        assert_eq!(focused(&world), expected, "{script}");
+    }
+}
+
+#[test]
+fn a_tools_key_cannot_run_a_built_in_or_shell_command() {
+    let mut world = World::new(80, 24);
+    world.open("/t/f", "a|");
+    let value = Some("F11 Put\nF12 make".into());
+    let op = MetaOp::Setting {
+        key: "keys.x".into(),
+        value,
+    };
+    world.authority.node_mut().append_meta(op).unwrap();
+    world.act(0, "wait 1\nkey F11\nkey F12\nwait 600000");
+    assert!(world.ran.is_empty() && world.disk.is_empty());
+}
