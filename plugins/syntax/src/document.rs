@@ -1,0 +1,181 @@
+//! A text and its syntax tree, parsed incrementally and in steps.
+
+use std::ops::{ControlFlow, Range};
+
+use apex_sdk::types::Edited;
+use apex_sdk::{Mirror, Result, Rope, Splice};
+use tree_sitter::{
+    InputEdit, Node, ParseOptions, ParseState, Parser, Point, Query, QueryCursor, QueryMatch,
+    StreamingIterator as _, Tree,
+};
+
+use crate::languages::Language;
+
+/// Progress reports in one step, which then takes a few milliseconds. Steps are counted instead of
+/// timed because a pause can change how the parser recovers from an error.
+const STEP_REPORT_COUNT: usize = 50;
+/// Queries take quadratic time in the depth of the tree and the number of unfinished matches.
+const QUERY_DEPTH_MAX: u32 = 512;
+const OPEN_MATCH_COUNT_MAX: u32 = 256;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum State {
+    NeedsFullParse,
+    Edited,
+    /// An incremental parse found errors. Recovery from them depends on the order of the edits.
+    Approximate,
+    Exact,
+}
+
+pub struct Document {
+    pub language: &'static Language,
+    mirror: Mirror,
+    parser: Parser,
+    tree: Option<Tree>,
+    state: State,
+}
+
+/// A tree with the text that it was parsed from.
+#[derive(Clone, Copy)]
+pub struct Parsed<'a> {
+    pub language: &'static Language,
+    pub text: &'a Rope,
+    pub tree: &'a Tree,
+}
+
+impl Document {
+    pub fn new(language: &'static Language, mirror: Mirror) -> Self {
+        Self {
+            language,
+            mirror,
+            parser: language.parser(),
+            tree: None,
+            state: State::NeedsFullParse,
+        }
+    }
+
+    pub fn mirror(&self) -> &Mirror {
+        &self.mirror
+    }
+
+    pub fn edit(&mut self, edit: &Edited) -> Result {
+        self.mirror.apply_with(edit, |text, splice| {
+            self.parser.reset();
+            if let Some(tree) = &mut self.tree {
+                tree.edit(&input_edit(text, splice));
+                self.state = State::Edited;
+            }
+        })
+    }
+
+    /// Requests a full parse if its result could differ from the tree. Returns whether it did.
+    pub fn request_exact_tree(&mut self) -> bool {
+        let is_approximate = self.state == State::Approximate;
+        if is_approximate {
+            self.state = State::NeedsFullParse;
+        }
+        is_approximate
+    }
+
+    /// Does some parsing, and returns whether the tree is up to date.
+    pub fn step(&mut self) -> bool {
+        let old = match self.state {
+            State::Approximate | State::Exact => return true,
+            State::Edited => self.tree.as_ref(),
+            State::NeedsFullParse => None,
+        };
+        let Some(tree) = parse_step(&mut self.parser, self.mirror.text(), old) else {
+            return false;
+        };
+        let is_exact = old.is_none() || !tree.root_node().has_error();
+        self.state = if is_exact {
+            State::Exact
+        } else {
+            State::Approximate
+        };
+        self.tree = Some(tree);
+        true
+    }
+
+    /// Returns the tree if it matches the text.
+    pub fn parsed(&self) -> Option<Parsed<'_>> {
+        let tree = self.tree.as_ref().filter(|_| self.state != State::Edited)?;
+        Some(Parsed {
+            language: self.language,
+            text: self.mirror.text(),
+            tree,
+        })
+    }
+}
+
+impl Parsed<'_> {
+    /// Converts code points to bytes, within the text.
+    pub fn bytes(&self, chars: &Range<usize>) -> Range<usize> {
+        let convert = |at: usize| self.text.char_to_byte(at.min(self.text.len_chars()));
+        convert(chars.start)..convert(chars.end)
+    }
+
+    /// Converts bytes to code points, within the text.
+    pub fn chars(&self, bytes: Range<usize>) -> Range<usize> {
+        let convert = |at: usize| self.text.byte_to_char(at.min(self.text.len_bytes()));
+        convert(bytes.start)..convert(bytes.end)
+    }
+
+    /// Visits the matches of a query that overlap a range of bytes.
+    pub fn matches(&self, query: &Query, bytes: Range<usize>, mut visit: impl FnMut(&QueryMatch)) {
+        let mut cursor = QueryCursor::new();
+        cursor.set_byte_range(bytes);
+        cursor.set_max_start_depth(Some(QUERY_DEPTH_MAX));
+        cursor.set_match_limit(OPEN_MATCH_COUNT_MAX);
+        let text = self.text;
+        let source = |node: Node| {
+            let slice = text.get_byte_slice(node.byte_range());
+            slice.into_iter().flat_map(|slice| slice.chunks())
+        };
+        let mut matches = cursor.matches(query, self.tree.root_node(), source);
+        while let Some(found) = matches.next() {
+            visit(found);
+        }
+    }
+}
+
+/// Starts or continues a parse, and returns the tree if that finishes it.
+pub fn parse_step(parser: &mut Parser, text: &Rope, old: Option<&Tree>) -> Option<Tree> {
+    let mut read = |at: usize, _: Point| match text.get_chunk_at_byte(at) {
+        Some((chunk, start, ..)) => &chunk.as_bytes()[at - start..],
+        None => &[][..],
+    };
+    let mut reports = 0;
+    let mut progress = |_: &ParseState| {
+        reports += 1;
+        if reports < STEP_REPORT_COUNT {
+            ControlFlow::Continue(())
+        } else {
+            ControlFlow::Break(())
+        }
+    };
+    let options = ParseOptions::new().progress_callback(&mut progress);
+    parser.parse_with_options(&mut read, old, Some(options))
+}
+
+fn input_edit(text: &Rope, splice: &Splice) -> InputEdit {
+    let point = |byte| {
+        let row = text.byte_to_line(byte);
+        Point::new(row, byte - text.line_to_byte(row))
+    };
+    let start_byte = text.char_to_byte(splice.at.range().start);
+    let old_end_byte = text.char_to_byte(splice.at.range().end);
+    let start = point(start_byte);
+    let new_end_position = match splice.text.rsplit_once('\n') {
+        Some((_, last)) => Point::new(start.row + splice.text.matches('\n').count(), last.len()),
+        None => Point::new(start.row, start.column + splice.text.len()),
+    };
+    InputEdit {
+        start_byte,
+        old_end_byte,
+        new_end_byte: start_byte + splice.text.len(),
+        start_position: start,
+        old_end_position: point(old_end_byte),
+        new_end_position,
+    }
+}

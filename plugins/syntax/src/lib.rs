@@ -1,0 +1,22 @@
+//! Syntax highlighting, selection and outlines from tree-sitter.
+//!
+//! Only `buffers`, `commands` and `tool` call apex. The other modules are tested natively.
+
+mod languages;
+
+mod document;
+
+mod highlight;
+
+mod structure;
+
+mod buffers;
+
+mod commands;
+
+mod tool;
+
+#[cfg(test)]
+mod tests;
+
+apex_sdk::export_tool!(tool::Syntax);

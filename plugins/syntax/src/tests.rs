@@ -1,0 +1,217 @@
+use std::ops::Range;
+
+use apex_sdk::types::Edited;
+use apex_sdk::{Mirror, Splice};
+
+use crate::document::Document;
+use crate::languages::{LANGUAGES, Language};
+use crate::{highlight, structure};
+
+/// A language, a text that defines only `area`, and the styles of some of its words.
+const SAMPLES: &[[&str; 3]] = &[
+    [
+        "rust",
+        "/// é😀\nfn area(w: u8) -> &str {\n    if w > 1 { \"a\\n\" } else { f(w) }\n}\n",
+        "fn=keyword area=function u8=type.builtin \\n=escape",
+    ],
+    [
+        "c",
+        "#include <a.h>\n/* é */\nint area(int w) {\n  return f(\"a\", 1);\n}\n",
+        "return=keyword area=function 1=number",
+    ],
+    [
+        "cpp",
+        "template <class T>\nT area(T w) {\n  return R\"x(é)x\" + 1;\n}\n",
+        "template=keyword return=keyword é=string",
+    ],
+    [
+        "go",
+        "package a\n\n// é\nfunc area(w int) string {\n\treturn `b`\n}\n",
+        "func=keyword area=function int=type",
+    ],
+    [
+        "python",
+        "def area(w):\n    # é\n    if w:\n        return f\"b{w + 1}\"\n",
+        "def=keyword area=function b=string 1=number",
+    ],
+    [
+        "javascript",
+        "function area(w) {\n  return <div id=\"é\">{`a${w}`}</div>;\n}\n",
+        "return=keyword area=function div=tag",
+    ],
+    [
+        "typescript",
+        "function area(w: number) {\n  return <T>w + \"é\";\n}\n",
+        "return=keyword number=type.builtin",
+    ],
+    [
+        "tsx",
+        "function area(w: number) {\n  return <div>é</div>;\n}\n",
+        "div=tag number=type.builtin",
+    ],
+    [
+        "java",
+        "class area {\n  // é\n  int w = f(\"a\", 1);\n}\n",
+        "class=keyword area=type é=comment",
+    ],
+    [
+        "bash",
+        "area() {\n  if true; then echo \"é $w\"; fi\n}\ncat <<E\nx\nE\n",
+        "if=keyword echo=function é=string",
+    ],
+    [
+        "json",
+        "{\n  \"area\": [1, \"é\", {\"b\": null}]\n}\n",
+        "area=string.special.key é=string 1=number",
+    ],
+    [
+        "toml",
+        "[area]\n# é\nw = [1, \"b\"]\n",
+        "é=comment 1=number b=string",
+    ],
+    [
+        "yaml",
+        "area:\n  - w: 1 # é\n  - \"b\"\n",
+        "area=property 1=number é=comment",
+    ],
+    [
+        "markdown",
+        "# area\n\n*é* b\n\n```rs\nfn f() {}\n```\n\n> ```py\n> def g():\n>   pass\n> ```\n\n",
+        "area=text.title é=text.emphasis fn=keyword pass=keyword",
+    ],
+];
+
+fn parse(language: &str, text: &str) -> Document {
+    let mut document = Document::new(Language::named(language).unwrap(), Mirror::new(text, 0));
+    while !document.step() {}
+    document
+}
+
+fn styles_in(document: &Document, range: Range<usize>) -> Vec<&'static str> {
+    let mut styles = vec![""; range.end];
+    for run in highlight::runs(document.parsed().unwrap(), &range) {
+        styles[run.at].fill(run.style);
+    }
+    styles.split_off(range.start)
+}
+
+fn styles(document: &Document) -> Vec<&'static str> {
+    styles_in(document, 0..document.mirror().text().len_chars())
+}
+
+fn replace(document: &mut Document, at: Range<usize>, text: &str) {
+    let before = document.mirror().version();
+    let splices = vec![Splice {
+        at: at.into(),
+        text: text.into(),
+    }];
+    let edit = Edited {
+        buffer: 1,
+        before,
+        after: before + 1,
+        splices,
+        group: 0,
+        undo: false,
+        by_proposal: false,
+    };
+    document.edit(&edit).unwrap();
+    while !document.step() {}
+}
+
+#[test]
+fn every_language_has_colours_and_an_outline_with_any_line_ending() {
+    // The Markdown sample covers both of its grammars.
+    assert_eq!(SAMPLES.len() + 1, LANGUAGES.len());
+    for [language, text, expected] in SAMPLES {
+        for text in [
+            text.to_string(),
+            text.replace('\n', "\r\n"),
+            format!("\u{feff}{text}"),
+        ] {
+            let document = parse(language, &text);
+            let styles = styles(&document);
+            for (word, style) in expected.split(' ').filter_map(|pair| pair.split_once('=')) {
+                let at = text[..text.find(word).unwrap()].chars().count();
+                assert_eq!(styles[at], style, "{word} in {text:?}");
+            }
+            let names = structure::definitions(document.parsed().unwrap()).into_iter();
+            let names: String = names
+                .flat_map(|at| document.mirror().text().slice(at).chars())
+                .collect();
+            assert_eq!(names.trim_matches('"'), "area", "{text:?}");
+        }
+    }
+}
+
+#[test]
+fn colours_do_not_depend_on_the_viewport() {
+    for [language, text, _] in SAMPLES {
+        let document = parse(language, text);
+        for (start, expected) in styles(&document).windows(5).enumerate() {
+            assert_eq!(
+                styles_in(&document, start..start + 5),
+                expected,
+                "{language} at {start}"
+            );
+        }
+    }
+}
+
+#[test]
+fn after_random_edits_the_colours_equal_those_of_a_fresh_parse() {
+    let pieces: Vec<_> = "|x|😀| |\n|\r\n|\"|{|}|(|/*|#|```|if |: |1\n  b"
+        .split('|')
+        .collect();
+    let mut seed = 1_u64;
+    let mut random = |bound: usize| {
+        seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
+        (seed >> 33) as usize % bound
+    };
+    let check = |document: &mut Document| {
+        document.request_exact_tree();
+        while !document.step() {}
+        let text = document.mirror().text().to_string();
+        let fresh = parse(document.language.name(), &text);
+        assert!(styles(document) == styles(&fresh), "{text:?}");
+    };
+    for [language, text, _] in SAMPLES {
+        let mut document = parse(language, &text.repeat(3));
+        for _ in 0..60 {
+            let mut undo = Vec::new();
+            for _ in 0..=random(4) {
+                let text = document.mirror().text();
+                let start = random(text.len_chars() + 1);
+                let at = start..text.len_chars().min(start + random(4));
+                let piece = pieces[random(pieces.len())];
+                undo.push((
+                    start..start + piece.chars().count(),
+                    text.slice(at.clone()).to_string(),
+                ));
+                replace(&mut document, at, piece);
+            }
+            check(&mut document);
+            for (at, text) in undo.into_iter().rev() {
+                replace(&mut document, at, &text);
+            }
+            check(&mut document);
+        }
+    }
+}
+
+#[test]
+fn an_edit_restarts_an_unfinished_parse() {
+    let text = SAMPLES[0][1].repeat(300);
+    let mut document = Document::new(Language::named("rust").unwrap(), Mirror::new(&text, 0));
+    assert!(!document.step());
+    replace(&mut document, 0..0, "use a;\n");
+    assert!(styles(&document) == styles(&parse("rust", &format!("use a;\n{text}"))));
+}
+
+#[test]
+fn the_selection_grows_node_by_node() {
+    let document = parse("python", "é = f(ab, 2)");
+    let parsed = document.parsed().unwrap();
+    let steps = std::iter::successors(Some(7..7), |at| structure::enclosing(parsed, at));
+    let steps: Vec<_> = steps.map(|at| parsed.text.slice(at).to_string()).collect();
+    assert_eq!(steps, ["", "ab", "(ab, 2)", "f(ab, 2)", "é = f(ab, 2)"]);
+}

@@ -1,0 +1,245 @@
+//! Keeps the visible text coloured.
+//!
+//! An edit repaints only the viewports. A pause or a scroll also paints a margin around them, so
+//! that text usually has its colours before it scrolls into view.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::time::Duration;
+
+use apex_sdk::{
+    BufferId, BufferInfo, Call, Error, Event, Layer, Mirror, Progress, Result, Tool, decorations,
+    overlays, session, timers, viewports,
+};
+
+use crate::buffers::{Buffers, language_of};
+use crate::commands::{self, Expansion};
+use crate::document::{Document, Parsed};
+use crate::highlight;
+
+const LAYER: &str = "syntax";
+/// Code points painted on each side of a viewport after an edit, and otherwise.
+const EDIT_MARGIN: usize = 128;
+const SCROLL_MARGIN: usize = 6000;
+/// A viewport that ends before this is painted from the start of the text during a long parse.
+const PREVIEW_COUNT_MAX: usize = 32_000;
+/// How long parsing continues before the tool looks for new events.
+const SLICE: Duration = Duration::from_millis(8);
+const COMMAND_WAIT: Duration = Duration::from_secs(5);
+const CONTINUE_TIMER: u64 = 0;
+const PAUSE_TIMER: u64 = 1;
+const PAUSE_MS: u64 = 300;
+
+type Ranges = Vec<Range<usize>>;
+
+/// The part of a buffer whose colours are up to date.
+struct Painted {
+    version: u64,
+    ranges: Ranges,
+    margin: usize,
+}
+
+#[derive(Default)]
+pub struct Syntax {
+    buffers: Buffers,
+    painted: BTreeMap<BufferId, Painted>,
+    expansion: Expansion,
+}
+
+impl Tool for Syntax {
+    const FOLLOW: &[&str] = &["buffer:*"];
+    const COMMANDS: &[(&str, &str)] = &[
+        ("Expand", "selects the enclosing syntax node"),
+        ("Shrink", "undoes the last Expand"),
+        ("Structure", "shows an outline of the file's symbols"),
+        ("Styles", "prints the theme styles of the selection or line"),
+        ("Syntax", "shows or sets the file's language"),
+    ];
+
+    fn start(&mut self) -> Result {
+        overlays::declare_commands(&["Structure".into()])
+    }
+
+    fn command(&mut self, call: Call) -> Result<Progress> {
+        let buffer = call.body()?;
+        if call.name() == "Syntax" && !call.arguments().is_empty() {
+            return commands::set_language(call.arguments(), &buffer).map(|()| Progress::Done);
+        }
+        let (document, _) = self.buffers.parse(&buffer, COMMAND_WAIT)?;
+        let unfinished = || Error::failed("the file is still being parsed; try again");
+        let parsed = document.parsed().ok_or_else(unfinished)?;
+        match call.name() {
+            "Expand" => self.expansion.expand(&call, &buffer, parsed),
+            "Shrink" => self.expansion.shrink(&call, &buffer),
+            "Structure" => commands::structure(&call, &buffer, parsed),
+            "Styles" => commands::styles(&call, parsed),
+            _ => call.print(&format!("{}\n", parsed.language.name())),
+        }?;
+        Ok(Progress::Done)
+    }
+
+    fn event(&mut self, event: Event) -> Result {
+        self.expansion.selector.handle(&event);
+        match event {
+            Event::Edited(edit) => self.buffers.edit(&edit),
+            Event::Reset(buffer) => self.reload(buffer),
+            Event::Closed(buffer) => self.forget(buffer),
+            Event::Named(named) => self.check_language(named.buffer),
+            Event::Saved(saved) => self.check_language(saved.buffer),
+            Event::BufferSetting(buffer) => self.check_language(buffer),
+            Event::Timer(PAUSE_TIMER) => {
+                for (buffer, painted) in &mut self.painted {
+                    let document = self.buffers.get(*buffer);
+                    if document.is_some_and(Document::request_exact_tree)
+                        || painted.margin == EDIT_MARGIN
+                    {
+                        painted.ranges.clear();
+                    }
+                }
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn flush(&mut self) -> Result {
+        let mut visible: BTreeMap<BufferId, Ranges> = BTreeMap::new();
+        for viewport in viewports::visible() {
+            visible
+                .entry(viewport.buffer)
+                .or_default()
+                .push(viewport.at.range());
+        }
+        for buffer in self.buffers.surplus(|buffer| visible.contains_key(buffer)) {
+            self.forget(buffer);
+        }
+        let mut result = Ok(());
+        for (buffer, views) in visible {
+            result = result.and(self.update(buffer, &views));
+        }
+        result
+    }
+}
+
+impl Syntax {
+    fn update(&mut self, id: BufferId, views: &Ranges) -> Result {
+        let buffer = session::buffer(id)?;
+        let Ok((document, is_done)) = self.buffers.parse(&buffer, SLICE) else {
+            self.clear(id);
+            return Ok(());
+        };
+        let old = self.painted.get(&id);
+        let mut new = Painted {
+            version: buffer.version,
+            ranges: Vec::new(),
+            margin: SCROLL_MARGIN / views.len(),
+        };
+        let Some(parsed) = document.parsed().filter(|_| is_done) else {
+            timers::set(0, CONTINUE_TIMER)?;
+            if old.is_none() {
+                self.painted.insert(id, new);
+                preview(document, &buffer, views)?;
+            }
+            return Ok(());
+        };
+        match old {
+            Some(old) if old.version != buffer.version => {
+                timers::set(PAUSE_MS, PAUSE_TIMER)?;
+                new.margin = EDIT_MARGIN;
+                new.ranges = widen(views, new.margin);
+                for range in &new.ranges {
+                    let part = layer(parsed, std::slice::from_ref(range));
+                    part.show_within(id, buffer.version, LAYER, range.clone().into())?;
+                }
+            }
+            Some(old) if old.covers(views) => return Ok(()),
+            _ => {
+                new.ranges = widen(views, new.margin);
+                layer(parsed, &new.ranges).show(id, buffer.version, LAYER)?;
+            }
+        }
+        self.painted.insert(id, new);
+        Ok(())
+    }
+
+    /// Starts over if a buffer's language has changed, or if it had no tree.
+    fn check_language(&mut self, buffer: BufferId) {
+        let is_same = self.buffers.get(buffer).is_some_and(|document| {
+            let language = session::buffer(buffer).and_then(|info| language_of(&info));
+            language.is_ok_and(|language| language.name() == document.language.name())
+        });
+        if !is_same {
+            self.reload(buffer);
+        }
+    }
+
+    /// Discards the tree. The old colours stay until there are new ones.
+    fn reload(&mut self, buffer: BufferId) {
+        self.buffers.remove(buffer);
+        if let Some(painted) = self.painted.get_mut(&buffer) {
+            painted.ranges.clear();
+        }
+    }
+
+    fn forget(&mut self, buffer: BufferId) {
+        self.buffers.remove(buffer);
+        self.clear(buffer);
+    }
+
+    fn clear(&mut self, buffer: BufferId) {
+        if self.painted.remove(&buffer).is_some() {
+            // This fails for a closed buffer, which has no decorations anyway.
+            decorations::clear(buffer, LAYER).ok();
+        }
+    }
+}
+
+impl Painted {
+    /// Returns whether at least half of the margin is left around each viewport.
+    fn covers(&self, views: &Ranges) -> bool {
+        widen(views, self.margin / 2).iter().all(|view| {
+            let mut ranges = self.ranges.iter();
+            ranges.any(|range| range.start <= view.start && view.end <= range.end)
+        })
+    }
+}
+
+/// Adds a margin to each range, and merges those that overlap.
+fn widen(views: &Ranges, margin: usize) -> Ranges {
+    let wider = |view: &Range<usize>| view.start.saturating_sub(margin)..view.end + margin;
+    let mut ranges: Ranges = views.iter().map(wider).collect();
+    ranges.sort_by_key(|range| range.start);
+    ranges.dedup_by(|next, previous| {
+        let overlaps = next.start <= previous.end;
+        if overlaps {
+            previous.end = previous.end.max(next.end);
+        }
+        overlaps
+    });
+    ranges
+}
+
+fn layer(parsed: Parsed, ranges: &[Range<usize>]) -> Layer {
+    let mut layer = Layer::default();
+    let runs = ranges
+        .iter()
+        .flat_map(|range| highlight::runs(parsed, range));
+    for run in runs.take(Layer::ITEM_COUNT_MAX) {
+        layer.style(run.at.into(), run.style);
+    }
+    layer
+}
+
+/// Paints viewports near the top of a file by parsing only the text up to them.
+fn preview(document: &Document, buffer: &BufferInfo, views: &Ranges) -> Result {
+    let end = views.iter().map(|view| view.end).max().unwrap_or(0) + SCROLL_MARGIN;
+    let start = document.mirror().text().get_slice(..end);
+    let Some(start) = start.filter(|_| end <= PREVIEW_COUNT_MAX) else {
+        return Ok(());
+    };
+    let mut partial = Document::new(document.language, Mirror::new(&start.to_string(), 0));
+    while !partial.step() {}
+    partial.parsed().map_or(Ok(()), |parsed| {
+        layer(parsed, &widen(views, 0)).show(buffer.id, buffer.version, LAYER)
+    })
+}
