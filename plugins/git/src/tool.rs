@@ -1,0 +1,146 @@
+//! Routes events, and runs the commands that work on hunks.
+
+use apex_sdk::proposals::{self, Change, Edit};
+use apex_sdk::{
+    BufferInfo, Call, Error, Event, Progress, Result, Selector, Span, Splice, Tool, show_output,
+};
+
+use crate::blame::Blame;
+use crate::comparison::{Comparison, match_line_endings};
+use crate::file::{self, File};
+use crate::index::{Index, Staged};
+use crate::marks::{DIFF_SUFFIX, Marks};
+
+/// A command, and the buffer version at which the user gave it.
+#[derive(Clone)]
+struct Request {
+    call: Call,
+    version: u64,
+}
+
+#[derive(Default)]
+pub struct Git {
+    marks: Marks,
+    blame: Blame,
+    index: Index<Request>,
+    selector: Selector,
+    /// The undecided proposal of a `Reverthunk`. A second one would restore deleted lines twice.
+    revert: Option<(u64, Call)>,
+}
+
+impl Tool for Git {
+    const FOLLOW: &[&str] = &["buffer:*"];
+    const COMMANDS: &[(&str, &str)] = &[
+        ("Blame", "shows the commit that last changed this line"),
+        ("Diff", "shows the file's unstaged changes"),
+        ("Nexthunk", "goes to the next unstaged change"),
+        ("Prevhunk", "goes to the previous unstaged change"),
+        (
+            "Reverthunk",
+            "restores the staged text of the selected changes",
+        ),
+    ];
+
+    fn start(&mut self) -> Result {
+        self.marks.update_visible();
+        Ok(())
+    }
+
+    fn command(&mut self, mut call: Call) -> Result<Progress> {
+        if !call.arguments().is_empty() {
+            return Err(Error::failed("this command takes no arguments"));
+        }
+        let buffer = call.body()?;
+        call.body_selection = self.selector.current(&call);
+        let known = self.marks.staged(buffer.id);
+        let request = Request {
+            call,
+            version: buffer.version,
+        };
+        match (request.call.name(), &known) {
+            ("Blame", _) => self.blame.start(request.call, &buffer)?,
+            ("Nexthunk" | "Prevhunk", Some(staged)) if request.call.is_interactive() => {
+                return self.run(&request, staged);
+            }
+            _ => self.index.fetch(&File::of(&buffer)?, known, request)?,
+        }
+        Ok(Progress::Pending)
+    }
+
+    fn event(&mut self, event: Event) -> Result {
+        self.selector.handle(&event);
+        self.blame.handle(&event);
+        if let Some((request, staged)) = self.index.handle(&event) {
+            let result = staged.and_then(|staged| self.run(&request, &staged));
+            if result != Ok(Progress::Pending) {
+                request.call.finish(result.map(drop));
+            }
+        }
+        if let Event::Decided(id, outcome) = &event
+            && let Some((_, call)) = self.revert.take_if(|(proposal, _)| *proposal == *id)
+        {
+            call.finish(outcome.clone().map(drop));
+        }
+        self.marks.handle(&event)
+    }
+
+    fn flush(&mut self) -> Result {
+        self.marks.flush()
+    }
+}
+
+impl Git {
+    fn run(&mut self, request: &Request, staged: &Staged) -> Result<Progress> {
+        let (call, file) = (&request.call, &staged.file);
+        let buffer = call.body()?;
+        let new = file::read(&buffer)?;
+        let old = match_line_endings(&staged.text, &new);
+        let comparison = Comparison::new(&old, &new);
+        let unchanged = || format!("{} has no unstaged changes", file.relative);
+        match call.name() {
+            "Diff" if call.is_interactive() => {
+                let diff = comparison.unified(&file.relative);
+                let text = if diff.is_empty() {
+                    unchanged() + "\n"
+                } else {
+                    diff
+                };
+                show_output(&format!("{}{DIFF_SUFFIX}", file.root), text)?;
+            }
+            "Diff" => call.print(&comparison.unified(&file.relative))?,
+            _ if buffer.version != request.version || self.revert.is_some() => {
+                return Err(Error::failed("the buffer changed meanwhile; try again"));
+            }
+            "Reverthunk" => {
+                return self.revert(call, &buffer, comparison.revert(call.body_selection));
+            }
+            name => {
+                let from = call.body_selection.q0;
+                let q0 = comparison.neighbour(from, name == "Nexthunk");
+                let q0 = q0.ok_or_else(|| Error::failed(unchanged()))?;
+                self.selector.select(call.window, Span { q0, q1: q0 })?;
+            }
+        }
+        Ok(Progress::Done)
+    }
+
+    fn revert(
+        &mut self,
+        call: &Call,
+        buffer: &BufferInfo,
+        splices: Vec<Splice>,
+    ) -> Result<Progress> {
+        if splices.is_empty() {
+            return Err(Error::failed(
+                "there is no change here; move to a marked line",
+            ));
+        }
+        let edit = Edit {
+            buffer: buffer.id,
+            base: buffer.version,
+            splices,
+        };
+        self.revert = Some((proposals::propose(&[Change::Edit(edit)])?, call.clone()));
+        Ok(Progress::Pending)
+    }
+}
