@@ -146,3 +146,12 @@ fn an_unknown_bench_is_told_with_those_that_are() {
                  languages, journal, followers, attach, open, idle, recovery";
     assert!(error.ends_with(known), "{error}");
 }
+
+#[test]
+fn the_highlight_bench_sees_colours_change_without_journal_entries() {
+    let table = apex_tests::bench::highlight::run(&[1], 1, 2)
+        .unwrap()
+        .to_string();
+    let (_, row) = table.split_once("journal bytes from tools").unwrap();
+    assert_eq!(row.split_whitespace().next(), Some("0.00"), "{table}");
+}

@@ -18,6 +18,8 @@ pub mod keys;
 
 pub mod helix;
 
+pub mod highlight;
+
 pub mod streams;
 
 pub mod terminals;
@@ -54,12 +56,13 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 16] = [
+pub const NAMES: [&str; 17] = [
     "edit",
     "scale",
     "snapshot",
     "regexp",
     "keys",
+    "highlight",
     "terminals",
     "tools",
     "entries",
@@ -101,6 +104,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
             entries: 8192,
             proposals: 256,
         })?,
+        "highlight" => highlight::run(&[1, 10], 3, 16)?,
         "entries" => entries::run(5, 8192)?,
         "beside" => beside::run(5, 200)?,
         "languages" => beside::run_languages(200)?,

@@ -5,10 +5,11 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 
-use apex_core::ids::Shard;
+use apex_core::ids::{Shard, ViewId, WindowId};
+use apex_core::text::Span;
 use rustix::process::{Signal, kill_process};
 
-use super::home::{Home, Patience, program, text};
+use super::home::{Ended, Home, Patience, program, text};
 use super::peer::Peer;
 use super::pty::Pty;
 
@@ -107,6 +108,28 @@ impl Editor {
     /// Enters a command in the UI's command line.
     pub fn command(&mut self, line: &str) {
         self.ui.keys(&format!("\x1b[19~{line}\r"));
+    }
+
+    /// Runs `apex window` on the file's window.
+    pub fn window(&self, arguments: &[&str]) -> Ended {
+        let window = Peer::follow(&self.home).wait(|peer| self.window_id(peer));
+        let number = window.raw().to_string();
+        self.home
+            .run(&[&["window", "-w", &number], arguments].concat())
+    }
+
+    /// Waits for a selection in the file's window.
+    #[track_caller]
+    pub fn wait_selection(&self, at: Span) {
+        Peer::follow(&self.home).wait(|peer| {
+            let view = ViewId::Body(self.window_id(peer)?);
+            (peer.buffer(&self.path)?.1.view(view)?.dot == at).then_some(())
+        });
+    }
+
+    fn window_id(&self, peer: &Peer) -> Option<WindowId> {
+        let (_, buffer) = peer.buffer(&self.path)?;
+        buffer.views().find_map(|(view, _)| view.window())
     }
 
     /// Waits until the tool offers its commands and the UI has received all earlier entries.

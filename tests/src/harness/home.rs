@@ -172,6 +172,26 @@ impl Home {
         self.ok(&["notify", "--level", "debug", "kept"]);
     }
 
+    /// Runs a git command that must succeed.
+    #[track_caller]
+    pub fn git(&self, arguments: &[&str]) {
+        let identity = ["-c", "user.name=Ada", "-c", "user.email=ada@example.org"];
+        let mut git = self.program(Path::new("git"), &identity);
+        // A git hook that runs the tests sets these to the checkout's own repository.
+        for variable in ["GIT_DIR", "GIT_INDEX_FILE", "GIT_WORK_TREE"] {
+            git.env_remove(variable);
+        }
+        let ended = Ended::new(git.args(arguments).output().unwrap());
+        assert_eq!(ended.code, Some(0), "{}{}", ended.text(), ended.stderr);
+    }
+
+    /// Commits the user's files to a new git repository.
+    pub fn commit_files(&self) {
+        self.git(&["init"]);
+        self.git(&["add", "."]);
+        self.git(&["commit", "-m", "Add the files"]);
+    }
+
     /// Runs a command that must work and print JSON.
     #[track_caller]
     pub fn json<S: AsRef<OsStr>>(&self, arguments: &[S]) -> serde_json::Value {

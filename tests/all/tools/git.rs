@@ -1,0 +1,124 @@
+//! The `git` tool, on real repositories.
+
+use std::fs;
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::PathBuf;
+
+use apex_core::text::Span;
+use apex_tests::harness::home::text;
+use apex_tests::harness::{Editor, Home, Peer};
+
+use crate::e2e::{PUT, TO_END};
+
+const TO_START: &str = "\x1b[1;5H";
+
+/// Commits a file, and then changes it on disk.
+fn repository(name: &str, committed: &str, changed: &str) -> (Home, PathBuf) {
+    let home = Home::new();
+    fs::create_dir(home.files().join("sub")).unwrap();
+    home.file(name, committed.as_bytes());
+    home.commit_files();
+    let path = home.file(name, changed.as_bytes());
+    (home, path)
+}
+
+fn open_trusted(name: &str, committed: &str, changed: &str) -> Editor {
+    let (home, path) = repository(name, committed, changed);
+    home.ok(&["trust"]);
+    Editor::open(home, "git", &path)
+}
+
+#[track_caller]
+fn wait_sign(editor: &Editor, word: &str, sign: Option<char>) {
+    editor
+        .ui
+        .wait(&format!("{sign:?} before {word}"), |screen| {
+            let (x, y) = screen.find(word)?;
+            let row = screen.row(y.into());
+            let found = row.chars().take(x.into()).find(|c| "+~_".contains(*c));
+            (found == sign).then_some(())
+        });
+}
+
+#[test]
+fn marks_hunks_and_blame_survive_every_disruption() {
+    let mut editor = open_trusted(
+        "a.txt",
+        "alpha\nbeta\ngone\ngamma\n",
+        "alpha\nbeta\ngamma\nadded\n",
+    );
+    editor.through_disruptions(|editor, _| {
+        wait_sign(editor, "beta", Some('_'));
+        wait_sign(editor, "added", Some('+'));
+        wait_sign(editor, "gamma", None);
+        editor.ui.keys(&format!("{TO_START}1"));
+        wait_sign(editor, "1alpha", Some('~'));
+        editor.command("Reverthunk");
+        editor.ui.wait_gone("1alpha");
+        wait_sign(editor, "alpha", None);
+        editor.ui.keys(&format!("{TO_START}\x1bj\x1bj"));
+        editor.wait_selection(Span::at(17));
+        editor.ui.keys("\x1bJ");
+        editor.wait_selection(Span::at(6));
+        editor.command("Blame");
+        editor.ui.wait_for("Add the files");
+        editor.ui.keys(TO_END);
+        editor.ui.wait_gone("Add the files");
+    });
+    editor.ui.keys(PUT);
+    editor.command("Diff");
+    editor.ui.wait_for("-gone");
+    editor.home.git(&["add", "."]);
+    wait_sign(&editor, "beta", None);
+}
+
+#[test]
+fn scripts_get_a_patch_that_git_accepts_whatever_the_name_and_line_endings() {
+    let old = format!("\u{feff}a\r\n{}z", "é\r\n".repeat(9));
+    let new = old.replace('a', "A\r\nB").replace('z', "y\r\n");
+    let editor = open_trusted("sub/-é [x]*.txt", &old, &new);
+    let patch = editor.window(&["exec", "Diff"]);
+    assert_eq!(patch.text().matches("\n@@ ").count(), 2, "{patch:?}");
+    editor.home.file("patch", &patch.stdout);
+    assert_eq!(
+        editor.window(&["exec", "Blame"]).text(),
+        "Not committed yet\n"
+    );
+    editor.window(&["select", "4"]);
+    assert!(editor.window(&["exec", "Blame"]).text().contains(" Ada "));
+    assert_eq!(editor.window(&["exec", "Reverthunk"]).code, Some(1));
+
+    editor.window(&["select", ","]);
+    editor.window(&["exec", "Reverthunk"]);
+    assert_eq!(editor.window(&["read"]).text(), old);
+    editor.window(&["exec", "Undo"]);
+    assert_eq!(editor.window(&["read"]).text(), new);
+    editor.home.git(&["apply", "--cached", "patch"]);
+    editor.home.git(&["diff", "--exit-code"]);
+    assert_eq!(editor.window(&["exec", "Diff"]).text(), "");
+
+    editor.home.git(&["read-tree", "--empty"]);
+    let untracked = editor.window(&["exec", "Reverthunk"]);
+    assert!(untracked.stderr.contains("not tracked"), "{untracked:?}");
+}
+
+#[test]
+fn git_runs_only_while_the_project_is_trusted() {
+    let (home, path) = repository("a.txt", "alpha\n", "beta\n");
+    // Git runs this hook whenever it reads the index.
+    let hook = home.file("hook", b"#!/bin/sh\n: >\"$0.ran\"\nexit 1\n");
+    fs::set_permissions(&hook, fs::Permissions::from_mode(0o700)).unwrap();
+    home.git(&["config", "core.fsmonitor", text(&hook)]);
+    let editor = Editor::open(home, "git", &path);
+    Peer::follow(&editor.home).wait_buffer(&path, |buffer| buffer.saved().is_some());
+    for command in ["Diff", "Blame", "Reverthunk"] {
+        let refused = editor.window(&["exec", command]);
+        assert!(refused.stderr.contains("not trusted"), "{refused:?}");
+    }
+    assert!(!hook.with_extension("ran").exists());
+    editor.home.ok(&["trust"]);
+    wait_sign(&editor, "beta", Some('~'));
+    assert!(hook.with_extension("ran").exists());
+    editor.home.ok(&["trust", "--deny"]);
+    wait_sign(&editor, "beta", None);
+}

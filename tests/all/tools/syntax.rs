@@ -1,0 +1,118 @@
+//! The `syntax` tool.
+
+use apex_core::text::Span;
+use apex_tests::harness::home::{Patience, text};
+use apex_tests::harness::{Editor, Home, Peer};
+use rand::rngs::StdRng;
+use rand::{RngExt as _, SeedableRng as _};
+
+use super::state;
+use crate::e2e::TO_END;
+
+const TO_START: &str = "\x1b[1;5H";
+const SOURCE: &str = "struct Point;\n// é😀 remark\nfn area() { scale(width, \"inch\"); }\n";
+
+fn open(name: &str, source: &str) -> Editor {
+    let home = Home::new();
+    let path = home.file(name, source.as_bytes());
+    Editor::open(home, "syntax", &path)
+}
+
+#[track_caller]
+fn wait_colours(editor: &Editor, words: [&str; 2], are_equal: bool) {
+    let what = format!("equal colours for {words:?}: {are_equal}");
+    editor.ui.wait(&what, |screen| {
+        let [first, second] = words.map(|word| screen.colour_of(word));
+        ((first? == second?) == are_equal).then_some(())
+    });
+}
+
+#[test]
+fn colours_selection_and_outline_survive_every_disruption() {
+    open("a.rs", SOURCE).through_disruptions(|editor, _| {
+        wait_colours(editor, ["struct", "remark"], false);
+        editor.ui.keys(&format!("{TO_START}//"));
+        wait_colours(editor, ["struct", "remark"], true);
+        editor.ui.keys("\x7f\x7f");
+        wait_colours(editor, ["struct", "remark"], false);
+        editor.ui.keys("\x1buarea\r");
+        editor.wait_selection(Span::at(30));
+        editor.ui.keys("\x1bv\x1bv");
+        editor.wait_selection(Span::new(27, 62));
+        editor.ui.keys("\x1bV");
+        editor.wait_selection(Span::new(30, 34));
+    });
+}
+
+#[test]
+fn colours_follow_scrolling_and_the_language() {
+    let mut editor = open("a.rs", &("const A: u8 = 1;\n".repeat(20_000) + SOURCE));
+    editor.ui.keys(TO_END);
+    wait_colours(&editor, ["struct", "remark"], false);
+    editor.command("Syntax text");
+    wait_colours(&editor, ["struct", "remark"], true);
+    editor.command("Syntax auto");
+    wait_colours(&editor, ["struct", "remark"], false);
+    let unknown = editor.window(&["exec", "Syntax cobol"]);
+    assert!(unknown.stderr.contains("unknown language"), "{unknown:?}");
+}
+
+#[test]
+fn an_oversized_file_stays_plain() {
+    let editor = open("a.rs", &SOURCE.repeat(32_000));
+    Peer::follow(&editor.home).wait_buffer(&editor.path, |buffer| buffer.saved().is_some());
+    let refused = editor.window(&["exec", "Structure"]);
+    assert!(refused.stderr.contains("2000000 characters"), "{refused:?}");
+    wait_colours(&editor, ["struct", "remark"], true);
+}
+
+#[test]
+fn after_random_edits_the_styles_equal_those_of_a_fresh_parse() {
+    let mut editor = open("a.rs", &SOURCE.repeat(8));
+    wait_colours(&editor, ["struct", "remark"], false);
+    let mut peer = Peer::follow(&editor.home);
+    let mut random = StdRng::seed_from_u64(1);
+    let pieces = ["", "x", "😀", "\n", "\"", "{", "}", "//", " if "];
+    let edited = editor.path.clone();
+    peer.wait_buffer(&edited, |_| true);
+    for _ in 0..60 {
+        let len = peer.buffer(&edited).unwrap().1.text().len();
+        let start = random.random_range(0..len - 2);
+        let at = Span::new(start, start + random.random_range(0..3));
+        drop(peer.edit(&edited, at, pieces[random.random_range(0..pieces.len())]));
+    }
+    let styles = |editor: &Editor| {
+        editor.window(&["select", ","]);
+        editor.window(&["exec", "Styles"]).text()
+    };
+    let result = editor.window(&["read"]).stdout;
+    assert_ne!(result, SOURCE.repeat(8).as_bytes());
+    editor.path = editor.home.file("fresh.rs", &result);
+    editor.home.ok(&["open", text(&editor.path)]);
+    let expected = styles(&editor);
+    assert!(expected.contains(" keyword "), "{expected}");
+    editor.path = edited;
+    let patience = Patience::new();
+    while styles(&editor) != expected {
+        patience.check(|| format!("{}\ninstead of\n{expected}", styles(&editor)));
+    }
+}
+
+#[test]
+fn only_the_bundled_copy_is_granted_by_default_and_revoking_it_lasts() {
+    let home = Home::new();
+    home.install("syntax");
+    home.ok(&["new", "main"]);
+    home.wait_tool("syntax", |tool| state(tool) == "running");
+    home.ok(&["tool", "revoke", "syntax"]);
+    home.ok(&["daemon", "stop"]);
+    home.ok(&["daemon", "start"]);
+    home.wait_tool("syntax", |tool| state(tool) == "denied");
+
+    let home = Home::new();
+    home.install("syntax");
+    let other = apex_tests::harness::home::built("tidy", "wasm");
+    std::fs::write(home.plugins().join("syntax.wasm"), other).unwrap();
+    home.ok(&["new", "main"]);
+    home.wait_tool("syntax", |tool| state(tool) == "waiting");
+}
