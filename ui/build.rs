@@ -1,4 +1,4 @@
-//! Lists the source files that `apex tool install --bundled` embeds.
+//! Lists the source files that `apex tool install --bundled` and `apex tool new` embed.
 //!
 //! `cargo install` copies only programs, so the program itself carries the sources of the tools.
 
@@ -8,12 +8,15 @@ use std::{env, fs};
 
 /// The bundled tools. They are named here because watching all of `plugins/` would rebuild this
 /// crate whenever a component is built. The installation test checks that none is missing.
-const TOOLS: [&str; 3] = ["fmt", "tidy", "watch"];
+const TOOLS: &[&str] = &["fmt", "git", "syntax", "tidy", "watch"];
 
 fn main() -> io::Result<()> {
     let mut pending = vec![PathBuf::from("wit")];
     for script in ["packages.sh", "rust.sh"] {
         pending.push(Path::new("xtask/toolchains").join(script));
+    }
+    for file in ["Cargo.toml", "src", "wit"] {
+        pending.push(Path::new("plugins/sdk").join(file));
     }
     for tool in TOOLS {
         for file in ["Cargo.toml", "Cargo.lock", "src", &format!("{tool}.toml")] {
@@ -37,7 +40,7 @@ fn main() -> io::Result<()> {
     }
     paths.sort();
     let mut code = format!("const TOOLS: &[&str] = &{TOOLS:?};\n");
-    code.push_str("const SOURCES: &[(&str, &[u8])] = &[\n");
+    code.push_str("static SOURCES: &[(&str, &[u8])] = &[\n");
     for path in paths {
         let source = format!("concat!(env!(\"CARGO_MANIFEST_DIR\"), \"/../\", {path:?})");
         code.push_str(&format!("({path:?}, include_bytes!({source})),\n"));

@@ -15,6 +15,9 @@ use crate::process::ProcessError;
 use crate::say::say;
 use crate::toolchain::{self, TARGET};
 
+/// The library that Rust tools are built on. It is not a tool itself.
+const SDK: &str = "plugins/sdk";
+
 /// One cargo workspace with one or more tools.
 #[derive(Debug)]
 struct Workspace {
@@ -106,13 +109,18 @@ pub(crate) fn build_bundled() -> Result<Vec<String>, GuestError> {
         .collect())
 }
 
+/// Returns the names of the bundled Rust tools.
+pub(crate) fn bundled_names() -> Result<Vec<String>, GuestError> {
+    Ok(bundled()?.into_iter().map(|tool| tool.name).collect())
+}
+
 /// The folders of the Rust packages of tools, for formatting and native tests.
 pub(crate) fn folders() -> Result<Vec<PathBuf>, GuestError> {
     let mut folders: Vec<_> = bundled()?
         .into_iter()
         .map(|workspace| workspace.folder)
         .collect();
-    folders.push(for_tests()?.folder);
+    folders.extend([files::root().join(SDK), for_tests()?.folder]);
     Ok(folders)
 }
 
@@ -205,7 +213,7 @@ fn tools_in(folder: &Path) -> Result<Vec<(String, PathBuf)>, GuestError> {
         let is_cargo = path.join("Cargo.toml").is_file();
         if has_manifest && is_cargo {
             tools.push((name.to_owned(), path));
-        } else if is_cargo && path.is_dir() {
+        } else if is_cargo && !path.ends_with(SDK) {
             let path = path.display();
             say(&format!(
                 "skipping {path}: its manifest {name}.toml is missing"
@@ -228,7 +236,7 @@ fn make(workspace: &Workspace) -> Result<(), GuestError> {
             builds.join(TARGET).join("release").join(file)
         })
         .collect();
-    let now = files::fingerprint(&[&workspace.folder, &wit])?;
+    let now = files::fingerprint(&[&workspace.folder, &wit, &files::root().join(SDK)])?;
     let is_built = components.iter().all(|component| component.is_file());
     if !is_built || files::read_or_empty(&stamp)? != now {
         say(&format!(

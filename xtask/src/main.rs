@@ -40,7 +40,7 @@ use say::say;
 
 /// The chores, as `help` shows them.
 const CHORES: &str = "the tasks are
-  run [FILE[:ADDR]...]   build apex and its tools, start apexd if none runs, open the files
+  run [FILE[:ADDR]...]   build apex and open the files, while the tools build in the background
   test [--long]          all checks: format, lints, tests, documentation
   test --quick [FILTER]  incremental build and tests; FILTER is [core:|host:|ui:|all:|setup:]NAME
   vectors FILE.jsonl...  run cases of the Edit command language, and name those that fail
@@ -89,6 +89,7 @@ fn chore(args: &[OsString]) -> Result<(), ChoreError> {
     };
     match (&*name, rest) {
         ("run", files) => run::run(files),
+        (run::BACKGROUND_TASK, [apex]) => run::provide_tools(apex.as_ref()),
         ("test", []) => checks::run(false),
         ("test", [long]) if long == "--long" => checks::run(true),
         ("test", [flag]) if flag == "--quick" => quick::run(""),

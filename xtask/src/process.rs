@@ -124,6 +124,18 @@ impl Step {
         }
     }
 
+    /// Starts it away from the terminal with its output in a file, and does not wait for it.
+    pub(crate) fn start_in_background(mut self, log: &Path) -> Result<(), ProcessError> {
+        let started = std::fs::File::create(log).and_then(|log| {
+            let command = self.command.process_group(0).stdin(Stdio::null());
+            command.stdout(log.try_clone()?).stderr(log).spawn()
+        });
+        started.map(drop).map_err(|source| ProcessError::Start {
+            line: self.line,
+            source,
+        })
+    }
+
     /// Becomes it. Returns only if that fails.
     pub(crate) fn replace_us(mut self) -> ProcessError {
         let source = self.command.exec();

@@ -1,6 +1,7 @@
 //! `cargo xtask run`: builds and starts apex from this checkout, with its tools.
 
 use std::ffi::OsString;
+use std::path::{Path, PathBuf};
 
 use crate::ChoreError;
 use crate::dist;
@@ -8,38 +9,73 @@ use crate::files;
 use crate::guests;
 use crate::process::Step;
 use crate::say::say;
+use crate::toolchain;
 
-/// The capability to run programs, as a manifest spells it.
-const RUNS_PROGRAMS: &str = "\"process.run\"";
+/// The internal task that runs [`provide_tools`].
+pub(crate) const BACKGROUND_TASK: &str = "provide-tools";
+/// The tools that are granted unless the user has denied them. They run no programs.
+const GRANTED: [&str; 4] = ["find", "syntax", "tidy", "watch"];
 
-/// Builds apex, grants the bundled tools their permissions, and replaces this process with `apex`.
-///
-/// A tool that the user has denied stays denied, and only the user lets a tool run programs.
+/// Builds apex and replaces this process with it. The tools are built in the background.
 pub(crate) fn run(files: &[OsString]) -> Result<(), ChoreError> {
-    // Set-up may ask a question or fail, so it comes before the long build.
-    let tools = guests::build_bundled()?;
+    // Set-up may ask a question, so it comes before the long build. syntax needs the most packages.
+    let syntax = files::root().join("plugins/syntax");
+    if let Err(error) = toolchain::of("rust")
+        .arg("setup")
+        .folder(&syntax)
+        .run_quietly()
+    {
+        say(&format!("{error}; some tools will be missing"));
+    }
     let program = dist::programs()?.join("apex");
-    let plugins = files::root().join("plugins");
-    let apex = || Step::new(&program).env("APEX_PLUGINS", &plugins);
-    let table = apex().arg("tools").output().unwrap_or_default();
-    for tool in &tools {
-        let manifest = files::read_or_empty(&plugins.join(format!("{tool}.toml")))?;
-        match state_of(tool, &table) {
-            None => say(&format!(
-                "the running daemon does not have {tool}; run `apex daemon stop` and try again"
-            )),
-            Some("waiting") if manifest.contains(RUNS_PROGRAMS) => say(&format!(
-                "{tool} runs other programs; allow that with `apex tool grant {tool}`"
-            )),
-            Some("waiting") => {
-                if let Err(error) = apex().words("tool grant").arg(tool).run() {
-                    say(&format!("{tool} will not run: {error}"));
+    // Started from the background task, the daemon would inherit its low priority.
+    apex(&program).words("daemon start").output()?;
+    let xtask = std::env::args_os().next().unwrap_or_default();
+    Step::new("nice")
+        .arg(xtask)
+        .arg(BACKGROUND_TASK)
+        .arg(&program)
+        .start_in_background(&log())?;
+    Err(files
+        .iter()
+        .fold(apex(&program), Step::arg)
+        .replace_us()
+        .into())
+}
+
+/// Builds and grants the bundled tools. The daemon loads each as soon as it is built.
+pub(crate) fn provide_tools(program: &Path) -> Result<(), ChoreError> {
+    let notify = |text: &str| {
+        say(text);
+        apex(program).arg("notify").arg(text).succeeds();
+    };
+    let mut tools = guests::bundled_names()?;
+    tools.sort_by_key(|tool| !GRANTED.contains(&tool.as_str()));
+    for tool in tools {
+        if let Err(error) = guests::build_named(&[tool.clone().into()]) {
+            say(&error.to_string());
+            notify(&format!("cannot build {tool}; see {}", log().display()));
+        } else if let Ok(table) = apex(program).arg("tools").output() {
+            match state_of(&tool, &table) {
+                None => notify("this daemon uses other tools; run `apex daemon stop` and retry"),
+                Some("waiting") if GRANTED.contains(&tool.as_str()) => {
+                    if apex(program).words("tool grant").arg(&tool).run().is_err() {
+                        notify(&format!("cannot grant {tool}; see {}", log().display()));
+                    }
                 }
+                Some(_) => {}
             }
-            Some(_) => {}
         }
     }
-    Err(files.iter().fold(apex(), Step::arg).replace_us().into())
+    Ok(())
+}
+
+fn apex(program: &Path) -> Step {
+    Step::new(program).env("APEX_PLUGINS", files::root().join("plugins"))
+}
+
+fn log() -> PathBuf {
+    files::target().join("tools.log")
 }
 
 /// Returns a tool's state from the output of `apex tools`.

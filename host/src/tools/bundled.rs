@@ -30,6 +30,13 @@ pub(super) fn is_bundled(manifest: &Manifest, sha256: &str) -> bool {
     history().any(|known| known.id == manifest.id) && directories(&daemon).iter().any(has_copy)
 }
 
+/// Returns whether a component may run before the user has answered. These tools run no programs
+/// and have no network access.
+pub(super) fn is_granted_by_default(manifest: &Manifest, sha256: &str) -> bool {
+    matches!(manifest.id.as_str(), "org.apex.syntax" | "org.apex.find")
+        && is_bundled(manifest, sha256)
+}
+
 /// Returns whether a manifest requests nothing beyond the earlier version with this digest.
 /// With `is_partial` the user granted only required permissions, so none may have become required.
 pub(super) fn asks_no_more(manifest: &Manifest, earlier_digest: &str, is_partial: bool) -> bool {

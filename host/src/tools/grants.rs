@@ -202,6 +202,8 @@ impl Grants {
             Standing::Answered(extent)
         } else if of_id().any(|grant| grant.extent != Extent::None) {
             Standing::Changed
+        } else if of_id().next().is_none() && bundled::is_granted_by_default(manifest, sha256) {
+            Standing::Answered(Extent::All)
         } else {
             Standing::Unknown
         }

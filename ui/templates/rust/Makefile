@@ -1,6 +1,6 @@
 # Builds {{name}}.wasm: `make`, `make test`, `make clean`.
 
-{{name}}.wasm: Cargo.toml $(shell find src wit -type f)
+{{name}}.wasm: Cargo.toml $(shell find src sdk/src sdk/wit -type f)
 	cargo build --release --target wasm32-wasip2 --target-dir target
 	cp target/wasm32-wasip2/release/{{ident}}.wasm $@
 

@@ -6,8 +6,8 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use apex_tests::harness::Home;
 use apex_tests::harness::home::program;
+use apex_tests::harness::{Home, Peer, Pty};
 
 use crate::user::User;
 use crate::{fail, root, succeed};
@@ -51,7 +51,7 @@ fn bundled_files() -> Vec<String> {
     let tools = sources
         .iter()
         .filter_map(|path| path.strip_suffix("/Cargo.toml"));
-    let tools = tools.filter(|tool| !tool.contains('/'));
+    let tools = tools.filter(|tool| !tool.contains('/') && *tool != "sdk");
     tools
         .flat_map(|tool| [format!("{tool}.toml"), format!("{tool}.wasm")])
         .collect()
@@ -206,6 +206,51 @@ fn the_two_programs_alone_can_add_the_bundled_tools() {
     succeed(&mut install());
     assert_eq!(files_in(&plugins), bundled_files(), "see ui/build.rs");
     user.edit_with_tidy(&plugins);
+}
+
+#[test]
+fn the_rust_template_builds_and_runs_outside_the_checkout() {
+    let home = Home::new();
+    succeed(&mut home.command(&["tool", "new", "--lang", "rust", "freq"]));
+    let project = home.files().join("freq");
+    // The same versions and build directory as the bundled tools save compiling the dependencies.
+    fs::copy(
+        root().join("plugins/sdk/Cargo.lock"),
+        project.join("Cargo.lock"),
+    )
+    .unwrap();
+    let target = apex_tests::harness::home::target();
+    let builds = home.path().join("builds");
+    succeed(
+        command("cp")
+            .arg("-aH")
+            .arg(target.join("guests-build"))
+            .arg(&builds),
+    );
+    let mut build = command("sh");
+    build
+        .arg(root().join("xtask/toolchains/rust.sh"))
+        .arg(target.join("toolchains"));
+    build
+        .args(["build", "--release", "--target-dir"])
+        .arg(&builds);
+    succeed(build.current_dir(&project));
+    fs::copy(
+        builds.join("wasm32-wasip2/release/freq.wasm"),
+        project.join("freq.wasm"),
+    )
+    .unwrap();
+    succeed(&mut home.command(&["tool", "install", "freq"]));
+    succeed(&mut home.command(&["tool", "grant", "freq"]));
+
+    home.file("a.txt", b"tea for tea\n");
+    let mut ui = Pty::apex(&home, &["a.txt"]);
+    ui.wait_for("tea for tea");
+    Peer::follow(&home).wait(|peer| peer.state().meta().tool_of("Freq").map(drop));
+    home.ok(&["notify", "ready now"]);
+    ui.wait_for("ready now");
+    ui.keys("\x1b[19~Freq\r");
+    ui.wait_for("2 tea");
 }
 
 /// `cargo install --git` reads every `Cargo.toml` in the repository and reports each invalid one.

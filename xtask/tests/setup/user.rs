@@ -58,7 +58,15 @@ impl User {
         );
         ui.wait_for("a.txt Del");
         let patience = Patience::new();
-        while !self.run(&["tools", "--json"]).contains("\"attachment\"") {
+        let is_attached = |name: &str| {
+            let tools = self.run(&["tools", "--json"]);
+            let mut tools = tools.split("\"name\"");
+            tools.any(|tool| tool.contains(name) && tool.contains("\"attachment\""))
+        };
+        while !["tidy.wasm", "syntax.wasm", "find.wasm"]
+            .into_iter()
+            .all(is_attached)
+        {
             patience.check(|| self.run(&["tools"]));
         }
         ui.keys("installed  \x13");

@@ -272,6 +272,12 @@ impl Supervisor {
             .revoke(&id, &path)
             .map_err(|error| not_written(&error))?;
         if let Some(offer) = offer {
+            // Without any answer, the default would grant it again.
+            if super::super::bundled::is_granted_by_default(&offer.manifest, &offer.sha256) {
+                self.grants()?
+                    .answer((&offer.manifest, &offer.sha256), Extent::None)
+                    .map_err(|error| not_written(&error))?;
+            }
             self.stop(&path, &offer);
         }
         self.consider_name(name);

@@ -17,6 +17,17 @@ include!(concat!(env!("OUT_DIR"), "/bundled.rs"));
 /// The names of the bundled tools.
 pub(in crate::cli) const NAMES: &[&str] = TOOLS;
 
+/// Returns the files of the Rust SDK, with paths that start with `sdk/`.
+pub(super) fn sdk_files() -> impl Iterator<Item = (String, String)> {
+    SOURCES.iter().filter_map(|(path, bytes)| {
+        let path = path.strip_prefix("plugins/sdk/")?;
+        Some((
+            format!("sdk/{path}"),
+            String::from_utf8_lossy(bytes).into_owned(),
+        ))
+    })
+}
+
 /// Builds the tools and puts them where `apexd` looks for them. If a build fails, nothing changes.
 ///
 /// # Errors
@@ -45,7 +56,8 @@ pub(super) async fn install(output: &mut Output) -> Result<(), CliError> {
         }
     }
     output.line(format_args!(
-        "installed {} in {}\nallow each to run with `apex tool grant NAME`",
+        "installed {} in {}\nsyntax and find are granted; for the others run \
+         `apex tool grant NAME`",
         TOOLS.join(", "),
         destination.display()
     ))

@@ -160,9 +160,13 @@ pub(super) fn make(directory: &Path, language: Language, name: &str) -> Result<P
     let wit = WIT
         .iter()
         .map(|(path, text)| (format!("wit/{path}"), (*text).to_owned()));
+    let interface: Vec<_> = match language {
+        Language::Rust => super::bundled::sdk_files().collect(),
+        _ => wit.collect(),
+    };
     let own = language.files().iter();
     let own = own.map(|(path, text)| (fill(path.trim_end_matches(".in"), name), fill(text, name)));
-    for (path, text) in own.chain(wit) {
+    for (path, text) in own.chain(interface) {
         let path = folder.join(path);
         let written = (|| {
             fs::create_dir_all(path.parent().unwrap_or(&folder))?;
@@ -217,7 +221,7 @@ mod tests {
     fn every_file_of_a_template_is_in_the_program() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR"));
         let listed = |files: &[File]| files.iter().map(|(path, _)| (*path).to_owned()).collect();
-        // New tools start from version 1.0 of the interface.
+        // Tools without an SDK start from version 1.0 of the interface.
         let mut wit = files_in(&root.join("../wit"));
         wit.retain(|path| !path.starts_with("1.1/"));
         assert_eq!(wit, listed(WIT));
@@ -236,7 +240,8 @@ mod tests {
             let name = format!("my-{}", language.to_possible_value().unwrap().get_name());
             let made = make(&place, *language, &name).unwrap();
             let paths = files_in(&made);
-            assert!(paths.contains(&format!("{name}.toml")) && paths.contains("wit/types.wit"));
+            assert!(paths.contains(&format!("{name}.toml")));
+            assert!(paths.iter().any(|path| path.ends_with("wit/types.wit")));
             assert_eq!(paths.contains("Cargo.toml"), *language == Language::Rust);
             for path in paths {
                 let text = fs::read_to_string(made.join(&path)).unwrap();
