@@ -58,6 +58,8 @@ mod deferred;
 
 mod requests;
 
+mod overlays;
+
 pub mod guest;
 
 mod trust_gate;

@@ -6,12 +6,17 @@
 //! terminal.
 
 mod actions;
+mod assist;
 mod bindings;
+mod channel;
 mod clipboard;
 mod commands;
+mod dialog;
 mod editor;
 mod events;
+mod fuzzy;
 mod geometry;
+mod help;
 mod intent;
 mod jumps;
 mod notices;
@@ -25,6 +30,7 @@ mod session;
 mod status;
 mod sync;
 mod terminal;
+mod tools;
 mod windows;
 mod workspace;
 
@@ -38,6 +44,7 @@ use apex_core::message::extension::Request;
 use apex_core::message::{ClientMessage, Hello, ServerMessage};
 use apex_core::node::client::{Client, ClientEvent};
 
+use self::channel::Channel;
 pub(crate) use self::clipboard::LEN_MAX as TERMINAL_COPY_LEN_MAX;
 pub use self::events::{Effect, Event, FileArgument, Opening};
 use self::render::{Layers, Renderer};
@@ -77,6 +84,7 @@ enum Deferred {
 pub struct App {
     ws: Workspace,
     router: Router,
+    channel: Channel,
     terminal_views: TerminalViews,
     auto_scroll: AutoScroll,
     renderer: Renderer,
@@ -94,6 +102,7 @@ impl App {
         Self {
             ws: Workspace::new(hello, size),
             router: Router::new(&opening),
+            channel: Channel::default(),
             terminal_views: TerminalViews::default(),
             auto_scroll: AutoScroll::default(),
             renderer: Renderer::default(),
@@ -198,7 +207,7 @@ impl App {
             && !self.router.search.is_open()
             && match event {
                 Event::Input(input @ (Input::Key(_) | Input::Action(_)))
-                    if self.router.overlays.is_empty() =>
+                    if !self.router.is_modal() =>
                 {
                     match UserInput::new(input.clone())
                         .and_then(|input| self.router.resolve(&self.ws, input))
@@ -241,6 +250,7 @@ impl App {
                 self.router
                     .call_engine(&mut self.ws, |engine, env| engine.start(env, open));
             }
+            self.router.advance_floating(&mut self.ws);
             self.router.run_pending(&mut self.ws);
             self.router.call_engine(&mut self.ws, Engine::poll);
             self.router.run_pending(&mut self.ws);
@@ -268,7 +278,8 @@ impl App {
             if self.is_holding_input() {
                 return;
             }
-            let Some(input) = self.router.pending.pop_input() else {
+            let held = self.router.dialogs.pop_input();
+            let Some(input) = held.or_else(|| self.router.pending.pop_input()) else {
                 return;
             };
             self.router.route_input(&mut self.ws, input);
@@ -297,7 +308,10 @@ impl App {
         };
         if self.startup.is_abandoned_by(&input, &self.router.pending) {
             self.ws.effects.push(Effect::Leave(String::new()));
-        } else if self.is_holding_input() || !self.router.pending.inputs().is_empty() {
+        } else if self.is_holding_input()
+            || self.router.dialogs.has_input()
+            || !self.router.pending.inputs().is_empty()
+        {
             self.router.pending.push_input(&mut self.ws, input);
         } else {
             self.router.route_input(&mut self.ws, input);
@@ -336,6 +350,9 @@ impl App {
 
     fn route_client_event(&mut self, event: &ClientEvent) {
         let ws = &mut self.ws;
+        if let Some(received) = self.channel.receive(&mut ws.session, event) {
+            self.router.route_channel(ws, received);
+        }
         match event {
             _ if self.router.commands.engine.owns(event) => {}
             ClientEvent::Welcome | ClientEvent::Resumed => {
@@ -361,6 +378,7 @@ impl App {
                 {
                     ws.error(&error.message);
                 }
+                self.router.dialogs.on_reply(ws, *request, answer);
                 self.startup.on_reply(ws, *request, answer);
                 let next = self.router.completer.on_reply(ws, *request, answer);
                 self.router.route(&mut self.ws, next);
@@ -416,14 +434,21 @@ impl App {
     pub fn grid(&self) -> Grid {
         let mut grid = Rc::unwrap_or_clone(self.paint(false).grid);
         self.router.overlays.paint(&mut grid);
+        self.router.paint_floating(&self.ws, &mut grid);
         grid
     }
 
     /// Paints the screen, reusing what has not changed since the last frame.
     pub fn frame(&mut self) -> Rc<Grid> {
         let frame = self.paint(true);
-        self.renderer
-            .present(&self.ws, frame, &self.router.overlays)
+        let mut grid = self
+            .renderer
+            .present(&self.ws, frame, &self.router.overlays);
+        if self.router.dialogs.is_open() || self.router.assist.is_visible() {
+            self.router
+                .paint_floating(&self.ws, Rc::make_mut(&mut grid));
+        }
+        grid
     }
 
     /// Returns whether deferred work has changed the screen since the last frame.
@@ -449,7 +474,7 @@ impl App {
     /// Returns whether keys go to a program in a terminal window.
     #[must_use]
     pub fn has_program(&self) -> bool {
-        self.router.overlays.is_empty() && terminal::has_focus(&self.ws)
+        !self.router.is_modal() && terminal::has_focus(&self.ws)
     }
 
     /// Returns whether an event only sends a key to a program, and so needs no repaint.
@@ -477,6 +502,8 @@ impl App {
             self.router.commands.busy_until(self.ws.now),
             self.router.pending.deadline(self.ws.now),
             self.startup.deadline(),
+            self.router.dialogs.deadline(self.ws.now),
+            self.router.assist.deadline(),
             self.router.clipboard.deadline(),
             self.router.pointer.deadline(),
             self.router.terminal.echo.deadline(),
@@ -565,6 +592,11 @@ impl App {
     #[must_use]
     pub fn held_texts(&self) -> HeldTexts {
         self.router.pending.texts(&self.ws)
+    }
+
+    /// Returns the session that the user chose to switch to.
+    pub(crate) fn next_session(&self) -> Option<String> {
+        self.router.dialogs.next_session.clone()
     }
 
     pub(crate) fn sole_copies(&self) -> Vec<Buffer> {

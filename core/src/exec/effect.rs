@@ -38,6 +38,14 @@ pub enum UiCommand {
     Grants,
     /// Open a URL in the browser.
     OpenUrl(String),
+    /// Show the help for a topic.
+    Help(String),
+    /// Open the command palette.
+    Palette,
+    /// Open the window picker.
+    Windows,
+    /// Switch to the named session, or open the session picker.
+    Sessions(String),
 }
 
 /// An action for the driver. Effects must be applied in order, before any further input.

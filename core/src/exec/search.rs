@@ -29,7 +29,8 @@ pub fn word_at(text: &Text, q: u64) -> Span {
 }
 
 /// Returns the text that a gesture covers: a click inside the selection means all of it.
-pub(super) const fn swept(at: Span, dot: Span) -> Span {
+#[must_use]
+pub const fn swept(at: Span, dot: Span) -> Span {
     if at.is_empty() && dot.q0 <= at.q0 && at.q0 <= dot.q1 {
         dot
     } else {

@@ -224,9 +224,15 @@ const COMMANDS: &[Command] = &[
         "[HOW]",
         Completion::Words(&["on", "off", "ON", "OFF", "tabs"]),
     ),
-    Command::new("Keys", "list the keys and commands", |cx, call| {
-        cx.in_ui(call.view, UiCommand::Keys)
-    })
+    Command::new(
+        "Keys",
+        "list keys and commands, or explain TOPIC",
+        |cx, call| match call.argument.as_str() {
+            "" => cx.in_ui(call.view, UiCommand::Keys),
+            topic => cx.in_ui(call.view, UiCommand::Help(topic.into())),
+        },
+    )
+    .taking("[TOPIC]", Completion::None)
     .also(&["Help"])
     .immediate(),
     Command::new(
@@ -279,6 +285,10 @@ const COMMANDS: &[Command] = &[
         |cx, call| cx.in_ui(call.view, UiCommand::Notices),
     )
     .immediate(),
+    Command::new("Palette", "search all commands and actions", |cx, call| {
+        cx.in_ui(call.view, UiCommand::Palette)
+    })
+    .immediate(),
     Command::new(
         "Paste",
         "replace the selection with the clipboard",
@@ -316,6 +326,11 @@ const COMMANDS: &[Command] = &[
         clipboard::send,
     )
     .taking("[TEXT]", Completion::Shell),
+    Command::new("Sessions", "switch to another session", |cx, call| {
+        cx.in_ui(call.view, UiCommand::Sessions(call.argument.clone()))
+    })
+    .taking("[NAME]", Completion::None)
+    .immediate(),
     Command::new(
         "Snarf",
         "copy the selection to the clipboard",
@@ -348,6 +363,10 @@ const COMMANDS: &[Command] = &[
     )
     .taking("[DIR]", Completion::Directories),
     Command::new("Undo", "undo the last change", history::undo),
+    Command::new("Windows", "pick an open window", |cx, call| {
+        cx.in_ui(call.view, UiCommand::Windows)
+    })
+    .immediate(),
     Command::new(
         "Zerox",
         "open a second window on the same buffer",

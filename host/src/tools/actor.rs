@@ -7,6 +7,7 @@
 //!    behind it ask for when they are short. Nothing waits for a call that is not there yet.
 
 mod callbacks;
+mod channel;
 mod commands;
 mod desk;
 mod looks;
@@ -22,6 +23,7 @@ use std::time::Duration;
 
 use apex_core::entry::{AttachmentKind, Exec};
 use apex_core::ids::{AttachmentId, ConnectionId, ProposalId, SessionId};
+use apex_core::message::extension::channel::ToTool;
 use apex_core::message::{ClientMessage, Hello, ServerMessage, SessionName, Takeover};
 use apex_core::proposal::Outcome;
 use apex_core::state::State;
@@ -54,6 +56,7 @@ use super::replica::{Backlog, Batch, Next};
 use super::restarts::Restarts;
 use super::starting::Start;
 use super::status::{Doing, Status};
+use crate::channel::Port;
 use crate::seam::tools::ToolPort;
 use crate::seam::{SessionGone, SessionLink};
 use crate::trust::TrustStore;
@@ -148,6 +151,7 @@ enum Wake {
     Files,
     Trust,
     Callback(Callback),
+    Ui(AttachmentId, ToTool),
 }
 
 struct Actor {
@@ -185,6 +189,8 @@ struct Life {
     files: Option<Files>,
     /// How it began, to tell by when its memory has filled up.
     wear: Wear,
+    /// Messages from UIs.
+    port: Port,
 }
 
 /// Runs a tool in a session until it leaves. Returns what it knew, for the version after it.
@@ -342,6 +348,7 @@ impl Actor {
                 }
                 Wake::Files => self.tell_files(&mut life).await?,
                 Wake::Callback(callback) => self.call_back(&mut life, callback).await?,
+                Wake::Ui(ui, message) => channel::receive(self, &mut life, ui, &message).await?,
                 Wake::Trust => {
                     let requests = &mut life.instance.guest().wishes;
                     let answers = self.desk.trust.review(&self.identity, requests);
@@ -379,6 +386,7 @@ impl Actor {
             () = self.desk.trust.changed() => Wake::Trust,
             mails = self.mailbox.recv() => Wake::Mail(mails),
             () = self.part.backlog.wait() => Wake::Entries,
+            (ui, message) = life.port.receive(&self.seen) => Wake::Ui(ui, message),
             tag = fires => Wake::Timer(tag),
             (id, deed) = life.children.next() => Wake::Child(id, deed),
             () = async {
@@ -439,13 +447,17 @@ impl Actor {
             .start(&settings)
             .await?
             .map_err(|error| refused(&error))?;
+        // Each call discards the requests that were not taken after the one before.
+        let mut requests: Vec<_> = instance.take_wishes().collect();
         if let Some(known) = self.part.inherited.take() {
             instance.resume(&known).await?;
+            requests.extend(instance.take_wishes());
         }
         let patterns = followable(&interest.follow, instance.guest());
         let patterns = patterns.map_err(|error| refused(&error))?;
         let membership = Membership::new(patterns, self.part.rights.clone(), &self.seen);
         let commands = instance.list_commands().await?;
+        instance.guest().wishes.splice(..0, requests);
         self.desk.offer(&commands, &self.identity);
         let commands = commands.into_iter().map(|one| one.name).collect();
         let timers = BTreeMap::new();
@@ -461,6 +473,7 @@ impl Actor {
             looks: Vec::new(),
             files: may_get.then(|| Files::new(&self.seen)),
             wear: Wear::default(),
+            port: self.part.link.channel.connect(self.identity.me),
         };
         self.carry_out(&mut life).await?;
         self.tell_reset(&mut life).await?;
@@ -654,6 +667,7 @@ impl Actor {
 
     /// Takes note of what the call that returned asked for; it leaves with [`Self::send_desk`].
     async fn carry_out(&mut self, life: &mut Life) -> Result<(), End> {
+        channel::flush(self, life);
         let wishes = life.instance.take_wishes();
         let patterns = self
             .desk

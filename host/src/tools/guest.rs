@@ -23,6 +23,7 @@ use super::engine::{Budget, Meter, Metered};
 use super::follow::Patterns;
 use super::grants::Rights;
 use super::log::{Printed, ToolLog};
+use super::overlays::Overlays;
 use super::programs::Program;
 use super::requests::Requests;
 use crate::environment::{Environment, Environments};
@@ -214,6 +215,8 @@ pub struct Guest {
     pub(super) requests: Requests,
     /// Whether it was built for interface 1.0.
     pub(super) is_legacy: bool,
+    /// Its prompts, pickers and completions.
+    pub(super) overlays: Overlays,
 }
 
 impl fmt::Debug for Guest {
@@ -245,6 +248,7 @@ impl Guest {
             meter,
             requests: Requests::new(identity.port.clone()),
             is_legacy: true,
+            overlays: Overlays::default(),
             identity,
             state,
             wishes: Vec::new(),

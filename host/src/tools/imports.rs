@@ -2,6 +2,7 @@
 
 mod editor;
 mod files;
+pub(super) mod overlays;
 mod process;
 mod project;
 
@@ -32,6 +33,8 @@ const EXPRESSION_LEN_MAX: usize = 4 << 20;
 
 /// The interfaces added since version 1.0.
 const FEATURES: &[&str] = &[
+    "overlays",
+    "overlay-events",
     "decorations",
     "editor",
     "files",
@@ -584,6 +587,7 @@ impl wit::desk::Host for Guest {
                 visible(&why.message, apex_core::limits::MESSAGE_LEN_MAX),
             )
         });
+        self.overlays.end_command(call);
         self.end(Wish::Done { call, outcome });
     }
 }

@@ -21,15 +21,20 @@ pub(super) struct Channel {
 
 impl Channel {
     /// Keeps the subscription alive, and returns the channel's share of an event.
-    pub(super) fn receive(&mut self, session: &mut Session, event: &ClientEvent) -> Option<Received> {
+    pub(super) fn receive(
+        &mut self,
+        session: &mut Session,
+        event: &ClientEvent,
+    ) -> Option<Received> {
         match event {
             ClientEvent::Welcome | ClientEvent::Resumed => {}
-            ClientEvent::Reply { request, answer: Ok(answer) } if self.subscription == Some(*request) => {
-                match ToUi::from_answer(answer)? {
-                    ToUi::Overflowed => {}
-                    message => return Some(Received::Message(message)),
-                }
-            }
+            ClientEvent::Reply {
+                request,
+                answer: Ok(answer),
+            } if self.subscription == Some(*request) => match ToUi::from_answer(answer)? {
+                ToUi::Overflowed => {}
+                message => return Some(Received::Message(message)),
+            },
             _ => return None,
         }
         let id = session.client.next_request();
@@ -42,6 +47,8 @@ impl Channel {
 /// Sends a message after the edits made so far. Does nothing while offline.
 pub(super) fn send(session: &mut Session, message: ToTool) {
     if !session.is_offline() {
-        session.extensions.push((RequestId::default(), Request::ToTool(message)));
+        session
+            .extensions
+            .push((RequestId::default(), Request::ToTool(message)));
     }
 }

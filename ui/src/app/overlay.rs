@@ -1,6 +1,7 @@
 //! The overlay stack. Overlays receive input before the windows, from the top down, and are painted
 //! after them, from the bottom up.
 
+pub(super) mod line;
 mod popup;
 pub(super) mod prompt;
 

@@ -3,10 +3,14 @@
 use apex_core::entry::MetaOp;
 use apex_core::exec::{self, Engine, Env, UiCommand};
 use apex_core::ids::{Shard, ViewId};
+use apex_core::message::extension::channel::ToUi;
 
+use super::assist::Assist;
 use super::bindings::Bindings;
+use super::channel::Received;
 use super::clipboard::{Clipboard, Paste};
 use super::commands::{self, Commands};
+use super::dialog::Dialogs;
 use super::editor::Editor;
 use super::editor::complete::Completer;
 use super::editor::find::Find;
@@ -23,11 +27,12 @@ use super::sync::pending::{Pending, Ready};
 use super::sync::recovery::Recovery;
 use super::terminal::{self, TerminalInput, win};
 use super::workspace::Workspace;
-use super::{actions, questions, scroll, status, windows};
+use super::{actions, help, questions, scroll, status, windows};
 use crate::input::key::{Key, UserInput};
 use crate::input::named::Named;
 use crate::input::{Action, Button, Motion, Mouse, MouseKind};
 use crate::view::Status;
+use crate::view::grid::Grid;
 
 /// Owns the parts that input can reach.
 #[derive(Debug, Default)]
@@ -41,6 +46,8 @@ pub(super) struct Router {
     pub(super) completer: Completer,
     pub(super) clipboard: Clipboard,
     pub(super) overlays: Overlays,
+    pub(super) dialogs: Dialogs,
+    pub(super) assist: Assist,
     history: History,
     pub(super) commands: Commands,
     pub(super) terminal: TerminalInput,
@@ -60,11 +67,8 @@ impl Router {
 
     /// Applies the key bindings, unless a program gets the key as it is.
     pub(super) fn resolve(&self, ws: &Workspace, input: UserInput) -> Option<UserInput> {
-        self.bindings.resolve(
-            ws,
-            input,
-            !self.overlays.is_empty() || self.search.is_open(),
-        )
+        self.bindings
+            .resolve(ws, input, self.is_modal() || self.search.is_open())
     }
 
     /// Returns the text for the top row. `offline` describes a lost connection.
@@ -161,6 +165,7 @@ impl Router {
             Action::Insert('\n') if self.find.is_active(ws) => self.find.accept(ws),
             Action::Find if ws.session.is_acme() => self.find.start(ws),
             Action::Find => return self.search.open(ws, false),
+            Action::Complete if self.assist.complete(ws, &self.editor) => return,
             Action::Complete => return self.completer.complete_at_cursor(ws),
             Action::Prompt => return self.overlays.push(Prompt::new(&self.history)),
             Action::TakeOffered => return self.clipboard.accept_offer(ws),
@@ -237,7 +242,9 @@ impl Router {
                 }
             }
             Intent::Run(invocation) => {
-                if let Some(invocation) = self.pending.admit_command(ws, invocation) {
+                if let Some(invocation) = self.dialogs.admit(ws, invocation)
+                    && let Some(invocation) = self.pending.admit_command(ws, invocation)
+                {
                     self.carry_out(ws, Ready::Command(invocation));
                 }
             }
@@ -260,6 +267,7 @@ impl Router {
         match ready {
             Ready::Edit(view, edit) => {
                 let next = self.editor.apply(ws, &mut self.clipboard, view, &edit);
+                self.assist.after_edit(ws, &self.editor, &edit);
                 if !self.find.is_active(ws)
                     && !matches!(
                         edit,
@@ -321,7 +329,10 @@ impl Router {
                     view,
                     group,
                     is_undo,
-                } => self.editor.after_undo(ws, view, group, is_undo),
+                } => {
+                    self.assist.after_undo(group);
+                    self.editor.after_undo(ws, view, group, is_undo);
+                }
                 exec::Effect::Type { view, term, bytes } => {
                     self.terminal.send(ws, view, term, &bytes);
                 }
@@ -364,6 +375,10 @@ impl Router {
                 .exit_guard
                 .exit(ws, &mut self.commands.engine, &self.recovery),
             UiCommand::Keys => commands::show_keys(ws, &self.bindings),
+            UiCommand::Help(topic) => help::show(ws, &self.bindings, &topic),
+            UiCommand::Palette => self.dialogs.show_palette(ws, &self.bindings),
+            UiCommand::Windows => self.dialogs.show_windows(ws),
+            UiCommand::Sessions(name) => self.dialogs.show_sessions(ws, &name),
             UiCommand::Notices => self.notices.show(ws),
             UiCommand::OpenUrl(url) => {
                 ws.info(format!("opening {url}"));
@@ -372,6 +387,42 @@ impl Router {
             UiCommand::Grants => questions::show_grants(ws),
             other => ws.error(&format!("this UI does not support {other:?}")),
         }
+    }
+
+    /// Returns whether the command line or a dialog has the keyboard.
+    pub(super) fn is_modal(&self) -> bool {
+        !self.overlays.is_empty() || self.dialogs.is_open()
+    }
+
+    pub(super) fn advance_floating(&mut self, ws: &mut Workspace) {
+        let intent = self.dialogs.advance(ws);
+        self.route(ws, intent);
+        if self.assist.advance(ws) {
+            self.completer.complete_at_cursor(ws);
+        }
+    }
+
+    pub(super) fn paint_floating(&self, ws: &Workspace, grid: &mut Grid) {
+        if !self.is_modal() && !self.search.is_open() && self.assist.is_visible() {
+            self.assist.paint(ws, grid);
+        }
+        self.dialogs.paint(grid);
+    }
+
+    pub(super) fn route_channel(&mut self, ws: &mut Workspace, received: Received) {
+        let stopped = match received {
+            Received::Reset => None,
+            Received::Message(ToUi::ToolStopped(tool)) => Some(tool),
+            Received::Message(ToUi::Overlay(tool, update)) => {
+                if let Some(update) = self.assist.on_update(ws, tool, update) {
+                    self.dialogs.on_update(ws, tool, update);
+                }
+                return;
+            }
+            Received::Message(_) => return,
+        };
+        self.assist.disconnect(stopped);
+        self.dialogs.disconnect(ws, stopped);
     }
 
     pub(super) fn route_meta(&mut self, ws: &mut Workspace, op: &MetaOp) {

@@ -4,7 +4,7 @@ use apex_core::entry::Exec;
 
 use super::super::bindings::{code, error};
 use super::super::events;
-use super::{Actor, End, Life};
+use super::{Actor, End, Life, channel};
 use crate::seam::tools::CommandEvent;
 
 impl Actor {
@@ -45,6 +45,9 @@ impl Actor {
         self.enter(life);
         self.desk.begin_command(call, exec, &self.seen);
         life.instance.guest().requests.begin_command(call);
+        if self.part.link.channel.is_subscribed(exec.asked_by) {
+            life.instance.guest().overlays.begin_command(name, exec);
+        }
         let executed = events::executed(exec, &self.seen);
         let answer = match life.instance.run(name, &executed).await {
             Ok(answer) => answer,
@@ -60,6 +63,8 @@ impl Actor {
         if !matches!(answer, Ok(false)) {
             guest.requests.output_lens.remove(&call);
             self.desk.done(&self.identity, call, answer.map(drop));
+            guest.overlays.end_command(call);
+            channel::flush(self, life);
         } else if guest.is_legacy {
             self.desk
                 .notify_script(&self.identity, exec.id, CommandEvent::Detached);

@@ -45,7 +45,7 @@ pub(crate) fn is_noop(splice: &Splice) -> bool {
 }
 
 /// Returns the splice that replaces `at` with `text`, in the line endings used there.
-pub(super) fn replacement(ws: &Workspace, view: ViewId, at: Span, text: &str) -> Splice {
+pub(crate) fn replacement(ws: &Workspace, view: ViewId, at: Span, text: &str) -> Splice {
     let Some((_, buffer, _)) = ws.text(view) else {
         return Splice::new(at, text);
     };

@@ -1,21 +1,18 @@
 //! The command prompt in the top row, with completion and history.
 
 use apex_core::name;
-use unicode_segmentation::UnicodeSegmentation as _;
 use unicode_width::UnicodeWidthStr as _;
 
 use super::popup::Popup;
-use super::{Overlay, Response};
+use super::{Overlay, Response, line};
 use crate::app::editor::complete::{argument, common_prefix, split_path};
 use crate::app::intent::Intent;
 use crate::input::key::UserInput;
-use crate::input::{Action, Erase, Motion};
+use crate::input::{Action, Motion};
 use crate::view::grid::Grid;
 use crate::view::{Entry, overlays};
 
 const HISTORY_COUNT_MAX: usize = 500;
-/// The longest command, in bytes.
-const LINE_LEN_MAX: usize = 4096;
 
 /// Submitted commands without duplicates, oldest first.
 #[derive(Debug, Default)]
@@ -52,46 +49,6 @@ impl Prompt {
         }
     }
 
-    fn insert(&mut self, text: &str) {
-        if self.entry.text.len() + text.len() <= LINE_LEN_MAX {
-            self.entry.text.insert_str(self.entry.at, text);
-            self.entry.at += text.len();
-        }
-    }
-
-    fn target(&self, motion: Motion) -> usize {
-        let (before, after) = self.entry.text.split_at(self.entry.at);
-        let at = self.entry.at;
-        let last = |parts: &mut dyn DoubleEndedIterator<Item = (usize, &str)>| {
-            parts.next_back().map_or(0, |(start, _)| start)
-        };
-        match motion {
-            Motion::Left => last(&mut before.grapheme_indices(true)),
-            Motion::WordLeft => last(&mut before.unicode_word_indices()),
-            Motion::Right => at + after.graphemes(true).next().map_or(0, str::len),
-            Motion::WordRight => {
-                let word = after.unicode_word_indices().next();
-                at + word.map_or(after.len(), |(start, word)| start + word.len())
-            }
-            Motion::LineStart | Motion::Start => 0,
-            Motion::LineEnd | Motion::End => self.entry.text.len(),
-            Motion::Up | Motion::Down | Motion::PageUp | Motion::PageDown => at,
-        }
-    }
-
-    fn erase(&mut self, what: Erase) {
-        let at = self.entry.at;
-        let to = match what {
-            Erase::Char => self.target(Motion::Left),
-            Erase::Next => self.target(Motion::Right),
-            Erase::Word => self.target(Motion::WordLeft),
-            Erase::Line => 0,
-        };
-        let (from, to) = (at.min(to), at.max(to));
-        self.entry.text.replace_range(from..to, "");
-        self.entry.at = from;
-    }
-
     fn recall(&mut self, is_older: bool) {
         let (from, to) = if is_older {
             (&mut self.older, &mut self.newer)
@@ -108,13 +65,11 @@ impl Prompt {
 impl Overlay for Prompt {
     fn handle(&mut self, input: &UserInput, clipboard: &str) -> Response {
         self.entry.hint.clear();
-        let action = match input {
-            UserInput::Action(action) => *action,
-            UserInput::Paste(text) => {
-                self.insert(text.lines().next().unwrap_or_default());
-                return Response::Keep(None);
-            }
-            _ => return Response::Dismiss,
+        if line::edit(&mut self.entry, input, clipboard) {
+            return Response::Keep(None);
+        }
+        let &UserInput::Action(action) = input else {
+            return Response::Dismiss;
         };
         match action {
             Action::Insert('\n') => {
@@ -125,11 +80,7 @@ impl Overlay for Prompt {
                 let before = self.entry.text[..self.entry.at].to_owned();
                 return Response::Keep(Some(Intent::Complete(before)));
             }
-            Action::Insert(c) => self.insert(c.encode_utf8(&mut [0; 4])),
-            Action::Command("Paste") => self.insert(clipboard.lines().next().unwrap_or_default()),
-            Action::Erase(what) => self.erase(what),
             Action::Move(motion @ (Motion::Up | Motion::Down)) => self.recall(motion == Motion::Up),
-            Action::Move(motion) => self.entry.at = self.target(motion),
             Action::Escape | Action::Prompt => return Response::Close(None),
             _ => return Response::Dismiss,
         }

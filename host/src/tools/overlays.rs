@@ -1,0 +1,198 @@
+//! The overlays of one tool instance: which UI shows what, and the updates of the current call.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use apex_core::entry::Exec;
+use apex_core::ids::AttachmentId;
+use apex_core::message::extension::channel::{ToTool, ToUi};
+use apex_core::message::extension::overlay::{CompletionRequest, Event, Update};
+
+use super::bindings::wit::types::Error;
+use super::bindings::{code, error};
+use crate::channel::Channel;
+
+/// How many commands, and how many completion requests, a tool can still respond to.
+const RECENT_COUNT_MAX: usize = 16;
+const UPDATES_PER_CALL_MAX: usize = 1024;
+/// The most bytes in the updates of one call, and in the items of one picker.
+pub(super) const TOTAL_LEN_MAX: usize = 24 << 20;
+const UPDATE_LEN_MAX: usize = 3 << 20;
+
+/// Returns an id that no earlier instance has used, so that late input cannot be misdirected.
+pub(super) fn next_id() -> u64 {
+    static LAST: AtomicU64 = AtomicU64::new(0);
+    LAST.fetch_add(1, Ordering::Relaxed) + 1
+}
+
+/// An open prompt or picker.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Dialog {
+    pub(super) id: u64,
+    /// `None` for a prompt.
+    pub(super) directory: Option<String>,
+    pub(super) generation: u64,
+    pub(super) item_count: usize,
+    pub(super) items_len: usize,
+}
+
+/// A completion request, under the id that the tool knows.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Completing {
+    id: u64,
+    pub(super) ui: AttachmentId,
+    pub(super) request: CompletionRequest,
+}
+
+#[derive(Debug)]
+struct Command {
+    call: u64,
+    ui: AttachmentId,
+    /// Taken when the command finishes.
+    name: Option<String>,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Overlays {
+    /// By the UI that shows them.
+    pub(super) dialogs: BTreeMap<AttachmentId, Dialog>,
+    commands: VecDeque<Command>,
+    requests: VecDeque<Completing>,
+    /// With the UI that each is for, or `None` for all.
+    outbox: Vec<(Option<AttachmentId>, Update)>,
+    outbox_len: usize,
+}
+
+impl Overlays {
+    /// Notes a command that a UI has run.
+    pub(super) fn begin_command(&mut self, name: &str, exec: &Exec) {
+        self.commands.push_front(Command {
+            call: exec.id.raw(),
+            ui: exec.asked_by,
+            name: Some(name.into()),
+        });
+        self.commands.truncate(RECENT_COUNT_MAX);
+    }
+
+    pub(super) fn end_command(&mut self, call: u64) {
+        if let Some(command) = self
+            .commands
+            .iter_mut()
+            .find(|command| command.call == call)
+            && let Some(name) = command.name.take()
+        {
+            self.outbox
+                .push((Some(command.ui), Update::CommandFinished(name)));
+        }
+    }
+
+    /// Opens a dialog in the UI that ran a command.
+    pub(super) fn open(
+        &mut self,
+        call: u64,
+        directory: Option<String>,
+        update: impl FnOnce(u64) -> Update,
+    ) -> Result<u64, Error> {
+        let command = self.commands.iter().find(|command| command.call == call);
+        let ui = command
+            .ok_or_else(|| error(code::NOT_FOUND, "this needs a command that was run in a UI"))?
+            .ui;
+        let id = next_id();
+        self.push(Some(ui), update(id))?;
+        self.dialogs.insert(
+            ui,
+            Dialog {
+                id,
+                directory,
+                ..Dialog::default()
+            },
+        );
+        Ok(id)
+    }
+
+    pub(super) fn dialog(&self, id: u64) -> Result<(AttachmentId, Dialog), Error> {
+        let found = self.dialogs.iter().find(|(_, dialog)| dialog.id == id);
+        let (ui, dialog) =
+            found.ok_or_else(|| error(code::NOT_FOUND, format!("overlay {id} is not open")))?;
+        Ok((*ui, dialog.clone()))
+    }
+
+    pub(super) fn request(&self, id: u64) -> Result<Completing, Error> {
+        let found = self.requests.iter().find(|request| request.id == id);
+        found.copied().ok_or_else(|| {
+            error(
+                code::STALE,
+                format!("completion request {id} is out of date"),
+            )
+        })
+    }
+
+    /// Queues an update until the tool's call has returned.
+    pub(super) fn push(&mut self, ui: Option<AttachmentId>, update: Update) -> Result<(), Error> {
+        let len = postcard::serialize_with_flavor(&update, postcard::ser_flavors::Size::default())
+            .unwrap_or(usize::MAX);
+        if len > UPDATE_LEN_MAX {
+            return Err(error(code::LIMIT, "at most 3 MiB of items at once"));
+        }
+        if self.outbox.len() >= UPDATES_PER_CALL_MAX || self.outbox_len + len > TOTAL_LEN_MAX {
+            return Err(error(
+                code::LIMIT,
+                "at most 1024 overlay updates or 24 MiB in one call",
+            ));
+        }
+        self.outbox_len += len;
+        self.outbox.push((ui, update));
+        Ok(())
+    }
+
+    pub(super) fn flush(&mut self, channel: &Channel, tool: AttachmentId) {
+        self.outbox_len = 0;
+        for (ui, update) in self.outbox.drain(..) {
+            channel.send_to_ui(ui, &ToUi::Overlay(tool, update));
+        }
+    }
+
+    /// Returns the event for the tool, unless the message is out of date or invalid.
+    pub(super) fn receive(&mut self, ui: AttachmentId, message: &ToTool) -> Option<Event> {
+        let mut event = match message {
+            ToTool::Overlay(_, event) => event.clone(),
+            ToTool::Disconnected => {
+                self.commands.retain(|command| command.ui != ui);
+                Event::Cancelled(self.dialogs.get(&ui)?.id)
+            }
+            _ => return None,
+        };
+        match &mut event {
+            Event::Query { id, generation, .. } => {
+                let dialog = self
+                    .dialogs
+                    .get_mut(&ui)
+                    .filter(|dialog| dialog.id == *id)?;
+                (dialog.generation, dialog.item_count, dialog.items_len) = (*generation, 0, 0);
+            }
+            Event::Picked(id, _) | Event::Submitted(id, _) | Event::Cancelled(id) => {
+                self.dialogs.get(&ui).filter(|dialog| dialog.id == *id)?;
+                self.dialogs.remove(&ui);
+            }
+            Event::Complete(request) => {
+                let id = next_id();
+                self.requests.push_front(Completing {
+                    id,
+                    ui,
+                    request: *request,
+                });
+                self.requests.truncate(RECENT_COUNT_MAX);
+                request.id = id;
+            }
+            Event::Selected { request, .. } => {
+                *request = self
+                    .requests
+                    .iter()
+                    .find(|known| (known.ui, known.request.id) == (ui, *request))?
+                    .id;
+            }
+            _ => return None,
+        }
+        Some(event)
+    }
+}

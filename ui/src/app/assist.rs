@@ -1,0 +1,358 @@
+//! Help at the cursor while the user edits: completion, snippet tab stops and popups.
+//!
+//! Menus and popups appear at unpredictable times, so a key that edits or moves means the same with
+//! and without them, until the user selects a row.
+
+mod insert;
+mod menu;
+mod popup;
+mod snippet;
+mod stops;
+mod words;
+
+use apex_core::ids::{AttachmentId, GroupId, Millis, ViewId};
+use apex_core::message::extension::overlay::{Resolution, Update};
+use apex_core::text::Span;
+
+use self::menu::{Caret, Menu, Origin};
+use self::popup::Popup;
+use self::stops::Stops;
+use super::dialog::list_motion;
+use super::editor::Editor;
+use super::intent::Edit;
+use super::tools;
+use super::workspace::Workspace;
+use crate::input::key::{Code, Key, UserInput};
+use crate::input::{Action, Erase, Motion, Mouse, MouseKind};
+use crate::theme::Mark;
+use crate::view::floating::cursor::Space;
+use crate::view::grid::Grid;
+
+const AUTOMATIC_SETTING: &str = "completion.auto";
+const ACCEPTED_COUNT_MAX: usize = 16;
+
+/// An inserted item whose extra edits may still arrive.
+#[derive(Debug)]
+struct Accepted {
+    origin: Origin,
+    view: ViewId,
+    group: GroupId,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Assist {
+    menu: Option<Menu>,
+    popup: Option<Popup>,
+    stops: Option<Stops>,
+    accepted: Vec<Accepted>,
+}
+
+impl Assist {
+    /// Returns whether an input was used up. `bound` is the input after the key bindings.
+    pub(super) fn handle(
+        &mut self,
+        ws: &mut Workspace,
+        editor: &mut Editor,
+        input: &UserInput,
+        bound: Option<&UserInput>,
+    ) -> bool {
+        if matches!(
+            input,
+            UserInput::Mouse(Mouse {
+                kind: MouseKind::Up(_),
+                ..
+            })
+        ) {
+            return false;
+        }
+        self.follow(ws);
+        let action = match bound {
+            Some(UserInput::Action(action)) => Some(*action),
+            _ => None,
+        };
+        let is_used = self.menu_key(ws, editor, input, action)
+            || self.popup_key(action)
+            || self.stop_key(ws, editor, input, action);
+        if !is_used && !matches!(action, Some(Action::Insert(_) | Action::Erase(_))) {
+            self.menu = None;
+        }
+        is_used
+    }
+
+    fn menu_key(
+        &mut self,
+        ws: &mut Workspace,
+        editor: &mut Editor,
+        input: &UserInput,
+        action: Option<Action>,
+    ) -> bool {
+        let Some(menu) = self.menu.as_mut().filter(|menu| menu.is_visible()) else {
+            return false;
+        };
+        match (list_motion(input), action) {
+            (Some(1), _) | (_, Some(Action::Complete)) => menu.move_by(ws, 1),
+            (_, Some(Action::Escape)) => self.menu = None,
+            _ if !menu.is_active() => return false,
+            (Some(_), _) | (_, Some(Action::Move(Motion::Up))) => menu.move_by(ws, -1),
+            (_, Some(Action::Move(Motion::Down))) => menu.move_by(ws, 1),
+            (_, Some(Action::Insert('\n' | '\t'))) => {
+                if self.accept(ws, editor).is_none() {
+                    ws.error(&"completion not inserted: its edits overlap or are out of range");
+                }
+            }
+            _ => return false,
+        }
+        true
+    }
+
+    fn popup_key(&mut self, action: Option<Action>) -> bool {
+        let Some(mut popup) = self.popup.take() else {
+            return false;
+        };
+        let is_used = match action {
+            Some(Action::Escape) => return true,
+            Some(Action::Move(Motion::PageDown)) => popup.turn(1),
+            Some(Action::Move(Motion::PageUp)) => popup.turn(-1),
+            _ => false,
+        };
+        let is_editing = matches!(
+            action,
+            Some(Action::Insert(_) | Action::Erase(_) | Action::Move(_) | Action::Complete)
+        );
+        self.popup = (is_used || is_editing && popup.is_sticky()).then_some(popup);
+        is_used
+    }
+
+    fn stop_key(
+        &mut self,
+        ws: &mut Workspace,
+        editor: &mut Editor,
+        input: &UserInput,
+        action: Option<Action>,
+    ) -> bool {
+        let Some(stops) = self.stops.take() else {
+            return false;
+        };
+        let step = match (input, action) {
+            (
+                UserInput::Key(
+                    Key {
+                        code: Code::BackTab,
+                        ..
+                    }
+                    | Key {
+                        code: Code::Tab,
+                        shift: true,
+                        ..
+                    },
+                ),
+                _,
+            ) => -1,
+            (_, Some(Action::Insert('\t'))) => 1,
+            (_, Some(Action::Escape | Action::Insert('\n'))) => return false,
+            _ => {
+                self.stops = Some(stops);
+                return false;
+            }
+        };
+        self.menu = None;
+        self.stops = stops.go(ws, editor, step);
+        true
+    }
+
+    fn accept(&mut self, ws: &mut Workspace, editor: &mut Editor) -> Option<()> {
+        let menu = self.menu.take()?;
+        let (view, position) = (ViewId::Body(menu.caret.window), menu.caret.position);
+        let chosen = menu.into_selected()?;
+        let at = Span::new(chosen.start, position + chosen.overhang);
+        let group = ws.node_mut().new_group();
+        let spans = insert::item(ws, view, at, &chosen.item, chosen.base, group)?;
+        self.stops = Stops::start(ws, editor, view, spans).or(self.stops.take());
+        if let Some(origin) = chosen.origin.filter(|_| chosen.item.extra.is_empty()) {
+            self.accepted.insert(
+                0,
+                Accepted {
+                    origin,
+                    view,
+                    group,
+                },
+            );
+            self.accepted.truncate(ACCEPTED_COUNT_MAX);
+        }
+        Some(())
+    }
+
+    /// Opens the menu on request. Returns false where file names are completed instead.
+    pub(super) fn complete(&mut self, ws: &mut Workspace, editor: &Editor) -> bool {
+        let Some(caret) = Caret::of(ws).filter(|_| editor.selections.shown(ws).is_none()) else {
+            return false;
+        };
+        let is_path = ws.state().buffer(caret.buffer).is_some_and(|buffer| {
+            let mut before = buffer.text().chars_before(caret.position);
+            before.find(|c| !words::is_word(*c) && !".-+@".contains(*c)) == Some('/')
+        });
+        if is_path || ws.session.is_acme() && tools::completion_providers(ws).is_empty() {
+            return false;
+        }
+        self.menu = Some(Menu::new(ws, caret, None));
+        true
+    }
+
+    /// Opens, narrows or closes the menu after the user's edit.
+    pub(super) fn after_edit(&mut self, ws: &mut Workspace, editor: &Editor, edit: &Edit) {
+        let previous = self.menu.take();
+        if matches!(edit, Edit::Type(_) | Edit::Erase(Erase::Char))
+            && editor.selections.shown(ws).is_none()
+        {
+            self.menu = menu_after(ws, previous, edit);
+        }
+    }
+
+    pub(super) fn after_undo(&mut self, group: GroupId) {
+        self.stops = None;
+        self.accepted.retain(|accepted| accepted.group != group);
+    }
+
+    /// Drops whatever no longer applies at the cursor.
+    fn follow(&mut self, ws: &Workspace) {
+        self.menu.take_if(|menu| Caret::of(ws) != Some(menu.caret));
+        self.popup = self.popup.take().and_then(|popup| popup.follow(ws));
+        self.stops = self.stops.take().and_then(|stops| stops.follow(ws));
+    }
+
+    /// Catches up with the session and the clock. Returns true if a requested menu has turned out
+    /// to be empty.
+    pub(super) fn advance(&mut self, ws: &mut Workspace) -> bool {
+        self.follow(ws);
+        if let Some(menu) = &mut self.menu {
+            menu.advance(ws);
+        }
+        self.menu.take_if(|menu| menu.is_fruitless()).is_some()
+    }
+
+    /// Applies a tool's update, or returns it if it is for a dialog.
+    pub(super) fn on_update(
+        &mut self,
+        ws: &mut Workspace,
+        tool: AttachmentId,
+        update: Update,
+    ) -> Option<Update> {
+        self.follow(ws);
+        match update {
+            Update::Popup(id, contents) => self.popup = Popup::new(tool, id, contents).follow(ws),
+            Update::Close(id)
+                if self
+                    .popup
+                    .as_ref()
+                    .is_some_and(|popup| (popup.tool, popup.id) == (tool, id)) =>
+            {
+                self.popup = None
+            }
+            Update::Completions {
+                request,
+                items,
+                is_incomplete,
+            } => self
+                .menu
+                .as_mut()?
+                .answer(ws, tool, request, items, is_incomplete),
+            Update::Resolved(resolution) => self.resolve(ws, tool, resolution),
+            other => return Some(other),
+        }
+        None
+    }
+
+    fn resolve(&mut self, ws: &mut Workspace, tool: AttachmentId, resolution: Resolution) {
+        let origin = Origin {
+            tool,
+            request: resolution.request,
+            index: resolution.index,
+        };
+        if let Some(index) = self
+            .accepted
+            .iter()
+            .position(|accepted| accepted.origin == origin)
+        {
+            let Accepted { view, group, .. } = self.accepted.remove(index);
+            if !resolution.extra.is_empty()
+                && insert::late(ws, view, resolution.base, resolution.extra, group).is_none()
+            {
+                ws.error(&"the completion's extra edits were not applied: the text has changed");
+            }
+        } else if let Some(menu) = &mut self.menu {
+            menu.resolve(origin, resolution);
+        }
+    }
+
+    /// Notes that one tool has stopped, or that the connection to all of them was lost.
+    pub(super) fn disconnect(&mut self, stopped: Option<AttachmentId>) {
+        self.popup
+            .take_if(|popup| stopped.is_none_or(|tool| tool == popup.tool));
+        self.menu
+            .take_if(|menu| stopped.is_none() || !menu.is_active());
+        if stopped.is_none() {
+            self.accepted.clear();
+        }
+    }
+
+    pub(super) fn deadline(&self) -> Option<Millis> {
+        self.menu.as_ref()?.words_due
+    }
+
+    pub(super) fn is_visible(&self) -> bool {
+        self.popup.is_some() || self.menu.as_ref().is_some_and(Menu::is_visible)
+    }
+
+    pub(super) fn paint(&self, ws: &Workspace, grid: &mut Grid) {
+        let Some((x, y)) = grid.cursor.or_else(|| selection_cell(ws, grid)) else {
+            return;
+        };
+        let mut space = Space::around(grid.size, x, y);
+        let menu = self.menu.as_ref().filter(|menu| menu.is_visible());
+        let painted = menu.map(|menu| (menu, menu.paint(ws, grid, &mut space)));
+        if let Some(popup) = &self.popup {
+            popup.paint(ws, grid, &mut space);
+        }
+        if let Some((menu, area)) = painted {
+            menu.paint_documentation(ws, grid, &mut space, area);
+        }
+    }
+}
+
+/// Returns the first visible cell of the selection, which is drawn in place of the cursor.
+fn selection_cell(ws: &Workspace, grid: &Grid) -> Option<(u16, u16)> {
+    let area = ws.geometry.text_area(ws.focus?)?;
+    let mut cells =
+        (area.y..area.bottom()).flat_map(|y| (area.x..area.right()).map(move |x| (x, y)));
+    cells.find(|(x, y)| {
+        grid.row(*y)
+            .get(usize::from(*x))
+            .is_some_and(|cell| cell.role.mark == Mark::Selected)
+    })
+}
+
+fn menu_after(ws: &mut Workspace, previous: Option<Menu>, edit: &Edit) -> Option<Menu> {
+    let caret = Caret::of(ws)?;
+    let last = ws
+        .state()
+        .buffer(caret.buffer)?
+        .text()
+        .char_at(caret.position.checked_sub(1)?)?;
+    let continued = |old: Caret| Caret {
+        version: old.version.next(),
+        position: caret.position,
+        ..old
+    };
+    if let Some(mut menu) =
+        previous.filter(|menu| words::is_word(last) && continued(menu.caret) == caret)
+    {
+        menu.follow(ws, caret, last);
+        return Some(menu);
+    }
+    let is_automatic = ws
+        .session
+        .setting(AUTOMATIC_SETTING)
+        .map_or(!ws.session.is_acme(), |value| value != "off");
+    (is_automatic && matches!(edit, Edit::Type(_)) && !last.is_whitespace())
+        .then(|| Menu::new(ws, caret, Some(last)))
+}

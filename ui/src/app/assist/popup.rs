@@ -1,0 +1,90 @@
+//! A tool's text next to the cursor, such as documentation or a signature.
+
+use std::cell::Cell;
+
+use apex_core::edit::{self, Bias};
+use apex_core::ids::{AttachmentId, ViewId};
+use apex_core::message::extension::overlay;
+use apex_core::text::Span;
+
+use crate::app::tools;
+use crate::app::workspace::Workspace;
+use crate::view::floating::cursor::{Note, Space};
+use crate::view::grid::Grid;
+
+const ROW_COUNT_MAX: u16 = 20;
+const STICKY_ROW_COUNT_MAX: u16 = 4;
+
+#[derive(Debug)]
+pub(super) struct Popup {
+    pub(super) tool: AttachmentId,
+    pub(super) id: u64,
+    contents: overlay::Popup,
+    page: usize,
+    /// Known only after painting.
+    page_count: Cell<usize>,
+}
+
+impl Popup {
+    pub(super) const fn new(tool: AttachmentId, id: u64, contents: overlay::Popup) -> Self {
+        Self {
+            tool,
+            id,
+            contents,
+            page: 0,
+            page_count: Cell::new(1),
+        }
+    }
+
+    pub(super) const fn is_sticky(&self) -> bool {
+        self.contents.is_sticky
+    }
+
+    /// Catches up with edits. Returns `None` if the popup no longer describes the cursor's text.
+    pub(super) fn follow(mut self, ws: &Workspace) -> Option<Self> {
+        let overlay::Popup {
+            window,
+            version,
+            at,
+            is_sticky,
+            ..
+        } = &mut self.contents;
+        let (id, buffer, shown) = ws.text(ViewId::Body(*window))?;
+        if ws.focus?.window() != Some(*window) || !*is_sticky && buffer.version() != *version {
+            return None;
+        }
+        for change in ws.node().changes_since(id, *version)? {
+            *at = Span::new(
+                edit::map(change, at.q0, Bias::Left),
+                edit::map(change, at.q1, Bias::Right),
+            );
+        }
+        *version = buffer.version();
+        (at.q0 <= shown.dot.q1 && shown.dot.q0 <= at.q1).then_some(self)
+    }
+
+    /// Turns the page, and returns whether there are several.
+    pub(super) fn turn(&mut self, pages: isize) -> bool {
+        self.page = self
+            .page
+            .saturating_add_signed(pages)
+            .min(self.page_count.get() - 1);
+        self.page_count.get() > 1 && !self.is_sticky()
+    }
+
+    pub(super) fn paint(&self, ws: &Workspace, grid: &mut Grid, space: &mut Space) {
+        let note = Note {
+            title: &tools::badge(tools::name(ws, self.tool)),
+            text: &self.contents.text,
+            emphasis: self.contents.emphasis,
+            page: (!self.is_sticky()).then_some(self.page),
+            row_count_max: if self.is_sticky() {
+                STICKY_ROW_COUNT_MAX
+            } else {
+                ROW_COUNT_MAX
+            },
+            prefers_above: self.is_sticky(),
+        };
+        self.page_count.set(space.note(grid, &note));
+    }
+}

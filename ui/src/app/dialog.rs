@@ -1,0 +1,503 @@
+//! The prompt or picker that has the keyboard, whether it is built in or a tool's.
+//!
+//! Keys typed ahead of a dialog, or of its items, are held and replayed in order, so their effect
+//! does not depend on how fast the tool or the connection is.
+
+mod list;
+mod picker;
+mod preview;
+mod sources;
+
+use std::collections::VecDeque;
+
+use apex_core::exec::Invocation;
+use apex_core::ids::{AttachmentId, Millis, RequestId, WindowId};
+use apex_core::message::extension::overlay::{self, Choice, Event, Location, Update};
+use apex_core::message::{Answer, ClientMessage, ErrorMessage, Query};
+
+use self::picker::{Picker, Step};
+use self::sources::{Entries, Target};
+use super::bindings::Bindings;
+use super::events::Effect;
+use super::intent::Intent;
+use super::tools::{self, ToolCommand};
+use super::windows;
+use super::workspace::Workspace;
+use crate::input::key::{Code, Key, UserInput};
+use crate::input::{Action, Mouse, MouseKind};
+use crate::view::floating::dialog::Shape;
+use crate::view::grid::Grid;
+
+const HELD_COUNT_MAX: usize = 4096;
+const RECENT_COUNT_MAX: usize = 256;
+
+/// Where a dialog's items come from and where its result goes.
+#[derive(Debug)]
+enum Owner {
+    BuiltIn(Vec<Target>),
+    /// The daemon, which has been asked for its sessions, and the name that the user gave.
+    Sessions(RequestId, String),
+    /// A command that needs arguments.
+    Arguments(String),
+    /// A tool that has yet to open its dialog. `unsent` waits for the tool to start.
+    Expected {
+        command: ToolCommand,
+        unsent: Option<Invocation>,
+    },
+    Tool {
+        tool: AttachmentId,
+        id: u64,
+        is_prompt: bool,
+    },
+    /// A tool that can no longer be reached.
+    Lost,
+}
+
+#[derive(Debug)]
+struct Dialog {
+    picker: Picker,
+    owner: Owner,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Dialogs {
+    open: Option<Dialog>,
+    held: VecDeque<UserInput>,
+    /// The tool that the user's last input went to. No other may take the keyboard.
+    invited: Option<String>,
+    /// Windows, most recently focused first.
+    recent: Vec<WindowId>,
+    /// The session to attach to after leaving this one.
+    pub(super) next_session: Option<String>,
+}
+
+impl Dialogs {
+    pub(super) const fn is_open(&self) -> bool {
+        self.open.is_some() || self.next_session.is_some()
+    }
+
+    fn show(&mut self, ws: &mut Workspace, title: &str, shape: Shape, owner: Owner) -> &mut Dialog {
+        let options = overlay::Picker {
+            title: title.into(),
+            ..overlay::Picker::default()
+        };
+        self.replace(ws, Picker::new(options, shape, ws.now), owner)
+    }
+
+    fn replace(&mut self, ws: &mut Workspace, picker: Picker, owner: Owner) -> &mut Dialog {
+        self.cancel(ws);
+        self.open.insert(Dialog { picker, owner })
+    }
+
+    fn cancel(&mut self, ws: &mut Workspace) {
+        if let Some(Dialog {
+            owner: Owner::Tool { tool, id, .. },
+            ..
+        }) = self.open.take()
+        {
+            tools::send(ws, tool, Event::Cancelled(id));
+        }
+    }
+
+    pub(super) fn show_palette(&mut self, ws: &mut Workspace, bindings: &Bindings) {
+        let dialog = self.show(ws, "Commands", Shape::List, Owner::Lost);
+        dialog.picker.options.alternate = "add arguments".into();
+        dialog.fill(sources::commands(ws, bindings));
+    }
+
+    pub(super) fn show_windows(&mut self, ws: &mut Workspace) {
+        let entries = sources::windows(ws, &self.recent);
+        self.show(ws, "Windows", Shape::List, Owner::Lost)
+            .fill(entries);
+    }
+
+    /// Runs `Sessions`: switches to the named session, or lets the user pick one.
+    pub(super) fn show_sessions(&mut self, ws: &mut Workspace, name: &str) {
+        let request = ws.session.request(|request| ClientMessage::Query {
+            request,
+            session: None,
+            query: Query::Sessions,
+        });
+        let options = overlay::Picker {
+            title: "Sessions".into(),
+            query: name.into(),
+            ..overlay::Picker::default()
+        };
+        let picker = Picker::new(options, Shape::List, ws.now);
+        self.replace(ws, picker, Owner::Sessions(request, name.into()));
+    }
+
+    fn switch_to(&mut self, ws: &mut Workspace, name: &str) {
+        if name != ws.state().meta().label && ws.require_connection() {
+            self.next_session = Some(name.into());
+            ws.effects.push(Effect::Leave(String::new()));
+        }
+    }
+
+    /// Prepares for the dialog that a command may open. Returns the command if it can run now.
+    pub(super) fn admit(
+        &mut self,
+        ws: &mut Workspace,
+        invocation: Invocation,
+    ) -> Option<Invocation> {
+        let Some(command) = ToolCommand::of(ws, &invocation) else {
+            return Some(invocation);
+        };
+        self.invited = Some(command.tool.clone());
+        let is_offered = command.is_offered(ws);
+        if !is_offered || command.opens_dialog(ws) {
+            let title = format!("{}: {}", tools::badge(&command.tool), command.line);
+            let unsent = (!is_offered).then(|| invocation.clone());
+            let dialog = self.show(ws, &title, Shape::Line, Owner::Expected { command, unsent });
+            dialog.picker.status = "waiting for the tool; Esc cancels".into();
+        }
+        is_offered.then_some(invocation)
+    }
+
+    fn is_holding(&self) -> bool {
+        self.next_session.is_some()
+            || self.open.as_ref().is_some_and(|dialog| {
+                dialog.picker.is_waiting() || matches!(dialog.owner, Owner::Expected { .. })
+            })
+    }
+
+    pub(super) fn has_input(&self) -> bool {
+        !self.is_holding() && !self.held.is_empty()
+    }
+
+    /// Returns the next held input, once it can take effect.
+    pub(super) fn pop_input(&mut self) -> Option<UserInput> {
+        if self.is_holding() {
+            None
+        } else {
+            self.held.pop_front()
+        }
+    }
+
+    /// Returns whether a dialog used an input. `bound` is the input after the key bindings.
+    pub(super) fn handle(
+        &mut self,
+        ws: &mut Workspace,
+        input: &UserInput,
+        bound: Option<&UserInput>,
+        clipboard: &str,
+    ) -> bool {
+        let is_holding = self.is_holding();
+        let Some(dialog) = &mut self.open else {
+            if !matches!(
+                input,
+                UserInput::Mouse(Mouse {
+                    kind: MouseKind::Up(_),
+                    ..
+                })
+            ) {
+                self.invited = None;
+            }
+            return is_holding;
+        };
+        let areas = dialog.picker.areas(ws);
+        let is_used = match bound {
+            Some(UserInput::Action(Action::Escape | Action::Command("Snarf"))) => true,
+            Some(&UserInput::Mouse(Mouse {
+                kind: MouseKind::Down(_),
+                x,
+                y,
+                ..
+            })) if !areas.main.contains(x, y) && !areas.preview.contains(x, y) => true,
+            _ if is_holding => {
+                if self.held.len() >= HELD_COUNT_MAX {
+                    ws.error(&"too many keys are waiting for the tool; press Esc");
+                } else if !matches!(input, UserInput::Mouse(_)) {
+                    self.held.push_back(input.clone());
+                }
+                return true;
+            }
+            Some(UserInput::Action(
+                Action::TakeOver
+                | Action::Prompt
+                | Action::Help
+                | Action::Command("Exit" | "Palette" | "Windows" | "Sessions"),
+            )) => false,
+            Some(UserInput::Action(Action::Redraw)) => return false,
+            _ => {
+                dialog.handle(ws, input, bound, clipboard);
+                return true;
+            }
+        };
+        if is_holding {
+            self.held.clear();
+        }
+        self.invited = None;
+        self.cancel(ws);
+        is_used
+    }
+
+    /// Does a slice of work, and acts on the user's choice once it is known.
+    pub(super) fn advance(&mut self, ws: &mut Workspace) -> Option<Intent> {
+        if let Some(window) = ws.last_window.filter(|id| self.recent.first() != Some(id)) {
+            self.recent.retain(|id| *id != window);
+            self.recent.insert(0, window);
+            self.recent.truncate(RECENT_COUNT_MAX);
+        }
+        if ws.session.is_offline() {
+            self.disconnect(ws, None);
+        }
+        let dialog = self.open.as_mut()?;
+        if let Owner::Expected { command, unsent } = &mut dialog.owner {
+            return unsent.take_if(|_| command.is_offered(ws)).map(Intent::Run);
+        }
+        let choice = dialog.picker.advance(ws)?;
+        let Dialog { picker, owner } = self.open.take()?;
+        let location = picker.location().filter(|_| !choice.is_alternate);
+        match owner {
+            Owner::BuiltIn(targets) => self.choose(ws, &targets, &choice),
+            Owner::Arguments(name) => {
+                return Some(Intent::Submit(format!("{name} {}", choice.query)));
+            }
+            Owner::Tool {
+                tool,
+                id,
+                is_prompt,
+            } => {
+                let event = if is_prompt {
+                    Event::Submitted(id, choice.query)
+                } else {
+                    Event::Picked(id, choice)
+                };
+                tools::send(ws, tool, event);
+                return location.map(open);
+            }
+            _ if location.is_some() => return location.map(open),
+            owner => self.open = Some(Dialog { picker, owner }),
+        }
+        None
+    }
+
+    fn choose(&mut self, ws: &mut Workspace, targets: &[Target], choice: &Choice) {
+        match choice.index.and_then(|index| targets.get(index as usize)) {
+            Some(Target::Input {
+                input: UserInput::Execute(name),
+                arguments,
+            }) if choice.is_alternate || arguments.starts_with(|c| c != '[') => {
+                let title = format!("{name} {arguments}");
+                self.show(
+                    ws,
+                    title.trim_end(),
+                    Shape::Line,
+                    Owner::Arguments(name.clone()),
+                );
+            }
+            Some(Target::Input { input, .. }) => self.held.push_front(input.clone()),
+            Some(Target::Window(id)) if ws.state().window(*id).is_some() => windows::show(ws, *id),
+            Some(Target::Window(_)) => ws.error(&"that window has been closed"),
+            Some(Target::Session(name)) => self.switch_to(ws, name),
+            None => {}
+        }
+    }
+
+    pub(super) fn on_reply(
+        &mut self,
+        ws: &mut Workspace,
+        request: RequestId,
+        answer: &Result<Answer, ErrorMessage>,
+    ) {
+        let Some(dialog) = &mut self.open else { return };
+        dialog.picker.preview.on_reply(request, answer);
+        if let Owner::Sessions(id, name) = &dialog.owner
+            && *id == request
+        {
+            let name = name.clone();
+            match answer {
+                Ok(Answer::Sessions(all)) if all.iter().any(|session| session.label == name) => {
+                    self.open = None;
+                    self.switch_to(ws, &name);
+                }
+                Ok(Answer::Sessions(all)) => {
+                    dialog.fill(sources::sessions(all, &ws.state().meta().label))
+                }
+                Ok(_) => {}
+                Err(error) => dialog.abandon(&error.message),
+            }
+        }
+    }
+
+    pub(super) fn on_update(&mut self, ws: &mut Workspace, tool: AttachmentId, update: Update) {
+        let (id, mut options, is_prompt) = match update {
+            Update::Picker(id, options) => (id, options, false),
+            Update::Prompt { id, title, text } => (
+                id,
+                overlay::Picker {
+                    title,
+                    query: text,
+                    ..overlay::Picker::default()
+                },
+                true,
+            ),
+            other => return self.change(ws, tool, other),
+        };
+        let name = tools::name(ws, tool);
+        if self.invited.as_deref() != Some(name) {
+            return tools::send(ws, tool, Event::Cancelled(id));
+        }
+        options.title = format!("{}: {}", tools::badge(name), options.title);
+        let picker = Picker::new(
+            options,
+            if is_prompt { Shape::Line } else { Shape::List },
+            ws.now,
+        );
+        self.replace(
+            ws,
+            picker,
+            Owner::Tool {
+                tool,
+                id,
+                is_prompt,
+            },
+        );
+    }
+
+    fn change(&mut self, ws: &Workspace, sender: AttachmentId, update: Update) {
+        let Some(dialog) = &mut self.open else { return };
+        let is_open = |target| matches!(dialog.owner, Owner::Tool { tool, id, .. } if (tool, id) == (sender, target));
+        let is_typed_for = match (update, &dialog.owner) {
+            (
+                Update::Items {
+                    id,
+                    generation,
+                    items,
+                    is_done,
+                },
+                _,
+            ) if is_open(id) => {
+                return dialog.picker.add(generation, items, is_done);
+            }
+            (Update::Status(id, text), _) if is_open(id) => {
+                dialog.picker.status = text;
+                return;
+            }
+            (Update::Close(id), _) if is_open(id) => {
+                !self.held.is_empty() || !dialog.picker.options.query.is_empty()
+            }
+            (Update::CommandFinished(name), Owner::Expected { command, .. })
+                if command.name() == name =>
+            {
+                !self.held.is_empty() && command.opens_dialog(ws)
+            }
+            _ => return,
+        };
+        if is_typed_for {
+            dialog.abandon("the tool has nothing to show");
+        } else {
+            self.open = None;
+        }
+    }
+
+    /// Notes that one tool has stopped, or that the connection to all of them was lost.
+    pub(super) fn disconnect(&mut self, ws: &Workspace, stopped: Option<AttachmentId>) {
+        let Some(dialog) = &mut self.open else { return };
+        let is_affected = match &dialog.owner {
+            Owner::Tool { tool, .. } => stopped.is_none_or(|id| id == *tool),
+            Owner::Expected { command, .. } => {
+                stopped.is_none_or(|id| tools::name(ws, id) == command.tool)
+            }
+            Owner::Sessions(..) => stopped.is_none(),
+            _ => false,
+        };
+        if is_affected {
+            dialog.abandon(
+                stopped.map_or("the connection was interrupted", |_| "the tool has stopped"),
+            );
+        }
+    }
+
+    pub(super) fn deadline(&self, now: Millis) -> Option<Millis> {
+        (!self.open.as_ref()?.picker.list.is_ranked()).then_some(now)
+    }
+
+    pub(super) fn paint(&self, grid: &mut Grid) {
+        if let Some(dialog) = &self.open {
+            dialog.picker.paint(grid);
+        }
+    }
+}
+
+impl Dialog {
+    fn fill(&mut self, entries: Entries) {
+        let (items, targets) = entries.into_iter().unzip();
+        self.picker.list.searches_details = true;
+        self.picker.add(0, items, true);
+        self.owner = Owner::BuiltIn(targets);
+    }
+
+    fn abandon(&mut self, why: &str) {
+        self.picker.abandon(why);
+        self.owner = Owner::Lost;
+    }
+
+    fn handle(
+        &mut self,
+        ws: &mut Workspace,
+        input: &UserInput,
+        bound: Option<&UserInput>,
+        clipboard: &str,
+    ) {
+        let (picker, now) = (&mut self.picker, ws.now);
+        let before = picker.generation;
+        let is_alternate = matches!(
+            input,
+            UserInput::Key(Key {
+                code: Code::Char('e'),
+                ctrl: true,
+                ..
+            })
+        );
+        if is_alternate && !picker.options.alternate.is_empty() {
+            picker.take_step(Step::Alternate, now);
+        } else if let Some(rows) = list_motion(input) {
+            picker.take_step(Step::Move(rows), now);
+        } else if let Some(bound) = bound {
+            picker.handle(ws, bound, clipboard);
+        }
+        if let Owner::Tool { tool, id, .. } = self.owner
+            && picker.generation != before
+        {
+            let (generation, text) = (picker.generation, picker.options.query.clone());
+            tools::send(
+                ws,
+                tool,
+                Event::Query {
+                    id,
+                    generation,
+                    text,
+                },
+            );
+        }
+    }
+}
+
+/// Returns how far a key moves in a list, whatever it is bound to elsewhere.
+pub(super) const fn list_motion(input: &UserInput) -> Option<isize> {
+    let UserInput::Key(key) = input else {
+        return None;
+    };
+    match key.code {
+        Code::Char('n') if key.ctrl => Some(1),
+        Code::Char('p') if key.ctrl => Some(-1),
+        Code::BackTab => Some(-1),
+        Code::Tab if key.shift => Some(-1),
+        _ => None,
+    }
+}
+
+fn open(location: Location) -> Intent {
+    let address = match (location.line, location.column) {
+        (0, _) => String::new(),
+        (line, column) => format!("{line}:{}", column.max(1)),
+    };
+    Intent::Run(Invocation::Open {
+        path: location.path,
+        address,
+        placement: None,
+        is_private: false,
+    })
+}

@@ -1,0 +1,171 @@
+//! A picker's items, ranked a slice at a time so that a long list never delays a key.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+use apex_core::message::extension::overlay::Item;
+
+use crate::app::fuzzy::Query;
+use crate::view::floating::Row;
+
+/// The most text that one step matches, in bytes. Each item counts for a little more.
+const STEP_LEN: usize = 512 << 10;
+const ITEM_OVERHEAD_LEN: usize = 32;
+
+/// Orders matches, best first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Rank {
+    score: Reverse<u32>,
+    len: usize,
+    index: usize,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct List {
+    pub(super) items: Vec<Item>,
+    /// Whether an item also matches if its detail contains the query's words.
+    pub(super) searches_details: bool,
+    query: Query,
+    lowercase: String,
+    matches: BTreeSet<Rank>,
+    ranked_count: usize,
+    /// The item that the user moved to. It stays selected when better ones arrive.
+    chosen: Option<Rank>,
+}
+
+impl List {
+    pub(super) fn filter(&mut self, text: &str) {
+        self.query = Query::new(text);
+        self.lowercase = text.to_lowercase();
+        self.matches.clear();
+        self.ranked_count = 0;
+        self.chosen = None;
+    }
+
+    pub(super) const fn is_ranked(&self) -> bool {
+        self.ranked_count == self.items.len()
+    }
+
+    pub(super) fn step(&mut self) {
+        let mut spent = 0;
+        while spent < STEP_LEN
+            && let Some(item) = self.items.get(self.ranked_count)
+        {
+            if let Some(score) = self.score(item) {
+                let len = if self.query.is_empty() {
+                    0
+                } else {
+                    item.label.len()
+                };
+                self.matches.insert(Rank {
+                    score: Reverse(score),
+                    len,
+                    index: self.ranked_count,
+                });
+            }
+            self.ranked_count += 1;
+            spent += item.label.len() + ITEM_OVERHEAD_LEN;
+        }
+    }
+
+    fn score(&self, item: &Item) -> Option<u32> {
+        self.query.score(&item.label).or_else(|| {
+            let text = self
+                .searches_details
+                .then(|| format!("{} {}", item.label, item.detail).to_lowercase())?;
+            self.lowercase
+                .split_whitespace()
+                .all(|word| text.contains(word))
+                .then_some(0)
+        })
+    }
+
+    pub(super) fn match_count(&self) -> usize {
+        self.matches.len()
+    }
+
+    pub(super) const fn has_moved(&self) -> bool {
+        self.chosen.is_some()
+    }
+
+    /// Returns the index of the selected item.
+    pub(super) fn selected(&self) -> Option<usize> {
+        self.chosen
+            .as_ref()
+            .or(self.matches.first())
+            .map(|rank| rank.index)
+    }
+
+    fn position(&self) -> usize {
+        self.chosen
+            .map_or(0, |chosen| self.matches.range(..chosen).count())
+    }
+
+    pub(super) fn move_by(&mut self, rows: isize) {
+        let position = self.position().saturating_add_signed(rows);
+        self.chosen = self
+            .matches
+            .iter()
+            .nth(position)
+            .or(self.matches.last())
+            .copied();
+    }
+
+    fn page(&self, height: u16) -> impl Iterator<Item = &Rank> {
+        let height = usize::from(height.max(1));
+        self.matches
+            .iter()
+            .skip(self.position() / height * height)
+            .take(height)
+    }
+
+    /// Selects a row of the current page, and returns whether there is one.
+    pub(super) fn select_row(&mut self, row: u16, height: u16) -> bool {
+        let rank = self.page(height).nth(row.into()).copied();
+        self.chosen = rank.or(self.chosen);
+        rank.is_some()
+    }
+
+    pub(super) fn rows(&self, height: u16) -> Vec<Row<'_>> {
+        let row = |rank: &Rank| {
+            let Item { label, detail, .. } = &self.items[rank.index];
+            Row {
+                label,
+                detail,
+                matches: self.query.indices(label),
+                is_selected: self.selected() == Some(rank.index),
+            }
+        };
+        self.page(height).map(row).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn item(label: String) -> Item {
+        Item {
+            label,
+            ..Item::default()
+        }
+    }
+
+    #[test]
+    fn a_long_list_is_ranked_in_steps_and_keeps_the_users_choice() {
+        let mut list = List::default();
+        list.items
+            .extend((0..100_000).map(|n| item(format!("src/file{n}.rs"))));
+        list.filter("file9999");
+        list.step();
+        assert!(list.ranked_count < 20_000);
+        while !list.is_ranked() {
+            list.step();
+        }
+        assert_eq!(list.selected(), Some(9999));
+        list.move_by(1);
+        list.items.push(item("file9999".into()));
+        list.step();
+        assert_eq!(list.selected(), Some(99_990));
+    }
+}

@@ -1,0 +1,226 @@
+//! A line of input with an optional list and preview. It does not know where its items come from.
+
+use apex_core::ids::Millis;
+use apex_core::message::extension::overlay::{self, Choice, Item, Location};
+
+use super::list::List;
+use super::preview::Preview;
+use crate::app::overlay::line;
+use crate::app::workspace::Workspace;
+use crate::input::key::UserInput;
+use crate::input::{Action, Button, Motion, Mouse, MouseKind};
+use crate::view::Entry;
+use crate::view::floating::dialog::{self, Areas, Contents, Shape};
+use crate::view::grid::Grid;
+
+/// After this long without typing, the user has seen the list and means the row that it shows.
+const REACTION_MS: u64 = 400;
+
+/// A key whose result depends on the items, and which therefore waits for them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Step {
+    Accept,
+    Alternate,
+    Move(isize),
+}
+
+#[derive(Debug)]
+pub(super) struct Picker {
+    pub(super) options: overlay::Picker,
+    pub(super) list: List,
+    pub(super) preview: Preview,
+    pub(super) status: String,
+    /// Counts the queries of a live picker.
+    pub(super) generation: u64,
+    /// The generation of the list, which stays on the screen until the next one starts to arrive.
+    listed_generation: u64,
+    is_complete: bool,
+    shape: Shape,
+    entry: Entry,
+    typed_at: Millis,
+    step: Option<Step>,
+    /// Whether the step was taken on a list that the user had time to see.
+    is_deliberate: bool,
+}
+
+impl Picker {
+    pub(super) fn new(options: overlay::Picker, shape: Shape, now: Millis) -> Self {
+        let mut list = List::default();
+        if !options.is_live {
+            list.filter(&options.query);
+        }
+        Self {
+            entry: Entry {
+                text: options.query.clone(),
+                at: options.query.len(),
+                hint: String::new(),
+            },
+            options,
+            list,
+            preview: Preview::default(),
+            status: String::new(),
+            generation: 0,
+            listed_generation: 0,
+            is_complete: shape == Shape::Line,
+            shape,
+            typed_at: now,
+            step: None,
+            is_deliberate: false,
+        }
+    }
+
+    pub(super) fn add(&mut self, generation: u64, items: Vec<Item>, is_done: bool) {
+        if generation != self.generation {
+            return;
+        }
+        if std::mem::replace(&mut self.listed_generation, generation) != generation {
+            self.list = List::default();
+        }
+        if items.iter().any(|item| item.location.is_some()) {
+            self.shape = Shape::ListAndPreview;
+        }
+        self.list.items.extend(items);
+        self.is_complete = is_done;
+    }
+
+    /// Stops expecting items. The picker stays open, so that keys meant for it edit no file.
+    pub(super) fn abandon(&mut self, why: &str) {
+        self.add(self.generation, Vec::new(), true);
+        self.options.is_live = false;
+        self.options.alternate.clear();
+        self.status = format!("{why}; Esc closes");
+    }
+
+    pub(super) fn take_step(&mut self, step: Step, now: Millis) {
+        self.step = Some(step);
+        self.is_deliberate = self.list.has_moved()
+            || self.list.selected().is_some() && now >= self.typed_at.after(REACTION_MS);
+    }
+
+    pub(super) const fn is_waiting(&self) -> bool {
+        self.step.is_some()
+    }
+
+    pub(super) fn handle(&mut self, ws: &Workspace, input: &UserInput, clipboard: &str) {
+        let rows = self.areas(ws).rows;
+        let page = isize::try_from(rows.height).unwrap_or(1);
+        let step = match input {
+            UserInput::Action(Action::Insert('\n')) => Step::Accept,
+            UserInput::Action(Action::Move(Motion::Down) | Action::Insert('\t')) => Step::Move(1),
+            UserInput::Action(Action::Move(Motion::Up)) => Step::Move(-1),
+            UserInput::Action(Action::Move(Motion::PageDown)) => Step::Move(page),
+            UserInput::Action(Action::Move(Motion::PageUp)) => Step::Move(-page),
+            UserInput::Mouse(Mouse {
+                kind: MouseKind::Wheel(rows),
+                ..
+            }) => {
+                return self.list.move_by(rows.signum().into());
+            }
+            &UserInput::Mouse(Mouse {
+                kind: MouseKind::Down(Button::First),
+                x,
+                y,
+                ..
+            }) => {
+                let is_current = self.listed_generation == self.generation;
+                if !(is_current
+                    && rows.contains(x, y)
+                    && self.list.select_row(y - rows.y, rows.height))
+                {
+                    return;
+                }
+                Step::Accept
+            }
+            _ => return self.edit(input, clipboard, ws.now),
+        };
+        self.take_step(step, ws.now);
+    }
+
+    fn edit(&mut self, input: &UserInput, clipboard: &str, now: Millis) {
+        line::edit(&mut self.entry, input, clipboard);
+        if self.entry.text == self.options.query {
+            return;
+        }
+        self.options.query.clone_from(&self.entry.text);
+        self.typed_at = now;
+        if self.options.is_live {
+            self.generation += 1;
+            self.is_complete = false;
+            self.status.clear();
+        } else {
+            self.list.filter(&self.entry.text);
+        }
+    }
+
+    /// Does a slice of work. Returns the user's choice once it is known.
+    pub(super) fn advance(&mut self, ws: &mut Workspace) -> Option<Choice> {
+        self.list.step();
+        let is_final = self.is_complete && self.list.is_ranked();
+        let has_row = self.listed_generation == self.generation && self.list.selected().is_some();
+        let step = self.step.take_if(|step| match step {
+            // A live list only grows at its end.
+            Step::Accept | Step::Move(_) => {
+                is_final || has_row && (self.is_deliberate || self.options.is_live)
+            }
+            Step::Alternate => is_final,
+        });
+        match step {
+            Some(Step::Move(rows)) => self.list.move_by(rows),
+            Some(step) if has_row || step == Step::Alternate || self.shape == Shape::Line => {
+                return Some(Choice {
+                    generation: self.generation,
+                    index: self
+                        .list
+                        .selected()
+                        .and_then(|index| u32::try_from(index).ok()),
+                    query: self.entry.text.clone(),
+                    is_alternate: step == Step::Alternate,
+                });
+            }
+            _ => {}
+        }
+        self.preview.show(ws, self.location());
+        None
+    }
+
+    pub(super) fn location(&self) -> Option<Location> {
+        self.list.items[self.list.selected()?].resolve(&self.options.directory)
+    }
+
+    pub(super) fn areas(&self, ws: &Workspace) -> Areas {
+        Areas::new(ws.geometry.size, self.shape)
+    }
+
+    pub(super) fn paint(&self, grid: &mut Grid) {
+        let areas = Areas::new(grid.size, self.shape);
+        let more = if self.is_complete && self.list.is_ranked() {
+            ""
+        } else {
+            "…"
+        };
+        let count = format!(
+            "{}/{}{more}",
+            self.list.match_count(),
+            self.list.items.len()
+        );
+        let footer = match self.options.alternate.as_str() {
+            _ if !self.status.is_empty() => self.status.clone(),
+            _ if self.is_waiting() => "waiting for the list; Esc cancels".into(),
+            "" => "Enter accept  Esc cancel".into(),
+            alternate => format!("Enter accept  Ctrl-E {alternate}  Esc cancel"),
+        };
+        let contents = Contents {
+            title: &self.options.title,
+            footer: &footer,
+            entry: &self.entry,
+            count: if self.shape == Shape::Line {
+                ""
+            } else {
+                &count
+            },
+            rows: &self.list.rows(areas.rows.height),
+        };
+        dialog::paint(grid, areas, &contents);
+        dialog::preview(grid, areas.preview, self.preview.excerpt.as_ref());
+    }
+}

@@ -1,0 +1,44 @@
+//! Fuzzy matching for pickers and the completion menu.
+
+use std::cell::RefCell;
+
+use nucleo_matcher::pattern::{AtomKind, CaseMatching, Normalization, Pattern};
+use nucleo_matcher::{Config, Matcher, Utf32Str};
+
+thread_local! {
+    /// Scratch memory, which is too large to allocate for each key.
+    static MATCHER: RefCell<Matcher> = RefCell::new(Matcher::new(Config::DEFAULT.match_paths()));
+}
+
+/// Words that must all match, in any order. Case matters only in a word with a capital letter.
+#[derive(Debug, Default)]
+pub(super) struct Query(Pattern);
+
+impl Query {
+    pub(super) fn new(text: &str) -> Self {
+        Self(Pattern::new(
+            text,
+            CaseMatching::Smart,
+            Normalization::Smart,
+            AtomKind::Fuzzy,
+        ))
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.atoms.is_empty()
+    }
+
+    /// Returns how well a text matches, if it does. Higher is better.
+    pub(super) fn score(&self, text: &str) -> Option<u32> {
+        let mut chars = Vec::new();
+        MATCHER.with_borrow_mut(|matcher| self.0.score(Utf32Str::new(text, &mut chars), matcher))
+    }
+
+    /// Returns the indices of the grapheme clusters that match.
+    pub(super) fn indices(&self, text: &str) -> Vec<u32> {
+        let (mut chars, mut indices) = (Vec::new(), Vec::new());
+        let text = Utf32Str::new(text, &mut chars);
+        let score = MATCHER.with_borrow_mut(|matcher| self.0.indices(text, matcher, &mut indices));
+        score.map_or_else(Vec::new, |_| indices)
+    }
+}

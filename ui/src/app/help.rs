@@ -1,0 +1,177 @@
+//! `Help TOPIC`, and the list of everything that the user can run.
+
+use apex_core::exec;
+use apex_core::ids::ViewId;
+use apex_core::node::windows::Placement;
+use apex_core::state::State;
+use apex_core::text::Span;
+
+use super::bindings::Bindings;
+use super::windows;
+use super::workspace::Workspace;
+use crate::config::nearest;
+use crate::input::key::{Key, UserInput};
+use crate::input::named::ACTIONS;
+
+const WINDOW: &str = "+Help";
+const ROWS_MIN: u16 = 16;
+
+macro_rules! pages {
+    ($($name:literal),* $(,)?) => {
+        &[$(($name, include_str!(concat!("../../../docs/", $name, ".md")))),*]
+    };
+}
+
+/// The pages of the manual, by name.
+const PAGES: &[(&str, &str)] = pages![
+    "getting-started",
+    "editing",
+    "pickers",
+    "commands",
+    "edit-language",
+    "files",
+    "terminals",
+    "sessions",
+    "remote",
+    "settings",
+    "scripting",
+    "cli",
+    "installing-tools",
+    "writing-tools",
+    "security",
+    "installation"
+];
+
+/// A built-in command, a tool's command or a named action.
+#[derive(Debug)]
+pub(super) struct Command {
+    pub(super) name: String,
+    pub(super) arguments: &'static str,
+    pub(super) help: String,
+    pub(super) input: UserInput,
+}
+
+pub(super) fn commands(state: &State) -> Vec<Command> {
+    let command = |name: &str, arguments, help: &str| Command {
+        name: name.into(),
+        arguments,
+        help: help.into(),
+        input: UserInput::Execute(name.into()),
+    };
+    let mut all = Vec::new();
+    for row in exec::commands() {
+        let names = row
+            .aliases
+            .iter()
+            .chain([&row.name])
+            .filter(|name| !exec::is_tool_command(state, name));
+        all.extend(names.map(|name| command(name, row.arguments, row.help)));
+    }
+    for (key, help) in &state.meta().settings {
+        let name = key
+            .strip_prefix("command.")
+            .filter(|name| exec::is_tool_command(state, name));
+        all.extend(name.map(|name| command(name, "", help)));
+    }
+    all.sort_by(|a, b| a.name.cmp(&b.name));
+    all.extend(ACTIONS.iter().map(|action| Command {
+        input: action.input(),
+        ..command(action.name, "", action.help)
+    }));
+    all
+}
+
+/// Runs `Help TOPIC`.
+pub(super) fn show(ws: &mut Workspace, bindings: &Bindings, topic: &str) {
+    let text = match describe(ws, bindings, topic) {
+        Ok(text) => text,
+        Err(nearest) => {
+            return ws.error(&format!(
+                "no help for {topic}; try Help {nearest} or Help topics"
+            ));
+        }
+    };
+    if !ws.require_lead() {
+        return;
+    }
+    let node = ws.node_mut();
+    let shown = node.scratch_window(WINDOW, Placement::LastColumn);
+    match shown.and_then(|(buffer, window)| node.set_scratch_text(buffer, &text).map(|()| window)) {
+        Ok(window) => {
+            ws.set_dot(ViewId::Body(window), Span::at(0));
+            ws.set_origin(ViewId::Body(window), 0);
+            ws.set_focus(ViewId::Body(window));
+            windows::uncover_rows(ws, window, ROWS_MIN);
+        }
+        Err(error) => ws.error(&error),
+    }
+}
+
+/// Returns the help for a topic, or else the most similar topic.
+fn describe(ws: &Workspace, bindings: &Bindings, topic: &str) -> Result<String, String> {
+    if topic == "topics" {
+        let pages: Vec<_> = PAGES
+            .iter()
+            .map(|(name, _)| format!("Help {name}\n"))
+            .collect();
+        return Ok(format!(
+            "A topic is a command, action, key, setting or page:\n\n{}",
+            pages.concat()
+        ));
+    }
+    if let Some((_, page)) = PAGES.iter().find(|(name, _)| *name == topic) {
+        return Ok(page
+            .split_inclusive('\n')
+            .filter(|line| !line.starts_with("<!--"))
+            .collect());
+    }
+    let all = commands(ws.state());
+    let bound = Key::parse(topic)
+        .ok()
+        .and_then(|key| bindings.resolve(ws, UserInput::Key(key), true));
+    let mut text = String::new();
+    for Command {
+        name,
+        arguments,
+        help,
+        input,
+    } in &all
+    {
+        if name.eq_ignore_ascii_case(topic) || bound.as_ref() == Some(input) {
+            text += &format!("{}\n    {help}\n", format!("{name} {arguments}").trim_end());
+            let keys = bindings.keys_for(ws, input);
+            if !keys.is_empty() {
+                text += &format!("    Keys: {}\n", keys.join(", "));
+            }
+        }
+    }
+    let spellings = [format!("`{topic}`"), format!("`{topic} ")];
+    text += &excerpts(|passage| spellings.iter().any(|code| passage.contains(code)));
+    if text.is_empty() {
+        let lowercase = topic.to_lowercase();
+        text = excerpts(|passage| passage.to_lowercase().contains(&lowercase));
+    }
+    if text.is_empty() {
+        let names = all.iter().map(|command| command.name.as_str());
+        return Err(nearest(topic, names.chain(PAGES.iter().map(|(name, _)| *name))).into());
+    }
+    Ok(text.trim_start().into())
+}
+
+/// Returns the matching paragraphs and table rows of the manual.
+fn excerpts(matches: impl Fn(&str) -> bool) -> String {
+    let mut text = String::new();
+    for (name, page) in PAGES {
+        let passages = page
+            .split("\n\n")
+            .flat_map(|block| block.split(if block.contains("\n|") { "\n" } else { "\n\n" }));
+        let found: Vec<_> = passages
+            .filter(|passage| matches(passage))
+            .map(str::trim_end)
+            .collect();
+        if !found.is_empty() {
+            text += &format!("\nFrom Help {name}:\n\n{}\n", found.join("\n\n"));
+        }
+    }
+    text
+}

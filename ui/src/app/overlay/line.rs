@@ -1,0 +1,67 @@
+//! Editing one line of input.
+
+use unicode_segmentation::UnicodeSegmentation as _;
+
+use crate::input::key::UserInput;
+use crate::input::{Action, Erase, Motion};
+use crate::view::Entry;
+
+/// The longest line, in bytes.
+const LINE_LEN_MAX: usize = 4096;
+
+/// Applies an input, and returns whether it is one that edits a line or moves within it.
+pub(crate) fn edit(entry: &mut Entry, input: &UserInput, clipboard: &str) -> bool {
+    match input {
+        UserInput::Paste(text) => insert(entry, text.lines().next().unwrap_or_default()),
+        UserInput::Action(action) => match *action {
+            Action::Insert('\n' | '\t') | Action::Move(Motion::Up | Motion::Down) => return false,
+            Action::Insert(c) => insert(entry, c.encode_utf8(&mut [0; 4])),
+            Action::Command("Paste") => insert(entry, clipboard.lines().next().unwrap_or_default()),
+            Action::Erase(what) => erase(entry, what),
+            Action::Move(motion) => entry.at = target(entry, motion),
+            _ => return false,
+        },
+        _ => return false,
+    }
+    true
+}
+
+fn insert(entry: &mut Entry, text: &str) {
+    if entry.text.len() + text.len() <= LINE_LEN_MAX {
+        entry.text.insert_str(entry.at, text);
+        entry.at += text.len();
+    }
+}
+
+fn target(entry: &Entry, motion: Motion) -> usize {
+    let (before, after) = entry.text.split_at(entry.at);
+    let at = entry.at;
+    let last = |parts: &mut dyn DoubleEndedIterator<Item = (usize, &str)>| {
+        parts.next_back().map_or(0, |(start, _)| start)
+    };
+    match motion {
+        Motion::Left => last(&mut before.grapheme_indices(true)),
+        Motion::WordLeft => last(&mut before.unicode_word_indices()),
+        Motion::Right => at + after.graphemes(true).next().map_or(0, str::len),
+        Motion::WordRight => {
+            let word = after.unicode_word_indices().next();
+            at + word.map_or(after.len(), |(start, word)| start + word.len())
+        }
+        Motion::LineStart | Motion::Start => 0,
+        Motion::LineEnd | Motion::End => entry.text.len(),
+        Motion::Up | Motion::Down | Motion::PageUp | Motion::PageDown => at,
+    }
+}
+
+fn erase(entry: &mut Entry, what: Erase) {
+    let at = entry.at;
+    let to = match what {
+        Erase::Char => target(entry, Motion::Left),
+        Erase::Next => target(entry, Motion::Right),
+        Erase::Word => target(entry, Motion::WordLeft),
+        Erase::Line => 0,
+    };
+    let (from, to) = (at.min(to), at.max(to));
+    entry.text.replace_range(from..to, "");
+    entry.at = from;
+}

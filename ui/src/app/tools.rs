@@ -1,0 +1,102 @@
+//! What the session's settings say about tools' overlays, and how to reach them.
+
+use apex_core::exec::search::{is_word, run_at};
+use apex_core::exec::{self, Invocation};
+use apex_core::ids::AttachmentId;
+use apex_core::message::extension::channel::ToTool;
+use apex_core::message::extension::overlay::{Event, commands_setting, completions_setting};
+
+use super::channel;
+use super::workspace::Workspace;
+
+pub(super) fn send(ws: &mut Workspace, tool: AttachmentId, event: Event) {
+    channel::send(&mut ws.session, ToTool::Overlay(tool, event));
+}
+
+pub(super) fn name(ws: &Workspace, tool: AttachmentId) -> &str {
+    ws.state()
+        .meta()
+        .attachments
+        .get(&tool)
+        .map_or("", |attached| &attached.name)
+}
+
+/// Returns the start of the title of a tool's overlays, which tells them from apex's own.
+pub(super) fn badge(name: &str) -> String {
+    format!("tool {name}")
+}
+
+pub(super) fn completion_providers(ws: &Workspace) -> Vec<AttachmentId> {
+    let attachments = ws.state().meta().attachments.iter();
+    attachments
+        .filter(|(_, attached)| {
+            ws.session
+                .setting(&completions_setting(&attached.name))
+                .is_some()
+        })
+        .map(|(id, _)| *id)
+        .collect()
+}
+
+/// A command line that is meant for a tool.
+#[derive(Clone, Debug)]
+pub(super) struct ToolCommand {
+    pub(super) tool: String,
+    pub(super) line: String,
+}
+
+impl ToolCommand {
+    pub(super) fn of(ws: &Workspace, invocation: &Invocation) -> Option<Self> {
+        let line = match invocation {
+            Invocation::Command { text, .. } => text.trim().to_owned(),
+            Invocation::Execute { view, at, argument } => {
+                let (_, buffer, shown) = ws.text(*view)?;
+                let mut at = exec::search::swept(at.clamped(buffer.text().len()), shown.dot);
+                if at.is_empty() {
+                    at = run_at(buffer.text(), at.q0, |c| {
+                        is_word(c) || ".-+/@<>|!".contains(c)
+                    });
+                }
+                format!(
+                    "{} {}",
+                    buffer.text().slice(at),
+                    argument.as_deref().unwrap_or("")
+                )
+                .trim()
+                .to_owned()
+            }
+            _ => return None,
+        };
+        let (meta, word) = (ws.state().meta(), line.split_whitespace().next()?);
+        let tool = if exec::is_tool_command(ws.state(), word) {
+            meta.tool_of(word)
+        } else {
+            // A tool that is still starting has announced only its keys.
+            meta.settings.iter().find_map(|(key, lines)| {
+                let tool = key.strip_prefix("keys.")?;
+                let is_bound = lines
+                    .lines()
+                    .any(|line| line.split(' ').nth(1) == Some(word));
+                (is_bound && exec::find(word).is_none()).then_some(tool)
+            })
+        };
+        Some(Self {
+            tool: tool?.to_owned(),
+            line,
+        })
+    }
+
+    pub(super) fn name(&self) -> &str {
+        self.line.split_whitespace().next().unwrap_or_default()
+    }
+
+    pub(super) fn is_offered(&self, ws: &Workspace) -> bool {
+        exec::is_tool_command(ws.state(), &self.line)
+    }
+
+    /// Returns whether the tool has declared that the command opens a prompt or picker.
+    pub(super) fn opens_dialog(&self, ws: &Workspace) -> bool {
+        let names = ws.session.setting(&commands_setting(&self.tool));
+        names.is_some_and(|names| names.split(' ').any(|name| name == self.line))
+    }
+}

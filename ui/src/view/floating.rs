@@ -1,0 +1,144 @@
+//! Framed boxes on top of the windows. Text is always clipped to its box and never interpreted.
+
+pub(crate) mod cursor;
+pub(crate) mod dialog;
+
+use unicode_segmentation::UnicodeSegmentation as _;
+use unicode_width::UnicodeWidthStr as _;
+
+use super::grid::{Content, Grid};
+use crate::layout::Rect;
+use crate::layout::wrap::spelled;
+use crate::theme::Role;
+
+const TAB: &str = "    ";
+
+/// A row of a list.
+#[derive(Debug)]
+pub(crate) struct Row<'a> {
+    pub(crate) label: &'a str,
+    pub(crate) detail: &'a str,
+    /// The grapheme clusters of the label to highlight.
+    pub(crate) matches: Vec<u32>,
+    pub(crate) is_selected: bool,
+}
+
+fn cells(count: usize) -> u16 {
+    u16::try_from(count).unwrap_or(u16::MAX)
+}
+
+fn width_of(text: &str) -> u16 {
+    if text.bytes().all(|byte| matches!(byte, b' '..=b'~')) {
+        return cells(text.len());
+    }
+    cells(spelled(&text.replace('\t', TAB)).width())
+}
+
+/// Returns one row of an area, which is empty if there is no such row.
+fn line(area: Rect, row: u16) -> Rect {
+    Rect { y: area.y.saturating_add(row), height: u16::from(row < area.height), ..area }
+}
+
+fn skip(area: Rect, columns: u16) -> Rect {
+    let columns = columns.min(area.width);
+    Rect { x: area.x + columns, width: area.width - columns, ..area }
+}
+
+/// Returns the area inside a frame and its padding.
+const fn inside(area: Rect) -> Rect {
+    Rect { x: area.x + 2, y: area.y + 1, width: area.width.saturating_sub(4), height: area.height.saturating_sub(2) }
+}
+
+/// Writes one line, highlighting the given grapheme clusters. Returns the rest of the row.
+fn write(grid: &mut Grid, mut area: Rect, text: &str, role: Role, matches: &[u32]) -> Rect {
+    if area.height == 0 {
+        return area;
+    }
+    let highlighted = grid.looks.over(role, "ui.popup.match");
+    for (index, cluster) in (0..).zip(text.graphemes(true)) {
+        let role = if matches.contains(&index) { highlighted } else { role };
+        for shown in spelled(if cluster == "\t" { TAB } else { cluster }).graphemes(true) {
+            let width = cells(shown.width().min(2));
+            if width > area.width {
+                return skip(area, width);
+            }
+            if width == 0 || shown.contains(char::is_control) {
+                continue;
+            }
+            match shown.parse::<char>() {
+                Ok(c) => grid.set(Rect { width, ..area }, c, role),
+                Err(_) => grid.set_cluster(Rect { width, ..area }, shown.into(), role),
+            }
+            area = skip(area, width);
+        }
+    }
+    area
+}
+
+/// Returns the longest end of a text that fits in a width.
+fn tail(text: &str, width: u16) -> &str {
+    let mut used = 0_u16;
+    let fitting = text.grapheme_indices(true).rev().take_while(|(_, cluster)| {
+        used = used.saturating_add(width_of(cluster));
+        used <= width
+    });
+    fitting.last().map_or("", |(start, _)| &text[start..])
+}
+
+/// Clears an area and draws a frame in it. Returns the inside.
+fn frame(grid: &mut Grid, area: Rect, title: &str, footer: &str) -> Rect {
+    if area.width < 4 || area.height < 2 {
+        return Rect::default();
+    }
+    erase_split_characters(grid, area);
+    let [plain, border, heading] = ["ui.popup", "ui.popup.border", "ui.popup.title"].map(|name| grid.looks.role(name));
+    grid.fill(area, plain);
+    let (rule, last) = ("─".repeat(usize::from(area.width - 2)), area.height - 1);
+    grid.words(line(area, 0), &format!("┌{rule}┐"), border);
+    grid.words(line(area, last), &format!("└{rule}┘"), border);
+    for row in 1..last {
+        grid.words(line(area, row), "│", border);
+        grid.words(skip(line(area, row), area.width - 1), "│", border);
+    }
+    let between = Rect { x: area.x + 1, width: area.width - 2, ..area };
+    let dim = grid.looks.over(plain, "ui.popup.dim");
+    for (row, text, role) in [(0, title, heading), (last, footer, dim)] {
+        if !text.is_empty() {
+            write(grid, line(between, row), &format!(" {text} "), role, &[]);
+        }
+    }
+    inside(area)
+}
+
+/// Blanks the wide characters that an area's edges would cut in half.
+fn erase_split_characters(grid: &mut Grid, area: Rect) {
+    for y in area.y..area.bottom() {
+        for edge in [area.x, area.right()] {
+            if let Some(&cell) = grid.row(y).get(usize::from(edge))
+                && grid.content(cell) == Content::Half
+            {
+                grid.fill(Rect { x: edge.saturating_sub(1), y, width: 2, height: 1 }, cell.role);
+            }
+        }
+    }
+}
+
+/// Paints rows with their details in a second column.
+fn list(grid: &mut Grid, area: Rect, rows: &[Row<'_>]) {
+    let widest = rows.iter().map(|row| width_of(row.label)).max().unwrap_or(0);
+    let column = widest.min(area.width / 2) + 2;
+    for (y, row) in (0..area.height).zip(rows) {
+        let role = grid.looks.role(if row.is_selected { "ui.popup.selected" } else { "ui.popup" });
+        let area = line(area, y);
+        grid.fill(area, role);
+        // The end of a path tells more than its start.
+        let rest = if width_of(row.label) > area.width && !row.label.contains(' ') {
+            let end = tail(row.label, area.width.saturating_sub(1));
+            write(grid, area, &format!("…{end}"), role, &[])
+        } else {
+            write(grid, area, row.label, role, &row.matches)
+        };
+        let dim = grid.looks.over(role, "ui.popup.dim");
+        write(grid, skip(area, column.max(rest.x - area.x + 2)), row.detail, dim, &[]);
+    }
+}

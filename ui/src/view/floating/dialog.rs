@@ -1,0 +1,144 @@
+//! Layout and painting of prompts and pickers.
+
+use apex_core::message::extension::overlay::Location;
+
+use super::{Row, frame, inside, line, list, skip, tail, width_of, write};
+use crate::layout::{Rect, Size};
+use crate::view::Entry;
+use crate::view::grid::Grid;
+
+/// From this screen width on, the preview is beside the list instead of below it.
+const SIDE_BY_SIDE_WIDTH: u16 = 120;
+const PREVIEW_SCREEN_HEIGHT_MIN: u16 = 16;
+const PLAIN_WIDTH_MAX: u16 = 110;
+const PLAIN_HEIGHT_MAX: u16 = 23;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Shape {
+    Line,
+    List,
+    ListAndPreview,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Areas {
+    pub(crate) main: Rect,
+    pub(crate) rows: Rect,
+    pub(crate) preview: Rect,
+}
+
+impl Areas {
+    /// Lays a dialog out. It never covers the top row, where apex asks its own questions.
+    pub(crate) fn new(size: Size, shape: Shape) -> Self {
+        let mut main = Rect {
+            x: 0,
+            y: 1,
+            width: size.width,
+            height: size.height.saturating_sub(1),
+        };
+        let mut preview = Rect::default();
+        if shape != Shape::ListAndPreview {
+            main.width = main.width.min(PLAIN_WIDTH_MAX);
+            main.x = (size.width - main.width) / 2;
+            main.height = main.height.min(if shape == Shape::Line {
+                3
+            } else {
+                PLAIN_HEIGHT_MAX
+            });
+        } else if size.width >= SIDE_BY_SIDE_WIDTH {
+            preview = skip(main, size.width / 2);
+            main.width -= preview.width;
+        } else if size.height >= PREVIEW_SCREEN_HEIGHT_MIN {
+            let height = main.height / 2 - 1;
+            main.height -= height;
+            preview = Rect {
+                y: main.bottom(),
+                height,
+                ..main
+            };
+        }
+        let inner = inside(main);
+        let rows = Rect {
+            y: inner.y + 1,
+            height: inner.height.saturating_sub(1),
+            ..inner
+        };
+        Self {
+            main,
+            rows,
+            preview,
+        }
+    }
+}
+
+#[derive(Debug)]
+pub(crate) struct Contents<'a> {
+    pub(crate) title: &'a str,
+    pub(crate) footer: &'a str,
+    pub(crate) entry: &'a Entry,
+    pub(crate) count: &'a str,
+    pub(crate) rows: &'a [Row<'a>],
+}
+
+pub(crate) fn paint(grid: &mut Grid, areas: Areas, contents: &Contents<'_>) {
+    let top = line(frame(grid, areas.main, contents.title, contents.footer), 0);
+    let role = grid.looks.role("ui.popup");
+    let dim = grid.looks.over(role, "ui.popup.dim");
+    let width = top.width.saturating_sub(width_of(contents.count));
+    write(grid, skip(top, width), contents.count, dim, &[]);
+    let field = write(grid, Rect { width, ..top }, "> ", dim, &[]);
+    let (before, after) = contents.entry.text.split_at(contents.entry.at);
+    let rest = write(
+        grid,
+        field,
+        tail(before, field.width.saturating_sub(1)),
+        role,
+        &[],
+    );
+    write(grid, rest, after, role, &[]);
+    grid.cursor = field.contains(rest.x, rest.y).then_some((rest.x, rest.y));
+    grid.cursor_shape = 0;
+    list(grid, areas.rows, contents.rows);
+}
+
+/// Part of a file, or the reason that it cannot be shown.
+#[derive(Debug)]
+pub(crate) struct Excerpt {
+    pub(crate) location: Location,
+    /// The number of lines before the first one.
+    pub(crate) skipped: u32,
+    pub(crate) lines: Result<Vec<String>, String>,
+}
+
+pub(crate) fn preview(grid: &mut Grid, area: Rect, excerpt: Option<&Excerpt>) {
+    let path = excerpt.map_or("", |excerpt| &excerpt.location.path);
+    let area = frame(grid, area, tail(path, inside(area).width), "");
+    let Some(excerpt) = excerpt else { return };
+    let [plain, selected] = ["ui.popup", "ui.popup.selected"].map(|name| grid.looks.role(name));
+    let lines = match &excerpt.lines {
+        Ok(lines) => lines,
+        Err(why) => {
+            write(grid, line(area, 0), why, plain, &[]);
+            return;
+        }
+    };
+    let target = u64::from(excerpt.location.line);
+    let first = target.saturating_sub(u64::from(area.height / 3));
+    let digits = (first + u64::from(area.height)).to_string().len();
+    let numbered = (u64::from(excerpt.skipped) + 1..)
+        .zip(lines)
+        .filter(|(number, _)| *number >= first);
+    for (y, (number, text)) in (0..area.height).zip(numbered) {
+        let role = if number == target { selected } else { plain };
+        let dim = grid.looks.over(role, "ui.popup.dim");
+        grid.fill(line(area, y), role);
+        let rest = write(grid, line(area, y), &format!("{number:digits$} "), dim, &[]);
+        write(
+            grid,
+            rest,
+            text.trim_start_matches('\u{feff}').trim_end_matches('\r'),
+            role,
+            &[],
+        );
+    }
+}
