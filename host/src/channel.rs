@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex};
 
 use apex_core::bytes::Bytes;
+use apex_core::decoration::{Layer, LayerId};
 use apex_core::ids::{AttachmentId, RequestId};
 use apex_core::limits::APPEND_LEN_MAX;
 use apex_core::message::extension::channel::{ToTool, ToUi};
@@ -11,6 +12,7 @@ use apex_core::message::{Answer, ServerMessage};
 use apex_core::state::State;
 use tokio::sync::Notify;
 
+use crate::decorations::Exchange;
 use crate::lock::lock;
 use crate::outlet::Outlet;
 
@@ -34,6 +36,7 @@ pub(crate) struct Channel(Arc<Mutex<Members>>);
 struct Members {
     uis: BTreeMap<AttachmentId, Arc<Subscriber>>,
     tools: BTreeMap<AttachmentId, Arc<Inbox>>,
+    decorations: Arc<Exchange>,
 }
 
 #[derive(Debug)]
@@ -108,6 +111,23 @@ impl Channel {
         }
     }
 
+    /// Sends a layer of decorations, in place of any older version that still waits for a slow UI.
+    pub(crate) fn send_layer(&self, ui: Option<AttachmentId>, id: LayerId, layer: Option<Layer>) {
+        // Without the byte for `None`, this starts every message about the layer and no other.
+        let mut prefix = ToUi::Decorations(id.clone(), None).encode();
+        prefix.pop();
+        for (other, subscriber) in &lock(&self.0).uis {
+            if ui.is_none_or(|ui| ui == *other) {
+                lock(&subscriber.backlog).withdraw(&prefix);
+            }
+        }
+        self.send_to_ui(ui, &ToUi::Decorations(id, layer));
+    }
+
+    pub(crate) fn decorations(&self) -> Arc<Exchange> {
+        lock(&self.0).decorations.clone()
+    }
+
     pub(crate) fn send_to_tools(&self, ui: AttachmentId, message: &ToTool) {
         lock(&self.0).send_to_tools(ui, message);
     }
@@ -126,6 +146,9 @@ impl Channel {
 
 impl Members {
     fn send_to_tools(&self, ui: AttachmentId, message: &ToTool) {
+        if *message == ToTool::Disconnected {
+            self.decorations.set_viewports(ui, Vec::new());
+        }
         for (tool, inbox) in &self.tools {
             if message
                 .recipient()
@@ -145,6 +168,16 @@ impl Members {
 }
 
 impl Backlog {
+    fn withdraw(&mut self, prefix: &[u8]) {
+        let index = self
+            .messages
+            .iter()
+            .position(|bytes| bytes.starts_with(prefix));
+        if let Some(bytes) = index.and_then(|index| self.messages.remove(index)) {
+            self.len -= bytes.len() + OVERHEAD_LEN;
+        }
+    }
+
     fn close(&mut self) {
         *self = Self {
             is_closed: true,

@@ -36,6 +36,8 @@ pub mod terminal;
 
 pub mod outlet;
 
+mod decorations;
+
 mod channel;
 
 pub mod seam;

@@ -9,6 +9,7 @@ mod background;
 mod build;
 mod channel;
 mod decisions;
+mod decorations;
 mod delivery;
 mod diverged;
 mod exec;
@@ -127,6 +128,7 @@ struct Stop {
 enum Wake {
     Input(SessionInput),
     Extension(SessionRequest),
+    Decorations(crate::decorations::Update),
     Background(background::Continuation),
     Deadline,
     FeedRoom,
@@ -148,6 +150,7 @@ pub(crate) struct Session {
     questions: query::Questions,
     decisions: BTreeMap<ProposalId, OnDecided>,
     feed: Feed,
+    decorations: decorations::Decorations,
     /// What is known of the file of each buffer, and of which file.
     known: KnownFiles,
     /// Buffers whose file could not be read to its end.
@@ -279,6 +282,7 @@ impl Session {
             peers: BTreeMap::new(),
             questions: query::Questions::default(),
             decisions: BTreeMap::new(),
+            decorations: decorations::Decorations::new(feed.channel().clone()),
             feed,
             known,
             incomplete: BTreeSet::new(),
@@ -361,6 +365,7 @@ impl Session {
                 }
                 Some(request) = self.extensions.recv() => Wake::Extension(request),
                 Some(then) = self.background.next() => Wake::Background(then),
+                update = self.decorations.exchange.next() => Wake::Decorations(update),
                 wake = self.feed.wake() => wake,
                 progress = self.keeping.progress() => Wake::Kept(progress),
             };
@@ -481,6 +486,10 @@ impl Session {
             Wake::Input(input) => Some(input),
             Wake::Extension(request) => {
                 self.take_extension(request);
+                None
+            }
+            Wake::Decorations(update) => {
+                self.decorations.apply(self.authority.node(), update);
                 None
             }
             Wake::Background(then) => {

@@ -60,7 +60,9 @@ mod requests;
 
 mod overlays;
 
-pub mod guest;
+pub mod decorator;
+
+mod guest;
 
 mod trust_gate;
 

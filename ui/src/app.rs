@@ -21,6 +21,7 @@ mod intent;
 mod jumps;
 mod notices;
 mod overlay;
+mod placement;
 mod questions;
 mod render;
 mod router;
@@ -30,11 +31,14 @@ mod session;
 mod status;
 mod sync;
 mod terminal;
+mod themes;
 mod tools;
+mod viewports;
 mod windows;
 mod workspace;
 
 use std::rc::Rc;
+use std::sync::Arc;
 
 use apex_core::buffer::Buffer;
 use apex_core::entry::Op;
@@ -58,12 +62,15 @@ use self::sync::recovery;
 use self::sync::startup::Startup;
 pub use self::sync::startup::fresh_window;
 use self::terminal::views::TerminalViews;
+pub(crate) use self::themes::Surroundings;
+use self::viewports::Viewports;
 use self::workspace::Workspace;
 use crate::input::key::UserInput;
 use crate::input::{Action, Input};
 use crate::layout::Size;
 use crate::spool::HeldTexts;
 use crate::theme::Theme;
+use crate::theme::scheme::Scheme;
 use crate::view::grid::Grid;
 use crate::view::{Frame, Status};
 
@@ -88,6 +95,7 @@ pub struct App {
     terminal_views: TerminalViews,
     auto_scroll: AutoScroll,
     renderer: Renderer,
+    viewports: Viewports,
     startup: Startup,
     awaited: Option<Awaited>,
     connection: Connection,
@@ -106,6 +114,7 @@ impl App {
             terminal_views: TerminalViews::default(),
             auto_scroll: AutoScroll::default(),
             renderer: Renderer::default(),
+            viewports: Viewports::default(),
             startup: Startup::new(opening),
             connection: Connection::Up,
             positions: Positions::default(),
@@ -197,6 +206,9 @@ impl App {
         } else {
             self.settle();
         }
+        if let Some(node) = self.ws.session.client.node() {
+            self.ws.decorations.advance(node);
+        }
         std::mem::take(&mut self.ws.effects)
     }
 
@@ -268,6 +280,11 @@ impl App {
                 if self.startup.is_finished() {
                     awaited.exit_if_closed(&mut self.ws);
                 }
+            }
+            self.router.themes.update(&mut self.ws);
+            // Windows do not move under a pressed button.
+            if self.router.pointer.is_idle() {
+                placement::update(&mut self.ws, self.router.commands.engine.is_running("Load"));
             }
             self.auto_scroll.update(&mut self.ws);
             self.terminal_views.follow_output(&mut self.ws);
@@ -351,6 +368,9 @@ impl App {
     fn route_client_event(&mut self, event: &ClientEvent) {
         let ws = &mut self.ws;
         if let Some(received) = self.channel.receive(&mut ws.session, event) {
+            if matches!(received, channel::Received::Reset) {
+                self.viewports = Viewports::default();
+            }
             self.router.route_channel(ws, received);
         }
         match event {
@@ -468,7 +488,16 @@ impl App {
     /// Returns the session's theme.
     #[must_use]
     pub fn theme(&self) -> Theme {
-        commands::theme(&self.ws)
+        themes::built_in(&self.ws)
+    }
+
+    /// Returns the loaded theme, once the session is attached.
+    pub(crate) const fn scheme(&self) -> Option<&Arc<Scheme>> {
+        self.router.themes.scheme()
+    }
+
+    pub(crate) fn set_surroundings(&mut self, surroundings: Surroundings) {
+        self.router.themes.configure(surroundings);
     }
 
     /// Returns whether keys go to a program in a terminal window.
@@ -531,6 +560,9 @@ impl App {
     /// Takes the messages to send to the daemon.
     pub fn flush(&mut self) -> Vec<ClientMessage> {
         self.run_deferred();
+        if let Some(frame) = self.renderer.last_frame() {
+            self.viewports.report(&mut self.ws.session, frame);
+        }
         self.connection.flush(&mut self.ws.session)
     }
 

@@ -5,6 +5,7 @@
 
 use apex_core::ids::{ColumnId, ViewId, WindowId};
 
+pub(crate) mod share;
 pub mod wrap;
 
 /// A window whose weight is under this part of its column's weights is not shown at all.
@@ -36,6 +37,25 @@ pub struct Rect {
 }
 
 impl Rect {
+    pub(crate) const fn cell(x: u16, y: u16) -> Self {
+        Self {
+            x,
+            y,
+            width: 1,
+            height: 1,
+        }
+    }
+
+    /// Returns the rectangle without its first `columns` columns.
+    pub(crate) fn indented(self, columns: u16) -> Self {
+        let cut = columns.min(self.width);
+        Self {
+            x: self.x + cut,
+            width: self.width - cut,
+            ..self
+        }
+    }
+
     /// Returns whether a cell is inside.
     #[must_use]
     pub const fn contains(self, x: u16, y: u16) -> bool {

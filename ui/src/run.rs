@@ -5,6 +5,7 @@
 
 mod browser;
 mod jobs;
+mod theme;
 
 use std::fmt;
 use std::io;
@@ -34,7 +35,7 @@ use crate::path::path_of;
 use crate::rescue;
 use crate::spool::{Orphan, Spool};
 use crate::term::Terminal;
-use crate::theme::Depth;
+use crate::theme::{Depth, Theme};
 
 /// How long the rest of an escape sequence may take, in milliseconds.
 const ESCAPE_MS: u64 = 25;
@@ -120,6 +121,10 @@ pub(crate) async fn run_ui_with(
 
     let mut app = App::new(hello, opening, Terminal::size()?);
     app.use_workers();
+    app.set_surroundings(theme::surroundings(depth(), None));
+    // Until the theme is known, the terminal's own background avoids a flash.
+    terminal.set_theme(Theme::Terminal);
+    terminal.ask_background()?;
     app.set_old_daemon(line.has_old_daemon());
     if options.waits {
         app.exit_with_files();
@@ -303,7 +308,9 @@ impl Running {
 
     /// Shows what changed. Returns whether that is to be seen.
     fn show(&mut self, terminal: &mut Terminal) -> Result<bool, UiError> {
-        terminal.set_theme(self.app.theme());
+        if let Some(scheme) = self.app.scheme() {
+            terminal.set_scheme(scheme);
+        }
         Ok(std::mem::take(&mut self.is_changed) && terminal.show(self.app.frame())?)
     }
 
@@ -373,6 +380,11 @@ impl Running {
                 }
                 let mut events = Vec::new();
                 self.decoder.push(&self.bytes[..len], &mut events);
+                if let Some(report) = self.decoder.take_background() {
+                    self.app
+                        .set_surroundings(theme::surroundings(depth(), Some(&report)));
+                    self.update(Event::Due, terminal)?;
+                }
                 if let Some(text) = self.decoder.take_clipboard() {
                     self.update(Event::Clipboard(text), terminal)?;
                 }

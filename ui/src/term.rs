@@ -2,23 +2,28 @@
 //!
 //! A frame is the difference between two grids, written with one system call.
 
+mod styles;
+
 use std::io;
 use std::rc::Rc;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use rustix::event::{PollFd, PollFlags, poll};
 
+use self::styles::Styles;
 use crate::layout::Size;
-use crate::theme::{Colours, Depth, Mark, Role, Theme, printed};
+use crate::theme::scheme::Scheme;
+use crate::theme::{Colours, Depth, Role, Theme};
 use crate::view::grid::{Cell, Content, Grid};
 
 /// Alternate screen; buttons, motion while a button is down, SGR coordinates; whether the terminal
 /// has the user's keyboard; bracketed paste; keys that cannot be confused, where kitty's protocol
 /// is known; a bar for a cursor.
 const ENTER: &[u8] = b"\x1b[?1049h\x1b[?1000h\x1b[?1002h\x1b[?1006h\x1b[?1004h\x1b[?2004h\
-    \x1b[>1u\x1b[6 q\x1b[2J";
+    \x1b[>5u\x1b[6 q\x1b[2J";
 /// All of it back, the cursor shown. The screen is cleared first, because tmux, resized since,
 /// would push full rows of it into the scrollback.
 const LEAVE: &[u8] =
@@ -35,7 +40,7 @@ static IS_ENTERED: AtomicBool = AtomicBool::new(false);
 /// The terminal, as long as it is ours; dropping it restores it.
 #[derive(Debug)]
 pub struct Terminal {
-    colours: Colours,
+    styles: Styles,
     shown: Rc<Grid>,
     /// Whether the next frame starts from nothing.
     is_stale: bool,
@@ -60,7 +65,7 @@ impl Terminal {
         }));
         let theme = Theme::default();
         let terminal = Self {
-            colours: Colours { depth, theme },
+            styles: Styles::new(Colours { depth, theme }.scheme().clone(), depth),
             shown: Rc::default(),
             is_stale: true,
             role: None,
@@ -81,9 +86,22 @@ impl Terminal {
 
     /// Chooses the colours of the frames to come.
     pub fn set_theme(&mut self, theme: Theme) {
-        if self.colours.theme != theme {
-            self.colours.theme = theme;
+        let depth = self.styles.depth;
+        self.set_scheme(Colours { depth, theme }.scheme());
+    }
+
+    pub(crate) fn set_scheme(&mut self, scheme: &Arc<Scheme>) {
+        if !Arc::ptr_eq(&self.styles.scheme, scheme) {
+            self.styles.scheme = scheme.clone();
             self.forget();
+        }
+    }
+
+    /// Queries the background colour (OSC 11). The answer arrives among the keys, or never.
+    pub(crate) fn ask_background(&self) -> io::Result<()> {
+        match self.styles.depth {
+            Depth::Mono | Depth::Sixteen => Ok(()),
+            Depth::Indexed | Depth::True => write_all(b"\x1b]11;?\x1b\\"),
         }
     }
 
@@ -98,7 +116,9 @@ impl Terminal {
     /// When the terminal is gone.
     pub fn show(&mut self, grid: Rc<Grid>) -> io::Result<bool> {
         self.frame.clear();
-        if self.is_stale || self.shown.size != grid.size {
+        let has_new_looks = !self.shown.looks.is_same_table(&grid.looks);
+        if self.is_stale || has_new_looks || self.shown.size != grid.size {
+            self.styles.clear();
             self.shown = Rc::default();
             self.frame.extend_from_slice(b"\x1b[0m\x1b[2J");
             self.role = None;
@@ -106,7 +126,7 @@ impl Terminal {
         }
         let mut pen = Pen {
             grids: (&self.shown, &grid),
-            colours: self.colours,
+            styles: &mut self.styles,
             at: None,
             role: self.role,
             frame: &mut self.frame,
@@ -184,7 +204,7 @@ fn write_all(mut bytes: &[u8]) -> io::Result<()> {
 struct Pen<'a> {
     /// What the terminal shows, and what it is to show.
     grids: (&'a Grid, &'a Grid),
-    colours: Colours,
+    styles: &'a mut Styles,
     /// Where the terminal's cursor is, if that is certain.
     at: Option<(u16, u16)>,
     role: Option<Role>,
@@ -272,14 +292,8 @@ impl Pen<'_> {
         self.jump(x, y);
         if self.role != Some(cell.role) {
             self.role = Some(cell.role);
-            self.frame.extend_from_slice(b"\x1b[");
-            let style = self.grids.1.looks.style(cell.role.look);
-            let parameters = match style.filter(|_| cell.role.mark == Mark::Plain) {
-                Some(style) => printed::parameters(style, self.colours),
-                None => cell.role.parameters(self.colours),
-            };
-            self.frame.extend_from_slice(parameters.as_bytes());
-            self.frame.push(b'm');
+            self.styles
+                .write(cell.role, &self.grids.1.looks, self.frame);
         }
         // Terminals disagree on the width of anything but plain narrow characters.
         let is_certain = match content {
@@ -345,13 +359,11 @@ mod tests {
 
     /// Checks the frame for a terminal that writes in a role.
     fn check_in(role: Option<Role>, old: &Grid, new: &Grid, expect: &str) {
+        let (depth, theme) = (Depth::Mono, Theme::default());
         let mut frame = Vec::new();
         let mut pen = Pen {
             grids: (old, new),
-            colours: Colours {
-                depth: Depth::Mono,
-                theme: Theme::default(),
-            },
+            styles: &mut Styles::new(Colours { depth, theme }.scheme().clone(), depth),
             at: None,
             role,
             frame: &mut frame,

@@ -1,11 +1,20 @@
-//! What the cells of the screen mean, and the colours for it: acme's palette, a dark one, or the
-//! terminal's own.
+//! The roles of cells, and the themes that give them colours.
 //!
-//! The view speaks of roles only. A terminal that cannot show 24 bits gets the nearest of 256
-//! colours, or its own sixteen; with `NO_COLOR` set, roles differ by weight, underline and reverse
-//! video.
+//! The view paints roles and style names. Themes are TOML files; the built-in ones are in
+//! `ui/themes/`. A terminal without true colour gets the nearest of 256 colours.
 
+pub(crate) mod file;
+#[cfg(test)]
+mod file_tests;
 pub mod printed;
+pub(crate) mod rgb;
+pub(crate) mod scheme;
+pub(crate) mod sgr;
+
+use std::sync::{Arc, OnceLock};
+
+use self::rgb::Rgb;
+use self::scheme::Scheme;
 
 /// Which part of the screen a cell belongs to.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -91,43 +100,9 @@ impl Tone {
             _ => return None,
         })
     }
-
-    /// Returns the colour of the text.
-    const fn ink(self, plain: Rgb, palette: &Palette) -> Rgb {
-        match self {
-            Self::Comment => palette.comment,
-            Self::Literal => palette.literal,
-            Self::Keyword | Self::Information => palette.keyword,
-            Self::Match | Self::Hint => plain,
-            Self::Warning => palette.warning,
-            Self::Error => palette.error,
-        }
-    }
-
-    /// Returns it in the terminal's own colours.
-    const fn own_colours(self) -> &'static str {
-        match self {
-            Self::Comment => ";36",
-            Self::Literal => ";32",
-            Self::Keyword | Self::Information => ";34",
-            Self::Match | Self::Hint => "",
-            Self::Warning => ";33",
-            Self::Error => ";31",
-        }
-    }
-
-    /// Returns the attributes beside the colours.
-    const fn attributes(self) -> &'static str {
-        match self {
-            Self::Comment | Self::Literal | Self::Match => "",
-            Self::Keyword => ";1",
-            Self::Hint | Self::Information | Self::Warning => ";4",
-            Self::Error => ";1;4",
-        }
-    }
 }
 
-/// The number of a look that a program asked for, in the grid of its cell; 0 for none.
+/// The number of a program's style or of a stack of theme styles; 0 for none.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Look(pub(crate) u16);
 
@@ -168,6 +143,23 @@ pub enum Depth {
 }
 
 impl Depth {
+    /// Returns the only theme that a terminal with few colours can show.
+    pub(crate) const fn required_theme(self) -> Option<&'static str> {
+        match self {
+            Self::Mono => Some("mono"),
+            Self::Sixteen => Some("terminal"),
+            Self::Indexed | Self::True => None,
+        }
+    }
+
+    /// Returns a colour as the terminal shows it.
+    fn shown(self, colour: Rgb) -> Rgb {
+        match self {
+            Self::True => colour,
+            _ => rgb::indexed(rgb::nearest(colour)),
+        }
+    }
+
     /// Returns the depth that the environment speaks of: `NO_COLOR`, `COLORTERM` and `TERM`.
     #[must_use]
     pub fn of(no_color: Option<&str>, colorterm: Option<&str>, term: Option<&str>) -> Self {
@@ -220,13 +212,6 @@ impl Theme {
     pub fn named(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|theme| theme.name() == name)
     }
-
-    const fn palette(self) -> &'static Palette {
-        match self {
-            Self::Acme | Self::Terminal => &ACME,
-            Self::Dark => &DARK,
-        }
-    }
 }
 
 /// What a role looks like depends on: how much colour there is, and which.
@@ -239,198 +224,25 @@ pub struct Colours {
 }
 
 impl Colours {
-    /// Returns whether the terminal's own sixteen colours are used.
-    const fn are_own(self) -> bool {
-        matches!(self.depth, Depth::Sixteen) || matches!(self.theme, Theme::Terminal)
+    pub(crate) fn scheme(self) -> &'static Arc<Scheme> {
+        static LOADED: [[OnceLock<Arc<Scheme>>; 3]; 4] =
+            [const { [const { OnceLock::new() }; 3] }; 4];
+        LOADED[self.depth as usize][self.theme as usize].get_or_init(|| {
+            let name = self.depth.required_theme().unwrap_or(self.theme.name());
+            Arc::new(file::load(name, false, |_| Ok(None)).expect("built-in themes are valid"))
+        })
     }
 }
-
-/// Red, green and blue.
-type Rgb = (u8, u8, u8);
-
-/// Text, ground, and the ground of what is selected.
-type Inks = (Rgb, Rgb, Rgb);
-
-/// The colours of a theme.
-#[derive(Debug)]
-struct Palette {
-    body: Inks,
-    tag: Inks,
-    focused: Inks,
-    /// The scroll bar: what it stands for out of sight, and in sight.
-    bar: (Rgb, Rgb),
-    handle: (Rgb, Rgb),
-    /// The box of a modified window.
-    modified: Rgb,
-    /// What the top row says.
-    status: Rgb,
-    alarm: (Rgb, Rgb),
-    executing: Rgb,
-    looking: Rgb,
-    /// What is spelled out.
-    spelled: Rgb,
-    comment: Rgb,
-    literal: Rgb,
-    keyword: Rgb,
-    warning: Rgb,
-    error: Rgb,
-    /// The ground of what is looked for.
-    found: Rgb,
-}
-
-const BLACK: Rgb = (0, 0, 0);
-const WHITE: Rgb = (0xff, 0xff, 0xff);
-const OLIVE: Rgb = (0x99, 0x99, 0x4c);
-const PURPLE: Rgb = (0x88, 0x88, 0xcc);
-const BLUE: Rgb = (0x00, 0x00, 0x99);
-const RED: Rgb = (0xaa, 0x00, 0x00);
-const GREEN: Rgb = (0x00, 0x66, 0x00);
-const DARK_CYAN: Rgb = (0x9e, 0xee, 0xee);
-const PALE_CYAN: Rgb = (0xea, 0xff, 0xff);
-
-/// acme's own, of `acme.c`; the colours of annotations are ours.
-const ACME: Palette = Palette {
-    body: (BLACK, (0xff, 0xff, 0xea), (0xee, 0xee, 0x9e)),
-    tag: (BLACK, PALE_CYAN, DARK_CYAN),
-    focused: (BLACK, (0xc0, 0xf0, 0xff), DARK_CYAN),
-    bar: (OLIVE, (0xff, 0xff, 0xea)),
-    handle: (PALE_CYAN, PURPLE),
-    modified: BLUE,
-    status: BLUE,
-    alarm: (WHITE, RED),
-    executing: RED,
-    looking: GREEN,
-    spelled: PURPLE,
-    comment: OLIVE,
-    literal: GREEN,
-    keyword: BLUE,
-    warning: (0x88, 0x44, 0x00),
-    error: RED,
-    found: (0xff, 0xd0, 0x80),
-};
-
-const DARK: Palette = Palette {
-    body: ((0xdd, 0xdd, 0xcc), (0x1c, 0x1c, 0x1a), (0x4e, 0x4e, 0x30)),
-    tag: ((0xcc, 0xdd, 0xdd), (0x26, 0x32, 0x38), (0x3c, 0x58, 0x60)),
-    focused: (WHITE, (0x2f, 0x4f, 0x5f), (0x4c, 0x74, 0x80)),
-    bar: ((0x66, 0x66, 0x44), (0x30, 0x30, 0x28)),
-    handle: ((0x26, 0x32, 0x38), (0x77, 0x77, 0xbb)),
-    modified: (0xff, 0xdd, 0x66),
-    status: (0x99, 0xcc, 0xff),
-    alarm: (WHITE, (0xb0, 0x20, 0x20)),
-    executing: (0xb0, 0x20, 0x20),
-    looking: (0x20, 0x80, 0x30),
-    spelled: (0xaa, 0xaa, 0xee),
-    comment: (0x99, 0x99, 0x66),
-    literal: (0x99, 0xcc, 0x88),
-    keyword: (0x88, 0xbb, 0xff),
-    warning: (0xe0, 0xa0, 0x50),
-    error: (0xff, 0x80, 0x80),
-    found: (0x70, 0x50, 0x10),
-};
 
 impl Role {
-    /// Returns foreground and background.
-    const fn colours(self, palette: &Palette) -> (Rgb, Rgb) {
-        let (ink, ground, selected) = match self.surface {
-            Surface::Body => palette.body,
-            Surface::Tag => palette.tag,
-            Surface::TagFocused => palette.focused,
-            Surface::Track => (palette.bar.0, palette.bar.0, palette.bar.0),
-            Surface::Thumb => (palette.bar.1, palette.bar.0, palette.bar.0),
-            Surface::Handle => (palette.handle.0, palette.handle.1, palette.handle.1),
-            Surface::HandleModified => (palette.modified, palette.handle.1, palette.handle.1),
-            Surface::Status => (palette.status, palette.tag.1, palette.tag.2),
-            Surface::Alarm => (palette.alarm.0, palette.alarm.1, palette.alarm.1),
-        };
-        match self.mark {
-            Mark::Plain => (ink, ground),
-            Mark::Noted(Tone::Match) => (ink, palette.found),
-            Mark::Noted(tone) => (tone.ink(ink, palette), ground),
-            Mark::Selected => (ink, selected),
-            Mark::Executing => (WHITE, palette.executing),
-            Mark::Looking => (WHITE, palette.looking),
-            Mark::Spelled => (palette.spelled, ground),
-        }
-    }
-
-    /// Returns the attributes that stand for the role where there is no colour.
-    const fn attributes(self) -> &'static str {
-        match (self.mark, self.surface) {
-            (Mark::Selected, _) => ";7",
-            (Mark::Executing, _) => ";1;7",
-            (Mark::Looking, _) => ";4;7",
-            (Mark::Spelled, _) => ";2",
-            (Mark::Noted(Tone::Comment), _) => ";2",
-            (Mark::Noted(Tone::Literal), _) => "",
-            (Mark::Noted(Tone::Match), _) => ";1",
-            (Mark::Noted(tone), _) => tone.attributes(),
-            (Mark::Plain, Surface::Tag | Surface::Status) => ";4",
-            (Mark::Plain, Surface::TagFocused) => ";1;4",
-            (Mark::Plain, Surface::Alarm) => ";1;7",
-            (Mark::Plain, Surface::Handle | Surface::HandleModified) => ";1",
-            (Mark::Plain, Surface::Body | Surface::Track | Surface::Thumb) => "",
-        }
-    }
-
-    /// Returns the role in the terminal's own colours: text and ground of a body are the
-    /// terminal's, whatever they are; what has a ground of its own has black or white text on it.
-    const fn own_colours(self) -> &'static str {
-        match (self.mark, self.surface) {
-            (Mark::Selected, _) | (Mark::Noted(Tone::Match), _) => ";30;43",
-            (Mark::Executing, _) => ";37;41",
-            (Mark::Looking, _) => ";30;42",
-            (Mark::Noted(tone), Surface::Body) => tone.own_colours(),
-            (Mark::Spelled, Surface::Body) => ";35",
-            (_, Surface::Body) => "",
-            (_, Surface::Tag | Surface::Status) => ";30;47",
-            (_, Surface::TagFocused) => ";30;46",
-            (_, Surface::Track) => ";33",
-            (_, Surface::Thumb) => ";33",
-            (_, Surface::Handle) => ";30;44",
-            (_, Surface::HandleModified) => ";1;37;44",
-            (_, Surface::Alarm) => ";37;41",
-        }
-    }
-
     /// Returns the parameters of the escape sequence that sets this role, all others off.
     #[must_use]
     pub fn parameters(self, colours: Colours) -> String {
-        if colours.depth == Depth::Mono {
-            return format!("0{}", self.attributes());
-        }
-        let more = match self.mark {
-            Mark::Noted(tone) => tone.attributes(),
-            Mark::Plain | Mark::Selected | Mark::Executing | Mark::Looking | Mark::Spelled => "",
-        };
-        if colours.are_own() {
-            return format!("0{}{more}", self.own_colours());
-        }
-        let (ink, ground) = self.colours(colours.theme.palette());
-        format!("0{}{more}", pair(ink, ground, colours.depth))
+        sgr::parameters(
+            colours.scheme().style(self, &[], colours.depth),
+            colours.depth,
+        )
     }
-}
-
-/// Returns the parameters that set text and ground, each with its semicolon before it.
-fn pair(ink: Rgb, ground: Rgb, depth: Depth) -> String {
-    let ((fr, fg, fb), (br, bg, bb)) = (ink, ground);
-    if depth == Depth::True {
-        format!(";38;2;{fr};{fg};{fb};48;2;{br};{bg};{bb}")
-    } else {
-        format!(";38;5;{};48;5;{}", nearest(ink), nearest(ground))
-    }
-}
-
-/// Returns the nearest colour of xterm's cube of 216, or of its 24 greys.
-fn nearest(rgb: Rgb) -> u8 {
-    const STEPS: [u8; 6] = [0, 95, 135, 175, 215, 255];
-    let step = |value: u8| {
-        (0_u8..6)
-            .min_by_key(|i| STEPS[usize::from(*i)].abs_diff(value))
-            .unwrap_or_default()
-    };
-    let (r, g, b) = (step(rgb.0), step(rgb.1), step(rgb.2));
-    16 + 36 * r + 6 * g + b
 }
 
 #[cfg(test)]
@@ -485,53 +297,6 @@ mod tests {
             assert_eq!(Theme::named(theme.name()), Some(theme));
             let tag = Role::plain(Surface::Tag);
             assert_eq!(tag.parameters(colours(Depth::Mono, theme)), "0;4");
-        }
-    }
-
-    /// The ratio of the luminances of two colours, as WCAG 2 has it: 4.5 is what text should have.
-    fn contrast(one: Rgb, other: Rgb) -> f64 {
-        let part = |value: u8| {
-            let value = f64::from(value) / 255.0;
-            if value <= 0.040_45 {
-                value / 12.92
-            } else {
-                ((value + 0.055) / 1.055).powf(2.4)
-            }
-        };
-        let light = |(r, g, b): Rgb| 0.2126 * part(r) + 0.7152 * part(g) + 0.0722 * part(b);
-        let (one, other) = (light(one) + 0.05, light(other) + 0.05);
-        one.max(other) / one.min(other)
-    }
-
-    #[test]
-    fn text_can_be_read_in_each_theme() {
-        let surfaces = [
-            Surface::Body,
-            Surface::Tag,
-            Surface::TagFocused,
-            Surface::Status,
-            Surface::Alarm,
-        ];
-        let marks = [
-            Mark::Plain,
-            Mark::Selected,
-            Mark::Executing,
-            Mark::Looking,
-            Mark::Noted(Tone::Keyword),
-            Mark::Noted(Tone::Match),
-            Mark::Noted(Tone::Error),
-        ];
-        for palette in [&ACME, &DARK] {
-            for (surface, mark) in surfaces.into_iter().flat_map(|s| marks.map(|m| (s, m))) {
-                let is_note = matches!(mark, Mark::Noted(_)) && surface != Surface::Body;
-                let role = Role {
-                    mark,
-                    ..Role::plain(surface)
-                };
-                let (ink, ground) = role.colours(palette);
-                let contrast = contrast(ink, ground);
-                assert!(is_note || contrast >= 4.5, "{role:?}: {contrast}");
-            }
         }
     }
 

@@ -229,6 +229,12 @@ impl Engine {
         self.requests().any(|(_, purpose)| purpose == Purpose::Open)
     }
 
+    /// Returns whether a command with this name is in progress.
+    #[must_use]
+    pub fn is_running(&self, name: &str) -> bool {
+        self.runtime.tasks.values().any(|task| task.title == name)
+    }
+
     /// Returns whether any request to the daemon is unanswered.
     #[must_use]
     pub fn is_waiting(&self) -> bool {

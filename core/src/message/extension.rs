@@ -103,6 +103,8 @@ pub enum Request {
         /// The height of the screen.
         rows: u16,
     },
+    /// Lists the diagnostics of all buffers, for [`crate::decoration::decode_diagnostics`].
+    Diagnostics,
 }
 
 /// One frame from a client.

@@ -22,6 +22,9 @@ pub(super) fn subscribe(session: &mut Session, ui: Asker, peer: Peer) {
         .feed
         .channel()
         .subscribe(ui.attachment, outlet, ui.request);
+    session
+        .decorations
+        .replay(session.authority.node(), ui.attachment);
 }
 
 pub(super) fn receive(session: &mut Session, ui: Asker, message: &ToTool) {
@@ -31,6 +34,10 @@ pub(super) fn receive(session: &mut Session, ui: Asker, message: &ToTool) {
     }
     let channel = session.feed.channel();
     if channel.is_subscribed(ui.attachment) {
-        channel.send_to_tools(ui.attachment, message);
+        let (node, decorations) = (session.authority.node(), &session.decorations);
+        match message {
+            ToTool::Viewports(shown) => decorations.set_viewports(node, ui.attachment, shown),
+            _ => channel.send_to_tools(ui.attachment, message),
+        }
     }
 }

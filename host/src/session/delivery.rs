@@ -117,6 +117,7 @@ impl Session {
         self.gets
             .bases
             .note(&records, self.authority.node().state());
+        self.decorations.advance(self.authority.node());
         self.feed.publish(records);
         self.has_told |= is_heard;
     }

@@ -222,6 +222,15 @@ fn apply(session: &mut Session, effect: Effect) {
             };
             super::shell::handle(session, asker, request);
         }
+        Effect::Extension(id, Request::Diagnostics) => {
+            let asker = Asker {
+                connection: Some(loopback(session)),
+                attachment: SERVER,
+                request: id,
+            };
+            let answer = session.decorations.diagnostics(session.authority.node());
+            session.answer(asker, answer);
+        }
         Effect::Extension(id, request) => ask_trust_store(session, id, request),
         Effect::Probe { probe, paths } => session.background.run(
             || files::existing(paths),

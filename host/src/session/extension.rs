@@ -65,6 +65,10 @@ impl Session {
             Request::Shell(request) => super::shell::handle(self, asker, request),
             Request::LoadFile(name) => loads::load(self, asker, name),
             Request::TerminalInput(input) => self.receive_input(asker, &input),
+            Request::Diagnostics => {
+                let answer = self.decorations.diagnostics(self.authority.node());
+                self.answer(asker, answer);
+            }
             Request::ServeCommands => exec::subscribe(self, asker),
             Request::CommandFinished(id, report) => exec::finish(self, asker, id, report),
             Request::NextFileError(buffer) => self.file_errors.subscribe(asker, buffer),

@@ -150,6 +150,7 @@ enum Wake {
     Child(u64, Deed),
     Files,
     Trust,
+    Viewports(Arc<Entry>),
     Callback(Callback),
     Ui(AttachmentId, ToTool),
 }
@@ -349,6 +350,7 @@ impl Actor {
                 Wake::Files => self.tell_files(&mut life).await?,
                 Wake::Callback(callback) => self.call_back(&mut life, callback).await?,
                 Wake::Ui(ui, message) => channel::receive(self, &mut life, ui, &message).await?,
+                Wake::Viewports(event) => self.apply(&mut life, vec![event]).await?,
                 Wake::Trust => {
                     let requests = &mut life.instance.guest().wishes;
                     let answers = self.desk.trust.review(&self.identity, requests);
@@ -380,6 +382,7 @@ impl Actor {
                 None => std::future::pending().await,
             }
         };
+        let guest = life.instance.guest();
         tokio::select! {
             biased;
             _ = self.part.leave.wait_for(|leave| *leave) => Wake::Leave,
@@ -387,6 +390,7 @@ impl Actor {
             mails = self.mailbox.recv() => Wake::Mail(mails),
             () = self.part.backlog.wait() => Wake::Entries,
             (ui, message) = life.port.receive(&self.seen) => Wake::Ui(ui, message),
+            event = guest.decorator.viewport_event() => Wake::Viewports(event),
             tag = fires => Wake::Timer(tag),
             (id, deed) = life.children.next() => Wake::Child(id, deed),
             () = async {
@@ -395,7 +399,7 @@ impl Actor {
                     None => std::future::pending().await,
                 }
             } => Wake::Files,
-            Some(callback) = life.instance.guest().requests.next() => Wake::Callback(callback),
+            Some(callback) = guest.requests.next() => Wake::Callback(callback),
         }
     }
 
@@ -436,6 +440,7 @@ impl Actor {
         self.count_call();
         let busy_ns = Arc::clone(&self.part.status.busy_ns);
         let mut instance = Instance::new(&self.part.loaded, guest, busy_ns).await?;
+        instance.guest().decorator.exchange = self.part.link.channel.decorations();
         let refused = |error: &Error| {
             End::Failed(format!(
                 "failed to start: {}; retry with `apex tool reload {}`",

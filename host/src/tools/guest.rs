@@ -18,6 +18,7 @@ use wasmtime_wasi::WasiCtxBuilder;
 
 use super::bindings::wit::types::Error;
 use super::children::Input;
+use super::decorator::Decorator;
 use super::deferred::Action;
 use super::engine::{Budget, Meter, Metered};
 use super::follow::Patterns;
@@ -213,6 +214,7 @@ pub struct Guest {
     pub(super) line_ends: BTreeMap<BufferId, (Version, u32)>,
     /// Its unfinished requests and commands, and its queue of callbacks.
     pub(super) requests: Requests,
+    pub(super) decorator: Decorator,
     /// Whether it was built for interface 1.0.
     pub(super) is_legacy: bool,
     /// Its prompts, pickers and completions.
@@ -246,6 +248,7 @@ impl Guest {
         let guest = Self {
             budget: Budget::of_ms(0),
             meter,
+            decorator: Decorator::new(identity.me),
             requests: Requests::new(identity.port.clone()),
             is_legacy: true,
             overlays: Overlays::default(),

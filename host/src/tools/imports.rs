@@ -1,5 +1,6 @@
 //! What tools may call: the imports of `wit/`, each checked against the live rights.
 
+mod decorations;
 mod editor;
 mod files;
 pub(super) mod overlays;

@@ -1,9 +1,7 @@
-//! Drives the command engine, and implements `Keys` and `Theme`.
+//! Drives the command engine, and implements `Keys`.
 
-use apex_core::entry::MetaOp;
 use apex_core::exec::{self, Effect, Engine, Env, Invocation, Job, JobResult};
 use apex_core::ids::{Millis, ViewId};
-use apex_core::message::ClientMessage;
 use apex_core::text::Span;
 
 use super::bindings::Bindings;
@@ -11,7 +9,6 @@ use super::events;
 use super::scroll::{Reveal, reveal};
 use super::windows::uncover_rows;
 use super::workspace::Workspace;
-use crate::theme::Theme;
 
 /// How long input waits for the result of an Edit. After that the UI responds while it runs.
 const JOB_WAIT_MS: u64 = 200;
@@ -21,7 +18,6 @@ const OPEN_WAIT_MS: u64 = 1000;
 const OUTPUT_ROWS_MIN: u16 = 6;
 const KEYS_WINDOW: &str = "+Keys";
 const KEYS_ROWS_MIN: u16 = 16;
-const THEME_SETTING: &str = "theme";
 
 #[derive(Debug, Default)]
 pub(super) struct Commands {
@@ -51,6 +47,7 @@ impl Commands {
         ws: &mut Workspace,
         call: impl FnOnce(&mut Engine, Env<'_>) -> Vec<Effect>,
     ) -> Vec<Effect> {
+        ws.placement.is_paused |= self.engine.is_running("Load");
         let mut env = Env::client(&mut ws.session.client, ws.now);
         env.focus = ws.focus;
         env.selected = ws.selected;
@@ -177,29 +174,4 @@ pub(super) fn show_keys(ws: &mut Workspace, bindings: &Bindings) {
     ws.set_dot(view, Span::at(0));
     uncover_rows(ws, window, KEYS_ROWS_MIN);
     reveal(ws, view, 0, Reveal::Near);
-}
-
-pub(super) fn theme(ws: &Workspace) -> Theme {
-    ws.session
-        .setting(THEME_SETTING)
-        .and_then(Theme::named)
-        .unwrap_or_default()
-}
-
-/// Runs `Theme`.
-pub(super) fn set_theme(ws: &mut Workspace, name: &str) {
-    let Some(theme) = Theme::named(name) else {
-        let names: Vec<&str> = Theme::ALL.iter().map(|theme| theme.name()).collect();
-        return ws.error(&format!("Theme takes one of {}", names.join(", ")));
-    };
-    if ws.require_lead() && ws.require_connection() {
-        let op = MetaOp::Setting {
-            key: THEME_SETTING.into(),
-            value: Some(theme.name().into()),
-        };
-        let id = ws
-            .session
-            .request(|request| ClientMessage::MetaRequest { request, op });
-        ws.session.checked.insert(id);
-    }
 }

@@ -1,10 +1,13 @@
 //! The screen layout, cached so that hidden windows cost nothing per key.
 
+use std::collections::BTreeMap;
+
 use apex_core::ids::{Seq, Shard, ViewId, WindowId};
 use apex_core::state::State;
 
 use crate::layout::{Rect, Screen, Size};
 use crate::view;
+use crate::view::metrics::Options;
 
 #[derive(Debug, Default)]
 pub(super) struct Geometry {
@@ -13,6 +16,11 @@ pub(super) struct Geometry {
     pub(super) screen: Screen,
     /// The same without hidden windows.
     pub(super) visible: Screen,
+    pub(super) options: Options,
+    /// A window that is shown even if the session's layout has no room for it.
+    required: Option<WindowId>,
+    /// The gutter width of each visible body.
+    gutters: BTreeMap<ViewId, u16>,
     /// The shards that the layout was computed from, with their last entries.
     sources: Vec<(Shard, Option<Seq>)>,
     /// Increases when the layout or a visible tag changes.
@@ -21,7 +29,27 @@ pub(super) struct Geometry {
 
 impl Geometry {
     /// Recomputes the layout if it is out of date.
-    pub(super) fn update(&mut self, state: &State) {
+    pub(super) fn update(&mut self, state: &State, options: Options, required: Option<WindowId>) {
+        if (options, required) != (self.options, self.required) {
+            (self.options, self.required) = (options, required);
+            self.invalidate();
+        }
+        self.lay_out(state);
+        for window in self
+            .visible
+            .columns
+            .iter()
+            .flat_map(|column| &column.windows)
+        {
+            let view = ViewId::Body(window.id);
+            self.gutters.insert(
+                view,
+                options.gutter(state, view, window.body.after_first_column().width),
+            );
+        }
+    }
+
+    fn lay_out(&mut self, state: &State) {
         let is_current = self.screen.size == self.size
             && !self.sources.is_empty()
             && self
@@ -31,7 +59,12 @@ impl Geometry {
         if is_current {
             return;
         }
-        self.screen = view::screen(state, self.size);
+        self.gutters.clear();
+        self.screen = view::lay_out(state, self.size, self.options, None);
+        let required = self.required.and_then(|window| self.screen.window(window));
+        if required.is_some_and(|(_, _, window)| window.body.height == 0) {
+            self.screen = view::lay_out(state, self.size, self.options, self.required);
+        }
         self.visible.clone_from(&self.screen);
         for column in &mut self.visible.columns {
             column.windows.retain(|window| window.area.height > 0);
@@ -65,9 +98,19 @@ impl Geometry {
             .map(|window| window.id)
     }
 
+    /// Returns the cells of a view's text, without the gutter.
     pub(super) fn text_area(&self, view: ViewId) -> Option<Rect> {
-        self.visible
+        let area = self
+            .visible
             .text_area(view)
-            .or_else(|| self.screen.text_area(view))
+            .or_else(|| self.screen.text_area(view))?;
+        Some(
+            area.indented(
+                self.gutters
+                    .get(&view)
+                    .copied()
+                    .unwrap_or(self.options.gap(area.width)),
+            ),
+        )
     }
 }

@@ -1,4 +1,4 @@
-//! The `+Grants` and `+Trust` windows, which are open while the session has unanswered questions.
+//! The `+Grants` and `+Trust` windows, which list the session's unanswered questions.
 
 use apex_core::entry::MetaOp;
 use apex_core::exec::TRUST_WINDOW;
@@ -39,11 +39,25 @@ pub(super) fn show_grants(ws: &mut Workspace) {
     if ws.require_lead() && questions(ws).is_empty() {
         ws.info("no tool is waiting for permissions");
     }
-    update_grants(ws);
+    update_questions(ws, GRANTS_WINDOW, &questions(ws), GRANTS_ROWS_MAX);
+}
+
+/// Returns the line that stands in for `+Grants` until the user opens it.
+pub(super) fn grants_notice(ws: &Workspace) -> Option<String> {
+    let grants = ws.state().meta().grants.values();
+    let tools = match grants.filter(|grant| grant.is_granted.is_none()).count() {
+        0 => return None,
+        1 => "1 tool needs".into(),
+        count => format!("{count} tools need"),
+    };
+    let is_closed = ws.state().buffer_named(GRANTS_WINDOW).is_none();
+    is_closed.then(|| format!("{tools} permission (Alt-X Grants)"))
 }
 
 fn update_grants(ws: &mut Workspace) {
-    update_questions(ws, GRANTS_WINDOW, &questions(ws), GRANTS_ROWS_MAX);
+    if ws.session.is_acme() || ws.state().buffer_named(GRANTS_WINDOW).is_some() {
+        update_questions(ws, GRANTS_WINDOW, &questions(ws), GRANTS_ROWS_MAX);
+    }
 }
 
 fn update_trust(ws: &mut Workspace) {

@@ -11,7 +11,7 @@ use apex_core::text::Span;
 use super::overlay::Overlays;
 use super::workspace::Workspace;
 use crate::view::grid::{Grid, Looks};
-use crate::view::{self, Expected, Frame, Scene, Status, Sweep};
+use crate::view::{self, Expected, Extras, Frame, Scene, Status, Sweep};
 
 /// What the parts contribute to a frame.
 #[derive(Debug)]
@@ -35,6 +35,10 @@ pub(super) struct Renderer {
 }
 
 impl Renderer {
+    pub(super) const fn last_frame(&self) -> Option<&Frame> {
+        self.last.as_ref()
+    }
+
     /// Paints the windows, from scratch unless `is_incremental`.
     pub(super) fn paint(&self, ws: &Workspace, layers: &Layers<'_>, is_incremental: bool) -> Frame {
         let mut empty = None;
@@ -55,7 +59,16 @@ impl Renderer {
             seen: &self.seen,
             selections: layers.selections,
         };
-        view::next_frame(&scene, self.last.as_ref().filter(|_| is_incremental))
+        let extras = Extras {
+            options: ws.geometry.options,
+            decorations: Some(&ws.decorations),
+            matches: layers.matches,
+        };
+        Frame::paint(
+            &scene,
+            &extras,
+            self.last.as_ref().filter(|_| is_incremental),
+        )
     }
 
     /// Records a frame as shown, and returns its grid with the overlays on top.
@@ -73,6 +86,9 @@ impl Renderer {
             self.seen.extend(frame.ends(state));
         }
         self.last = Some(frame);
+        if self.looks.is_full() {
+            self.looks = Looks::default();
+        }
         grid
     }
 }

@@ -26,6 +26,7 @@ use super::sync::exit::ExitGuard;
 use super::sync::pending::{Pending, Ready};
 use super::sync::recovery::Recovery;
 use super::terminal::{self, TerminalInput, win};
+use super::themes::Themes;
 use super::workspace::Workspace;
 use super::{actions, help, questions, scroll, status, windows};
 use crate::input::key::{Key, UserInput};
@@ -52,6 +53,7 @@ pub(super) struct Router {
     pub(super) commands: Commands,
     pub(super) terminal: TerminalInput,
     pub(super) notices: Notices,
+    pub(super) themes: Themes,
     pub(super) pending: Pending,
     pub(super) recovery: Recovery,
     exit_guard: ExitGuard,
@@ -370,7 +372,7 @@ impl Router {
                     .send_line(ws, view, &text, self.clipboard.text());
                 self.route(ws, next);
             }
-            UiCommand::Theme(name) => commands::set_theme(ws, &name),
+            UiCommand::Theme(name) => self.themes.choose(ws, &name),
             UiCommand::Exit => self
                 .exit_guard
                 .exit(ws, &mut self.commands.engine, &self.recovery),
@@ -411,7 +413,13 @@ impl Router {
 
     pub(super) fn route_channel(&mut self, ws: &mut Workspace, received: Received) {
         let stopped = match received {
-            Received::Reset => None,
+            Received::Reset => {
+                ws.decorations.clear();
+                None
+            }
+            Received::Message(ToUi::Decorations(id, layer)) => {
+                return ws.decorations.set(id, layer);
+            }
             Received::Message(ToUi::ToolStopped(tool)) => Some(tool),
             Received::Message(ToUi::Overlay(tool, update)) => {
                 if let Some(update) = self.assist.on_update(ws, tool, update) {

@@ -7,7 +7,7 @@ use apex_core::ids::{Version, ViewId};
 use apex_core::text::Span;
 
 use super::workspace::Workspace;
-use crate::layout::wrap;
+use crate::layout::Rect;
 
 /// Where to put a position that is scrolled into view.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -18,10 +18,13 @@ pub(super) enum Reveal {
     Quarter,
 }
 
-/// Scrolls visible scratch windows whose cursor is at the end as their text grows.
+/// Scrolls visible scratch windows whose cursor is at the end as their text grows, and keeps
+/// the cursor in view when the focus moves or the focused window is resized.
 #[derive(Debug, Default)]
 pub(super) struct AutoScroll {
-    versions: BTreeMap<ViewId, Version>,
+    versions: BTreeMap<ViewId, (Version, Rect)>,
+    /// The focused body and its area at the last update.
+    focus: Option<(ViewId, Rect)>,
 }
 
 impl AutoScroll {
@@ -31,17 +34,40 @@ impl AutoScroll {
             if let Some((_, buffer, shown)) = ws.text(view)
                 && buffer.kind() == BufferKind::Scratch
                 && ws.terminal(view).is_none()
-                && self.versions.insert(view, buffer.version()) != Some(buffer.version())
+                && let Some(area) = ws.geometry.text_area(view).filter(|area| area.height > 0)
+                && self.versions.insert(view, (buffer.version(), area))
+                    != Some((buffer.version(), area))
                 && shown.dot == Span::at(buffer.text().len())
             {
                 reveal(ws, view, shown.dot.q0, Reveal::Near);
             }
         }
+        self.follow_focus(ws);
+    }
+
+    fn follow_focus(&mut self, ws: &mut Workspace) {
+        let Some(view) = ws.focus.and_then(ViewId::window).map(ViewId::Body) else {
+            return;
+        };
+        let Some(area) = ws.geometry.text_area(view).filter(|area| area.height > 0) else {
+            return;
+        };
+        // Scrolling would stop a watcher from following the leader.
+        let is_own = ws.leads_text(view) || ws.local.contains_key(&view);
+        if is_own
+            && self.focus.replace((view, area)) != Some((view, area))
+            && !ws.session.is_acme()
+            && ws.terminal(view).is_none()
+            && let Some((_, _, shown)) = ws.text(view)
+            && !(shown.dot.q0..shown.dot.q1).contains(&shown.origin)
+        {
+            reveal(ws, view, shown.dot.q0, Reveal::Near);
+        }
     }
 }
 
 pub(super) fn scroll_page(ws: &mut Workspace, view: ViewId, is_down: bool) {
-    let Some((_, height)) = ws.shape(view) else {
+    let Some((_, height)) = ws.flow(view) else {
         return;
     };
     let rows = i64::from(height.saturating_sub(1).max(1));
@@ -50,19 +76,19 @@ pub(super) fn scroll_page(ws: &mut Workspace, view: ViewId, is_down: bool) {
 
 /// Scrolls down by `rows`, or up if it is negative.
 pub(super) fn scroll_rows(ws: &mut Workspace, view: ViewId, rows: i64) {
-    let Some((shape, _)) = ws.shape(view) else {
+    let Some((flow, _)) = ws.flow(view) else {
         return;
     };
     let Some((_, buffer, old)) = ws.text(view) else {
         return;
     };
-    let origin = wrap::scroll(buffer.text(), old.origin, rows, shape);
+    let origin = flow.scroll(buffer.text(), old.origin, rows);
     ws.set_origin(view, origin);
 }
 
 /// Scrolls to a fraction of the buffer.
 pub(super) fn scroll_to_part(ws: &mut Workspace, view: ViewId, numerator: u64, denominator: u64) {
-    let Some((shape, _)) = ws.shape(view) else {
+    let Some((flow, _)) = ws.flow(view) else {
         return;
     };
     let Some((_, buffer, _)) = ws.text(view) else {
@@ -71,13 +97,13 @@ pub(super) fn scroll_to_part(ws: &mut Workspace, view: ViewId, numerator: u64, d
     let len = u128::from(buffer.text().len());
     let at = len * u128::from(numerator) / u128::from(denominator.max(1));
     let at = u64::try_from(at).unwrap_or(u64::MAX);
-    let origin = wrap::row_start(buffer.text(), at, shape);
+    let origin = flow.row_start(buffer.text(), at);
     ws.set_origin(view, origin);
 }
 
 /// Scrolls a position into view, unless it is already visible.
 pub(super) fn reveal(ws: &mut Workspace, view: ViewId, q: u64, how: Reveal) {
-    let Some((shape, height)) = ws.shape(view) else {
+    let Some((flow, height)) = ws.flow(view) else {
         return;
     };
     let Some((_, buffer, old)) = ws.text(view) else {
@@ -85,25 +111,25 @@ pub(super) fn reveal(ws: &mut Workspace, view: ViewId, q: u64, how: Reveal) {
     };
     let text = buffer.text();
     let height = i64::from(height.max(1));
-    let origin = wrap::row_start(text, old.origin, shape);
+    let origin = flow.row_start(text, old.origin);
     let count = usize::try_from(height).unwrap_or(1);
-    let (is_visible, end) = wrap::sight(text, origin, q, shape, count);
+    let (is_visible, end) = flow.sight(text, origin, q, count);
     // If everything from the origin on was deleted, scroll back to the remaining text.
     let is_empty = how == Reveal::Quarter && origin > 0 && origin >= text.len();
     if is_visible && !is_empty {
         return;
     }
-    let row = wrap::row_start(text, q, shape);
+    let row = flow.row_start(text, q);
     let near = if how == Reveal::Quarter {
         None
     } else if row < origin {
         // At most one page up.
-        (wrap::scroll(text, origin, -height, shape) <= row).then_some(row)
+        (flow.scroll(text, origin, -height) <= row).then_some(row)
     } else {
-        let below = wrap::scroll(text, row, 1 - height, shape);
+        let below = flow.scroll(text, row, 1 - height);
         (below <= end).then_some(below)
     };
-    let quarter = || wrap::scroll(text, row, -(height / 4), shape);
+    let quarter = || flow.scroll(text, row, -(height / 4));
     let origin = near.unwrap_or_else(quarter);
     ws.set_origin(view, origin);
 }

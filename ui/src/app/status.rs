@@ -1,5 +1,6 @@
 //! The status text in the top row.
 
+use apex_core::decoration::Kind;
 use apex_core::exec::Invocation;
 use apex_core::ids::{SERVER, TermId, ViewId};
 use apex_core::term::Term;
@@ -8,6 +9,7 @@ use unicode_width::UnicodeWidthStr as _;
 
 use super::intent::Intent;
 use super::notices::Notices;
+use super::questions;
 use super::terminal::win;
 use super::workspace::Workspace;
 use crate::view::Status;
@@ -46,8 +48,12 @@ pub(super) fn status(
         return plain(text);
     }
     match (
-        notices.status(ws.geometry.size.width),
-        annotation_status(ws),
+        notices
+            .status(ws.geometry.size.width)
+            .or_else(|| questions::grants_notice(ws).map(plain)),
+        diagnostic_status(ws)
+            .map(plain)
+            .or_else(|| annotation_status(ws)),
     ) {
         (Some(notice), _) if notice.is_alarm => notice,
         (_, Some(annotation)) => annotation,
@@ -84,6 +90,22 @@ fn program_status(term: &Term) -> String {
         Some(code @ 129..=192) => format!("the program was killed by signal {}", code - 128),
         Some(code) => format!("the program has exited with status {code}"),
     }
+}
+
+/// Returns the most severe diagnostic at the cursor, which may not fit at the end of its line.
+fn diagnostic_status(ws: &Workspace) -> Option<String> {
+    let (id, _, view) = ws.text(ws.focus?)?;
+    let items = ws
+        .decorations
+        .layers(id)
+        .flat_map(|layer| layer.touching(Span::at(view.dot.q0)));
+    let diagnostics = items.filter_map(|item| match item.kind {
+        Kind::Diagnostic(severity) => Some((severity, item.text.lines().next()?)),
+        _ => None,
+    });
+    diagnostics
+        .max()
+        .map(|(severity, line)| format!("{}: {line}", severity.name()))
 }
 
 /// Returns the most severe annotation at the cursor.

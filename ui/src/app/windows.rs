@@ -6,6 +6,7 @@ use apex_core::entry::LayoutOp;
 use apex_core::ids::{ColumnId, ViewId, WindowId};
 use apex_core::text::Span;
 
+use super::placement;
 use super::scroll::{Reveal, reveal};
 use super::workspace::{NO_FOCUS, Workspace};
 use crate::input::{Button, Direction};
@@ -13,6 +14,8 @@ use crate::layout::FULL_WEIGHT;
 
 /// The layout weight of one row or column of cells.
 const CELL_WEIGHT: u32 = 10;
+/// The weight of one row outside the acme preset. Next to it, a window of weight 1 is hidden.
+const ROW_WEIGHT: u32 = 1000;
 /// The fewest rows by which a window grows, as in acme.
 const GROW_ROWS_MIN: u16 = 5;
 /// The body rows that a newly shown window gets, if the column has room.
@@ -113,7 +116,12 @@ pub(super) fn focus_towards(ws: &mut Workspace, direction: Direction) {
     }
     let here = windows
         .iter()
-        .rposition(|window| window.area.y <= row)
+        .position(|window| ws.focus.and_then(ViewId::window) == Some(window.id))
+        .or_else(|| {
+            windows
+                .iter()
+                .rposition(|window| window.area.y <= row && window.area.height > 0)
+        })
         .unwrap_or(0);
     let is_in_window = ws.focus.and_then(ViewId::window).is_some();
     let index = match direction {
@@ -131,9 +139,12 @@ pub(super) fn uncover(ws: &mut Workspace, window: WindowId) {
     uncover_rows(ws, window, 1);
 }
 
-/// Gives a window's body `rows` rows, taken from the tallest windows in its column.
+/// Gives a window's body `rows` rows, taken from other windows in its column.
 pub(super) fn uncover_rows(ws: &mut Workspace, window: WindowId, rows: u16) {
     ws.arrange();
+    if !ws.session.is_acme() {
+        return placement::show(ws, window, rows);
+    }
     let Some((column, index, area)) = ws.geometry.screen.window(window) else {
         return;
     };
@@ -143,11 +154,21 @@ pub(super) fn uncover_rows(ws: &mut Workspace, window: WindowId, rows: u16) {
     }
     let windows = &ws.geometry.screen.columns[column].windows;
     let mut heights: Vec<u16> = windows.iter().map(|w| w.area.height).collect();
-    let ids: Vec<WindowId> = windows.iter().map(|w| w.id).collect();
     uncover_tags(&mut heights);
     take_from_tallest(&mut heights, index, missing);
-    let weights = heights.into_iter().map(weight);
-    set_weights(ws, ids.into_iter().zip(weights).collect());
+    set_heights(ws, column, heights.into_iter());
+}
+
+/// Sets the heights of all windows in the column with this index.
+pub(super) fn set_heights(ws: &mut Workspace, column: usize, heights: impl Iterator<Item = u16>) {
+    let windows = ws.geometry.screen.columns[column]
+        .windows
+        .iter()
+        .zip(heights);
+    let weights = windows
+        .map(|(window, rows)| (window.id, weight(ws, rows)))
+        .collect();
+    set_weights(ws, weights);
 }
 
 pub(super) fn grow_focused(ws: &mut Workspace, button: Button) {
@@ -170,17 +191,25 @@ pub(super) fn grow(ws: &mut Workspace, window: WindowId, button: Button) {
     let ids: Vec<WindowId> = column.windows.iter().map(|w| w.id).collect();
     let weights: Vec<u32> = match button {
         Button::First => {
-            if let Some(tallest) = uncover_tags(&mut rows) {
+            let is_alone = rows.iter().filter(|rows| **rows > 0).count() == 1;
+            if (is_alone || ws.session.is_acme())
+                && let Some(tallest) = uncover_tags(&mut rows)
+            {
                 rows[tallest] = rows[tallest].max(1);
             }
             take_rows(&mut rows, index);
-            rows.iter().map(|rows| weight(*rows)).collect()
+            rows.iter().map(|rows| weight(ws, *rows)).collect()
         }
         Button::Second => (0..rows.len()).map(|i| u32::from(i == index)).collect(),
         Button::Third => (0..rows.len())
             .map(|i| if i == index { FULL_WEIGHT } else { 1 })
             .collect(),
     };
+    // The focused window would take its rows back.
+    let focus = ws.focus.and_then(ViewId::window);
+    if !ws.session.is_acme() && focus.is_some_and(|other| other != window && ids.contains(&other)) {
+        ws.set_focus(ViewId::Body(window));
+    }
     set_weights(ws, ids.into_iter().zip(weights).collect());
 }
 
@@ -242,7 +271,9 @@ pub(super) fn drop_window(ws: &mut Workspace, window: WindowId, x: u16, y: u16) 
         }
     }
     leave_rows_to_neighbour(ws, window, column);
-    let index = places.iter().rposition(|(_, top, _)| *top <= y);
+    let index = places
+        .iter()
+        .rposition(|(_, top, height)| *top <= y && *height > 0);
     let (index, rows) = match index {
         Some(index) => {
             let (_, top, height) = &mut places[index];
@@ -254,7 +285,7 @@ pub(super) fn drop_window(ws: &mut Workspace, window: WindowId, x: u16, y: u16) 
         None => (0, target_height(&places)),
     };
     let index = u32::try_from(index).unwrap_or(u32::MAX);
-    let lower = weight(rows).max(CELL_WEIGHT);
+    let lower = weight(ws, rows).max(CELL_WEIGHT);
     change_layout(
         ws,
         LayoutOp::WindowMove {
@@ -266,7 +297,7 @@ pub(super) fn drop_window(ws: &mut Workspace, window: WindowId, x: u16, y: u16) 
     );
     let mut weights: Vec<_> = places
         .iter()
-        .map(|(id, _, rows)| (*id, weight(*rows)))
+        .map(|(id, _, rows)| (*id, weight(ws, *rows)))
         .collect();
     weights.push((window, lower));
     set_weights(ws, weights);
@@ -290,7 +321,7 @@ fn leave_rows_to_neighbour(ws: &mut Workspace, window: WindowId, target: ColumnI
         .filter(|(i, _)| *i != index)
         .map(|(i, w)| {
             let taken = if i == neighbour { area.area.height } else { 0 };
-            (w.id, weight(w.area.height + taken))
+            (w.id, weight(ws, w.area.height + taken))
         })
         .collect();
     set_weights(ws, weights);
@@ -364,10 +395,19 @@ pub(super) fn move_focused(ws: &mut Workspace, direction: Direction) {
     let Some((column, index)) = to else {
         return ws.info("cannot move further in that direction");
     };
-    let column = columns[column].id;
+    let heights: Vec<_> = columns[column]
+        .windows
+        .iter()
+        .map(|w| w.area.height)
+        .collect();
+    if !ws.session.is_acme() {
+        // Puts the weights of the destination on the same scale.
+        set_heights(ws, column, heights.into_iter());
+    }
+    let column = ws.geometry.screen.columns[column].id;
     leave_rows_to_neighbour(ws, window, column);
     let index = u32::try_from(index).unwrap_or(u32::MAX);
-    let weight = weight(area.area.height).max(CELL_WEIGHT);
+    let weight = weight(ws, area.area.height).max(CELL_WEIGHT);
     change_layout(
         ws,
         LayoutOp::WindowMove {
@@ -380,11 +420,12 @@ pub(super) fn move_focused(ws: &mut Workspace, direction: Direction) {
 }
 
 /// Returns the weight for a height. Weight 0 shows only the tag.
-fn weight(rows: u16) -> u32 {
-    if rows <= 1 {
-        0
-    } else {
-        u32::from(rows) * CELL_WEIGHT
+fn weight(ws: &Workspace, rows: u16) -> u32 {
+    match (rows, ws.session.is_acme()) {
+        (0, false) => 1,
+        (0 | 1, _) => 0,
+        (_, true) => u32::from(rows) * CELL_WEIGHT,
+        (_, false) => u32::from(rows) * ROW_WEIGHT,
     }
 }
 

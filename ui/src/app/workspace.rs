@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 
 use apex_core::buffer::{Buffer, View};
+use apex_core::decoration::Store;
 use apex_core::exec;
 use apex_core::ids::{BufferId, Millis, Shard, TermId, ViewId, WindowId};
 use apex_core::message::Hello;
@@ -16,9 +17,11 @@ use apex_core::text::Span;
 
 use super::events::Effect;
 use super::geometry::Geometry;
+use super::placement::Placement;
 use super::session::Session;
 use crate::layout::Size;
-use crate::layout::wrap::Shape;
+use crate::layout::wrap::{Flow, Shape};
+use crate::view::metrics::Options;
 use crate::view::{self, Status};
 
 pub(super) const NO_FOCUS: &str =
@@ -28,6 +31,8 @@ pub(super) const NO_FOCUS: &str =
 pub(super) struct Workspace {
     pub(super) session: Session,
     pub(super) geometry: Geometry,
+    pub(super) placement: Placement,
+    pub(super) decorations: Store,
     pub(super) now: Millis,
     pub(super) focus: Option<ViewId>,
     /// Increases when the focus moves, so that parts can expire state that is tied to it.
@@ -53,6 +58,8 @@ impl Workspace {
         Self {
             session: Session::new(hello),
             geometry,
+            placement: Placement::default(),
+            decorations: Store::default(),
             now: Millis::new(0),
             focus: None,
             focus_epoch: 0,
@@ -135,6 +142,15 @@ impl Workspace {
         let (buffer_id, buffer, _) = self.text(id)?;
         let shape = view::shape(self.state(), (buffer_id, buffer), area);
         Some((shape, area.height))
+    }
+
+    /// Returns how a view's rows break on the screen, and its height.
+    pub(super) fn flow(&self, id: ViewId) -> Option<(Flow, u16)> {
+        let area = self.geometry.text_area(id)?;
+        Some((
+            self.geometry.options.flow(self.state(), id, area)?,
+            area.height,
+        ))
     }
 
     pub(super) fn terminal(&self, view: ViewId) -> Option<(TermId, &Term)> {
@@ -264,15 +280,37 @@ impl Workspace {
             self.focus = node.focus_view().filter(exists);
             self.focus_epoch += 1;
             self.last_window = self.last_window.or(self.focus.and_then(ViewId::window));
+            let previous = self
+                .placement
+                .last_focused(|window| exists(&ViewId::Body(window)));
+            if let Some(window) = previous.filter(|_| !self.session.is_acme()) {
+                self.set_focus(ViewId::Body(window));
+            }
         }
         self.arrange();
     }
 
     pub(super) fn arrange(&mut self) {
-        match self.session.client.node() {
-            Some(node) => self.geometry.update(node.state()),
-            None => self.geometry.update(&State::new()),
+        let Some(state) = self.session.client.node().map(Node::state) else {
+            return self
+                .geometry
+                .update(&State::new(), Options::default(), None);
+        };
+        let mut options = Options::of(state);
+        if let Some(tag @ ViewId::Tag(_)) = self.focus
+            && let Some(area) = self.geometry.text_area(tag)
+            && let Some(flow) = options.flow(state, tag, area)
+            && self.dot(tag).q0 <= u64::from(flow.elided)
+        {
+            options.expanded = Some(tag);
         }
+        // Only the leader can change the session's layout to make room.
+        let is_local = options.has_trim && !self.session.is_leading();
+        self.geometry.update(
+            state,
+            options,
+            self.focus.and_then(ViewId::window).filter(|_| is_local),
+        );
     }
 
     pub(super) fn error(&mut self, error: &impl Display) {

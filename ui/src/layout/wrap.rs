@@ -7,12 +7,16 @@
 //! 3. What a terminal cannot show as it is (controls, raw bytes, lone marks) is spelled out.
 //! 4. A CRLF is one newline glyph, and a leading BOM has no glyph.
 
+mod flow;
+
 use std::rc::Rc;
 
 use apex_core::text::lines::BOM;
 use apex_core::text::{Text, escaped_byte};
 use unicode_segmentation::UnicodeSegmentation;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+
+pub(crate) use self::flow::Flow;
 
 /// Code points after which a line is broken whatever its width.
 pub const SEGMENT_COUNT: u64 = 1 << 14;
@@ -117,103 +121,30 @@ impl Row {
 /// Lays out the rows from `from`, which must begin a row; at most `count`, at least one.
 #[must_use]
 pub fn rows(text: &Text, from: u64, shape: Shape, count: usize) -> Vec<Row> {
-    let mut found = Vec::new();
-    for_rows(text, from, shape, count, &mut |row| found.push(row.clone()));
-    found
+    Flow::from(shape).rows(text, from, count)
 }
 
 /// Shows rows one after another, all in the same memory: what a frame is made of.
 pub fn for_rows(text: &Text, from: u64, shape: Shape, count: usize, show: &mut dyn FnMut(&Row)) {
-    let mut rows = layout(text, from, shape);
-    let mut row = Row::default();
-    for _ in 0..count.max(1) {
-        rows.fill_row(&mut row);
-        show(&row);
-        if row.is_last {
-            return;
-        }
-    }
+    Flow::from(shape).for_rows(text, from, count, show);
 }
 
 /// Returns whether a position is in one of the `count` rows from `from`, and where they end.
 #[must_use]
 pub fn sight(text: &Text, from: u64, q: u64, shape: Shape, count: usize) -> (bool, u64) {
-    let mut rows = layout(text, from, shape);
-    rows.keeps_glyphs = false;
-    let mut end = from;
-    for _ in 0..count {
-        let row = rows.next_row();
-        if row.holds(q) {
-            return (true, row.end);
-        }
-        end = row.end;
-        if row.is_last {
-            break;
-        }
-    }
-    (false, end)
+    Flow::from(shape).sight(text, from, q, count)
 }
 
 /// Returns where the visual row that holds `q` begins.
 #[must_use]
 pub fn row_start(text: &Text, q: u64, shape: Shape) -> u64 {
-    let q = q.min(text.len());
-    let mut rows = layout(text, segment_start(text, q, shape), shape);
-    rows.keeps_glyphs = false;
-    loop {
-        let row = rows.next_row();
-        if row.holds(q) || row.is_last {
-            return row.start;
-        }
-    }
+    Flow::from(shape).row_start(text, q)
 }
 
 /// Returns where the row `delta` rows below (or above, if negative) begins; stops at both ends.
 #[must_use]
 pub fn scroll(text: &Text, from: u64, delta: i64, shape: Shape) -> u64 {
-    let from = row_start(text, from, shape);
-    if delta >= 0 {
-        let mut rows = layout(text, from, shape);
-        rows.keeps_glyphs = false;
-        let mut start = from;
-        for _ in 0..=delta {
-            let row = rows.next_row();
-            start = row.start;
-            if row.is_last {
-                break;
-            }
-        }
-        return start;
-    }
-    let mut wanted = usize::try_from(delta.unsigned_abs()).unwrap_or(usize::MAX);
-    let mut at = from;
-    while at > 0 {
-        let segment = segment_start(text, at - 1, shape);
-        let starts = starts_between(text, segment, at, shape);
-        if starts.len() >= wanted {
-            return starts[starts.len() - wanted];
-        }
-        wanted -= starts.len();
-        at = segment;
-    }
-    0
-}
-
-/// Returns the row starts in `[from, to)`, `from` being one.
-fn starts_between(text: &Text, from: u64, to: u64, shape: Shape) -> Vec<u64> {
-    let mut rows = layout(text, from, shape);
-    rows.keeps_glyphs = false;
-    let mut starts = Vec::new();
-    loop {
-        let row = rows.next_row();
-        if row.start >= to {
-            return starts;
-        }
-        starts.push(row.start);
-        if row.is_last {
-            return starts;
-        }
-    }
+    Flow::from(shape).scroll(text, from, delta)
 }
 
 impl Shape {
@@ -324,14 +255,8 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
         self.held.as_ref().map_or(self.q, |glyph| glyph.q)
     }
 
-    fn next_row(&mut self) -> Row {
-        let mut row = Row::default();
-        self.fill_row(&mut row);
-        row
-    }
-
-    /// Lays out the next row into the memory of another.
-    fn fill_row(&mut self, row: &mut Row) {
+    /// Lays out the next row. Returns whether it ended because the next cluster did not fit.
+    fn fill_row(&mut self, row: &mut Row) -> bool {
         let start = self.at();
         if start == self.break_at {
             self.break_at += self.shape.segment_count();
@@ -343,7 +268,7 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
             self.source.next();
             self.q = 1;
         }
-        let mut column = 0;
+        let (mut column, mut has_overflowed) = (0, false);
         while self.at() != self.break_at {
             if self.held.is_none() && self.take_ascii(row, &mut column) {
                 continue;
@@ -356,6 +281,7 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
                     break;
                 }
                 if is_full && !self.source.is_at_newline() {
+                    has_overflowed = true;
                     break;
                 }
             }
@@ -379,6 +305,7 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
             }
         }
         row.end = self.at();
+        has_overflowed || self.held.is_some()
     }
 
     /// Takes printable ASCII characters that stand alone, up to the end of the row, of the segment

@@ -1,173 +1,25 @@
-//! The colours that programs ask for, on the ground of this theme.
-//!
-//! Most programs think of a dark ground. Where one names only the colour of its text, it gets one
-//! that can be read on a pale ground; where it names the ground too, it gets what it asked for.
+//! The styles of programs' output in the built-in themes.
 
-use apex_core::term::{Colour, Style, attribute};
+use apex_core::term::Style;
 
-use super::{Colours, Depth, Rgb, Theme, pair};
+use super::{Colours, sgr};
 
-/// xterm's sixteen.
-const NAMED: [Rgb; 16] = [
-    (0x00, 0x00, 0x00),
-    (0xcd, 0x00, 0x00),
-    (0x00, 0xcd, 0x00),
-    (0xcd, 0xcd, 0x00),
-    (0x00, 0x00, 0xee),
-    (0xcd, 0x00, 0xcd),
-    (0x00, 0xcd, 0xcd),
-    (0xe5, 0xe5, 0xe5),
-    (0x7f, 0x7f, 0x7f),
-    (0xff, 0x00, 0x00),
-    (0x00, 0xff, 0x00),
-    (0xff, 0xff, 0x00),
-    (0x5c, 0x5c, 0xff),
-    (0xff, 0x00, 0xff),
-    (0x00, 0xff, 0xff),
-    (0xff, 0xff, 0xff),
-];
-/// The same as text on a pale ground.
-const READABLE: [Rgb; 16] = [
-    (0x00, 0x00, 0x00),
-    (0xaa, 0x00, 0x00),
-    (0x00, 0x66, 0x00),
-    (0x88, 0x55, 0x00),
-    (0x00, 0x00, 0x99),
-    (0x88, 0x00, 0x88),
-    (0x00, 0x66, 0x77),
-    (0x55, 0x55, 0x55),
-    (0x77, 0x77, 0x66),
-    (0xcc, 0x11, 0x11),
-    (0x11, 0x80, 0x11),
-    (0x99, 0x66, 0x00),
-    (0x22, 0x22, 0xcc),
-    (0xaa, 0x11, 0xaa),
-    (0x00, 0x77, 0x88),
-    (0x22, 0x22, 0x22),
-];
-
-/// Returns a colour of xterm's 256.
-fn indexed(index: u8, named: &[Rgb; 16]) -> Rgb {
-    const STEPS: [u8; 6] = [0, 95, 135, 175, 215, 255];
-    match index {
-        0..=15 => named[usize::from(index)],
-        16..=231 => {
-            let step = |unit: u8| STEPS[usize::from((index - 16) / unit % 6)];
-            (step(36), step(6), step(1))
-        }
-        _ => {
-            let grey = 8 + 10 * (index - 232);
-            (grey, grey, grey)
-        }
-    }
-}
-
-fn rgb(colour: Colour, plain: Rgb, named: &[Rgb; 16]) -> Rgb {
-    match colour {
-        Colour::Default => plain,
-        Colour::Indexed(index) => indexed(index, named),
-        Colour::Rgb(r, g, b) => (r, g, b),
-    }
-}
-
-/// Returns the parameters of the escape sequence that sets a style, all others off. For the forms
-/// of underlines, which kitty began with, they go on into a second sequence.
+/// Returns the parameters of the escape sequence that sets a style, all others off. The shape and
+/// colour of an underline continue in further sequences.
 #[must_use]
 pub fn parameters(style: Style, colours: Colours) -> String {
-    let has = |bits| style.attributes & bits != 0;
-    let attributes = [
-        (attribute::BOLD, ";1"),
-        (attribute::DIM, ";2"),
-        (attribute::ITALIC, ";3"),
-        (
-            attribute::UNDERLINED | attribute::DOUBLE | attribute::WAVE | attribute::LINK,
-            ";4",
-        ),
-        (attribute::STRUCK, ";9"),
-    ];
-    let attributes = attributes.into_iter().filter(|(bits, _)| has(*bits));
-    let mut more: String = attributes.map(|(_, more)| more).collect();
-    // By themselves: a terminal that does not know them passes over a whole sequence.
-    let lines = [
-        (attribute::DOUBLE, "m\x1b[4:2"),
-        (attribute::WAVE, "m\x1b[4:3"),
-    ];
-    let line = lines.into_iter().find(|(bits, _)| has(*bits));
-    more.extend(line.map(|(_, line)| line));
-    let has_colours = matches!(colours.depth, Depth::Indexed | Depth::True);
-    if style.line != Colour::Default && has_colours {
-        more.push_str(&under(style.line, colours));
-    }
-    let inverse = if has(attribute::INVERSE) { ";7" } else { "" };
-    if colours.depth == Depth::Mono {
-        return format!("0{inverse}{more}");
-    }
-    if colours.are_own() {
-        let hidden = if has(attribute::HIDDEN) { ";8" } else { "" };
-        let ink = own(style.ink, (30, 90), colours.depth);
-        let ground = own(style.ground, (40, 100), colours.depth);
-        return format!("0{ink}{ground}{inverse}{hidden}{more}");
-    }
-    let (ink, ground) = shades(style, colours.theme);
-    format!("0{}{more}", pair(ink, ground, colours.depth))
-}
-
-/// Returns the sequence that colours the lines under the text, without its end. The one before it
-/// ends there.
-fn under(colour: Colour, colours: Colours) -> String {
-    match colour {
-        Colour::Indexed(index) if colours.are_own() => format!("m\x1b[58:5:{index}"),
-        _ => {
-            let named = match colours.theme {
-                Theme::Acme => &READABLE,
-                _ => &NAMED,
-            };
-            let (r, g, b) = rgb(colour, (0, 0, 0), named);
-            match colours.depth {
-                Depth::True => format!("m\x1b[58:2::{r}:{g}:{b}"),
-                _ => format!("m\x1b[58:5:{}", super::nearest((r, g, b))),
-            }
-        }
-    }
-}
-
-/// Returns text and ground of a style in a theme.
-fn shades(style: Style, theme: Theme) -> (Rgb, Rgb) {
-    let has = |bits| style.attributes & bits != 0;
-    let (plain_ink, plain_ground, _) = theme.palette().body;
-    let is_on_plain = style.ground == Colour::Default && !has(attribute::INVERSE);
-    let named = if is_on_plain && theme == Theme::Acme {
-        &READABLE
-    } else {
-        &NAMED
-    };
-    let ground = rgb(style.ground, plain_ground, &NAMED);
-    let ink = rgb(style.ink, plain_ink, named);
-    match (has(attribute::INVERSE), has(attribute::HIDDEN)) {
-        (_, true) => (ground, ground),
-        (true, false) => (ground, ink),
-        (false, false) => (ink, ground),
-    }
-}
-
-/// Returns the parameters of a colour as the terminal itself has it; `from` is where its eight and
-/// their bright ones begin. What it has not is left to it.
-fn own(colour: Colour, (from, bright): (u8, u8), depth: Depth) -> String {
-    let kind = from + 8;
-    match colour {
-        Colour::Default => String::new(),
-        Colour::Indexed(index @ 0..=7) => format!(";{}", from + index),
-        Colour::Indexed(index @ 8..=15) => format!(";{}", bright + index - 8),
-        Colour::Indexed(_) | Colour::Rgb(..) if depth == Depth::Sixteen => String::new(),
-        Colour::Indexed(index) => format!(";{kind};5;{index}"),
-        Colour::Rgb(r, g, b) if depth == Depth::True => format!(";{kind};2;{r};{g};{b}"),
-        Colour::Rgb(r, g, b) => format!(";{kind};5;{}", super::nearest((r, g, b))),
-    }
+    sgr::parameters(
+        colours.scheme().printed(style, colours.depth),
+        colours.depth,
+    )
 }
 
 #[cfg(test)]
 mod tests {
+    use apex_core::term::{Colour, attribute};
+
     use super::*;
+    use crate::theme::{Depth, Theme, rgb};
 
     fn check(style: Style, depth: Depth, expect: &str) {
         let theme = Theme::Acme;
@@ -275,7 +127,7 @@ mod tests {
             (232, (8, 8, 8)),
             (255, (238, 238, 238)),
         ] {
-            assert_eq!(indexed(index, &NAMED), expect, "{index}");
+            assert_eq!(rgb::indexed(index), rgb::Rgb::from(expect), "{index}");
         }
     }
 }

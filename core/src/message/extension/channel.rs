@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use super::overlay;
+use crate::decoration::{Layer, LayerId, Viewport};
 use crate::ids::{AttachmentId, BufferId, Version};
 use crate::message::Answer;
 
@@ -20,6 +21,8 @@ pub enum ToUi {
     ToolStopped(AttachmentId),
     /// A tool changed one of its overlays.
     Overlay(AttachmentId, overlay::Update),
+    /// Replaces or removes a layer of decorations.
+    Decorations(LayerId, Option<Layer>),
 }
 
 /// A message from a UI to tools.
@@ -30,6 +33,8 @@ pub enum ToTool {
     Disconnected,
     /// Input to an overlay of this tool.
     Overlay(AttachmentId, overlay::Event),
+    /// The text that the UI shows. The daemon keeps it for the tools.
+    Viewports(Vec<Viewport>),
 }
 
 impl ToUi {

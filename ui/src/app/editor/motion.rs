@@ -56,7 +56,7 @@ impl Cursor {
     }
 
     fn target(&mut self, ws: &Workspace, view: ViewId, head: u64, motion: Motion) -> Option<u64> {
-        let (shape, height) = ws.shape(view)?;
+        let (flow, height) = ws.flow(view)?;
         let rows = match motion {
             Motion::Up => -1,
             Motion::Down => 1,
@@ -65,15 +65,15 @@ impl Cursor {
             _ => {
                 self.goal = None;
                 let (_, buffer, _) = ws.text(view)?;
-                return Some(horizontal(buffer.text(), head, motion, shape));
+                return Some(horizontal(buffer.text(), head, motion, flow.shape));
             }
         };
         let goal = self.goal;
         let (_, buffer, _) = ws.text(view)?;
         let text = buffer.text();
-        let start = wrap::row_start(text, head, shape);
-        let column = goal.unwrap_or_else(|| wrap::rows(text, start, shape, 1)[0].column_of(head));
-        let to = wrap::scroll(text, start, rows, shape);
+        let start = flow.row_start(text, head);
+        let column = goal.unwrap_or_else(|| flow.rows(text, start, 1)[0].column_of(head));
+        let to = flow.scroll(text, start, rows);
         let found = if to == start {
             if rows < 0 {
                 text.content_start()
@@ -81,7 +81,7 @@ impl Cursor {
                 text.len()
             }
         } else {
-            wrap::rows(text, to, shape, 1)[0].position_at(column)
+            flow.rows(text, to, 1)[0].position_at(column)
         };
         self.goal = Some(column);
         Some(found)

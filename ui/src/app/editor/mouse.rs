@@ -10,7 +10,7 @@ use crate::app::scroll::{scroll_rows, scroll_to_part};
 use crate::app::workspace::Workspace;
 use crate::app::{clipboard, windows};
 use crate::input::{Button, Mouse, MouseKind};
-use crate::layout::{Target, wrap};
+use crate::layout::Target;
 use crate::theme::Mark;
 use crate::view::Sweep;
 
@@ -309,18 +309,18 @@ fn scroll_at_edge(ws: &mut Workspace, view: ViewId, y: u16) -> bool {
 
 /// Returns the buffer position nearest to a screen cell.
 fn position(ws: &Workspace, view: ViewId, x: u16, y: u16) -> u64 {
-    let (Some((_, buffer, old)), Some((shape, height))) = (ws.text(view), ws.shape(view)) else {
+    let (Some((_, buffer, old)), Some((flow, height))) = (ws.text(view), ws.flow(view)) else {
         return 0;
     };
     let Some(area) = ws.geometry.text_area(view) else {
         return 0;
     };
     let text = buffer.text();
-    let origin = wrap::row_start(text, old.origin, shape);
+    let origin = flow.row_start(text, old.origin);
     if y < area.y {
         return text.align(origin);
     }
-    let rows = wrap::rows(text, origin, shape, height.max(1).into());
+    let rows = flow.rows(text, origin, height.max(1).into());
     let index = usize::from(y - area.y);
     match rows.get(index) {
         Some(row) => row.position_at(x.saturating_sub(area.x)),

@@ -1,4 +1,4 @@
-//! Start-up: lists the working directory in a new session, opens the files on the command line,
+//! Start-up: lists the working directory or opens the files on the command line,
 //! and recovers what earlier UIs left behind. Input is held back until its target is on the screen.
 
 use std::collections::BTreeSet;
@@ -20,6 +20,7 @@ use apex_core::proposal::Outcome;
 use super::pending::Pending;
 use crate::app::commands::Commands;
 use crate::app::events::{Effect, Opening};
+use crate::app::windows::uncover;
 use crate::app::workspace::Workspace;
 use crate::input::Action;
 use crate::input::key::UserInput;
@@ -34,6 +35,8 @@ pub(crate) struct Startup {
     /// Whether the files are opened as private buffers.
     pub(crate) is_private: bool,
     home: Option<Home>,
+    /// The session's only window, if it is a listing that the first file replaces.
+    unwanted: Option<WindowId>,
     opened_count: usize,
     /// Whether the last file has an address, which is resolved when it has loaded.
     has_address: bool,
@@ -47,7 +50,7 @@ pub(crate) struct Startup {
 #[derive(Clone, Copy, Debug)]
 struct Home {
     request: RequestId,
-    replaces: WindowId,
+    replaces: Option<WindowId>,
     buffer: Option<BufferId>,
 }
 
@@ -86,19 +89,8 @@ impl Startup {
             self.home = None;
             return Vec::new();
         }
-        if let Some(path) = self.opening.directory.take()
-            && let Some(replaces) = fresh_window(ws.node(), &path)
-        {
-            let request = ws.session.request(|request| ClientMessage::FileOpen {
-                request,
-                directory: "/".into(),
-                path,
-            });
-            self.home = Some(Home {
-                request,
-                replaces,
-                buffer: None,
-            });
+        if let Some(path) = self.opening.directory.take() {
+            self.choose_listing(ws, path);
         }
         if let Some(home) = self.home {
             let Some(buffer) = home.buffer.filter(|id| ws.state().buffer(*id).is_some()) else {
@@ -141,6 +133,30 @@ impl Startup {
         invocations
     }
 
+    fn choose_listing(&mut self, ws: &mut Workspace, path: String) {
+        let (files, replaces) = (&self.opening.files, fresh_window(ws.node(), &path));
+        let listing = only_listing(ws);
+        let is_listed =
+            |path: &str| listing.is_some_and(|(_, name)| name == path.trim_end_matches('/'));
+        if !files.is_empty() && !ws.session.is_acme() {
+            let is_wanted = files.iter().any(|file| is_listed(&file.path));
+            self.unwanted = listing.map(|(window, _)| window).filter(|_| !is_wanted);
+        } else if replaces.is_some()
+            || files.is_empty() && !ws.session.is_watcher && !is_listed(&path)
+        {
+            let request = ws.session.request(|request| ClientMessage::FileOpen {
+                request,
+                directory: "/".into(),
+                path,
+            });
+            self.home = Some(Home {
+                request,
+                replaces,
+                buffer: None,
+            });
+        }
+    }
+
     /// Ends start-up once the target of the held input is ready or will not appear.
     pub(crate) fn try_finish(
         &mut self,
@@ -152,6 +168,12 @@ impl Startup {
             return;
         }
         let (tally, is_leading) = (commands.tally(), ws.session.is_leading());
+        if let Some(window) = self.unwanted.take_if(|_| tally.focused > 0)
+            && ws.focus.and_then(ViewId::window) != Some(window)
+            && ws.node_mut().close_window(window).is_ok()
+        {
+            ws.refresh();
+        }
         let awaits_address = self.has_address
             && tally.focused > 0
             && ws.focus.is_some_and(|view| !ws.leads_text(view));
@@ -239,7 +261,24 @@ impl Startup {
     }
 }
 
-fn show_home(ws: &mut Workspace, buffer: BufferId, replaces: WindowId) -> Result<(), NodeError> {
+/// Returns the session's only window and its directory, if it is a listing that nobody has edited.
+fn only_listing(ws: &Workspace) -> Option<(WindowId, &str)> {
+    let mut windows = ws.state().windows();
+    let (window, _) = windows.next().filter(|_| windows.next().is_none())?;
+    let (body, tag) = (
+        ws.text(ViewId::Body(window))?.1,
+        ws.text(ViewId::Tag(window))?.1,
+    );
+    let is_edited = body.undo_group().is_some() || tag.undo_group().is_some();
+    (body.kind() == BufferKind::Directory && !is_edited)
+        .then(|| (window, body.name().trim_end_matches('/')))
+}
+
+fn show_home(
+    ws: &mut Workspace,
+    buffer: BufferId,
+    replaces: Option<WindowId>,
+) -> Result<(), NodeError> {
     let known = ws.node().window_of_buffer(buffer);
     // A remote daemon may not have the directory.
     if let Some(file) = ws
@@ -260,17 +299,20 @@ fn show_home(ws: &mut Workspace, buffer: BufferId, replaces: WindowId) -> Result
         Some(window) => window,
         None => ws
             .node_mut()
-            .new_window(buffer, Placement::Below(replaces))?,
+            .new_window(buffer, replaces.map_or(Placement::Active, Placement::Below))?,
     };
-    if ws
-        .focus
-        .is_none_or(|focus| focus.window() == Some(replaces))
+    let home = ws.directory(ViewId::Body(window));
+    if replaces.is_some()
+        || ws
+            .focus
+            .is_none_or(|focus| !ws.directory(focus).starts_with(&home))
     {
         ws.set_focus(ViewId::Body(window));
     }
-    if window != replaces {
+    if let Some(replaces) = replaces.filter(|replaces| *replaces != window) {
         ws.node_mut().close_window(replaces)?;
     }
+    uncover(ws, window);
     Ok(())
 }
 

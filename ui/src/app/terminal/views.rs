@@ -80,7 +80,7 @@ impl TerminalViews {
             let wanted = ws
                 .state()
                 .windows_of(id.text())
-                .filter_map(|window| ws.geometry.visible.text_area(ViewId::Body(window)))
+                .filter_map(|window| ws.geometry.text_area(ViewId::Body(window)))
                 .filter(|area| area.height > 0 && area.width > 1)
                 .map(|area| (area.width, area.height))
                 .reduce(|a, b| (a.0.min(b.0), a.1.min(b.1)));

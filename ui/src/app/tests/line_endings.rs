@@ -65,7 +65,7 @@ fn open(text: &str, eol: Option<&str>, is_displaced: bool) -> (World, ViewId) {
 /// Performs the action that `roll` selects: one of [`ACTIONS`], a sweep or a double click.
 fn act(world: &mut World, view: ViewId, roll: usize) -> String {
     let mut dice = Dice(roll as u64);
-    let area = world.uis[0].app.ws.geometry.screen.text_area(view).unwrap();
+    let area = world.uis[0].app.ws.geometry.text_area(view).unwrap();
     let mut cell = || {
         format!(
             "@{},{}",

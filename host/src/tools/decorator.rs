@@ -1,0 +1,136 @@
+//! One tool instance's quota of decorations and its subscription to viewports.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use apex_core::decoration::{Layer, LayerId};
+use apex_core::ids::{AttachmentId, SERVER};
+use apex_core::state::State;
+use tokio::sync::{Semaphore, watch};
+
+use super::bindings::wit::types::{Error, Event, Other};
+use super::bindings::{Entry, code, error};
+use super::deferred::Action;
+use crate::decorations::{Change, Exchange, LAYER_LEN_MAX, TOOL_LEN_MAX, Update, Viewports};
+
+const LAYER_COUNT_MAX: usize = 8;
+const STYLE_COUNT_MAX: usize = 256;
+/// The most bytes that wait for the session.
+const QUEUE_LEN_MAX: usize = 2 * TOOL_LEN_MAX;
+/// The bytes that even an empty change counts as while it waits.
+const CHANGE_LEN: usize = 4096;
+
+/// Dropping it removes the instance's decorations.
+#[derive(Debug)]
+pub(super) struct Decorator {
+    tool: AttachmentId,
+    /// Leads nowhere until the actor connects it to a session.
+    pub(super) exchange: Arc<Exchange>,
+    queue: Arc<Semaphore>,
+    /// The size of the last change to each layer. The session limits what ranges add up to.
+    sizes: BTreeMap<LayerId, usize>,
+    styles: BTreeSet<String>,
+    viewports: Option<watch::Receiver<Viewports>>,
+}
+
+/// Fails with error 6 if `count` exceeds `max`.
+pub(super) fn check_limit(count: usize, max: usize, what: &str) -> Result<(), Error> {
+    if count > max {
+        return Err(error(
+            code::LIMIT,
+            format!("decorations are limited to {max} {what}"),
+        ));
+    }
+    Ok(())
+}
+
+impl Decorator {
+    pub(super) fn new(tool: AttachmentId) -> Self {
+        Self {
+            tool,
+            exchange: Arc::default(),
+            queue: Arc::new(Semaphore::new(QUEUE_LEN_MAX)),
+            sizes: BTreeMap::new(),
+            styles: BTreeSet::new(),
+            viewports: None,
+        }
+    }
+
+    /// Charges a change to the quota, and returns the action that sends it.
+    pub(super) fn admit(&mut self, state: &State, change: Change) -> Result<Action, Error> {
+        let size = change.layer.as_ref().map_or(0, Layer::size);
+        check_limit(size, LAYER_LEN_MAX, "bytes per layer")?;
+        let cost = u32::try_from(size + CHANGE_LEN).unwrap_or(u32::MAX);
+        let permit = self
+            .queue
+            .clone()
+            .try_acquire_many_owned(cost)
+            .map_err(|_| Error {
+                retry: true,
+                ..error(
+                    code::LIMIT,
+                    "32 MiB of decorations are waiting; retry in a later call",
+                )
+            })?;
+        self.sizes.retain(|id, _| state.buffer(id.buffer).is_some());
+        if let Some(layer) = &change.layer {
+            let others = self.sizes.iter().filter(|(id, _)| **id != change.id);
+            let siblings = others
+                .clone()
+                .filter(|(id, _)| id.buffer == change.id.buffer);
+            check_limit(siblings.count() + 1, LAYER_COUNT_MAX, "layers per buffer")?;
+            let used: usize = others.map(|(_, size)| size).sum();
+            check_limit(used + size, TOOL_LEN_MAX, "bytes per tool")?;
+            let new = layer
+                .styles()
+                .iter()
+                .filter(|name| !self.styles.contains(*name));
+            let new: BTreeSet<_> = new.cloned().collect();
+            let count = layer.styles().len().max(self.styles.len() + new.len());
+            check_limit(count, STYLE_COUNT_MAX, "style names")?;
+            self.styles.extend(new);
+            self.sizes.insert(change.id.clone(), size);
+        } else {
+            self.sizes.remove(&change.id);
+        }
+        let exchange = self.exchange.clone();
+        Ok(Action::new(move || {
+            exchange.push(Update::Change(change, permit))
+        }))
+    }
+
+    /// Returns the viewports, and subscribes to their changes.
+    pub(super) fn viewports(&mut self) -> Viewports {
+        self.viewports
+            .get_or_insert_with(|| self.exchange.watch_viewports())
+            .borrow()
+            .clone()
+    }
+
+    /// Waits until the viewports change, and returns the event for the tool.
+    pub(super) async fn viewport_event(&mut self) -> Arc<Entry> {
+        match &mut self.viewports {
+            Some(viewports) => viewports
+                .changed()
+                .await
+                .expect("the exchange holds the sender"),
+            None => std::future::pending().await,
+        }
+        Arc::new(Entry {
+            shard: "meta".into(),
+            seq: 0,
+            author: SERVER.raw(),
+            event: Event::Other(Other {
+                kind: "viewports".into(),
+                schema: 1,
+                body: "{}".into(),
+            }),
+        })
+    }
+}
+
+impl Drop for Decorator {
+    fn drop(&mut self) {
+        self.exchange.push(Update::Stopped(self.tool));
+    }
+}

@@ -1,0 +1,49 @@
+//! Caches the escape sequence of each role.
+
+use std::sync::Arc;
+
+use crate::theme::scheme::Scheme;
+use crate::theme::{Depth, Mark, Role, sgr};
+use crate::view::grid::Looks;
+
+#[derive(Debug)]
+pub(super) struct Styles {
+    pub(super) depth: Depth,
+    pub(super) scheme: Arc<Scheme>,
+    /// By the number of the look.
+    sequences: Vec<Vec<(Role, String)>>,
+}
+
+impl Styles {
+    pub(super) const fn new(scheme: Arc<Scheme>, depth: Depth) -> Self {
+        Self {
+            depth,
+            scheme,
+            sequences: Vec::new(),
+        }
+    }
+
+    /// Must be called when the scheme or the table of looks is replaced.
+    pub(super) fn clear(&mut self) {
+        self.sequences.clear();
+    }
+
+    /// Appends the sequence that selects a role.
+    pub(super) fn write(&mut self, role: Role, looks: &Looks, out: &mut Vec<u8>) {
+        let number = usize::from(role.look.0);
+        if self.sequences.len() <= number {
+            self.sequences.resize_with(number + 1, Vec::new);
+        }
+        let known = &mut self.sequences[number];
+        if let Some((_, sequence)) = known.iter().find(|(other, _)| *other == role) {
+            return out.extend_from_slice(sequence.as_bytes());
+        }
+        let style = match looks.style(role.look).filter(|_| role.mark == Mark::Plain) {
+            Some(style) => self.scheme.printed(style, self.depth),
+            None => self.scheme.style(role, &looks.names(role.look), self.depth),
+        };
+        let sequence = format!("\x1b[{}m", sgr::parameters(style, self.depth));
+        out.extend_from_slice(sequence.as_bytes());
+        known.push((role, sequence));
+    }
+}

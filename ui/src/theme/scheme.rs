@@ -1,0 +1,174 @@
+//! A loaded theme: turns roles, style names and programs' styles into readable colours.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use apex_core::term::{Colour, Style, attribute};
+
+use super::rgb::{self, Rgb};
+use super::{Depth, Mark, Role, Surface, Tone};
+
+/// The part of a cell's style that one theme entry sets.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Patch {
+    pub(super) foreground: Option<Colour>,
+    pub(super) background: Option<Colour>,
+    pub(super) underline: Option<Colour>,
+    pub(super) attributes: u16,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Scheme {
+    pub(super) styles: BTreeMap<String, Patch>,
+    /// The text colours that programs get for the first sixteen indices.
+    pub(super) ansi: Vec<Colour>,
+    /// The lowest contrast ratio between text and its background.
+    pub(super) contrast: f64,
+}
+
+impl Scheme {
+    /// Returns the style of a cell: its surface, then `names`, then its mark.
+    pub(crate) fn style(&self, role: Role, names: &[Rc<str>], depth: Depth) -> Style {
+        let mut style = self.text();
+        // Without colours, the underline of a tag would make a selection look like a sweep.
+        if depth != Depth::Mono || role.mark == Mark::Plain {
+            style = self.over(style, surface_name(role.surface));
+        }
+        for name in names
+            .iter()
+            .map(|name| &**name)
+            .chain(mark_names(role).iter().copied())
+        {
+            style = self.over(style, name);
+        }
+        match role.surface {
+            Surface::Track | Surface::Thumb => style,
+            _ => self.readable(style, depth),
+        }
+    }
+
+    /// Returns the style of a program's output. A program that sets both colours gets them as is.
+    pub(crate) fn printed(&self, mut style: Style, depth: Depth) -> Style {
+        let plain = self.text();
+        let themed = |colour| match colour {
+            Colour::Indexed(index) => self.ansi.get(usize::from(index)).copied().unwrap_or(colour),
+            _ => colour,
+        };
+        let is_explicit = style.ink != Colour::Default && style.ground != Colour::Default;
+        style.line = themed(style.line);
+        if style.ground == Colour::Default {
+            (style.ink, style.ground) = (themed(style.ink), plain.ground);
+        }
+        if style.ink == Colour::Default {
+            style.ink = plain.ink;
+        }
+        if plain.ground == Colour::Default {
+            return style;
+        }
+        let fixed = |colour| to_rgb(colour).map_or(colour, |[r, g, b]| Colour::Rgb(r, g, b));
+        (style.ink, style.ground) = (fixed(style.ink), fixed(style.ground));
+        if !is_explicit {
+            style = self.readable(style, depth);
+        }
+        if style.attributes & attribute::HIDDEN != 0 {
+            style.ink = style.ground;
+        } else if style.attributes & attribute::INVERSE != 0 {
+            (style.ink, style.ground) = (style.ground, style.ink);
+        }
+        style.attributes &= !(attribute::HIDDEN | attribute::INVERSE);
+        style
+    }
+
+    /// Returns the foreground, the background and the sixteen colours in hexadecimal, for programs
+    /// that query them. `terminal` is the background of the user's terminal.
+    pub(crate) fn report(&self, terminal: Rgb) -> String {
+        let plain = self.text();
+        let background = to_rgb(plain.ground).unwrap_or(terminal);
+        let opposite = [if rgb::is_light(background) { 0 } else { 255 }; 3];
+        let ansi = (0..16_u8).map(|index| {
+            let themed = self.ansi.get(usize::from(index)).copied().and_then(to_rgb);
+            themed.unwrap_or_else(|| rgb::indexed(index))
+        });
+        let all = [to_rgb(plain.ink).unwrap_or(opposite), background]
+            .into_iter()
+            .chain(ansi);
+        all.map(|[r, g, b]| format!("{r:02x}{g:02x}{b:02x}"))
+            .collect::<Vec<_>>()
+            .join(" ")
+    }
+
+    fn text(&self) -> Style {
+        self.over(Style::default(), "ui.text")
+    }
+
+    /// Applies the entry for a name, or else for its longest prefix that ends before a dot.
+    fn over(&self, below: Style, name: &str) -> Style {
+        let patch = std::iter::successors(Some(name), |name| Some(name.rsplit_once('.')?.0))
+            .find_map(|name| self.styles.get(name).copied())
+            .unwrap_or_default();
+        Style {
+            ink: patch.foreground.unwrap_or(below.ink),
+            ground: patch.background.unwrap_or(below.ground),
+            line: patch.underline.unwrap_or(below.line),
+            attributes: below.attributes | patch.attributes,
+        }
+    }
+
+    /// Lightens or darkens the text until it has enough contrast as the terminal will show it.
+    fn readable(&self, mut style: Style, depth: Depth) -> Style {
+        let shown = |colour| match colour {
+            Colour::Rgb(r, g, b) => Some(depth.shown([r, g, b])),
+            Colour::Default | Colour::Indexed(_) => None,
+        };
+        if let Some((text, background)) = shown(style.ink).zip(shown(style.ground)) {
+            for shade @ [r, g, b] in rgb::shades(text, background) {
+                style.ink = Colour::Rgb(r, g, b);
+                if rgb::contrast(depth.shown(shade), background) >= self.contrast {
+                    break;
+                }
+            }
+        }
+        style
+    }
+}
+
+pub(super) fn to_rgb(colour: Colour) -> Option<Rgb> {
+    match colour {
+        Colour::Default => None,
+        Colour::Indexed(index) => Some(rgb::indexed(index)),
+        Colour::Rgb(r, g, b) => Some([r, g, b]),
+    }
+}
+
+const fn surface_name(surface: Surface) -> &'static str {
+    match surface {
+        Surface::Body => "ui.text",
+        Surface::Tag => "ui.tag",
+        Surface::TagFocused => "ui.tag.focused",
+        Surface::Track => "ui.scroll",
+        Surface::Thumb => "ui.scroll.thumb",
+        Surface::Handle => "ui.box",
+        Surface::HandleModified => "ui.box.modified",
+        Surface::Status => "ui.status",
+        Surface::Alarm => "ui.alarm",
+    }
+}
+
+fn mark_names(role: Role) -> &'static [&'static str] {
+    match role.mark {
+        Mark::Plain => &[],
+        Mark::Selected if role.surface == Surface::Body => &["ui.selection"],
+        Mark::Selected => &["ui.selection.tag"],
+        Mark::Executing => &["ui.execute"],
+        Mark::Looking => &["ui.look"],
+        Mark::Spelled => &["ui.special"],
+        Mark::Noted(Tone::Comment) => &["comment"],
+        Mark::Noted(Tone::Literal) => &["string"],
+        Mark::Noted(Tone::Keyword) => &["keyword"],
+        Mark::Noted(Tone::Match) => &["match"],
+        Mark::Noted(Tone::Hint) => &["diagnostic"],
+        Mark::Noted(Tone::Information) => &["info", "diagnostic"],
+        Mark::Noted(Tone::Warning) => &["warning", "diagnostic"],
+        Mark::Noted(Tone::Error) => &["error", "diagnostic"],
+    }
+}

@@ -1,0 +1,97 @@
+//! A painted screen, with the inputs that decide how much of it the next one can reuse.
+
+use std::rc::Rc;
+
+use apex_core::decoration::{Store, Viewport};
+use apex_core::ids::{Version, ViewId};
+use apex_core::state::State;
+use apex_core::text::Span;
+
+use super::grid::Grid;
+use super::metrics::Options;
+use super::painter::Painter;
+use super::text::Painted;
+use super::{Entry, Extras, Scene, Status};
+use crate::layout::Screen;
+
+/// A grid, and what it was painted from.
+#[derive(Debug)]
+pub struct Frame {
+    /// The grid.
+    pub grid: Rc<Grid>,
+    inputs: Inputs,
+    painted: Vec<Painted>,
+}
+
+/// A change to any of these repaints every view.
+#[derive(Debug, PartialEq, Eq)]
+struct Inputs {
+    screen: Screen,
+    status: Status,
+    entry: Option<Entry>,
+    options: Options,
+    decorations: Option<u64>,
+    matches: Option<(ViewId, Vec<Span>)>,
+}
+
+impl Frame {
+    pub(crate) fn paint(scene: &Scene<'_>, extras: &Extras<'_>, last: Option<&Self>) -> Self {
+        let inputs = Inputs {
+            screen: scene.screen.clone(),
+            status: scene.status.clone(),
+            entry: scene.entry.cloned(),
+            options: extras.options,
+            decorations: extras.decorations.map(Store::revision),
+            matches: extras.matches.map(|(view, spans)| (view, spans.to_vec())),
+        };
+        // Clusters are numbered per grid, so a grid that has any is not reused.
+        let last = last.filter(|last| {
+            last.inputs == inputs
+                && !last.grid.has_clusters()
+                && last.grid.looks.is_same_table(scene.looks)
+        });
+        let mut grid = last.map_or_else(
+            || Grid::new(scene.screen.size),
+            |last| Grid::clone(&last.grid),
+        );
+        (grid.cursor, grid.cursor_shape) = (None, 0);
+        grid.looks = scene.looks.clone();
+        let mut painter = Painter {
+            grid,
+            scene,
+            extras,
+            before: last.map_or(&[], |last| &last.painted),
+            painted: Vec::with_capacity(16),
+        };
+        painter.paint();
+        Self {
+            grid: Rc::new(painter.grid),
+            inputs,
+            painted: painter.painted,
+        }
+    }
+
+    /// Returns the views whose last character is visible.
+    pub fn ends<'a>(&'a self, state: &'a State) -> impl Iterator<Item = (ViewId, Version)> + 'a {
+        self.painted.iter().filter_map(|painted| {
+            let buffer = state.buffer(painted.key.buffer)?;
+            let is_end = painted.shown.q1 >= buffer.text().len();
+            is_end.then(|| (painted.key.id, buffer.version()))
+        })
+    }
+
+    /// Returns the visible text of each body.
+    pub(crate) fn viewports(&self) -> impl Iterator<Item = Viewport> {
+        self.painted
+            .iter()
+            .filter_map(|Painted { key, shown, .. }| match key.id {
+                ViewId::Body(window) => Some(Viewport {
+                    window,
+                    buffer: key.buffer,
+                    version: key.version,
+                    at: *shown,
+                }),
+                _ => None,
+            })
+    }
+}

@@ -1,0 +1,155 @@
+//! Where each view's text starts and how it wraps. Painting and the mouse share these rules.
+
+use apex_core::buffer::Buffer;
+use apex_core::entry::BufferKind;
+use apex_core::ids::ViewId;
+use apex_core::node::tags::tag_name;
+use apex_core::preset;
+use apex_core::state::State;
+use apex_core::text::Span;
+use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
+
+use crate::layout::Rect;
+use crate::layout::wrap::Flow;
+
+/// The most rows that a tag may take.
+const TAG_ROWS_MAX: u16 = 5;
+/// How much of a tag is searched for the name, in code points.
+const TAG_COUNT_MAX: u64 = 8192;
+/// The cells kept for a file's commands, so that they stay in place when `Undo Put` appears.
+const COMMANDS_WIDTH: usize = " Del Snarf Undo Put | Look ".len();
+/// The cells kept for the cursor position and the diagnostic counts.
+const INDICATOR_WIDTH: usize = 13;
+/// The cells that the position needs. With fewer, the tag gets another row.
+const POSITION_WIDTH: u16 = 7;
+const NAME_WIDTH_MIN: usize = 16;
+/// Narrower bodies have no line numbers.
+const NUMBERED_WIDTH_MIN: u16 = 24;
+
+/// The settings that affect the layout.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Options {
+    /// Gaps, shortened paths and indicators: everything that `preset = "acme"` leaves out.
+    pub(crate) has_trim: bool,
+    pub(crate) has_numbers: bool,
+    pub(crate) is_by_word: bool,
+    /// The tag that shows its whole path, because the cursor is in it.
+    pub(crate) expanded: Option<ViewId>,
+}
+
+impl Options {
+    pub(crate) fn of(state: &State) -> Self {
+        let has_trim = !preset::is_acme(state);
+        let setting = |key: &str| state.meta().settings.get(key).map(String::as_str);
+        Self {
+            has_trim,
+            has_numbers: setting("line-numbers")
+                .map_or(has_trim, |value| !matches!(value, "off" | "no" | "false")),
+            is_by_word: setting("wrap").map_or(has_trim, |value| value != "characters"),
+            expanded: None,
+        }
+    }
+
+    /// Returns the cells between a view's box or scroll bar and its text, out of `width`.
+    pub(crate) fn gutter(self, state: &State, view: ViewId, width: u16) -> u16 {
+        match file(state, view) {
+            Some(file) if self.has_numbers && width >= NUMBERED_WIDTH_MIN => {
+                let lines = file.text().line_of(file.text().len()) + 1;
+                u16::try_from(lines.ilog10() + 1).unwrap_or(0).max(3) + 2
+            }
+            _ => self.gap(width),
+        }
+    }
+
+    /// Returns the gutter width of a view without line numbers.
+    pub(crate) fn gap(self, width: u16) -> u16 {
+        u16::from(self.has_trim && width > 2)
+    }
+
+    /// Returns how a view's text is laid out in `area`, which excludes the gutter.
+    pub(crate) fn flow(self, state: &State, view: ViewId, area: Rect) -> Option<Flow> {
+        let id = state.buffer_of(view)?;
+        let buffer = state.buffer(id)?;
+        let shape = super::shape(state, (id, buffer), area);
+        let elided = match view {
+            ViewId::Tag(window) if self.has_trim && self.expanded != Some(view) => {
+                let is_file = file(state, ViewId::Body(window)).is_some();
+                elided(&tag_text(buffer), area.width, is_file)
+            }
+            _ => 0,
+        };
+        Some(Flow {
+            shape,
+            is_by_word: self.is_by_word && !shape.is_of_cells,
+            elided,
+        })
+    }
+
+    /// Returns the height of a window's tag, given the cells beside its box.
+    pub(super) fn tag_rows(self, state: &State, view: ViewId, width: u16) -> Option<u16> {
+        let width = width - self.gutter(state, view, width);
+        let flow = self.flow(
+            state,
+            view,
+            Rect {
+                width,
+                ..Rect::default()
+            },
+        )?;
+        let tag = state.buffer(state.buffer_of(view)?)?;
+        let mut rows = flow.rows(tag.text(), 0, TAG_ROWS_MAX.into());
+        rows.retain(|row| !row.glyphs.is_empty());
+        let is_crowded = width.saturating_sub(rows.last()?.column_of(u64::MAX)) < POSITION_WIDTH;
+        let has_position = self.has_trim && file(state, ViewId::Body(view.window()?)).is_some();
+        let count = u16::try_from(rows.len()).ok()? + u16::from(has_position && is_crowded);
+        Some(count.min(TAG_ROWS_MAX))
+    }
+}
+
+/// Returns a view's buffer if it is a file.
+pub(super) fn file(state: &State, view: ViewId) -> Option<&Buffer> {
+    state
+        .buffer(state.buffer_of(view)?)
+        .filter(|buffer| buffer.kind() == BufferKind::File)
+}
+
+/// Returns the last component of the path in a tag. Its directory precedes it.
+pub(super) fn file_name(tag: &Buffer) -> Span {
+    let text = tag_text(tag);
+    let name = tag_name(&text);
+    let start = name
+        .trim_end_matches('/')
+        .rfind('/')
+        .map_or(0, |slash| slash + 1);
+    Span::new(
+        name[..start].chars().count() as u64,
+        name.chars().count() as u64,
+    )
+}
+
+fn tag_text(tag: &Buffer) -> String {
+    tag.text()
+        .slice(Span::new(0, tag.text().line_end(0).min(TAG_COUNT_MAX)))
+}
+
+/// Returns how many code points to hide at the start of a tag, so that its commands fit in a row.
+fn elided(tag: &str, width: u16, is_file: bool) -> u16 {
+    let name = tag_name(tag);
+    let mut reserved = tag[name.len()..].width() + 1;
+    if is_file {
+        reserved = (reserved + usize::from(POSITION_WIDTH)).max(COMMANDS_WIDTH + INDICATOR_WIDTH);
+    }
+    let room = usize::from(width)
+        .saturating_sub(reserved)
+        .max(NAME_WIDTH_MIN);
+    if name.width() <= room {
+        return 0;
+    }
+    let mut used = 1;
+    let cut = name.trim_end_matches(|c: char| {
+        used += c.width().unwrap_or(2);
+        used <= room
+    });
+    let slash = name[cut.len()..].trim_end_matches('/').find('/');
+    u16::try_from(name[..cut.len() + slash.unwrap_or(0)].chars().count()).unwrap_or(0)
+}

@@ -1,0 +1,190 @@
+//! Paints the top row, the columns and their windows, skipping views that have not changed.
+
+use apex_core::entry::BufferKind;
+use apex_core::ids::ViewId;
+use unicode_width::UnicodeWidthStr as _;
+
+use super::grid::Grid;
+use super::text::{Key, Painted, TextView};
+use super::{Expected, Extras, Scene, indicators, is_dirty, overlays, spans_of, view_of};
+use crate::layout::{ColumnArea, Rect, WindowArea};
+use crate::theme::{Role, Surface};
+
+pub(super) struct Painter<'a> {
+    pub(super) grid: Grid,
+    pub(super) scene: &'a Scene<'a>,
+    pub(super) extras: &'a Extras<'a>,
+    /// The views that the grid already shows.
+    pub(super) before: &'a [Painted],
+    pub(super) painted: Vec<Painted>,
+}
+
+impl Painter<'_> {
+    pub(super) fn paint(&mut self) {
+        for column in &self.scene.screen.columns {
+            self.column(column);
+        }
+        let area = self.scene.screen.top;
+        self.grid
+            .fill(area.first_column(), Role::plain(Surface::Tag));
+        if let Some(entry) = self.scene.entry {
+            self.grid.cursor = overlays::prompt(&mut self.grid, entry);
+            self.grid.cursor_shape = 0;
+            return;
+        }
+        self.text(ViewId::Top, area, Surface::Tag);
+        let status = self.scene.status;
+        if !status.text.is_empty() {
+            let surface = if status.is_alarm {
+                Surface::Alarm
+            } else {
+                Surface::Status
+            };
+            let text = format!(" {} ", status.text);
+            let left = area
+                .width
+                .saturating_sub(text.width().try_into().unwrap_or(u16::MAX));
+            self.grid
+                .words(area.indented(left), &text, Role::plain(surface));
+        }
+    }
+
+    fn column(&mut self, column: &ColumnArea) {
+        let has_trim = self.extras.options.has_trim;
+        let handle = if has_trim { "≡" } else { "▓" };
+        self.grid.words(
+            column.tag.first_column(),
+            handle,
+            Role::plain(Surface::Handle),
+        );
+        let tag = self.text(ViewId::Column(column.id), column.tag, Surface::Tag);
+        if let Some(tag) = tag.filter(|_| has_trim) {
+            indicators::column(&mut self.grid, self.scene.state, column, tag.free);
+        }
+        for window in column
+            .windows
+            .iter()
+            .filter(|window| window.area.height > 0)
+        {
+            self.window(window);
+        }
+    }
+
+    fn window(&mut self, window: &WindowArea) {
+        let (scene, view) = (self.scene, ViewId::Body(window.id));
+        let buffer = scene
+            .state
+            .buffer_of(view)
+            .and_then(|id| scene.state.buffer(id));
+        let has_focus = scene.focus.and_then(ViewId::window) == Some(window.id);
+        let role = Role::plain(if has_focus {
+            Surface::TagFocused
+        } else {
+            Surface::Tag
+        });
+        let (handle, surface) = if buffer.is_some_and(is_dirty) {
+            ("■", Surface::HandleModified)
+        } else {
+            ("□", Surface::Handle)
+        };
+        self.grid.fill(window.tag.first_column(), role);
+        self.grid
+            .words(window.tag.first_column(), handle, Role::plain(surface));
+        if let Some(tag) = self.text(ViewId::Tag(window.id), window.tag, role.surface) {
+            indicators::window(
+                &mut self.grid,
+                scene,
+                self.extras,
+                window.id,
+                tag.free,
+                role,
+            );
+        }
+        let bar = window.body.first_column();
+        let Some((body, buffer)) = self.text(view, window.body, Surface::Body).zip(buffer) else {
+            return self.grid.fill(bar, Role::default());
+        };
+        let len = buffer.text().len();
+        let has_thumb = body.shown.len() < len || !self.extras.options.has_trim;
+        indicators::scroll_bar(&mut self.grid, bar, has_thumb.then_some(body.shown), len);
+        let has_grown = scene
+            .seen
+            .get(&view)
+            .is_some_and(|seen| *seen != buffer.version());
+        if buffer.kind() == BufferKind::Scratch && has_grown && body.shown.q1 < len {
+            let last = Rect {
+                y: bar.bottom() - 1,
+                ..bar
+            };
+            self.grid
+                .words(last, "▼", Role::plain(Surface::HandleModified));
+        }
+    }
+
+    /// Paints a view. `area` includes its box or scroll bar.
+    fn text(&mut self, id: ViewId, area: Rect, surface: Surface) -> Option<Painted> {
+        let (scene, extras, area) = (self.scene, self.extras, area.after_first_column());
+        let state = scene.state;
+        let found = state
+            .buffer_of(id)
+            .and_then(|id| Some((id, state.buffer(id)?)));
+        let Some((buffer_id, buffer)) = found.filter(|_| area.height > 0) else {
+            self.grid.fill(area, Role::plain(surface));
+            return None;
+        };
+        let expected = scene.expected.and_then(|typed| typed.of(buffer_id));
+        let width = extras.options.gutter(state, id, area.width);
+        let key = Key {
+            id,
+            buffer: buffer_id,
+            version: buffer.version(),
+            seq: state.applied(state.shard_of(buffer_id)),
+            gutter: Rect { width, ..area },
+            area: area.indented(width),
+            surface,
+            view: view_of(scene, buffer, id),
+            has_focus: scene.focus == Some(id),
+            sweep: scene.sweep.filter(|sweep| sweep.view == id),
+            selection_count: spans_of(scene.selections, id).len(),
+            expected: expected.map(Expected::extent),
+        };
+        let mut painted = match self.reusable(&key) {
+            Some(painted) => Painted { key, ..painted },
+            None => {
+                let flow = extras.options.flow(state, id, key.area)?;
+                TextView {
+                    scene,
+                    extras,
+                    buffer,
+                    flow,
+                    key,
+                }
+                .paint(&mut self.grid)
+            }
+        };
+        if let Some((typed, y)) = expected.zip(painted.program_y) {
+            painted.cursor = typed
+                .show(&mut self.grid, (key.area, surface), y)
+                .or(painted.cursor);
+        }
+        if painted.cursor.is_some() {
+            (self.grid.cursor, self.grid.cursor_shape) = (painted.cursor, painted.cursor_shape);
+        }
+        self.painted.push(painted);
+        Some(painted)
+    }
+
+    /// Returns a view of the last frame if it lacks at most some predicted echo.
+    fn reusable(&self, key: &Key) -> Option<Painted> {
+        let before = self.before.iter().find(|before| before.key.id == key.id)?;
+        let is_same = Key {
+            expected: key.expected,
+            ..before.key
+        } == *key;
+        let continues = match key.expected {
+            Some(extent) => extent.goes_on(before.key.expected),
+            None => before.key.expected.is_none(),
+        };
+        (is_same && continues).then_some(*before)
+    }
+}

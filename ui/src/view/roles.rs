@@ -1,0 +1,246 @@
+//! Finds the role of each glyph in a view, from selections, annotations and decorations.
+//!
+//! Glyphs are visited in order. A role is computed once for each run, which ends at the nearest
+//! boundary of any span.
+
+use std::iter::Peekable;
+
+use apex_core::buffer::Buffer;
+use apex_core::decoration::{Kind, Layer, Severity};
+use apex_core::term::Styles;
+use apex_core::text::{Span, Text};
+
+use super::Sweep;
+use super::grid::Looks;
+use crate::layout::wrap::{Glyph, Shown};
+use crate::theme::{Mark, Role, Surface, Tone};
+
+/// The styles of underlines, by severity.
+const UNDERLINES: [&str; 4] = [
+    "diagnostic.hint",
+    "diagnostic.info",
+    "diagnostic.warning",
+    "diagnostic.error",
+];
+
+/// The spans that the user has marked in a view. The slices are sorted.
+#[derive(Clone, Copy)]
+pub(super) struct Marks<'a> {
+    pub(super) dot: Span,
+    pub(super) selections: &'a [Span],
+    pub(super) matches: &'a [Span],
+    pub(super) sweep: Option<Sweep>,
+}
+
+impl Marks<'_> {
+    /// Returns whether one of the additional selections is a cursor at `q`.
+    pub(super) fn has_cursor(&self, q: u64) -> bool {
+        Span::at(q) != self.dot && self.selections.binary_search(&Span::at(q)).is_ok()
+    }
+}
+
+/// Tests spans against a glyph, and records how far the results hold.
+struct Run {
+    glyph: Span,
+    end: u64,
+}
+
+impl Run {
+    fn is_in(&mut self, span: Span) -> bool {
+        if span.is_empty() || span.q1 <= self.glyph.q0 {
+            return false;
+        }
+        let is_inside = span.q0 < self.glyph.q1;
+        self.end = self.end.min(if is_inside { span.q1 } else { span.q0 });
+        is_inside
+    }
+
+    fn is_in_any(&mut self, sorted: &[Span]) -> bool {
+        let next = sorted.get(sorted.partition_point(|span| span.q1 <= self.glyph.q0));
+        next.is_some_and(|span| {
+            self.end = self.end.min(span.q1);
+            self.is_in(*span)
+        })
+    }
+}
+
+/// Styled spans that may nest. The last one to start is on top.
+struct Track<'a> {
+    /// Each style's name, and its role on the plain surface once that is known.
+    styles: Vec<(&'a str, Option<Role>)>,
+    /// Spans with an index into `styles`, sorted by their start.
+    waiting: Peekable<std::vec::IntoIter<(Span, usize)>>,
+    open: Vec<(Span, usize)>,
+}
+
+impl Track<'_> {
+    fn style(&mut self, run: &mut Run) -> Option<usize> {
+        while let Some(next) = self.waiting.next_if(|(at, _)| at.q0 < run.glyph.q1) {
+            self.open.push(next);
+        }
+        if let Some((next, _)) = self.waiting.peek() {
+            run.end = run.end.min(next.q0);
+        }
+        while self.open.pop_if(|(at, _)| !run.is_in(*at)).is_some() {}
+        self.open.last().map(|(_, style)| *style)
+    }
+}
+
+pub(super) struct Roles<'a> {
+    pub(super) marks: Marks<'a>,
+    pub(super) plain: Role,
+    /// The styles of a terminal's text, from its first visible row.
+    pub(super) printed: Option<Peekable<Styles<'a>>>,
+    looks: &'a Looks,
+    tracks: Vec<Track<'a>>,
+    /// The annotations of the current row.
+    notes: Vec<(Span, Tone)>,
+    current: Role,
+    current_end: u64,
+}
+
+impl<'a> Roles<'a> {
+    pub(super) const fn new(surface: Surface, marks: Marks<'a>, looks: &'a Looks) -> Self {
+        let plain = Role::plain(surface);
+        Self {
+            marks,
+            plain,
+            printed: None,
+            looks,
+            tracks: Vec::new(),
+            notes: Vec::new(),
+            current: plain,
+            current_end: 0,
+        }
+    }
+
+    /// Styles the path in a tag, given its last component.
+    pub(super) fn add_path(&mut self, file: Span) {
+        self.add(
+            ["ui.path", "ui.path.file"],
+            vec![(Span::new(0, file.q0), 0), (file, 1)],
+        );
+    }
+
+    /// Adds the styles and underlines of decorations that touch `visible`.
+    pub(super) fn add_layers(&mut self, layers: &[&'a Layer], text: &Text, visible: Span) {
+        let mut underlines = [const { Vec::new() }; Severity::Error as usize + 1];
+        for layer in layers.iter().copied() {
+            let mut spans = Vec::new();
+            for item in layer.touching(visible) {
+                match item.kind {
+                    Kind::Style => spans.push((item.at, item.style)),
+                    Kind::Diagnostic(severity) => {
+                        underlines[severity as usize].push((underlined(text, item.at), 0))
+                    }
+                    _ => {}
+                }
+            }
+            self.add(layer.styles().iter().map(String::as_str), spans);
+        }
+        for (name, mut spans) in UNDERLINES.into_iter().zip(underlines) {
+            spans.sort_unstable();
+            self.add([name], spans);
+        }
+    }
+
+    fn add(&mut self, names: impl IntoIterator<Item = &'a str>, spans: Vec<(Span, usize)>) {
+        if !spans.is_empty() {
+            self.tracks.push(Track {
+                styles: names.into_iter().map(|name| (name, None)).collect(),
+                waiting: spans.into_iter().peekable(),
+                open: Vec::new(),
+            });
+        }
+    }
+
+    pub(super) fn start_row(&mut self, buffer: &Buffer, row: Span) {
+        self.notes.clear();
+        for (_, _, layer) in buffer.layers() {
+            self.current_end = 0;
+            for (at, note) in layer.touching(row) {
+                self.notes
+                    .extend(Tone::of(&note.style, note.severity).map(|tone| (at, tone)));
+            }
+        }
+    }
+
+    pub(super) fn of(&mut self, glyph: &Glyph) -> Role {
+        let at = Span::new(glyph.q, glyph.q + u64::from(glyph.count));
+        if at.q1 > self.current_end {
+            let mut run = Run {
+                glyph: at,
+                end: u64::MAX,
+            };
+            self.current = Role {
+                mark: self.mark(&mut run),
+                ..self.styled(&mut run)
+            };
+            self.current_end = run.end;
+        }
+        let mark = match (&glyph.shown, self.current.mark) {
+            (Shown::Newline, mark) | (_, mark @ (Mark::Executing | Mark::Looking)) => mark,
+            _ if self.marks.has_cursor(glyph.q) => Mark::Selected,
+            (Shown::Spelled(_) | Shown::Byte(_), Mark::Plain) => Mark::Spelled,
+            (_, mark) => mark,
+        };
+        Role {
+            mark,
+            ..self.current
+        }
+    }
+
+    fn mark(&self, run: &mut Run) -> Mark {
+        if let Some(sweep) = self.marks.sweep.filter(|sweep| run.is_in(sweep.at)) {
+            sweep.mark
+        } else if run.is_in(self.marks.dot) || run.is_in_any(self.marks.selections) {
+            Mark::Selected
+        } else if run.is_in_any(self.marks.matches) {
+            Mark::Noted(Tone::Match)
+        } else {
+            let notes = self.notes.iter().filter(|(at, _)| run.is_in(*at));
+            notes
+                .map(|(_, tone)| *tone)
+                .max()
+                .map_or(Mark::Plain, Mark::Noted)
+        }
+    }
+
+    fn styled(&mut self, run: &mut Run) -> Role {
+        let (mut role, looks) = (self.plain, self.looks);
+        if let Some(printed) = &mut self.printed {
+            while printed
+                .next_if(|(at, _)| at.is_empty() || at.q1 <= run.glyph.q0)
+                .is_some()
+            {}
+            if let Some((_, style)) = printed.peek().filter(|(at, _)| run.is_in(*at)) {
+                role.look = looks.number(*style);
+            }
+        }
+        for track in &mut self.tracks {
+            role = match track
+                .style(run)
+                .and_then(|index| track.styles.get_mut(index))
+            {
+                Some((name, known)) if role == self.plain => {
+                    *known.get_or_insert_with(|| looks.over(role, name))
+                }
+                Some((name, _)) => looks.over(role, name),
+                None => role,
+            };
+        }
+        role
+    }
+}
+
+/// Widens an empty span to the next character, or to the previous one at the end of a line.
+fn underlined(text: &Text, at: Span) -> Span {
+    if at.len() > 2 {
+        return at;
+    }
+    let Span { q0, q1 } = at.clamped(text.len());
+    match text.char_at(q0) {
+        None | Some('\r' | '\n') => Span::new(q0.saturating_sub(1), q1),
+        Some(_) => Span::new(q0, q1.max(q0 + 1)),
+    }
+}

@@ -1,0 +1,262 @@
+//! Paints the text of one view.
+
+use apex_core::buffer::{Buffer, View};
+use apex_core::decoration::Layer;
+use apex_core::ids::{BufferId, Seq, Version, ViewId};
+use apex_core::term::{Term, mode};
+use apex_core::text::{Span, Text};
+use unicode_width::UnicodeWidthChar as _;
+
+use super::expected::Extent;
+use super::grid::Grid;
+use super::margins::{self, Line};
+use super::roles::{Marks, Roles};
+use super::{Extras, Scene, Sweep, metrics, spans_of};
+use crate::layout::Rect;
+use crate::layout::wrap::{Flow, Glyph, Row, Shown};
+use crate::theme::{Mark, Role, Surface};
+
+/// Everything that the cells of a view depend on, apart from what the whole frame depends on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Key {
+    pub(super) id: ViewId,
+    pub(super) buffer: BufferId,
+    pub(super) version: Version,
+    /// The last entry of the buffer's shard.
+    pub(super) seq: Option<Seq>,
+    pub(super) gutter: Rect,
+    pub(super) area: Rect,
+    pub(super) surface: Surface,
+    pub(super) view: View,
+    pub(super) has_focus: bool,
+    pub(super) sweep: Option<Sweep>,
+    pub(super) selection_count: usize,
+    /// The predicted echo of its program.
+    pub(super) expected: Option<Extent>,
+}
+
+/// A view in a grid.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Painted {
+    pub(super) key: Key,
+    /// The visible text.
+    pub(super) shown: Span,
+    /// The blank cells at the end of the bottom row.
+    pub(super) free: Rect,
+    pub(super) cursor: Option<(u16, u16)>,
+    /// The row where its program's screen starts, if the program's cursor is visible.
+    pub(super) program_y: Option<u16>,
+    pub(super) cursor_shape: u8,
+}
+
+/// The inputs for painting one view.
+pub(super) struct TextView<'a> {
+    pub(super) scene: &'a Scene<'a>,
+    pub(super) extras: &'a Extras<'a>,
+    pub(super) buffer: &'a Buffer,
+    pub(super) flow: Flow,
+    pub(super) key: Key,
+}
+
+impl<'a> TextView<'a> {
+    pub(super) fn paint(&self, grid: &mut Grid) -> Painted {
+        let Key {
+            area,
+            gutter,
+            view,
+            has_focus,
+            ..
+        } = self.key;
+        let (text, layers) = (self.buffer.text(), self.layers());
+        let origin = self.flow.row_start(text, view.origin);
+        let mut roles = self.roles(origin, &layers);
+        grid.fill(gutter, roles.plain);
+        grid.fill(area, roles.plain);
+        let program = self.term().filter(|term| term.is_running());
+        let has_cursor = has_focus && view.dot.is_empty() && program.is_none();
+        let screen = program
+            .filter(|term| has_focus && term.cursor.2)
+            .map(Term::screen);
+        let (mut cursor, mut screen_y) = (None, None);
+        let mut place = Rect { height: 1, ..area };
+        let mut free = Rect {
+            y: area.bottom() - 1,
+            ..place
+        };
+        let mut lines: Vec<Line> = Vec::with_capacity(area.height.into());
+        let mut is_continued = origin > 0 && text.char_at(origin - 1) != Some('\n');
+        let (mut end, mut last) = (origin, origin);
+        self.flow
+            .for_rows(text, origin, area.height.into(), &mut |row| {
+                roles.start_row(self.buffer, Span::new(row.start, row.end));
+                let rest = paint_row(grid, place, row, &mut roles);
+                match lines.last_mut().filter(|_| is_continued) {
+                    Some(line) => line.rest = rest,
+                    None => lines.push(Line {
+                        start: row.start,
+                        is_cut: is_continued,
+                        y: place.y,
+                        rest,
+                    }),
+                }
+                is_continued = row
+                    .glyphs
+                    .last()
+                    .is_none_or(|last| last.shown != Shown::Newline);
+                if has_cursor && row.holds(view.dot.q0) {
+                    let column = row.column_of(view.dot.q0).min(area.width.saturating_sub(1));
+                    cursor = Some((area.x + column, place.y));
+                }
+                if screen == Some(row.start) {
+                    screen_y = Some(place.y);
+                }
+                if rest.y == free.y {
+                    free = rest;
+                }
+                (end, last) = (row.end, last_position(row));
+                place.y += 1;
+            });
+        self.paint_margins(grid, &lines, &layers, Span::new(origin, last));
+        let at = screen_y
+            .zip(program)
+            .map(|(y, term)| (area.x + term.cursor.1, y + term.cursor.0));
+        let at = at.filter(|(x, y)| area.contains(*x, *y));
+        Painted {
+            key: self.key,
+            shown: Span::new(origin, end),
+            free,
+            cursor: cursor.or(at),
+            program_y: at.and(screen_y),
+            cursor_shape: program.map_or(0, |term| mode::cursor_shape(term.modes)),
+        }
+    }
+
+    fn term(&self) -> Option<&'a Term> {
+        self.scene.state.term(self.key.buffer.term())
+    }
+
+    fn layers(&self) -> Vec<&'a Layer> {
+        let store = self
+            .extras
+            .decorations
+            .filter(|_| matches!(self.key.id, ViewId::Body(_)));
+        let layers = store
+            .into_iter()
+            .flat_map(|store| store.layers(self.key.buffer));
+        layers
+            .filter(|layer| layer.version() == self.key.version)
+            .collect()
+    }
+
+    fn roles(&self, origin: u64, layers: &[&'a Layer]) -> Roles<'a> {
+        let (key, text) = (&self.key, self.buffer.text());
+        let marks = Marks {
+            dot: key.view.dot,
+            selections: spans_of(self.scene.selections, key.id),
+            matches: spans_of(self.extras.matches, key.id),
+            sweep: key.sweep,
+        };
+        let mut roles = Roles::new(key.surface, marks, self.scene.looks);
+        roles.printed = self.term().map(|term| term.styles_from(origin).peekable());
+        if self.extras.options.has_trim && matches!(key.id, ViewId::Tag(_)) {
+            roles.add_path(metrics::file_name(self.buffer));
+        }
+        if !layers.is_empty() {
+            roles.add_layers(layers, text, lines_from(text, origin, key.area.height));
+        }
+        roles
+    }
+
+    fn paint_margins(&self, grid: &mut Grid, lines: &[Line], layers: &[&Layer], visible: Span) {
+        let (key, text) = (&self.key, self.buffer.text());
+        if key.gutter.width > 0 && matches!(key.id, ViewId::Body(_)) && self.term().is_none() {
+            let current = key.has_focus.then(|| text.line_of(key.view.dot.q0) + 1);
+            margins::numbers(
+                grid,
+                key.gutter,
+                lines,
+                text.line_of(visible.q0) + 1,
+                current,
+            );
+        }
+        if !layers.is_empty() {
+            margins::decorations(grid, key.gutter, lines, layers, visible);
+        }
+    }
+}
+
+fn lines_from(text: &Text, origin: u64, count: u16) -> Span {
+    Span::new(
+        origin,
+        text.line_start(text.line_of(origin) + u64::from(count)),
+    )
+}
+
+/// Returns the last position that belongs to a row. Those past the text belong to its last row.
+const fn last_position(row: &Row) -> u64 {
+    if row.is_last {
+        u64::MAX
+    } else {
+        row.end.saturating_sub(1)
+    }
+}
+
+/// Paints a row, and returns the cells after its text.
+fn paint_row(grid: &mut Grid, place: Rect, row: &Row, roles: &mut Roles<'_>) -> Rect {
+    // A terminal may be wider than its window.
+    for glyph in row
+        .glyphs
+        .iter()
+        .take_while(|glyph| glyph.column + glyph.width <= place.width)
+    {
+        let at = Rect {
+            x: place.x + glyph.column,
+            width: glyph.width,
+            ..place
+        };
+        put(grid, at, glyph, roles.of(glyph));
+    }
+    let rest = place.indented(row.column_of(row.end));
+    let newline = row
+        .glyphs
+        .last()
+        .filter(|glyph| glyph.shown == Shown::Newline);
+    let end = newline.map_or(row.end, |glyph| glyph.q);
+    if roles.marks.has_cursor(end) && row.holds(end) {
+        grid.fill(
+            rest.first_column(),
+            Role {
+                mark: Mark::Selected,
+                ..roles.plain
+            },
+        );
+    }
+    // A selected newline shows as the rest of its row.
+    if let Some(mark @ (Mark::Selected | Mark::Executing | Mark::Looking)) =
+        newline.map(|glyph| roles.of(glyph).mark)
+    {
+        grid.fill(
+            rest,
+            Role {
+                mark,
+                ..roles.plain
+            },
+        );
+    }
+    rest
+}
+
+fn put(grid: &mut Grid, at: Rect, glyph: &Glyph, role: Role) {
+    match &glyph.shown {
+        // A wide character in a column of one cell would push the next column aside.
+        Shown::Char(c) if !c.is_ascii() && c.width().unwrap_or(1) > usize::from(glyph.width) => {
+            grid.words(at, "?", role);
+        }
+        Shown::Char(c) => grid.set(at, *c, role),
+        Shown::Cluster(cluster) => grid.set_cluster(at, cluster.clone(), role),
+        Shown::Tab => grid.fill(at, role),
+        Shown::Newline => {}
+        Shown::Spelled(text) => grid.words(at, text, role),
+        Shown::Byte(byte) => grid.words(at, &format!("\\x{byte:02X}"), role),
+    }
+}
