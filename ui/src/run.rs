@@ -92,7 +92,16 @@ pub async fn run_ui(
     opening: Opening,
     (spool, left): (Spool, Vec<Orphan>),
 ) -> Result<String, UiError> {
-    run_ui_with(line, hello, opening, spool, left, FileOptions::default()).await
+    run_ui_with(
+        line,
+        hello,
+        opening,
+        spool,
+        left,
+        FileOptions::default(),
+        &mut None,
+    )
+    .await
 }
 
 /// How the files on the command line are treated.
@@ -104,7 +113,8 @@ pub(crate) struct FileOptions {
     pub(crate) waits: bool,
 }
 
-/// As [`run_ui`], with options for the files of `opening`.
+/// As [`run_ui`], with options for the files of `opening`. Sets `next_session` if the user leaves
+/// for another session.
 pub(crate) async fn run_ui_with(
     line: Line,
     hello: Hello,
@@ -112,6 +122,7 @@ pub(crate) async fn run_ui_with(
     spool: Spool,
     left: Vec<Orphan>,
     options: FileOptions,
+    next_session: &mut Option<String>,
 ) -> Result<String, UiError> {
     let stdin = rustix::stdio::stdin();
     if !rustix::termios::isatty(stdin) || !rustix::termios::isatty(rustix::stdio::stdout()) {
@@ -147,6 +158,7 @@ pub(crate) async fn run_ui_with(
         left,
     };
     let ended = screen.run(stdin, &mut terminal).await;
+    *next_session = screen.app.next_session();
     let ended = match rescue::save_buffers(&screen.app.sole_copies()) {
         Some(saved) => {
             let before = ended.unwrap_or_else(|error| error.to_string());

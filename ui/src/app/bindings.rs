@@ -4,6 +4,7 @@ use apex_core::exec;
 use apex_core::state::State;
 
 use super::terminal::{self, win};
+use super::tools;
 use super::workspace::Workspace;
 use crate::input::key::{Code, Key, UserInput};
 use crate::input::keymap::Keymap;
@@ -94,7 +95,7 @@ impl Bindings {
 }
 
 /// Returns the default keys of tools. The setting `keys.TOOL` has a line `KEY COMMAND` for each.
-/// A tool can bind only commands that it currently offers, and no key that types.
+/// A tool can bind only commands that it offers or is about to offer, and no key that types.
 fn tool_keys(state: &State) -> impl Iterator<Item = (Key, &str)> {
     let meta = state.meta();
     let tools = meta
@@ -105,8 +106,9 @@ fn tool_keys(state: &State) -> impl Iterator<Item = (Key, &str)> {
         lines.lines().filter_map(move |line| {
             let (name, command) = line.split_once(' ')?;
             let key = Key::parse(name).ok()?;
-            let is_own = meta.tool_of(command.split(' ').next()?) == Some(tool)
-                && exec::is_tool_command(state, command);
+            let word = command.split(' ').next()?;
+            let is_own = meta.tool_of(word) == Some(tool) && exec::is_tool_command(state, command)
+                || tools::starting_tool(state, word) == Some(tool);
             (is_own && (key.ctrl || key.alt || matches!(key.code, Code::F(_))))
                 .then_some((key, command))
         })

@@ -91,15 +91,27 @@ impl Router {
     }
 
     pub(super) fn route_input(&mut self, ws: &mut Workspace, input: UserInput) {
-        let Some(input) = self.resolve(ws, input) else {
-            return;
-        };
-        ws.message = Status::default();
-        self.bindings.is_quoting = false;
-        if input.command() == Some("Paste") && self.clipboard.is_stale(ws) {
-            return self.clipboard.read_for(ws, Paste::Key(input));
+        let bound = self.resolve(ws, input.clone());
+        if let Some(bound) = &bound {
+            ws.message = Status::default();
+            self.bindings.is_quoting = false;
+            if bound.command() == Some("Paste") && self.clipboard.is_stale(ws) {
+                return self.clipboard.read_for(ws, Paste::Key(bound.clone()));
+            }
+            self.jumps.on_input();
         }
-        self.jumps.on_input();
+        if self
+            .dialogs
+            .handle(ws, &input, bound.as_ref(), self.clipboard.text())
+            || !self.is_modal()
+                && !self.search.is_open()
+                && self
+                    .assist
+                    .handle(ws, &mut self.editor, &input, bound.as_ref())
+        {
+            return;
+        }
+        let Some(input) = bound else { return };
         if self.overlays.is_empty() && self.search.is_open() {
             if self.search.handle(ws, &input, self.clipboard.text()) {
                 return;

@@ -5,6 +5,7 @@ use apex_core::exec::{self, Invocation};
 use apex_core::ids::AttachmentId;
 use apex_core::message::extension::channel::ToTool;
 use apex_core::message::extension::overlay::{Event, commands_setting, completions_setting};
+use apex_core::state::State;
 
 use super::channel;
 use super::workspace::Workspace;
@@ -36,6 +37,22 @@ pub(super) fn completion_providers(ws: &Workspace) -> Vec<AttachmentId> {
         })
         .map(|(id, _)| *id)
         .collect()
+}
+
+/// Returns the tool that has announced a key for a command but does not offer it yet. Such a
+/// command waits for the tool, and never reaches the shell.
+pub(super) fn starting_tool<'a>(state: &'a State, name: &str) -> Option<&'a str> {
+    let is_name = name.starts_with(char::is_uppercase) && name.chars().all(char::is_alphanumeric);
+    if !is_name || exec::find(name).is_some() || state.meta().tool_of(name).is_some() {
+        return None;
+    }
+    state.meta().settings.iter().find_map(|(key, lines)| {
+        let tool = key.strip_prefix("keys.")?;
+        lines
+            .lines()
+            .any(|line| line.split(' ').nth(1) == Some(name))
+            .then_some(tool)
+    })
 }
 
 /// A command line that is meant for a tool.
@@ -71,14 +88,7 @@ impl ToolCommand {
         let tool = if exec::is_tool_command(ws.state(), word) {
             meta.tool_of(word)
         } else {
-            // A tool that is still starting has announced only its keys.
-            meta.settings.iter().find_map(|(key, lines)| {
-                let tool = key.strip_prefix("keys.")?;
-                let is_bound = lines
-                    .lines()
-                    .any(|line| line.split(' ').nth(1) == Some(word));
-                (is_bound && exec::find(word).is_none()).then_some(tool)
-            })
+            starting_tool(ws.state(), word)
         };
         Some(Self {
             tool: tool?.to_owned(),
@@ -91,7 +101,7 @@ impl ToolCommand {
     }
 
     pub(super) fn is_offered(&self, ws: &Workspace) -> bool {
-        exec::is_tool_command(ws.state(), &self.line)
+        ws.state().meta().tool_of(self.name()) == Some(self.tool.as_str())
     }
 
     /// Returns whether the tool has declared that the command opens a prompt or picker.

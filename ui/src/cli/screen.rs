@@ -27,7 +27,8 @@ pub(super) struct Request {
     pub(super) takeover: Takeover,
     pub(super) places: Vec<Place>,
     pub(super) options: FileOptions,
-    /// Whether the session already shows standard input, which replaces the directory listing.
+    /// Whether the session already has something to show, such as standard input, and so needs no
+    /// directory listing.
     pub(super) has_input: bool,
     /// Whether the session's programs should get this process's environment.
     pub(super) shares_environment: bool,
@@ -51,9 +52,33 @@ impl Request {
 /// [`CliError`].
 pub(super) async fn run(
     context: &Context,
-    request: Request,
+    mut request: Request,
     output: &mut Output,
 ) -> Result<(), CliError> {
+    let mut context = context.clone();
+    // A switch shows the other session as it is, and leaves its environment alone.
+    let switch = Request {
+        takeover: if request.takeover == Takeover::Watch {
+            Takeover::Watch
+        } else {
+            Takeover::Transfer
+        },
+        has_input: true,
+        ..Request::new(Vec::new())
+    };
+    while let Some(next) = attach(&context, request, output).await? {
+        context.session = next;
+        request = switch.clone();
+    }
+    Ok(())
+}
+
+/// Runs the UI on one session. Returns the session that the user switched to, if any.
+async fn attach(
+    context: &Context,
+    request: Request,
+    output: &mut Output,
+) -> Result<Option<String>, CliError> {
     let (takeover, options) = (request.takeover, request.options);
     let files = request
         .places
@@ -111,14 +136,22 @@ pub(super) async fn run(
     if request.shares_environment {
         line.share_environment(directory);
     }
-    let farewell = run_ui_with(line, hello, opening, Spool::new(dir), left, options)
-        .await
-        .map_err(CliError::Screen)?;
-    if farewell.is_empty() {
-        Ok(())
-    } else {
-        output.line(farewell)
+    let mut next = None;
+    let farewell = run_ui_with(
+        line,
+        hello,
+        opening,
+        Spool::new(dir),
+        left,
+        options,
+        &mut next,
+    )
+    .await
+    .map_err(CliError::Screen)?;
+    if !farewell.is_empty() {
+        output.line(farewell)?;
     }
+    Ok(next)
 }
 
 /// Leaves of what earlier screens left behind that of the context's session which the daemon does

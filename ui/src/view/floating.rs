@@ -36,17 +36,30 @@ fn width_of(text: &str) -> u16 {
 
 /// Returns one row of an area, which is empty if there is no such row.
 fn line(area: Rect, row: u16) -> Rect {
-    Rect { y: area.y.saturating_add(row), height: u16::from(row < area.height), ..area }
+    Rect {
+        y: area.y.saturating_add(row),
+        height: u16::from(row < area.height),
+        ..area
+    }
 }
 
 fn skip(area: Rect, columns: u16) -> Rect {
     let columns = columns.min(area.width);
-    Rect { x: area.x + columns, width: area.width - columns, ..area }
+    Rect {
+        x: area.x + columns,
+        width: area.width - columns,
+        ..area
+    }
 }
 
 /// Returns the area inside a frame and its padding.
 const fn inside(area: Rect) -> Rect {
-    Rect { x: area.x + 2, y: area.y + 1, width: area.width.saturating_sub(4), height: area.height.saturating_sub(2) }
+    Rect {
+        x: area.x + 2,
+        y: area.y + 1,
+        width: area.width.saturating_sub(4),
+        height: area.height.saturating_sub(2),
+    }
 }
 
 /// Writes one line, highlighting the given grapheme clusters. Returns the rest of the row.
@@ -56,7 +69,11 @@ fn write(grid: &mut Grid, mut area: Rect, text: &str, role: Role, matches: &[u32
     }
     let highlighted = grid.looks.over(role, "ui.popup.match");
     for (index, cluster) in (0..).zip(text.graphemes(true)) {
-        let role = if matches.contains(&index) { highlighted } else { role };
+        let role = if matches.contains(&index) {
+            highlighted
+        } else {
+            role
+        };
         for shown in spelled(if cluster == "\t" { TAB } else { cluster }).graphemes(true) {
             let width = cells(shown.width().min(2));
             if width > area.width {
@@ -78,10 +95,13 @@ fn write(grid: &mut Grid, mut area: Rect, text: &str, role: Role, matches: &[u32
 /// Returns the longest end of a text that fits in a width.
 fn tail(text: &str, width: u16) -> &str {
     let mut used = 0_u16;
-    let fitting = text.grapheme_indices(true).rev().take_while(|(_, cluster)| {
-        used = used.saturating_add(width_of(cluster));
-        used <= width
-    });
+    let fitting = text
+        .grapheme_indices(true)
+        .rev()
+        .take_while(|(_, cluster)| {
+            used = used.saturating_add(width_of(cluster));
+            used <= width
+        });
     fitting.last().map_or("", |(start, _)| &text[start..])
 }
 
@@ -91,7 +111,8 @@ fn frame(grid: &mut Grid, area: Rect, title: &str, footer: &str) -> Rect {
         return Rect::default();
     }
     erase_split_characters(grid, area);
-    let [plain, border, heading] = ["ui.popup", "ui.popup.border", "ui.popup.title"].map(|name| grid.looks.role(name));
+    let [plain, border, heading] =
+        ["ui.popup", "ui.popup.border", "ui.popup.title"].map(|name| grid.looks.role(name));
     grid.fill(area, plain);
     let (rule, last) = ("─".repeat(usize::from(area.width - 2)), area.height - 1);
     grid.words(line(area, 0), &format!("┌{rule}┐"), border);
@@ -100,7 +121,11 @@ fn frame(grid: &mut Grid, area: Rect, title: &str, footer: &str) -> Rect {
         grid.words(line(area, row), "│", border);
         grid.words(skip(line(area, row), area.width - 1), "│", border);
     }
-    let between = Rect { x: area.x + 1, width: area.width - 2, ..area };
+    let between = Rect {
+        x: area.x + 1,
+        width: area.width - 2,
+        ..area
+    };
     let dim = grid.looks.over(plain, "ui.popup.dim");
     for (row, text, role) in [(0, title, heading), (last, footer, dim)] {
         if !text.is_empty() {
@@ -117,7 +142,15 @@ fn erase_split_characters(grid: &mut Grid, area: Rect) {
             if let Some(&cell) = grid.row(y).get(usize::from(edge))
                 && grid.content(cell) == Content::Half
             {
-                grid.fill(Rect { x: edge.saturating_sub(1), y, width: 2, height: 1 }, cell.role);
+                grid.fill(
+                    Rect {
+                        x: edge.saturating_sub(1),
+                        y,
+                        width: 2,
+                        height: 1,
+                    },
+                    cell.role,
+                );
             }
         }
     }
@@ -125,10 +158,18 @@ fn erase_split_characters(grid: &mut Grid, area: Rect) {
 
 /// Paints rows with their details in a second column.
 fn list(grid: &mut Grid, area: Rect, rows: &[Row<'_>]) {
-    let widest = rows.iter().map(|row| width_of(row.label)).max().unwrap_or(0);
+    let widest = rows
+        .iter()
+        .map(|row| width_of(row.label))
+        .max()
+        .unwrap_or(0);
     let column = widest.min(area.width / 2) + 2;
     for (y, row) in (0..area.height).zip(rows) {
-        let role = grid.looks.role(if row.is_selected { "ui.popup.selected" } else { "ui.popup" });
+        let role = grid.looks.role(if row.is_selected {
+            "ui.popup.selected"
+        } else {
+            "ui.popup"
+        });
         let area = line(area, y);
         grid.fill(area, role);
         // The end of a path tells more than its start.
@@ -139,6 +180,12 @@ fn list(grid: &mut Grid, area: Rect, rows: &[Row<'_>]) {
             write(grid, area, row.label, role, &row.matches)
         };
         let dim = grid.looks.over(role, "ui.popup.dim");
-        write(grid, skip(area, column.max(rest.x - area.x + 2)), row.detail, dim, &[]);
+        write(
+            grid,
+            skip(area, column.max(rest.x - area.x + 2)),
+            row.detail,
+            dim,
+            &[],
+        );
     }
 }
