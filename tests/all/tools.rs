@@ -18,6 +18,7 @@ mod hostile;
 mod json;
 mod load;
 mod markdown;
+mod overlays;
 mod plumbing;
 mod project;
 mod rehearsal;

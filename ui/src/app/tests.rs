@@ -12,6 +12,7 @@ mod line_endings;
 mod mouse;
 mod notices;
 mod offline;
+mod overlays;
 mod parts;
 mod patterns;
 mod pending;

@@ -1,0 +1,41 @@
+# Builds the tool: `make`, `make clean`.
+
+NAME := occur-c
+# The interface of apex.
+WIT := ../../../wit/1.1
+
+CFLAGS := -std=c11 -D_GNU_SOURCE -O2 -Wall -Wextra
+BINDINGS := build/occur.c build/occur.h build/occur_component_type.o
+
+# What the tool uses of apex is `session_read` in C, not `apex_tool_session_read`.
+USED = types $(shell sed -n 's,.*apex:tool/\(.*\)@.*,\1,p' occur.wit)
+SHORT_NAMES = $(foreach name,$(USED),--rename apex:tool/$(name)@1.1.0=$(name))
+
+# The linker that makes components comes with Rust, and finds `wasm-ld` on the path: some clang give
+# it the option for that, and it takes only one.
+RUST = $(shell rustc --print sysroot 2>&-)/lib/rustlib/$(shell rustc --print host-tuple 2>&-)/bin
+LINK = -fuse-ld=$(RUST)/wasm-component-ld
+export PATH := $(RUST)/gcc-ld:$(PATH)
+
+# Ends with a hint if a command is missing: $(call need,COMMAND,HINT)
+need = @command -v $(1) >/dev/null || { echo "$(1) is missing: $(2)" >&2; exit 1; }
+
+all: $(NAME).wasm
+
+$(NAME).wasm: src/tool.c $(BINDINGS)
+	$(call need,clang,apt-get install clang wasi-libc libclang-rt-dev-wasm32)
+	$(call need,$(RUST)/wasm-component-ld,install Rust by https://rustup.rs)
+	clang --target=wasm32-wasi -mexec-model=reactor $(CFLAGS) -Ibuild $(LINK) \
+		-Wl,--stack-first,--strip-debug $(filter %.c %.o,$^) -o $@
+
+$(BINDINGS) &: occur.wit $(wildcard $(WIT)/*.wit)
+	$(call need,wit-bindgen,cargo install wit-bindgen-cli --version 0.63.0)
+	wit-bindgen c $(WIT) occur.wit --world apex:tests/occur --out-dir build $(SHORT_NAMES)
+
+# tests/all/tools/overlays.rs tests this tool.
+test:
+
+clean:
+	rm -rf build $(NAME).wasm
+
+.PHONY: all test clean

@@ -1,0 +1,313 @@
+//! Dialogs, completion and popups, with the test playing a tool that answers late.
+
+use apex_core::message::extension::channel::{ToTool, ToUi};
+use apex_core::message::extension::overlay::{
+    self, Completion, CompletionRequest, Item, Location, Resolution, Update,
+};
+
+use super::*;
+use crate::app::channel::Received;
+
+/// A UI on one file. The tool borrows the UI's own attachment and name.
+struct Rig {
+    world: World,
+    window: WindowId,
+}
+
+impl Rig {
+    fn new(source: &str) -> Self {
+        let mut world = World::new(80, 24);
+        let window = world.open("/t/a.txt", source);
+        let mut rig = Self { world, window };
+        rig.set("keys.ui1", "Ctrl-P Files");
+        rig.set("tool.ui1.overlay-commands", "Files");
+        rig.set("tool.ui1.provides-completions", "on");
+        rig
+    }
+
+    fn set(&mut self, key: &str, value: &str) {
+        let (world, mut out) = (&mut self.world, Vec::new());
+        let op = MetaOp::Setting {
+            key: key.into(),
+            value: Some(value.into()),
+        };
+        world.authority.node_mut().append_meta(op).unwrap();
+        world.authority.settle(world.now, &mut out);
+        world.deliver(out);
+        world.run();
+    }
+
+    fn act(&mut self, script: &str) -> String {
+        self.world.act(0, script);
+        self.world.shown(0, ViewId::Body(self.window))
+    }
+
+    fn shows(&self, text: &str) -> bool {
+        self.world.uis[0].app.grid().to_text().contains(text)
+    }
+
+    fn send(&mut self, update: Update) {
+        let app = &mut self.world.uis[0].app;
+        let message = ToUi::Overlay(app.ws.node().attachment(), update);
+        app.router
+            .route_channel(&mut app.ws, Received::Message(message));
+        self.world.update(0, Event::Due);
+        self.world.run();
+    }
+
+    fn last_request(&mut self) -> Option<CompletionRequest> {
+        let sent = self.world.uis[0].app.take_extensions();
+        sent.into_iter()
+            .rev()
+            .find_map(|(_, request)| match request {
+                Request::ToTool(ToTool::Overlay(_, overlay::Event::Complete(request))) => {
+                    Some(request)
+                }
+                _ => None,
+            })
+    }
+
+    fn answer(&mut self, request: CompletionRequest, item: Completion) {
+        self.send(Update::Completions {
+            request: request.id,
+            items: vec![item],
+            is_incomplete: false,
+        });
+    }
+
+    fn offer(&mut self, item: Completion) -> CompletionRequest {
+        let request = self.last_request().unwrap();
+        self.answer(request, item);
+        request
+    }
+
+    fn list(&mut self, name: &str, is_done: bool) {
+        let item = Item {
+            label: name.into(),
+            detail: String::new(),
+            location: Some(Location::default()),
+        };
+        self.send(Update::Items {
+            id: 1,
+            generation: 0,
+            items: vec![item],
+            is_done,
+        });
+    }
+
+    fn popup(&mut self, text: &str, is_sticky: bool) {
+        let (_, buffer, view) = self.world.uis[0]
+            .app
+            .ws
+            .text(ViewId::Body(self.window))
+            .unwrap();
+        let popup = overlay::Popup {
+            window: self.window,
+            version: buffer.version(),
+            at: view.dot,
+            text: text.into(),
+            emphasis: Span::new(0, 3),
+            is_sticky,
+        };
+        self.send(Update::Popup(2, popup));
+    }
+}
+
+fn snippet(text: &str) -> Completion {
+    Completion {
+        label: "function".into(),
+        text: text.into(),
+        is_snippet: true,
+        ..Completion::default()
+    }
+}
+
+#[test]
+fn keys_wait_for_the_tool_its_picker_and_its_last_item() {
+    let mut rig = Rig::new("|");
+    rig.world.disk.insert("/t/b".into(), String::new());
+    rig.act("key Ctrl-P\ntype b\\ntext\nwait 60000");
+    rig.set("command.Files", "ui1: lists files");
+    rig.send(Update::Picker(1, overlay::Picker::default()));
+    rig.list("/t/abc", false);
+    rig.list("/t/b", true);
+    assert_eq!(rig.world.text_of("/t/b").unwrap(), "text");
+    assert_eq!(rig.act(""), "|");
+    assert_eq!(rig.world.ran, []);
+}
+
+#[test]
+fn a_late_or_unrequested_picker_does_not_take_the_keyboard() {
+    for before in ["", "key Ctrl-P\ntype query\nkey Esc"] {
+        let mut rig = Rig::new("|");
+        rig.set("command.Files", "ui1: lists files");
+        rig.act(before);
+        rig.send(Update::Picker(1, overlay::Picker::default()));
+        assert_eq!(rig.act("type x"), "x|");
+    }
+}
+
+#[test]
+fn an_unrequested_menu_changes_no_key() {
+    for keys in [
+        "type \\n",
+        "type \\t",
+        "type (",
+        "key Down\ntype \\n",
+        "key Up\ntype \\t",
+        "key Shift-Tab",
+    ] {
+        let [mut with, mut without] = [(); 2].map(|()| Rig::new("a\n\t|\nb\n"));
+        with.act("type fu");
+        without.act("type fu");
+        with.offer(snippet("wrong"));
+        assert!(with.shows("function"));
+        assert_eq!(with.act(keys), without.act(keys));
+    }
+}
+
+#[test]
+fn an_answer_for_an_earlier_word_is_dropped() {
+    let mut rig = Rig::new("|");
+    rig.act("type f");
+    let old = rig.last_request().unwrap();
+    rig.act("type ;f");
+    rig.answer(old, snippet(""));
+    assert!(!rig.shows("function"));
+}
+
+#[test]
+fn tab_visits_stops_and_edits_mirrors_together() {
+    let mut rig = Rig::new("\t|old");
+    rig.act("type fu");
+    rig.offer(Completion {
+        replace: Some(Span::new(1, 5)),
+        ..snippet("f(${1:a}${2:b})\n$1$0;")
+    });
+    assert_eq!(rig.act("key Ctrl-N\ntype \\nxy\\t"), "\tf(xy«b»)\n\txy;");
+    assert_eq!(
+        rig.act("type z\nkey Shift-Tab\ntype w\\t\\t"),
+        "\tf(wz)\n\tw|;"
+    );
+}
+
+#[test]
+fn an_import_that_arrives_late_joins_the_undo_step_unless_that_was_undone() {
+    for (before, after) in [("", "key Ctrl-Z"), ("key Ctrl-Z", "")] {
+        let mut rig = Rig::new("|");
+        rig.act("type fu");
+        let request = rig.offer(snippet("function"));
+        rig.act(&format!("key Ctrl-N\ntype \\n\n{before}"));
+        rig.send(Update::Resolved(Resolution {
+            request: request.id,
+            index: 0,
+            documentation: String::new(),
+            base: request.version,
+            extra: vec![Splice::new(Span::at(0), "use f;")],
+        }));
+        assert_eq!(rig.act("") == "use f;function|", before.is_empty());
+        rig.act(after);
+        assert_eq!(rig.world.text_of("/t/a.txt").unwrap(), "fu");
+    }
+}
+
+#[test]
+fn invalid_extra_edits_change_nothing() {
+    for at in [Span::new(0, 2), Span::new(1, 0), Span::at(u64::MAX)] {
+        let mut rig = Rig::new(" |");
+        rig.act("type f");
+        rig.offer(Completion {
+            extra: vec![Splice::new(at, "")],
+            ..snippet("x")
+        });
+        assert_eq!(rig.act("key Ctrl-N\ntype \\n"), " f|");
+        assert!(rig.world.status(0).contains("not inserted"));
+    }
+}
+
+#[test]
+fn words_come_from_open_files_but_private_text_goes_nowhere() {
+    let mut rig = Rig::new("naïvety |");
+    rig.act("key F8\ntype Private\\nx");
+    assert_eq!(rig.last_request(), None);
+    rig.world.open("/t/b", "naïvely|");
+    rig.window = rig.world.open("/t/c", "|");
+    rig.act("type naï\nwait 250\nkey Ctrl-N");
+    assert!(rig.shows("1/1"));
+    assert_eq!(rig.act("type \\t"), "naïvely|");
+}
+
+#[test]
+fn only_a_sticky_popup_survives_typing() {
+    for is_sticky in [false, true] {
+        let mut rig = Rig::new("f(«a»)");
+        rig.popup("signature", is_sticky);
+        assert!(rig.shows("signature"));
+        assert_eq!(rig.act("type x"), "f(x|)");
+        assert_eq!(rig.shows("signature"), is_sticky);
+        rig.act("key Right");
+        assert!(!rig.shows("signature"));
+    }
+}
+
+#[test]
+fn overlays_fit_any_screen_and_hold_no_control_characters() {
+    let text = "function 世界\x1b]0;\x07\u{9b}\u{202e}e\u{301}\t\r\n".repeat(40);
+    for (width, height) in [(0, 0), (1, 1), (4, 5), (5, 3), (21, 9), (80, 24), (160, 50)] {
+        let mut rig = Rig::new(&format!("|\n{}", "世".repeat(900)));
+        rig.act("type f");
+        rig.offer(Completion {
+            label: text.clone(),
+            documentation: text.clone(),
+            ..snippet("")
+        });
+        rig.popup(&text, true);
+        rig.world.input(0, Input::Resize(Size { width, height }));
+        for key in ["Ctrl-N", "Alt-W", "Alt-P"] {
+            rig.act(&format!("key {key}"));
+            let screen = rig.world.uis[0].app.grid().to_text();
+            assert!(!screen.contains(['\x1b', '\x07', '\u{9b}', '\u{202e}', '\r']));
+        }
+    }
+}
+
+#[test]
+fn the_palette_shows_keys_runs_actions_and_asks_for_arguments() {
+    let mut rig = Rig::new("|aa");
+    rig.act("key Alt-P\ntype Put");
+    assert!(rig.shows("Ctrl-S     save the buffer"));
+    assert_eq!(rig.act("key Ctrl-U\ntype select all\\n"), "«aa»");
+    rig.act("key Alt-P\ntype Edit\\ns/a/b/\\n");
+    assert_eq!(rig.world.text_of("/t/a.txt").unwrap(), "ba");
+}
+
+#[test]
+fn the_window_picker_offers_the_previous_window_first() {
+    let mut rig = Rig::new("|");
+    rig.world.open("/t/b", "|");
+    rig.world.open("/t/c", "|");
+    assert_eq!(
+        rig.act("key Alt-W\ntype atx\\n1\nkey Alt-W\ntype \\n2"),
+        "1|"
+    );
+    assert_eq!(rig.world.text_of("/t/c").unwrap(), "2");
+}
+
+#[test]
+fn help_explains_commands_keys_settings_and_pages() {
+    let mut rig = Rig::new("|");
+    for (topic, expected) in [
+        ("put", "Put [FILE]"),
+        ("Ctrl-S", "save the file"),
+        ("terminal.predict", "slow-links"),
+        ("pickers", "## Completion"),
+    ] {
+        rig.act(&format!("key F8\ntype Help {topic}\\n"));
+        assert!(
+            rig.world.text_of("+Help").unwrap().contains(expected),
+            "{topic}"
+        );
+    }
+    rig.act("key F8\ntype Help pickres\\n");
+    assert!(rig.world.status(0).contains("try Help pickers"));
+}
