@@ -36,6 +36,11 @@ pub(super) const SETTINGS: &[Setting] = &[
         help: "`off` disables auto-indent, as the acme preset does by default.",
     },
     Setting {
+        key: "completion.auto",
+        default: "on",
+        help: "`off` completes only on request, as the acme preset does by default.",
+    },
+    Setting {
         key: "clipboard.ask",
         default: "no",
         help: "`yes` reads the clipboard through your terminal (OSC 52).",
