@@ -53,6 +53,10 @@ pub fn publish(destination: &Source, bytes: Vec<u8>) -> Result<Source, Error> {
     }
 }
 
+#[expect(
+    deprecated,
+    reason = "ring is already linked; the alternative is a second library"
+)]
 fn block_on<T>(work: impl Future<Output = Result<T, Error>>) -> Result<T, Error> {
     // This fails only if a provider is already installed.
     drop(tokio_rustls::rustls::crypto::ring::default_provider().install_default());

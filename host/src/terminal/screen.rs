@@ -566,7 +566,7 @@ fn colour_of(colour: Color) -> Colour {
             Err(_) => Colour::Default,
         },
         Color::Indexed(index) => Colour::Indexed(index),
-        Color::Spec(Rgb { r, g, b }) => Colour::Rgb(r, g, b),
+        Color::Spec(vte::ansi::Rgb { r, g, b }) => Colour::Rgb(r, g, b),
     }
 }
 

@@ -50,7 +50,11 @@ impl Session {
         let request = Request::Agent(root, AgentRequest::Root);
         let answer = following.ask_extension(WHAT, request).await?;
         Ok(Self {
-            last_file: following.node().state().layout().focus,
+            last_file: following
+                .node()
+                .state()
+                .layout()
+                .and_then(|layout| layout.focus),
             client: client.into(),
             following,
             root: payload::decode(&answer).map_err(CliError::Answer)?,

@@ -57,7 +57,11 @@ async fn selection(session: &mut Session) -> Result {
         Some((id, buffers.get(&id)?, state.buffer(id)?.view(view)?.dot))
     };
     // The user talks to an agent in a terminal window about the file that was focused before.
-    let mut views = state.layout().focus.into_iter().chain(session.last_file);
+    let mut views = state
+        .layout()
+        .and_then(|layout| layout.focus)
+        .into_iter()
+        .chain(session.last_file);
     let Some((id, path, dot)) = views.find_map(of) else {
         return Ok(json!({ "path": null }));
     };
