@@ -86,6 +86,11 @@ impl TrustStore {
         }
     }
 
+    /// Returns the file, which is in the user's configuration directory.
+    pub(crate) fn path(&self) -> &Path {
+        &self.path
+    }
+
     /// Returns a receiver that wakes after every update.
     pub(crate) fn subscribe(&self) -> watch::Receiver<()> {
         self.changes.subscribe()

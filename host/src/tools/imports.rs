@@ -1,5 +1,6 @@
 //! What tools may call: the imports of `wit/`, each checked against the live rights.
 
+mod config;
 mod decorations;
 mod editor;
 mod files;
@@ -34,6 +35,7 @@ const EXPRESSION_LEN_MAX: usize = 4 << 20;
 
 /// The interfaces added since version 1.0.
 const FEATURES: &[&str] = &[
+    "config",
     "overlays",
     "overlay-events",
     "decorations",

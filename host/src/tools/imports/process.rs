@@ -1,5 +1,6 @@
 //! Running programs: what is checked before one is started.
 
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use super::super::bindings::wit;
@@ -94,6 +95,47 @@ fn check_installed(program: &Program, environment: &Environment) -> Result<(), E
         .ok_or_else(missing)
 }
 
+/// A program that the tool may start.
+pub(super) struct Launch {
+    program: Program,
+    environment: Environment,
+    trusted_root: Option<PathBuf>,
+}
+
+/// Checks that a program is permitted and installed, and that its project is trusted if necessary.
+pub(super) fn authorize(
+    guest: &mut Guest,
+    argv: Vec<String>,
+    directory: &str,
+    environment: Vec<(String, String)>,
+) -> Result<Launch, Error> {
+    guest.check_request()?;
+    let mut program = program(argv, directory, environment)?;
+    let subject = super::config::permission_subject(&guest.identity, &program);
+    let environment = guest.inherited(&subject);
+    let mut trusted_root = None;
+    if guest.identity.rights.needs_trust(&subject)? {
+        let (store, name) = (guest.identity.trust.as_ref(), program.words[0].clone());
+        let directory = program.directory.clone();
+        program.prefer_project_copy(project::root(&directory).unwrap_or(&directory));
+        // There is no point in asking about a program that is not installed.
+        check_installed(&program, &environment)?;
+        trusted_root = Some(trust_gate::check(
+            store,
+            &directory,
+            &name,
+            &mut guest.wishes,
+        )?);
+    } else {
+        check_installed(&program, &environment)?;
+    }
+    Ok(Launch {
+        program,
+        environment,
+        trusted_root,
+    })
+}
+
 impl wit::process::Host for Guest {
     fn start(
         &mut self,
@@ -109,25 +151,11 @@ impl wit::process::Host for Guest {
                 ..error(code::LIMIT, message)
             });
         }
-        self.check_request()?;
-        let mut program = program(argv, &directory, environment)?;
-        let environment = self.inherited(&program);
-        let mut trusted_root = None;
-        if self.identity.rights.needs_trust(&program)? {
-            let (store, name) = (self.identity.trust.as_ref(), program.words[0].clone());
-            let directory = program.directory.clone();
-            program.prefer_project_copy(project::root(&directory).unwrap_or(&directory));
-            // There is no point in asking about a program that is not installed.
-            check_installed(&program, &environment)?;
-            trusted_root = Some(trust_gate::check(
-                store,
-                &directory,
-                &name,
-                &mut self.wishes,
-            )?);
-        } else {
-            check_installed(&program, &environment)?;
-        }
+        let Launch {
+            program,
+            environment,
+            trusted_root,
+        } = authorize(self, argv, &directory, environment)?;
         let (id, input) = (self.identity.counters.next_program(), Arc::default());
         self.inputs.insert(id, Arc::clone(&input));
         self.wishes.push(Wish::Start {

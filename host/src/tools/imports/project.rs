@@ -83,6 +83,10 @@ impl Host for Guest {
         Ok(files)
     }
 
+    fn check_program(&mut self, argv: Vec<String>, directory: String) -> Result<(), Error> {
+        super::process::authorize(self, argv, &directory, Vec::new()).map(drop)
+    }
+
     fn require_trust(&mut self, buffer: u64, program: String) -> Result<(), Error> {
         let directory = program_directory(self, buffer)?;
         self.check_request()?;
