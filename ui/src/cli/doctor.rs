@@ -2,6 +2,7 @@
 
 mod daemon;
 mod report;
+mod servers;
 mod terminal;
 mod tools;
 
@@ -40,6 +41,7 @@ pub(super) async fn run(context: &Context, output: &mut Output) -> Result<(), Cl
     };
     let formatters = tools::check_formatters(&context.directory, path.as_deref());
     report.add("formatters", formatters);
+    report.add("servers", servers::check(&context.directory).await);
     output.text(&report.text())?;
     output.flush()?;
     match report.error_count() {

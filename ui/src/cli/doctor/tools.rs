@@ -95,7 +95,7 @@ pub(super) fn check_formatters(directory: &Path, daemon_path: Option<&OsStr>) ->
     FORMATTERS.map(check).into()
 }
 
-fn find(program: &str, directories: impl Iterator<Item = PathBuf>) -> Option<PathBuf> {
+pub(super) fn find(program: &str, directories: impl Iterator<Item = PathBuf>) -> Option<PathBuf> {
     let mut candidates = directories.map(|directory| directory.join(program));
     candidates
         .find(|path| path.is_absolute() && path.is_file() && access(path, Access::EXEC_OK).is_ok())

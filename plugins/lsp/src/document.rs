@@ -1,0 +1,143 @@
+//! A source file that is open in a window, with its recent versions.
+
+use std::cell::{Cell, RefCell};
+use std::collections::VecDeque;
+
+use apex_sdk::types::{Edited, Version};
+use apex_sdk::{BufferId, BufferInfo, Error, Mirror, Result, Splice};
+use ropey::Rope;
+use serde_json::{Value, json};
+
+use crate::protocol::uri;
+use crate::text;
+
+const CHAR_COUNT_MAX: u64 = 4_000_000;
+const HISTORY_COUNT_MAX: usize = 64;
+/// The history is dropped after an edit of more characters, since its versions share little.
+const LARGE_EDIT: usize = 100_000;
+
+/// The properties of a buffer that decide which servers handle it.
+#[derive(PartialEq, Eq)]
+pub struct SourceFile {
+    /// The buffer's name.
+    pub name: String,
+    /// The same with symbolic links resolved. Servers see only this path.
+    pub path: String,
+    pub project: String,
+    pub language: String,
+}
+
+impl SourceFile {
+    pub fn of(buffer: &BufferInfo) -> Result<Self> {
+        let mut settings = buffer.settings()?;
+        let path = settings.remove("project.file").filter(|_| buffer.is_file());
+        let path =
+            path.ok_or_else(|| Error::failed("run this command in a source file's window"))?;
+        Ok(Self {
+            name: buffer.name.clone(),
+            project: settings
+                .remove("project.root")
+                .unwrap_or_else(|| parent(&path).into()),
+            language: settings.remove("language").unwrap_or_default(),
+            path,
+        })
+    }
+}
+
+pub fn parent(path: &str) -> &str {
+    &path[..path.rfind('/').map_or(0, |slash| slash.max(1))]
+}
+
+pub struct Document {
+    pub buffer: BufferId,
+    pub file: SourceFile,
+    mirror: RefCell<Mirror>,
+    history: RefCell<VecDeque<Mirror>>,
+    has_lone_cr: Cell<bool>,
+}
+
+impl Document {
+    pub fn load(buffer: &BufferInfo, file: SourceFile) -> Result<Self> {
+        check_length(buffer.length)?;
+        let mirror = Mirror::load(buffer)?;
+        Ok(Self {
+            buffer: buffer.id,
+            file,
+            has_lone_cr: has_lone_cr(mirror.text()).into(),
+            mirror: mirror.into(),
+            history: RefCell::default(),
+        })
+    }
+
+    pub fn current(&self) -> Mirror {
+        self.mirror.borrow().clone()
+    }
+
+    /// Returns the buffer's version, which is also the document's version in the protocol.
+    pub fn version(&self) -> Version {
+        self.mirror.borrow().version()
+    }
+
+    pub fn at_version(&self, version: Version) -> Option<Mirror> {
+        let (current, history) = (self.mirror.borrow(), self.history.borrow());
+        history
+            .iter()
+            .chain([&*current])
+            .rfind(|old| old.version() == version)
+            .cloned()
+    }
+
+    pub fn identifier(&self) -> Value {
+        json!({"uri": uri::from_path(&self.file.path)})
+    }
+
+    /// Applies an edit. Returns the previous text if lines and columns describe the edit
+    /// unambiguously, which they do not around a carriage return that lacks its line feed.
+    pub fn apply(&self, edit: &Edited) -> Result<Option<Rope>> {
+        let before = self.current();
+        if edit.after <= before.version() {
+            return Ok(None);
+        }
+        let mut mirror = self.mirror.borrow_mut();
+        mirror.apply(edit)?;
+        check_length(mirror.text().len_chars() as u64)?;
+        let old = before.text().clone();
+        let mut history = self.history.borrow_mut();
+        history.push_front(before);
+        let size = edit
+            .splices
+            .iter()
+            .map(|splice| splice.text.len() + splice.at.range().len());
+        let is_large = size.sum::<usize>() > LARGE_EDIT || edit.splices.len() > 100;
+        history.truncate(if is_large { 1 } else { HISTORY_COUNT_MAX });
+        if self.has_lone_cr.get() || edit.splices.iter().any(|splice| splits_crlf(&old, splice)) {
+            self.has_lone_cr.set(has_lone_cr(mirror.text()));
+            return Ok(None);
+        }
+        Ok(Some(old))
+    }
+}
+
+fn check_length(length: u64) -> Result {
+    if length > CHAR_COUNT_MAX {
+        return Err(Error::failed(
+            "language servers are off in files over 4,000,000 characters",
+        ));
+    }
+    Ok(())
+}
+
+fn has_lone_cr(text: &Rope) -> bool {
+    text::find_lone_cr(text, 0..text.len_chars()).is_some()
+}
+
+fn splits_crlf(text: &Rope, splice: &Splice) -> bool {
+    let follows_cr = |offset: u64| offset > 0 && text.char(offset as usize - 1) == '\r';
+    follows_cr(splice.at.q0)
+        || follows_cr(splice.at.q1)
+        || splice
+            .text
+            .split('\r')
+            .skip(1)
+            .any(|rest| !rest.starts_with('\n'))
+}

@@ -1,0 +1,277 @@
+//! Applies a server's workspace edit.
+//!
+//! Everything is validated first. Then all text changes go into one proposal, and the file
+//! operations run only if it is accepted.
+
+mod operations;
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::time::{SystemTime, UNIX_EPOCH};
+
+use apex_sdk::proposals::{Change, Edit, Replacement};
+use apex_sdk::{BufferId, Error, ErrorKind, Mirror, Result, Splice, files, session};
+use lsp_types::TextEdit;
+use ropey::Rope;
+
+use self::operations::{Operations, Origin};
+use crate::document::Document;
+use crate::protocol::types::{DocumentChange, VersionedDocument};
+use crate::protocol::uri;
+use crate::tasks;
+use crate::text::{self, Encoding};
+
+/// The text that a server had when it received a request.
+#[derive(Clone)]
+pub struct Snapshot {
+    pub project: String,
+    pub encoding: Encoding,
+    pub documents: BTreeMap<String, (Rc<Document>, Mirror)>,
+    /// The server read all other files from disk, as they were at this time.
+    pub taken_at: SystemTime,
+}
+
+/// The new text of one buffer.
+struct BufferEdit {
+    buffer: BufferId,
+    base: Mirror,
+    text: Rope,
+    splices: Vec<Splice>,
+}
+
+impl BufferEdit {
+    fn add(&mut self, splices: Vec<Splice>) {
+        splice(&mut self.text, &splices);
+        self.splices = if self.splices.is_empty() && !replaces_all(self.base.text(), &splices) {
+            splices
+        } else {
+            vec![text::difference(self.base.text(), &self.text)]
+        };
+    }
+
+    fn change(&self) -> Result<Change> {
+        let (buffer, base) = (self.buffer, self.base.version());
+        let is_coarse = matches!(&self.splices[..], [only] if only.text.contains('\n'));
+        Ok(if is_coarse && session::buffer(buffer)?.version == base {
+            // The host finds the differences, which keeps the cursor in place.
+            Change::Replace(Replacement {
+                buffer,
+                base,
+                text: self.text.to_string(),
+            })
+        } else {
+            Change::Edit(Edit {
+                buffer,
+                base,
+                splices: self.splices.clone(),
+            })
+        })
+    }
+}
+
+fn replaces_all(text: &Rope, splices: &[Splice]) -> bool {
+    matches!(splices, [only] if only.at.range() == (0..text.len_chars()))
+}
+
+fn splice(text: &mut Rope, splices: &[Splice]) {
+    for splice in splices.iter().rev() {
+        text.remove(splice.at.range());
+        text.insert(splice.at.q0 as usize, &splice.text);
+    }
+}
+
+pub struct Transaction {
+    snapshot: Snapshot,
+    /// For a rename, the new name. It allows a check of positions in unopened files.
+    pub new_name: Option<String>,
+    /// Whether to save the edited buffers.
+    pub saves: bool,
+    edits: BTreeMap<String, BufferEdit>,
+    operations: Operations,
+    loaded: Vec<BufferId>,
+}
+
+impl Transaction {
+    pub fn new(snapshot: Snapshot) -> Self {
+        Self {
+            operations: Operations::new(&snapshot.project),
+            snapshot,
+            new_name: None,
+            saves: false,
+            edits: BTreeMap::new(),
+            loaded: Vec::new(),
+        }
+    }
+
+    /// Returns a summary for the user.
+    pub async fn apply(mut self, changes: Vec<DocumentChange>) -> Result<String> {
+        self.change_buffers(changes).await.map_err(|error| {
+            let cause = match error.kind() {
+                ErrorKind::Conflict | ErrorKind::Stale => {
+                    "the edit conflicts with newer changes; try again"
+                }
+                _ => &error.message,
+            };
+            Error::new(error.kind(), format!("nothing was changed: {cause}"))
+        })?;
+        let mut summary = self.operations.run().await?;
+        match self.edits.len() {
+            0 if summary.is_empty() => summary.push("nothing to change".into()),
+            0 => {}
+            1 => summary.push("changed 1 file".into()),
+            count => summary.push(format!("changed {count} files; Putall saves them")),
+        }
+        Ok(summary.join(", "))
+    }
+
+    async fn change_buffers(&mut self, changes: Vec<DocumentChange>) -> Result {
+        for change in changes {
+            match change {
+                DocumentChange::Edit {
+                    text_document,
+                    edits,
+                } => {
+                    self.add_edits(&text_document, edits).await?;
+                }
+                DocumentChange::File { operation, options } => {
+                    self.operations
+                        .add(&operation, &options.unwrap_or_default())?;
+                }
+            }
+        }
+        self.edits.retain(|_, edit| edit.text != *edit.base.text());
+        let mut changes = Vec::new();
+        for path in self.operations.deleted_files() {
+            let buffer = self.load(&path).await?;
+            if session::buffer(buffer)?.is_modified() || self.edits.contains_key(&path) {
+                return Err(self.error(&path, "cannot delete a file with unsaved changes"));
+            }
+            // Undo cannot restore a deleted file, but Put in this window can.
+            changes.push(Change::Show((buffer, "0".into())));
+        }
+        let mut results = BTreeMap::new();
+        for (path, edit) in &self.edits {
+            // Symbolic links can give one buffer several paths.
+            match results.insert(edit.buffer, &edit.text) {
+                Some(other) if *other == edit.text => continue,
+                Some(_) => return Err(self.error(path, "the server edits it under two names")),
+                None => {}
+            }
+
+            changes.push(edit.change()?);
+            changes.extend(
+                self.saves
+                    .then(|| Change::Put((edit.buffer, edit.base.version()))),
+            );
+        }
+        if changes.is_empty() {
+            return Ok(());
+        }
+        tasks::propose(&changes).await
+    }
+
+    async fn add_edits(&mut self, target: &VersionedDocument, mut edits: Vec<TextEdit>) -> Result {
+        let encoding = self.snapshot.encoding;
+        let path = self.operations.project_path(&target.uri)?;
+        let path = match self.operations.origin(&path) {
+            Origin::Disk(path) => path,
+            Origin::Removed => return Err(self.error(&path, "the server edits a removed file")),
+            Origin::Created(text) => {
+                let splices = encoding.splices(text, &edits).map_err(Error::failed)?;
+                splice(text, &splices);
+                return Ok(());
+            }
+        };
+        let mut edit = match self.edits.remove(&path) {
+            Some(edit) => edit,
+            None => self.begin(&path, target.version).await?,
+        };
+        if !self.snapshot.documents.contains_key(&path) && !self.align(&edit.text, &mut edits) {
+            return Err(self.error(&path, "the server's copy may differ; open it and try again"));
+        }
+        let splices = encoding.splices(&edit.text, &edits);
+        edit.add(splices.map_err(|problem| self.error(&path, &problem))?);
+        self.edits.insert(path, edit);
+        Ok(())
+    }
+
+    /// Finds the buffer of a file and the version of it that the server saw.
+    async fn begin(&mut self, path: &str, version: Option<i32>) -> Result<BufferEdit> {
+        let stale = || Error::new(ErrorKind::Stale, path);
+        let (buffer, base) = if let Some((document, sent)) = self.snapshot.documents.get(path) {
+            let base = match version.map(|version| version as u64) {
+                Some(version) if version != sent.version() => document.at_version(version),
+                _ => Some(sent.clone()),
+            };
+            (document.buffer, base.ok_or_else(stale)?)
+        } else {
+            let buffer = session::buffer(self.load(path).await?)?;
+            let base = Mirror::load(&buffer)?;
+            if buffer.is_modified() || *base.text() != files::read(path)? {
+                return Err(self.error(path, "its buffer conflicts with the file; Put or Get it"));
+            }
+            let since_request = millis(self.snapshot.taken_at)..=millis(SystemTime::now());
+            if since_request.contains(&files::modified(path)?) {
+                return Err(stale());
+            }
+            (buffer.id, base)
+        };
+        Ok(BufferEdit {
+            buffer,
+            text: base.text().clone(),
+            base,
+            splices: Vec::new(),
+        })
+    }
+
+    /// Checks edits to a file that the server read from disk. Its copy may be out of date, and it
+    /// may or may not have counted a byte order mark.
+    fn align(&self, text: &Rope, edits: &mut [TextEdit]) -> bool {
+        let encoding = self.snapshot.encoding;
+        let is_boundary = |offset: u64| {
+            let word = text::word_at(text, offset);
+            offset == word.q0 || offset == word.q1
+        };
+        edits.iter_mut().all(|edit| {
+            let follows_mark = edit.range.start.line == 0 && text.get_char(0) == Some('\u{feff}');
+            if self.new_name.as_ref() != Some(&edit.new_text) {
+                return !follows_mark;
+            }
+            let at = encoding.span(text, edit.range);
+            if !follows_mark {
+                return is_boundary(at.q0) && is_boundary(at.q1);
+            }
+            let is_word = |at: apex_sdk::Span| !at.is_empty() && text::word_at(text, at.q0) == at;
+            if !is_word(at) {
+                let width = encoding.position(text, 1).character;
+                for position in [&mut edit.range.start, &mut edit.range.end] {
+                    position.character = position.character.saturating_add(width);
+                }
+            }
+            is_word(encoding.span(text, edit.range))
+        })
+    }
+
+    async fn load(&mut self, path: &str) -> Result<BufferId> {
+        let buffer = tasks::finished(files::load(path)?).await?.buffer;
+        self.loaded.push(buffer);
+        Ok(buffer)
+    }
+
+    fn error(&self, path: &str, problem: &str) -> Error {
+        let path = uri::relative(path, &self.snapshot.project).unwrap_or(path);
+        Error::failed(format!("{path}: {problem}"))
+    }
+}
+
+impl Drop for Transaction {
+    fn drop(&mut self) {
+        self.loaded.drain(..).for_each(files::unload);
+    }
+}
+
+fn millis(time: SystemTime) -> u64 {
+    time.duration_since(UNIX_EPOCH)
+        .unwrap_or_default()
+        .as_millis() as u64
+}

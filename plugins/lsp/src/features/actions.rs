@@ -1,0 +1,189 @@
+//! `Actions`: the fixes and refactorings for the selection.
+
+use std::rc::Rc;
+
+use apex_sdk::overlays::{self, Item};
+use apex_sdk::{Error, OverlayEvent, Result, Span};
+use futures::future::join_all;
+use lsp_types::CodeActionTriggerKind;
+use lsp_types::request::{
+    CodeActionRequest, CodeActionResolveRequest, ExecuteCommand, Request as _,
+};
+use serde_json::{Value, json};
+
+use super::context::{Context, Need, report};
+use super::places::picker;
+use crate::edit::{Snapshot, Transaction};
+use crate::markup::one_line;
+use crate::protocol::types::WorkspaceEdit;
+use crate::server::{RunningCommand, Server};
+use crate::tasks::{Events, Source};
+
+const METHOD: &str = CodeActionRequest::METHOD;
+const ACTION_COUNT_MAX: usize = 500;
+
+struct Action<'a> {
+    server: &'a Server,
+    snapshot: Rc<Snapshot>,
+    title: String,
+    /// A `CodeAction` or a `Command`. It goes back to the server with any fields unknown here.
+    body: Value,
+}
+
+pub async fn run(context: &Context) -> Result {
+    context.server(METHOD).await?;
+    let (mut actions, mut failure) = (Vec::new(), None);
+    for result in join_all(context.servers.iter().map(|server| fetch(context, server))).await {
+        match result {
+            Ok(found) => actions.extend(found),
+            Err(error) => failure = Some(error),
+        }
+    }
+    if actions.is_empty() {
+        return failure.map_or_else(|| context.nothing("no actions here"), Err);
+    }
+    actions.sort_by_key(|action| {
+        (
+            action.body["isPreferred"] != true,
+            action.body["kind"] != "quickfix",
+        )
+    });
+    match choose(context, &actions).await? {
+        Some(action) => report(&context.call, &apply(context, action).await?),
+        None => Ok(()),
+    }
+}
+
+async fn fetch<'a>(context: &Context, server: &'a Server) -> Result<Vec<Action<'a>>> {
+    let document = &context.document;
+    if server.options(METHOD, document).is_none() {
+        return Ok(Vec::new());
+    }
+    let params = |at: Span| {
+        let range = server.encoding().range(document.current().text(), at);
+        let diagnostics = server.diagnostics.borrow();
+        let nearby = diagnostics
+            .of(&document.file.path)
+            .flat_map(|report| &report.items)
+            .filter(|item| item.range.start.line <= range.end.line)
+            .filter(|item| item.range.end.line >= range.start.line)
+            .filter_map(|item| server.parse::<Value>(&item.original).ok());
+        let nearby = Vec::from_iter(nearby);
+        json!({
+            "textDocument": document.identifier(),
+            "range": range,
+            "context": {"diagnostics": nearby, "triggerKind": CodeActionTriggerKind::INVOKED},
+        })
+    };
+    let reply = context.ask(server, METHOD, Need::AnyResult, params).await?;
+    let bodies: Option<Vec<Value>> = server.parse(&reply.json)?;
+    let snapshot = Rc::new(reply.snapshot);
+    let enabled = bodies
+        .into_iter()
+        .flatten()
+        .filter(|body| body["disabled"].is_null());
+    let actions = enabled.take(ACTION_COUNT_MAX).filter_map(|body| {
+        let title = one_line(body["title"].as_str()?);
+        Some(Action {
+            server,
+            snapshot: Rc::clone(&snapshot),
+            title,
+            body,
+        })
+    });
+    Ok(actions.collect())
+}
+
+/// Finds the action that the argument names. Without one, asks the user or prints the list.
+async fn choose<'a>(
+    context: &Context,
+    actions: &'a [Action<'a>],
+) -> Result<Option<&'a Action<'a>>> {
+    let (call, mut numbered) = (&context.call, actions.iter().zip(1_usize..));
+    let wanted = call.arguments();
+    if !wanted.is_empty() {
+        let found = numbered.find(|(action, n)| action.title == wanted || wanted.parse() == Ok(*n));
+        let unknown = || Error::failed(format!("no action {wanted:?} here; `Actions` lists them"));
+        return Ok(Some(found.ok_or_else(unknown)?.0));
+    }
+    if !call.is_interactive() {
+        let lines = numbered.map(|(action, number)| format!("{number}\t{}\n", action.title));
+        return call.print(&String::from_iter(lines)).map(|()| None);
+    }
+    let items = actions.iter().map(|action| Item {
+        label: action.title.clone(),
+        detail: one_line(action.body["kind"].as_str().unwrap_or_default()),
+        location: None,
+    });
+    let id = overlays::pick(call.call, &picker(call, context.project()))?;
+    overlays::add_items(id, 0, &Vec::from_iter(items), true)?;
+    Ok(match Events::of(Source::Overlay(id)).next_overlay().await {
+        OverlayEvent::Picked(choice) => choice.index.and_then(|index| actions.get(index as usize)),
+        _ => None,
+    })
+}
+
+async fn apply(context: &Context, action: &Action<'_>) -> Result<String> {
+    let (server, document) = (action.server, &context.document);
+    let (mut body, mut snapshot) = (action.body.clone(), Snapshot::clone(&action.snapshot));
+    if body["edit"].is_null() {
+        // The server will compute the edit from positions that it stored in the action.
+        let listed = snapshot.documents.get(&document.file.path);
+        if listed.is_none_or(|(_, text)| text.version() != document.version()) {
+            return Err(Error::failed(
+                "nothing was changed: the action is out of date; try again",
+            ));
+        }
+        if body["command"].is_string() {
+            return execute(server, &body, &action.title).await;
+        }
+        if server
+            .options(METHOD, document)
+            .is_some_and(|options| options["resolveProvider"] == true)
+        {
+            snapshot = server.snapshot();
+            body = server.parse(
+                &server
+                    .request(CodeActionResolveRequest::METHOD, body)
+                    .await?,
+            )?;
+        }
+    }
+    let edit: Option<WorkspaceEdit> =
+        serde_json::from_value(body["edit"].clone()).map_err(|error| server.invalid(&error))?;
+    let has_edit = edit.is_some();
+    let summary = Transaction::new(snapshot)
+        .apply(edit.unwrap_or_default().into_changes())
+        .await?;
+    let command = &body["command"];
+    let options = server
+        .options(ExecuteCommand::METHOD, document)
+        .unwrap_or_default();
+    let is_known = options["commands"]
+        .as_array()
+        .is_some_and(|all| all.contains(&command["command"]));
+    // An unknown command after an edit is meant for another editor's UI.
+    if command.is_null() || (has_edit && !is_known) {
+        return Ok(summary);
+    }
+    execute(
+        server,
+        command,
+        if has_edit { &summary } else { &action.title },
+    )
+    .await
+}
+
+/// Runs a command in the server. Returns the summary of its edits, or else `summary`.
+async fn execute(server: &Server, command: &Value, summary: &str) -> Result<String> {
+    let running = Rc::new(RunningCommand {
+        snapshot: Some(server.snapshot()).into(),
+        outcome: Ok(summary.to_owned()).into(),
+    });
+    server.running_command.replace(Rc::downgrade(&running));
+    let arguments = command["arguments"].as_array().cloned().unwrap_or_default();
+    let params = json!({"command": command["command"], "arguments": arguments});
+    let reply = server.request(ExecuteCommand::METHOD, params).await;
+    let summary = running.outcome.borrow().clone()?;
+    reply.map(|_| summary)
+}

@@ -1,0 +1,214 @@
+//! Converts a server's completion items into rows of the menu.
+
+use std::rc::Rc;
+
+use apex_sdk::overlays::Completion;
+use apex_sdk::{Mirror, Result, Span};
+use lsp_types::{CompletionItem, CompletionTextEdit, InsertTextFormat};
+use serde::Deserialize;
+use serde_json::value::RawValue;
+
+use crate::markup::{self, clip, one_line};
+use crate::protocol::message::{Json, List};
+use crate::server::Server;
+use crate::text::{self, Encoding};
+
+const ITEM_COUNT_MAX: usize = 1000;
+const TOTAL_LEN_MAX: usize = 2 << 20;
+
+/// The cursor in the text that servers have, which may be a few keys ahead of the UI's request.
+pub struct Cursor {
+    pub base: Mirror,
+    pub offset: u64,
+    /// The number of characters typed since the request.
+    pub typed_count: u64,
+}
+
+impl Cursor {
+    /// Returns `None` if anything but typing at `position` happened since `requested`.
+    pub fn new(requested: &Mirror, position: u64, base: Mirror) -> Option<Self> {
+        let (old, new, at) = (requested.text(), base.text(), position as usize);
+        let typed = new.len_chars().checked_sub(old.len_chars())?;
+        let is_typing = at <= old.len_chars()
+            && (requested.version() == base.version()
+                || (old.slice(..at) == new.slice(..at)
+                    && old.slice(at..) == new.slice(at + typed..)));
+        is_typing.then_some(Self {
+            base,
+            offset: position + typed as u64,
+            typed_count: typed as u64,
+        })
+    }
+
+    /// Converts a span to the version of the UI's request.
+    fn rewind(&self, span: Span) -> Span {
+        let position = self.offset - self.typed_count;
+        let rewind = |q: u64| {
+            if q >= self.offset {
+                q - self.typed_count
+            } else {
+                q.min(position)
+            }
+        };
+        Span {
+            q0: rewind(span.q0),
+            q1: rewind(span.q1),
+        }
+    }
+
+    fn prefix(&self) -> String {
+        let text = self.base.text();
+        text.slice(text::word_at(text, self.offset).q0 as usize..self.offset as usize)
+            .to_string()
+    }
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct CompletionList<'a> {
+    #[serde(default)]
+    is_incomplete: bool,
+    #[serde(borrow)]
+    items: Option<List<&'a RawValue>>,
+}
+
+/// The fields that decide whether an item is worth converting.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Rank {
+    label: String,
+    sort_text: Option<String>,
+    filter_text: Option<String>,
+    preselect: Option<bool>,
+}
+
+#[derive(Default)]
+pub struct Candidates {
+    pub items: Vec<Completion>,
+    /// The source of each item, for resolving it.
+    pub originals: Vec<(Rc<Server>, Json)>,
+    pub is_incomplete: bool,
+    len: usize,
+}
+
+impl Candidates {
+    /// Adds the best items of a reply.
+    pub fn add(&mut self, server: &Rc<Server>, reply: &RawValue, cursor: &Cursor) -> Result {
+        let list = if reply.get().starts_with('{') {
+            serde_json::from_str(reply.get())
+        } else {
+            List::parse(reply).map(|items| CompletionList {
+                is_incomplete: false,
+                items: Some(items),
+            })
+        };
+        let list = list.map_err(|error| server.invalid(&error))?;
+        self.is_incomplete |= list.is_incomplete;
+        let all = list.items.map(|list| list.items).unwrap_or_default();
+        // The UI filters too. Doing it here keeps the limit from cutting off the matches.
+        let is_long = all.len() > ITEM_COUNT_MAX || reply.get().len() > TOTAL_LEN_MAX;
+        let prefix = if is_long {
+            cursor.prefix()
+        } else {
+            String::new()
+        };
+        self.is_incomplete |= is_long;
+        let ranked = all.into_iter().filter_map(|json| {
+            let rank: Rank = serde_json::from_str(json.get()).ok()?;
+            let mut letters = rank.filter_text.as_ref().unwrap_or(&rank.label).chars();
+            let is_match = prefix
+                .chars()
+                .all(|c| letters.any(|l| l.eq_ignore_ascii_case(&c)));
+            let key = (
+                rank.preselect != Some(true),
+                rank.sort_text.unwrap_or(rank.label),
+            );
+            is_match.then_some((key, json))
+        });
+        let mut ranked = Vec::from_iter(ranked);
+        ranked.sort_by(|a, b| a.0.cmp(&b.0));
+        for (_, json) in ranked {
+            self.len += json.get().len();
+            if self.items.len() == ITEM_COUNT_MAX || self.len > TOTAL_LEN_MAX {
+                self.is_incomplete = true;
+                break;
+            }
+            let item = server.parse(json).ok();
+            if let Some(item) = item.and_then(|item| convert(item, cursor, server.encoding())) {
+                self.items.push(item);
+                self.originals.push((Rc::clone(server), json.to_owned()));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Returns `None` for an item with invalid edits. Documentation follows when an item is selected.
+fn convert(item: CompletionItem, cursor: &Cursor, encoding: Encoding) -> Option<Completion> {
+    let base = cursor.base.text();
+    let (range, text) = match item.text_edit {
+        Some(CompletionTextEdit::Edit(edit)) => (Some(edit.range), edit.new_text),
+        Some(CompletionTextEdit::InsertAndReplace(edit)) => (Some(edit.insert), edit.new_text),
+        None => (None, item.insert_text.unwrap_or_else(|| item.label.clone())),
+    };
+    let replace = range.map(|range| encoding.span(base, range));
+    let mut extra = encoding
+        .splices(base, &item.additional_text_edits.unwrap_or_default())
+        .ok()?;
+    let at = replace.unwrap_or(Span {
+        q0: cursor.offset,
+        q1: cursor.offset,
+    });
+    if range.is_some_and(|range| range.start.line != range.end.line)
+        || !(at.q0..=at.q1).contains(&cursor.offset)
+        || extra.len() > 256
+        || extra
+            .iter()
+            .any(|splice| splice.at.q0 < at.q1 && at.q0 < splice.at.q1)
+    {
+        return None;
+    }
+    extra
+        .iter_mut()
+        .for_each(|splice| splice.at = cursor.rewind(splice.at));
+    let details = item.label_details.unwrap_or_default();
+    let detail =
+        [details.detail, details.description.or(item.detail)].map(Option::unwrap_or_default);
+    Some(Completion {
+        label: item.label.trim().into(),
+        kind: item
+            .kind
+            .map(|kind| format!("{kind:?}").to_lowercase())
+            .unwrap_or_default(),
+        detail: one_line(&detail.join(" ")),
+        documentation: String::new(),
+        filter: item.filter_text.unwrap_or_default(),
+        replace: replace.map(|span| cursor.rewind(span)),
+        text,
+        snippet: item.insert_text_format == Some(InsertTextFormat::SNIPPET),
+        extra,
+    })
+}
+
+pub fn documentation(item: &CompletionItem) -> String {
+    let detail = item.detail.clone().unwrap_or_default();
+    let text = markup::paragraphs([detail, markup::documentation(item.documentation.clone())]);
+    clip(&text, 16 << 10).into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn spans_are_rewound_over_keys_typed_since_the_request() {
+        let requested = Mirror::new("x.l;y", 1);
+        let cursor = Cursor::new(&requested, 3, Mirror::new("x.len;y", 3)).unwrap();
+        assert_eq!(cursor.prefix(), "len");
+        assert_eq!(cursor.rewind((2..5).into()).range(), 2..3);
+        assert_eq!(cursor.rewind((6..7).into()).range(), 4..5);
+        for other in ["x.;y", "zx.l;y"] {
+            assert!(Cursor::new(&requested, 3, Mirror::new(other, 2)).is_none());
+        }
+    }
+}

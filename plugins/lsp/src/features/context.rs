@@ -1,0 +1,194 @@
+//! One invocation of a command in a source file.
+
+use std::rc::Rc;
+use std::time::{Duration, Instant};
+
+use apex_sdk::overlays::{self, Popup};
+use apex_sdk::{Call, Error, ErrorKind, Level, Mirror, Result, Span, WindowId, desk, session};
+use serde_json::{Value, json};
+
+use crate::document::Document;
+use crate::edit::Snapshot;
+use crate::markup::{clip, one_line};
+use crate::protocol::message::Json;
+use crate::server::Server;
+use crate::workspace::Served;
+use crate::{tasks, text};
+
+const RETRY_DELAY: Duration = Duration::from_millis(100);
+const NOTICE_TIME: Duration = Duration::from_secs(5);
+
+pub struct Context {
+    pub call: Call,
+    pub document: Rc<Document>,
+    pub servers: Vec<Rc<Server>>,
+    /// The text when the command ran.
+    pub base: Mirror,
+    focus: WindowId,
+}
+
+pub struct Reply {
+    pub json: Json,
+    pub snapshot: Snapshot,
+}
+
+/// Whether an answer from a server that is still indexing will do.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Need {
+    AnyResult,
+    AllResults,
+}
+
+impl Context {
+    pub fn new(call: Call, Served { document, servers }: Served) -> Self {
+        Self {
+            call,
+            base: document.current(),
+            document,
+            servers,
+            focus: session::focus(),
+        }
+    }
+
+    pub fn project(&self) -> &str {
+        &self.servers[0].project
+    }
+
+    /// Returns the first server that supports a method, once it has started.
+    pub async fn server(&self, method: &str) -> Result<&Rc<Server>> {
+        let mut failure = None;
+        for server in &self.servers {
+            match server.ready().await {
+                Ok(()) if server.options(method, &self.document).is_some() => return Ok(server),
+                Ok(()) => {}
+                Err(error) => failure = failure.or(Some(error)),
+            }
+        }
+        let unsupported = format!("does not support {}", self.call.name());
+        Err(failure.unwrap_or_else(|| self.servers[0].error(&unsupported)))
+    }
+
+    /// Sends a request, and repeats it if the server was not ready. `params` receives the
+    /// command's selection in the current text.
+    pub async fn ask(
+        &self,
+        server: &Server,
+        method: &str,
+        need: Need,
+        params: impl Fn(Span) -> Value,
+    ) -> Result<Reply> {
+        let started = Instant::now();
+        let is_indexing = || server.progress.borrow().is_indexing();
+        loop {
+            let (snapshot, was_indexing) = (server.snapshot(), is_indexing());
+            let reply = server.request(method, params(self.selection()?)).await;
+            let is_early = was_indexing || is_indexing();
+            let should_retry = match &reply {
+                Ok(json) => is_early && (need == Need::AllResults || is_empty(json)),
+                Err(error) => error.retry || (is_early && error.kind() == ErrorKind::Refused),
+            };
+            if !should_retry {
+                return reply.map(|json| Reply { json, snapshot });
+            }
+            tasks::sleep(RETRY_DELAY).await;
+            let remaining = server.timeout().saturating_sub(started.elapsed());
+            let indexed = server.changed.wait_until(|| !is_indexing());
+            if remaining.is_zero() || tasks::timeout(remaining, indexed).await.is_none() {
+                return Err(server.error("still indexing; try again when it has finished"));
+            }
+        }
+    }
+
+    /// Moves the command's selection past what was typed since, unless that touched its word.
+    fn selection(&self) -> Result<Span> {
+        let (at, current) = (self.call.body_selection, self.document.current());
+        if current.version() == self.base.version() {
+            return Ok(at);
+        }
+        let change = text::difference(self.base.text(), current.text());
+        let word = text::word_at(self.base.text(), at.q0);
+        if change.at.q0 > at.q1.max(word.q1) {
+            return Ok(at);
+        }
+        if change.at.q1 >= word.q0 {
+            return Err(Error::new(
+                ErrorKind::Conflict,
+                "the text changed meanwhile; try again",
+            ));
+        }
+        let moved = |q| q - change.at.q1 + change.at.q0 + change.text.chars().count() as u64;
+        Ok(Span {
+            q0: moved(at.q0),
+            q1: moved(at.q1),
+        })
+    }
+
+    /// Returns whether the user has moved on, so that a jump or popup would be a surprise.
+    pub fn is_stale(&self) -> bool {
+        let selection = session::selection_of(self.call.window, 0);
+        self.call.is_interactive()
+            && (self.document.version() != self.base.version()
+                || session::focus() != self.focus
+                || !selection.is_ok_and(|now| now.at == self.call.body_selection))
+    }
+
+    /// Shows text beside the cursor, or prints it for a script.
+    pub fn show(&self, text: &str) -> Result {
+        if !self.call.is_interactive() {
+            let is_escape = |c: char| c.is_control() && !matches!(c, '\n' | '\t');
+            return self
+                .call
+                .print(&(clip(text, 1 << 20).replace(is_escape, "") + "\n"));
+        }
+        let popup = Popup {
+            window: self.call.window,
+            version: self.base.version(),
+            at: self.call.body_selection,
+            text: clip(text, 16 << 10).into(),
+            emphasis: (0..0).into(),
+            sticky: false,
+        };
+        overlays::show_popup(&popup).map(drop)
+    }
+
+    /// Reports an empty result. A script gets an error; the user is spared the `+Errors` window.
+    pub fn nothing(&self, message: &str) -> Result {
+        if self.call.is_interactive() {
+            return report(&self.call, message);
+        }
+        Err(Error::failed(message))
+    }
+}
+
+/// Shows a brief notice, or prints a line for a script.
+pub fn report(call: &Call, message: &str) -> Result {
+    if !call.is_interactive() {
+        return call.print(&format!("{message}\n"));
+    }
+    let notice = desk::notify(Level::Info as u32, &one_line(message))?;
+    tasks::spawn(async move {
+        tasks::sleep(NOTICE_TIME).await;
+        desk::clear(notice);
+        Ok(())
+    });
+    Ok(())
+}
+
+/// Returns `TextDocumentPositionParams` for an offset in the current text.
+pub fn position_params(server: &Server, document: &Document, offset: u64) -> Value {
+    let position = server
+        .encoding()
+        .position(document.current().text(), offset);
+    json!({"textDocument": document.identifier(), "position": position})
+}
+
+/// Returns whether a list of characters in a server's options contains `typed`.
+pub fn is_trigger(characters: &Value, typed: &str) -> bool {
+    characters
+        .as_array()
+        .is_some_and(|list| list.iter().any(|character| character == typed))
+}
+
+fn is_empty(json: &Json) -> bool {
+    matches!(json.get(), "null" | "[]")
+}

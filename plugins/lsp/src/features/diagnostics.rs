@@ -1,0 +1,98 @@
+//! `Diagnostics`: the problems that a project's servers have reported.
+
+use std::cmp::Reverse;
+use std::rc::Rc;
+use std::time::Duration;
+
+use apex_sdk::{Result, Severity};
+
+use super::context::{Context, report};
+use super::places::{Locator, PLACE_COUNT_MAX, Place, Places};
+use crate::markup::one_line;
+use crate::server::Server;
+use crate::server::diagnostics::{Delivery, Item};
+use crate::tasks;
+
+/// How long a script waits for pushed diagnostics. A server need not send unchanged ones.
+const PUSH_WAIT: Duration = Duration::from_secs(2);
+
+pub async fn run(context: &Context, all_servers: &[Rc<Server>]) -> Result {
+    if !context.call.is_interactive() {
+        refresh(context).await?;
+    }
+    let (mut found, mut total) = (Vec::new(), 0);
+    for server in all_servers
+        .iter()
+        .filter(|server| server.project == context.project())
+    {
+        let mut locator = Locator::new(server);
+        for (path, report) in server.diagnostics.borrow().all() {
+            total += report.total;
+            for item in &report.items {
+                let text = one_line(&describe(item));
+                let place = Place {
+                    text,
+                    ..locator.place(path, item.range.start)
+                };
+                found.push((Reverse(item.severity), place));
+            }
+        }
+    }
+    if found.is_empty() && context.call.is_interactive() {
+        context.servers[0].ready().await?;
+        return report(&context.call, "no diagnostics");
+    }
+    found.sort();
+    found.truncate(PLACE_COUNT_MAX);
+    let omitted = total - found.len();
+    found.dedup();
+    let items = found.into_iter().map(|(_, place)| place).collect();
+    Places {
+        project: context.project().into(),
+        items,
+        omitted,
+    }
+    .present(&context.call)
+    .await
+}
+
+/// Waits for the diagnostics of the current text, since a script may just have changed it.
+async fn refresh(context: &Context) -> Result {
+    let document = &context.document;
+    for server in &context.servers {
+        server.ready().await?;
+        let is_indexed = || !server.progress.borrow().is_indexing();
+        let was_indexed = is_indexed();
+        if server.pull_diagnostics(document).await? && was_indexed && is_indexed() {
+            continue;
+        }
+        let is_current = || {
+            let version = |delivery| {
+                server
+                    .diagnostics
+                    .borrow()
+                    .version(&document.file.path, delivery)
+            };
+            version(Delivery::Push).max(version(Delivery::Pull)) == Some(document.version())
+        };
+        tasks::timeout(PUSH_WAIT, server.changed.wait_until(is_current)).await;
+        if tasks::timeout(server.timeout(), server.changed.wait_until(is_indexed))
+            .await
+            .is_none()
+        {
+            return Err(server.error("still indexing; try again when it has finished"));
+        }
+        server.pull_diagnostics(document).await?;
+    }
+    Ok(())
+}
+
+pub fn describe(item: &Item) -> String {
+    let severity = match item.severity {
+        Severity::Error => "error",
+        Severity::Warning => "warning",
+        Severity::Information => "information",
+        Severity::Hint => "hint",
+    };
+    format!("{severity}: {}", item.message)
+}

@@ -1,0 +1,37 @@
+//! `Hover`: the diagnostics, type and documentation at the cursor.
+
+use apex_sdk::Result;
+use lsp_types::Hover;
+use lsp_types::request::{HoverRequest, Request as _};
+
+use super::context::{Context, Need, position_params};
+use crate::markup;
+
+pub async fn run(context: &Context) -> Result {
+    let server = context.server(HoverRequest::METHOD).await?;
+    let reply = context.ask(server, HoverRequest::METHOD, Need::AnyResult, |at| {
+        position_params(server, &context.document, at.q0)
+    });
+    let reply = reply.await;
+    if context.is_stale() {
+        return Ok(());
+    }
+    let hover: Option<Hover> = server.parse(&reply?.json)?;
+    let mut parts = Vec::new();
+    for server in &context.servers {
+        let at = server
+            .encoding()
+            .position(context.base.text(), context.call.body_selection.q0);
+        let diagnostics = server.diagnostics.borrow();
+        let items = diagnostics
+            .of(&context.document.file.path)
+            .flat_map(|report| &report.items);
+        let here = items.filter(|item| (item.range.start..=item.range.end).contains(&at));
+        parts.extend(here.take(5).map(super::diagnostics::describe));
+    }
+    parts.extend(hover.map(|hover| markup::hover(hover.contents)));
+    match markup::paragraphs(parts).as_str() {
+        "" => context.nothing("no information here"),
+        text => context.show(text),
+    }
+}

@@ -1,0 +1,55 @@
+//! `Def`, `Type`, `Impl` and `Refs`.
+
+use apex_sdk::Result;
+use lsp_types::request::{References, Request as _};
+use serde_json::json;
+
+use super::context::{Context, Need, position_params};
+use super::places::{Locator, PLACE_COUNT_MAX, Places};
+use crate::protocol::message::List;
+use crate::protocol::types::Location;
+use crate::protocol::uri;
+
+/// Jumps to the only result of a request, or lists the results.
+pub async fn find(context: &Context, method: &str, noun: &str) -> Result {
+    let server = context.server(method).await?;
+    let is_references = method == References::METHOD;
+    let need = if is_references {
+        Need::AllResults
+    } else {
+        Need::AnyResult
+    };
+    let reply = context.ask(server, method, need, |at| {
+        let mut params = position_params(server, &context.document, at.q0);
+        if is_references {
+            params["context"] = json!({"includeDeclaration": true});
+        }
+        params
+    });
+    let reply = reply.await;
+    if context.is_stale() {
+        return Ok(());
+    }
+    let list = List::<Location>::parse(&reply?.json).map_err(|error| server.invalid(&error))?;
+    let found = list.items.iter().take(PLACE_COUNT_MAX);
+    let found = found.filter_map(|found| Some((uri::to_path(&found.uri)?, found.range.start)));
+    let mut found = Vec::from_iter(found);
+    let omitted = list.total - found.len();
+    found.sort();
+    found.dedup();
+    let mut locator = Locator::new(server);
+    let items = Vec::from_iter(found.iter().map(|(path, at)| locator.place(path, *at)));
+    match &items[..] {
+        [] if omitted > 0 => return Err(server.error("the result is not in a local file")),
+        [] => return context.nothing(&format!("no {noun} found")),
+        [only] if !is_references && context.call.is_interactive() => return only.open().await,
+        _ => {}
+    }
+    Places {
+        project: context.project().into(),
+        items,
+        omitted,
+    }
+    .present(&context.call)
+    .await
+}

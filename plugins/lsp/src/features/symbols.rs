@@ -1,0 +1,115 @@
+//! `Symbols`: the definitions in a file or a project.
+
+use std::rc::Rc;
+use std::time::Duration;
+
+use apex_sdk::overlays::{self, Picker};
+use apex_sdk::{OverlayEvent, Result};
+use lsp_types::request::{DocumentSymbolRequest, Request as _, WorkspaceSymbolRequest};
+use serde_json::{Value, json};
+
+use super::context::{Context, Need};
+use super::places::{Locator, PLACE_COUNT_MAX, Place, Places, picker};
+use crate::markup::one_line;
+use crate::protocol::message::List;
+use crate::protocol::types::Symbol;
+use crate::protocol::uri;
+use crate::tasks::{self, Events, Slot, Source};
+
+const QUERY_DELAY: Duration = Duration::from_millis(40);
+
+pub async fn run(context: &Rc<Context>) -> Result {
+    let call = &context.call;
+    let arguments = call.arguments();
+    if arguments.is_empty() {
+        let params = json!({"textDocument": context.document.identifier()});
+        let mut places = fetch(context, DocumentSymbolRequest::METHOD, params).await?;
+        places.items.sort();
+        return places.present(call).await;
+    }
+    let mut query = arguments
+        .strip_prefix("-p")
+        .unwrap_or(arguments)
+        .trim()
+        .to_owned();
+    if !call.is_interactive() {
+        return search(context, &query).await?.present(call).await;
+    }
+    let options = Picker {
+        live: true,
+        query: query.clone(),
+        ..picker(call, context.project())
+    };
+    let id = overlays::pick(call.call, &options)?;
+    let (mut events, latest, mut generation) =
+        (Events::of(Source::Overlay(id)), Slot::default(), 0);
+    loop {
+        let context = Rc::clone(context);
+        latest.start(async move {
+            tasks::sleep(QUERY_DELAY).await;
+            match search(&context, &query).await {
+                Ok(places) => places.fill(id, generation),
+                Err(error) => {
+                    overlays::set_status(id, &error.message)?;
+                    overlays::add_items(id, generation, &[], true)
+                }
+            }
+        });
+        (generation, query) = match events.next_overlay().await {
+            OverlayEvent::QueryChanged { generation, query } => (generation, query),
+            _ => return Ok(()),
+        };
+    }
+}
+
+async fn search(context: &Context, query: &str) -> Result<Places> {
+    fetch(
+        context,
+        WorkspaceSymbolRequest::METHOD,
+        json!({"query": query}),
+    )
+    .await
+}
+
+async fn fetch(context: &Context, method: &str, params: Value) -> Result<Places> {
+    let server = context.server(method).await?;
+    let reply = context
+        .ask(server, method, Need::AnyResult, |_| params.clone())
+        .await?;
+    let list = List::<Symbol>::parse(&reply.json).map_err(|error| server.invalid(&error))?;
+    let (mut items, mut omitted) = (Vec::new(), list.total - list.items.len());
+    let mut pending = Vec::from_iter(list.items.into_iter().rev());
+    let mut locator = Locator::new(server);
+    while let Some(symbol) = pending.pop() {
+        let children = symbol.children.into_iter().flatten().rev();
+        let parent = Some(one_line(&symbol.name));
+        pending.extend(children.map(|child| Symbol {
+            container_name: parent.clone(),
+            ..child
+        }));
+        let target = match symbol.location {
+            Some(location) => uri::to_path(&location.uri).zip(Some(location.range)),
+            None => Some(context.document.file.path.clone()).zip(symbol.selection_range),
+        };
+        let Some((path, range)) = target.filter(|_| items.len() < PLACE_COUNT_MAX) else {
+            omitted += 1;
+            continue;
+        };
+        let (name, kind) = (symbol.name, format!("{:?}", symbol.kind).to_lowercase());
+        let text = one_line(
+            &match symbol.container_name.filter(|name| !name.is_empty()) {
+                Some(container) => format!("{name} (in {container})"),
+                None => format!("{name} ({kind})"),
+            },
+        );
+        items.push(Place {
+            text,
+            ..locator.place(&path, range.start)
+        });
+    }
+    Ok(Places {
+        project: context.project().into(),
+        items,
+        omitted,
+    })
+}

@@ -1,0 +1,24 @@
+//! A client for language servers. `docs/internals/lsp.md` explains the design.
+//!
+//! The groups of modules are in dependency order.
+
+mod protocol;
+
+mod config;
+mod markup;
+mod tasks;
+mod text;
+
+mod document;
+
+mod edit;
+
+mod server;
+
+mod workspace;
+
+mod features;
+
+mod tool;
+
+apex_sdk::export_tool!(tool::Lsp);

@@ -1,0 +1,8 @@
+//! The wire format of LSP 3.17. Nothing here calls the host.
+
+pub mod capabilities;
+pub mod frame;
+pub mod message;
+pub mod types;
+pub mod uri;
+pub mod watchers;

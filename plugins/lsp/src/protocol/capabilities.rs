@@ -1,0 +1,132 @@
+//! The features that a server supports, whether it declared them at the start or registered them.
+
+use lsp_types::notification::{DidChangeWatchedFiles, DidSaveTextDocument, Notification as _};
+use lsp_types::{FileChangeType, Registration, TextDocumentSyncKind};
+use serde_json::Value;
+
+use super::watchers::{Glob, Watcher};
+
+/// The capabilities of this client.
+pub const CLIENT: &str = include_str!("client.json");
+
+#[derive(Default)]
+pub struct Capabilities {
+    declared: Value,
+    registered: Vec<Registered>,
+}
+
+struct Registered {
+    id: String,
+    method: String,
+    options: Value,
+    watchers: Vec<Watcher>,
+}
+
+impl Capabilities {
+    pub fn declare(&mut self, declared: Value) {
+        self.declared = declared;
+    }
+
+    pub fn register(&mut self, registration: Registration, root: &str) {
+        let Registration {
+            id,
+            method,
+            register_options,
+        } = registration;
+        self.unregister(&id, &method);
+        let options = register_options.unwrap_or_default();
+        let watchers = options["watchers"].as_array().into_iter().flatten();
+        let watchers = watchers
+            .filter_map(|watcher| Watcher::new(watcher, root))
+            .collect();
+        self.registered.push(Registered {
+            id,
+            method,
+            options,
+            watchers,
+        });
+    }
+
+    pub fn unregister(&mut self, id: &str, method: &str) {
+        self.registered
+            .retain(|known| known.id != id || known.method != method);
+    }
+
+    /// Returns the options of a method, or `None` if the server does not support it for this file.
+    pub fn options(&self, method: &str, path: &str, language: &str) -> Option<&Value> {
+        let selects = |filter: &Value| {
+            filter["language"]
+                .as_str()
+                .is_none_or(|name| name == language)
+                && filter["scheme"]
+                    .as_str()
+                    .is_none_or(|scheme| scheme == "file")
+                && filter["pattern"]
+                    .as_str()
+                    .is_none_or(|glob| Glob::new(glob).matches(path))
+        };
+        let registered = self.registered.iter().find(|known| {
+            let selector = known.options["documentSelector"].as_array();
+            known.method == method && selector.is_none_or(|filters| filters.iter().any(selects))
+        });
+        registered
+            .map(|known| &known.options)
+            .or_else(|| self.declared(method))
+    }
+
+    fn declared(&self, method: &str) -> Option<&Value> {
+        let sync = &self.declared["textDocumentSync"];
+        let options = match method {
+            DidSaveTextDocument::METHOD if sync.is_number() => sync,
+            DidSaveTextDocument::METHOD => &sync["save"],
+            "textDocument/formatting" => &self.declared["documentFormattingProvider"],
+            "workspace/symbol" => &self.declared["workspaceSymbolProvider"],
+            _ => &self.declared[format!("{}Provider", method.split_once('/')?.1)],
+        };
+        (!matches!(options, Value::Null | Value::Bool(false))).then_some(options)
+    }
+
+    pub fn sync_kind(&self) -> TextDocumentSyncKind {
+        let sync = &self.declared["textDocumentSync"];
+        match sync.as_u64().or(sync["change"].as_u64()) {
+            Some(2) => TextDocumentSyncKind::INCREMENTAL,
+            Some(1) => TextDocumentSyncKind::FULL,
+            _ => TextDocumentSyncKind::NONE,
+        }
+    }
+
+    pub fn watches(&self, path: &str, change: FileChangeType) -> bool {
+        self.registered
+            .iter()
+            .filter(|known| known.method == DidChangeWatchedFiles::METHOD)
+            .flat_map(|known| &known.watchers)
+            .any(|watcher| watcher.matches(path, change))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{from_value, json};
+
+    use super::*;
+
+    #[test]
+    fn the_client_capabilities_are_valid() {
+        let client: lsp_types::ClientCapabilities = serde_json::from_str(CLIENT).unwrap();
+        assert_eq!(client.workspace.unwrap().apply_edit, Some(true));
+    }
+
+    #[test]
+    fn a_registration_applies_to_the_selected_files_until_it_is_removed() {
+        let (mut server, hover) = (Capabilities::default(), "textDocument/hover");
+        server.declare(json!({"hoverProvider": false}));
+        let options = json!({"documentSelector": [{"language": "c"}, {"pattern": "**/*.h"}]});
+        let registration = json!({"id": "1", "method": hover, "registerOptions": options});
+        server.register(from_value(registration).unwrap(), "/p");
+        assert!(server.options(hover, "/p/a.c", "c").is_some());
+        assert!(server.options(hover, "/p/a.h", "cpp").is_some());
+        assert!(server.options(hover, "/p/a.cc", "cpp").is_none());
+        server.unregister("1", hover);
+        assert!(server.options(hover, "/p/a.c", "c").is_none());
+    }
+}

@@ -1,0 +1,340 @@
+//! One language server for one root directory. It outlives restarts of its process.
+
+mod activity;
+mod connection;
+pub mod diagnostics;
+mod documents;
+mod incoming;
+pub mod lifecycle;
+
+use std::cell::RefCell;
+use std::collections::BTreeSet;
+use std::rc::{Rc, Weak};
+use std::time::{Duration, SystemTime};
+
+use apex_sdk::types::{Edited, Version};
+use apex_sdk::{Error, ErrorKind, FileChange, Result};
+use lsp_types::FileChangeType;
+use lsp_types::notification::{DidChangeWatchedFiles, DidSaveTextDocument, Notification as _};
+use lsp_types::request::{DocumentDiagnosticRequest, Request as _};
+use ropey::Rope;
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use serde_json::value::RawValue;
+use serde_json::{Value, json};
+
+use self::activity::{Log, Progress};
+use self::connection::Connection;
+use self::diagnostics::{Delivery, Diagnostics};
+use self::documents::Documents;
+use crate::config::ServerConfig;
+use crate::document::Document;
+use crate::edit::Snapshot;
+use crate::protocol::capabilities::Capabilities;
+use crate::protocol::message::{self, Json, List};
+use crate::protocol::uri;
+use crate::tasks::{self, Signal, Slot, logged};
+use crate::text::Encoding;
+
+/// The pause in typing after which diagnostics are pulled.
+const PULL_DELAY: Duration = Duration::from_millis(250);
+
+#[derive(Clone, PartialEq, Eq)]
+pub enum Status {
+    Starting,
+    Running,
+    /// Not running, with the reason and the remedy.
+    Down(String),
+}
+
+/// A `workspace/executeCommand` request in progress. Its edits arrive as separate requests.
+pub struct RunningCommand {
+    pub snapshot: RefCell<Option<Snapshot>>,
+    pub outcome: RefCell<Result<String>>,
+}
+
+pub struct Server {
+    pub config: Rc<ServerConfig>,
+    pub root: String,
+    /// The trusted project that contains the root. Edits must stay inside it.
+    pub project: String,
+    pub diagnostics: RefCell<Diagnostics>,
+    pub log: RefCell<Log>,
+    pub progress: RefCell<Progress>,
+    /// Files outside the project that this server has pointed to. It also serves those.
+    pub libraries: RefCell<BTreeSet<String>>,
+    pub running_command: RefCell<Weak<RunningCommand>>,
+    /// Notified after every event of the process.
+    pub changed: Signal,
+    status: RefCell<Status>,
+    connection: Connection,
+    capabilities: RefCell<Capabilities>,
+    documents: RefCell<Documents>,
+    process: Slot,
+    pull: Slot,
+}
+
+impl Server {
+    pub fn new(config: Rc<ServerConfig>, root: String, project: String) -> Self {
+        Self {
+            diagnostics: Diagnostics::new(&config.name).into(),
+            config,
+            root,
+            project,
+            log: RefCell::default(),
+            progress: RefCell::default(),
+            libraries: RefCell::default(),
+            running_command: RefCell::default(),
+            changed: Signal::default(),
+            status: Status::Starting.into(),
+            connection: Connection::default(),
+            capabilities: RefCell::default(),
+            documents: RefCell::default(),
+            process: Slot::default(),
+            pull: Slot::default(),
+        }
+    }
+
+    pub fn status(&self) -> Status {
+        self.status.borrow().clone()
+    }
+
+    pub fn encoding(&self) -> Encoding {
+        self.documents.borrow().encoding
+    }
+
+    pub fn document(&self, path: &str) -> Option<Rc<Document>> {
+        self.documents.borrow().get(path)
+    }
+
+    pub fn documents(&self) -> Vec<Rc<Document>> {
+        self.documents.borrow().all()
+    }
+
+    /// Returns the options of a method, if the server is running and supports it for a document.
+    pub fn options(&self, method: &str, document: &Document) -> Option<Value> {
+        let file = &document.file;
+        let language = self.config.language_id(&file.path, &file.language)?;
+        self.capabilities
+            .borrow()
+            .options(method, &file.path, language)
+            .cloned()
+    }
+
+    pub fn snapshot(&self) -> Snapshot {
+        let documents = self.documents().into_iter().map(|document| {
+            let text = document.current();
+            (document.file.path.clone(), (document, text))
+        });
+        Snapshot {
+            project: self.project.clone(),
+            encoding: self.encoding(),
+            documents: documents.collect(),
+            taken_at: SystemTime::now(),
+        }
+    }
+
+    pub fn error(&self, problem: &str) -> Error {
+        Error::failed(format!("{}: {problem}", self.config.name))
+    }
+
+    pub fn invalid(&self, error: &serde_json::Error) -> Error {
+        self.error(&format!(
+            "invalid reply: {}",
+            crate::markup::one_line(&error.to_string())
+        ))
+    }
+
+    pub fn parse<T: DeserializeOwned>(&self, json: &RawValue) -> Result<T> {
+        message::parse(json).map_err(|error| self.invalid(&error))
+    }
+
+    fn warn(&self, topic: &str, problem: &str) {
+        self.log
+            .borrow_mut()
+            .warn(topic, &self.error(problem).message);
+    }
+
+    pub fn timeout(&self) -> Duration {
+        Duration::from_secs(self.config.timeout_seconds.into())
+    }
+
+    /// Waits until the server can take a request.
+    pub async fn ready(&self) -> Result {
+        let is_settled = || self.flush() || matches!(self.status(), Status::Down(_));
+        tasks::timeout(self.timeout(), self.changed.wait_until(is_settled)).await;
+        self.check_ready()
+    }
+
+    fn check_ready(&self) -> Result {
+        match self.status() {
+            Status::Running if self.flush() => Ok(()),
+            Status::Running => Err(self.error("not reading its input; try `Lsp restart`")),
+            Status::Starting => Err(self.error("still starting; see `Lsp log`")),
+            Status::Down(reason) => Err(self.error(&reason)),
+        }
+    }
+
+    /// Sends a request about the current text of the documents. Dropping the future cancels it.
+    pub async fn request(&self, method: &str, params: Value) -> Result<Json> {
+        self.check_ready()?;
+        match tasks::timeout(self.timeout(), self.connection.request(method, params)).await {
+            Some(Ok(result)) => Ok(result),
+            Some(Err(error)) => Err(Error::new(error.kind(), self.error(&error.message).message)),
+            None => Err(self.error(&format!(
+                "no answer within {} s; try again, or run `Lsp restart`",
+                self.config.timeout_seconds
+            ))),
+        }
+    }
+
+    /// Sends any text that the server lacks. Returns whether it is up to date.
+    pub fn flush(&self) -> bool {
+        self.documents.borrow_mut().flush(&self.connection)
+    }
+
+    pub fn open(self: &Rc<Self>, document: &Rc<Document>) {
+        let file = &document.file;
+        let language = self
+            .config
+            .language_id(&file.path, &file.language)
+            .unwrap_or_default();
+        self.documents
+            .borrow_mut()
+            .add(Rc::clone(document), language.into());
+        let (buffer, base) = (document.buffer, document.current());
+        let mut diagnostics = self.diagnostics.borrow_mut();
+        logged(diagnostics.show(&file.path, Delivery::Push, buffer, base, self.encoding()));
+        self.schedule_pull(Some(document));
+    }
+
+    pub fn close(self: &Rc<Self>, document: &Document) {
+        self.documents
+            .borrow_mut()
+            .remove(document, &self.connection);
+        self.diagnostics.borrow_mut().close(&document.file.path);
+        self.schedule_pull(None);
+    }
+
+    /// `before` is the result of [`Document::apply`].
+    pub fn edited(self: &Rc<Self>, document: &Document, edit: &Edited, before: Option<&Rope>) {
+        if let Some(before) = before {
+            let mut documents = self.documents.borrow_mut();
+            documents.send_edit(&document.file.path, edit, before, &self.connection);
+        }
+        self.schedule_pull(Some(document));
+    }
+
+    pub fn saved(self: &Rc<Self>, document: &Document, version: Version) {
+        if let Some(options) = self.options(DidSaveTextDocument::METHOD, document)
+            && self.flush()
+        {
+            let mut params = json!({"textDocument": document.identifier()});
+            // Some servers replace their copy with this text, so it must not be an older one.
+            if options["includeText"] == true && version == document.version() {
+                params["text"] = document.current().text().to_string().into();
+            }
+            self.connection.notify::<DidSaveTextDocument>(params);
+        }
+        self.schedule_pull(Some(document));
+    }
+
+    pub fn files_changed(self: &Rc<Self>, changes: &[FileChange]) {
+        let watched = changes.iter().filter_map(|change| {
+            let kind = match change.kind {
+                1 => FileChangeType::CREATED,
+                2 => FileChangeType::CHANGED,
+                _ => FileChangeType::DELETED,
+            };
+            let is_watched = self.capabilities.borrow().watches(&change.path, kind);
+            is_watched.then(|| json!({"uri": uri::from_path(&change.path), "type": kind}))
+        });
+        let watched = Vec::from_iter(watched);
+        if !watched.is_empty() {
+            self.connection
+                .notify::<DidChangeWatchedFiles>(json!({"changes": watched}));
+            self.schedule_pull(None);
+        }
+    }
+
+    /// Pulls the diagnostics of all documents after a pause, since one change can affect them all.
+    fn schedule_pull(self: &Rc<Self>, first: Option<&Document>) {
+        let (server, first) = (Rc::clone(self), first.map(|document| document.buffer));
+        self.pull.start(async move {
+            tasks::sleep(PULL_DELAY).await;
+            let mut documents = server.documents();
+            documents.sort_by_key(|document| Some(document.buffer) != first);
+            for document in documents {
+                logged(server.pull_diagnostics(&document).await);
+            }
+            Ok(())
+        });
+    }
+
+    /// Returns false if the server only pushes diagnostics.
+    pub async fn pull_diagnostics(&self, document: &Document) -> Result<bool> {
+        #[derive(Deserialize)]
+        struct Pulled<'a> {
+            #[serde(borrow)]
+            items: Option<List<&'a RawValue>>,
+        }
+        let method = DocumentDiagnosticRequest::METHOD;
+        let Some(options) = self.options(method, document) else {
+            return Ok(false);
+        };
+        let mut params = json!({"textDocument": document.identifier()});
+        if let Some(identifier) = options["identifier"].as_str() {
+            params["identifier"] = identifier.into();
+        }
+        for attempt in 1..=5 {
+            let version = document.version();
+            let json = match self.request(method, params.clone()).await {
+                Err(error) if error.kind() == ErrorKind::Retry => {
+                    tasks::sleep(PULL_DELAY * attempt).await;
+                    continue;
+                }
+                reply => reply?,
+            };
+            let pulled: Option<Pulled<'_>> =
+                serde_json::from_str(json.get()).map_err(|error| self.invalid(&error))?;
+            if let Some(items) = pulled.and_then(|pulled| pulled.items) {
+                self.set_diagnostics(&document.file.path, Delivery::Pull, Some(version), &items);
+            }
+            break;
+        }
+        Ok(true)
+    }
+
+    fn set_diagnostics(
+        &self,
+        path: &str,
+        delivery: Delivery,
+        version: Option<Version>,
+        list: &List<&RawValue>,
+    ) {
+        let mut diagnostics = self.diagnostics.borrow_mut();
+        let mut target = None;
+        if let Some(document) = self.document(path) {
+            let version = version.or(self.documents.borrow().sent_version(path));
+            let version = version.unwrap_or(document.version());
+            let is_superseded = diagnostics.version(path, delivery) > Some(version);
+            let base = match document.at_version(version) {
+                _ if is_superseded => return,
+                Some(base) => base,
+                None if list.total == 0 => document.current(),
+                None => return,
+            };
+            target = Some((document.buffer, base));
+        }
+        let (kept, total) = (diagnostics.set(path, delivery, list), list.total);
+        if kept < total {
+            self.warn(
+                "diagnostics",
+                &format!("showing {kept} of {total} diagnostics in {path}"),
+            );
+        }
+        if let Some((buffer, base)) = target {
+            logged(diagnostics.show(path, delivery, buffer, base, self.encoding()));
+        }
+    }
+}

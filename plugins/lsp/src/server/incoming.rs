@@ -1,0 +1,184 @@
+//! Handles the requests and notifications that a server sends.
+
+use std::rc::Rc;
+
+use lsp_types::notification::{
+    LogMessage, Notification as _, Progress, PublishDiagnostics, ShowMessage,
+};
+use lsp_types::request::{
+    ApplyWorkspaceEdit, RegisterCapability, Request as _, ShowMessageRequest, UnregisterCapability,
+    WorkDoneProgressCreate, WorkspaceConfiguration, WorkspaceDiagnosticRefresh,
+    WorkspaceFoldersRequest,
+};
+use lsp_types::{MessageType, RegistrationParams, ShowMessageParams, UnregistrationParams};
+use serde::Deserialize;
+use serde_json::value::RawValue;
+use serde_json::{Value, json};
+
+use super::diagnostics::Delivery;
+use super::{Server, Status};
+use crate::edit::Transaction;
+use crate::protocol::message::{
+    INVALID_PARAMS, List, METHOD_NOT_FOUND, Message, ResponseError, parse,
+};
+use crate::protocol::types::WorkspaceEdit;
+use crate::protocol::uri;
+use crate::tasks;
+
+#[derive(Deserialize)]
+struct Published<'a> {
+    uri: String,
+    version: Option<i32>,
+    #[serde(borrow)]
+    diagnostics: List<&'a RawValue>,
+}
+
+#[derive(Deserialize)]
+struct ApplyEdit {
+    edit: WorkspaceEdit,
+}
+
+pub fn handle(server: &Rc<Server>, message: Message) {
+    let Some(method) = &message.method else {
+        return server.connection.receive(message);
+    };
+    if matches!(server.status(), Status::Down(_)) {
+        return;
+    }
+    let result = match &message.id {
+        Some(id) => request(server, id, method, &message.params),
+        None => notification(server, method, &message.params),
+    };
+    if let Err(error) = result {
+        server.warn("protocol", &format!("sent an invalid {method}: {error}"));
+        if let Some(id) = &message.id {
+            let error = ResponseError {
+                code: INVALID_PARAMS,
+                message: error.to_string(),
+            };
+            server.connection.respond(id, Err(error));
+        }
+    }
+}
+
+pub fn workspace_folders(server: &Server) -> Value {
+    json!([{"uri": uri::from_path(&server.root), "name": server.root.rsplit('/').next()}])
+}
+
+fn notification(server: &Rc<Server>, method: &str, params: &RawValue) -> serde_json::Result<()> {
+    match method {
+        PublishDiagnostics::METHOD => {
+            let published: Published<'_> = serde_json::from_str(params.get())?;
+            if let Some(path) = uri::to_path(&published.uri) {
+                let version = published
+                    .version
+                    .and_then(|version| version.try_into().ok());
+                server.set_diagnostics(&path, Delivery::Push, version, &published.diagnostics);
+            }
+        }
+        Progress::METHOD => server.progress.borrow_mut().update(parse(params)?),
+        LogMessage::METHOD | ShowMessage::METHOD | ShowMessageRequest::METHOD => {
+            let ShowMessageParams { typ, message } = parse(params)?;
+            let is_problem = matches!(typ, MessageType::ERROR | MessageType::WARNING);
+            if is_problem && method != LogMessage::METHOD {
+                server.warn(&message, &message);
+            } else {
+                server.log.borrow_mut().add(&message);
+            }
+        }
+        "experimental/serverStatus" => {
+            let status: Value = parse(params)?;
+            server.progress.borrow_mut().is_quiescent = status["quiescent"].as_bool();
+            match status["message"].as_str() {
+                Some(message) if status["health"] == "error" => server.warn("health", message),
+                message => server.log.borrow_mut().add(message.unwrap_or_default()),
+            }
+            server.schedule_pull(None);
+        }
+        _ => {}
+    }
+    Ok(())
+}
+
+fn request(
+    server: &Rc<Server>,
+    id: &Value,
+    method: &str,
+    params: &RawValue,
+) -> serde_json::Result<()> {
+    let mut result = Ok(Value::Null);
+    match method {
+        ApplyWorkspaceEdit::METHOD => {
+            apply_edit(
+                Rc::clone(server),
+                id.clone(),
+                parse::<ApplyEdit>(params)?.edit,
+            );
+            return Ok(());
+        }
+        WorkspaceConfiguration::METHOD => {
+            let params: Value = parse(params)?;
+            let items = params["items"].as_array().into_iter().flatten();
+            let sections = items.map(|item| item["section"].as_str().unwrap_or_default());
+            result = Ok(sections
+                .map(|section| server.config.section(section).clone())
+                .collect());
+        }
+        RegisterCapability::METHOD => {
+            for registration in parse::<RegistrationParams>(params)?.registrations {
+                server
+                    .capabilities
+                    .borrow_mut()
+                    .register(registration, &server.root);
+            }
+            server.schedule_pull(None);
+        }
+        UnregisterCapability::METHOD => {
+            for removed in parse::<UnregistrationParams>(params)?.unregisterations {
+                server
+                    .capabilities
+                    .borrow_mut()
+                    .unregister(&removed.id, &removed.method);
+            }
+        }
+        WorkspaceFoldersRequest::METHOD => result = Ok(workspace_folders(server)),
+        WorkspaceDiagnosticRefresh::METHOD => server.schedule_pull(None),
+        ShowMessageRequest::METHOD => notification(server, method, params)?,
+        WorkDoneProgressCreate::METHOD => {}
+        _ => {
+            let message = format!("{method} is not supported");
+            result = Err(ResponseError {
+                code: METHOD_NOT_FOUND,
+                message,
+            });
+        }
+    }
+    server.connection.respond(id, result);
+    Ok(())
+}
+
+fn apply_edit(server: Rc<Server>, id: Value, edit: WorkspaceEdit) {
+    let command = server.running_command.borrow().upgrade();
+    // A command's later edits build on its first one.
+    let snapshot = command.as_ref().and_then(|command| command.snapshot.take());
+    let transaction = Transaction::new(snapshot.unwrap_or_else(|| server.snapshot()));
+    tasks::spawn(async move {
+        let outcome = transaction.apply(edit.into_changes()).await;
+        let result = match &outcome {
+            Ok(_) => json!({"applied": true}),
+            Err(error) => json!({"applied": false, "failureReason": error.message}),
+        };
+        server.connection.respond(&id, Ok(result));
+        match (command, outcome) {
+            (Some(command), outcome) if Rc::strong_count(&command) > 1 => {
+                command
+                    .outcome
+                    .replace_with(|earlier| earlier.clone().and(outcome))
+                    .ok();
+            }
+            (_, Ok(summary)) => server.log.borrow_mut().add(&summary),
+            (_, Err(error)) => server.warn(&error.message, &error.message),
+        }
+        Ok(())
+    });
+}

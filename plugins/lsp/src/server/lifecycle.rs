@@ -1,0 +1,216 @@
+//! Starts, initializes, restarts and stops a server's process.
+
+use std::pin::pin;
+use std::rc::Rc;
+use std::time::{Duration, Instant};
+
+use apex_sdk::{Child, ChildEvent, Error, Event, ExitStatus, Result};
+use futures::future;
+use lsp_types::notification::{DidChangeConfiguration, Exit, Initialized};
+use lsp_types::request::{Initialize, Request as _, Shutdown};
+use serde_json::{Value, json};
+
+use super::{Server, Status, incoming};
+use crate::markup::one_line;
+use crate::protocol::frame::{Decoder, Frame, MESSAGE_LEN_MAX};
+use crate::protocol::{capabilities, uri};
+use crate::tasks::{self, Events, Source};
+use crate::text::Encoding;
+
+const RESTART_COUNT_MAX: u32 = 3;
+/// A process that ran this long resets the count of restarts.
+const STABLE: Duration = Duration::from_secs(180);
+const SHUTDOWN_GRACE: Duration = Duration::from_secs(1);
+const STOPPED: &str = "stopped; `Lsp restart` starts it again";
+
+pub fn start(server: &Rc<Server>) {
+    let supervised = Rc::clone(server);
+    server.process.start(async move {
+        let reason = supervise(&supervised).await;
+        supervised.log.borrow_mut().clear_warnings();
+        supervised.warn("down", &reason);
+        disconnect(&supervised, &reason);
+        Ok(())
+    });
+}
+
+/// Asks the server to exit, and kills it if it does not. It is not used again.
+pub fn stop(server: &Rc<Server>) {
+    let was_running = server.status() == Status::Running;
+    mark_down(server, STOPPED);
+    server.log.borrow_mut().clear_warnings();
+    if !was_running {
+        server.process.cancel();
+        return server.connection.close();
+    }
+    let server = Rc::clone(server);
+    tasks::spawn(async move {
+        let shutdown = server.connection.request(Shutdown::METHOD, Value::Null);
+        let is_responsive = tasks::timeout(SHUTDOWN_GRACE, shutdown).await.is_some();
+        server.process.cancel();
+        if is_responsive {
+            server.connection.notify::<Exit>(Value::Null);
+            tasks::sleep(SHUTDOWN_GRACE).await;
+        }
+        server.connection.close();
+        Ok(())
+    });
+}
+
+/// Runs the process again after each crash. Returns the reason for giving up.
+async fn supervise(server: &Rc<Server>) -> String {
+    let mut crash_count = 0;
+    loop {
+        let child = match Child::spawn(&server.config.command, &server.root) {
+            Ok(child) => child,
+            Err(error) => return format!("{}; then run `Lsp restart`", error.message),
+        };
+        let started = Instant::now();
+        let reason = run(server, child).await;
+        match server.status() {
+            Status::Starting => return start_failure(server, &reason),
+            // `stop` is about to cancel this task.
+            Status::Down(_) => return future::pending().await,
+            Status::Running => {}
+        }
+        crash_count = if started.elapsed() < STABLE {
+            crash_count + 1
+        } else {
+            1
+        };
+        if crash_count > RESTART_COUNT_MAX {
+            return format!("keeps failing ({reason}); see `Lsp log`, then run `Lsp restart`");
+        }
+        let reason = format!("{reason}; restarting it (see `Lsp log`)");
+        server.warn("crash", &reason);
+        disconnect(server, &reason);
+        server.status.replace(Status::Starting);
+        tasks::sleep(Duration::from_millis(200) * crash_count).await;
+    }
+}
+
+fn start_failure(server: &Server, reason: &str) -> String {
+    let details = one_line(&format!("{reason}. {}", server.log.borrow().first_errors));
+    format!("cannot start; {} ({details})", server.config.remedy())
+}
+
+/// Serves one process, and returns why it ended.
+async fn run(server: &Rc<Server>, child: Child) -> String {
+    let events = Events::of(Source::Child(child.id()));
+    server.connection.open(child);
+    let initializing = async {
+        match initialize(server).await {
+            Ok(()) => future::pending().await,
+            Err(error) => error.message,
+        }
+    };
+    future::select(pin!(initializing), pin!(read(server, events)))
+        .await
+        .factor_first()
+        .0
+}
+
+async fn initialize(server: &Rc<Server>) -> Result {
+    let client: Value = serde_json::from_str(capabilities::CLIENT).expect("a unit test parses it");
+    let mut params = json!({
+        "processId": null,
+        "clientInfo": {"name": "apex", "version": env!("CARGO_PKG_VERSION")},
+        "rootPath": server.root,
+        "rootUri": uri::from_path(&server.root),
+        "workspaceFolders": incoming::workspace_folders(server),
+        "capabilities": client,
+    });
+    let config = &server.config;
+    let options = [&config.initialization_options, config.section(&config.name)];
+    if let Some(options) = options.into_iter().find(|options| !options.is_null()) {
+        params["initializationOptions"] = options.clone();
+    }
+    let reply = server
+        .connection
+        .request(Initialize::METHOD, params)
+        .await?;
+    let reply: Value = server.parse(&reply)?;
+    let declared = &reply["capabilities"];
+    let name = declared["positionEncoding"].as_str().unwrap_or("utf-16");
+    let unknown = || Error::failed(format!("unknown position encoding {name:?}"));
+    let mut documents = server.documents.borrow_mut();
+    documents.encoding = Encoding::named(name).ok_or_else(unknown)?;
+    server.capabilities.borrow_mut().declare(declared.clone());
+    documents.reset(Some(server.capabilities.borrow().sync_kind()));
+    server.connection.notify::<Initialized>(json!({}));
+    let settings = config.settings.as_object().cloned().unwrap_or_default();
+    server
+        .connection
+        .notify::<DidChangeConfiguration>(json!({"settings": settings}));
+    documents.flush(&server.connection);
+    server.status.replace(Status::Running);
+    server.changed.notify();
+    server.schedule_pull(None);
+    Ok(())
+}
+
+async fn read(server: &Rc<Server>, mut events: Events) -> String {
+    let mut decoder = Decoder::default();
+    loop {
+        let Some(Event::Child(_, event)) = events.next().await else {
+            return "its output was closed".into();
+        };
+        match event {
+            ChildEvent::Stdout(bytes) => {
+                let mut input = &bytes[..];
+                while let Some(frame) = decoder.next(&mut input) {
+                    let problem = match frame {
+                        Frame::Message(body) => match serde_json::from_slice(&body) {
+                            Ok(message) => {
+                                drop(body);
+                                incoming::handle(server, message);
+                                continue;
+                            }
+                            Err(error) => one_line(&format!("sent invalid JSON: {error}")),
+                        },
+                        Frame::TooLarge(len) => format!(
+                            "sent a message of {} MiB; the limit is {} MiB",
+                            len.div_ceil(1 << 20),
+                            MESSAGE_LEN_MAX >> 20
+                        ),
+                        Frame::BadHeader(text) => {
+                            return format!("sent an invalid header {text:?}");
+                        }
+                    };
+                    // The lost message could be the answer to any request.
+                    server.warn("protocol", &problem);
+                    server.connection.fail_pending(&problem);
+                }
+            }
+            ChildEvent::Stderr(bytes) => server.log.borrow_mut().add_stderr(&bytes),
+            ChildEvent::Writable => {
+                server.connection.flush();
+                server.flush();
+            }
+            ChildEvent::Exited(ExitStatus::Code(code)) => {
+                return format!("exited with code {code}");
+            }
+            ChildEvent::Exited(ExitStatus::Signal(signal)) => {
+                return format!("was killed by signal {signal}");
+            }
+        }
+        server.changed.notify();
+    }
+}
+
+fn disconnect(server: &Server, reason: &str) {
+    mark_down(server, reason);
+    server.connection.close();
+}
+
+/// Discards everything that came from the process.
+fn mark_down(server: &Server, reason: &str) {
+    server.status.replace(Status::Down(reason.into()));
+    server.connection.fail_pending(reason);
+    server.pull.cancel();
+    server.capabilities.take();
+    server.progress.take();
+    server.documents.borrow_mut().reset(None);
+    server.diagnostics.borrow_mut().clear();
+    server.changed.notify();
+}

@@ -1,0 +1,252 @@
+//! Converts between apex's code point offsets and a server's lines and columns.
+
+use apex_sdk::{Span, Splice};
+use lsp_types::{Position, Range, TextEdit};
+use ropey::{Rope, RopeSlice};
+
+/// The unit of a server's columns.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Encoding {
+    Utf8,
+    #[default]
+    Utf16,
+    Utf32,
+}
+
+impl Encoding {
+    pub fn named(name: &str) -> Option<Self> {
+        match name {
+            "utf-8" => Some(Self::Utf8),
+            "utf-16" => Some(Self::Utf16),
+            "utf-32" => Some(Self::Utf32),
+            _ => None,
+        }
+    }
+
+    fn len(self, text: RopeSlice<'_>) -> usize {
+        match self {
+            Self::Utf8 => text.len_bytes(),
+            Self::Utf16 => text.len_utf16_cu(),
+            Self::Utf32 => text.len_chars(),
+        }
+    }
+
+    /// Converts a column to code points, rounding down and stopping at the end of `line`.
+    pub fn column(self, line: RopeSlice<'_>, units: u32) -> usize {
+        let units = self.len(line).min(units as usize);
+        match self {
+            Self::Utf8 => line.byte_to_char(units),
+            Self::Utf16 => line.utf16_cu_to_char(units),
+            Self::Utf32 => units,
+        }
+    }
+
+    pub fn position(self, text: &Rope, offset: u64) -> Position {
+        let offset = text.len_chars().min(offset as usize);
+        let line = text.char_to_line(offset);
+        let column = self.len(text.slice(text.line_to_char(line)..offset));
+        Position::new(line as u32, column as u32)
+    }
+
+    pub fn range(self, text: &Rope, span: Span) -> Range {
+        Range::new(self.position(text, span.q0), self.position(text, span.q1))
+    }
+
+    /// Returns the nearest offset. Edits need the stricter [`Self::splices`].
+    pub fn offset(self, text: &Rope, position: Position) -> usize {
+        line(text, position.line).map_or(text.len_chars(), |line| {
+            text.line_to_char(position.line as usize) + self.column(line, position.character)
+        })
+    }
+
+    pub fn span(self, text: &Rope, range: Range) -> Span {
+        let start = self.offset(text, range.start);
+        (start..start.max(self.offset(text, range.end))).into()
+    }
+
+    /// Validates a server's edits, and returns them in order with the line endings of `text`.
+    pub fn splices(self, text: &Rope, edits: &[TextEdit]) -> Result<Vec<Splice>, String> {
+        let mut edits = Vec::from_iter(edits);
+        // The sort is stable, because insertions at one position apply in the server's order.
+        edits.sort_by_key(|edit| (edit.range.start, edit.range.end));
+        let mut splices: Vec<Splice> = Vec::new();
+        for edit in edits {
+            let line = u64::from(edit.range.start.line) + 1;
+            if !self.is_valid(text, edit.range) {
+                return Err(format!("the server's edit at line {line} is out of range"));
+            }
+            let at = self.span(text, edit.range);
+            let mut new_text = edit.new_text.replace("\r\n", "\n");
+            if new_text.contains('\n') && uses_crlf(text, at.q0 as usize) {
+                new_text = new_text.replace('\n', "\r\n");
+            }
+            match splices.last_mut() {
+                Some(last) if at.q0 < last.at.q1 => {
+                    return Err(format!("the server's edits overlap at line {line}"));
+                }
+                Some(last) if at.q0 == last.at.q1 => {
+                    last.at.q1 = at.q1;
+                    last.text.push_str(&new_text);
+                }
+                _ => splices.push(Splice { at, text: new_text }),
+            }
+        }
+        splices.retain(|splice| text.slice(splice.at.range()) != splice.text.as_str());
+        let end = splices.last().map_or(0, |last| last.at.q1 as usize);
+        if let Some(offset) = find_lone_cr(text, 0..end) {
+            return Err(format!(
+                "line {} has a carriage return without a line feed, which servers count \
+                 differently; remove it first",
+                text.char_to_line(offset) + 1
+            ));
+        }
+        Ok(splices)
+    }
+
+    fn is_valid(self, text: &Rope, Range { start, end }: Range) -> bool {
+        let exists = |position: Position, overhang: usize| {
+            let Some(line) = line(text, position.line) else {
+                return position == Position::new(text.len_lines() as u32, 0);
+            };
+            let found = self.len(line.slice(..self.column(line, position.character)));
+            let excess = position.character as usize - found;
+            excess == 0 || (found == self.len(line) && excess <= overhang)
+        };
+        // A large column or the largest line means "to the end". Some servers count a CR as text.
+        let is_open_ended = end.line >= i32::MAX as u32;
+        let overhang = if start.line == end.line {
+            1
+        } else {
+            usize::MAX
+        };
+        start <= end && exists(start, overhang) && (is_open_ended || exists(end, usize::MAX))
+    }
+}
+
+/// Returns a line without its ending.
+pub fn line(text: &Rope, index: u32) -> Option<RopeSlice<'_>> {
+    let line = text.get_line(index as usize)?;
+    let backwards = line.chars_at(line.len_chars()).reversed();
+    let ending = backwards.take_while(|c| matches!(c, '\r' | '\n')).count();
+    Some(line.slice(..line.len_chars() - ending))
+}
+
+/// Returns whether the line at `offset`, or the last complete line, ends in CRLF.
+fn uses_crlf(text: &Rope, offset: usize) -> bool {
+    let end = text.line_to_char((text.char_to_line(offset) + 1).min(text.len_lines() - 1));
+    end >= 2 && text.slice(end - 2..end) == "\r\n"
+}
+
+pub fn find_lone_cr(text: &Rope, range: std::ops::Range<usize>) -> Option<usize> {
+    let chars = text.chars_at(range.start);
+    let mut returns = range
+        .zip(chars)
+        .filter(|(_, c)| *c == '\r')
+        .map(|(offset, _)| offset);
+    returns.find(|offset| text.get_char(offset + 1) != Some('\n'))
+}
+
+pub fn is_word(c: char) -> bool {
+    c.is_alphanumeric() || c == '_'
+}
+
+/// Returns the word that contains or touches an offset.
+pub fn word_at(text: &Rope, offset: u64) -> Span {
+    let offset = text.len_chars().min(offset as usize);
+    let before = text
+        .chars_at(offset)
+        .reversed()
+        .take_while(|c| is_word(*c))
+        .count();
+    let after = text.chars_at(offset).take_while(|c| is_word(*c)).count();
+    (offset - before..offset + after).into()
+}
+
+/// Returns one splice that turns `old` into `new`.
+pub fn difference(old: &Rope, new: &Rope) -> Splice {
+    let (old_len, new_len) = (old.len_chars(), new.len_chars());
+    let prefix = old
+        .chars()
+        .zip(new.chars())
+        .take_while(|(a, b)| a == b)
+        .count();
+    let backwards = old
+        .chars_at(old_len)
+        .reversed()
+        .zip(new.chars_at(new_len).reversed());
+    let suffix = backwards
+        .take(old_len.min(new_len) - prefix)
+        .take_while(|(a, b)| a == b)
+        .count();
+    Splice {
+        at: (prefix..old_len - suffix).into(),
+        text: new.slice(prefix..new_len - suffix).to_string(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn edit([a, b, c, d]: [u32; 4], text: &str) -> TextEdit {
+        TextEdit::new(
+            Range::new(Position::new(a, b), Position::new(c, d)),
+            text.into(),
+        )
+    }
+
+    fn apply(text: &str, edits: &[TextEdit]) -> Result<String, String> {
+        let mut text = Rope::from(text);
+        for splice in Encoding::Utf16.splices(&text, edits)?.iter().rev() {
+            text.remove(splice.at.range());
+            text.insert(splice.at.q0 as usize, &splice.text);
+        }
+        Ok(text.to_string())
+    }
+
+    #[test]
+    fn columns_use_the_negotiated_unit() {
+        let text = Rope::from("\u{2028}\r\né😀x\r\n");
+        for (encoding, column) in [
+            (Encoding::Utf8, 6),
+            (Encoding::Utf16, 3),
+            (Encoding::Utf32, 2),
+        ] {
+            assert_eq!(encoding.position(&text, 5), Position::new(1, column));
+            assert_eq!(encoding.offset(&text, Position::new(1, column)), 5);
+            assert_eq!(encoding.offset(&text, Position::new(1, 99)), 6);
+        }
+    }
+
+    #[test]
+    fn edits_keep_their_order_and_the_line_endings() {
+        let edits = [
+            edit([1, 0, 2, 0], "z\n"),
+            edit([0, 0, 0, 0], "2"),
+            edit([0, 0, 0, 0], "1\n"),
+        ];
+        assert_eq!(apply("a\r\nb", &edits).unwrap(), "21\r\na\r\nz\r\n");
+        assert_eq!(
+            apply("a\nb", &[edit([0, 0, u32::MAX, 0], "c\r\n")]).unwrap(),
+            "c\n"
+        );
+    }
+
+    #[test]
+    fn doubtful_edits_are_refused() {
+        for range in [
+            [9, 0, 9, 1],
+            [0, 0, 9, 0],
+            [0, 3, 0, 2],
+            [0, 1, 0, 2],
+            [0, 50, 0, 51],
+        ] {
+            let error = apply("😀ab\n", &[edit(range, "")]).unwrap_err();
+            assert!(error.contains("out of range"), "{range:?}");
+        }
+        let overlapping = [edit([0, 0, 0, 2], ""), edit([0, 1, 0, 3], "")];
+        assert!(apply("abc", &overlapping).unwrap_err().contains("overlap"));
+        let error = apply("a\rb\nc", &[edit([1, 0, 1, 1], "")]).unwrap_err();
+        assert!(error.contains("line 1 has a carriage return"));
+    }
+}

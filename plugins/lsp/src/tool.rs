@@ -1,0 +1,136 @@
+//! Routes the host's events and commands.
+
+use std::rc::Rc;
+
+use apex_sdk::{BufferId, Call, Error, Event, Progress, Result, Tool, overlays};
+use lsp_types::request::{
+    GotoDefinition, GotoImplementation, GotoTypeDefinition, References, Request as _,
+};
+
+use crate::features::completion::{self, Completer};
+use crate::features::format::{self, FormatOnPut};
+use crate::features::navigation::find;
+use crate::features::signature::Signatures;
+use crate::features::status::{self, Indicator};
+use crate::features::{Context, actions, diagnostics, hover, rename, symbols};
+use crate::tasks::{self, logged};
+use crate::workspace::Workspace;
+
+#[derive(Default)]
+pub struct Lsp {
+    workspace: Workspace,
+    completer: Rc<Completer>,
+    signatures: Rc<Signatures>,
+    format_on_put: FormatOnPut,
+    indicator: Indicator,
+}
+
+impl Tool for Lsp {
+    const FOLLOW: &[&str] = &["buffer:*"];
+    const COMMANDS: &[(&str, &str)] = &[
+        ("Actions", "offers fixes and refactorings for the selection"),
+        ("Completions", "prints the completions at the cursor"),
+        ("Def", "goes to the definition"),
+        ("Diagnostics", "lists the project's errors and warnings"),
+        ("Format", "formats the file with its language server"),
+        ("Hover", "shows the type and documentation at the cursor"),
+        ("Impl", "goes to the implementations"),
+        (
+            "Lsp",
+            "lists language servers; also Lsp log, restart and stop",
+        ),
+        ("Refs", "lists the references"),
+        ("Rename", "renames a symbol throughout the project"),
+        ("Signature", "shows the parameters of the current call"),
+        (
+            "Symbols",
+            "lists the file's symbols, or with -p the project's",
+        ),
+        ("Type", "goes to the definition of the type"),
+    ];
+
+    fn start(&mut self) -> Result {
+        // Keys wait for these overlays, so a command that first asks a server must not be listed.
+        overlays::declare_commands(&["Rename".into()])?;
+        overlays::provide_completions()?;
+        self.format_on_put.recover();
+        logged(self.workspace.configure());
+        Ok(())
+    }
+
+    fn command(&mut self, call: Call) -> Result<Progress> {
+        if call.name() == "Lsp" {
+            return status::run(&call, &mut self.workspace).map(|()| Progress::Done);
+        }
+        let served = self.workspace.require(call.body()?.id)?;
+        let context = Rc::new(Context::new(call, served));
+        let (signatures, servers) = (
+            Rc::clone(&self.signatures),
+            self.workspace.servers().to_vec(),
+        );
+        tasks::spawn(async move {
+            let result = match context.call.name() {
+                "Actions" => actions::run(&context).await,
+                "Completions" => completion::list(&context).await,
+                "Def" => find(&context, GotoDefinition::METHOD, "definition").await,
+                "Diagnostics" => diagnostics::run(&context, &servers).await,
+                "Format" => format::run(&context).await,
+                "Hover" => hover::run(&context).await,
+                "Impl" => find(&context, GotoImplementation::METHOD, "implementations").await,
+                "Refs" => find(&context, References::METHOD, "references").await,
+                "Rename" => rename::run(&context).await,
+                "Signature" => signatures.run(&context).await,
+                "Symbols" => symbols::run(&context).await,
+                "Type" => find(&context, GotoTypeDefinition::METHOD, "type definition").await,
+                name => Err(Error::failed(format!("{name} cannot be used in a pipe"))),
+            };
+            context.call.finish(result);
+            Ok(())
+        });
+        Ok(Progress::Pending)
+    }
+
+    fn event(&mut self, event: Event) -> Result {
+        let workspace = &mut self.workspace;
+        match event {
+            Event::Edited(edit) => workspace.edited(&edit),
+            Event::Saved(saved) => workspace.saved(&saved),
+            Event::Reset(buffer) => workspace.reload(buffer),
+            Event::Closed(buffer) => workspace.close(buffer),
+            Event::Named(named) => workspace.queue(named.buffer),
+            Event::Window(window) => workspace.queue(window.buffer),
+            Event::BufferSetting(buffer) => workspace.queue(buffer),
+            Event::Trust => workspace.queue_all(),
+            Event::CompletionRequested(request) => {
+                let Some(served) = workspace.served().get(&request.buffer) else {
+                    return overlays::complete(request.id, &[], false);
+                };
+                self.signatures.typed(&request, served);
+                self.completer.request(request, served.clone());
+            }
+            Event::CompletionSelected { request, index } => self.completer.resolve(request, index),
+            Event::Request(id, ref outcome) => {
+                workspace.watched(id, outcome);
+                tasks::deliver(event);
+            }
+            _ => tasks::deliver(event),
+        }
+        Ok(())
+    }
+
+    fn flush(&mut self) -> Result {
+        self.workspace.flush();
+        logged(tasks::run());
+        // These depend on what the tasks did, and may start others.
+        self.indicator.update(&self.workspace);
+        logged(self.format_on_put.update(&self.workspace));
+        tasks::run()
+    }
+
+    fn before_put(&mut self, put: u64, buffer: BufferId) -> Result<Progress> {
+        let served = self.workspace.served().get(&buffer);
+        Ok(served.map_or(Progress::Done, |served| {
+            self.format_on_put.before_put(put, served)
+        }))
+    }
+}
