@@ -101,6 +101,25 @@ pub(super) fn wait_saved(peer: &mut Peer, path: &Path, cause: SaveCause) -> Buff
     peer.wait_buffer(path, |buffer| is_saved(buffer, cause))
 }
 
+/// Waits until a tool's edit is on disk, whether its save hook met the deadline or not.
+#[track_caller]
+pub(super) fn wait_fixed(peer: &mut Peer, path: &Path) {
+    use apex_core::entry::{BufferOp, Op};
+    peer.wait(|peer| {
+        let (id, buffer) = peer.buffer(path)?;
+        let edit = peer.records.iter().rfind(|record| {
+            record.shard == apex_core::ids::Shard::Buffer(id)
+                && matches!(record.entry.op, Op::Buffer(BufferOp::Edit { .. }))
+        })?;
+        let author = peer
+            .state()
+            .meta()
+            .attachments
+            .get(&edit.entry.origin?.author)?;
+        ([TIDY, "fmt"].contains(&author.name.as_str()) && !buffer.is_modified()).then_some(())
+    });
+}
+
 fn is_saved(buffer: &Buffer, cause: SaveCause) -> bool {
     buffer
         .saved()

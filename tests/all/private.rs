@@ -8,11 +8,10 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
-use apex_core::entry::SaveCause;
 use apex_tests::harness::home::text;
 use apex_tests::harness::{Home, Peer, Pty};
 
-use super::e2e::{PUT, TIDY, TO_END, wait_saved};
+use super::e2e::{PUT, TIDY, TO_END, wait_fixed};
 
 /// Gathers what is in a directory and below, with its mode.
 fn walk(dir: &Path, found: &mut Vec<(PathBuf, u32)>) {
@@ -45,7 +44,7 @@ fn every_directory_and_file_of_daemon_and_screen_is_for_their_user_alone() {
     pty.keys(TO_END);
     pty.keys("one  ");
     pty.keys(PUT);
-    wait_saved(&mut peer, &path, SaveCause::Tool);
+    wait_fixed(&mut peer, &path);
     let export = home.files().join("main.apex");
     home.ok(&["export", "main", text(&export)]);
 

@@ -7,8 +7,8 @@ use crate::config::ConfigFile;
 use crate::formatters::{Settings, command};
 use crate::plan::{Plan, plan, restore_conventions};
 use apex::tool::types::{Entry, Error, Event, Span};
-use apex::tool::{desk, process, project, proposals, session, timers};
-use exports::apex::tool::{alarms, children, follower, lifecycle, outcomes};
+use apex::tool::{desk, editor, process, project, proposals, session, timers};
+use exports::apex::tool::{alarms, children, follower, lifecycle, outcomes, save_hook};
 
 wit_bindgen::generate!({
     path: "../../wit/1.1",
@@ -19,12 +19,14 @@ wit_bindgen::generate!({
             import apex:tool/session@1.1.0;
             import apex:tool/proposals@1.1.0;
             import apex:tool/desk@1.1.0;
+            import apex:tool/editor@1.1.0;
             import apex:tool/project@1.1.0;
             import apex:tool/process@1.1.0;
             import apex:tool/timers@1.1.0;
             export apex:tool/lifecycle@1.1.0;
             export apex:tool/follower@1.1.0;
             export apex:tool/outcomes@1.1.0;
+            export apex:tool/save-hook@1.1.0;
             export apex:tool/children@1.1.0;
             export apex:tool/alarms@1.1.0;
         }
@@ -34,6 +36,9 @@ wit_bindgen::generate!({
 });
 export!(Fmt);
 
+/// The position among save hooks, and how long a Put waits for this one.
+const HOOK_ORDER: u32 = 200;
+const HOOK_MS: u32 = 1500;
 /// The causes of a `saved` event that are the user's: Put and Putall.
 const CAUSES: [u32; 2] = [0, 2];
 /// The cause of a `saved` event for a save by a tool.
@@ -95,6 +100,10 @@ struct Work {
     deferred: BTreeMap<u64, Text>,
     /// The problems that the user has been shown.
     reported: BTreeSet<String>,
+    /// The Puts that wait for a formatter, by buffer.
+    puts: BTreeMap<u64, u64>,
+    /// The buffers whose next `saved` event belongs to a Put that the hook has handled.
+    hooked: BTreeSet<u64>,
 }
 
 static WORK: Mutex<Work> = Mutex::new(Work {
@@ -103,12 +112,16 @@ static WORK: Mutex<Work> = Mutex::new(Work {
     proposed: BTreeMap::new(),
     deferred: BTreeMap::new(),
     reported: BTreeSet::new(),
+    puts: BTreeMap::new(),
+    hooked: BTreeSet::new(),
 });
 
 struct Fmt;
 
 impl lifecycle::Guest for Fmt {
     fn start(_settings: Vec<(String, String)>) -> Result<lifecycle::Interest, Error> {
+        // Without the hook, as in a replay, files are changed after they are saved.
+        editor::hook_put(HOOK_ORDER, HOOK_MS).ok();
         Ok(lifecycle::Interest {
             follow: vec!["buffer:*".to_owned()],
             history: false,
@@ -116,6 +129,45 @@ impl lifecycle::Guest for Fmt {
     }
 
     fn stop() {}
+}
+
+impl save_hook::Guest for Fmt {
+    fn before_put(put: u64, buffer: u64) -> bool {
+        work().hooked.insert(buffer);
+        work().puts.insert(buffer, put);
+        work().deferred.remove(&buffer);
+        let result = session::buffer(buffer).and_then(|info| {
+            format(Text {
+                buffer,
+                version: info.version,
+                path: info.name,
+                tries: 0,
+            })
+        });
+        if let Err(error) = result {
+            desk::log(INFO, &error.message);
+        }
+        continue_puts();
+        false
+    }
+}
+
+/// Continues the Puts for which no formatter is running or queued.
+fn continue_puts() {
+    let Work {
+        runs,
+        waiting,
+        puts,
+        ..
+    } = &mut *work();
+    let running = runs
+        .values()
+        .filter(|run| !run.is_over)
+        .map(|run| &run.text);
+    let busy: BTreeSet<u64> = running.chain(&*waiting).map(|text| text.buffer).collect();
+    for (_, put) in puts.extract_if(.., |buffer, _| !busy.contains(buffer)) {
+        editor::continue_put(put);
+    }
 }
 
 impl follower::Guest for Fmt {
@@ -127,6 +179,11 @@ impl follower::Guest for Fmt {
             match &entry.event {
                 Event::Other(other) if other.kind == "trust" => {
                     resumed.append(&mut work().deferred)
+                }
+                Event::Saved(saved)
+                    if CAUSES.contains(&saved.cause) && work().hooked.remove(&saved.buffer) =>
+                {
+                    continue;
                 }
                 Event::Saved(saved) => {
                     let deferred = work().deferred.remove_entry(&saved.buffer);
@@ -193,6 +250,7 @@ impl children::Guest for Fmt {
                 desk::log(INFO, &error.message);
             }
         }
+        continue_puts();
     }
 }
 
@@ -291,7 +349,9 @@ fn start(text: Text, length: u64) -> Result<(), Error> {
         off: value("tool.fmt.off"),
         edition: value("tool.fmt.edition"),
     };
-    if command(&text.path, &settings).is_none() {
+    let has_server = desk::setting(&format!("tool.lsp.formats.{}", text.buffer))
+        .is_some_and(|value| value == "on");
+    if has_server || command(&text.path, &settings).is_none() {
         return Ok(());
     }
     let file: BTreeMap<_, _> = project::buffer_settings(text.buffer)?.into_iter().collect();

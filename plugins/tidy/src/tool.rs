@@ -1,13 +1,13 @@
 //! The tool itself: hears of a Put, reads the text, proposes what [`rules`](crate::rules) found.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use crate::policy::{self, Sniffer};
 use crate::rules::{Fix, Rules, Scan, Settings};
-use apex::tool::types::{Entry, Error, Event, Saved, Span, Splice};
-use apex::tool::{desk, project, proposals, session};
-use exports::apex::tool::{follower, lifecycle, outcomes};
+use apex::tool::types::{Entry, Error, Event, Span, Splice};
+use apex::tool::{desk, editor, project, proposals, session};
+use exports::apex::tool::{follower, lifecycle, outcomes, save_hook};
 
 wit_bindgen::generate!({
     path: "../../wit/1.1",
@@ -18,10 +18,12 @@ wit_bindgen::generate!({
             import apex:tool/session@1.1.0;
             import apex:tool/proposals@1.1.0;
             import apex:tool/desk@1.1.0;
+            import apex:tool/editor@1.1.0;
             import apex:tool/project@1.1.0;
             export apex:tool/lifecycle@1.1.0;
             export apex:tool/follower@1.1.0;
             export apex:tool/outcomes@1.1.0;
+            export apex:tool/save-hook@1.1.0;
         }
     ",
     world: "apex:tidy/tidy",
@@ -29,6 +31,9 @@ wit_bindgen::generate!({
 });
 export!(Tidy);
 
+/// The position among save hooks, and how long a Put waits for this one.
+const HOOK_ORDER: u32 = 100;
+const HOOK_MS: u32 = 1500;
 /// The causes of a `saved` event that are the user's: Put and Putall.
 const CAUSES: [u32; 2] = [0, 2];
 /// As many code points as are never more than 1 MiB of UTF-8, the most that one read gives.
@@ -55,10 +60,15 @@ struct Text {
 /// The proposals that have not been decided on, by their ids.
 static WAITING: Mutex<BTreeMap<u64, Text>> = Mutex::new(BTreeMap::new());
 
+/// The buffers whose next `saved` event belongs to a Put that the hook has handled.
+static HOOKED: Mutex<BTreeSet<u64>> = Mutex::new(BTreeSet::new());
+
 struct Tidy;
 
 impl lifecycle::Guest for Tidy {
     fn start(_settings: Vec<(String, String)>) -> Result<lifecycle::Interest, Error> {
+        // Without the hook, as in a replay, files are changed after they are saved.
+        editor::hook_put(HOOK_ORDER, HOOK_MS).ok();
         Ok(lifecycle::Interest {
             follow: vec!["buffer:*".to_owned()],
             history: false,
@@ -68,15 +78,38 @@ impl lifecycle::Guest for Tidy {
     fn stop() {}
 }
 
+impl save_hook::Guest for Tidy {
+    fn before_put(_put: u64, buffer: u64) -> bool {
+        hooked().insert(buffer);
+        let result = session::buffer(buffer).and_then(|info| {
+            tidy(Text {
+                buffer,
+                version: info.version,
+                path: info.name,
+            })
+        });
+        if let Err(error) = result {
+            tell(&format!("a file was not tidied: {}", error.message));
+        }
+        true
+    }
+}
+
 impl follower::Guest for Tidy {
     fn apply(batch: Vec<Entry>) -> Result<(), Error> {
         // Two Puts of one buffer in one batch are one text to tidy.
-        let mut puts: BTreeMap<u64, Saved> = BTreeMap::new();
+        let mut puts: BTreeMap<u64, Text> = BTreeMap::new();
         for entry in batch {
             if let Event::Saved(saved) = entry.event
                 && CAUSES.contains(&saved.cause)
+                && !hooked().remove(&saved.buffer)
             {
-                puts.insert(saved.buffer, saved);
+                let text = Text {
+                    buffer: saved.buffer,
+                    version: saved.version,
+                    path: saved.path,
+                };
+                puts.insert(text.buffer, text);
             }
         }
         // One file that cannot be tidied is no reason to leave the next.
@@ -98,14 +131,9 @@ impl outcomes::Guest for Tidy {
     }
 }
 
-/// Tidies the text that has just been put.
-fn tidy(saved: Saved) -> Result<(), Error> {
-    let rules = Rules::of(&saved.path, &settings());
-    let text = Text {
-        buffer: saved.buffer,
-        version: saved.version,
-        path: saved.path,
-    };
+/// Tidies a version that the user saves.
+fn tidy(text: Text) -> Result<(), Error> {
+    let rules = Rules::of(&text.path, &settings());
     if rules.are_off() || waiting().values().any(|other| *other == text) {
         return Ok(());
     }
@@ -223,4 +251,8 @@ fn tell(message: &str) {
 
 fn waiting() -> MutexGuard<'static, BTreeMap<u64, Text>> {
     WAITING.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+fn hooked() -> MutexGuard<'static, BTreeSet<u64>> {
+    HOOKED.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -3,7 +3,6 @@
 use std::fs;
 
 use apex_core::edit::Splice;
-use apex_core::entry::SaveCause;
 use apex_core::ids::{SERVER, Shard, ViewId};
 use apex_core::proposal::Change;
 use apex_core::text::Span;
@@ -12,7 +11,7 @@ use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Home, Peer, Pty};
 
 use super::{
-    EXIT, TIDY, TO_END, TO_START, UNDO, assert_bytes, screen, source, wait_end, wait_saved,
+    EXIT, TIDY, TO_END, TO_START, UNDO, assert_bytes, screen, source, wait_end, wait_fixed,
     wait_window,
 };
 
@@ -82,7 +81,7 @@ fn after_the_screen_was_closed_commands_and_the_tool_work_and_the_daemon_leads()
     assert_eq!(home.ok(&["cat", "a.txt"]), "zero  one\n");
     peer.edit(&path, Span::new(6, 9), "two  ").unwrap();
     home.ok(&["put", "a.txt"]);
-    wait_saved(&mut peer, &path, SaveCause::Tool);
+    wait_fixed(&mut peer, &path);
     assert_bytes(&fs::read(&path).unwrap(), b"zero  two\n");
     assert_eq!(home.ok(&["cat", "a.txt"]), "zero  two\n");
 

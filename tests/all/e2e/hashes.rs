@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use apex_core::edit::Splice;
-use apex_core::entry::{BufferOp, Entry, Op, SaveCause};
+use apex_core::entry::{BufferOp, Entry, Op};
 use apex_core::ids::{AttachmentId, BufferId, SERVER, Seq, Shard};
 use apex_core::message::{Answer, Query, ServerMessage, ShardHash};
 use apex_core::state::State;
@@ -12,7 +12,7 @@ use apex_core::wire::decode_entry;
 use apex_tests::harness::{Home, Peer, Raw};
 use serde_json::Value;
 
-use super::{PUT, TIDY, TO_END, screen, source, wait_saved};
+use super::{PUT, TIDY, TO_END, screen, source, wait_fixed};
 
 /// Returns the figures of a party, as `apex hash` prints them.
 fn hash(home: &Home, of: AttachmentId) -> Value {
@@ -54,7 +54,7 @@ fn the_screen_the_daemon_and_the_tool_compute_the_same_state() {
     pty.keys(TO_END);
     pty.keys("hello  ");
     pty.keys(PUT);
-    wait_saved(&mut peer, &path, SaveCause::Tool);
+    wait_fixed(&mut peer, &path);
     // Asking changes nothing, so parties that have heard all stand where the daemon stands; a party
     // that still had an answer under way is asked again.
     for _ in 0..100 {

@@ -11,7 +11,7 @@ use apex_tests::harness::home::Patience;
 use apex_tests::harness::proxy::Proxy;
 use apex_tests::harness::{Home, Peer, Pty};
 
-use super::{EXIT, PUT, TIDY, TO_END, screen, text, wait_end, wait_saved};
+use super::{EXIT, PUT, TIDY, TO_END, screen, text, wait_end, wait_fixed, wait_saved};
 
 pub(super) const SECRET: &str = "dummy-4711";
 
@@ -190,7 +190,7 @@ fn tools_see_neither_private_files_nor_buffers_made_private_later() {
     for path in [&early, &late, &public] {
         home.ok(&["put", text(path)]);
     }
-    wait_saved(&mut peer, &public, SaveCause::Tool);
+    wait_fixed(&mut peer, &public);
     let tool = peer.wait_attached(TIDY).to_string();
     let shards = home.ok(&["hash", "--attachment", &tool]);
     for path in [&early, &late] {

@@ -9,7 +9,10 @@ use apex_tests::harness::home::text;
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Home, Peer, Pty};
 
-use super::{PUT, TIDY, TO_END, assert_bytes, case, execute, screen, source, wait_end, wait_saved};
+use super::{
+    PUT, TIDY, TO_END, assert_bytes, case, execute, screen, source, wait_end, wait_fixed,
+    wait_saved,
+};
 
 /// Types `hello  ` on a new line of the real file, puts it, and returns what is on disk.
 fn type_and_put(is_tidy: bool, put: impl FnOnce(&mut Pty, &std::path::Path)) -> (Vec<u8>, Vec<u8>) {
@@ -27,12 +30,11 @@ fn type_and_put(is_tidy: bool, put: impl FnOnce(&mut Pty, &std::path::Path)) -> 
     pty.keys("hello  ");
     wait_end(&mut peer, &path, "}\nhello  ");
     put(&mut pty, &path);
-    let cause = if is_tidy {
-        SaveCause::Tool
+    if is_tidy {
+        wait_fixed(&mut peer, &path);
     } else {
-        SaveCause::Put
-    };
-    wait_saved(&mut peer, &path, cause);
+        wait_saved(&mut peer, &path, SaveCause::Put);
+    }
     (before, fs::read(&path).unwrap())
 }
 
@@ -71,7 +73,7 @@ fn files_of_all_kinds_end_equal_to_their_golden_results() {
         let (x, y) = pty.wait_for(&format!("{} Del", text(&path)));
         pty.click(Button::B1, (x + 1, y + 1));
         pty.keys(PUT);
-        wait_saved(&mut peer, &path, SaveCause::Tool);
+        wait_fixed(&mut peer, &path);
         assert_bytes(
             &fs::read(&path).unwrap(),
             &case(&format!("tidy/{name}.after")),
@@ -98,7 +100,7 @@ fn a_tool_that_was_taken_out_acts_no_more_and_one_that_is_put_in_does() {
     home.add_tidy();
     peer.wait_attached(TIDY);
     pty.keys(PUT);
-    wait_saved(&mut peer, &path, SaveCause::Tool);
+    wait_fixed(&mut peer, &path);
     assert_bytes(&fs::read(&path).unwrap(), b"one\n");
 }
 
@@ -113,7 +115,7 @@ fn views_and_undo_are_right_after_tidy() {
     pty.keys(TO_END);
     pty.keys("x");
     pty.keys(PUT);
-    wait_saved(&mut peer, &path, SaveCause::Tool);
+    wait_fixed(&mut peer, &path);
     // The cursor stands where it stood in the text: behind the x, before the new line end.
     pty.keys("y");
     peer.wait_buffer(&path, |buffer| *buffer.text() == "one\ntwo\nxy\n".into());

@@ -10,7 +10,9 @@ use apex_tests::harness::home::{Patience, built, text};
 use apex_tests::harness::{Home, Peer, Pty};
 use serde_json::Value;
 
-use super::super::e2e::{PUT, TIDY, TO_END, assert_bytes, screen, wait_end, wait_saved};
+use super::super::e2e::{
+    PUT, TIDY, TO_END, assert_bytes, screen, wait_end, wait_fixed, wait_saved,
+};
 use super::{Writer, note, state};
 
 /// A component that imports a function `today` of an interface that no apex has.
@@ -59,12 +61,13 @@ impl User {
         self.pty.keys("x  ");
         wait_end(&mut self.peer, &self.path, "x  ");
         self.pty.keys(PUT);
-        let (cause, end) = if is_tidy {
-            (SaveCause::Tool, "x\n")
+        let end = if is_tidy {
+            wait_fixed(&mut self.peer, &self.path);
+            "x\n"
         } else {
-            (SaveCause::Put, "x  ")
+            wait_saved(&mut self.peer, &self.path, SaveCause::Put);
+            "x  "
         };
-        wait_saved(&mut self.peer, &self.path, cause);
         self.text.push_str(end);
         assert_bytes(&fs::read(&self.path).unwrap(), self.text.as_bytes());
     }

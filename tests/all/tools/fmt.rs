@@ -8,7 +8,7 @@ use apex_core::entry::SaveCause;
 use apex_tests::harness::home::{Daemon, text};
 use apex_tests::harness::{Home, Peer};
 
-use crate::e2e::{PUT, TIDY, TO_END, screen, wait_end, wait_saved};
+use crate::e2e::{PUT, TIDY, TO_END, screen, wait_end, wait_fixed, wait_saved};
 
 /// What passes for `gofmt`: it puts one blank where there are several, and refuses some texts. It
 /// prints only once it has read all, as formatters do.
@@ -39,7 +39,7 @@ fn on_disk(path: &Path) -> String {
 }
 
 #[test]
-fn a_file_that_is_put_is_formatted_in_one_step_and_put_again_beside_tidy() {
+fn a_file_that_is_put_is_formatted_in_one_step_beside_tidy() {
     let home = Home::new();
     let _daemon = daemon(&home);
     home.add_tidy();
@@ -56,7 +56,7 @@ fn a_file_that_is_put_is_formatted_in_one_step_and_put_again_beside_tidy() {
     pty.keys(PUT);
     let formatted = format!("{}var y\n", "var x = 1\n".repeat(100_000));
     peer.wait_buffer(&path, |buffer| *buffer.text() == formatted.as_str().into());
-    wait_saved(&mut peer, &path, SaveCause::Tool);
+    wait_fixed(&mut peer, &path);
     assert!(on_disk(&path) == formatted, "the file is the text");
 }
 
@@ -113,6 +113,6 @@ fn files_that_are_put_at_once_are_formatted_one_after_the_other() {
     });
     for path in &paths {
         peer.wait_buffer(path, |buffer| *buffer.text() == "var x\n".into());
-        wait_saved(&mut peer, path, SaveCause::Tool);
+        wait_fixed(&mut peer, path);
     }
 }
