@@ -5,11 +5,13 @@
 //! component alone costs for the same records, and what the tool host alone costs.
 
 use std::fs;
+use std::time::Duration;
 
 use apex_core::entry::{AttachmentKind, BufferKind, MetaOp, Op};
 use apex_core::ids::{BufferId, ExecId};
 use apex_core::message::{ClientMessage, Takeover};
 use apex_core::node::Node;
+use apex_host::tools::limits::PROPOSALS_PER_SECOND;
 use tokio::runtime::Runtime;
 
 use super::BenchError;
@@ -28,7 +30,8 @@ pub struct Amount {
     pub rounds: usize,
     /// Entries of a round; fewer than the tool host keeps for one tool.
     pub entries: u64,
-    /// Proposals of a round.
+    /// Proposals of a round. With fewer than several times [`WINDOW`], the timed part mostly
+    /// measures the outcomes of the untimed warm-up.
     pub proposals: u64,
 }
 
@@ -221,10 +224,17 @@ pub fn measure(amount: Amount) -> Result<Figures, BenchError> {
         figures.bare_proposal.push(ns);
         let ns = runtime.block_on(host.proposals(proposals))?;
         figures.host_proposal.push(ns);
-        let gaps = stage.proposals(proposals, WINDOW)?;
+        let gaps = stage.proposals(proposals.min(2048), WINDOW)?;
         let ns = gaps.iter().sum::<f64>() / gaps.len() as f64;
         figures.proposal.push(ns);
-        figures.trip.extend(stage.proposals(proposals, 1)?);
+        figures.trip.extend(stage.proposals(proposals.min(256), 1)?);
+        #[expect(
+            clippy::disallowed_methods,
+            reason = "the rate limit recovers with time"
+        )]
+        std::thread::sleep(Duration::from_millis(
+            proposals * 1000 / PROPOSALS_PER_SECOND,
+        ));
     }
     Ok(figures)
 }
