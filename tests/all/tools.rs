@@ -9,8 +9,10 @@
 mod beside;
 mod commands;
 mod conform;
+mod editor_access;
 mod files;
 mod filters;
+mod find;
 mod fmt;
 mod git;
 mod grants;
@@ -21,6 +23,7 @@ mod markdown;
 mod overlays;
 mod plumbing;
 mod project;
+mod project_access;
 mod rehearsal;
 mod sharing;
 mod syntax;
@@ -30,15 +33,15 @@ mod upgrades;
 mod versions;
 mod watch;
 mod words;
+mod workspace;
 
 use std::fs;
 use std::path::PathBuf;
 
-use apex_core::entry::SaveCause;
 use apex_tests::harness::{Home, Peer, Pty};
 use serde_json::Value;
 
-use super::e2e::{PUT, TIDY, TO_END, assert_bytes, screen, wait_end, wait_saved};
+use super::e2e::{PUT, TIDY, TO_END, assert_bytes, screen, wait_end, wait_fixed};
 
 /// A user who writes a file line by line, with `tidy` at work.
 struct Writer {
@@ -81,7 +84,7 @@ impl Writer {
         self.pty.wait_for(&line);
         wait_end(&mut self.peer, &self.path, &format!("{line}  "));
         self.pty.keys(PUT);
-        wait_saved(&mut self.peer, &self.path, SaveCause::Tool);
+        wait_fixed(&mut self.peer, &self.path);
         self.lines.push_str(&line);
         self.lines.push('\n');
         assert_bytes(&fs::read(&self.path).unwrap(), self.lines.as_bytes());

@@ -44,6 +44,8 @@ pub mod attach;
 
 pub mod open;
 
+pub mod find;
+
 pub mod idle;
 
 pub mod beside;
@@ -56,7 +58,7 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 17] = [
+pub const NAMES: [&str; 18] = [
     "edit",
     "scale",
     "snapshot",
@@ -72,6 +74,7 @@ pub const NAMES: [&str; 17] = [
     "followers",
     "attach",
     "open",
+    "find",
     "idle",
     "recovery",
 ];
@@ -100,9 +103,9 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
         }
         "terminals" => terminals::run(3, 500, 10_000_000)?,
         "tools" => tools::run(tools::Amount {
-            rounds: 9,
+            rounds: 7,
             entries: 8192,
-            proposals: 256,
+            proposals: 4096,
         })?,
         "highlight" => highlight::run(&[1, 10], 3, 16)?,
         "entries" => entries::run(5, 8192)?,
@@ -112,6 +115,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
         "followers" => followers::run()?,
         "attach" => attach::run(21)?,
         "open" => open::run(9, &[100_000_000, 1_000_000_000])?,
+        "find" => find::run(9, 100_000, 100_000_000)?,
         "idle" => idle::run(&[1, 100], Duration::from_secs(20))?,
         "recovery" => recovery::run(10_000_000)?,
         _ => {

@@ -23,6 +23,7 @@ packages() {
   pacman:python3) echo python ;;
   apt-get:rust-wasm) echo rustc-web rust-web-src cargo-web wasi-libc lld-22 ;;
   dnf:rust-wasm) echo rust-std-static-wasm32-wasip2 ;;
+  *:rg) echo ripgrep ;;
   *:sha256sum) echo coreutils ;;
   dnf:shellcheck) echo ShellCheck ;;
   *:setpriv) echo util-linux ;;

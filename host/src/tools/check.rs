@@ -11,7 +11,7 @@ use super::prompt;
 use super::watch as files;
 
 /// Which rights each function of the interface needs: one of them is enough.
-const NEEDS: [(&str, &str, &[Cap]); 18] = [
+const NEEDS: [(&str, &str, &[Cap]); 22] = [
     ("session", "buffers", &[Cap::Follow]),
     ("session", "buffer", &[Cap::Follow]),
     ("session", "read", &[Cap::Follow]),
@@ -32,6 +32,10 @@ const NEEDS: [(&str, &str, &[Cap]); 18] = [
     ("project", "buffer-settings", &[Cap::Follow]),
     ("project", "config-files", &[Cap::Run]),
     ("project", "require-trust", &[Cap::Run]),
+    ("editor", "execute", &[Cap::Follow, Cap::Propose, Cap::Put]),
+    ("editor", "set-buffer-setting", &[Cap::Propose]),
+    ("editor", "acquire-lease", &[Cap::Propose]),
+    ("editor", "hook-put", &[Cap::Propose]),
     ("terminal", "read", &[Cap::Follow]),
     ("terminal", "send", &[Cap::Type]),
 ];

@@ -6,7 +6,7 @@ use std::net::{SocketAddr, TcpListener};
 
 use apex_core::entry::AttachmentKind;
 use apex_core::message::{Answer, ClientMessage, Run, Takeover};
-use apex_tests::harness::home::{built, text};
+use apex_tests::harness::home::{built, program, text};
 use apex_tests::harness::{Home, Peer};
 
 use crate::e2e::wait_end;
@@ -156,4 +156,47 @@ fn a_program_makes_requests_to_the_hosts_of_its_rights_and_to_no_others() {
         &format!("fetch http://127.0.0.1:{port}/"),
         refused,
     );
+}
+
+/// A module whose `_start` tail-calls an empty function. It has two memories of `0x2000` pages,
+/// which make 1 GiB together, plus `extra` pages.
+fn two_memories(extra: u8) -> Vec<u8> {
+    let head = b"\0asm\x01\0\0\0\x01\x04\x01\x60\0\0\x03\x03\x02\0\0\x05\x07\x02\0\x80\x40\0";
+    let tail = b"\x40\x07\x0a\x01\x06_start\0\0\x0a\x09\x02\x04\0\x12\x01\x0b\x02\0\x0b";
+    [&head[..], &[0x80 + extra], tail].concat()
+}
+
+#[test]
+fn a_filter_can_make_tail_calls_and_its_memories_share_one_limit() {
+    let home = Home::new();
+    for extra in [0, 1] {
+        let module = home.file("two.wasm", &two_memories(extra));
+        let output = home
+            .program(&program("apexd"), &["filter", text(&module)])
+            .output()
+            .unwrap();
+        assert_eq!(output.status.success(), extra == 0, "{output:?}");
+    }
+}
+
+#[test]
+fn permission_to_read_a_directory_does_not_prevent_writing_it() {
+    let home = Home::new();
+    let input = home.file("in", b"text");
+    home.install("upper");
+    let mut manifest = built("upper", "toml");
+    manifest.extend(b"[[want]]\ncap = \"dir.write\"\nscope = \".\"\n");
+    fs::write(home.plugins().join("upper.toml"), manifest).unwrap();
+    home.ok(&["open", "in"]);
+    home.ok(&["tool", "grant", "upper"]);
+    let filter = home.plugins().join("upper.wasm");
+    let output = home
+        .program(
+            &program("apexd"),
+            &["filter", "--", text(&filter), "-o", "out", "in"],
+        )
+        .output()
+        .unwrap();
+    assert!(output.status.success(), "{output:?}");
+    assert_eq!(fs::read(input.with_file_name("out")).unwrap(), b"TEXT");
 }

@@ -1,5 +1,5 @@
 //! A filter for tests: prints in capitals what it reads, or what is in the files that it is given.
-//! It needs no binding: any program is a filter.
+//! It needs no binding: any program is a filter. With `-o FILE`, it writes that file instead.
 
 use std::io::{self, Read, Write};
 use std::process::ExitCode;
@@ -20,8 +20,12 @@ fn print() -> io::Result<()> {
     if files.peek().is_none() {
         io::stdin().read_to_string(&mut text)?;
     }
+    let output = files.next_if_eq("-o").and_then(|_| files.next());
     for file in files {
         text.push_str(&std::fs::read_to_string(file)?);
     }
-    io::stdout().write_all(text.to_uppercase().as_bytes())
+    match output {
+        Some(path) => std::fs::write(path, text.to_uppercase()),
+        None => io::stdout().write_all(text.to_uppercase().as_bytes()),
+    }
 }

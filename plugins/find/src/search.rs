@@ -1,0 +1,199 @@
+//! The `Grep` and `GrepEdit` commands.
+
+use std::collections::BTreeMap;
+
+use apex_sdk::files::{self, Query};
+use apex_sdk::overlays::{self, Item, Location, Picker};
+use apex_sdk::proposals::{self, Change};
+use apex_sdk::{Call, Error, ErrorKind, LineMatch, OverlayEvent, Progress, RequestEvent, Result};
+
+use crate::listing::{check_complete, finish_picker};
+use crate::results::label;
+use crate::windows::Windows;
+
+const MATCH_COUNT_MAX: u32 = 10_000;
+
+enum Target {
+    Picker { id: u64, generation: u64 },
+    Script(Call),
+    Window(Option<Call>),
+}
+
+struct Search {
+    root: String,
+    query: Query,
+    target: Target,
+    matches: Vec<LineMatch>,
+}
+
+#[derive(Default)]
+pub struct Searches {
+    /// By request.
+    running: BTreeMap<u64, Search>,
+    /// The project root of each open picker.
+    pickers: BTreeMap<u64, String>,
+}
+
+impl Searches {
+    pub fn start(&mut self, root: String, call: Call) -> Result<Progress> {
+        let (pattern, is_edit) = (call.arguments().to_owned(), call.name() == "GrepEdit");
+        if call.is_interactive() && (!is_edit || pattern.is_empty()) {
+            let options = Picker {
+                title: "Grep".into(),
+                query: pattern.clone(),
+                directory: root.clone(),
+                live: true,
+                alternate: "edit results".into(),
+            };
+            let id = overlays::pick(call.call, &options)?;
+            self.pickers.insert(id, root.clone());
+            self.search(root, pattern, Target::Picker { id, generation: 0 })?;
+            return Ok(Progress::Done);
+        }
+        let target = if is_edit {
+            Target::Window(Some(call))
+        } else {
+            Target::Script(call)
+        };
+        self.search(root, pattern, target)
+            .map(|()| Progress::Pending)
+    }
+
+    pub fn picker_event(&mut self, picker: u64, event: OverlayEvent) -> Result {
+        let Some(root) = self.pickers.remove(&picker) else {
+            return Ok(());
+        };
+        let outdated = self.running.extract_if(
+            ..,
+            |_, search| matches!(search.target, Target::Picker { id, .. } if id == picker),
+        );
+        outdated.for_each(|(request, _)| files::cancel(request));
+        match event {
+            OverlayEvent::QueryChanged { generation, query } => {
+                self.pickers.insert(picker, root.clone());
+                self.search(
+                    root,
+                    query,
+                    Target::Picker {
+                        id: picker,
+                        generation,
+                    },
+                )
+            }
+            OverlayEvent::Picked(choice) if choice.alternate => {
+                self.search(root, choice.query, Target::Window(None))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn search(&mut self, root: String, pattern: String, target: Target) -> Result {
+        let query = Query {
+            pattern,
+            regex: true,
+            case_mode: 0,
+            limit: MATCH_COUNT_MAX,
+        };
+        self.run(Search {
+            root,
+            query,
+            target,
+            matches: Vec::new(),
+        })
+    }
+
+    fn run(&mut self, search: Search) -> Result {
+        if search.query.pattern.is_empty() {
+            return search.finish(Err(Error::failed("type a pattern to search for")));
+        }
+        match files::search(&search.root, &search.query) {
+            Ok(request) => drop(self.running.insert(request, search)),
+            Err(error) => search.finish(Err(error))?,
+        }
+        Ok(())
+    }
+
+    pub fn receive(&mut self, request: u64, event: RequestEvent, windows: &mut Windows) -> Result {
+        if let RequestEvent::Matched(matches) = event {
+            return self
+                .running
+                .get_mut(&request)
+                .map_or(Ok(()), |search| search.add(matches));
+        }
+        let (RequestEvent::Finished(result), Some(mut search)) =
+            (event, self.running.remove(&request))
+        else {
+            return Ok(());
+        };
+        match result {
+            // Code such as `main(` is not a regular expression.
+            Err(error) if error.kind() == ErrorKind::OutOfRange && search.query.regex => {
+                search.query.regex = false;
+                self.run(search)
+            }
+            result => {
+                let result = result.and_then(|response| {
+                    search
+                        .show(windows)
+                        .and_then(|()| check_complete(&response))
+                });
+                search.finish(result)
+            }
+        }
+    }
+}
+
+impl Search {
+    fn add(&mut self, matches: Vec<LineMatch>) -> Result {
+        let Target::Picker { id, generation } = self.target else {
+            self.matches.extend(matches);
+            return Ok(());
+        };
+        let item = |found: LineMatch| Item {
+            label: format!("{} {}", label(&found), found.text.trim()),
+            detail: String::new(),
+            location: Some(Location {
+                path: found.path,
+                line: found.line as u32 + 1,
+                column: found.at.q0 as u32 + 1,
+            }),
+        };
+        overlays::add_items(
+            id,
+            generation,
+            &matches.into_iter().map(item).collect::<Vec<_>>(),
+            false,
+        )
+    }
+
+    fn show(&mut self, windows: &mut Windows) -> Result {
+        let mut matches = std::mem::take(&mut self.matches);
+        matches.sort_by(|a, b| a.path.cmp(&b.path));
+        match &self.target {
+            Target::Picker { .. } => Ok(()),
+            _ if matches.is_empty() => Err(Error::failed(format!(
+                "no match for {}",
+                self.query.pattern
+            ))),
+            Target::Script(call) => matches
+                .iter()
+                .try_for_each(|found| call.print(&format!("{}{}\n", label(found), found.text))),
+            Target::Window(_) => windows.open(&self.root, matches),
+        }
+    }
+
+    fn finish(self, result: Result) -> Result {
+        match (self.target, result) {
+            (Target::Picker { id, generation }, result) => finish_picker(id, generation, result)?,
+            (Target::Script(call) | Target::Window(Some(call)), result) => call.finish(result),
+            (Target::Window(None), Err(error)) => {
+                proposals::propose(&[Change::Errors((
+                    self.root,
+                    format!("find: {}\n", error.message),
+                ))])?;
+            }
+            (Target::Window(None), Ok(())) => {}
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,65 @@
+//! Opens `+Grep` windows and remembers the results that each one shows.
+
+use std::collections::BTreeMap;
+
+use apex_sdk::proposals::{self, Change};
+use apex_sdk::{BufferId, BufferInfo, Error, Landed, LineMatch, Result, session, show_output};
+
+use crate::results::Results;
+
+const TEXT_LEN_MAX: usize = 2 << 20;
+
+#[derive(Default)]
+pub struct Windows {
+    /// By proposal.
+    opening: BTreeMap<u64, Results>,
+    shown: BTreeMap<BufferId, Results>,
+}
+
+impl Windows {
+    /// Shows results, in another window if the usual one has edits that were not applied.
+    pub fn open(&mut self, root: &str, matches: Vec<LineMatch>) -> Result {
+        let (results, text) = Results::new(root, matches);
+        if text.len() > TEXT_LEN_MAX {
+            return Err(Error::failed(
+                "the results exceed 2 MiB; use a narrower pattern",
+            ));
+        }
+        self.shown.retain(|id, _| session::buffer(*id).is_ok());
+        let buffers = session::buffers();
+        let (mut name, mut number) = (format!("{root}/+Grep"), 1);
+        while buffers
+            .iter()
+            .any(|buffer| buffer.name == name && !self.is_reusable(buffer))
+        {
+            number += 1;
+            name = format!("{root}/+Grep{number}");
+        }
+        self.opening.insert(show_output(&name, text)?, results);
+        Ok(())
+    }
+
+    fn is_reusable(&self, buffer: &BufferInfo) -> bool {
+        self.shown
+            .get(&buffer.id)
+            .is_some_and(|results| buffer.text().is_ok_and(|text| results.is_applied(&text)))
+    }
+
+    pub fn decided(&mut self, proposal: u64, outcome: Result<Vec<Landed>>) -> Result {
+        let Some(results) = self.opening.remove(&proposal) else {
+            return Ok(());
+        };
+        let Landed { buffer, window, .. } = outcome?[0];
+        self.shown.insert(buffer, results);
+        let tag = Change::TagSegment((window, "apply".into(), "Apply".into()));
+        proposals::propose(&[tag, Change::Show((buffer, "1+#0".into()))]).map(drop)
+    }
+
+    pub fn results(&mut self, buffer: BufferId) -> Result<&mut Results> {
+        self.shown.get_mut(&buffer).ok_or_else(|| {
+            Error::failed(
+                "this window has no results, or they predate a restart of find; run GrepEdit",
+            )
+        })
+    }
+}

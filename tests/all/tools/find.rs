@@ -1,0 +1,114 @@
+//! The bundled tool `find`.
+
+use std::fs;
+
+use apex_tests::harness::home::text;
+use apex_tests::harness::{Editor, Home, Peer};
+
+use super::workspace::Workspace;
+use crate::e2e::wait_end;
+
+#[test]
+fn the_pickers_open_files_and_matches_through_every_disruption() {
+    let home = Home::new();
+    let path = home.file("start.txt", b"start\n");
+    Editor::open(home, "find", &path).through_disruptions(|editor, round| {
+        let named = editor.home.file(&format!("picked-{round}.txt"), b"");
+        let matching = editor.home.file(
+            &format!("m{round}"),
+            format!("first\né needle{round}(\n").as_bytes(),
+        );
+        let mut peer = Peer::follow(&editor.home);
+        editor.ui.keys(&format!("\x10pckd{round}\r"));
+        editor.ui.wait_for(&format!("picked-{round}.txt Del"));
+        editor.ui.keys("typed");
+        wait_end(&mut peer, &named, "typed");
+        editor.ui.keys(&format!("\x1b/needle{round}("));
+        editor.ui.wait_for(&format!("m{round}:2: é needle"));
+        editor.ui.keys("\r");
+        editor.ui.wait_for(&format!("m{round} Del"));
+        editor.ui.keys("X");
+        wait_end(&mut peer, &matching, &format!("é Xneedle{round}(\n"));
+    });
+}
+
+#[test]
+fn results_are_edited_applied_and_undone_by_keyboard() {
+    let home = Home::new();
+    let paths = ["a", "b"].map(|name| home.file(name, b"old\n"));
+    let mut editor = Editor::open(home, "find", &paths[0]);
+    let mut peer = Peer::follow(&editor.home);
+    editor.ui.keys("\x1b/old\x05");
+    editor.ui.wait_for("Apply |");
+    editor.command("Edit ,s/old/new/g");
+    editor.command("Apply");
+    editor.ui.wait_for("Changed 2 lines in 2 files");
+    paths
+        .iter()
+        .for_each(|path| wait_end(&mut peer, path, "new\n"));
+    editor.ui.keys("\x11");
+    editor.ui.wait_for("Exit again");
+    editor.ui.keys("\x1a");
+    paths
+        .iter()
+        .for_each(|path| wait_end(&mut peer, path, "old\n"));
+}
+
+#[test]
+fn a_search_covers_unsaved_text_and_skips_what_is_ignored_binary_or_private() {
+    let mut ws = Workspace::new("find", false);
+    ws.write(".gitignore", "\u{feff}/target\r\n*.log\r\n");
+    for name in ["target/x", "d/x.log", "d/.hidden", "key"] {
+        ws.write(name, "One\r\n");
+    }
+    ws.write("binary", "\0one\n");
+    std::os::unix::fs::symlink(ws.path(".git/config"), ws.path("link")).unwrap();
+    ws.home.ok(&["open", "--private", text(&ws.path("key"))]);
+    ws.ok("Edit 0a/zero\\n/");
+    ws.open("new");
+    ws.ok("Edit a/none/");
+    assert_eq!(
+        ws.ok("Grep one$"),
+        "a.txt:2:one\nd/.hidden:1:One\nnew:1:none\n"
+    );
+    assert_eq!(ws.ok("Grep One"), "d/.hidden:1:One\n");
+    assert!(ws.fails("Grep secret").contains("no match"));
+    let listing = ws.ok("Files");
+    let mut names: Vec<_> = listing.lines().collect();
+    names.sort_unstable();
+    assert_eq!(names, [".gitignore", "a.txt", "binary", "d/.hidden", "key"]);
+}
+
+#[test]
+fn apply_keeps_file_formats_and_reports_the_lines_that_it_skips() {
+    let mut ws = Workspace::new("find", false);
+    let utf16 =
+        |text: &str| -> Vec<u8> { text.encode_utf16().flat_map(u16::to_le_bytes).collect() };
+    ws.write("b:1: c", "\u{feff}one 🙂\r\n  one: x\r\none");
+    ws.write("wide", utf16("\u{feff}one\r\n"));
+    ws.write("latin", b"one \xe9\n");
+    ws.write("long", "one".repeat(400));
+    ws.write("gone", "one\n");
+    ws.ok("GrepEdit one");
+    ws.ok("Edit 0a/typed /");
+    fs::remove_file(ws.path("gone")).unwrap();
+    ws.switch("+Grep");
+    ws.ok("Edit ,s/ one/ two/g");
+    ws.ok("GrepEdit typed");
+    assert!(ws.text("+Grep2").ends_with("a.txt:1: typed one\n"));
+    ws.ok("Edit $a/stray/");
+    assert!(ws.fails("Apply").contains("nothing was changed: line 10"));
+    ws.ok("Undo");
+    let report = ws.fails("Apply");
+    for name in ["a.txt", "gone", "latin", "long"] {
+        assert!(report.contains(&format!("{name}:1: skipped")), "{report}");
+    }
+    ws.ok("Undo");
+    assert_eq!(ws.text("wide"), "\u{feff}one\r\n");
+    assert_eq!(ws.fails("Apply"), report);
+    ws.ok("Putall");
+    assert_eq!(ws.on_disk("b:1: c"), "\u{feff}two 🙂\r\n  two: x\r\ntwo");
+    assert_eq!(fs::read(ws.path("wide")).unwrap(), utf16("\u{feff}two\r\n"));
+    assert_eq!(ws.on_disk("a.txt"), "typed one\n");
+    assert_eq!(ws.on_disk("long"), "one".repeat(400));
+}
