@@ -143,7 +143,7 @@ fn the_attach_bench_comes_leads_and_comes_back() {
 fn an_unknown_bench_is_told_with_those_that_are() {
     let error = run("fly", &mut Vec::new()).unwrap_err().to_string();
     let known = "edit, scale, snapshot, regexp, keys, terminals, tools, entries, beside, \
-                 languages, journal, followers, attach, open, idle, recovery";
+                 languages, journal, followers, attach, open, find, idle, recovery";
     assert!(error.ends_with(known), "{error}");
 }
 
@@ -154,4 +154,10 @@ fn the_highlight_bench_sees_colours_change_without_journal_entries() {
         .to_string();
     let (_, row) = table.split_once("journal bytes from tools").unwrap();
     assert_eq!(row.split_whitespace().next(), Some("0.00"), "{table}");
+}
+
+#[test]
+fn find_prints_the_same_lines_as_ripgrep() {
+    let table = apex_tests::bench::find::run(1, 2500, 300_000).unwrap();
+    assert!(table.to_string().contains("list 2500 files"));
 }

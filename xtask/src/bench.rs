@@ -28,6 +28,7 @@ pub(crate) fn run(names: &[OsString]) -> Result<(), ChoreError> {
             .folder(&files::root())
             .run()?;
         guests::build()?;
+        toolchain::require("rg")?;
         let helix = toolchain::of("conda").words("helix=25.07.1 hx");
         if let Err(error) = helix.run_quietly() {
             say(&format!("{error}; comparisons with Helix need hx on PATH"));

@@ -15,7 +15,7 @@ use crate::toolchain;
 
 /// The programs that the checks need. They are installed together, so that sudo is needed once.
 const PROGRAMS: &str = "bash cc go gzip less make node npm openssl python3 setpriv sha256sum \
-                        shellcheck strip tar tmux git top vim fish ssh /usr/sbin/sshd";
+                        shellcheck strip tar rg tmux git top vim fish ssh /usr/sbin/sshd";
 
 /// Runs every check, the quick ones first, and stops at the first that fails. A long run gives the
 /// tests that take their time from `APEX_LONG` all they want.

@@ -91,3 +91,22 @@ async fn a_file_that_is_replaced_while_it_compiles_counts_as_it_lies_there_last(
     let refusals = log.iter().filter(|line| line.contains("cannot load"));
     assert_eq!(refusals.count(), 1, "{log:?}");
 }
+
+#[tokio::test]
+async fn granted_tools_compile_first_and_then_small_ones() {
+    let temp = crate::disk::testing::TempDir::new();
+    let (mut supervisor, _) = supervisor(temp.path());
+    let permits = supervisor.loader.as_ref().unwrap().permits();
+    permits.forget_permits(usize::MAX);
+    for (name, len) in [("large", 200), ("small", 100), ("granted", 300)] {
+        supervisor.found(found(&temp.path().join(name), &vec![0; len], name));
+    }
+    let grants = &supervisor.config.grants_path;
+    crate::tools::grants::Grants::none(grants)
+        .grant_dev(&temp.path().join("granted"))
+        .unwrap();
+    let order: Vec<_> = std::iter::from_fn(|| supervisor.compiles.pop(grants))
+        .map(|job| job.offer.sha256)
+        .collect();
+    assert_eq!(order, ["granted", "small", "large"]);
+}
