@@ -82,6 +82,8 @@ mod window;
 
 mod win;
 
+mod term;
+
 mod mcp;
 
 mod generate;
@@ -166,6 +168,7 @@ enum Command {
     Status(status::Arguments),
     Window(window::Arguments),
     Win(win::Arguments),
+    Term(term::Arguments),
     Mcp(mcp::Arguments),
     Tutor(tutor::Arguments),
     Doctor(doctor::Arguments),
@@ -316,6 +319,7 @@ async fn run_command(
         Command::Daemon(arguments) => daemon::run(context, &arguments, output).await,
         Command::Proxy(arguments) => proxy::run(&arguments).await,
         Command::Window(arguments) => window::run(context, &arguments, output).await,
+        Command::Term(arguments) => Box::pin(term::run(context, &arguments, output)).await,
         Command::Win(arguments) => win::run(context, &arguments, output).await,
         Command::Mcp(arguments) => Box::pin(mcp::run(context, &arguments)).await,
         Command::Tutor(_) => tutor::run(context, output).await,

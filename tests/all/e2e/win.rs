@@ -55,3 +55,26 @@ fn control_keys_end_input_and_interrupt() {
     pty.keys("\x03");
     pty.wait_for("caught");
 }
+
+#[test]
+fn fish_shows_each_line_once() {
+    let home = Home::new();
+    let _daemon = home.daemon();
+    // The directory keeps fish from generating completions in the background.
+    let script = "mkdir -p $XDG_DATA_HOME/fish/generated_completions; \
+                  exec fish -N -C 'set n 0; function fish_prompt; echo \"fish$n> \"; end'";
+    let mut pty = start(&home, script);
+    pty.wait_for("fish0>");
+    pty.keys("set n 1; math 6 x 7\r");
+    pty.wait_for("fish1>");
+    pty.keys("for n in 2\rprintf unfin%sed ish\rend\r");
+    pty.wait_for("fish2>");
+    let shown = pty.text();
+    for text in ["fish0>", "fish1>", "math", "for n", "printf", "unfinished"] {
+        assert_eq!(shown.matches(text).count(), 1, "{text}: {shown}");
+    }
+    assert!(
+        !shown.contains('⏎') && !shown.contains("unfinishedfish"),
+        "{shown}"
+    );
+}

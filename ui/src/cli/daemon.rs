@@ -1,19 +1,22 @@
 //! `apex daemon`: starting, ending and looking at the daemon by hand.
 
 mod private;
+mod terminals;
 
 use rustix::process::{Pid, Signal, kill_process};
 
+pub(super) use self::terminals::start_for_terminals;
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
 use crate::cli::output::Output;
 use crate::cli::status;
 use crate::link::LinkError;
+use crate::link::start::Launch;
 
 /// Starts, stops and inspects the daemon.
 ///
-/// apex starts the daemon automatically when it is needed. Sessions survive a daemon restart, but
-/// the commands running in them do not.
+/// apex starts the daemon automatically when it is needed. Sessions and terminals survive
+/// `apex daemon restart`, but other running commands do not.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     #[command(subcommand)]
@@ -24,8 +27,10 @@ pub(super) struct Arguments {
 enum Order {
     /// Starts the daemon if it is not running.
     Start,
-    /// Stops the daemon and waits for it to exit.
+    /// Stops the daemon and its terminals, and waits for it to exit.
     Stop,
+    /// Replaces the daemon with the installed version. Terminals keep running.
+    Restart,
     Status(status::Arguments),
     /// Prints the recent daemon log, including that of earlier runs.
     Logs,
@@ -41,7 +46,14 @@ pub(super) async fn run(
     output: &mut Output,
 ) -> Result<(), CliError> {
     match &arguments.order {
-        Order::Start => {
+        Order::Start | Order::Restart => {
+            if matches!(arguments.order, Order::Restart) {
+                Launch::of_process().map_err(LinkError::Start)?;
+                match Asker::connect(context, Missing::Fail).await {
+                    Err(CliError::Link(LinkError::NoDaemon { .. })) => {}
+                    asker => stop(asker?, true).await?,
+                }
+            }
             let mut asker = Asker::connect(context, Missing::Start).await?;
             let figures = asker.figures().await?;
             let figure = |name| figures.get(name).map_or("", String::as_str);
@@ -51,7 +63,13 @@ pub(super) async fn run(
                 figure("socket")
             ))
         }
-        Order::Stop => stop(context).await,
+        Order::Stop => {
+            stop(
+                Asker::connect(context, start_for_terminals(context)).await?,
+                false,
+            )
+            .await
+        }
         Order::Status(arguments) => status::run(context, arguments, output).await,
         Order::Logs => {
             let runtime = super::discovery::runtime_dir()?;
@@ -73,15 +91,23 @@ pub(super) async fn run(
 }
 
 /// Ends the daemon, and returns when it has closed the connection: its sessions are kept then.
-async fn stop(context: &Context) -> Result<(), CliError> {
+async fn stop(mut asker: Asker, keeps_terminals: bool) -> Result<(), CliError> {
     let what = "the process id request";
-    let mut asker = Asker::connect(context, Missing::Fail).await?;
     let figures = asker.figures().await?;
     let process = figures.get("process").and_then(|id| id.parse().ok());
     let process = process.and_then(Pid::from_raw);
     let process = process.ok_or(CliError::Unexpected(what))?;
     private::warn(&mut asker).await?;
-    kill_process(process, Signal::TERM).map_err(|error| CliError::System(error.into()))?;
+    let is_handover = keeps_terminals && figures.contains_key("handover");
+    if keeps_terminals && !is_handover {
+        terminals::warn_too_old()?;
+    }
+    let signal = if is_handover {
+        Signal::USR1
+    } else {
+        Signal::TERM
+    };
+    kill_process(process, signal).map_err(|error| CliError::System(error.into()))?;
     loop {
         match asker.receive().await {
             Ok(_) => {}

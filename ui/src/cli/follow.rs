@@ -416,6 +416,17 @@ impl Following {
         Ok(())
     }
 
+    /// Sends a request and waits for its answer.
+    pub(super) async fn ask(
+        &mut self,
+        what: &'static str,
+        message: impl FnOnce(RequestId) -> ClientMessage,
+    ) -> Result<Answer, CliError> {
+        let answer = self.asker.ask(what, message).await?;
+        self.catch_up()?;
+        Ok(answer)
+    }
+
     /// Sends an extension request and waits for its first answer.
     pub(super) async fn ask_extension(
         &mut self,

@@ -2,7 +2,8 @@
 
 use apex_core::message::ClientMessage;
 
-use crate::cli::ask::{Asker, Context, Missing};
+use crate::cli::ask::{Asker, Context};
+use crate::cli::daemon::start_for_terminals;
 use crate::cli::error::CliError;
 use crate::keep::spool_dir;
 use crate::spool::Orphan;
@@ -26,7 +27,7 @@ pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), 
         session: arguments.name.clone(),
         ..context.clone()
     };
-    let mut asker = Asker::connect(&named, Missing::Fail).await?;
+    let mut asker = Asker::connect(&named, start_for_terminals(context)).await?;
     asker.check_session(&named).await?;
     let label = named.session.clone();
     let sessions = asker.sessions().await?.into_iter();

@@ -8,6 +8,7 @@
 
 mod echo;
 mod pty;
+mod redraw;
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -29,6 +30,7 @@ use tokio::time::{Instant, sleep};
 
 use self::echo::EchoFilter;
 use self::pty::Pty;
+use self::redraw::RedrawFilter;
 use crate::app::is_built_in;
 use crate::cli::ask::Context;
 use crate::cli::error::CliError;
@@ -73,6 +75,7 @@ struct Win {
     execs: VecDeque<Exec>,
     pty: Pty,
     echo: EchoFilter,
+    redraws: RedrawFilter,
     /// The input mode that UIs were last told.
     mode: Option<Mode>,
     /// The user's entries since input was last sent, with the number of characters each inserted.
@@ -125,6 +128,7 @@ pub(super) async fn run(
         execs: VecDeque::new(),
         pty: Pty::start(command).map_err(CliError::System)?,
         echo: EchoFilter::default(),
+        redraws: RedrawFilter::default(),
         mode: None,
         typed: Vec::new(),
         active_at: Instant::now(),
@@ -214,7 +218,8 @@ impl Win {
                         return self.print(&rest).await;
                     };
                     self.active_at = Instant::now();
-                    text = self.echo.filter(&printer.plain(&decoder.decode(&bytes)));
+                    let marked = printer.marked(&decoder.decode(&bytes));
+                    text = self.echo.filter(&self.redraws.filter(&marked));
                 }
                 received = self.following.step() => received?,
                 () = sleep(if is_idle { IDLE_POLL } else { ACTIVE_POLL }) => {
@@ -415,6 +420,7 @@ impl Win {
         self.active_at = Instant::now();
         self.echo
             .expect(&Printer::default().plain(text), self.pty.echoing());
+        self.redraws.note_input(text);
         self.pty.write(text);
     }
 }
@@ -441,12 +447,20 @@ enum Sequence {
 
 impl Printer {
     fn plain(&mut self, printed: &str) -> String {
+        self.marked(printed).replace(['\r', '\x1b'], "")
+    }
+
+    /// Like [`Self::plain`], but keeps carriage returns and the first character of each sequence.
+    fn marked(&mut self, printed: &str) -> String {
         let mut text = String::with_capacity(printed.len());
         for c in printed.chars() {
             self.sequence = match (self.sequence, c) {
-                (Sequence::None | Sequence::Text, '\x1b') => Sequence::Escape,
+                (Sequence::None | Sequence::Text, '\x1b') => {
+                    text.push(c);
+                    Sequence::Escape
+                }
                 (Sequence::None, c) => {
-                    if c == '\n' || c == '\t' || !c.is_control() {
+                    if matches!(c, '\n' | '\t' | '\r') || !c.is_control() {
                         text.push(c);
                     }
                     Sequence::None

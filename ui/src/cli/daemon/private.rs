@@ -1,7 +1,5 @@
 //! The warning that stopping the daemon drops unsaved private text.
 
-use std::io::{self, IsTerminal as _};
-
 use apex_core::entry::AttachmentKind;
 use apex_core::message::Answer;
 use apex_core::message::extension::Request;
@@ -33,15 +31,8 @@ pub(super) async fn warn(asker: &mut Asker) -> Result<(), CliError> {
             is_at_risk = true;
         }
     }
-    if is_at_risk && io::stdin().is_terminal() && io::stderr().is_terminal() {
-        complain("stop anyway? [y/N] ");
-        let mut reply = String::new();
-        io::stdin()
-            .read_line(&mut reply)
-            .map_err(CliError::System)?;
-        if !matches!(reply.trim(), "y" | "Y" | "yes") {
-            return Err(CliError::Usage("the daemon was not stopped".into()));
-        }
+    if is_at_risk {
+        super::terminals::confirm()?;
     }
     Ok(())
 }

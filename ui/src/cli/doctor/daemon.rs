@@ -16,7 +16,7 @@ use crate::link::start::Launch;
 
 /// How to restart the daemon, and what that costs.
 pub(super) const RESTART: &str =
-    "run `apex daemon stop && apex daemon start`; buffers are kept, running commands are not";
+    "run `apex daemon restart`; buffers and terminals are kept, other running commands are not";
 
 /// What a running daemon reports about itself.
 pub(super) struct Daemon {

@@ -117,7 +117,7 @@ async fn run_unobserved(following: &mut Following, submission: Submission) -> Re
         .is_none_or(|lease| lease.holder == SERVER)
     {
         let message = "no UI leads the session, and this daemon needs one to run commands; \
-                       start `apex`, or upgrade with `apex daemon stop && apex daemon start`";
+                       start `apex`, or upgrade with `apex daemon restart`";
         return Err(failure(ErrorCode::NotFound, message));
     }
     if mode == Mode::Look {
