@@ -11,6 +11,7 @@ mod bindings;
 mod channel;
 mod clipboard;
 mod commands;
+mod delivery;
 mod dialog;
 mod editor;
 mod events;
@@ -50,12 +51,14 @@ use apex_core::node::client::{Client, ClientEvent};
 
 use self::channel::Channel;
 pub(crate) use self::clipboard::LEN_MAX as TERMINAL_COPY_LEN_MAX;
+use self::delivery::Transport;
 pub use self::events::{Effect, Event, FileArgument, Opening};
 use self::render::{Layers, Renderer};
 use self::router::Router;
 use self::scroll::AutoScroll;
 use self::sync::awaited::Awaited;
 use self::sync::connection::{self, Connection};
+use self::sync::excerpt::Excerpt;
 use self::sync::exit;
 use self::sync::positions::Positions;
 use self::sync::recovery;
@@ -97,6 +100,7 @@ pub struct App {
     renderer: Renderer,
     viewports: Viewports,
     startup: Startup,
+    excerpt: Excerpt,
     awaited: Option<Awaited>,
     connection: Connection,
     positions: Positions,
@@ -115,6 +119,7 @@ impl App {
             auto_scroll: AutoScroll::default(),
             renderer: Renderer::default(),
             viewports: Viewports::default(),
+            excerpt: Excerpt::default(),
             startup: Startup::new(opening),
             connection: Connection::Up,
             positions: Positions::default(),
@@ -125,6 +130,20 @@ impl App {
 
     pub(crate) const fn set_old_daemon(&mut self, is_old: bool) {
         self.ws.session.client.set_old_daemon(is_old);
+        self.ws.session.delivery.transport = if is_old {
+            Transport::Plain
+        } else {
+            Transport::Numbered
+        };
+    }
+
+    /// Returns the request to send before [`Self::hello`], unless files will change the screen.
+    pub(crate) fn request_excerpt(&mut self) -> Option<(RequestId, Request)> {
+        self.startup
+            .opening
+            .files
+            .is_empty()
+            .then(|| self.excerpt.request(&mut self.ws))?
     }
 
     pub(crate) const fn set_clipboard_program(&mut self, is_present: bool) {
@@ -253,6 +272,10 @@ impl App {
     /// Lets the parts catch up with the session, and replays held input.
     fn settle(&mut self) {
         if !self.ws.session.is_attached() {
+            self.excerpt.arrange(&self.ws);
+            if let Some(shown) = &mut self.excerpt.shown {
+                self.router.themes.update(shown);
+            }
             return self.ws.arrange();
         }
         loop {
@@ -312,6 +335,10 @@ impl App {
     fn accept_input(&mut self, input: Input) {
         match input {
             Input::Resize(size) => self.ws.geometry.size = size,
+            // Before the first frame, a click has no meaning.
+            Input::Mouse(_) if !self.ws.session.is_attached() && self.excerpt.shown.is_none() => {
+                return;
+            }
             Input::Keyboard(has_focus) => {
                 self.terminal_views.is_in_background = !has_focus;
                 if has_focus {
@@ -337,6 +364,12 @@ impl App {
 
     fn route_message(&mut self, message: ServerMessage) {
         let ws = &mut self.ws;
+        if self.excerpt.receive(ws, &message) {
+            return;
+        }
+        if let ServerMessage::Reply { request, answer } = &message {
+            ws.session.delivery.on_reply(*request, answer);
+        }
         let was_attached = ws.session.is_attached();
         if was_attached && let ServerMessage::Copied { term, text } = message {
             return self.router.clipboard.offer(ws, term, text);
@@ -357,6 +390,15 @@ impl App {
         self.router.recovery.after_message(ws);
         self.router.terminal.check_echo(ws);
         if !was_attached && ws.session.is_attached() {
+            if let Some(shown) = self.excerpt.shown.take() {
+                (ws.focus, self.startup.shown_focus) = (shown.focus, shown.focus);
+                ws.last_window = shown.focus.and_then(ViewId::window);
+                ws.message = shown.message;
+                // Held clicks were aimed at the excerpt's layout, which a listing would change.
+                if !self.router.pending.inputs().is_empty() {
+                    self.startup.opening.directory = None;
+                }
+            }
             ws.refresh();
             clipboard::request(ws);
         }
@@ -428,6 +470,12 @@ impl App {
     }
 
     fn status(&self) -> Status {
+        if self.excerpt.shown.is_some() && !self.router.pending.inputs().is_empty() {
+            return Status {
+                text: "attaching; your input is queued".into(),
+                is_alarm: false,
+            };
+        }
         let offline = self
             .connection
             .status(|| self.router.pending.text(&self.ws));
@@ -446,7 +494,8 @@ impl App {
             echo: self.router.terminal.echo.shown(),
             selections: self.router.editor.selections.shown(&self.ws),
         };
-        self.renderer.paint(&self.ws, &layers, is_incremental)
+        let ws = self.excerpt.shown.as_deref().unwrap_or(&self.ws);
+        self.renderer.paint(ws, &layers, is_incremental)
     }
 
     /// Paints the screen from scratch.
@@ -460,6 +509,9 @@ impl App {
 
     /// Paints the screen, reusing what has not changed since the last frame.
     pub fn frame(&mut self) -> Rc<Grid> {
+        if self.excerpt.shown.is_some() {
+            return self.paint(false).grid;
+        }
         let frame = self.paint(true);
         let mut grid = self
             .renderer
@@ -514,6 +566,7 @@ impl App {
             && self.is_typing(event)
             && self.ws.message == Status::default()
             && !self.ws.session.is_offline()
+            && !self.ws.session.delivery.has_stopped()
             && !self.ws.scrolled_back.contains(&self.ws.command_view())
     }
 
@@ -531,6 +584,7 @@ impl App {
             self.router.commands.busy_until(self.ws.now),
             self.router.pending.deadline(self.ws.now),
             self.startup.deadline(),
+            self.ws.session.delivery.deadline(),
             self.router.dialogs.deadline(self.ws.now),
             self.router.assist.deadline(),
             self.router.clipboard.deadline(),
@@ -574,6 +628,10 @@ impl App {
     /// Takes terminal input that can be sent ahead of [`Self::flush`].
     pub fn take_keys(&mut self) -> Vec<ClientMessage> {
         self.ws.session.take_terminal_input()
+    }
+
+    pub(crate) fn take_numbered_keys(&mut self) -> Vec<(RequestId, Request)> {
+        self.ws.session.take_numbered_input()
     }
 
     /// Takes the final messages to the daemon.

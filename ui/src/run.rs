@@ -14,7 +14,7 @@ use std::time::Duration;
 
 use apex_core::exec::JobResult;
 use apex_core::ids::Millis;
-use apex_core::message::{ClientMessage, Hello, ServerMessage};
+use apex_core::message::{Answer, ClientMessage, Hello, ServerMessage};
 use crossterm::event::Event as TerminalEvent;
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::process::Signal;
@@ -254,7 +254,7 @@ impl Running {
         let _too_long = signal(SignalKind::from_raw(Signal::XFSZ.as_raw()))?;
         self.app
             .set_clipboard_program(self.desktop.copy_program().is_some());
-        self.line.send(&self.app.hello());
+        self.attach();
         self.update(Event::Input(Input::Resize(Terminal::size()?)), terminal)?;
         terminal.show(self.app.frame())?;
         loop {
@@ -312,6 +312,13 @@ impl Running {
         }
     }
 
+    fn attach(&mut self) {
+        if let Some((id, request)) = self.app.request_excerpt() {
+            self.line.send_extension(id, request);
+        }
+        self.line.send(&self.app.hello());
+    }
+
     /// Returns in how many milliseconds the app wants to be woken.
     fn due_ms(&self) -> Option<u64> {
         let due = self.app.deadline()?;
@@ -338,7 +345,12 @@ impl Running {
     fn send_typed(&mut self) -> bool {
         let typed = self.app.take_keys();
         self.send(&typed);
-        !typed.is_empty()
+        let numbered = self.app.take_numbered_keys();
+        let has_sent = !typed.is_empty() || !numbered.is_empty();
+        for (id, request) in numbered {
+            self.line.send_extension(id, request);
+        }
+        has_sent
     }
 
     /// Keeps what is new until the daemon does, and tells it.
@@ -475,6 +487,16 @@ impl Running {
 
     fn take(&mut self, heard: Heard, terminal: &mut Terminal) -> Result<(), UiError> {
         match heard {
+            // An excerpt is painted before the snapshot behind it is read.
+            Heard::Message(
+                message @ ServerMessage::Reply {
+                    answer: Ok(Answer::Piece { .. }),
+                    ..
+                },
+            ) if self.app.client().node().is_none() => {
+                self.update(Event::Message(message), terminal)?;
+                self.show(terminal).map(drop)
+            }
             Heard::Message(message) => self.update(Event::Message(message), terminal),
             Heard::Connected => {
                 self.app.set_old_daemon(self.line.has_old_daemon());

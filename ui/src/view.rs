@@ -99,6 +99,8 @@ pub struct Scene<'a> {
 pub(crate) struct Extras<'a> {
     pub(crate) options: Options,
     pub(crate) decorations: Option<&'a Store>,
+    /// The terminal view that shows the editor's cursor instead of its program's.
+    pub(crate) copying: Option<ViewId>,
     /// The search matches in one view, sorted and disjoint.
     pub(crate) matches: Option<(ViewId, &'a [Span])>,
 }

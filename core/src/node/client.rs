@@ -189,6 +189,11 @@ impl Client {
         self.node.as_mut()
     }
 
+    /// Gives a client that will never connect a state to paint. It leads nothing.
+    pub fn show_excerpt(&mut self, state: crate::state::State) {
+        self.node = Some(Node::mirror(AttachmentId::new(u64::MAX), state, &[], 1));
+    }
+
     /// Records whether the daemon lacks extensions, and with them private buffers and encodings.
     pub const fn set_old_daemon(&mut self, is_old: bool) {
         self.has_old_daemon = is_old;

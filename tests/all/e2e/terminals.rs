@@ -84,8 +84,7 @@ fn a_shell_outlives_its_screen_and_ends_with_its_window() {
     }
     let other = fs::read_to_string(&other).unwrap();
     // All other keys are the program's.
-    pty.keys(TO_TAG);
-    pty.keys(DEL);
+    execute_in_tag(&mut pty, "Delete");
     while is_alive(&other) {
         patience.check(|| format!("{other} is alive\n{}", pty.text()));
     }
@@ -230,7 +229,7 @@ fn what_a_terminal_showed_comes_back_with_the_next_daemon() {
     let _daemon = home.daemon();
     let mut peer = Peer::follow(&home);
     wait_term(&mut peer, term, |term| {
-        shows(term, "red") && term.exit == Some(137)
+        shows(term, "red") && term.is_running()
     });
     let leader = peer.leader(Shard::Term(term));
     assert_eq!(leader, Some(SERVER));

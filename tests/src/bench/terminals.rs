@@ -42,8 +42,8 @@ session_serialization false
 "#;
 /// What a shell shows that waits.
 const PROMPT: &str = "ready> ";
-/// Alt-O, End, the command, F5: what opens a shell in a window.
-const OPEN: [&[u8]; 4] = [b"\x1bo", b"\x1b[F", b" Term", b"\x1b[15~"];
+/// F8 and the command that opens a shell.
+const OPEN: [&[u8]; 2] = [b"\x1b[19~", b"Term\r"];
 
 impl Place {
     const fn name(self) -> &'static str {
@@ -158,7 +158,12 @@ pub fn run(rounds: usize, count: usize, len: usize) -> Result<Table, BenchError>
     for percent in [50, 99] {
         let of = |samples: &Samples| samples.percentile(percent).unwrap_or(f64::NAN);
         let all: Vec<f64> = all.iter().map(of).collect();
-        add_rows(&mut table, &format!("a key, p{percent}"), &places, &all);
+        add_rows(
+            &mut table,
+            &format!("a key's round trip, p{percent}"),
+            &places,
+            &all,
+        );
     }
     for stream in STREAMS {
         let text = stream.text(len);
@@ -176,8 +181,17 @@ pub fn run(rounds: usize, count: usize, len: usize) -> Result<Table, BenchError>
         }
         add_rows(&mut table, stream.name, &places, &all);
     }
+    let (apex, tmux) = super::attach::attach((10 * len) >> 10, 2 * rounds - 1)?;
+    let what = format!("ms to paint on attach, {} MB", len / 100_000);
+    add_rows(
+        &mut table,
+        &what,
+        &[Place::Tmux, Place::Window],
+        &[tmux.median(), apex.median()],
+    );
     add_memory(&mut table)?;
     add_typing(&mut table, count)?;
+    table.remark("goal: a key within 1.5x of tmux, and an attach within 3x.");
     table.remark("goal: output twice as fast as tmux, or within 1.2x of a bare terminal.");
     table.remark("A key is a full round trip through the program, without prediction.");
     Ok(table)
@@ -208,8 +222,8 @@ fn add_typing(table: &mut Table, count: usize) -> Result<(), BenchError> {
         } else {
             b"\r"
         })?;
-        // Alt-Up, Alt-N: a new window below the one above the shell's.
-        for keys in [b"\x1b[1;3A".as_slice(), b"\x1bn"] {
+        // Shift-F8 and the command that opens an empty window.
+        for keys in [b"\x1b[19;2~".as_slice(), b"New\r"] {
             terminal.press(keys)?;
             terminal.settle(keys::START)?;
         }

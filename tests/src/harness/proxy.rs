@@ -33,6 +33,19 @@ pub struct Passed {
     /// What the daemon said.
     pub down: Vec<ServerMessage>,
     is_held: [bool; 2],
+    allowance: Option<usize>,
+}
+
+impl Passed {
+    /// Returns how many of the waiting bytes may pass.
+    fn allow(&mut self, way: Way, len: usize) -> usize {
+        let Some(left) = self.allowance.filter(|_| way == Way::Down) else {
+            return len;
+        };
+        self.allowance = left.checked_sub(len);
+        self.is_held[way as usize] |= self.allowance.is_none();
+        len.min(left)
+    }
 }
 
 /// Bytes under way, and whether no more come.
@@ -108,6 +121,11 @@ impl Proxy {
     /// From now on lets nothing pass that way.
     pub fn hold(&self, way: Way) {
         self.lock().is_held[way as usize] = true;
+    }
+
+    /// Lets the daemon send this many more bytes, then holds back the rest.
+    pub fn hold_after(&self, len: usize) {
+        self.lock().allowance = Some(len);
     }
 
     /// Lets everything pass, what was held back first.
@@ -186,7 +204,9 @@ fn pass(
             );
             let (bytes, is_ended) = {
                 let mut queue = queue.0.lock().unwrap();
-                (Vec::from(std::mem::take(&mut queue.0)), queue.1)
+                let len = shared.0.lock().unwrap().allow(way, queue.0.len());
+                let bytes: Vec<u8> = queue.0.drain(..len).collect();
+                (bytes, queue.1 && queue.0.is_empty())
             };
             if to.write_all(&bytes).is_err() || is_ended {
                 to.shutdown(Shutdown::Write).ok();

@@ -63,6 +63,7 @@ impl Renderer {
             options: ws.geometry.options,
             decorations: Some(&ws.decorations),
             matches: layers.matches,
+            copying: ws.copying,
         };
         Frame::paint(
             &scene,

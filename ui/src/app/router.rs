@@ -25,6 +25,7 @@ use super::search::Search;
 use super::sync::exit::ExitGuard;
 use super::sync::pending::{Pending, Ready};
 use super::sync::recovery::Recovery;
+use super::terminal::copy::CopyMode;
 use super::terminal::{self, TerminalInput, win};
 use super::themes::Themes;
 use super::workspace::Workspace;
@@ -52,6 +53,7 @@ pub(super) struct Router {
     history: History,
     pub(super) commands: Commands,
     pub(super) terminal: TerminalInput,
+    copy_mode: CopyMode,
     pub(super) notices: Notices,
     pub(super) themes: Themes,
     pub(super) pending: Pending,
@@ -118,6 +120,12 @@ impl Router {
             }
             self.observe_jumps(ws);
         }
+        let input = if self.overlays.is_empty() {
+            self.copy_mode.filter(ws, &mut self.clipboard, input)
+        } else {
+            Some(input)
+        };
+        let Some(input) = input else { return };
         let intent = match (self.overlays.handle(&input, self.clipboard.text()), input) {
             (Response::Keep(intent) | Response::Close(intent), _) => intent,
             (_, UserInput::Key(key)) => return self.route_key(ws, key),
@@ -177,7 +185,7 @@ impl Router {
                 return self.call_engine(ws, Engine::cancel);
             }
             Action::Insert('\n') if self.find.is_active(ws) => self.find.accept(ws),
-            Action::Find if ws.session.is_acme() => self.find.start(ws),
+            Action::Find if ws.session.is_acme() && ws.copying != Some(view) => self.find.start(ws),
             Action::Find => return self.search.open(ws, false),
             Action::Complete if self.assist.complete(ws, &self.editor) => return,
             Action::Complete => return self.completer.complete_at_cursor(ws),
@@ -219,6 +227,7 @@ impl Router {
             Named::ScrollPageDown => scroll::scroll_page(ws, view, true),
             Named::PreviousPrompt => terminal::go_to_prompt(ws, view, false),
             Named::NextPrompt => terminal::go_to_prompt(ws, view, true),
+            Named::CopyMode => self.copy_mode.enter(ws),
             Named::SendNextKey => {
                 self.bindings.is_quoting = true;
                 ws.info("the next key goes to the program");

@@ -259,6 +259,8 @@ impl Search {
         let find_from = |q: u64| pattern.find(text, Span::new(q, q + SCAN_COUNT_MAX));
         let found = match bar.scope {
             Some((range, _)) => pattern.find(text, range),
+            // In a terminal, the latest output is the most relevant.
+            None if ws.terminal(bar.view).is_some() => pattern.beside(text, bar.start.dot, false),
             None if is_large => find_from(bar.start.dot.q0),
             None => find_from(bar.start.dot.q0).or_else(|| find_from(0)),
         };

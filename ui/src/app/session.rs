@@ -2,12 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::ids::{AttachmentId, BufferId, ProposalId, RequestId, SERVER, Shard};
+use apex_core::ids::{
+    AttachmentId, BufferId, Millis, ProposalId, RequestId, SERVER, Shard, TermId,
+};
 use apex_core::message::extension::Request;
 use apex_core::message::{ClientMessage, Hello, Takeover};
 use apex_core::node::Node;
 use apex_core::node::client::Client;
 use apex_core::proposal::Change;
+
+use super::delivery::{Delivery, Outgoing};
 
 #[derive(Debug)]
 pub(super) struct Session {
@@ -17,6 +21,7 @@ pub(super) struct Session {
     pub(super) extensions: Vec<(RequestId, Request)>,
     /// Requests whose reply matters only if it is an error, which is then shown.
     pub(super) checked: BTreeSet<RequestId>,
+    pub(super) delivery: Delivery,
     /// Whether the UI attached with `--watch`.
     pub(super) is_watcher: bool,
 }
@@ -28,6 +33,7 @@ impl Session {
             client: Client::new(hello),
             outbox: Vec::new(),
             extensions: Vec::new(),
+            delivery: Delivery::default(),
             checked: BTreeSet::new(),
         }
     }
@@ -92,6 +98,30 @@ impl Session {
         let (id, message) = self.client.propose(vec![change])?;
         self.outbox.push(message);
         Some(id)
+    }
+
+    /// Sends input to a terminal, now or after the next reconnect.
+    pub(super) fn type_into(&mut self, term: TermId, bytes: &[u8], now: Millis) {
+        self.delivery.push(&mut self.client, term, bytes);
+        self.deliver_input(now);
+    }
+
+    pub(super) fn deliver_input(&mut self, now: Millis) {
+        let mut out = Outgoing {
+            client: &mut self.client,
+            messages: &mut self.outbox,
+            extensions: &mut self.extensions,
+        };
+        self.delivery.flush(&mut out, now);
+    }
+
+    /// Takes the numbered terminal input that nothing else has to precede.
+    pub(super) fn take_numbered_input(&mut self) -> Vec<(RequestId, Request)> {
+        let input = self.extensions.iter().take_while(|(_, request)| {
+            self.outbox.is_empty() && matches!(request, Request::TerminalInput(_))
+        });
+        let count = input.count();
+        self.extensions.drain(..count).collect()
     }
 
     /// Takes the terminal input at the front of the outbox.

@@ -10,7 +10,7 @@ use unicode_width::UnicodeWidthStr as _;
 use super::intent::Intent;
 use super::notices::Notices;
 use super::questions;
-use super::terminal::win;
+use super::terminal::{copy, win};
 use super::workspace::Workspace;
 use crate::view::Status;
 
@@ -40,6 +40,13 @@ pub(super) fn status(
     }
     if !ws.session.is_leading() {
         return alarm(ws.session.watching_message());
+    }
+    let terminal = ws.focus.and_then(|view| ws.terminal(view));
+    if let Some(warning) = terminal.and_then(|(id, _)| ws.session.delivery.warning(id)) {
+        return alarm(warning);
+    }
+    if copy::is_active(ws) {
+        return plain(copy::HINT.into());
     }
     if ws.focus.is_some_and(|view| win::is_input_hidden(ws, view)) {
         return alarm("hidden input: keys go directly to the program".into());

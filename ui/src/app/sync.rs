@@ -3,6 +3,7 @@
 pub(super) mod awaited;
 mod closed;
 pub(super) mod connection;
+pub(super) mod excerpt;
 pub(super) mod exit;
 pub(super) mod pending;
 pub(super) mod positions;

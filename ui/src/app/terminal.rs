@@ -1,12 +1,11 @@
 //! Input for the programs that run in terminal windows.
 
+pub(super) mod copy;
 mod echo;
 pub(super) mod views;
 pub(super) mod win;
 
 use apex_core::ids::{TermId, ViewId};
-use apex_core::limits;
-use apex_core::message::ClientMessage;
 use apex_core::term::{Term, mode};
 use apex_core::text::Span;
 
@@ -42,7 +41,8 @@ impl TerminalInput {
             return;
         };
         let bytes = key.encode(term.modes);
-        if bytes.is_empty() {
+        let is_resume = key.ctrl && key.code == Code::Char('g');
+        if bytes.is_empty() || (is_resume && ws.session.delivery.resume(id)) {
             return;
         }
         if self.write(ws, view, id, &bytes) {
@@ -117,18 +117,18 @@ impl TerminalInput {
     }
 
     fn write(&mut self, ws: &mut Workspace, view: ViewId, term: TermId, bytes: &[u8]) -> bool {
-        if !ws.require_lead() || !ws.require_connection() {
+        if !ws.require_lead() {
             return false;
         }
         ws.scrolled_back.remove(&view);
         self.last_used = Some(term);
-        for piece in bytes.chunks(limits::PIECE_LEN_MAX) {
-            ws.session.outbox.push(ClientMessage::TermInput {
-                term,
-                bytes: piece.to_vec().into(),
-            });
+        ws.copying.take_if(|copying| *copying == view);
+        ws.session.type_into(term, bytes, ws.now);
+        if let Some(warning) = ws.session.delivery.warning(term) {
+            ws.error(&warning);
+            return false;
         }
-        true
+        !ws.session.is_offline()
     }
 
     /// Runs `Send`: enters the argument, the selection or the clipboard as a line.
@@ -193,7 +193,11 @@ impl TerminalInput {
         let Some(((id, term), area)) = program(ws, view).zip(ws.geometry.text_area(view)) else {
             return false;
         };
-        if ws.scrolled_back.contains(&view) || mouse.is_marked || !ws.session.is_leading() {
+        if ws.scrolled_back.contains(&view)
+            || ws.copying == Some(view)
+            || mouse.is_marked
+            || !ws.session.is_leading()
+        {
             return false;
         }
         let x = mouse
@@ -228,7 +232,9 @@ fn program(ws: &Workspace, view: ViewId) -> Option<(TermId, &Term)> {
 
 /// Returns whether keys go to a program in a terminal window.
 pub(super) fn has_focus(ws: &Workspace) -> bool {
-    ws.session.is_leading() && ws.focus.is_some_and(|view| program(ws, view).is_some())
+    ws.session.is_leading()
+        && !copy::is_active(ws)
+        && ws.focus.is_some_and(|view| program(ws, view).is_some())
 }
 
 /// Scrolls to the next or previous shell prompt.

@@ -46,6 +46,8 @@ pub(super) struct Workspace {
     pub(super) local: BTreeMap<ViewId, View>,
     /// Terminal views that are scrolled back and do not follow new output.
     pub(super) scrolled_back: BTreeSet<ViewId>,
+    /// The terminal view that is in copy mode.
+    pub(super) copying: Option<ViewId>,
     /// Shown in the top row until the next input.
     pub(super) message: Status,
     pub(super) effects: Vec<Effect>,
@@ -66,6 +68,7 @@ impl Workspace {
             last_window: None,
             selected: None,
             local: BTreeMap::new(),
+            copying: None,
             scrolled_back: BTreeSet::new(),
             message: Status::default(),
             effects: Vec::new(),

@@ -26,6 +26,7 @@ pub(crate) enum Named {
     PreviousPrompt,
     NextPrompt,
     SendNextKey,
+    CopyMode,
 }
 
 #[derive(Debug)]
@@ -175,6 +176,12 @@ pub(crate) const ACTIONS: &[Definition] = &[
         "duplicate the lines",
     )
     .keys("Alt-Y"),
+    named(
+        "copy-mode",
+        Named::CopyMode,
+        "search and copy a terminal's output",
+    )
+    .terminal_keys("Alt-Shift-C"),
     named("scroll-page-up", Named::ScrollPageUp, "scroll up a page").terminal_keys("Shift-PageUp"),
     named(
         "scroll-page-down",
@@ -243,7 +250,7 @@ pub(crate) const ACTIONS: &[Definition] = &[
     ),
     basic("cut", Action::Command("Cut"), "cut the selection"),
     basic("copy", Action::Command("Snarf"), "copy the selection"),
-    basic("paste", Action::Command("Paste"), "paste the clipboard"),
+    basic("paste", Action::Command("Paste"), "paste the clipboard").terminal_keys("Alt-Shift-V"),
     basic("quit", Action::Command("Exit"), "exit the UI"),
     basic("new-window", Action::Command("New"), "open an empty window"),
     basic("new-column", Action::Command("Newcol"), "add a column"),

@@ -144,6 +144,7 @@ impl Painter<'_> {
             surface,
             view: view_of(scene, buffer, id),
             has_focus: scene.focus == Some(id),
+            is_copying: self.extras.copying == Some(id),
             sweep: scene.sweep.filter(|sweep| sweep.view == id),
             selection_count: spans_of(scene.selections, id).len(),
             expected: expected.map(Expected::extent),

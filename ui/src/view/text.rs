@@ -29,6 +29,7 @@ pub(super) struct Key {
     pub(super) surface: Surface,
     pub(super) view: View,
     pub(super) has_focus: bool,
+    pub(super) is_copying: bool,
     pub(super) sweep: Option<Sweep>,
     pub(super) selection_count: usize,
     /// The predicted echo of its program.
@@ -72,7 +73,9 @@ impl<'a> TextView<'a> {
         let mut roles = self.roles(origin, &layers);
         grid.fill(gutter, roles.plain);
         grid.fill(area, roles.plain);
-        let program = self.term().filter(|term| term.is_running());
+        let program = self
+            .term()
+            .filter(|term| term.is_running() && !self.key.is_copying);
         let has_cursor = has_focus && view.dot.is_empty() && program.is_none();
         let screen = program
             .filter(|term| has_focus && term.cursor.2)

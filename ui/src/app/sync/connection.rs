@@ -32,6 +32,7 @@ impl Connection {
         }
         ws.session.client.lose_connection();
         ws.session.checked.clear();
+        ws.session.delivery.on_disconnect();
         *self = Self::Down(why);
         self.discard_unsendable(&mut ws.session);
     }

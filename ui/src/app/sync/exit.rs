@@ -102,8 +102,11 @@ pub(crate) fn report(
     pending: &Pending,
     recovery: &Recovery,
 ) -> Option<String> {
+    // Their target is unknown, so they could be a secret.
+    let count = pending.inputs().len();
+    let held = (count > 0).then(|| format!("the last {count} keys were not applied"));
     if !ws.session.is_attached() {
-        return None;
+        return held;
     }
     let (mut lines, typed) = (Vec::new(), pending.text(ws));
     if !typed.is_empty() {
@@ -112,13 +115,7 @@ pub(crate) fn report(
     if pending.has_commands() {
         lines.push("a queued command was not run; check that your files are saved".into());
     }
-    // Their target is unknown, so they could be a secret.
-    if !pending.inputs().is_empty() {
-        lines.push(format!(
-            "the last {} keys were not applied",
-            pending.inputs().len()
-        ));
-    }
+    lines.extend(held);
     lines.extend(unjournaled_text(ws));
     if ws.session.is_offline() {
         lines.extend(private_warning(ws, engine, recovery));

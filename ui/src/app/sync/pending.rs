@@ -117,10 +117,7 @@ impl Pending {
         if self.inputs.len() >= INPUT_COUNT_MAX {
             return ws.error(&QUEUE_FULL);
         }
-        // Before the first frame, a click has no meaning.
-        if ws.session.is_attached() || !matches!(input, UserInput::Mouse(_)) {
-            self.inputs.push_back(input);
-        }
+        self.inputs.push_back(input);
     }
 
     pub(crate) fn pop_input(&mut self) -> Option<UserInput> {

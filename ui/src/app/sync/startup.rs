@@ -34,6 +34,8 @@ pub(crate) struct Startup {
     pub(crate) opening: Opening,
     /// Whether the files are opened as private buffers.
     pub(crate) is_private: bool,
+    /// The focus that an excerpt has shown. The user may already be typing there.
+    pub(crate) shown_focus: Option<ViewId>,
     home: Option<Home>,
     /// The session's only window, if it is a listing that the first file replaces.
     unwanted: Option<WindowId>,
@@ -97,8 +99,14 @@ impl Startup {
                 return Vec::new();
             };
             self.home = None;
+            let focus = self
+                .shown_focus
+                .filter(|view| ws.focus == Some(*view) && home.replaces.is_none());
             if let Err(error) = show_home(ws, buffer, home.replaces) {
                 ws.error(&error);
+            }
+            if let Some(focus) = focus {
+                ws.set_focus(focus);
             }
         }
         if let Some(error) = self.opening.complaint.take() {

@@ -47,7 +47,7 @@ impl TerminalViews {
             for view in state.windows_of(id.text()).map(ViewId::Body) {
                 let local = ws.local.entry(view).or_default();
                 local.dot = Span::new(shift(local.dot.q0), shift(local.dot.q1));
-                local.origin = if ws.scrolled_back.contains(&view) {
+                local.origin = if ws.scrolled_back.contains(&view) || ws.copying == Some(view) {
                     shift(local.origin)
                 } else {
                     term.screen()
@@ -64,7 +64,13 @@ impl TerminalViews {
         if ws.session.is_leading() && !ws.session.is_offline() {
             self.resize(ws);
             self.report_focus(ws);
+        } else {
+            // A request may have been lost, or overridden by another UI.
+            self.known
+                .values_mut()
+                .for_each(|known| known.requested_size = None);
         }
+        ws.session.deliver_input(ws.now);
     }
 
     /// Fits each terminal to the smallest of its visible windows.
@@ -112,10 +118,7 @@ impl TerminalViews {
             if old != new
                 && let Some(term) = term
             {
-                ws.session.outbox.push(ClientMessage::TermInput {
-                    term,
-                    bytes: report.to_vec().into(),
-                });
+                ws.session.type_into(term, report, ws.now);
             }
         }
     }

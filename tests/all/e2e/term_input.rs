@@ -1,0 +1,99 @@
+//! Keys reach a terminal exactly once, and copy mode keeps them from it.
+
+use apex_tests::harness::sshd::Sshd;
+use apex_tests::harness::{Home, Proxy, Pty, Way};
+
+use super::term_cli::Terminal;
+
+const PROGRAM: &str = "echo ready; while read -r line; do echo \"got [$line]\"; done";
+
+#[test]
+fn keys_arrive_once_over_a_frozen_and_dropped_ssh_link() {
+    let (here, there) = (Home::new(), Home::new());
+    let terminal = Terminal::new(&there, PROGRAM);
+    let sshd = Sshd::start(&there, "");
+    let mut pty = Pty::apex_of(&here, &["--ssh", Sshd::HOST], |command| {
+        command.env("APEX_SSH", sshd.ssh());
+    });
+    pty.wait_for("ready");
+    pty.keys("AA");
+    pty.wait_for("AA");
+    // These keys arrive, but the UI cannot know it.
+    sshd.freeze(Way::Down);
+    pty.keys("BB");
+    terminal.wait("AABB");
+    // These are lost. Entering copy mode shows that the UI has sent them.
+    sshd.freeze(Way::Up);
+    pty.keys("CC\x1bC");
+    pty.wait_for("copy mode");
+    sshd.cut();
+    pty.keys("qDD\r");
+    pty.wait_for("got [AABBCCDD]");
+}
+
+#[test]
+fn keys_arrive_once_across_a_kill_of_the_daemon() {
+    let home = Home::new();
+    let daemon = home.daemon();
+    let terminal = Terminal::new(&home, PROGRAM);
+    let proxy = Proxy::new(&home);
+    let mut pty = through(&home, &proxy);
+    proxy.hold(Way::Down);
+    pty.keys("BB");
+    terminal.wait("AABB");
+    // This also waits until the daemon has finished writing those keys.
+    terminal.send("");
+    drop(daemon);
+    pty.keys("CC");
+    let _daemon = home.daemon();
+    proxy.cut();
+    proxy.release(Way::Down);
+    pty.keys("DD\r");
+    pty.wait_for("got [AABB]");
+    pty.wait_for("got [CCDD]");
+}
+
+#[test]
+fn with_an_old_daemon_a_drop_stops_later_keys() {
+    let home = Home::new();
+    let terminal = Terminal::new(&home, PROGRAM);
+    let proxy = Proxy::old_daemon(&home);
+    let mut pty = through(&home, &proxy);
+    proxy.hold(Way::Down);
+    pty.keys("BB");
+    terminal.wait("AABB");
+    proxy.cut();
+    proxy.release(Way::Down);
+    pty.wait_for("keys may be lost");
+    pty.keys("CC\r\x07DD\r");
+    pty.wait_for("got [AABBDD]");
+}
+
+fn through(home: &Home, proxy: &Proxy) -> Pty {
+    let mut pty = Pty::apex_of(home, &[], |command| {
+        command.env("APEX_RUNTIME_DIR", proxy.runtime())
+    });
+    pty.wait_for("ready");
+    pty.keys("AA");
+    pty.wait_for("AA");
+    pty
+}
+
+#[test]
+fn scrollback_is_searched_and_copied_by_keyboard() {
+    let home = Home::new();
+    let script = format!("for x in one two three; do echo key=$x; seq 100; done; {PROGRAM}");
+    Terminal::new(&home, &script);
+    let mut pty = Pty::apex(&home, &[]);
+    pty.wait_for("ready");
+    pty.keys("\x1bC/key=\r");
+    pty.wait_for("key=three");
+    pty.keys("n");
+    pty.wait_for("key=two");
+    pty.keys("lv$y");
+    pty.wait_for("ready");
+    // A terminal that a script opens does not take the focus.
+    Terminal::new(&home, "echo other; cat");
+    pty.keys("\x1bV\r");
+    pty.wait_for("got [two]");
+}

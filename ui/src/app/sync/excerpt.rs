@@ -1,0 +1,60 @@
+//! Shows the visible text of a large session while its snapshot loads. Input is held meanwhile.
+
+use apex_core::ids::RequestId;
+use apex_core::message::extension::Request;
+use apex_core::message::{Answer, ClientMessage, Hello, ServerMessage};
+use apex_core::state::State;
+
+use crate::app::terminal::views::TerminalViews;
+use crate::app::workspace::Workspace;
+
+#[derive(Debug, Default)]
+pub(crate) struct Excerpt {
+    requested: Option<(RequestId, Hello)>,
+    /// A workspace that is only ever painted.
+    pub(crate) shown: Option<Box<Workspace>>,
+}
+
+impl Excerpt {
+    pub(crate) fn request(&mut self, ws: &mut Workspace) -> Option<(RequestId, Request)> {
+        let ClientMessage::Hello(hello) = ws.session.client.hello() else {
+            return None;
+        };
+        let (id, session) = (ws.session.client.next_request(), hello.session.clone());
+        self.requested = Some((id, hello));
+        Some((
+            id,
+            Request::Excerpt {
+                session,
+                rows: ws.geometry.size.height,
+            },
+        ))
+    }
+
+    /// Returns whether the message was the reply. Without an excerpt, the UI simply waits.
+    pub(crate) fn receive(&mut self, ws: &Workspace, message: &ServerMessage) -> bool {
+        let ServerMessage::Reply { request, answer } = message else {
+            return false;
+        };
+        let Some((_, hello)) = self.requested.take_if(|(id, _)| id == request) else {
+            return false;
+        };
+        if let Ok(Answer::Piece { bytes, .. }) = answer
+            && let Some(state) = State::from_excerpt(bytes)
+        {
+            let mut shown = Box::new(Workspace::new(hello, ws.geometry.size));
+            shown.session.client.show_excerpt(state);
+            shown.focus = shown.node().focus_view();
+            TerminalViews::default().follow_output(&mut shown);
+            self.shown = Some(shown);
+        }
+        true
+    }
+
+    pub(crate) fn arrange(&mut self, ws: &Workspace) {
+        if let Some(shown) = &mut self.shown {
+            shown.geometry.size = ws.geometry.size;
+            shown.arrange();
+        }
+    }
+}

@@ -1,0 +1,105 @@
+//! Copy mode: keys move a cursor through a terminal's output instead of going to its program.
+
+use apex_core::ids::ViewId;
+use apex_core::text::Span;
+
+use crate::app::clipboard::Clipboard;
+use crate::app::workspace::Workspace;
+use crate::input::key::UserInput;
+use crate::input::named::Named;
+use crate::input::{Action, Motion};
+
+pub(crate) const HINT: &str = "copy mode: / search, v select, y copy, q quit";
+
+#[derive(Debug, Default)]
+pub(crate) struct CopyMode {
+    /// Whether motions extend the selection.
+    is_selecting: bool,
+}
+
+pub(crate) fn is_active(ws: &Workspace) -> bool {
+    ws.copying.is_some() && ws.copying == ws.focus
+}
+
+impl CopyMode {
+    /// Starts on the row of the program's cursor, or at the top of a view that is scrolled back.
+    pub(crate) fn enter(&mut self, ws: &mut Workspace) {
+        let view = ws
+            .window_for(ws.command_view())
+            .map_or(ViewId::Top, ViewId::Body);
+        let Some(((_, term), (_, _, shown))) = ws.terminal(view).zip(ws.text(view)) else {
+            return ws.info("copy mode works only in a terminal");
+        };
+        let line = term.first_line + term.scrollback.len() as u64 + u64::from(term.cursor.0);
+        let start = term
+            .start_of_line(line)
+            .filter(|_| !ws.scrolled_back.contains(&view));
+        ws.set_focus(view);
+        ws.set_dot(view, Span::at(start.unwrap_or(shown.origin)));
+        ws.copying = Some(view);
+        self.is_selecting = false;
+    }
+
+    /// Handles an input in copy mode. Returns what is left for the editor.
+    pub(crate) fn filter(
+        &mut self,
+        ws: &mut Workspace,
+        clipboard: &mut Clipboard,
+        input: UserInput,
+    ) -> Option<UserInput> {
+        let action = match input {
+            UserInput::Action(action) if is_active(ws) => action,
+            input => return Some(input),
+        };
+        let view = ws.command_view();
+        let motion = match action {
+            Action::Insert('y' | '\n') | Action::Command("Snarf") => {
+                if !ws.dot(view).is_empty() {
+                    clipboard.copy(ws.selection_text(view), &mut ws.effects);
+                }
+                return Some(leave(ws, view));
+            }
+            Action::Insert('q') | Action::Escape => return Some(leave(ws, view)),
+            Action::Insert('v' | ' ') => {
+                self.is_selecting = !self.is_selecting;
+                return None;
+            }
+            Action::Insert('/' | '?') => return Some(UserInput::Action(Action::Find)),
+            Action::Insert('n') => return Some(UserInput::Named(Named::PreviousMatch)),
+            Action::Insert('N') => return Some(UserInput::Named(Named::NextMatch)),
+            Action::Insert(c) => vi_motion(c)?,
+            Action::Move(motion) => motion,
+            action => return Some(UserInput::Action(action)),
+        };
+        let action = if self.is_selecting {
+            Action::Extend
+        } else {
+            Action::Move
+        };
+        Some(UserInput::Action(action(motion)))
+    }
+}
+
+/// Returns the input that clears the search highlights.
+fn leave(ws: &mut Workspace, view: ViewId) -> UserInput {
+    ws.copying = None;
+    ws.scrolled_back.remove(&view);
+    ws.set_dot(view, Span::at(ws.end_of(view)));
+    UserInput::Action(Action::Escape)
+}
+
+const fn vi_motion(key: char) -> Option<Motion> {
+    Some(match key {
+        'h' => Motion::Left,
+        'j' => Motion::Down,
+        'k' => Motion::Up,
+        'l' => Motion::Right,
+        'b' => Motion::WordLeft,
+        'w' | 'e' => Motion::WordRight,
+        '0' | '^' => Motion::LineStart,
+        '$' => Motion::LineEnd,
+        'g' => Motion::Start,
+        'G' => Motion::End,
+        _ => return None,
+    })
+}
