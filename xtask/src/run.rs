@@ -57,7 +57,9 @@ pub(crate) fn provide_tools(program: &Path) -> Result<(), ChoreError> {
             notify(&format!("cannot build {tool}; see {}", log().display()));
         } else if let Ok(table) = apex(program).arg("tools").output() {
             match state_of(&tool, &table) {
-                None => notify("this daemon uses other tools; run `apex daemon stop` and retry"),
+                None => {
+                    notify("this daemon uses other tools; run `cargo xtask run daemon restart`")
+                }
                 Some("waiting") if GRANTED.contains(&tool.as_str()) => {
                     if apex(program).words("tool grant").arg(&tool).run().is_err() {
                         notify(&format!("cannot grant {tool}; see {}", log().display()));
