@@ -153,6 +153,7 @@ pub(crate) async fn run_ui_with(
         jobs: Jobs::new(),
         browser: Browser::default(),
         is_changed: true,
+        awaits_echo: false,
         farewell: None,
         spool,
         left,
@@ -231,6 +232,8 @@ struct Running {
     browser: Browser,
     /// Whether something happened since the last frame.
     is_changed: bool,
+    /// Whether the next frame is likely to be a program's response to a key.
+    awaits_echo: bool,
     /// Set once the user leaves: how it ended.
     farewell: Option<String>,
     spool: Spool,
@@ -291,9 +294,10 @@ impl Running {
                 return self.leave(words).await;
             }
             if is_key && self.is_only_sent() {
+                self.awaits_echo = true;
                 continue;
             }
-            if self.show(terminal)? && is_key {
+            if self.show(terminal)? && (std::mem::take(&mut self.awaits_echo) || is_key) {
                 self.send_typed();
                 pause(stdin)?;
             }
