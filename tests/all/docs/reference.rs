@@ -44,7 +44,8 @@ fn definition(line: &str) -> [String; 2] {
     [format!("`{term}`"), description.trim().into()]
 }
 
-fn commands() -> String {
+/// Returns a section of the F1 help as a table.
+fn help_table(heading: &str, head: [&str; 2]) -> String {
     let home = Home::new();
     let mut ui = Pty::apex(&home, &[]);
     ui.wait_for("files/ Del");
@@ -52,9 +53,9 @@ fn commands() -> String {
     let patience = Patience::new();
     loop {
         let help = home.run(&["cat", "+Keys"]).text();
-        let lines = section(&help, "Built-in commands:");
+        let lines = section(&help, heading);
         if !lines.is_empty() {
-            return table(["Command", "Action"], lines.into_iter().map(definition));
+            return table(head, lines.into_iter().map(definition));
         }
         patience.check(|| ui.text());
     }
@@ -63,18 +64,30 @@ fn commands() -> String {
 fn keys() -> String {
     let help = input::help();
     let lines = help.lines().skip_while(|line| !line.starts_with("F1 "));
-    let described = BINDINGS.iter().filter(|binding| !binding.help.is_empty());
-    let rows = described.zip(lines).map(|(binding, line)| {
-        let names = line.strip_suffix(binding.help).expect(line);
-        [names.trim().replace(' ', ", "), binding.help.into()]
+    let rows = lines.take_while(|line| !line.is_empty()).map(|line| {
+        // Key names that fill their column are followed by only one space.
+        let known = BINDINGS
+            .iter()
+            .filter(|binding| !binding.help.is_empty())
+            .find_map(|binding| Some((line.strip_suffix(binding.help)?, binding.help)));
+        let (names, action) = line.split_once("  ").or(known).expect(line);
+        [names.trim().replace(' ', ", "), action.trim().into()]
     });
     table(["Keys", "Action"], rows)
 }
 
 #[test]
 fn commands_and_keys_are_current() {
-    let sections = [("commands", commands()), ("keys", keys())];
+    let sections = [
+        (
+            "commands",
+            help_table("Built-in commands:", ["Command", "Action"]),
+        ),
+        ("keys", keys()),
+    ];
     check_sections("docs/commands.md", &sections);
+    let actions = help_table("Action names for keys.toml:", ["Name", "Action"]);
+    check_sections("docs/key-bindings.md", &[("actions", actions)]);
 }
 
 #[test]
@@ -190,6 +203,6 @@ fn the_example_manifest_and_key_bindings_are_valid() {
     };
     let manifest = Manifest::parse(&last_example("docs/writing-tools.md")).unwrap();
     assert_eq!(manifest.wants.len(), 2);
-    let keymap = input::keymap::Keymap::parse(&last_example("docs/settings.md")).unwrap();
+    let keymap = input::keymap::Keymap::parse(&last_example("docs/key-bindings.md")).unwrap();
     assert!(keymap.help().contains("Edit ,|sort"));
 }

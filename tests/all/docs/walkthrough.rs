@@ -64,6 +64,8 @@ fn key_sequence(name: &str) -> &'static str {
         "Enter" => "\r",
         "F8" => "\x1b[19~",
         "Alt-A" => "\x1ba",
+        "Ctrl-F" => "\x06",
+        "Ctrl-O" => "\x0f",
         "Ctrl-Q" => "\x11",
         "Ctrl-S" => "\x13",
         _ => panic!("add the key {name} to this table"),

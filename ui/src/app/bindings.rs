@@ -8,6 +8,7 @@ use super::tools;
 use super::workspace::Workspace;
 use crate::input::key::{Code, Key, UserInput};
 use crate::input::keymap::Keymap;
+use crate::input::named::ACTIONS;
 
 #[derive(Debug, Default)]
 pub(super) struct Bindings {
@@ -89,6 +90,10 @@ impl Bindings {
             if !lines.is_empty() {
                 text += &format!("\n{title}:\n{lines}");
             }
+        }
+        text += "\nAction names for keys.toml:\n";
+        for action in ACTIONS {
+            text += &format!("{:21}  {}\n", action.name, action.help);
         }
         text
     }

@@ -101,7 +101,7 @@ impl Pattern {
                 Some('t') => result.push('\t'),
                 Some('0') => result += &text.slice(found),
                 Some(digit @ '1'..='9') => {
-                    result.extend(groups[digit as usize - '1' as usize].map(|at| text.slice(at)))
+                    result.extend(groups[digit as usize - '1' as usize].map(|at| text.slice(at)));
                 }
                 Some(other) => result.extend([c, other]),
             }

@@ -47,6 +47,7 @@ fn the_command_line_executes_completes_and_remembers() {
 #[test]
 fn a_search_shows_what_it_finds_while_it_is_typed() {
     let mut world = World::new(80, 24);
+    world.use_acme_preset();
     let window = world.open("/t/f", "|one on two");
     let shown = |world: &World| world.shown(0, ViewId::Body(window));
     world.act(0, "key Ctrl-F\ntype on");
@@ -65,6 +66,7 @@ fn a_search_shows_what_it_finds_while_it_is_typed() {
 #[test]
 fn tab_indent_and_id_tell_what_is() {
     let mut world = World::new(80, 24);
+    world.use_acme_preset();
     let window = world.open("/t/f", "x|");
     for command in ["Tab", "Tab 8", "Tab", "Indent", "Indent on", "Indent", "ID"] {
         execute(&mut world, command);

@@ -70,13 +70,6 @@ fn a_line_of_typing_is_one_step_of_undo() {
 }
 
 #[test]
-fn escape_selects_what_was_typed_and_then_cuts_it() {
-    check("a|b", "type xyz\nkey Esc", "a«xyz»b");
-    check("a|b", "type xyz\nkey Esc\nkey Esc", "a|b");
-    check("a|b", "key Esc", "a|b");
-}
-
-#[test]
 fn cut_snarf_and_paste_go_through_the_snarf_buffer() {
     check("a«bc»d", "key Ctrl-X\nkey End\nkey Ctrl-V", "ad«bc»");
     check("a«bc»d", "key Ctrl-C\nkey End\nkey Ctrl-V", "abcd«bc»");

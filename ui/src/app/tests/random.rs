@@ -155,3 +155,53 @@ fn all_that_was_done_to_a_text_can_be_undone() {
         world.check_hashes();
     }
 }
+
+#[test]
+fn random_line_edits_keep_line_endings_whole_and_can_be_undone() {
+    let keys = [
+        "Tab",
+        "Shift-Tab",
+        "Ctrl-/",
+        "Ctrl-Up",
+        "Ctrl-Down",
+        "Alt-Y",
+        "Ctrl-D",
+        "Ctrl-D",
+        "Ctrl-]",
+        "Ctrl-N",
+        "Ctrl-O",
+        "Shift-Down",
+        "Shift-Left",
+        "Up",
+        "Right",
+        "Enter",
+        "Backspace",
+    ];
+    let first = "\u{feff}a {\r\n\r\n  a a\r\n  a a\r\n\t漢 a\r\n}a";
+    for seed in 0..40 {
+        let (mut dice, mut world) = (Dice(seed), World::new(40, 12));
+        let view = ViewId::Body(world.open(dice.of(&["/t/f.rs", "/t/f.md"]), first));
+        let group = |world: &World| world.uis[0].app.ws.text(view).unwrap().1.undo_group();
+        let text = |world: &World| world.uis[0].app.ws.text(view).unwrap().1.text().to_string();
+        let start = group(&world);
+        for _ in 0..40 {
+            world.uis[0].app.ws.set_focus(view);
+            world.act(0, &format!("key {}", dice.of(&keys)));
+            assert_eq!(world.uis[0].app.complaint(), None, "seed {seed}");
+            let rest = text(&world)
+                .strip_prefix('\u{feff}')
+                .unwrap()
+                .replace("\r\n", "");
+            assert!(
+                !rest.contains(['\r', '\n', '\u{feff}']),
+                "seed {seed}: {rest:?}"
+            );
+        }
+        world.uis[0].app.ws.set_focus(view);
+        while group(&world) != start {
+            world.act(0, "key Ctrl-Z");
+        }
+        assert_eq!(text(&world), first, "seed {seed}");
+        world.check_hashes();
+    }
+}

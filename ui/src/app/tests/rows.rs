@@ -224,6 +224,7 @@ const ELSEWHERE: &[(&str, &str, &str)] = &[
 /// Returns the text that a case ends with.
 fn outcome(before: &str, script: &str) -> String {
     let mut world = World::new(80, 24);
+    world.use_acme_preset();
     world.disk.insert("/t/".into(), "a.txt\nsub/\n".into());
     let window = world.open("/t/f", before);
     world.act(0, script);
