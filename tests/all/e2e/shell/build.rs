@@ -1,0 +1,70 @@
+//! `Build`, and walking its output.
+
+use apex_tests::harness::Home;
+
+use super::{command, current, in_window, terminal, wait_output, write};
+
+fn project() -> Home {
+    let home = Home::new();
+    write(&home, ".git/HEAD", "");
+    write(&home, "src/a.c", "one\ntwo\nthree\nfour\n");
+    home.ok(&["open", "src/a.c"]);
+    home
+}
+
+#[test]
+fn build_runs_at_the_root_replaces_its_output_and_remembers_its_command() {
+    let home = project();
+    let unknown = home.run(&["window", "exec", "Build"]);
+    assert!(unknown.stderr.contains("Build COMMAND"), "{unknown:?}");
+    home.ok(&["window", "exec", "Build while echo old; do sleep 0.01; done"]);
+    wait_output(&home, "+Build", "old\n");
+    write(&home, "make", "ls src; exit 3");
+    assert_eq!(home.run(&["window", "exec", "--wait", "Build sh make"]).code, Some(3));
+    assert_eq!(wait_output(&home, "+Build", "status 3\n"), "$ sh make\na.c\n\nBuild failed: exit status 3\n");
+    home.ok(&["daemon", "stop"]);
+    home.ok(&["open", "src/a.c"]);
+    write(&home, "make", "");
+    home.ok(&["window", "exec", "--wait", "Build"]);
+    assert_eq!(wait_output(&home, "+Build", "status 0\n"), "$ sh make\n\nBuild succeeded: exit status 0\n");
+}
+
+#[test]
+fn the_walk_skips_missing_files_follows_edits_and_takes_the_latest_list() {
+    let home = project();
+    let noise = "gone.c:1: x\n".repeat(300);
+    write(&home, "log", &format!("src/a.c:1:2: x\n{noise}src/a.c:3:4: y\n"));
+    let step = |command| {
+        in_window(&home, "a.c", &["exec", command]);
+        current(&home)
+    };
+    step("Build cat log");
+    wait_output(&home, "+Build", "status 0\n");
+    assert_eq!(step("NextError"), "src/a.c:1:2");
+    step(r"Edit 1a/new\n/");
+    assert_eq!(step("NextError"), "src/a.c:4:4");
+    assert_eq!(step("PrevError"), "src/a.c:1:2");
+    assert!(home.run(&["window", "exec", "PrevError"]).stderr.contains("no more"));
+    assert_eq!(step("PrevError"), "src/a.c:4:4");
+    step("Put");
+    for (word, expected) in [("two", "src/a.c:3:1"), ("four", "src/a.c:5:1")] {
+        in_window(&home, "a.c", &["exec", &format!("grep -Hn {word} a.c")]);
+        wait_output(&home, "src/+Errors", &format!("{word}\n"));
+        assert_eq!(step("NextError"), expected);
+    }
+}
+
+#[test]
+fn new_output_is_shown_in_a_hidden_and_scrolled_window() {
+    let home = project();
+    let mut ui = terminal(&home, "exec apex src/a.c");
+    ui.wait_for("three");
+    command(&mut ui, "seq -f row%g 200");
+    ui.wait_for("row200");
+    in_window(&home, "+Errors", &["look", ":1"]);
+    in_window(&home, "a.c", &["look", ":1"]);
+    ui.keys("\x1bf");
+    ui.wait_gone("row");
+    command(&mut ui, "seq -f new%g 2");
+    ui.wait_for("new2");
+}

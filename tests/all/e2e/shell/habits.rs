@@ -1,0 +1,110 @@
+//! Starting apex as one starts other editors, and from other logins.
+
+use std::fs;
+
+use apex_tests::harness::home::program;
+use apex_tests::harness::{Ended, Home, Peer};
+
+use super::{CLOSE, command, current, terminal, wait_cursor, write};
+use crate::e2e::{EXIT, PUT};
+
+#[test]
+fn plus_goes_to_a_position_without_selecting_text() {
+    let home = Home::new();
+    write(&home, "f", "one\ntwo\nthree\n");
+    for (arguments, typed) in [("+2 f", "!two"), ("f +1:2", "o!ne"), ("+/ree f", "th!ree")] {
+        let mut ui = terminal(&home, &format!("exec apex {arguments}"));
+        ui.wait_for("two");
+        ui.keys("!");
+        ui.wait_for(typed);
+        ui.keys(&[PUT, EXIT].concat());
+        assert_eq!(ui.end().0, 0);
+    }
+}
+
+#[test]
+fn piped_input_gets_a_window_and_the_keyboard_still_works() {
+    let home = Home::new();
+    let bytes = [b"first\n\xff", "é\n".repeat(100_000).as_bytes()].concat();
+    home.file("input", &bytes);
+    let mut ui = terminal(&home, "cat input | apex -");
+    ui.wait_for("first");
+    assert!(home.run(&["cat", "+Stdin"]).stdout == bytes);
+    ui.keys("!");
+    ui.wait_for("!first");
+}
+
+#[test]
+fn wait_exits_its_own_ui_with_the_last_window_and_restores_the_focus() {
+    let home = Home::new();
+    write(&home, "second", "text\n");
+    home.ok(&["open", "other", "work"]);
+    let mut ui = terminal(&home, "exec apex --wait first second");
+    ui.wait_for("text");
+    super::in_window(&home, "second", &["exec", "Del"]);
+    home.ok(&["open", "first"]);
+    ui.keys(&["saved", PUT, CLOSE].concat());
+    assert_eq!(ui.end().0, 0);
+    assert_eq!(fs::read(home.files().join("first")).unwrap(), b"saved");
+    wait_cursor(&home, "work:1:1");
+    assert_ne!(terminal(&home, "exec apex --wait first/below").end().0, 0);
+    assert!(!current(&home).contains("below"));
+}
+
+#[test]
+fn a_nested_call_uses_the_running_ui() {
+    let home = Home::new();
+    write(&home, "notes", "one\ntwo\n");
+    let mut ui = terminal(&home, "exec apex");
+    ui.wait_for("notes");
+    command(&mut ui, "Term apex +2 notes; echo status $?");
+    wait_cursor(&home, "notes:2:1");
+    ui.wait_for("status 0");
+    ui.keys("!");
+    ui.wait_for("!two");
+}
+
+#[test]
+fn bare_apex_shows_the_current_directory_in_a_used_session() {
+    let home = Home::new();
+    write(&home, "sub/listed", "");
+    home.ok(&["open", "other"]);
+    terminal(&home, "cd sub; exec apex").wait_for("listed");
+}
+
+#[test]
+fn each_project_root_can_have_its_own_session() {
+    let home = Home::new();
+    for name in ["a/app/.git/HEAD", "a/app/src/f", "b/app/go.mod"] {
+        write(&home, name, "");
+    }
+    let open = |directory: &str, flags: &[&str]| {
+        let mut command = home.command(&[flags, &["open", "f"]].concat());
+        assert!(command.current_dir(home.files().join(directory)).output().unwrap().status.success());
+        let sessions = home.ok(&["ls", "--json"]);
+        (sessions.matches("\"app-").count(), sessions.contains("\"main\""))
+    };
+    assert_eq!(open("a/app", &["--project"]), (1, false));
+    assert_eq!(open("a/app/src", &["--project"]), (1, false));
+    assert_eq!(open("b/app", &[]), (1, true));
+    write(&home, "../config/apex/settings.toml", "session.per-project = true");
+    assert_eq!(open("b/app", &[]), (2, true));
+}
+
+#[test]
+fn another_runtime_directory_finds_and_replaces_the_daemon() {
+    let (home, other) = (Home::new(), Home::new());
+    write(&home, "f", "text");
+    home.ok(&["open", "f"]);
+    let runtime = other.path().join("run");
+    let read = home.command(&["cat", "f"]).env("XDG_RUNTIME_DIR", &runtime).output();
+    assert_eq!(Ended::new(read.unwrap()).text(), "text");
+    let mut replacement = home.program(&program("apexd"), &["--replace", "--no-tools"]);
+    replacement.env("XDG_RUNTIME_DIR", &runtime);
+    let _daemon = Home::start(replacement);
+    assert!(Peer::follow(&home).buffer(&home.files().join("f")).is_some());
+
+    let pointer = fs::read_to_string(home.path().join("state/apex/runtime-dir")).unwrap();
+    write(&other, "../state/apex/runtime-dir", &pointer);
+    assert!(!other.run(&["ls"]).text().contains("main"), "a copied state has its own daemon");
+}
