@@ -26,6 +26,7 @@ mod remote;
 mod restart;
 mod screens;
 mod settings;
+mod shell;
 mod streams;
 mod takeover;
 mod term_cli;

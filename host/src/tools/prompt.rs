@@ -40,16 +40,26 @@ fn action(want: &Want) -> String {
         Cap::Open if matches!(scope, "*" | "/*") => "Open any file".into(),
         Cap::Open => format!("Open files matching {scope}"),
         Cap::Notify => "Show notices".into(),
-        Cap::Run => match want.directory.as_str() {
-            "*" | "/*" => format!("Run `{scope}` in any directory"),
-            TRUSTED_PROJECT => format!("Run `{scope}` and project code, only in trusted projects"),
-            pattern => format!("Run `{scope}` in {pattern}"),
-        },
+        Cap::Run => program(want),
         Cap::ReadDir => format!("Read everything under {directory}"),
         Cap::WriteDir => format!("Read, change and delete everything under {directory}"),
         Cap::Variable => format!("Read the environment variable {scope}"),
         Cap::Connect => format!("Connect to {scope} over the network"),
         Cap::Type => format!("Type into {}, which can run any command", subjects(scope)),
+    }
+}
+
+fn program(want: &Want) -> String {
+    let line = super::programs::command_line(&want.scope);
+    let sentence = match want.directory.as_str() {
+        "*" | "/*" => format!("Run `{line}` in any directory"),
+        TRUSTED_PROJECT => format!("Run `{line}` and project code, only in trusted projects"),
+        pattern => format!("Run `{line}` in {pattern}"),
+    };
+    match &super::programs::inherited(&want.scope).collect::<Vec<_>>()[..] {
+        [] => sentence,
+        names if names.contains(&"*") => format!("{sentence}, with all your environment variables"),
+        names => format!("{sentence}, with your variables {}", names.join(" ")),
     }
 }
 

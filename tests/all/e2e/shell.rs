@@ -28,8 +28,16 @@ fn write(home: &Home, name: &str, contents: &str) {
 /// Runs a shell script that starts `apex` in an 80x24 terminal.
 fn terminal(home: &Home, script: &str) -> Pty {
     let apex = program("apex");
-    let script = format!("export PATH='{}':$PATH SHELL=/bin/sh PS1='ready> '; {script}", text(apex.parent().unwrap()));
-    Pty::program(home, (Path::new("/bin/sh"), &["-c", &script]), (80, 24), |_| {})
+    let script = format!(
+        "export PATH='{}':$PATH SHELL=/bin/sh PS1='ready> '; {script}",
+        text(apex.parent().unwrap())
+    );
+    Pty::program(
+        home,
+        (Path::new("/bin/sh"), &["-c", &script]),
+        (80, 24),
+        |_| {},
+    )
 }
 
 /// Types a command into the command line.
@@ -43,7 +51,11 @@ fn in_window(home: &Home, name: &str, arguments: &[&str]) -> String {
     let windows = home.json(&["window", "ls", "--json"]);
     let mut windows = windows.as_array().unwrap().iter();
     let window = windows.find(|window| window["name"].as_str().unwrap().ends_with(name));
-    home.ok(&[&["window", "-w", &window.unwrap()["id"].to_string()], arguments].concat())
+    home.ok(&[
+        &["window", "-w", &window.unwrap()["id"].to_string()],
+        arguments,
+    ]
+    .concat())
 }
 
 /// Returns the focused cursor as `NAME:LINE:COLUMN`, relative to the user's files.
@@ -52,8 +64,15 @@ fn cursor(home: &Home, state: &State) -> Option<String> {
     let buffer = state.buffer(state.buffer_of(view)?)?;
     let q = buffer.view(view)?.dot.q0;
     let line = buffer.text().line_of(q);
-    let name = buffer.name().strip_prefix(text(&home.files()))?.strip_prefix('/')?;
-    Some(format!("{name}:{}:{}", line + 1, q - buffer.text().line_start(line) + 1))
+    let name = buffer
+        .name()
+        .strip_prefix(text(&home.files()))?
+        .strip_prefix('/')?;
+    Some(format!(
+        "{name}:{}:{}",
+        line + 1,
+        q - buffer.text().line_start(line) + 1
+    ))
 }
 
 fn current(home: &Home) -> String {
@@ -69,5 +88,7 @@ fn wait_cursor(home: &Home, expected: &str) {
 #[track_caller]
 fn wait_output(home: &Home, name: &str, end: &str) -> String {
     let path = home.files().join(name);
-    Peer::follow(home).wait(|peer| Some(peer.buffer(&path)?.1.text().to_string()).filter(|text| text.ends_with(end)))
+    Peer::follow(home).wait(|peer| {
+        Some(peer.buffer(&path)?.1.text().to_string()).filter(|text| text.ends_with(end))
+    })
 }

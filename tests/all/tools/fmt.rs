@@ -6,9 +6,9 @@ use std::path::Path;
 
 use apex_core::entry::SaveCause;
 use apex_tests::harness::home::{Daemon, text};
-use apex_tests::harness::{Home, Peer};
+use apex_tests::harness::{Home, Peer, Pty};
 
-use crate::e2e::{PUT, TIDY, TO_END, screen, wait_end, wait_fixed, wait_saved};
+use crate::e2e::{PUT, TIDY, TO_END, wait_end, wait_fixed, wait_saved};
 
 /// What passes for `gofmt`: it puts one blank where there are several, and refuses some texts. It
 /// prints only once it has read all, as formatters do.
@@ -28,10 +28,22 @@ fn daemon(home: &Home) -> Daemon {
     fs::write(&gofmt, GOFMT).unwrap();
     fs::set_permissions(&gofmt, fs::Permissions::from_mode(0o755)).unwrap();
     let daemon = home.daemon_of(|command| {
-        command.env("PATH", format!("{}:/usr/bin:/bin", text(&programs)));
+        command.env("PATH", search_path(home));
     });
     home.add_tool("fmt");
     daemon
+}
+
+fn search_path(home: &Home) -> String {
+    format!("{}/bin:/usr/bin:/bin", text(home.path()))
+}
+
+fn screen(home: &Home, path: &Path) -> Pty {
+    let pty = Pty::apex_of(home, &[text(path)], |command| {
+        command.env("PATH", search_path(home))
+    });
+    pty.wait_for(&format!("{} Del", path.file_name().unwrap().display()));
+    pty
 }
 
 fn on_disk(path: &Path) -> String {

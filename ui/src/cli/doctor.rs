@@ -26,20 +26,18 @@ pub(super) async fn run(context: &Context, output: &mut Output) -> Result<(), Cl
     let mut report = Report::default();
     report.add("terminal", terminal::check());
     report.add("clipboard", [terminal::check_clipboard().await]);
-    let path = match daemon::Daemon::query(context).await {
+    match daemon::Daemon::query(context).await {
         Ok(daemon) => {
             report.add("daemon", [daemon.check()]);
             report.add("journals", daemon.check_journals());
             report.add("tools", tools::check(&daemon.tools));
-            daemon.search_path()
         }
         Err(error) => {
             report.add("daemon", [daemon::unreachable(&error)]);
             report.add("tools", [tools::unknown()]);
-            None
         }
-    };
-    let formatters = tools::check_formatters(&context.directory, path.as_deref());
+    }
+    let formatters = tools::check_formatters(&context.directory);
     report.add("formatters", formatters);
     report.add("servers", servers::check(&context.directory).await);
     output.text(&report.text())?;

@@ -56,7 +56,7 @@ pub(super) async fn run(
     output: &mut Output,
 ) -> Result<(), CliError> {
     let mut context = context.clone();
-    // A switch shows the other session as it is, and leaves its environment alone.
+    // A switch shows the other session as it is, and brings this login to it.
     let switch = Request {
         takeover: if request.takeover == Takeover::Watch {
             Takeover::Watch
@@ -64,10 +64,13 @@ pub(super) async fn run(
             Takeover::Transfer
         },
         has_input: true,
+        shares_environment: request.shares_environment,
         ..Request::new(Vec::new())
     };
     while let Some(next) = attach(&context, request, output).await? {
         context.session = next;
+        // The root is in no project, so each project keeps its environment.
+        context.directory = "/".into();
         request = switch.clone();
     }
     Ok(())
@@ -125,29 +128,19 @@ async fn attach(
         keymap,
     };
     let hello = Hello {
-        session: context.session_name(),
         kind: AttachmentKind::Ui,
         name: name(),
         takeover,
-        is_follower: true,
-        resume: None,
+        ..super::join::hello(context, "", true)
     };
     let mut line = Line::new(asker.into_link(), context.route.clone().behind_screen());
     if request.shares_environment {
         line.share_environment(directory);
     }
     let mut next = None;
-    let farewell = run_ui_with(
-        line,
-        hello,
-        opening,
-        Spool::new(dir),
-        left,
-        options,
-        &mut next,
-    )
-    .await
-    .map_err(CliError::Screen)?;
+    let spool = Spool::new(dir);
+    let ui = run_ui_with(line, hello, opening, spool, left, options, &mut next);
+    let farewell = Box::pin(ui).await.map_err(CliError::Screen)?;
     if !farewell.is_empty() {
         output.line(farewell)?;
     }

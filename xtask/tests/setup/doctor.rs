@@ -72,7 +72,7 @@ fn missing_optional_parts_are_warnings_with_fixes() {
         "`apex tool grant tidy`",
         "missing: fmt, watch fix: unset APEX_PLUGINS",
         "fix: rustup component add rustfmt",
-        "black is on your PATH but not on the daemon's fix: run `apex daemon restart`",
+        "black: /",
     ];
     check(&home, &variables, 0, &expected);
 }

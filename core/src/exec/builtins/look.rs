@@ -91,12 +91,7 @@ pub(crate) fn look_at(cx: &mut Context<'_>, view: ViewId, at: Span) -> Result {
     };
     let mut files = all_candidates(&directory, &name, &printed);
     if is_between_angles(text, span) {
-        let own = include_directories(&cx.env, view);
-        files.extend(
-            own.lines()
-                .chain(SYSTEM_INCLUDES)
-                .flat_map(|directory| candidates(directory, &name)),
-        );
+        files.extend(included(&cx.env, view, &name));
     }
     let is_listed = buffer.kind() == BufferKind::Directory && at.is_empty();
     let listed = is_listed.then(|| text.slice(run_at(text, at.q0, |c| c != '\n')));
@@ -118,16 +113,12 @@ pub(crate) fn look_at(cx: &mut Context<'_>, view: ViewId, at: Span) -> Result {
         return search_from(cx, view, needle, word, find_next);
     }
     let locations = printed.into_iter().chain(relative_path(&name)).collect();
-    open_or_search(
-        cx,
-        view,
-        files,
-        Fallback {
-            locations,
-            position: at.q0,
-            needle: Some(needle),
-        },
-    )
+    let fallback = Fallback {
+        locations,
+        position: at.q0,
+        needle: Some(needle),
+    };
+    open_or_search(cx, view, files, fallback)
 }
 
 /// Looks up text as if it had been swept in a body.
@@ -376,6 +367,14 @@ fn candidates(directory: &str, name: &str) -> Vec<(String, String)> {
     }
     found.dedup();
     found
+}
+
+fn included(env: &Env<'_>, view: ViewId, name: &str) -> Vec<Candidate> {
+    let own = include_directories(env, view);
+    own.lines()
+        .chain(SYSTEM_INCLUDES)
+        .flat_map(|directory| candidates(directory, name))
+        .collect()
 }
 
 /// Returns whether a name stands between angles, as in `#include <stdio.h>`.

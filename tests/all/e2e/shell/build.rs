@@ -17,23 +17,41 @@ fn build_runs_at_the_root_replaces_its_output_and_remembers_its_command() {
     let home = project();
     let unknown = home.run(&["window", "exec", "Build"]);
     assert!(unknown.stderr.contains("Build COMMAND"), "{unknown:?}");
-    home.ok(&["window", "exec", "Build while echo old; do sleep 0.01; done"]);
+    home.ok(&[
+        "window",
+        "exec",
+        "Build while echo old; do sleep 0.01; done",
+    ]);
     wait_output(&home, "+Build", "old\n");
     write(&home, "make", "ls src; exit 3");
-    assert_eq!(home.run(&["window", "exec", "--wait", "Build sh make"]).code, Some(3));
-    assert_eq!(wait_output(&home, "+Build", "status 3\n"), "$ sh make\na.c\n\nBuild failed: exit status 3\n");
+    assert_eq!(
+        home.run(&["window", "exec", "--wait", "Build sh make"])
+            .code,
+        Some(3)
+    );
+    assert_eq!(
+        wait_output(&home, "+Build", "status 3\n"),
+        "$ sh make\na.c\n\nBuild failed: exit status 3\n"
+    );
     home.ok(&["daemon", "stop"]);
     home.ok(&["open", "src/a.c"]);
     write(&home, "make", "");
     home.ok(&["window", "exec", "--wait", "Build"]);
-    assert_eq!(wait_output(&home, "+Build", "status 0\n"), "$ sh make\n\nBuild succeeded: exit status 0\n");
+    assert_eq!(
+        wait_output(&home, "+Build", "status 0\n"),
+        "$ sh make\n\nBuild succeeded: exit status 0\n"
+    );
 }
 
 #[test]
 fn the_walk_skips_missing_files_follows_edits_and_takes_the_latest_list() {
     let home = project();
     let noise = "gone.c:1: x\n".repeat(300);
-    write(&home, "log", &format!("src/a.c:1:2: x\n{noise}src/a.c:3:4: y\n"));
+    write(
+        &home,
+        "log",
+        &format!("src/a.c:1:2: x\n{noise}src/a.c:3:4: y\n"),
+    );
     let step = |command| {
         in_window(&home, "a.c", &["exec", command]);
         current(&home)
@@ -44,7 +62,11 @@ fn the_walk_skips_missing_files_follows_edits_and_takes_the_latest_list() {
     step(r"Edit 1a/new\n/");
     assert_eq!(step("NextError"), "src/a.c:4:4");
     assert_eq!(step("PrevError"), "src/a.c:1:2");
-    assert!(home.run(&["window", "exec", "PrevError"]).stderr.contains("no more"));
+    assert!(
+        home.run(&["window", "exec", "PrevError"])
+            .stderr
+            .contains("no more")
+    );
     assert_eq!(step("PrevError"), "src/a.c:4:4");
     step("Put");
     for (word, expected) in [("two", "src/a.c:3:1"), ("four", "src/a.c:5:1")] {

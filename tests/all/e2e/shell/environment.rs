@@ -15,7 +15,11 @@ use super::{CLOSE, command, in_window, terminal, wait_cursor, write};
 #[track_caller]
 fn echo(home: &Home, file: &str, words: &str) -> String {
     let out = home.path().join("out");
-    in_window(home, file, &["exec", "--wait", &format!("echo {words} >{}", text(&out))]);
+    in_window(
+        home,
+        file,
+        &["exec", "--wait", &format!("echo {words} >{}", text(&out))],
+    );
     fs::read_to_string(out).unwrap().trim_end().into()
 }
 
@@ -31,20 +35,31 @@ fn the_project_comes_first_then_the_leader_then_the_creator() {
     for name in ["a/f", "a/.git/HEAD", "b/f", "c/f"] {
         write(&home, name, "text\n");
     }
-    let _daemon = home.daemon_of(|daemon| { daemon.env("WHO", "daemon").env("STALE", "stale"); });
+    let _daemon = home.daemon_of(|daemon| {
+        daemon.env("WHO", "daemon").env("STALE", "stale");
+    });
     let script = "umask 007; WHO=creator GIT_EXEC_PATH=/ GIT_INDEX_FILE=x apex open c/f";
     assert_eq!(terminal(&home, script).end().0, 0);
     let seen = |file| echo(&home, file, "$WHO $(umask) $SSH_TTY $STALE $GIT_INDEX_FILE");
-    assert_eq!(echo(&home, "c/f", "$WHO $(umask) $STALE $GIT_INDEX_FILE"), "creator 0007");
+    assert_eq!(
+        echo(&home, "c/f", "$WHO $(umask) $STALE $GIT_INDEX_FILE"),
+        "creator 0007"
+    );
 
     let first = start_in(&home, "a", "umask 027; WHO=a SSH_TTY=one");
     let mut second = start_in(&home, "b", "umask 002; WHO=b SSH_TTY=two");
     first.wait_for("your keys still edit");
-    let waiting = terminal(&home, "cd a; WHO=editor SSH_TTY=three exec apex --wait message");
+    let waiting = terminal(
+        &home,
+        "cd a; WHO=editor SSH_TTY=three exec apex --wait message",
+    );
     wait_cursor(&home, "a/message:1:1");
     second.keys(CLOSE);
     assert_eq!(waiting.end().0, 0);
-    assert_eq!(["a/f", "b/f", "c/f"].map(seen), ["a 0027 two", "b 0002 two", "b 0002 two"]);
+    assert_eq!(
+        ["a/f", "b/f", "c/f"].map(seen),
+        ["a 0027 two", "b 0002 two", "b 0002 two"]
+    );
     in_window(&home, "a/f", &["exec", "Term echo term $WHO $(umask)"]);
     second.wait_for("term a 0027");
 }
@@ -60,11 +75,20 @@ fn local_sets_variables_and_no_value_is_stored() {
     in_window(&home, "/f", &["exec", "Local unset TOKEN"]);
     let failed = home.run(&["window", "exec", "Local A=hunter2 B='"]);
     assert!(failed.stderr.contains("changed nothing"), "{failed:?}");
-    assert_eq!(echo(&home, "/f", "$A,$B,${TOKEN-unset}"), "hunter2 x,hunter2,unset");
+    assert_eq!(
+        echo(&home, "/f", "$A,$B,${TOKEN-unset}"),
+        "hunter2 x,hunter2,unset"
+    );
     in_window(&home, "/f", &["exec", "Local --reset"]);
     assert_eq!(echo(&home, "/f", "$A,$TOKEN"), ",hunter2");
-    home.ok(&["export", "exported"]);
-    let found = home.program("grep".as_ref(), &["-rl", "hunter2", "exported", "../state", "../run"]).output().unwrap();
+    home.ok(&["export", "main", "exported"]);
+    let found = home
+        .program(
+            "grep".as_ref(),
+            &["-rl", "hunter2", "exported", "../state", "../run"],
+        )
+        .output()
+        .unwrap();
     assert_eq!(found.status.code(), Some(1), "{found:?}");
 }
 
@@ -72,14 +96,25 @@ fn local_sets_variables_and_no_value_is_stored() {
 fn a_tools_program_inherits_only_the_named_variables() {
     let home = Home::new();
     write(&home, "a.go", "text\n");
-    write(&home, "bin/gofmt", "#!/bin/sh\ncat >/dev/null; echo \"<$GO_A,$TOKEN,$(umask)>\"");
+    write(
+        &home,
+        "bin/gofmt",
+        "#!/bin/sh\ncat >/dev/null; echo \"<$GO_A,$TOKEN,$(umask)>\"",
+    );
     home.install("fmt");
     let path = home.plugins().join("fmt.toml");
     let manifest = fs::read_to_string(&path).unwrap();
-    fs::write(path, manifest.replace("scope = \"gofmt", "inherit = [\"GO_*\"]\nscope = \"gofmt")).unwrap();
+    fs::write(
+        path,
+        manifest.replace("scope = \"gofmt", "inherit = [\"GO_*\"]\nscope = \"gofmt"),
+    )
+    .unwrap();
     assert!(home.ok(&["tool", "wants", "fmt"]).contains("GO_*"));
     home.ok(&["tool", "grant", "fmt"]);
-    let mut ui = terminal(&home, "umask 027; PATH=$PWD/bin:$PATH GO_A=1 TOKEN=2 exec apex a.go");
+    let mut ui = terminal(
+        &home,
+        "umask 027; PATH=$PWD/bin:$PATH GO_A=1 TOKEN=2 exec apex a.go",
+    );
     ui.wait_for("text");
     home.wait_tool("fmt", |tool| tool["state"] == "running");
     ui.keys(crate::e2e::PUT);
@@ -94,7 +129,11 @@ fn serve_agent(listener: &UnixListener) {
         while client.read_exact(&mut len).is_ok() {
             let mut request = vec![0; u32::from_be_bytes(len) as usize];
             client.read_exact(&mut request).unwrap();
-            let reply: &[u8] = if request[0] == LIST_KEYS { &[0, 0, 0, 5, 12, 0, 0, 0, 0] } else { &[0, 0, 0, 1, 5] };
+            let reply: &[u8] = if request[0] == LIST_KEYS {
+                &[0, 0, 0, 5, 12, 0, 0, 0, 0]
+            } else {
+                &[0, 0, 0, 1, 5]
+            };
             client.write_all(reply).unwrap();
         }
     }
@@ -105,18 +144,32 @@ fn ssh_ignores_login_options_and_the_agent_survives_a_reconnect() {
     let (here, there) = (Home::new(), Home::new());
     let busy = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
     let address = busy.local_addr().unwrap();
-    let options = format!("RemoteCommand false\nRequestTTY force\nForwardAgent yes\n\
-         ExitOnForwardFailure yes\nLocalForward {address} {address}");
+    let options = format!(
+        "RemoteCommand false\nRequestTTY force\nForwardAgent yes\n\
+         ExitOnForwardFailure yes\nLocalForward {address} {address}"
+    );
     let sshd = Sshd::start(&there, &options);
     let agent = UnixListener::bind(here.files().join("agent")).unwrap();
     std::thread::spawn(move || serve_agent(&agent));
     write(&there, "f", "text\n");
     let _daemon = there.daemon();
-    let variables = format!("WHO=local SSH_AUTH_SOCK=$PWD/agent APEX_SSH={}", text(&sshd.ssh()));
-    let mut ui = terminal(&here, &format!("{variables} exec apex --ssh {} files/f", Sshd::HOST));
+    let variables = format!(
+        "WHO=local SSH_AUTH_SOCK=$PWD/agent APEX_SSH={}",
+        text(&sshd.ssh())
+    );
+    let mut ui = terminal(
+        &here,
+        &format!("{variables} exec apex --ssh {} files/f", Sshd::HOST),
+    );
     ui.wait_for("text");
-    assert_eq!(echo(&there, "/f", "$WHO ${SSH_CONNECTION:+remote}"), "remote");
-    command(&mut ui, "Term while read n; do ssh-add -l; echo try $n $?; done");
+    assert_eq!(
+        echo(&there, "/f", "$WHO ${SSH_CONNECTION:+remote}"),
+        "remote"
+    );
+    command(
+        &mut ui,
+        "Term while read n; do ssh-add -l; echo try $n $?; done",
+    );
     ui.wait_for("/-");
     ui.keys("a\r");
     ui.wait_for("try a 1");

@@ -80,14 +80,28 @@ fn each_project_root_can_have_its_own_session() {
     }
     let open = |directory: &str, flags: &[&str]| {
         let mut command = home.command(&[flags, &["open", "f"]].concat());
-        assert!(command.current_dir(home.files().join(directory)).output().unwrap().status.success());
+        assert!(
+            command
+                .current_dir(home.files().join(directory))
+                .output()
+                .unwrap()
+                .status
+                .success()
+        );
         let sessions = home.ok(&["ls", "--json"]);
-        (sessions.matches("\"app-").count(), sessions.contains("\"main\""))
+        (
+            sessions.matches("\"app-").count(),
+            sessions.contains("\"main\""),
+        )
     };
     assert_eq!(open("a/app", &["--project"]), (1, false));
     assert_eq!(open("a/app/src", &["--project"]), (1, false));
     assert_eq!(open("b/app", &[]), (1, true));
-    write(&home, "../config/apex/settings.toml", "session.per-project = true");
+    write(
+        &home,
+        "../config/apex/settings.toml",
+        "session.per-project = true",
+    );
     assert_eq!(open("b/app", &[]), (2, true));
 }
 
@@ -97,14 +111,24 @@ fn another_runtime_directory_finds_and_replaces_the_daemon() {
     write(&home, "f", "text");
     home.ok(&["open", "f"]);
     let runtime = other.path().join("run");
-    let read = home.command(&["cat", "f"]).env("XDG_RUNTIME_DIR", &runtime).output();
+    let read = home
+        .command(&["cat", "f"])
+        .env("XDG_RUNTIME_DIR", &runtime)
+        .output();
     assert_eq!(Ended::new(read.unwrap()).text(), "text");
     let mut replacement = home.program(&program("apexd"), &["--replace", "--no-tools"]);
     replacement.env("XDG_RUNTIME_DIR", &runtime);
     let _daemon = Home::start(replacement);
-    assert!(Peer::follow(&home).buffer(&home.files().join("f")).is_some());
+    assert!(
+        Peer::follow(&home)
+            .buffer(&home.files().join("f"))
+            .is_some()
+    );
 
     let pointer = fs::read_to_string(home.path().join("state/apex/runtime-dir")).unwrap();
     write(&other, "../state/apex/runtime-dir", &pointer);
-    assert!(!other.run(&["ls"]).text().contains("main"), "a copied state has its own daemon");
+    assert!(
+        !other.run(&["ls"]).text().contains("main"),
+        "a copied state has its own daemon"
+    );
 }

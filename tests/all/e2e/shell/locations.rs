@@ -8,18 +8,48 @@ use super::{LOOK, current, in_window, terminal, wait_cursor, wait_output, write}
 /// Output with `^` at the cursor, and where Look leads. `ROOT` is the project's path.
 const OUTPUT: &[(&str, &str)] = &[
     ("^ --> src/main.rs:2:7", "src/main.rs:2:7"),
-    ("thread 'main' panicked at src/^main.rs:3:5:", "src/main.rs:3:5"),
-    ("./pkg/aa/^x_test.go:3:2: undefined: nope", "pkg/aa/x_test.go:3:2"),
-    ("    x_^test.go:4: 1\nFAIL\nFAIL\tex/m/pkg/bb\t0.002s", "pkg/bb/x_test.go:4:1"),
-    ("^my dir/a b.c:3:4: error: 'y' undeclared", "my dir/a b.c:3:4"),
+    (
+        "thread 'main' panicked at src/^main.rs:3:5:",
+        "src/main.rs:3:5",
+    ),
+    (
+        "./pkg/aa/^x_test.go:3:2: undefined: nope",
+        "pkg/aa/x_test.go:3:2",
+    ),
+    (
+        "    x_^test.go:4: 1\nFAIL\nFAIL\tex/m/pkg/bb\t0.002s",
+        "pkg/bb/x_test.go:4:1",
+    ),
+    (
+        "^my dir/a b.c:3:4: error: 'y' undeclared",
+        "my dir/a b.c:3:4",
+    ),
     ("In file included from my dir/a ^b.c:2:", "my dir/a b.c:2:1"),
-    ("\tat com.^x.Main.main(Main.java:4)", "j/com/x/Main.java:4:1"),
-    ("[ERROR] ROOT/j/com/x/^Main.java:[3,6] incompatible types", "j/com/x/Main.java:3:6"),
-    ("  ^File \"ROOT/my dir/t.py\", line 2, in f", "my dir/t.py:2:1"),
-    ("FAILED tests/^test_a.py::TestA::test_b - assert 0", "tests/test_a.py:6:1"),
+    (
+        "\tat com.^x.Main.main(Main.java:4)",
+        "j/com/x/Main.java:4:1",
+    ),
+    (
+        "[ERROR] ROOT/j/com/x/^Main.java:[3,6] incompatible types",
+        "j/com/x/Main.java:3:6",
+    ),
+    (
+        "  ^File \"ROOT/my dir/t.py\", line 2, in f",
+        "my dir/t.py:2:1",
+    ),
+    (
+        "FAILED tests/^test_a.py::TestA::test_b - assert 0",
+        "tests/test_a.py:6:1",
+    ),
     ("    at f (ROOT/src/^n.js:2:9)", "src/n.js:2:9"),
-    ("    at f (file://ROOT/my%20dir/^n.mjs:2:9)", "my dir/n.mjs:2:9"),
-    ("^src/t.ts(2,5): error TS2322: Type 'string'", "src/t.ts:2:5"),
+    (
+        "    at f (file://ROOT/my%20dir/^n.mjs:2:9)",
+        "my dir/n.mjs:2:9",
+    ),
+    (
+        "^src/t.ts(2,5): error TS2322: Type 'string'",
+        "src/t.ts:2:5",
+    ),
     ("^src/t.ts:3:42nd street\r", "src/t.ts:3:1"),
     ("^src/t.ts-4-context", "src/t.ts:4:1"),
     ("src/t.ts\n1:a\n^5:b", "src/t.ts:5:1"),
@@ -38,7 +68,10 @@ fn look_follows_the_locations_of_common_programs() {
     for (output, expected) in OUTPUT {
         write(&home, expected.split(':').next().unwrap(), &contents);
         let output = output.replace("ROOT", text(&home.files()));
-        clicks.push((format!("#{}", log.len() + output.find('^').unwrap()), expected));
+        clicks.push((
+            format!("#{}", log.len() + output.find('^').unwrap()),
+            expected,
+        ));
         log += &(output.replace('^', "") + "\n");
     }
     write(&home, ".git/HEAD", "");
@@ -83,7 +116,11 @@ fn urls_and_rules_open_browsers_files_and_commands() {
     let home = Home::new();
     let rules = format!("\u{feff}{}", RULES.replace('\n', "\r\n"));
     write(&home, "../config/apex/plumbing.toml", &rules);
-    write(&home, "browser", "#!/bin/sh\napex window exec echo \"'$1'\"");
+    write(
+        &home,
+        "browser",
+        "#!/bin/sh\napex window exec echo \"'$1'\"",
+    );
     write(&home, "notes/x.md", "a\nb\n");
     write(&home, "a", "(https://a.invalid/?b&c).\n");
     let mut ui = terminal(&home, "BROWSER=$PWD/browser exec apex a:#5");
@@ -97,7 +134,11 @@ fn urls_and_rules_open_browsers_files_and_commands() {
     home.ok(&["window", "look", "note x"]);
     assert_eq!(current(&home), "notes/x.md:2:1");
 
-    write(&home, "../config/apex/plumbing.toml", "[[rule]]\npattern = '('\nurl = 'a:'");
+    write(
+        &home,
+        "../config/apex/plumbing.toml",
+        "[[rule]]\npattern = '('\nurl = 'a:'",
+    );
     let peer = apex_tests::harness::Peer::follow(&home);
     let mut notices = peer.state().meta().notices.values();
     assert!(notices.any(|notice| notice.text.contains("plumbing.toml:2: invalid pattern")));

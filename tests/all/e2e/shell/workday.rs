@@ -24,15 +24,30 @@ fn git(home: &Home, arguments: &[&str]) -> String {
 #[test]
 fn break_build_fix_and_commit_a_cargo_project() {
     let home = Home::new();
-    write(&home, "Cargo.toml", "[package]\nname = \"demo\"\nedition = \"2021\"\n[workspace]\n");
-    write(&home, "src/main.rs", "fn main() {\n    println!();\ndbg!(1);\ndbg!(2);\n}\n");
-    write(&home, "../.gitconfig", "[user]\nname = A\nemail = a@example.invalid\n");
+    write(
+        &home,
+        "Cargo.toml",
+        "[package]\nname = \"demo\"\nedition = \"2021\"\n[workspace]\n",
+    );
+    write(
+        &home,
+        "src/main.rs",
+        "fn main() {\n    println!();\ndbg!(1);\ndbg!(2);\n}\n",
+    );
+    write(
+        &home,
+        "../.gitconfig",
+        "[user]\nname = A\nemail = a@example.invalid\n",
+    );
     git(&home, &["init"]);
     git(&home, &["add", "."]);
     // The toolchain's own directory works without rustup's files in the home directory.
     let toolchain = Path::new(env!("CARGO")).parent().unwrap().display();
     let setup = "unset VISUAL GIT_EDITOR CARGO_TARGET_DIR CARGO_TERM_COLOR";
-    let mut ui = terminal(&home, &format!("{setup}; PATH='{toolchain}':$PATH EDITOR='apex --wait' exec apex src/main.rs"));
+    let mut ui = terminal(
+        &home,
+        &format!("{setup}; PATH='{toolchain}':$PATH EDITOR='apex --wait' exec apex src/main.rs"),
+    );
     ui.wait_for("println");
 
     ui.keys(&[DOWN, DOWN, "x", TO_START, PUT, BUILD].concat());
@@ -53,5 +68,8 @@ fn break_build_fix_and_commit_a_cargo_project() {
     ui.wait_for("status 0");
     ui.keys("git log --format='<%s>' | cat\r");
     ui.wait_for("<Silence the demo>");
-    assert_eq!(git(&home, &["show", "HEAD:src/main.rs"]), "fn main() {\n    println!();\n    // dbg!(1);\n    // dbg!(2);\n}\n");
+    assert_eq!(
+        git(&home, &["show", "HEAD:src/main.rs"]),
+        "fn main() {\n    println!();\n    // dbg!(1);\n    // dbg!(2);\n}\n"
+    );
 }

@@ -1,8 +1,6 @@
 //! Checks that the daemon responds and is the one that belongs to this installation.
 
-use std::ffi::{OsStr, OsString};
 use std::fs;
-use std::os::unix::ffi::OsStrExt as _;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
@@ -68,14 +66,6 @@ impl Daemon {
         self.damage
             .iter()
             .map(move |warning| Finding::warning(warning, fix))
-    }
-
-    /// Returns the daemon's `PATH`, which is the one that tools find programs on.
-    pub(super) fn search_path(&self) -> Option<OsString> {
-        let environment = fs::read(format!("/proc/{}/environ", self.process)).ok()?;
-        let mut variables = environment.split(|byte| *byte == 0);
-        let path = variables.find_map(|variable| variable.strip_prefix(b"PATH="));
-        Some(OsStr::from_bytes(path.unwrap_or_default()).into())
     }
 }
 

@@ -1,13 +1,11 @@
 //! Checks of the installed tools, and of the formatters that the `fmt` tool runs.
 
 use std::env;
-use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
 use apex_core::message::ToolInfo;
 use rustix::fs::{Access, access};
 
-use super::daemon::RESTART;
 use super::report::Finding;
 use crate::cli::tool::bundled;
 
@@ -71,26 +69,19 @@ fn check_tool(tool: &ToolInfo) -> Finding {
     }
 }
 
-/// Checks which formatters the daemon finds for files in `directory`.
-pub(super) fn check_formatters(directory: &Path, daemon_path: Option<&OsStr>) -> Vec<Finding> {
+/// Checks which formatters a UI started from this shell provides for files in `directory`.
+pub(super) fn check_formatters(directory: &Path) -> Vec<Finding> {
     let own_path = env::var_os("PATH").unwrap_or_default();
-    let daemon_path = daemon_path.unwrap_or(&own_path);
     let check = |[program, languages, install]: [&str; 3]| {
         let local = directory.ancestors().filter(|_| program == "prettier");
         let local = local.map(|directory| directory.join("node_modules/.bin"));
-        if let Some(path) = find(program, local.chain(env::split_paths(daemon_path))) {
+        if let Some(path) = find(program, local.chain(env::split_paths(&own_path))) {
             return Finding::ok(format!("{program}: {}", path.display()));
         }
-        match find(program, env::split_paths(&own_path)) {
-            Some(_) => Finding::warning(
-                format!("{program} is on your PATH but not on the daemon's"),
-                format!("{RESTART} (with systemd: `systemctl --user import-environment PATH`)"),
-            ),
-            None => Finding::warning(
-                format!("{program} is not installed (needed only for {languages})"),
-                install,
-            ),
-        }
+        Finding::warning(
+            format!("{program} is not installed (needed only for {languages})"),
+            install,
+        )
     };
     FORMATTERS.map(check).into()
 }
