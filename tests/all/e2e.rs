@@ -16,6 +16,7 @@ mod export;
 mod handover;
 mod hashes;
 mod keys;
+mod layout;
 mod offline;
 mod private;
 mod programs;

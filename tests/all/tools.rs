@@ -9,6 +9,7 @@
 mod beside;
 mod commands;
 mod conform;
+mod decorations;
 mod editor_access;
 mod files;
 mod filters;

@@ -35,6 +35,7 @@ mod terminal;
 mod themes;
 mod tools;
 mod viewports;
+mod weights;
 mod windows;
 mod workspace;
 

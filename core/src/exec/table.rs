@@ -351,10 +351,13 @@ const COMMANDS: &[Command] = &[
     .taking("[COMMAND]", Completion::Shell),
     Command::new(
         "Theme",
-        "choose the colours: acme, dark or terminal",
+        "choose the colours: auto, light, dark, acme or your own",
         |cx, call| cx.in_ui(call.view, UiCommand::Theme(call.argument.clone())),
     )
-    .taking("NAME", Completion::Words(&["acme", "dark", "terminal"]))
+    .taking(
+        "NAME",
+        Completion::Words(&["acme", "auto", "dark", "light", "terminal"]),
+    )
     .immediate(),
     Command::new(
         "Trust",

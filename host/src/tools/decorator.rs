@@ -95,7 +95,7 @@ impl Decorator {
         }
         let exchange = self.exchange.clone();
         Ok(Action::new(move || {
-            exchange.push(Update::Change(change, permit))
+            exchange.push(Update::Change(change, permit));
         }))
     }
 

@@ -1,21 +1,16 @@
 //! Moving the focus, and resizing and moving windows and columns.
 
-use std::collections::BTreeMap;
-
 use apex_core::entry::LayoutOp;
 use apex_core::ids::{ColumnId, ViewId, WindowId};
 use apex_core::text::Span;
 
 use super::placement;
 use super::scroll::{Reveal, reveal};
+use super::weights::{CELL_WEIGHT, change_layout, set_heights, set_weights, weight};
 use super::workspace::{NO_FOCUS, Workspace};
 use crate::input::{Button, Direction};
 use crate::layout::FULL_WEIGHT;
 
-/// The layout weight of one row or column of cells.
-const CELL_WEIGHT: u32 = 10;
-/// The weight of one row outside the acme preset. Next to it, a window of weight 1 is hidden.
-const ROW_WEIGHT: u32 = 1000;
 /// The fewest rows by which a window grows, as in acme.
 const GROW_ROWS_MIN: u16 = 5;
 /// The body rows that a newly shown window gets, if the column has room.
@@ -159,18 +154,6 @@ pub(super) fn uncover_rows(ws: &mut Workspace, window: WindowId, rows: u16) {
     set_heights(ws, column, heights.into_iter());
 }
 
-/// Sets the heights of all windows in the column with this index.
-pub(super) fn set_heights(ws: &mut Workspace, column: usize, heights: impl Iterator<Item = u16>) {
-    let windows = ws.geometry.screen.columns[column]
-        .windows
-        .iter()
-        .zip(heights);
-    let weights = windows
-        .map(|(window, rows)| (window.id, weight(ws, rows)))
-        .collect();
-    set_weights(ws, weights);
-}
-
 pub(super) fn grow_focused(ws: &mut Workspace, button: Button) {
     match ws.focus.and_then(|view| ws.window_for(view)) {
         Some(window) => grow(ws, window, button),
@@ -211,30 +194,6 @@ pub(super) fn grow(ws: &mut Workspace, window: WindowId, button: Button) {
         ws.set_focus(ViewId::Body(window));
     }
     set_weights(ws, ids.into_iter().zip(weights).collect());
-}
-
-/// Logs only the weights that change, since a column can have thousands of hidden windows.
-fn set_weights(ws: &mut Workspace, mut weights: Vec<(WindowId, u32)>) {
-    let columns = ws
-        .state()
-        .layout()
-        .into_iter()
-        .flat_map(|layout| &layout.columns);
-    let current: BTreeMap<_, _> = columns
-        .flat_map(|column| &column.windows)
-        .map(|slot| (slot.window, slot.weight))
-        .collect();
-    weights.retain(|(window, weight)| current.get(window) != Some(weight));
-    if !weights.is_empty() {
-        change_layout(ws, LayoutOp::WindowWeights(weights));
-    }
-}
-
-fn change_layout(ws: &mut Workspace, op: LayoutOp) {
-    if let Err(error) = ws.node_mut().append_layout(op) {
-        ws.error(&error);
-    }
-    ws.arrange();
 }
 
 /// Moves a window to where its box was dropped.
@@ -417,16 +376,6 @@ pub(super) fn move_focused(ws: &mut Workspace, direction: Direction) {
             weight,
         },
     );
-}
-
-/// Returns the weight for a height. Weight 0 shows only the tag.
-fn weight(ws: &Workspace, rows: u16) -> u32 {
-    match (rows, ws.session.is_acme()) {
-        (0, false) => 1,
-        (0 | 1, _) => 0,
-        (_, true) => u32::from(rows) * CELL_WEIGHT,
-        (_, false) => u32::from(rows) * ROW_WEIGHT,
-    }
 }
 
 fn target_height(places: &[(WindowId, u16, u16)]) -> u16 {

@@ -17,7 +17,7 @@ use apex_core::text::Span;
 
 use super::events::Effect;
 use super::geometry::Geometry;
-use super::placement::Placement;
+use super::placement::history::History;
 use super::session::Session;
 use crate::layout::Size;
 use crate::layout::wrap::{Flow, Shape};
@@ -31,7 +31,7 @@ pub(super) const NO_FOCUS: &str =
 pub(super) struct Workspace {
     pub(super) session: Session,
     pub(super) geometry: Geometry,
-    pub(super) placement: Placement,
+    pub(super) placement: History,
     pub(super) decorations: Store,
     pub(super) now: Millis,
     pub(super) focus: Option<ViewId>,
@@ -60,7 +60,7 @@ impl Workspace {
         Self {
             session: Session::new(hello),
             geometry,
-            placement: Placement::default(),
+            placement: History::default(),
             decorations: Store::default(),
             now: Millis::new(0),
             focus: None,

@@ -125,13 +125,13 @@ impl<'a> Roles<'a> {
     /// Adds the styles and underlines of decorations that touch `visible`.
     pub(super) fn add_layers(&mut self, layers: &[&'a Layer], text: &Text, visible: Span) {
         let mut underlines = [const { Vec::new() }; Severity::Error as usize + 1];
-        for layer in layers.iter().copied() {
+        for &layer in layers {
             let mut spans = Vec::new();
             for item in layer.touching(visible) {
                 match item.kind {
                     Kind::Style => spans.push((item.at, item.style)),
                     Kind::Diagnostic(severity) => {
-                        underlines[severity as usize].push((underlined(text, item.at), 0))
+                        underlines[severity as usize].push((underlined(text, item.at), 0));
                     }
                     _ => {}
                 }

@@ -5,7 +5,8 @@ use apex_core::ids::WindowId;
 use apex_core::layout::{Column, WEIGHT_DEFAULT};
 use apex_core::node::NodeError;
 
-use super::{Placement, content};
+use super::history::History;
+use super::measure::content;
 use crate::app::workspace::Workspace;
 use crate::layout::share::Content;
 
@@ -14,7 +15,7 @@ const WIDE_WIDTH: u16 = 140;
 
 /// Moves a new window to the column for its kind. Returns whether it moved.
 pub(super) fn choose(
-    placement: &Placement,
+    history: &History,
     ws: &mut Workspace,
     window: WindowId,
 ) -> Result<bool, NodeError> {
@@ -29,7 +30,7 @@ pub(super) fn choose(
     let (from, is_wide) = (own.id, ws.geometry.size.width >= WIDE_WIDTH);
     let target = match content(ws, window) {
         Content::File if own.windows.len() > 1 && !has_files(own) => {
-            let recent = placement.last_focused(is_other_file);
+            let recent = history.last_focused(is_other_file);
             let place = recent.and_then(|recent| layout.place(recent));
             Some(place.map_or(layout.columns[0].id, |(column, _)| column))
         }
@@ -52,12 +53,12 @@ pub(super) fn choose(
 }
 
 /// Closes the last column when its last output window has closed, unless its tag was edited.
-pub(super) fn close_unused(placement: &Placement, ws: &mut Workspace) -> Result<(), NodeError> {
+pub(super) fn close_unused(history: &History, ws: &mut Workspace) -> Result<(), NodeError> {
     let Some([_, .., last]) = ws.state().layout().map(|layout| &layout.columns[..]) else {
         return Ok(());
     };
     let id = last.id;
-    let had_output = placement
+    let had_output = history
         .known
         .values()
         .any(|known| known.column == id && known.content != Content::File);

@@ -1,0 +1,154 @@
+//! The default screen: window sizes, tags, the gutter and themes.
+
+use std::fs;
+
+use apex_tests::harness::home::program;
+use apex_tests::harness::pty::Button;
+use apex_tests::harness::{Home, Pty};
+
+fn start(home: &Home, arguments: &[&str], width: u16, height: u16) -> Pty {
+    Pty::program(home, (&program("apex"), arguments), (width, height), |_| {})
+}
+
+/// Writes a file whose lines are its name and their number.
+fn numbered(home: &Home, name: &str) {
+    let lines: String = (1..=99).map(|line| format!("{name}-{line}.\n")).collect();
+    home.file(name, lines.as_bytes());
+}
+
+fn run(ui: &mut Pty, command: &str) {
+    ui.keys(&format!("\x1b[19~{command}\r"));
+}
+
+#[test]
+fn a_file_gets_the_screen_and_grants_get_one_line() {
+    let home = Home::new();
+    numbered(&home, "a");
+    home.install("tidy");
+    let mut ui = start(&home, &["a"], 80, 24);
+    for expected in [
+        "1 tool needs permission",
+        "21 a-21.",
+        "F1: help",
+        "apex tutor",
+        " 1:1",
+    ] {
+        ui.wait_for(expected);
+    }
+    ui.click(Button::B1, ui.wait_for("-20."));
+    ui.wait_for(" 20:2");
+    run(&mut ui, "Grants");
+    ui.wait_for("Grant tidy");
+    ui.wait_for("a-20.");
+}
+
+#[test]
+fn twenty_files_leave_room_for_the_focused_one() {
+    let home = Home::new();
+    numbered(&home, "f0");
+    let mut ui = start(&home, &["f0"], 80, 24);
+    for n in 1..20 {
+        numbered(&home, &format!("f{n}"));
+        run(&mut ui, &format!("New f{n}"));
+        ui.wait_for(&format!("f{n}-19."));
+    }
+    ui.wait_for("17 more");
+    run(&mut ui, "New f3");
+    ui.wait_for("f3-19.");
+    run(&mut ui, "Del");
+    ui.wait_for("f19-19.");
+    ui.keys("\x1b[1;3B");
+    ui.wait_for("f0-19.");
+}
+
+#[test]
+fn a_new_window_takes_empty_rows_first() {
+    let home = Home::new();
+    home.file("short", b"first\nlast\n");
+    numbered(&home, "long");
+    let mut ui = start(&home, &["short"], 80, 50);
+    run(&mut ui, "New long");
+    ui.wait_for("long-40.");
+    ui.wait_for("2 last");
+}
+
+#[test]
+fn output_gets_a_second_column_on_a_wide_screen() {
+    let home = Home::new();
+    numbered(&home, "a");
+    numbered(&home, "b");
+    let mut ui = start(&home, &["a"], 160, 50);
+    run(&mut ui, "echo b:$((6*7))");
+    let location = ui.wait_for("b:42");
+    assert!(location.0 > 80, "{ui:?}");
+    ui.wait_for("a-47.");
+    ui.click(Button::B1, location);
+    ui.click(Button::B3, location);
+    assert!(ui.wait_for("b-42.").0 < 80, "{ui:?}");
+    let (x, y) = ui.wait_for("+Errors Del");
+    ui.click(Button::B2, (x + 9, y));
+    ui.wait("one column", |screen| {
+        (screen.row(1).matches("Delcol").count() == 1).then_some(())
+    });
+}
+
+#[test]
+fn a_long_path_is_shortened_and_lines_wrap_at_words() {
+    let home = Home::new();
+    let directory = "directory/".repeat(9);
+    fs::create_dir_all(home.files().join(&directory)).unwrap();
+    let name = format!("{directory}notes");
+    home.file(
+        &name,
+        format!("{}overflowing", "word ".repeat(14)).as_bytes(),
+    );
+    let mut ui = start(&home, &[&name], 80, 24);
+    ui.wait_for("↪ overflowing");
+    ui.keys("typed");
+    let undo = ui.wait_for("Undo Put");
+    assert_eq!(undo.1, 2);
+    ui.click(Button::B2, undo);
+    ui.wait_gone("typed");
+    home.ok(&["set", "line-numbers", "off"]);
+    ui.wait_for("│↪overflowing");
+    ui.click(Button::B1, ui.wait_for("…/directory"));
+    ui.wait_for("□ /");
+}
+
+#[test]
+fn the_acme_preset_keeps_the_listing_and_has_no_gutter() {
+    let home = Home::new();
+    fs::create_dir_all(home.path().join("config/apex")).unwrap();
+    fs::write(
+        home.path().join("config/apex/settings.toml"),
+        "preset = 'acme'",
+    )
+    .unwrap();
+    numbered(&home, "a");
+    let ui = start(&home, &["a"], 80, 24);
+    assert_eq!(ui.wait_for("a-1."), (1, 14));
+    ui.wait_for("files/ Del");
+}
+
+#[test]
+fn themes_follow_the_terminal_and_come_from_files() {
+    let home = Home::new();
+    numbered(&home, "a");
+    let mut ui = start(&home, &["a"], 80, 24);
+    let changed = |ui: &Pty, old| {
+        ui.wait("another colour", |screen| {
+            screen.colour_of("a-1.").filter(|new| Some(*new) != old)
+        })
+    };
+    let dark = changed(&ui, None);
+    ui.keys("\x1b]11;rgb:ffff/ffff/ffff\x1b\\");
+    let light = changed(&ui, Some(dark));
+    let path = home.path().join("config/apex/themes/mine.toml");
+    fs::create_dir_all(path.parent().unwrap()).unwrap();
+    fs::write(&path, "[palette]\ntext = 'maroon'").unwrap();
+    run(&mut ui, "Theme mine");
+    ui.wait_for("themes/mine.toml:2: unknown colour");
+    fs::write(&path, "[palette]\ntext = '#800000'").unwrap();
+    run(&mut ui, "Theme mine");
+    assert_ne!(changed(&ui, Some(light)), dark);
+}

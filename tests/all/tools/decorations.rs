@@ -1,0 +1,63 @@
+//! Decorations and viewports, from a component to the terminal.
+
+use apex_tests::harness::home::text;
+use apex_tests::harness::{Home, Pty};
+
+use crate::e2e::{PUT, TO_END};
+
+fn open(home: &Home, contents: &str) -> Pty {
+    home.add_tool("decor");
+    let ui = Pty::apex(home, &[text(&home.file("a.txt", contents.as_bytes()))]);
+    ui.wait_for("top 0 of 1 views");
+    ui
+}
+
+#[test]
+fn decorations_follow_edits_reach_later_uis_and_end_with_the_tool() {
+    let home = Home::new();
+    let mut ui = open(&home, "ain\nkey\nodd\n");
+    ui.keys(&format!("m{PUT}"));
+    ui.wait_for("●  3 odd  bad^[[2J");
+    let check = |ui: &Pty| {
+        for expected in ["+  3 key", "●  4 odd  bad^[[2J", "●1 "] {
+            ui.wait_for(expected);
+        }
+        ui.wait("a coloured keyword", |screen| {
+            (screen.colour_of("key")? != screen.colour_of("ain")?).then_some(())
+        });
+        assert!(!ui.text().contains('▲'), "{ui:?}");
+    };
+    ui.keys("\x7ftrap\r");
+    check(&ui);
+    let watcher = Pty::apex(&home, &["--watch"]);
+    check(&watcher);
+    ui.wait_for("of 2 views");
+    watcher.kill();
+    ui.wait_for("of 1 views");
+    ui.keys(PUT);
+    ui.wait_gone("●");
+}
+
+#[test]
+fn a_tool_sees_scrolling() {
+    let home = Home::new();
+    let mut ui = open(&home, &"line\n".repeat(500));
+    ui.keys(TO_END);
+    ui.wait_for("500 line");
+    ui.wait("the position of the first visible line", |screen| {
+        let row = screen.row(3);
+        let line: u64 = row.split_whitespace().nth(1)?.parse().ok()?;
+        row.contains(&format!("top {} of", (line - 1) * 5))
+            .then_some(())
+    });
+}
+
+#[test]
+fn invalid_and_oversized_decorations_are_refused() {
+    let home = Home::new();
+    let mut ui = open(&home, "\n");
+    ui.keys(&format!("evil{PUT}"));
+    ui.wait_for("evil  1 1 3 4 4 5 7 6 6 6 6 6 6 6");
+    ui.keys(" typing continues");
+    ui.wait_for("evil typing continues");
+}

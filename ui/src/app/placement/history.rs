@@ -1,0 +1,52 @@
+//! The previous layout, and the order in which windows were used.
+
+use std::collections::BTreeMap;
+
+use apex_core::ids::{ColumnId, Seq, WindowId};
+
+use crate::layout::Size;
+use crate::layout::share::Content;
+
+/// A window at the last update.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Known {
+    pub(super) column: ColumnId,
+    pub(super) rows: u16,
+    pub(super) content: Content,
+}
+
+/// The inputs of an update, which has nothing to do while they stay the same.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Inputs {
+    pub(super) layout: Option<Seq>,
+    pub(super) size: Size,
+    pub(super) focus: Option<WindowId>,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct History {
+    /// Set while `Load` restores the sizes of a dump.
+    pub(crate) is_paused: bool,
+    /// `None` makes the next update accept the layout as it is.
+    pub(super) inputs: Option<Inputs>,
+    pub(super) known: BTreeMap<WindowId, Known>,
+    /// When each window was last focused or brought into view, by `clock`.
+    pub(super) used: BTreeMap<WindowId, u64>,
+    /// When each window was last focused.
+    pub(super) focused: BTreeMap<WindowId, u64>,
+    pub(super) clock: u64,
+}
+
+impl History {
+    /// Returns the most recently focused window that `accept` accepts.
+    pub(crate) fn last_focused(&self, accept: impl Fn(WindowId) -> bool) -> Option<WindowId> {
+        let open = self.focused.iter().filter(|(window, _)| accept(**window));
+        open.max_by_key(|(_, time)| **time)
+            .map(|(window, _)| *window)
+    }
+
+    pub(super) fn touch(&mut self, window: WindowId) {
+        self.clock += 1;
+        self.used.insert(window, self.clock);
+    }
+}
