@@ -4,7 +4,7 @@ use std::fs;
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::net::TcpListener;
 use std::path::PathBuf;
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 
 use apex_tests::harness::home::{built, target, text};
 use apex_tests::harness::{Ended, Home, Pty};
@@ -28,10 +28,8 @@ impl Registry {
         let certificate = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes \
             -keyout key -out cert -subj /CN=test -addext subjectAltName=IP:127.0.0.1 \
             -addext basicConstraints=CA:FALSE";
-        let mut openssl = Command::new("openssl");
-        openssl
-            .args(certificate.split(' '))
-            .current_dir(home.files());
+        let arguments: Vec<_> = certificate.split(' ').collect();
+        let mut openssl = home.program("openssl".as_ref(), &arguments);
         assert!(openssl.output().unwrap().status.success());
         let mut config = json!({
             "version": "0.1",

@@ -8,7 +8,7 @@ use apex_core::ids::{BufferId, Shard};
 use apex_core::log::SharedRecord;
 use apex_core::state::State;
 use apex_core::text::Text;
-use apex_core::text::lines::BOM;
+use apex_core::text::lines::{BOM, LineEnding};
 use similar::{DiffOp, TextMerge};
 
 use crate::diff::{self, TEXT_LEN_MAX};
@@ -61,6 +61,11 @@ pub(super) fn merge(buffer: &Buffer, base: Option<Text>, disk: &Text) -> (String
         Some(base) => three_way(&content(base), &ours, &theirs),
         None => two_way(&ours, &theirs),
     };
+    // Conflict markers end in LF.
+    let both = [ours, theirs].concat();
+    if both.contains('\n') && LineEnding::Crlf.convert(&both) == both {
+        merged = LineEnding::Crlf.convert(&merged).into_owned();
+    }
     let has_changed_bom = base.is_some_and(|base| base.content_start() != disk.content_start());
     let bom_source = if has_changed_bom { disk } else { buffer.text() };
     if bom_source.content_start() > 0 {
@@ -80,7 +85,6 @@ fn two_way(ours: &str, theirs: &str) -> (String, usize) {
     let diff = diff::config().diff_lines(ours, theirs);
     let old: Vec<&str> = diff.iter_old_slices().collect();
     let new: Vec<&str> = diff.iter_new_slices().collect();
-    let eol = if ours.contains("\r\n") { "\r\n" } else { "\n" };
     let (mut merged, mut conflicts) = (String::new(), 0);
     for op in diff.ops() {
         let (ours, theirs) = (old[op.old_range()].concat(), new[op.new_range()].concat());
@@ -92,7 +96,7 @@ fn two_way(ours: &str, theirs: &str) -> (String, usize) {
         for part in ["<<<<<<< buffer", &ours, "=======", &theirs, ">>>>>>> disk"] {
             merged.push_str(part);
             if !merged.ends_with('\n') {
-                merged.push_str(eol);
+                merged.push('\n');
             }
         }
     }

@@ -1,7 +1,9 @@
 //! Download progress on standard error: one updated line on a terminal, else occasional lines.
 
 use std::io::{self, IsTerminal as _, Write as _};
-use std::time::{Duration, Instant};
+use std::time::Duration;
+
+use tokio::time::Instant;
 
 pub(super) struct Progress<'a> {
     name: &'a str,

@@ -1,7 +1,7 @@
 //! An agent's attachment. Every path and buffer that it uses has passed the daemon's checks.
 
 use std::collections::BTreeMap;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use apex_core::buffer::Buffer;
 use apex_core::entry::{BufferKind, BufferOp, LayoutOp, Op};
@@ -11,6 +11,7 @@ use apex_core::message::extension::agent::{AgentRequest, Content, File, NAME_PRE
 use apex_core::message::extension::{Request, payload};
 use apex_core::text::Text;
 use serde::de::DeserializeOwned;
+use tokio::time::Instant;
 
 use super::calls::Failure;
 use super::versions::{Snapshot, Versions};

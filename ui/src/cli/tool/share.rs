@@ -96,6 +96,7 @@ pub(super) fn require_local(context: &Context) -> Result<(), CliError> {
     Ok(())
 }
 
+#[expect(clippy::disallowed_methods, reason = "it replaces this process")]
 fn apexd(context: &Context) -> Result<Command, CliError> {
     require_local(context)?;
     let mut command = Command::new(Launch::of_process().map_err(LinkError::from)?.program);
