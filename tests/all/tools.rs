@@ -20,6 +20,7 @@ mod grants;
 mod hostile;
 mod json;
 mod load;
+mod lsp;
 mod markdown;
 mod overlays;
 mod plumbing;

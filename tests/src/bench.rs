@@ -20,6 +20,8 @@ pub mod helix;
 
 pub mod highlight;
 
+pub mod lsp;
+
 pub mod streams;
 
 pub mod terminals;
@@ -58,13 +60,14 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 18] = [
+pub const NAMES: [&str; 19] = [
     "edit",
     "scale",
     "snapshot",
     "regexp",
     "keys",
     "highlight",
+    "lsp",
     "terminals",
     "tools",
     "entries",
@@ -108,6 +111,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
             proposals: 4096,
         })?,
         "highlight" => highlight::run(&[1, 10], 3, 16)?,
+        "lsp" => lsp::run(3, 21, 200)?,
         "entries" => entries::run(5, 8192)?,
         "beside" => beside::run(5, 200)?,
         "languages" => beside::run_languages(200)?,

@@ -19,6 +19,8 @@ pub mod agent;
 
 pub mod home;
 
+pub mod servers;
+
 pub mod disk;
 
 mod skipped;

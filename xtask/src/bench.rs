@@ -29,6 +29,11 @@ pub(crate) fn run(names: &[OsString]) -> Result<(), ChoreError> {
             .run()?;
         guests::build()?;
         toolchain::require("rg")?;
+        if names.is_empty() || names.iter().any(|name| name == "lsp") {
+            toolchain::of("servers")
+                .arg("rust-analyzer")
+                .run_quietly()?;
+        }
         let helix = toolchain::of("conda").words("helix=25.07.1 hx");
         if let Err(error) = helix.run_quietly() {
             say(&format!("{error}; comparisons with Helix need hx on PATH"));

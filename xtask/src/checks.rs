@@ -23,6 +23,15 @@ pub(crate) fn run(is_long: bool) -> Result<(), ChoreError> {
     let root = files::root();
     toolchain::require(PROGRAMS)?;
     toolchain::of("sharing").run_quietly()?;
+    let more_servers = if is_long {
+        "gopls clangd typescript"
+    } else {
+        ""
+    };
+    toolchain::of("servers")
+        .words("rust-analyzer pyright")
+        .words(more_servers)
+        .run_quietly()?;
     need_component("rustfmt", "fmt")?;
     need_component("clippy", "clippy")?;
     let cargo = |words| Step::new("cargo").words(words).folder(&root);

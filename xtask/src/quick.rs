@@ -29,8 +29,14 @@ pub(crate) fn run(filter: &str) -> Result<(), ChoreError> {
     let mut has_run = false;
     for (suite, arguments) in SUITES.iter().filter(|(suite, _)| suites.contains(suite)) {
         let tests = || cargo("test").words(arguments).arg("--").arg(name);
-        if !tests().arg("--list").output()?.contains(": test") {
+        let listed = tests().arg("--list").output()?;
+        if !listed.contains(": test") {
             continue;
+        }
+        if listed.contains("lsp::real::") || listed.contains("docs::screenshot::") {
+            crate::toolchain::of("servers")
+                .words("rust-analyzer pyright")
+                .run_quietly()?;
         }
         if ["all", "setup"].contains(suite) {
             cargo("build -p apex-host -p apex-ui --bins").run()?;

@@ -1,41 +1,43 @@
-//! Takes the README's screenshot from the running program.
+//! Takes the README's screenshot from the running program, with rust-analyzer.
 
 use std::fs;
 use std::path::Path;
 
 use apex_tests::harness::home::program;
-use apex_tests::harness::pty::Button;
-use apex_tests::harness::{Home, Pty};
+use apex_tests::harness::{Home, Pty, servers};
 
 use super::check_current;
 
 /// The path appears in the image, so it must be the same on every machine.
 const PROJECT: &str = "/tmp/apex-demo";
-const SEARCH: &str = "grep -Hn total *.rs";
-const SOURCE: &str = r#"use std::io::{self, stdin};
+const MAIN: &str = r#"mod count;
 
-/// Counts the words in a line.
-fn count(line: &str) -> usize {
-    line.split_whitespace().count()
-}
+use std::io::{self, stdin};
 
+/// Prints the number of words on standard input.
 fn main() -> io::Result<()> {
+    let limit: usize = true;
     let mut total = 0;
-    for line in stdin().lines() {
-        total += count(&line?);
+    for line in stdin().lines().take(limit) {
+        total += count::words(&line?);
     }
     println!("{total} words");
     Ok(())
 }
 "#;
+const COUNT: &str = "/// Counts the characters in a line, including spaces.
+pub fn characters(line: &str) -> usize { line.chars().count() }
+pub fn sentences(line: &str) -> usize { line.matches('.').count() }
+pub fn words(line: &str) -> usize { line.split_whitespace().count() }
+";
 
 fn write_project() {
-    let guide = format!(
-        "Any text can be run as a command:\n\n{SEARCH}\nrustc main.rs\n\
-         Edit X/main/ ,s/total/sum/g\nTerm\n"
-    );
     fs::create_dir_all(PROJECT).unwrap();
-    for (name, text) in [("main.rs", SOURCE), ("guide", &guide)] {
+    for (name, text) in [
+        ("main.rs", MAIN),
+        ("count.rs", COUNT),
+        ("Cargo.toml", servers::CARGO_TOML),
+    ] {
         let path = Path::new(PROJECT).join(name);
         // Another test run may own the file or have it open.
         if fs::read_to_string(&path).unwrap_or_default() != text {
@@ -48,34 +50,28 @@ fn write_project() {
 fn the_screenshot_is_current() {
     write_project();
     let home = Home::new();
+    // Term search would add expressions to the menu that vary between versions of the server.
+    servers::configure(
+        &home,
+        &(servers::config() + "completion.termSearch.enable = false"),
+    );
+    home.ok(&["trust", PROJECT]);
+    home.add_tool("syntax");
+    home.add_tool("lsp");
     let apex = program("apex");
-    let mut ui = Pty::program(&home, (&apex, &["main.rs"]), (112, 19), |command| {
+    let mut ui = Pty::program(&home, (&apex, &["main.rs:10:25"]), (112, 20), |command| {
         command.cwd(PROJECT);
         command.env("COLORTERM", "truecolor");
+        for (name, value) in servers::environment() {
+            command.env(name, value);
+        }
     });
-    ui.wait_for("use std::io");
-    ui.wait_gone("being read");
-    ui.click(Button::B2, ui.wait_for("Newcol"));
-    // Close the new column's empty window.
-    let (x, y) = ui.wait_for("□ Del");
-    ui.click(Button::B2, (x + 3, y));
-    ui.wait_gone("□ Del");
-    ui.click(Button::B3, ui.wait_for("guide"));
-    ui.wait_for(SEARCH);
-    // Close the directory listing.
-    ui.click(Button::B2, ui.wait_for("Del Snarf Get"));
-    ui.wait_gone("Del Snarf Get");
-    ui.sweep(Button::B2, SEARCH);
-    ui.wait_for("main.rs:13:");
-    let (_, y) = ui.wait_for("█        total +=");
-    // The image has a header line, then one line for each row.
-    let row = |svg: String| svg.lines().nth(usize::from(y) + 1).map(str::to_owned);
-    let unselected = ui.wait("the source", |screen| row(screen.svg()));
-    ui.click(Button::B3, ui.wait_for("main.rs:11:"));
-    let svg = ui.wait("the line that grep found", |screen| {
-        let is_selected = row(screen.svg())? != unselected;
-        let is_idle = screen.row(0).ends_with("Exit");
-        (is_selected && is_idle).then(|| screen.svg())
+    ui.wait_for("expected usize, found bool");
+    ui.keys("\0");
+    ui.wait_for("Counts the characters");
+    let svg = ui.wait("colours, and no progress in the tag", |screen| {
+        let is_coloured = screen.colour_of("mod")? != screen.colour_of("count;")?;
+        (is_coloured && !screen.row(2).contains('[')).then(|| screen.svg())
     });
     check_current("docs/screenshot.svg", &svg);
 }

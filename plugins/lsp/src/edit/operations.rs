@@ -1,6 +1,6 @@
 //! The file operations of a workspace edit. They are simulated in order before any of them runs.
 
-use apex_sdk::{Error, Result, files, session};
+use apex_sdk::{Error, ErrorKind, Result, files, session};
 use ropey::Rope;
 
 use crate::protocol::types::{FileOperation, FileOptions};
@@ -49,6 +49,17 @@ impl Operations {
         Err(outside(&path))
     }
 
+    /// Also refuses what the host would refuse later, such as version control metadata.
+    fn changeable_path(&self, uri: &str) -> Result<String> {
+        let path = self.project_path(uri)?;
+        match files::read(&path) {
+            Err(error) if matches!(error.kind(), ErrorKind::NotGranted | ErrorKind::Refused) => {
+                Err(error)
+            }
+            _ => Ok(path),
+        }
+    }
+
     pub fn origin(&mut self, path: &str) -> Origin<'_> {
         let mut wanted = path.to_owned();
         for operation in self.planned.iter_mut().rev() {
@@ -93,14 +104,17 @@ impl Operations {
     pub fn add(&mut self, operation: &FileOperation, options: &FileOptions) -> Result {
         let planned = match operation {
             FileOperation::Create { uri } => {
-                let path = self.project_path(uri)?;
+                let path = self.changeable_path(uri)?;
                 self.is_free(&path, options)?.then(|| Operation::Create {
                     path,
                     text: Rope::new(),
                 })
             }
             FileOperation::Rename { old_uri, new_uri } => {
-                let (from, to) = (self.project_path(old_uri)?, self.project_path(new_uri)?);
+                let (from, to) = (
+                    self.changeable_path(old_uri)?,
+                    self.changeable_path(new_uri)?,
+                );
                 if !self.exists(&from)? || uri::relative(&to, &from).is_some() {
                     return Err(Error::failed(format!("{from} cannot be moved to {to}")));
                 }
@@ -108,7 +122,7 @@ impl Operations {
                     .then_some(Operation::Rename { from, to })
             }
             FileOperation::Delete { uri } => {
-                let path = self.project_path(uri)?;
+                let path = self.changeable_path(uri)?;
                 if options.ignore_if_not_exists && !self.exists(&path)? {
                     return Ok(());
                 }

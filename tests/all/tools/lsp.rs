@@ -1,0 +1,161 @@
+//! The `lsp` tool, with real language servers and with a scripted one.
+
+mod edits;
+mod faults;
+mod interactive;
+mod protocol;
+mod real;
+mod scripted;
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use apex_core::text::Span;
+use apex_tests::harness::home::{Patience, text};
+use apex_tests::harness::{Ended, Home, Peer, servers};
+
+/// URIs must escape this name.
+const PROJECT: &str = "my prøject";
+
+fn path(home: &Home, name: &str) -> PathBuf {
+    home.files().join(PROJECT).join(name)
+}
+
+fn write(home: &Home, name: &str, contents: &str) {
+    fs::create_dir_all(path(home, name).parent().unwrap()).unwrap();
+    fs::write(path(home, name), contents).unwrap();
+}
+
+/// Returns a user with a trusted project and a session in which the tool runs.
+fn start(config: &str, files: &[(&str, &str)]) -> Home {
+    let home = Home::new();
+    fs::create_dir_all(path(&home, ".jj")).unwrap();
+    for (name, contents) in files {
+        write(&home, name, contents);
+    }
+    servers::configure(&home, config);
+    let mut create = home.command(&["new", "main"]);
+    create
+        .envs(servers::environment())
+        .env("PROJECT_VARIABLE", "inherited");
+    assert!(create.output().unwrap().status.success());
+    home.ok(&["trust", text(&path(&home, ""))]);
+    home.add_tool("lsp");
+    Peer::follow(&home).wait(|peer| peer.state().meta().tool_of("Type").map(drop));
+    home
+}
+
+/// Polls until the text contains `expected`, and returns it.
+#[track_caller]
+#[expect(
+    clippy::disallowed_methods,
+    reason = "the pause leaves the CPU to the server"
+)]
+fn wait_text(expected: &str, read: impl Fn() -> String) -> String {
+    let patience = Patience::new();
+    loop {
+        let found = read();
+        if found.contains(expected) {
+            return found;
+        }
+        patience.check(|| format!("no {expected:?} in {found}"));
+        std::thread::sleep(Duration::from_millis(30));
+    }
+}
+
+#[track_caller]
+fn assert_contains(found: &str, expected: &str) {
+    assert!(found.contains(expected), "no {expected:?} in {found}");
+}
+
+/// A file's window, as a script uses it.
+struct Window<'a> {
+    home: &'a Home,
+    path: PathBuf,
+    id: String,
+}
+
+impl<'a> Window<'a> {
+    fn open(home: &'a Home, name: &str) -> Self {
+        let path = path(home, name);
+        home.ok(&["open", text(&path)]);
+        Peer::follow(home).wait_buffer(&path, |buffer| buffer.saved().is_some());
+        let windows = home.json(&["window", "ls", "--json"]);
+        let window = windows
+            .as_array()
+            .unwrap()
+            .iter()
+            .find(|window| window["name"] == text(&path));
+        Self {
+            home,
+            id: window.unwrap()["id"].to_string(),
+            path,
+        }
+    }
+
+    fn run(&self, command: &str) -> Ended {
+        self.home.run(&["window", "-w", &self.id, "exec", command])
+    }
+
+    /// Returns a command's output, with paths relative to the project.
+    #[track_caller]
+    fn exec(&self, command: &str) -> String {
+        let ended = self.run(command);
+        assert_eq!(
+            ended.code,
+            Some(0),
+            "{command}: {}{}",
+            ended.stderr,
+            self.logs()
+        );
+        ended.text().replace(text(&path(self.home, "")), "")
+    }
+
+    #[track_caller]
+    fn fails(&self, command: &str, expected: &str) {
+        let ended = self.run(command);
+        assert_ne!(ended.code, Some(0), "{command}: {}", ended.text());
+        assert!(
+            ended.stderr.contains(expected),
+            "no {expected:?} in {}{}",
+            ended.stderr,
+            self.logs()
+        );
+    }
+
+    fn logs(&self) -> String {
+        self.run("Lsp log").text() + &self.home.run(&["tool", "log", "lsp"]).text()
+    }
+
+    fn text(&self) -> String {
+        self.home.ok(&["cat", text(&self.path)])
+    }
+
+    /// Puts the cursor after the last occurrence of `before`.
+    fn move_after(&self, before: &str) {
+        let text = self.text();
+        let offset = text[..text.rfind(before).unwrap() + before.len()]
+            .chars()
+            .count();
+        self.home
+            .ok(&["window", "-w", &self.id, "select", &format!("#{offset}")]);
+    }
+
+    fn replace(&self, range: std::ops::Range<u64>, new: &str) {
+        let mut peer = Peer::follow(self.home);
+        peer.wait_buffer(&self.path, |_| true);
+        peer.edit(
+            &self.path,
+            Span {
+                q0: range.start,
+                q1: range.end,
+            },
+            new,
+        );
+    }
+}
+
+fn on_disk(path: &Path) -> String {
+    fs::read_to_string(path).unwrap()
+}

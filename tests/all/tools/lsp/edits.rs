@@ -1,0 +1,169 @@
+//! A server's edits apply completely or not at all.
+
+use std::os::unix::fs::symlink;
+
+use apex_tests::harness::Peer;
+use serde_json::json;
+
+use super::scripted::{self, RENAME, SOURCE, edit, edits, on, received, slow_rename, uri};
+use super::{Window, assert_contains, on_disk, path, start, wait_text, write};
+
+#[test]
+fn one_invalid_change_cancels_the_whole_edit() {
+    let home = scripted::start("");
+    let outside = home.file("outside.x", SOURCE.as_bytes());
+    symlink(&outside, path(&home, "link.x")).unwrap();
+    let window = Window::open(&home, "a.x");
+    let valid = |name| edits(&home, name, &[edit(0, 0, 3, "new")]);
+    let moved =
+        |to| json!({"kind": "rename", "oldUri": uri(&home, "a.x"), "newUri": uri(&home, to)});
+    for (change, message) in [
+        (
+            edits(&home, "b.x", &[edit(9, 0, 1, "")]),
+            "b.x: the server's edit at line 10 is out",
+        ),
+        (
+            edits(&home, "b.x", &[edit(0, 0, 3, ""), edit(0, 2, 5, "")]),
+            "overlap",
+        ),
+        (
+            edits(&home, "b.x", &[edit(0, 1, 4, "new")]),
+            "the server's copy may differ",
+        ),
+        (valid("../outside.x"), "outside the project"),
+        (valid("link.x"), "outside the project"),
+        (valid("missing.x"), "missing.x"),
+        (moved("../moved.x"), "outside the project"),
+        (moved("b.x"), "already exists"),
+        (
+            json!({"kind": "create", "uri": uri(&home, ".jj/hook")}),
+            "nothing was changed",
+        ),
+        (
+            json!({"kind": "delete", "uri": uri(&home, "a.x")}),
+            "unsaved changes",
+        ),
+    ] {
+        on(
+            &home,
+            RENAME,
+            &json!({"result": {"documentChanges": [valid("a.x"), change]}}),
+        );
+        window.fails("Rename new", message);
+        assert_eq!(window.text(), SOURCE, "{message}");
+    }
+    assert_eq!(Window::open(&home, "b.x").text(), SOURCE);
+    assert_eq!(on_disk(&outside), SOURCE);
+}
+
+#[test]
+fn typing_during_a_rename_is_kept_and_a_conflict_changes_nothing() {
+    let home = scripted::start("");
+    let window = Window::open(&home, "a.x");
+    let changes = ["a.x", "b.x"].map(|name| edits(&home, name, &[edit(0, 4, 7, "2")]));
+    let result = json!({"documentChanges": changes});
+    let ended = slow_rename(&window, &result, || window.replace(5..6, "o"));
+    assert_contains(&ended.stderr, "nothing was changed: the edit conflicts");
+    let ended = slow_rename(&window, &result, || write(&home, "b.x", "uno two\n"));
+    assert_contains(&ended.stderr, "nothing was changed: the edit conflicts");
+    assert_eq!(window.text(), "one too\nthree\n");
+
+    let other = Window::open(&home, "b.x");
+    let ended = slow_rename(&window, &result, || window.replace(0..0, "typed\n"));
+    assert_eq!(ended.code, Some(0), "{}", ended.stderr);
+    assert_eq!(
+        [window.text(), other.text()],
+        ["typed\none 2\nthree\n", "uno 2\n"]
+    );
+    window.exec("Undo");
+    assert_eq!(
+        [window.text(), other.text()],
+        ["typed\none too\nthree\n", "uno two\n"]
+    );
+}
+
+#[test]
+fn a_rename_works_whether_or_not_the_server_counts_a_byte_order_mark() {
+    let files = ["a.x", "b.x", "c.x"].map(|name| (name, "\u{feff}one two"));
+    let home = start(&scripted::config("utf-16"), &files);
+    let changes = [
+        edits(&home, "b.x", &[edit(0, 4, 7, "new")]),
+        edits(&home, "c.x", &[edit(0, 5, 8, "new")]),
+    ];
+    on(
+        &home,
+        RENAME,
+        &json!({"result": {"documentChanges": changes}}),
+    );
+    Window::open(&home, "a.x").exec("Rename new");
+    for name in ["b.x", "c.x"] {
+        assert_eq!(Window::open(&home, name).text(), "\u{feff}one new");
+    }
+}
+
+#[test]
+fn an_action_creates_moves_and_deletes_files_through_apply_edit() {
+    let home = scripted::start("");
+    let window = Window::open(&home, "a.x");
+    let changes = json!([
+        {"kind": "create", "uri": uri(&home, "new/c.x")},
+        edits(&home, "new/c.x", &[edit(0, 0, 0, "created\n")]),
+        edits(&home, "a.x", &[edit(0, 0, 3, "1")]),
+        {"kind": "rename", "oldUri": uri(&home, "a.x"), "newUri": uri(&home, "moved.x")},
+        edits(&home, "moved.x", &[edit(0, 2, 5, "2")]),
+        {"kind": "delete", "uri": uri(&home, "b.x")},
+    ]);
+    let params = json!({"edit": {"documentChanges": changes}});
+    let request = json!({"id": "edit", "method": "workspace/applyEdit", "params": params});
+    on(
+        &home,
+        "textDocument/codeAction",
+        &json!({"result": [{"title": "Move it"}]}),
+    );
+    on(
+        &home,
+        "codeAction/resolve",
+        &json!({"result": {"command": {"command": "move"}}}),
+    );
+    on(
+        &home,
+        "workspace/executeCommand",
+        &json!({"send": [request]}),
+    );
+    assert_eq!(window.exec("Actions"), "1\tMove it\n");
+    let summary = "created new/c.x, moved a.x to moved.x, deleted b.x, changed 1 file\n";
+    assert_eq!(window.exec("Actions Move it"), summary);
+    assert_contains(&received(&home), r#""applied":true"#);
+    assert_eq!(on_disk(&path(&home, "new/c.x")), "created\n");
+    assert!(!path(&home, "a.x").exists() && !path(&home, "b.x").exists());
+    assert_eq!(Window::open(&home, "b.x").text(), SOURCE);
+    let moved = Window::open(&home, "moved.x");
+    assert_eq!(moved.text(), "1 2\nthree\n");
+    scripted::assert_synchronized(&moved);
+}
+
+#[test]
+fn put_formats_once_although_fmt_is_running() {
+    let config = scripted::config("utf-16")
+        + "languages = ['go']\nformat-on-put = true\n[server.gopls]\nenabled = false";
+    let home = start(&config, &[("a.go", "package   a\n")]);
+    home.add_tool("fmt");
+    home.wait_tool("fmt", |tool| tool["state"] == "running");
+    on(
+        &home,
+        "textDocument/formatting",
+        &json!({"result": [edit(0, 0, 0, "// lsp\n")]}),
+    );
+    let window = Window::open(&home, "a.go");
+    window.exec("Format");
+    assert_eq!(window.text(), "// lsp\npackage   a\n");
+    window.exec("Put");
+    // gofmt would have removed the spaces.
+    let expected = "// lsp\n// lsp\npackage   a\n";
+    Peer::follow(&home).wait_buffer(&window.path, |buffer| {
+        *buffer.text() == expected.into() && !buffer.is_modified()
+    });
+    assert_eq!(on_disk(&window.path), expected);
+    let log = wait_text("didSave", || received(&home));
+    assert_eq!(log.matches("textDocument/formatting").count(), 2);
+}

@@ -1,0 +1,147 @@
+//! The features through the UI, by their default keys.
+
+use std::fs;
+
+use apex_tests::harness::{Editor, Peer};
+use serde_json::json;
+
+use super::scripted::{self, HOVER, RENAME, edit, edits, on, publish, range, received, send, uri};
+use super::{Window, path, wait_text};
+use crate::e2e::TO_END;
+
+const F12: &str = "\x1b[24~";
+const DEFINITION: &str = "textDocument/definition";
+
+fn open() -> Editor {
+    let home = scripted::start("timeout-seconds = 60");
+    on(
+        &home,
+        "textDocument/didOpen",
+        &json!({"send": [publish(&home, "misspelled")]}),
+    );
+    let file = path(&home, "a.x");
+    let editor = Editor::open(home, "lsp", &file);
+    editor.ui.wait_for("misspelled");
+    editor
+}
+
+#[track_caller]
+fn wait_buffer(editor: &Editor, name: &str, expected: &str) {
+    let file = path(&editor.home, name);
+    let read = || editor.home.run(&["cat", file.to_str().unwrap()]).text();
+    assert_eq!(wait_text(expected, read), expected);
+}
+
+#[test]
+fn diagnostics_and_hover_survive_disruptions() {
+    open().through_disruptions(|editor, round| {
+        editor.ui.wait_for("misspelled");
+        let text = format!("documentation {round}");
+        on(&editor.home, HOVER, &json!({"result": {"contents": text}}));
+        editor.ui.keys("\x0b");
+        editor.ui.wait_for(&text);
+    });
+}
+
+#[test]
+fn completion_has_documentation_tab_stops_and_imports() {
+    let mut editor = open();
+    let mut item =
+        json!({"label": "zip", "insertText": "zip ${1:a} ${2:b}", "insertTextFormat": 2});
+    on(
+        &editor.home,
+        "textDocument/completion",
+        &json!({"result": [item]}),
+    );
+    item["documentation"] = "Pairs two lists.".into();
+    item["additionalTextEdits"] = json!([edit(0, 0, 0, "import zip\n")]);
+    on(
+        &editor.home,
+        "completionItem/resolve",
+        &json!({"result": item}),
+    );
+    let signatures = json!({"signatures": [{"label": "y(count: int)"}]});
+    on(
+        &editor.home,
+        "textDocument/signatureHelp",
+        &json!({"result": signatures}),
+    );
+    editor.ui.keys(&format!("{TO_END}😀.zi"));
+    editor.ui.wait_for("zip");
+    editor.ui.keys("\x0e");
+    editor.ui.wait_for("Pairs two lists.");
+    editor.ui.keys("\rx\ty");
+    wait_buffer(&editor, "a.x", "import zip\none two\nthree\n😀.zip x y");
+    editor.ui.keys("(");
+    editor.ui.wait_for("y(count: int)");
+}
+
+#[test]
+fn keys_rename_fix_and_navigate() {
+    let mut editor = open();
+    let home = &editor.home;
+    let change = |edit| json!({"documentChanges": [edits(home, "a.x", &[edit])]});
+    on(
+        home,
+        RENAME,
+        &json!({"result": change(edit(0, 0, 3, "first"))}),
+    );
+    let action = json!({"title": "Correct the spelling", "edit": change(edit(1, 0, 5, "3"))});
+    on(
+        home,
+        "textDocument/codeAction",
+        &json!({"result": [action]}),
+    );
+    let location = |line| json!({"uri": uri(home, "b.x"), "range": range(line, 4, 5)});
+    on(home, DEFINITION, &json!({"result": location(0)}));
+    let symbol = json!({"name": "Widget", "kind": 5, "location": location(1)});
+    on(home, "workspace/symbol", &json!({"result": [symbol]}));
+
+    editor.ui.keys("\x1br\x15first\r");
+    wait_buffer(&editor, "a.x", "first two\nthree\n");
+    wait_text(r#""newName":"first""#, || received(home));
+    editor.ui.keys("\x1b.\x1bq");
+    editor.ui.wait_for("Correct the spelling");
+    wait_text("misspelled", || received(home));
+    editor.ui.keys("\r");
+    wait_buffer(&editor, "a.x", "first two\n3\n");
+    editor.ui.keys(F12);
+    editor.ui.wait_for("1:5");
+    editor.ui.keys("!\x1bT");
+    editor.ui.wait_for("Widget (class)");
+    editor.ui.keys("\r");
+    editor.ui.wait_for("2:5");
+    wait_buffer(&editor, "b.x", "one !two\nthree\n");
+}
+
+#[test]
+fn a_hung_server_delays_no_key_and_its_late_answer_is_dropped() {
+    let mut editor = open();
+    let (home, ui) = (&editor.home, &mut editor.ui);
+    let window = Window::open(home, "a.x");
+    let location = json!({"uri": uri(home, "b.x"), "range": range(0, 0, 0)});
+    on(
+        home,
+        DEFINITION,
+        &json!({"wait": "gate", "result": location}),
+    );
+    ui.keys(F12);
+    wait_text(DEFINITION, || received(home));
+    ui.keys("still typing ");
+    ui.wait_for("still typing one");
+    wait_text("still typing one", || window.text());
+    window.exec("Lsp");
+    fs::write(home.path().join("gate"), "").unwrap();
+
+    let progress = |value| json!({"method": "$/progress", "params": {"token": 1, "value": value}});
+    send(
+        &window,
+        &[progress(
+            json!({"kind": "begin", "title": "Indexing", "percentage": 40}),
+        )],
+    );
+    ui.wait_for("[Indexing 40%]");
+    send(&window, &[progress(json!({"kind": "end"}))]);
+    ui.wait_gone("Indexing");
+    assert!(Peer::follow(home).buffer(&path(home, "b.x")).is_none());
+}

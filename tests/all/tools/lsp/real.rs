@@ -1,0 +1,105 @@
+//! The built-in servers on projects with CRLF line endings and characters outside the BMP.
+
+use apex_tests::harness::{of_run, servers, skip};
+
+use super::{Window, assert_contains, on_disk, path, start, wait_text};
+
+/// The first file calls `area` after an emoji, on line 4, and has a type error on line 5. The
+/// second defines it on line 2 and is never opened.
+fn check(files: &[(&str, &str)]) {
+    let texts = Vec::from_iter(files.iter().map(|(_, text)| text.replace('\n', "\r\n")));
+    let files = Vec::from_iter(
+        files
+            .iter()
+            .zip(&texts)
+            .map(|((name, _), text)| (*name, &**text)),
+    );
+    let place = |file: usize, line: usize| {
+        let (name, text) = files[file];
+        let text = text.lines().nth(line - 1).unwrap();
+        let column = text[..text.find("area").unwrap()].chars().count() + 1;
+        format!("{name}:{line}:{column}: {}\n", text.trim())
+    };
+    let home = start(&servers::config(), &files);
+    let main = Window::open(&home, files[0].0);
+    wait_text(&format!("{}:5:", files[0].0), || main.exec("Diagnostics"));
+    main.move_after("are");
+    assert_eq!(main.exec("Def"), place(1, 2));
+    assert_contains(&wait_text(&place(1, 2), || main.exec("Refs")), &place(0, 4));
+    assert_contains(&main.exec("Hover"), "side");
+    assert_contains(&main.exec("Completions"), "area");
+    assert_contains(&main.exec("Symbols"), ": main");
+
+    assert_eq!(
+        main.exec("Rename surface"),
+        "changed 2 files; Putall saves them\n"
+    );
+    assert_eq!(on_disk(&path(&home, files[1].0)), files[1].1);
+    main.exec("Undo");
+    assert_eq!(main.text(), files[0].1);
+    assert_eq!(Window::open(&home, files[1].0).text(), files[1].1);
+    main.exec("Redo");
+    main.exec("Putall");
+    for (name, text) in files {
+        assert_eq!(on_disk(&path(&home, name)), text.replace("area", "surface"));
+    }
+    main.move_after("surface(");
+    wait_text("side", || main.run("Signature").text());
+    main.exec("Lsp stop");
+}
+
+fn check_in_long_run(files: &[(&str, &str)]) {
+    if of_run((true, false)) {
+        return skip("this server is tested by `cargo xtask test --long`");
+    }
+    check(files);
+}
+
+#[test]
+fn rust_analyzer() {
+    let main = "mod shapes;\n\nfn main() {\n    let _ = (\"😀\", shapes::area(2));\n\
+                let _: u32 = true;\n}\n";
+    let shapes = "\n/* 😀 */ pub fn area(side: u32) -> u32 { side }\n";
+    check(&[
+        ("main.rs", main),
+        ("shapes.rs", shapes),
+        ("Cargo.toml", servers::CARGO_TOML),
+    ]);
+}
+
+#[test]
+fn pyright() {
+    let main = "import shapes\n\ndef main() -> int:\n print('😀', shapes.area(2))\n return ''\n";
+    let shapes = "# 😀\ndef area(side: int) -> int:\n return len('😀') + area(side)\n";
+    check(&[("main.py", main), ("shapes.py", shapes)]);
+}
+
+#[test]
+fn gopls() {
+    let main = "package main\n\nfunc main() {\n\tprintln(\"😀\", area(2))\n\tunused := 1\n}\n";
+    let shapes = "package main\nfunc /* 😀 */ area(side int) int { return side }\n";
+    check_in_long_run(&[
+        ("main.go", main),
+        ("shapes.go", shapes),
+        ("go.mod", "module demo\ngo 1.21\n"),
+    ]);
+}
+
+#[test]
+fn clangd() {
+    let main = "#include \"shapes.h\"\n\nint main(void) {\n/* 😀 */ area(2);\nreturn missing;\n}\n";
+    let shapes = "#pragma once\n/* 😀 */ int area(int side) { return side; }\n";
+    check_in_long_run(&[("main.c", main), ("shapes.h", shapes)]);
+}
+
+#[test]
+fn typescript() {
+    let main = "import * as shapes from './shapes';\n\nexport function main(): number {\n\
+                console.log('😀', shapes.area(2));\nreturn '';\n}\n";
+    let shapes = "\n/* 😀 */ export function area(side: number) { return side; }\n";
+    check_in_long_run(&[
+        ("main.ts", main),
+        ("shapes.ts", shapes),
+        ("tsconfig.json", "{}"),
+    ]);
+}

@@ -1,0 +1,49 @@
+//! The real language servers that `xtask/toolchains/servers.sh` installs.
+
+use std::env;
+use std::ffi::OsString;
+use std::fs;
+
+use super::home::{Home, target};
+
+/// Settings that spare rust-analyzer the work that small test projects do not need.
+pub const RUST_ANALYZER_SETTINGS: &str = "checkOnSave = false\ncachePriming.enable = false\n\
+    cargo.buildScripts.enable = false\nprocMacro.enable = false\n";
+/// The manifest of a crate that consists of `main.rs` and its modules.
+pub const CARGO_TOML: &str = "[package]\nname = 'demo'\nversion = '0.1.0'\nedition = '2021'\n\
+    [[bin]]\nname = 'demo'\npath = 'main.rs'\n[workspace]\n";
+
+/// Returns the variables with which a test's user finds the servers and their toolchains.
+#[must_use]
+pub fn environment() -> Vec<(&'static str, OsString)> {
+    let bin = target().join("toolchains/servers/bin");
+    let mut path = bin.into_os_string();
+    path.push(":");
+    path.push(env::var_os("PATH").unwrap_or_default());
+    let rustup = env::var_os("RUSTUP_HOME");
+    let rustup = rustup.unwrap_or_else(|| env::home_dir().unwrap().join(".rustup").into());
+    vec![("PATH", path), ("RUSTUP_HOME", rustup)]
+}
+
+/// Writes the user's `tools/lsp.toml`.
+pub fn configure(home: &Home, config: &str) {
+    let directory = home.path().join("config/apex/tools");
+    fs::create_dir_all(&directory).unwrap();
+    fs::write(directory.join("lsp.toml"), config).unwrap();
+}
+
+/// Returns a `tools/lsp.toml` for the built-in servers on a slow machine.
+#[must_use]
+pub fn config() -> String {
+    let names = [
+        "gopls",
+        "clangd",
+        "pyright",
+        "typescript-language-server",
+        "rust-analyzer",
+    ];
+    let tables = names
+        .map(|name| format!("[server.{name}]\ntimeout-seconds = 180\n"))
+        .concat();
+    format!("{tables}[server.rust-analyzer.settings]\n{RUST_ANALYZER_SETTINGS}")
+}
