@@ -60,9 +60,9 @@ mod requests;
 
 mod overlays;
 
-pub mod decorator;
+mod decorator;
 
-mod guest;
+pub mod guest;
 
 mod trust_gate;
 
