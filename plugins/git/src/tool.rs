@@ -24,7 +24,7 @@ pub struct Git {
     blame: Blame,
     index: Index<Request>,
     selector: Selector,
-    /// The undecided proposal of a `Reverthunk`. A second one would restore deleted lines twice.
+    /// The undecided proposal of a `RevertHunk`. A second one would restore deleted lines twice.
     revert: Option<(u64, Call)>,
 }
 
@@ -33,10 +33,10 @@ impl Tool for Git {
     const COMMANDS: &[(&str, &str)] = &[
         ("Blame", "shows the commit that last changed this line"),
         ("Diff", "shows the file's unstaged changes"),
-        ("Nexthunk", "goes to the next unstaged change"),
-        ("Prevhunk", "goes to the previous unstaged change"),
+        ("NextHunk", "goes to the next unstaged change"),
+        ("PrevHunk", "goes to the previous unstaged change"),
         (
-            "Reverthunk",
+            "RevertHunk",
             "restores the staged text of the selected changes",
         ),
     ];
@@ -59,7 +59,7 @@ impl Tool for Git {
         };
         match (request.call.name(), &known) {
             ("Blame", _) => self.blame.start(request.call, &buffer)?,
-            ("Nexthunk" | "Prevhunk", Some(staged)) if request.call.is_interactive() => {
+            ("NextHunk" | "PrevHunk", Some(staged)) if request.call.is_interactive() => {
                 return self.run(&request, staged);
             }
             _ => self.index.fetch(&File::of(&buffer)?, known, request)?,
@@ -111,12 +111,12 @@ impl Git {
             _ if buffer.version != request.version || self.revert.is_some() => {
                 return Err(Error::failed("the buffer changed meanwhile; try again"));
             }
-            "Reverthunk" => {
+            "RevertHunk" => {
                 return self.revert(call, &buffer, comparison.revert(call.body_selection));
             }
             name => {
                 let from = call.body_selection.q0;
-                let q0 = comparison.neighbour(from, name == "Nexthunk");
+                let q0 = comparison.neighbour(from, name == "NextHunk");
                 let q0 = q0.ok_or_else(|| Error::failed(unchanged()))?;
                 self.selector.select(call.window, Span { q0, q1: q0 })?;
             }

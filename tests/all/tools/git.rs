@@ -53,7 +53,7 @@ fn marks_hunks_and_blame_survive_every_disruption() {
         wait_sign(editor, "gamma", None);
         editor.ui.keys(&format!("{TO_START}1"));
         wait_sign(editor, "1alpha", Some('~'));
-        editor.command("Reverthunk");
+        editor.command("RevertHunk");
         editor.ui.wait_gone("1alpha");
         wait_sign(editor, "alpha", None);
         editor.ui.keys(&format!("{TO_START}\x1bj\x1bj"));
@@ -86,10 +86,10 @@ fn scripts_get_a_patch_that_git_accepts_whatever_the_name_and_line_endings() {
     );
     editor.window(&["select", "4"]);
     assert!(editor.window(&["exec", "Blame"]).text().contains(" Ada "));
-    assert_eq!(editor.window(&["exec", "Reverthunk"]).code, Some(1));
+    assert_eq!(editor.window(&["exec", "RevertHunk"]).code, Some(1));
 
     editor.window(&["select", ","]);
-    editor.window(&["exec", "Reverthunk"]);
+    editor.window(&["exec", "RevertHunk"]);
     assert_eq!(editor.window(&["read"]).text(), old);
     editor.window(&["exec", "Undo"]);
     assert_eq!(editor.window(&["read"]).text(), new);
@@ -98,7 +98,7 @@ fn scripts_get_a_patch_that_git_accepts_whatever_the_name_and_line_endings() {
     assert_eq!(editor.window(&["exec", "Diff"]).text(), "");
 
     editor.home.git(&["read-tree", "--empty"]);
-    let untracked = editor.window(&["exec", "Reverthunk"]);
+    let untracked = editor.window(&["exec", "RevertHunk"]);
     assert!(untracked.stderr.contains("not tracked"), "{untracked:?}");
 }
 
@@ -111,7 +111,7 @@ fn git_runs_only_while_the_project_is_trusted() {
     home.git(&["config", "core.fsmonitor", text(&hook)]);
     let editor = Editor::open(home, "git", &path);
     Peer::follow(&editor.home).wait_buffer(&path, |buffer| buffer.saved().is_some());
-    for command in ["Diff", "Blame", "Reverthunk"] {
+    for command in ["Diff", "Blame", "RevertHunk"] {
         let refused = editor.window(&["exec", command]);
         assert!(refused.stderr.contains("not trusted"), "{refused:?}");
     }
