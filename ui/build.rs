@@ -8,7 +8,7 @@ use std::{env, fs};
 
 /// The bundled tools. They are named here because watching all of `plugins/` would rebuild this
 /// crate whenever a component is built. The installation test checks that none is missing.
-const TOOLS: &[&str] = &["fmt", "git", "lsp", "syntax", "tidy", "watch"];
+const TOOLS: &[&str] = &["find", "fmt", "git", "lsp", "syntax", "tidy", "watch"];
 
 fn main() -> io::Result<()> {
     let mut pending = vec![PathBuf::from("wit")];

@@ -55,7 +55,9 @@ pub(crate) fn provide_tools(program: &Path) -> Result<(), ChoreError> {
         if let Err(error) = guests::build_named(&[tool.clone().into()]) {
             say(&error.to_string());
             notify(&format!("cannot build {tool}; see {}", log().display()));
-        } else if let Ok(table) = apex(program).arg("tools").output() {
+        } else if apex(program).arg("status").succeeds() {
+            // Unlike `status`, `tools` would start a daemon that the user has stopped.
+            let table = apex(program).arg("tools").output()?;
             match state_of(&tool, &table) {
                 None => {
                     notify("this daemon uses other tools; run `cargo xtask run daemon restart`")
