@@ -152,7 +152,8 @@ impl<'a> Window<'a> {
                 q1: range.end,
             },
             new,
-        );
+        )
+        .unwrap();
     }
 }
 

@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use apex_tests::harness::agent::Agent;
 use apex_tests::harness::{Editor, Peer};
 use serde_json::json;
 
@@ -41,6 +42,17 @@ fn diagnostics_and_hover_survive_disruptions() {
         editor.ui.keys("\x0b");
         editor.ui.wait_for(&text);
     });
+}
+
+#[test]
+fn an_agent_reads_the_diagnostics() {
+    let editor = open();
+    let mut command = editor.home.command(&["mcp"]);
+    let reply =
+        Agent::start(command.current_dir(path(&editor.home, ""))).call("diagnostics", &json!({}));
+    let fields =
+        ["path", "line", "column", "severity", "message"].map(|key| &reply["diagnostics"][0][key]);
+    assert_eq!(json!(fields), json!(["a.x", 2, 1, "error", "misspelled"]));
 }
 
 #[test]

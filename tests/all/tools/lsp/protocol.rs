@@ -59,7 +59,7 @@ fn edit_randomly(window: &Window<'_>, random: &mut StdRng, uses_lone_cr: bool) {
         let q0 = random.random_range(0..=len);
         let q1 = len.min(q0 + random.random_range(0..2));
         let piece = pieces[random.random_range(0..pieces.len() - usize::from(!uses_lone_cr))];
-        peer.edit(&window.path, Span { q0, q1 }, piece);
+        peer.edit(&window.path, Span { q0, q1 }, piece).unwrap();
         if step % 10 == 0 {
             assert_synchronized(window);
         }
