@@ -246,7 +246,7 @@ impl Assist {
                     .as_ref()
                     .is_some_and(|popup| (popup.tool, popup.id) == (tool, id)) =>
             {
-                self.popup = None
+                self.popup = None;
             }
             Update::Completions {
                 request,

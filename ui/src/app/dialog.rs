@@ -313,7 +313,7 @@ impl Dialogs {
                     self.switch_to(ws, &name);
                 }
                 Ok(Answer::Sessions(all)) => {
-                    dialog.fill(sources::sessions(all, &ws.state().meta().label))
+                    dialog.fill(sources::sessions(all, &ws.state().meta().label));
                 }
                 Ok(_) => {}
                 Err(error) => dialog.abandon(&error.message),

@@ -93,7 +93,8 @@ impl Router {
     }
 
     pub(super) fn route_input(&mut self, ws: &mut Workspace, input: UserInput) {
-        let bound = self.resolve(ws, input.clone());
+        let raw = input.clone();
+        let bound = self.resolve(ws, input);
         if let Some(bound) = &bound {
             ws.message = Status::default();
             self.bindings.is_quoting = false;
@@ -104,12 +105,12 @@ impl Router {
         }
         if self
             .dialogs
-            .handle(ws, &input, bound.as_ref(), self.clipboard.text())
+            .handle(ws, &raw, bound.as_ref(), self.clipboard.text())
             || !self.is_modal()
                 && !self.search.is_open()
                 && self
                     .assist
-                    .handle(ws, &mut self.editor, &input, bound.as_ref())
+                    .handle(ws, &mut self.editor, &raw, bound.as_ref())
         {
             return;
         }
