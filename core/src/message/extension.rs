@@ -90,7 +90,7 @@ pub enum Request {
     Agent(agent::Root, agent::AgentRequest),
     /// A request about environments, projects or builds.
     Shell(shell::ShellRequest),
-    /// Loads an existing file without a window, and replies like `FileOpen` once all of it is there.
+    /// Loads an existing file without a window, and replies like `FileOpen` once it is complete.
     /// The buffer is deleted when the client disconnects, unless it was edited or shown.
     LoadFile(String),
     /// Types into a terminal. Of the UIs, only the leading one may.

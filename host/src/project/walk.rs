@@ -50,7 +50,7 @@ impl<'a> Walk<'a> {
                 match entry {
                     _ if self.is_over() => return WalkState::Quit,
                     Ok(entry) if entry.file_type().is_some_and(|kind| kind.is_file()) => {
-                        visit(entry.path())
+                        visit(entry.path());
                     }
                     Ok(_) => {}
                     Err(error) => self.report(error.to_string()),

@@ -1,7 +1,7 @@
 //! Requests that only hosted tools make of their session. They never cross the wire.
 //!
-//! Permissions are checked before a request is sent. The session answers with ordinary replies, which
-//! reach the tool after the entries that preceded them.
+//! Permissions are checked before a request is sent. The session answers with ordinary replies,
+//! which reach the tool after the entries that preceded them.
 
 use std::path::PathBuf;
 use std::sync::mpsc::{SyncSender, sync_channel};

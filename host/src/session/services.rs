@@ -60,17 +60,17 @@ fn receive(session: &mut Session, envelope: Envelope) {
         ToolRequest::Execute(submission) => exec::submit(session, asker, submission),
         ToolRequest::Command(id, event) => exec::tool_reported(session, attachment, id, &event),
         ToolRequest::Set { buffer, key, value } => {
-            set(session, asker, buffer, &key, value.as_deref())
+            set(session, asker, buffer, &key, value.as_deref());
         }
         ToolRequest::AcquireLease {
             buffer,
             duration_ms,
         } => leases::acquire(session, asker, buffer, duration_ms),
         ToolRequest::ReleaseLease(buffer) => {
-            session.services.leases.release(attachment, Some(buffer))
+            session.services.leases.release(attachment, Some(buffer));
         }
         ToolRequest::HookPut { order, deadline_ms } => {
-            session.puts.hooks.register(asker, order, deadline_ms)
+            session.puts.hooks.register(asker, order, deadline_ms);
         }
         ToolRequest::ContinuePut(put) => session.puts.hooks.resume(attachment, put),
         ToolRequest::Reset => {

@@ -27,8 +27,8 @@ pub const CALL_WALL_FACTOR: u64 = 3;
 /// Wall-clock time for `lifecycle.stop`, in milliseconds.
 pub const STOP_MS: u64 = 100;
 
-/// Bytes that a guest may hand over in one host call. More traps it, so this is far above the limits
-/// of the imports, which return an error.
+/// Bytes that a guest may hand over in one host call. More traps it, so this is far above the
+/// limits of the imports, which return an error.
 pub const HOSTCALL_LEN_MAX: usize = 64 << 20;
 /// Resource handles of one instance.
 pub const HANDLE_COUNT_MAX: usize = 4096;

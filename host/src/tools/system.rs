@@ -43,7 +43,7 @@ impl Rights {
                         "{cap} needs an absolute path; only filters can use `.`"
                     ));
                 }
-                // A guest uses one directory for each path, so a read-only one must not hide another.
+                // A guest uses one directory per path, so a read-only one must not hide another.
                 let is_redundant = cap == Cap::ReadDir
                     && writable
                         .iter()

@@ -74,9 +74,11 @@ fn root(call: &Call) -> Result<String> {
         .iter()
         .rev()
         .filter_map(|window| session::buffer(window.body).ok());
-    bodies.find_map(|body| files::root(&body.directory).ok()).ok_or_else(|| {
-        Error::failed("no project is open, and the home directory is not one; open a project's file first")
-    })
+    bodies
+        .find_map(|body| files::root(&body.directory).ok())
+        .ok_or_else(|| {
+            Error::failed("open a file in a project first; the home directory is not a project")
+        })
 }
 
 apex_sdk::export_tool!(Find);

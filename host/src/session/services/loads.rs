@@ -1,6 +1,6 @@
 //! Loads files without a window, and deletes their buffers when no client needs them.
 //!
-//! The leader opens a window on any buffer that a proposal edits, so only unchanged text is deleted.
+//! The leader opens a window on any buffer that a proposal edits, so no edit is lost.
 
 use std::collections::{BTreeMap, BTreeSet};
 

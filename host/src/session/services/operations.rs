@@ -92,7 +92,7 @@ fn renames(state: &State, names: Vec<(BufferId, String)>) -> Vec<Change> {
             name: name.clone(),
         });
         if let Some(saved) = buffer.saved().filter(|_| lookup::has_file(buffer)) {
-            // If the user types first, the rename gets a later version and the buffer stays modified.
+            // If the user types first, the version differs and the buffer stays modified.
             let version = buffer.version().next();
             let content = if buffer.is_modified() {
                 NO_CONTENT

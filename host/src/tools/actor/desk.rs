@@ -260,7 +260,7 @@ impl Desk {
     pub(super) fn notify_script(&mut self, identity: &Identity, id: ExecId, event: CommandEvent) {
         let port = identity.port.clone();
         self.defer(Action::new(move || {
-            port.notify(ToolRequest::Command(id, event))
+            port.notify(ToolRequest::Command(id, event));
         }));
     }
 

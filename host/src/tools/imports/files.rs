@@ -174,7 +174,7 @@ fn start(guest: &mut Guest, name: String, work: Work) -> Result<u64, Error> {
         callbacks: guest.requests.callbacks(),
     };
     guest.wishes.push(Wish::Run(Action::new(move || {
-        drop(tokio::spawn(job.run(work)))
+        drop(tokio::spawn(job.run(work)));
     })));
     Ok(id)
 }

@@ -88,7 +88,7 @@ impl Job {
             drop(
                 self.callbacks
                     .blocking_send(Callback::Listed(self.id, paths)),
-            )
+            );
         };
         walk::list(&self.directory, FILE_COUNT_MAX, &self.cancel.flag, &emit)
     }
