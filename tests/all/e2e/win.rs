@@ -67,10 +67,10 @@ fn fish_shows_each_line_once() {
     pty.wait_for("fish0>");
     pty.keys("set n 1; math 6 x 7\r");
     pty.wait_for("fish1>");
-    pty.keys("for n in 2\rprintf unfin%sed ish\rend\r");
+    pty.keys("if set n 2\rprintf unfin%sed ish\rend\r");
     pty.wait_for("fish2>");
     let shown = pty.text();
-    for text in ["fish0>", "fish1>", "math", "for n", "printf", "unfinished"] {
+    for text in ["fish0>", "fish1>", "math", "if set", "printf", "unfinished"] {
         assert_eq!(shown.matches(text).count(), 1, "{text}: {shown}");
     }
     assert!(
