@@ -12,7 +12,7 @@ use std::path::Path;
 
 use apex_core::state::State;
 use apex_tests::harness::home::{program, text};
-use apex_tests::harness::{Home, Peer, Pty};
+use apex_tests::harness::{Ended, Home, Peer, Pty};
 
 const CLOSE: &str = "\x1bd";
 const LOOK: &str = "\x1b[17~";
@@ -47,15 +47,22 @@ fn command(ui: &mut Pty, line: &str) {
 
 /// Runs `apex window` in the window whose name ends with `name`.
 #[track_caller]
-fn in_window(home: &Home, name: &str, arguments: &[&str]) -> String {
+fn in_window(home: &Home, name: &str, arguments: &[&str]) {
+    let ended = try_in_window(home, name, arguments);
+    assert_eq!(ended.code, Some(0), "{}", ended.stderr);
+}
+
+fn try_in_window(home: &Home, name: &str, arguments: &[&str]) -> Ended {
     let windows = home.json(&["window", "ls", "--json"]);
     let mut windows = windows.as_array().unwrap().iter();
     let window = windows.find(|window| window["name"].as_str().unwrap().ends_with(name));
-    home.ok(&[
-        &["window", "-w", &window.unwrap()["id"].to_string()],
-        arguments,
-    ]
-    .concat())
+    home.run(
+        &[
+            &["window", "-w", &window.unwrap()["id"].to_string()],
+            arguments,
+        ]
+        .concat(),
+    )
 }
 
 /// Returns the focused cursor as `NAME:LINE:COLUMN`, relative to the user's files.

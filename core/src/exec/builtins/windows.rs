@@ -73,8 +73,20 @@ pub(crate) fn zerox(cx: &mut Context<'_>, call: &Call) -> Result {
 
 pub(crate) fn del(cx: &mut Context<'_>, call: &Call) -> Result {
     with_window(cx, call, |cx, window| {
-        confirm(cx, "Del", &[window])?;
-        close(cx, window)
+        let finish = move |cx: &mut Context<'_>| {
+            confirm(cx, "Del", &[window])?;
+            close(cx, window)
+        };
+        // A Put that is still running may make the warning unnecessary.
+        if cx
+            .env
+            .buffer(ViewId::Body(window))
+            .is_ok_and(|(_, buffer)| buffer.is_unsaved())
+        {
+            cx.after_saves(finish)
+        } else {
+            finish(cx)
+        }
     })
 }
 

@@ -2,7 +2,7 @@
 
 use apex_tests::harness::Home;
 
-use super::{command, current, in_window, terminal, wait_output, write};
+use super::{command, current, in_window, terminal, try_in_window, wait_output, write};
 
 fn project() -> Home {
     let home = Home::new();
@@ -15,18 +15,17 @@ fn project() -> Home {
 #[test]
 fn build_runs_at_the_root_replaces_its_output_and_remembers_its_command() {
     let home = project();
-    let unknown = home.run(&["window", "exec", "Build"]);
+    let unknown = try_in_window(&home, "a.c", &["exec", "Build"]);
     assert!(unknown.stderr.contains("Build COMMAND"), "{unknown:?}");
-    home.ok(&[
-        "window",
-        "exec",
-        "Build while echo old; do sleep 0.01; done",
-    ]);
+    in_window(
+        &home,
+        "a.c",
+        &["exec", "Build while echo old; do sleep 0.01; done"],
+    );
     wait_output(&home, "+Build", "old\n");
     write(&home, "make", "ls src; exit 3");
     assert_eq!(
-        home.run(&["window", "exec", "--wait", "Build sh make"])
-            .code,
+        try_in_window(&home, "a.c", &["exec", "--wait", "Build sh make"]).code,
         Some(3)
     );
     assert_eq!(
@@ -36,7 +35,7 @@ fn build_runs_at_the_root_replaces_its_output_and_remembers_its_command() {
     home.ok(&["daemon", "stop"]);
     home.ok(&["open", "src/a.c"]);
     write(&home, "make", "");
-    home.ok(&["window", "exec", "--wait", "Build"]);
+    in_window(&home, "a.c", &["exec", "--wait", "Build"]);
     assert_eq!(
         wait_output(&home, "+Build", "status 0\n"),
         "$ sh make\n\nBuild succeeded: exit status 0\n"
@@ -63,7 +62,7 @@ fn the_walk_skips_missing_files_follows_edits_and_takes_the_latest_list() {
     assert_eq!(step("NextError"), "src/a.c:4:4");
     assert_eq!(step("PrevError"), "src/a.c:1:2");
     assert!(
-        home.run(&["window", "exec", "PrevError"])
+        try_in_window(&home, "a.c", &["exec", "PrevError"])
             .stderr
             .contains("no more")
     );

@@ -9,7 +9,7 @@ use apex_tests::harness::home::{Patience, text};
 use apex_tests::harness::sshd::Sshd;
 use apex_tests::harness::{Home, Pty};
 
-use super::{CLOSE, command, in_window, terminal, wait_cursor, write};
+use super::{CLOSE, command, in_window, terminal, try_in_window, wait_cursor, write};
 
 /// Returns what a command in a file's window prints for `words`.
 #[track_caller]
@@ -73,7 +73,7 @@ fn local_sets_variables_and_no_value_is_stored() {
     command(&mut ui, "Local A=\"$TOKEN x\" B=$(echo hunter2)");
     ui.wait_for("changed A, B");
     in_window(&home, "/f", &["exec", "Local unset TOKEN"]);
-    let failed = home.run(&["window", "exec", "Local A=hunter2 B='"]);
+    let failed = try_in_window(&home, "/f", &["exec", "Local A=hunter2 B='"]);
     assert!(failed.stderr.contains("changed nothing"), "{failed:?}");
     assert_eq!(
         echo(&home, "/f", "$A,$B,${TOKEN-unset}"),

@@ -94,7 +94,7 @@ fn a_word_or_a_file_above_the_repository_is_searched_for() {
     write(&home, "repo/src/a", "\nbin\noutside.c\n");
     home.ok(&["open", "repo/src/a"]);
     for (word, expected) in [("bin", "repo/src/a:2:1"), ("outside.c", "repo/src/a:3:1")] {
-        home.ok(&["window", "look", word]);
+        in_window(&home, "/a", &["look", word]);
         assert_eq!(current(&home), expected);
     }
 }
@@ -119,7 +119,8 @@ fn urls_and_rules_open_browsers_files_and_commands() {
     write(
         &home,
         "browser",
-        "#!/bin/sh\napex window exec echo \"'$1'\"",
+        "#!/bin/sh\nid=$(apex window ls | awk '/\\/a$/ {print $1}')\n\
+         apex window -w $id exec echo \"'$1'\"",
     );
     write(&home, "notes/x.md", "a\nb\n");
     write(&home, "a", "(https://a.invalid/?b&c).\n");
@@ -127,11 +128,11 @@ fn urls_and_rules_open_browsers_files_and_commands() {
     ui.wait_for("a.invalid");
     ui.keys(LOOK);
     wait_output(&home, "+Errors", "https://a.invalid/?b&c\n");
-    home.ok(&["window", "look", "BUG-12"]);
+    in_window(&home, "/a", &["look", "BUG-12"]);
     wait_output(&home, "+Errors", "https://bugs.invalid/12\n");
-    home.ok(&["window", "look", "say it's \"$(id)\""]);
+    in_window(&home, "/a", &["look", "say it's \"$(id)\""]);
     wait_output(&home, "+Errors", "<it's \"$(id)\">\n");
-    home.ok(&["window", "look", "note x"]);
+    in_window(&home, "/a", &["look", "note x"]);
     assert_eq!(current(&home), "notes/x.md:2:1");
 
     write(
