@@ -92,7 +92,7 @@ pub async fn run_ui(
     opening: Opening,
     (spool, left): (Spool, Vec<Orphan>),
 ) -> Result<String, UiError> {
-    run_ui_with(
+    Box::pin(run_ui_with(
         line,
         hello,
         opening,
@@ -100,7 +100,7 @@ pub async fn run_ui(
         left,
         FileOptions::default(),
         &mut None,
-    )
+    ))
     .await
 }
 

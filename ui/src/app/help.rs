@@ -24,22 +24,34 @@ macro_rules! pages {
 
 /// The pages of the manual, by name.
 const PAGES: &[(&str, &str)] = pages![
-    "getting-started",
-    "editing",
-    "pickers",
+    "agents",
+    "building",
+    "cli",
     "commands",
     "edit-language",
+    "editing",
     "files",
-    "terminals",
-    "sessions",
-    "remote",
-    "settings",
-    "scripting",
-    "cli",
+    "finding",
+    "getting-started",
+    "git",
+    "installation",
     "installing-tools",
-    "writing-tools",
+    "key-bindings",
+    "language-servers",
+    "pickers",
+    "remote",
+    "screen",
+    "scripting",
+    "search",
     "security",
-    "installation"
+    "sessions",
+    "settings",
+    "sharing-tools",
+    "shell",
+    "syntax",
+    "terminals",
+    "tool-services",
+    "writing-tools"
 ];
 
 /// A built-in command, a tool's command or a named action.
