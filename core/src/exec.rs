@@ -23,6 +23,7 @@ mod table;
 #[cfg(test)]
 mod tests;
 
+pub use self::builtins::local::sets_variables;
 pub use self::builtins::permissions::TRUST_WINDOW;
 pub use self::builtins::settings::is_indented;
 pub use self::dispatch::{Invocation, commit_rename};

@@ -230,6 +230,9 @@ fn offer(cx: &mut Context<'_>, line: Line) -> Result {
     if line.text.is_empty() {
         return Ok(());
     }
+    if super::sets_variables(&line.text) {
+        return run(cx, line);
+    }
     let exec = tools::entry(
         &cx.env,
         line.view,

@@ -50,11 +50,14 @@ fn action(want: &Want) -> String {
 }
 
 fn program(want: &Want) -> String {
-    let line = super::programs::command_line(&want.scope);
+    let line = match super::programs::command_line(&want.scope) {
+        "@configured" => "the programs that you configure for it".into(),
+        line => format!("`{line}`"),
+    };
     let sentence = match want.directory.as_str() {
-        "*" | "/*" => format!("Run `{line}` in any directory"),
-        TRUSTED_PROJECT => format!("Run `{line}` and project code, only in trusted projects"),
-        pattern => format!("Run `{line}` in {pattern}"),
+        "*" | "/*" => format!("Run {line} in any directory"),
+        TRUSTED_PROJECT => format!("Run {line} and project code, only in trusted projects"),
+        pattern => format!("Run {line} in {pattern}"),
     };
     match &super::programs::inherited(&want.scope).collect::<Vec<_>>()[..] {
         [] => sentence,

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use apex_core::entry::{Exec, MetaOp};
-use apex_core::exec::is_tool_command;
+use apex_core::exec::{is_tool_command, sets_variables};
 use apex_core::ids::{AttachmentId, ConnectionId, ExecId, Millis, SERVER, Shard, ViewId};
 use apex_core::limits;
 use apex_core::message::extension::exec::{Mode, Packet, Report, Submission};
@@ -249,7 +249,7 @@ impl Router {
             Runner::Ui(ui) => Some(ui),
             _ => None,
         };
-        if submission.mode != Mode::Look && !is_private {
+        if submission.mode != Mode::Look && !is_private && !sets_variables(&submission.text) {
             // For `apex window events`. Naming the runner as its author keeps UIs from running it.
             log(
                 authority.node_mut(),
@@ -344,6 +344,10 @@ fn log(
     asked_by: AttachmentId,
     submission: &Submission,
 ) -> Result<ExecId, ErrorMessage> {
+    if sets_variables(&submission.text) {
+        let message = "the leading UI is too old to set variables; restart it";
+        return Err(ErrorMessage::new(ErrorCode::BadOp, message));
+    }
     let view = ViewId::Body(submission.window);
     let missing = |_| ErrorMessage::new(ErrorCode::NotFound, "the window has been closed");
     let (buffer, at) = (
