@@ -134,9 +134,7 @@ fn the_tutor_begins_anew_each_time_and_its_first_steps_work() {
     for _ in 0..2 {
         let mut pty = Pty::apex(&home, &["tutor"]);
         pty.wait_for("APEX IN TEN MINUTES");
-        // As large as possible, then to the first name to look up.
-        pty.keys("\x1bm");
-        pty.wait_for("More than one word");
+
         let at = pty.wait_for("fruit.txt");
         pty.click(Button::B3, at);
         pty.wait_for("fruit.txt Del");

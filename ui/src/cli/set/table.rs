@@ -122,6 +122,8 @@ pub(super) fn is_internal(key: &str) -> bool {
         "plumbing.",
         "private.salt",
         "theme.colours",
+        "tool.json.marked",
+        "tool.lsp.formats.",
         "win.",
     ];
     PREFIXES.iter().any(|prefix| key.starts_with(prefix))
