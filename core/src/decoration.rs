@@ -1,25 +1,19 @@
 //! Styles, gutter signs, end-of-line text and diagnostics that tools attach to buffers.
 //!
-//! They are derived data, outside the logs and the hashes. The daemon and each UI keep a [`Store`]
+//! They are derived data, outside the logs and the hashes. The daemon and each UI keep a store
 //! and move it through the edits that their own node has seen.
 
 mod layer;
 mod mapping;
-mod store;
 #[cfg(test)]
 mod tests;
 
 use alloc::string::String;
-use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
 pub use self::layer::{Item, Kind, Layer, Severity};
-pub use self::store::{LayerId, Store};
-use crate::edit::{self, Bias};
-use crate::ids::{BufferId, Version, WindowId};
-use crate::message::Answer;
-use crate::node::Node;
+use crate::ids::{AttachmentId, BufferId, Version, WindowId};
 use crate::text::Span;
 
 /// The most viewports of one UI.
@@ -38,16 +32,15 @@ pub struct Viewport {
     pub at: Span,
 }
 
-impl Viewport {
-    /// Moves it to the node's version of the buffer, if the changes in between are known.
-    pub fn advance(&mut self, node: &Node) {
-        let changes = node.changes_since(self.buffer, self.version);
-        for change in changes.into_iter().flatten() {
-            self.at.q0 = edit::map(change, self.at.q0, Bias::Left);
-            self.at.q1 = edit::map(change, self.at.q1, Bias::Right);
-            self.version = self.version.next();
-        }
-    }
+/// Identifies a layer.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct LayerId {
+    /// The decorated buffer.
+    pub buffer: BufferId,
+    /// The tool that owns the layer.
+    pub tool: AttachmentId,
+    /// The tool's name for it.
+    pub name: String,
 }
 
 /// A diagnostic with its location.
@@ -69,13 +62,4 @@ pub struct Diagnostic {
     pub message: String,
     /// The tool that reported it.
     pub tool: String,
-}
-
-/// Decodes the daemon's answer to a request for diagnostics.
-#[must_use]
-pub fn decode_diagnostics(answer: &Answer) -> Option<Vec<Diagnostic>> {
-    match answer {
-        Answer::Piece { bytes, .. } => postcard::from_bytes(bytes).ok(),
-        _ => None,
-    }
 }

@@ -38,6 +38,8 @@ pub mod proposal;
 
 pub mod registry;
 
+pub mod decoration;
+
 pub mod message;
 
 pub mod wire;
@@ -74,8 +76,6 @@ pub mod private;
 pub mod journal;
 
 pub mod node;
-
-pub mod decoration;
 
 pub mod exec;
 

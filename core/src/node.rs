@@ -7,6 +7,7 @@
 pub mod authority;
 pub mod client;
 pub mod decide;
+pub mod decorations;
 pub mod editing;
 pub mod hashes;
 pub mod marks;

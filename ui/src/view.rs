@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use apex_core::buffer::{Buffer, View};
-use apex_core::decoration::Store;
 use apex_core::ids::{BufferId, Version, ViewId, WindowId};
+use apex_core::node::decorations::Store;
 use apex_core::state::State;
 use apex_core::text::Span;
 

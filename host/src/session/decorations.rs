@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
-use apex_core::decoration::{Layer, LayerId, Store, VIEWPORT_COUNT_MAX, Viewport};
+use apex_core::decoration::{Layer, LayerId, VIEWPORT_COUNT_MAX, Viewport};
 use apex_core::edit::{self, Bias};
 use apex_core::ids::AttachmentId;
 use apex_core::limits::APPEND_LEN_MAX;
 use apex_core::message::{Answer, ErrorCode, ErrorMessage};
 use apex_core::node::Node;
+use apex_core::node::decorations::Store;
 use apex_core::text::Span;
 
 use crate::channel::Channel;

@@ -2,7 +2,7 @@
 
 /// The height, with its tag, below which a window is too small to work in.
 pub(crate) const USABLE_ROWS: u16 = 6;
-/// The height that a long file asks for.
+/// A long file asks for this height, or for two thirds of a tall column.
 const FILE_ROWS: u16 = 20;
 
 /// What a window shows.
@@ -34,7 +34,9 @@ impl Pane {
     /// Returns the height that it asks for in a column of `total` rows.
     pub(crate) fn wanted(&self, total: u16) -> u16 {
         let rows = match self.content {
-            Content::File => self.needed.clamp(FILE_ROWS / 2, FILE_ROWS),
+            Content::File => self
+                .needed
+                .clamp(FILE_ROWS / 2, FILE_ROWS.max(total / 3 * 2)),
             Content::Output => total / 5 * 2 + 1,
             Content::Terminal => total / 2,
         };
@@ -61,7 +63,7 @@ pub(crate) fn grow(panes: &mut [Pane], target: usize, wanted: u16) {
             panes[target].rows += taken;
         }
     };
-    let ideal = if own.is_file() {
+    let ideal = if own.is_file() && own.rows <= USABLE_ROWS / 2 {
         own.needed.max(even)
     } else {
         0
@@ -70,9 +72,9 @@ pub(crate) fn grow(panes: &mut [Pane], target: usize, wanted: u16) {
         Content::File => pane.needed.max(USABLE_ROWS),
         Content::Output | Content::Terminal => pane.needed.max(pane.wanted(total)),
     });
-    take(wanted.max(ideal.min(even)), &|_| FILE_ROWS);
+    take(wanted.max(ideal).min(even), &|_| FILE_ROWS);
     take(wanted, &|pane| match pane.is_file() == own.is_file() {
-        true if !pane.is_protected && pane.rows > USABLE_ROWS => 1,
+        true if !pane.is_protected => 1,
         _ => u16::MAX,
     });
     take(wanted, &|pane| match pane.is_file() {

@@ -2,8 +2,9 @@
 
 use std::rc::Rc;
 
-use apex_core::decoration::{Store, Viewport};
+use apex_core::decoration::Viewport;
 use apex_core::ids::{Version, ViewId};
+use apex_core::node::decorations::Store;
 use apex_core::state::State;
 use apex_core::text::Span;
 

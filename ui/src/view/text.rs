@@ -82,10 +82,6 @@ impl<'a> TextView<'a> {
             .map(Term::screen);
         let (mut cursor, mut screen_y) = (None, None);
         let mut place = Rect { height: 1, ..area };
-        let mut free = Rect {
-            y: area.bottom() - 1,
-            ..place
-        };
         let mut lines: Vec<Line> = Vec::with_capacity(area.height.into());
         let mut is_continued = origin > 0 && text.char_at(origin - 1) != Some('\n');
         let (mut end, mut last) = (origin, origin);
@@ -113,9 +109,6 @@ impl<'a> TextView<'a> {
                 if screen == Some(row.start) {
                     screen_y = Some(place.y);
                 }
-                if rest.y == free.y {
-                    free = rest;
-                }
                 (end, last) = (row.end, last_position(row));
                 place.y += 1;
             });
@@ -127,7 +120,7 @@ impl<'a> TextView<'a> {
         Painted {
             key: self.key,
             shown: Span::new(origin, end),
-            free,
+            free: free_cells(area, &lines),
             cursor: cursor.or(at),
             program_y: at.and(screen_y),
             cursor_shape: program.map_or(0, |term| mode::cursor_shape(term.modes)),
@@ -186,6 +179,19 @@ impl<'a> TextView<'a> {
             margins::decorations(grid, key.gutter, lines, layers, visible);
         }
     }
+}
+
+fn free_cells(area: Rect, lines: &[Line]) -> Rect {
+    let y = area.bottom() - 1;
+    lines
+        .last()
+        .map(|line| line.rest)
+        .filter(|rest| rest.y == y)
+        .unwrap_or(Rect {
+            y,
+            height: 1,
+            ..area
+        })
 }
 
 fn lines_from(text: &Text, origin: u64, count: u16) -> Span {

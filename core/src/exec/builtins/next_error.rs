@@ -12,7 +12,7 @@ use super::locate::{self, Found};
 use super::look;
 use super::open::{self, Target};
 use crate::address::user as address;
-use crate::decoration::{Diagnostic, decode_diagnostics};
+use crate::decoration::Diagnostic;
 use crate::edit::{self, Bias};
 use crate::entry::BufferKind;
 use crate::exec::call::Call;
@@ -22,6 +22,7 @@ use crate::exec::error::{Error, Result};
 use crate::exec::location::{self, Location};
 use crate::ids::ViewId;
 use crate::message::extension::Request;
+use crate::message::extension::channel::decode_diagnostics;
 use crate::text::{Span, Text};
 
 /// How many locations are sent to the daemon at once.

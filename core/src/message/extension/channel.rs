@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use super::overlay;
-use crate::decoration::{Layer, LayerId, Viewport};
+use crate::decoration::{Diagnostic, Layer, LayerId, Viewport};
 use crate::ids::{AttachmentId, BufferId, Version};
 use crate::message::Answer;
 
@@ -90,5 +90,14 @@ impl ToTool {
     #[must_use]
     pub fn encoded_len(&self) -> usize {
         postcard::to_allocvec(self).map_or(usize::MAX, |bytes| bytes.len())
+    }
+}
+
+/// Decodes the answer to [`super::Request::Diagnostics`].
+#[must_use]
+pub fn decode_diagnostics(answer: &Answer) -> Option<Vec<Diagnostic>> {
+    match answer {
+        Answer::Piece { bytes, .. } => postcard::from_bytes(bytes).ok(),
+        _ => None,
     }
 }

@@ -310,11 +310,11 @@ fn show_home(
             .new_window(buffer, replaces.map_or(Placement::Active, Placement::Below))?,
     };
     let home = ws.directory(ViewId::Body(window));
-    if replaces.is_some()
-        || ws
-            .focus
-            .is_none_or(|focus| !ws.directory(focus).starts_with(&home))
-    {
+    let is_outdated = |focus: ViewId| match replaces {
+        Some(_) => focus.window() == replaces,
+        None => !ws.directory(focus).starts_with(&home),
+    };
+    if ws.focus.is_none_or(is_outdated) {
         ws.set_focus(ViewId::Body(window));
     }
     if let Some(replaces) = replaces.filter(|replaces| *replaces != window) {

@@ -41,7 +41,7 @@ fn motions_go_by_clusters_words_and_visual_rows() {
     check("|a\nb", "key Ctrl-End", "a\nb|");
     let row = "0123456789".repeat(16);
     let from = format!("01|{}", &row[2..]);
-    let to = format!("{}|{}", &row[..81], &row[81..]);
+    let to = format!("{}|{}", &row[..76], &row[76..]);
     check(&from, "key Down", &to);
 }
 

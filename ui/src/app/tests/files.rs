@@ -435,12 +435,12 @@ fn a_session_that_nobody_has_used_begins_in_the_directory_of_the_user() {
 }
 
 #[test]
-fn files_of_the_command_line_come_behind_the_directory_of_the_user() {
+fn files_of_the_command_line_replace_the_listing() {
     let world = begin("/here", &["/here/mine"]);
     let view = world.uis[0].app.ws.focus.unwrap();
     assert_eq!(world.shown(0, view), "|text\n");
-    assert_eq!(world.authority.node().state().windows().count(), 2);
-    assert!(world.text_of("/here/").is_some() && world.text_of("/t/").is_none());
+    assert_eq!(world.authority.node().state().windows().count(), 1);
+    assert!(world.text_of("/here/").is_none() && world.text_of("/t/").is_none());
     world.check_hashes();
 }
 
@@ -457,7 +457,7 @@ fn a_directory_that_the_daemon_does_not_have_changes_nothing() {
 }
 
 #[test]
-fn a_session_that_somebody_has_used_stays_as_it_is() {
+fn a_used_session_also_lists_the_working_directory() {
     let mut world = World::new(80, 24);
     world.disk.insert("/here/".into(), "mine\n".into());
     world.join(80, 24, Takeover::Transfer);
@@ -465,7 +465,7 @@ fn a_session_that_somebody_has_used_stays_as_it_is() {
     world.pass(TRANSFER_MS);
     world.act(1, "key Ctrl-L");
     assert!(world.uis[1].app.client().is_leading());
-    assert!(world.text_of("/here/").is_none());
+    assert!(world.text_of("/here/").is_some() && world.text_of("/t/").is_some());
 }
 
 #[test]

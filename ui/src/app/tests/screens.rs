@@ -1,9 +1,10 @@
-//! What the screen shows, as text, at three sizes. `APEX_BLESS=1` writes what is shown now.
+//! The acme preset as text, at three sizes. `APEX_BLESS=1` writes what is shown now.
 
 use super::*;
 
 fn check_screen(width: u16, height: u16) {
     let mut world = World::new(width, height);
+    world.use_acme_preset();
     let lines: String = (1..=90)
         .map(|n| format!("line {n}: 漢字 and\ta tab\n"))
         .collect();

@@ -158,7 +158,7 @@ fn windows_are_dragged_within_and_across_columns() {
     };
     let from = handle(&world);
     world.act(0, &format!("press1 {from}\nrelease1 @0,20"));
-    assert_eq!(windows(&world)[0], [("/t/".into(), 18), ("/t/f".into(), 5)]);
+    assert_eq!(windows(&world)[0], [("/t/".into(), 17), ("/t/f".into(), 6)]);
     let from = handle(&world);
     world.act(0, &format!("press1 {from}\nrelease1 @0,6"));
     assert_eq!(windows(&world)[0], [("/t/".into(), 4), ("/t/f".into(), 19)]);

@@ -2,12 +2,12 @@
 
 use std::num::NonZeroUsize;
 
-use apex_core::decoration::decode_diagnostics;
 use apex_core::edit::Splice;
 use apex_core::ids::{BufferId, ViewId};
 use apex_core::limits;
 use apex_core::message::extension::Request;
 use apex_core::message::extension::agent::{self, AgentRequest, Content, Match};
+use apex_core::message::extension::channel::decode_diagnostics;
 use apex_core::proposal::Change;
 use apex_core::text::Span;
 use serde_json::{Value, json};

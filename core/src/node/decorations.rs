@@ -4,23 +4,10 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use serde::{Deserialize, Serialize};
-
-use super::Diagnostic;
-use super::layer::{Kind, Layer, Severity};
-use crate::ids::{AttachmentId, BufferId, SERVER};
-use crate::node::Node;
-
-/// Identifies a layer.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct LayerId {
-    /// The decorated buffer.
-    pub buffer: BufferId,
-    /// The tool that owns the layer.
-    pub tool: AttachmentId,
-    /// The tool's name for it.
-    pub name: String,
-}
+use super::Node;
+use crate::decoration::{Diagnostic, Kind, Layer, LayerId, Severity, Viewport};
+use crate::edit::{self, Bias};
+use crate::ids::{BufferId, SERVER};
 
 #[derive(Debug)]
 struct Stored {
@@ -151,5 +138,17 @@ impl Store {
         }
         found.sort_by(|a, b| (&a.name, a.at).cmp(&(&b.name, b.at)));
         found
+    }
+}
+
+impl Viewport {
+    /// Moves it to the node's version of the buffer, if the changes in between are known.
+    pub fn advance(&mut self, node: &Node) {
+        let changes = node.changes_since(self.buffer, self.version);
+        for change in changes.into_iter().flatten() {
+            self.at.q0 = edit::map(change, self.at.q0, Bias::Left);
+            self.at.q1 = edit::map(change, self.at.q1, Bias::Right);
+            self.version = self.version.next();
+        }
     }
 }
