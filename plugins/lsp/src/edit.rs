@@ -5,7 +5,7 @@
 
 mod operations;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -20,6 +20,10 @@ use crate::protocol::types::{DocumentChange, VersionedDocument};
 use crate::protocol::uri;
 use crate::tasks;
 use crate::text::{self, Encoding};
+
+/// Modification times come from a coarse clock, which can be this far behind.
+const CLOCK_LAG_MS: u64 = 20;
+const MAY_DIFFER: &str = "the server's copy may differ; open it and try again";
 
 /// The text that a server had when it received a request.
 #[derive(Clone)]
@@ -140,6 +144,7 @@ impl Transaction {
             }
         }
         self.edits.retain(|_, edit| edit.text != *edit.base.text());
+        self.check_old_names()?;
         let mut changes = Vec::new();
         for path in self.operations.deleted_files() {
             let buffer = self.load(&path).await?;
@@ -187,7 +192,7 @@ impl Transaction {
             None => self.begin(&path, target.version).await?,
         };
         if !self.snapshot.documents.contains_key(&path) && !self.align(&edit.text, &mut edits) {
-            return Err(self.error(&path, "the server's copy may differ; open it and try again"));
+            return Err(self.error(&path, MAY_DIFFER));
         }
         let splices = encoding.splices(&edit.text, &edits);
         edit.add(splices.map_err(|problem| self.error(&path, &problem))?);
@@ -210,7 +215,8 @@ impl Transaction {
             if buffer.is_modified() || *base.text() != files::read(path)? {
                 return Err(self.error(path, "its buffer conflicts with the file; Put or Get it"));
             }
-            let since_request = millis(self.snapshot.taken_at)..=millis(SystemTime::now());
+            let since_request =
+                millis(self.snapshot.taken_at) - CLOCK_LAG_MS..=millis(SystemTime::now());
             if since_request.contains(&files::modified(path)?) {
                 return Err(stale());
             }
@@ -250,6 +256,28 @@ impl Transaction {
             }
             is_word(encoding.span(text, edit.range))
         })
+    }
+
+    /// Checks that a rename replaces the same name in unopened files as in open ones.
+    fn check_old_names(&self) -> Result {
+        let (mut certain, mut doubtful) = (BTreeSet::new(), BTreeMap::new());
+        for (path, edit) in &self.edits {
+            for Splice { at, text } in &edit.splices {
+                if at.is_empty() || self.new_name.as_ref() != Some(text) {
+                    continue;
+                }
+                let old = edit.base.text().slice(at.range());
+                if self.snapshot.documents.contains_key(path) {
+                    certain.insert(old);
+                } else {
+                    doubtful.insert(old, path);
+                }
+            }
+        }
+        match doubtful.iter().find(|(old, _)| !certain.contains(*old)) {
+            Some((_, path)) if !certain.is_empty() => Err(self.error(path, MAY_DIFFER)),
+            _ => Ok(()),
+        }
     }
 
     async fn load(&mut self, path: &str) -> Result<BufferId> {

@@ -166,7 +166,7 @@ impl Server {
         self.check_ready()
     }
 
-    fn check_ready(&self) -> Result {
+    pub fn check_ready(&self) -> Result {
         match self.status() {
             Status::Running if self.flush() => Ok(()),
             Status::Running => Err(self.error("not reading its input; try `Lsp restart`")),

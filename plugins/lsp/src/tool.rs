@@ -29,6 +29,7 @@ impl Tool for Lsp {
     const FOLLOW: &[&str] = &["buffer:*"];
     const COMMANDS: &[(&str, &str)] = &[
         ("Actions", "offers fixes and refactorings for the selection"),
+        ("AllSymbols", "searches the project's symbols"),
         ("Completions", "prints the completions at the cursor"),
         ("Def", "goes to the definition"),
         ("Diagnostics", "lists the project's errors and warnings"),
@@ -44,14 +45,16 @@ impl Tool for Lsp {
         ("Signature", "shows the parameters of the current call"),
         (
             "Symbols",
-            "lists the file's symbols, or with -p the project's",
+            "lists the file's symbols, or searches the project's",
         ),
         ("Type", "goes to the definition of the type"),
     ];
 
     fn start(&mut self) -> Result {
         // Keys wait for these overlays, so a command that first asks a server must not be listed.
-        overlays::declare_commands(&["Rename".into()])?;
+        overlays::declare_commands(
+            &["Diagnostics", "Rename", "Symbols", "AllSymbols"].map(Into::into),
+        )?;
         overlays::provide_completions()?;
         self.format_on_put.recover();
         logged(self.workspace.configure());
@@ -80,7 +83,7 @@ impl Tool for Lsp {
                 "Refs" => find(&context, References::METHOD, "references").await,
                 "Rename" => rename::run(&context).await,
                 "Signature" => signatures.run(&context).await,
-                "Symbols" => symbols::run(&context).await,
+                "Symbols" | "AllSymbols" => symbols::run(&context).await,
                 "Type" => find(&context, GotoTypeDefinition::METHOD, "type definition").await,
                 name => Err(Error::failed(format!("{name} cannot be used in a pipe"))),
             };

@@ -19,6 +19,8 @@ use crate::tasks::{self, logged};
 
 /// Opening a buffer can make several host requests, and one call may make only 32.
 const OPEN_COUNT_MAX: usize = 4;
+/// Beyond this, a new server replaces one of another project that has no open files.
+const WARM_COUNT_MAX: usize = 8;
 
 /// A document and its servers, in order of precedence. There is at least one.
 #[derive(Clone)]
@@ -277,6 +279,22 @@ impl Workspace {
             let watch = files::watch(&file.project);
             logged(watch.map(|request| self.watches.insert(file.project.clone(), request)));
         }
+        if self.servers.len() >= WARM_COUNT_MAX
+            && let Some(idle) = self
+                .servers
+                .iter()
+                .position(|server| server.project != file.project && server.documents().is_empty())
+        {
+            lifecycle::stop(&self.servers.remove(idle));
+        }
+        self.watches.retain(|project, request| {
+            let is_used = *project == file.project
+                || self.servers.iter().any(|server| server.project == *project);
+            if !is_used {
+                files::cancel(*request);
+            }
+            is_used
+        });
         let server = Rc::new(Server::new(config, root.into(), file.project.clone()));
         lifecycle::start(&server);
         self.servers.push(Rc::clone(&server));

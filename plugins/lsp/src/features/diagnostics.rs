@@ -7,7 +7,7 @@ use std::time::Duration;
 use apex_sdk::{Result, Severity};
 
 use super::context::{Context, report};
-use super::places::{Locator, PLACE_COUNT_MAX, Place, Places};
+use super::places::{Locator, PLACE_COUNT_MAX, Place, Places, present};
 use crate::markup::one_line;
 use crate::server::Server;
 use crate::server::diagnostics::{Delivery, Item};
@@ -39,7 +39,7 @@ pub async fn run(context: &Context, all_servers: &[Rc<Server>]) -> Result {
         }
     }
     if found.is_empty() && context.call.is_interactive() {
-        context.servers[0].ready().await?;
+        context.servers[0].check_ready()?;
         return report(&context.call, "no diagnostics");
     }
     found.sort();
@@ -47,13 +47,13 @@ pub async fn run(context: &Context, all_servers: &[Rc<Server>]) -> Result {
     let omitted = total - found.len();
     found.dedup();
     let items = found.into_iter().map(|(_, place)| place).collect();
-    Places {
+    let places = Places {
         project: context.project().into(),
         items,
         omitted,
-    }
-    .present(&context.call)
-    .await
+        is_named: false,
+    };
+    present(&context.call, context.project(), async { Ok(places) }).await
 }
 
 /// Waits for the diagnostics of the current text, since a script may just have changed it.

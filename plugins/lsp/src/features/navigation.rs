@@ -5,7 +5,7 @@ use lsp_types::request::{References, Request as _};
 use serde_json::json;
 
 use super::context::{Context, Need, position_params};
-use super::places::{Locator, PLACE_COUNT_MAX, Places};
+use super::places::{Locator, PLACE_COUNT_MAX, Places, present};
 use crate::protocol::message::List;
 use crate::protocol::types::Location;
 use crate::protocol::uri;
@@ -45,11 +45,11 @@ pub async fn find(context: &Context, method: &str, noun: &str) -> Result {
         [only] if !is_references && context.call.is_interactive() => return only.open().await,
         _ => {}
     }
-    Places {
+    let places = Places {
         project: context.project().into(),
         items,
         omitted,
-    }
-    .present(&context.call)
-    .await
+        is_named: false,
+    };
+    present(&context.call, context.project(), async { Ok(places) }).await
 }

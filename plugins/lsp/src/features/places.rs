@@ -1,8 +1,11 @@
 //! Lists of locations, shown in a picker or printed as `path:line:column: text`.
 
+use std::pin::pin;
+
 use apex_sdk::overlays::{self, Item, Location, Picker};
 use apex_sdk::proposals::Change;
 use apex_sdk::{Call, OverlayEvent, Result, files};
+use futures::future::{Either, select};
 use lsp_types::Position;
 use ropey::Rope;
 
@@ -98,64 +101,85 @@ pub struct Places {
     pub items: Vec<Place>,
     /// How many more the server reported.
     pub omitted: usize,
+    /// Whether the texts are names, which the query should match instead of the paths.
+    pub is_named: bool,
+}
+
+/// Lets the user pick a place or keep the list in a window. Prints the list for a script.
+///
+/// The picker opens before the list is ready, so that a query typed early stays out of the file.
+pub async fn present(
+    call: &Call,
+    project: &str,
+    places: impl Future<Output = Result<Places>>,
+) -> Result {
+    if !call.is_interactive() {
+        return call.print(&places.await?.listing(|path| path));
+    }
+    let options = Picker {
+        alternate: "list".into(),
+        ..picker(call, project)
+    };
+    let id = overlays::pick(call.call, &options)?;
+    let mut events = Events::of(Source::Overlay(id));
+    let (places, closed) = (pin!(places), pin!(events.next_overlay()));
+    let Either::Left((places, closed)) = select(places, closed).await else {
+        return Ok(());
+    };
+    fill(id, 0, &places)?;
+    if let OverlayEvent::Picked(choice) = closed.await
+        && choice.alternate
+    {
+        let (name, places) = (format!("{project}/+{}", call.name()), places?);
+        apex_sdk::show_output(&name, places.listing(|path| places.relative(path)))?;
+    }
+    Ok(())
+}
+
+/// Shows a list, or why there is none, in an open picker.
+pub fn fill(picker: u64, generation: u64, places: &Result<Places>) -> Result {
+    match places {
+        Ok(places) => places.add_to(picker, generation)?,
+        Err(error) => overlays::set_status(picker, &error.message)?,
+    }
+    overlays::add_items(picker, generation, &[], true)
 }
 
 impl Places {
-    /// Lets the user pick one or keep the list in a window. Prints the list for a script.
-    pub async fn present(&self, call: &Call) -> Result {
-        if !call.is_interactive() {
-            return call.print(&self.listing(|path| path));
-        }
-        let options = Picker {
-            alternate: "list".into(),
-            ..picker(call, &self.project)
-        };
-        let id = overlays::pick(call.call, &options)?;
-        self.fill(id, 0)?;
-        if let OverlayEvent::Picked(choice) = Events::of(Source::Overlay(id)).next_overlay().await
-            && choice.alternate
-        {
-            let name = format!("{}/+{}", self.project, call.name());
-            apex_sdk::show_output(&name, self.listing(|path| self.relative(path)))?;
-        }
-        Ok(())
-    }
-
-    pub fn fill(&self, picker: u64, generation: u64) -> Result {
+    fn add_to(&self, picker: u64, generation: u64) -> Result {
         for chunk in self.items.chunks(500) {
-            let items = chunk.iter().map(
-                |Place {
-                     path,
-                     line,
-                     column,
-                     text,
-                 }| {
-                    let address = format!("{}:{line}", self.relative(path));
-                    let location = Some(Location {
-                        path: path.clone(),
-                        line: *line,
-                        column: *column,
-                    });
-                    match text.as_str() {
-                        "" => Item {
-                            label: address,
-                            detail: String::new(),
-                            location,
-                        },
-                        _ => Item {
-                            label: text.clone(),
-                            detail: address,
-                            location,
-                        },
-                    }
-                },
-            );
+            let items = chunk.iter().map(|place| self.row(place));
             overlays::add_items(picker, generation, &Vec::from_iter(items), false)?;
         }
         if self.omitted > 0 {
             overlays::set_status(picker, &format!("{} more are not shown", self.omitted))?;
         }
-        overlays::add_items(picker, generation, &[], true)
+        Ok(())
+    }
+
+    fn row(&self, place: &Place) -> Item {
+        // The end of the path leaves room for the text. The preview's title has all of it.
+        let path = self.relative(&place.path);
+        let start = path
+            .rmatch_indices('/')
+            .nth(1)
+            .map_or(0, |(slash, _)| slash + 1);
+        let address = format!("{}:{}", &path[start..], place.line);
+        let (label, detail) = if self.is_named {
+            (place.text.clone(), address)
+        } else {
+            (format!("{address}: {}", place.text), String::new())
+        };
+        let location = Location {
+            path: place.path.clone(),
+            line: place.line,
+            column: place.column,
+        };
+        Item {
+            label,
+            detail,
+            location: Some(location),
+        }
     }
 
     fn relative<'a>(&self, path: &'a str) -> &'a str {

@@ -50,12 +50,24 @@ impl Signatures {
     /// Updates the popup if the typed character starts, continues or ends a call.
     pub fn typed(self: &Rc<Self>, request: &CompletionRequest, served: &Served) {
         let (typed, window) = (request.trigger.as_str(), request.window);
+        // A snippet inserts the punctuation of a call without any request.
+        let starts_argument = served
+            .document
+            .at_version(request.version)
+            .is_some_and(|base| {
+                let before = base.text().get_chars_at(request.position as usize);
+                let mut before = before
+                    .into_iter()
+                    .flat_map(|chars| chars.reversed().skip(1));
+                matches!(before.find(|c| *c != ' '), Some('(' | ','))
+            });
         let server = served.servers.iter().find(|server| {
             server
                 .options(METHOD, &served.document)
                 .is_some_and(|options| {
                     let is_open = self.popup.get().is_some();
-                    typed == ")"
+                    starts_argument
+                        || typed == ")"
                         || is_trigger(&options["triggerCharacters"], typed)
                         || (is_open
                             && (typed == ";" || is_trigger(&options["retriggerCharacters"], typed)))

@@ -1,4 +1,4 @@
-//! `Symbols`: the definitions in a file or a project.
+//! `Symbols` and `AllSymbols`: the definitions in a file or a project.
 
 use std::rc::Rc;
 use std::time::Duration;
@@ -9,7 +9,7 @@ use lsp_types::request::{DocumentSymbolRequest, Request as _, WorkspaceSymbolReq
 use serde_json::{Value, json};
 
 use super::context::{Context, Need};
-use super::places::{Locator, PLACE_COUNT_MAX, Place, Places, picker};
+use super::places::{Locator, PLACE_COUNT_MAX, Place, Places, fill, picker, present};
 use crate::markup::one_line;
 use crate::protocol::message::List;
 use crate::protocol::types::Symbol;
@@ -21,19 +21,18 @@ const QUERY_DELAY: Duration = Duration::from_millis(40);
 pub async fn run(context: &Rc<Context>) -> Result {
     let call = &context.call;
     let arguments = call.arguments();
-    if arguments.is_empty() {
+    if arguments.is_empty() && call.name() == "Symbols" {
         let params = json!({"textDocument": context.document.identifier()});
-        let mut places = fetch(context, DocumentSymbolRequest::METHOD, params).await?;
-        places.items.sort();
-        return places.present(call).await;
+        let in_file_order = async {
+            let mut places = fetch(context, DocumentSymbolRequest::METHOD, params).await?;
+            places.items.sort();
+            Ok(places)
+        };
+        return present(call, context.project(), in_file_order).await;
     }
-    let mut query = arguments
-        .strip_prefix("-p")
-        .unwrap_or(arguments)
-        .trim()
-        .to_owned();
+    let mut query = arguments.to_owned();
     if !call.is_interactive() {
-        return search(context, &query).await?.present(call).await;
+        return present(call, context.project(), search(context, &query)).await;
     }
     let options = Picker {
         live: true,
@@ -47,13 +46,7 @@ pub async fn run(context: &Rc<Context>) -> Result {
         let context = Rc::clone(context);
         latest.start(async move {
             tasks::sleep(QUERY_DELAY).await;
-            match search(&context, &query).await {
-                Ok(places) => places.fill(id, generation),
-                Err(error) => {
-                    overlays::set_status(id, &error.message)?;
-                    overlays::add_items(id, generation, &[], true)
-                }
-            }
+            fill(id, generation, &search(&context, &query).await)
         });
         (generation, query) = match events.next_overlay().await {
             OverlayEvent::QueryChanged { generation, query } => (generation, query),
@@ -111,5 +104,6 @@ async fn fetch(context: &Context, method: &str, params: Value) -> Result<Places>
         project: context.project().into(),
         items,
         omitted,
+        is_named: true,
     })
 }

@@ -9,6 +9,7 @@ use crate::markup::{clip, one_line};
 
 const LINE_COUNT_MAX: usize = 500;
 const WARNING_COUNT_MAX: usize = 8;
+const LINE_LEN_MAX: usize = 500;
 const JOB_COUNT_MAX: usize = 64;
 
 #[derive(Default)]
@@ -16,6 +17,8 @@ pub struct Log {
     lines: VecDeque<String>,
     /// The start of standard error, which usually says why a server did not start.
     pub first_errors: String,
+    /// Standard error since its last line feed.
+    partial_line: Vec<u8>,
     topics: BTreeSet<String>,
     notices: Vec<u64>,
 }
@@ -34,7 +37,14 @@ impl Log {
         let text = String::from_utf8_lossy(bytes);
         self.first_errors
             .push_str(clip(&text, 200 - self.first_errors.len()));
-        self.add(&text);
+        for piece in bytes.split_inclusive(|byte| *byte == b'\n') {
+            let room = LINE_LEN_MAX - self.partial_line.len();
+            self.partial_line.extend(piece.iter().take(room));
+            if piece.ends_with(b"\n") {
+                let line = std::mem::take(&mut self.partial_line);
+                self.add(&String::from_utf8_lossy(&line));
+            }
+        }
     }
 
     /// Logs a problem, and shows it if it is the first on its topic.

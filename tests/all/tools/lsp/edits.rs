@@ -30,6 +30,10 @@ fn one_invalid_change_cancels_the_whole_edit() {
             edits(&home, "b.x", &[edit(0, 1, 4, "new")]),
             "the server's copy may differ",
         ),
+        (
+            edits(&home, "b.x", &[edit(0, 4, 7, "new")]),
+            "the server's copy may differ",
+        ),
         (valid("../outside.x"), "outside the project"),
         (valid("link.x"), "outside the project"),
         (valid("missing.x"), "missing.x"),

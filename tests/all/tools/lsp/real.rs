@@ -1,8 +1,9 @@
 //! The built-in servers on projects with CRLF line endings and characters outside the BMP.
 
 use apex_tests::harness::{of_run, servers, skip};
+use serde_json::json;
 
-use super::{Window, assert_contains, on_disk, path, start, wait_text};
+use super::{Window, assert_contains, on_disk, path, start, wait_text, write};
 
 /// The first file calls `area` after an emoji, on line 4, and has a type error on line 5. The
 /// second defines it on line 2 and is never opened.
@@ -21,6 +22,9 @@ fn check(files: &[(&str, &str)]) {
         format!("{name}:{line}:{column}: {}\n", text.trim())
     };
     let home = start(&servers::config(), &files);
+    // clangd indexes only the files in a compilation database.
+    let unit = json!({"directory": path(&home, ""), "file": "main.c", "command": "cc main.c"});
+    write(&home, "compile_commands.json", &json!([unit]).to_string());
     let main = Window::open(&home, files[0].0);
     wait_text(&format!("{}:5:", files[0].0), || main.exec("Diagnostics"));
     main.move_after("are");
