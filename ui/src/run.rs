@@ -302,9 +302,9 @@ impl Running {
                 pause(stdin)?;
             }
             self.tell();
-            if is_key {
-                // A flood of keys does not keep the daemon waiting: without the yield the runtime
-                // would not look at the socket, and the loop would not hear of what is there.
+            if is_key || has_input(stdin)? {
+                // The runtime polls only during a yield. Without one, a flood of keys would starve
+                // the socket, and a flood of messages would starve the keys.
                 tokio::task::yield_now().await;
                 self.take_messages(stdin, terminal)?;
             }
