@@ -143,6 +143,9 @@ impl Apply {
             .filter(|line| line.starts_with(HEADER_MARK));
         let at = Span::from(0..header.map_or(0, |line| line.chars().count()));
         changes.push(change(self.results, vec![Splice { at, text }])?);
+        if self.call.is_interactive() {
+            changes.push(Change::Show((self.results, "#0".into())));
+        }
         proposals::propose(&changes).map(Stage::Proposed)
     }
 

@@ -104,7 +104,10 @@ impl Searches {
 
     fn run(&mut self, search: Search) -> Result {
         if search.query.pattern.is_empty() {
-            return search.finish(Err(Error::failed("type a pattern to search for")));
+            return match search.target {
+                Target::Picker { .. } => search.finish(Ok(())),
+                _ => search.finish(Err(Error::failed("type a pattern to search for"))),
+            };
         }
         match files::search(&search.root, &search.query) {
             Ok(request) => drop(self.running.insert(request, search)),

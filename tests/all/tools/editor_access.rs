@@ -19,7 +19,7 @@ fn built_in_commands_and_settings_stay_within_the_grant() {
         "Get",
         "Trust",
         "Grant caller",
-        "Edit ,d",
+        "Edit 1d",
         "touch x",
         "ID\ntouch x",
     ] {

@@ -88,8 +88,9 @@ fn typing_and_tidy_go_on_whatever_a_tool_does() {
         writer.home.ok(&["set", "tool.hostile.dir", place]);
         prepare(&mut writer, how);
         writer.write_line();
-        wait_log(&writer, words);
+        // Dropped lines are reported at the next call.
         writer.write_line();
+        wait_log(&writer, words);
     }
     writer.check_tidy();
     let log = writer.home.ok(&["tool", "log", "hostile"]);
