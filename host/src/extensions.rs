@@ -16,7 +16,7 @@ pub(crate) struct SessionRequest {
     pub(crate) client: Asker,
     pub(crate) id: RequestId,
     pub(crate) request: Request,
-    /// Signalled when the session takes the request. The connection waits for that, which keeps
+    /// Signalled when the session has handled it. The connection waits for that, which keeps
     /// its messages in order and bounds the queue to one request per connection.
     pub(crate) taken: oneshot::Sender<()>,
 }

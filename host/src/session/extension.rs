@@ -1,5 +1,6 @@
 //! Dispatches the extension requests of attached clients.
 
+use apex_core::ids::RequestId;
 use apex_core::message::Answer;
 use apex_core::message::extension::{self, Request};
 use apex_core::node::authority::Asker;
@@ -8,32 +9,38 @@ use super::open::Opener;
 use super::services::loads;
 use super::{Session, agent, channel, exec, history, preview, private};
 use crate::extensions::SessionRequest;
+use crate::seam;
 
 impl Session {
     pub(super) fn take_extension(&mut self, queued: SessionRequest) {
+        self.handle_extension(queued.client, queued.id, queued.request);
+        // Any earlier, and keys that the connection writes directly could overtake this request.
         let _ = queued.taken.send(());
-        if let Request::UnsavedPrivate(_) = queued.request {
+    }
+
+    fn handle_extension(&mut self, client: seam::Asker, id: RequestId, request: Request) {
+        if let Request::UnsavedPrivate(_) = request {
             let names = private::unsaved(self.authority.node().state());
-            return queued.client.reply(queued.id, Ok(Answer::Lines(names)));
+            return client.reply(id, Ok(Answer::Lines(names)));
         }
-        if let Request::Excerpt { rows, .. } = queued.request {
+        if let Request::Excerpt { rows, .. } = request {
             let bytes = self.authority.node().state().to_excerpt(rows);
             let answer = bytes.map_or(Answer::Done, |bytes| Answer::Piece {
                 bytes: bytes.into(),
                 is_last: true,
             });
-            return queued.client.reply(queued.id, Ok(answer));
+            return client.reply(id, Ok(answer));
         }
-        let Some(attachment) = self.authority.attachment_of(queued.client.connection) else {
+        let Some(attachment) = self.authority.attachment_of(client.connection) else {
             return;
         };
         self.heard_at = self.now();
         let asker = Asker {
-            connection: Some(queued.client.connection),
+            connection: Some(client.connection),
             attachment,
-            request: queued.id,
+            request: id,
         };
-        match queued.request {
+        match request {
             Request::OpenPrivate(path) => self.open(Opener::Private(asker), "/", &path),
             Request::ListenToWindow(window) => {
                 let result = self.relay.listen(&self.authority, window, asker);
@@ -48,7 +55,7 @@ impl Session {
                 self.answer(asker, listener.map(|_| Answer::Done));
             }
             Request::RunCommand(submission) => exec::submit(self, asker, submission),
-            Request::OpenChannel => channel::subscribe(self, asker, queued.client.peer),
+            Request::OpenChannel => channel::subscribe(self, asker, client.peer),
             Request::ToTool(message) => channel::receive(self, asker, &message),
             Request::Preview { path, skip } => self.background.run(
                 move || preview::read(&path, skip),

@@ -69,6 +69,19 @@ fn with_an_old_daemon_a_drop_stops_later_keys() {
     pty.wait_for("got [AABBDD]");
 }
 
+#[test]
+fn the_first_keys_on_each_connection_stay_in_order() {
+    let home = Home::new();
+    Terminal::new(&home, PROGRAM);
+    for round in 0..10 {
+        let mut pty = Pty::apex(&home, &[]);
+        pty.wait_for("ready");
+        let line = format!("the quick brown fox {round}");
+        pty.keys(&format!("ready\r{line}\r"));
+        pty.wait_for(&format!("got [{line}]"));
+    }
+}
+
 fn through(home: &Home, proxy: &Proxy) -> Pty {
     let mut pty = Pty::apex_of(home, &[], |command| {
         command.env("APEX_RUNTIME_DIR", proxy.runtime())

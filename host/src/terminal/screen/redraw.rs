@@ -191,10 +191,10 @@ impl Redraw {
         let look = |cell: &Cell| (cell.fg, cell.bg, cell.flags & LOOKS, cell.underline_color());
         let link = cell.hyperlink();
         if link != self.style.hyperlink() {
-            self.out += &format!(
-                "\x1b]8;;{}\x07",
-                link.as_ref().map_or("", |link| link.uri())
-            );
+            let target = link.map_or(";".into(), |link| {
+                format!("id={};{}", link.id(), link.uri())
+            });
+            self.out += &format!("\x1b]8;{target}\x07");
         } else if look(cell) == look(&self.style) {
             return;
         }
