@@ -34,6 +34,7 @@ impl Bindings {
                 .keymap
                 .reserved(key)
                 .filter(|_| !self.is_quoting)
+                .filter(|_| !(ws.session.is_acme() && self.keymap.is_free_in_acme(key)))
                 .or(Some(input));
         }
         if !has_overlay && win::control_key(ws, key).is_some() {

@@ -123,6 +123,12 @@ impl Keymap {
         find(&DEFAULTS, plain)?.input.clone()
     }
 
+    /// Returns whether the acme preset leaves a key to programs even if it is reserved by default.
+    pub(crate) fn is_free_in_acme(&self, key: Key) -> bool {
+        matches!(key.code, Code::Char(_) | Code::F(10..))
+            && find(&self.terminal, key.canonical()).is_none()
+    }
+
     /// Returns the keys that the user or the defaults bind outside terminals.
     pub(crate) fn keys(&self) -> impl Iterator<Item = Key> {
         self.editor
@@ -266,6 +272,8 @@ mod tests {
         assert_eq!(press("Ctrl-S"), None);
         assert_eq!(press("Ctrl-B"), Some(UserInput::Action(Action::Prompt)));
         assert_eq!(press("Shift-F8"), press("Ctrl-B"));
+        let is_free = |name| keymap.is_free_in_acme(Key::parse(name).unwrap());
+        assert!(is_free("Alt-Shift-P") && !is_free("Ctrl-B") && !is_free("Shift-F8"));
     }
 
     #[test]
