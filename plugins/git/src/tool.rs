@@ -1,5 +1,7 @@
 //! Routes events, and runs the commands that work on hunks.
 
+use std::collections::BTreeMap;
+
 use apex_sdk::proposals::{self, Change, Edit};
 use apex_sdk::{
     BufferInfo, Call, Error, Event, Progress, Result, Selector, Span, Splice, Tool, show_output,
@@ -24,8 +26,8 @@ pub struct Git {
     blame: Blame,
     index: Index<Request>,
     selector: Selector,
-    /// The undecided proposal of a `RevertHunk`. A second one would restore deleted lines twice.
-    revert: Option<(u64, Call)>,
+    /// The undecided proposals of `RevertHunk`.
+    reverts: BTreeMap<u64, Request>,
 }
 
 impl Tool for Git {
@@ -77,9 +79,9 @@ impl Tool for Git {
             }
         }
         if let Event::Decided(id, outcome) = &event
-            && let Some((_, call)) = self.revert.take_if(|(proposal, _)| *proposal == *id)
+            && let Some(request) = self.reverts.remove(id)
         {
-            call.finish(outcome.clone().map(drop));
+            request.call.finish(outcome.clone().map(drop));
         }
         self.marks.handle(&event)
     }
@@ -108,11 +110,11 @@ impl Git {
                 show_output(&format!("{}{DIFF_SUFFIX}", file.root), text)?;
             }
             "Diff" => call.print(&comparison.unified(&file.relative))?,
-            _ if buffer.version != request.version || self.revert.is_some() => {
+            _ if buffer.version != request.version => {
                 return Err(Error::failed("the buffer changed meanwhile; try again"));
             }
             "RevertHunk" => {
-                return self.revert(call, &buffer, comparison.revert(call.body_selection));
+                return self.revert(request, &buffer, comparison.revert(call.body_selection));
             }
             name => {
                 let from = call.body_selection.q0;
@@ -126,7 +128,7 @@ impl Git {
 
     fn revert(
         &mut self,
-        call: &Call,
+        request: &Request,
         buffer: &BufferInfo,
         splices: Vec<Splice>,
     ) -> Result<Progress> {
@@ -135,12 +137,21 @@ impl Git {
                 "there is no change here; move to a marked line",
             ));
         }
+        // A repeated command would restore deleted lines twice.
+        if self
+            .reverts
+            .values()
+            .any(|earlier| earlier.version == request.version)
+        {
+            return Err(Error::failed("another revert is in progress; try again"));
+        }
         let edit = Edit {
             buffer: buffer.id,
             base: buffer.version,
             splices,
         };
-        self.revert = Some((proposals::propose(&[Change::Edit(edit)])?, call.clone()));
+        let proposal = proposals::propose(&[Change::Edit(edit)])?;
+        self.reverts.insert(proposal, request.clone());
         Ok(Progress::Pending)
     }
 }

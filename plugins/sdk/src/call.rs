@@ -76,8 +76,11 @@ impl Selector {
 
     /// Takes every event of the tool.
     pub fn handle(&mut self, event: &Event) {
-        if let Event::Decided(id, _) = event {
-            self.0.take_if(|last| last.id == *id);
-        }
+        self.0.take_if(|last| match event {
+            Event::Decided(id, _) => last.id == *id,
+            // This comes sooner than the decision, which waits for the disk.
+            Event::Selected(now) => now.window == last.window && now.at == last.at,
+            _ => false,
+        });
     }
 }
