@@ -288,7 +288,7 @@ mod tests {
         let (channel, outlet) = (Channel::default(), Outlet::new());
         let port = channel.connect(TOOL);
         channel.subscribe(UI, outlet.clone(), RequestId::new(1));
-        let large = ToUi::Overlay(TOOL, Update::Status(1, "x".repeat(1 << 20)));
+        let large = ToUi::Overlay(TOOL, Update::CommandFinished("x".repeat(1 << 20)));
         for _ in 0..40 {
             channel.send_to_ui(None, &large);
         }

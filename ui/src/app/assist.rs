@@ -86,10 +86,13 @@ impl Assist {
         input: &UserInput,
         action: Option<Action>,
     ) -> bool {
-        let Some(menu) = self.menu.as_mut().filter(|menu| menu.is_visible()) else {
+        let Some(menu) = &mut self.menu else {
             return false;
         };
         match (list_motion(input), action) {
+            // Ctrl-N must not jump to a search match just because the rows are late.
+            (Some(1), _) if !menu.is_visible() => menu.activate(ws),
+            _ if !menu.is_visible() => return false,
             (Some(1), _) | (_, Some(Action::Complete)) => menu.move_by(ws, 1),
             (_, Some(Action::Escape)) => self.menu = None,
             _ if !menu.is_active() => return false,

@@ -10,7 +10,7 @@ mod sources;
 
 use std::collections::VecDeque;
 
-use apex_core::exec::Invocation;
+use apex_core::exec::{self, Invocation, UiCommand};
 use apex_core::ids::{AttachmentId, Millis, RequestId, WindowId};
 use apex_core::message::extension::overlay::{self, Choice, Event, Location, Update};
 use apex_core::message::{Answer, ClientMessage, ErrorMessage, Query};
@@ -371,7 +371,14 @@ impl Dialogs {
             ) if is_open(id) => {
                 return dialog.picker.add(generation, items, is_done);
             }
-            (Update::Status(id, text), _) if is_open(id) => {
+            (
+                Update::Status {
+                    id,
+                    generation,
+                    text,
+                },
+                _,
+            ) if is_open(id) && generation == dialog.picker.generation => {
                 dialog.picker.status = text;
                 return;
             }
@@ -472,6 +479,21 @@ impl Dialog {
                 },
             );
         }
+    }
+}
+
+/// Returns the built-in picker that a command opens. Such a command must not queue behind edits,
+/// or the query would be typed into the file meanwhile.
+pub(super) fn built_in(ws: &Workspace, invocation: &Invocation) -> Option<UiCommand> {
+    let Invocation::Command { text, .. } = invocation else {
+        return None;
+    };
+    match text.as_str() {
+        _ if exec::is_tool_command(ws.state(), text) => None,
+        "Palette" => Some(UiCommand::Palette),
+        "Windows" => Some(UiCommand::Windows),
+        "Sessions" => Some(UiCommand::Sessions(String::new())),
+        _ => None,
     }
 }
 

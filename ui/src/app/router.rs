@@ -10,7 +10,7 @@ use super::bindings::Bindings;
 use super::channel::Received;
 use super::clipboard::{Clipboard, Paste};
 use super::commands::{self, Commands};
-use super::dialog::Dialogs;
+use super::dialog::{self, Dialogs};
 use super::editor::Editor;
 use super::editor::complete::Completer;
 use super::editor::find::Find;
@@ -266,7 +266,9 @@ impl Router {
                 }
             }
             Intent::Run(invocation) => {
-                if let Some(invocation) = self.dialogs.admit(ws, invocation)
+                if let Some(picker) = dialog::built_in(ws, &invocation) {
+                    self.route_ui_command(ws, ws.command_view(), picker);
+                } else if let Some(invocation) = self.dialogs.admit(ws, invocation)
                     && let Some(invocation) = self.pending.admit_command(ws, invocation)
                 {
                     self.carry_out(ws, Ready::Command(invocation));

@@ -67,6 +67,7 @@ fn write(grid: &mut Grid, mut area: Rect, text: &str, role: Role, matches: &[u32
     if area.height == 0 {
         return area;
     }
+    let mut last = None;
     let highlighted = grid.looks.over(role, "ui.popup.match");
     for (index, cluster) in (0..).zip(text.graphemes(true)) {
         let role = if matches.contains(&index) {
@@ -77,6 +78,10 @@ fn write(grid: &mut Grid, mut area: Rect, text: &str, role: Role, matches: &[u32
         for shown in spelled(if cluster == "\t" { TAB } else { cluster }).graphemes(true) {
             let width = cells(shown.width().min(2));
             if width > area.width {
+                if let Some(cell) = last {
+                    grid.fill(cell, role);
+                    grid.words(cell, "…", role);
+                }
                 return skip(area, width);
             }
             if width == 0 || shown.contains(char::is_control) {
@@ -86,6 +91,7 @@ fn write(grid: &mut Grid, mut area: Rect, text: &str, role: Role, matches: &[u32
                 Ok(c) => grid.set(Rect { width, ..area }, c, role),
                 Err(_) => grid.set_cluster(Rect { width, ..area }, shown.into(), role),
             }
+            last = Some(Rect { width, ..area });
             area = skip(area, width);
         }
     }

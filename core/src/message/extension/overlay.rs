@@ -47,7 +47,11 @@ pub enum Update {
         items: Vec<Item>,
         is_done: bool,
     },
-    Status(u64, String),
+    Status {
+        id: u64,
+        generation: u64,
+        text: String,
+    },
     Close(u64),
     /// The command with this name, which the UI ran, has finished.
     CommandFinished(String),

@@ -126,8 +126,15 @@ impl Host for Guest {
     }
 
     fn set_status(&mut self, id: u64, text: String) -> Result<(), Error> {
-        let (ui, _) = self.overlays.dialog(id)?;
-        self.overlays.push(Some(ui), Update::Status(id, line(text)))
+        let (ui, dialog) = self.overlays.dialog(id)?;
+        self.overlays.push(
+            Some(ui),
+            Update::Status {
+                id,
+                generation: dialog.generation,
+                text: line(text),
+            },
+        )
     }
 
     fn close(&mut self, id: u64) {

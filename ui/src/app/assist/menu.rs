@@ -373,6 +373,16 @@ impl Menu {
         self.rows.get(self.row()?).copied()
     }
 
+    /// Selects the best row, now or when there is one.
+    pub(super) fn activate(&mut self, ws: &mut Workspace) {
+        self.focus = Focus::Best;
+        self.rank(ws);
+        self.advance(ws);
+        if self.rows.is_empty() && self.unanswered.is_empty() {
+            ws.info("no completions; for the next match, press Esc first");
+        }
+    }
+
     /// Moves the selection of a visible menu by one row, or starts at the first.
     pub(super) fn move_by(&mut self, ws: &mut Workspace, step: isize) {
         let count = self.rows.len();

@@ -311,3 +311,30 @@ fn help_explains_commands_keys_settings_and_pages() {
     rig.act("key F8\ntype Help pickres\\n");
     assert!(rig.world.status(0).contains("try Help pickers"));
 }
+
+#[test]
+fn ctrl_n_after_typing_selects_a_row_that_arrives_later() {
+    let mut rig = Rig::new("| match");
+    assert_eq!(
+        rig.act("key Ctrl-F\ntype match\\n\nkey Ctrl-Home\ntype f\nkey Ctrl-N"),
+        "f| match"
+    );
+    rig.offer(snippet("function"));
+    assert_eq!(rig.act("type \\n"), "function| match");
+}
+
+#[test]
+fn a_built_in_picker_opens_while_edits_are_queued() {
+    let mut rig = Rig::new("|");
+    rig.world.join(80, 24, Takeover::Transfer);
+    for action in [
+        Action::Insert('a'),
+        Action::Command("Palette"),
+        Action::Insert('b'),
+    ] {
+        rig.world.update(0, Event::Input(Input::Action(action)));
+    }
+    rig.world.run();
+    assert!(rig.shows("> b"));
+    assert_eq!(rig.world.text_of("/t/a.txt").unwrap(), "a");
+}
