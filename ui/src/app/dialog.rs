@@ -154,6 +154,30 @@ impl Dialogs {
         is_offered.then_some(invocation)
     }
 
+    /// Catches the query after a key of the bundled `find` while that is being built or is missing.
+    pub(super) fn on_unbound(&mut self, ws: &mut Workspace, input: &UserInput) {
+        let UserInput::Key(key) = input else { return };
+        let name = match key.code {
+            _ if self.is_open() || ws.session.is_acme() => return,
+            Code::Char('p') if key.ctrl => "Files",
+            Code::Char('/') if key.alt => "Grep",
+            _ => return,
+        };
+        if !exec::is_tool_command(ws.state(), name) {
+            let command = ToolCommand {
+                tool: "find".into(),
+                line: name.into(),
+            };
+            let unsent = Some(Invocation::Command {
+                view: ws.command_view(),
+                text: name.into(),
+            });
+            let dialog = self.show(ws, name, Shape::Line, Owner::Expected { command, unsent });
+            dialog.picker.status =
+                "waiting for the tool find (see `apex tools`); Esc cancels".into();
+        }
+    }
+
     fn is_holding(&self) -> bool {
         self.next_session.is_some()
             || self.open.as_ref().is_some_and(|dialog| {

@@ -114,7 +114,9 @@ impl Router {
         {
             return;
         }
-        let Some(input) = bound else { return };
+        let Some(input) = bound else {
+            return self.dialogs.on_unbound(ws, &raw);
+        };
         if self.overlays.is_empty() && self.search.is_open() {
             if self.search.handle(ws, &input, self.clipboard.text()) {
                 return;

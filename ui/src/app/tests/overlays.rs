@@ -338,3 +338,8 @@ fn a_built_in_picker_opens_while_edits_are_queued() {
     assert!(rig.shows("> b"));
     assert_eq!(rig.world.text_of("/t/a.txt").unwrap(), "a");
 }
+
+#[test]
+fn a_query_stays_out_of_the_file_while_find_is_missing() {
+    check("|", "key Ctrl-P\ntype main\\n\nkey Esc\ntype x", "x|");
+}
