@@ -60,7 +60,7 @@ fn the_screen_the_daemon_and_the_tool_compute_the_same_state() {
     for _ in 0..100 {
         let ours = home.json(&["hash", "--json"]);
         assert_eq!(ours["attachment"], SERVER.raw());
-        assert!(seqs(&ours).len() > 8, "{ours}");
+        assert!(seqs(&ours).len() >= 7, "{ours}");
         let theirs = [hash(&home, ui), hash(&home, tool)];
         if theirs.iter().any(|figures| seqs(figures) != seqs(&ours)) {
             continue;

@@ -118,12 +118,7 @@ fn a_long_path_is_shortened_and_lines_wrap_at_words() {
 #[test]
 fn the_acme_preset_keeps_the_listing_and_has_no_gutter() {
     let home = Home::new();
-    fs::create_dir_all(home.path().join("config/apex")).unwrap();
-    fs::write(
-        home.path().join("config/apex/settings.toml"),
-        "preset = 'acme'",
-    )
-    .unwrap();
+    home.use_acme_preset();
     numbered(&home, "a");
     let ui = start(&home, &["a"], 80, 24);
     assert_eq!(ui.wait_for("a-1."), (1, 14));

@@ -124,7 +124,7 @@ fn win_sends_lines_that_are_edited_freely_until_then() {
     pty.keys(PROMPT);
     pty.keys("win env PS1=prompt: sh\r");
     pty.wait_for("/-env Del");
-    pty.wait_for("█prompt:");
+    pty.wait_for("│ prompt:");
     // To its end, behind the prompt.
     pty.keys("\x1b[1;5F");
     pty.keys("printf 'd%sne\\n' a");
@@ -155,7 +155,7 @@ fn what_is_typed_beside_output_reaches_the_program_whole() {
     pty.wait_for("Newcol");
     pty.keys(PROMPT);
     pty.keys(&format!("win sh {}\r", text(&script)));
-    pty.wait_for("│tick");
+    pty.wait_for("│ tick");
     pty.keys("\x1b[1;5F");
     let lines: String = (0..100).map(|n| format!("line {n} of them\n")).collect();
     for key in lines.chars() {

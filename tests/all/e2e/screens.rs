@@ -33,6 +33,7 @@ fn fixed_files() -> PathBuf {
 fn check_screen(size: (u16, u16)) {
     let files = fixed_files();
     let home = Home::new();
+    home.use_acme_preset();
     let _daemon = home.daemon();
     let apex = program("apex");
     let mut pty = Pty::program(&home, (&apex, &["notes.txt"]), size, |command| {

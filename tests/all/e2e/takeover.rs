@@ -44,12 +44,15 @@ fn leases(peer: &Peer, buffer: BufferId) -> Vec<(bool, AttachmentId)> {
         .collect()
 }
 
-/// Returns the rows of a window's body, none below its text, without the column of the scroll bar.
+/// Returns the rows of a window's body, none below its text, without the scroll bar and the gutter.
 fn rows(screen: &Screen, path: &Path) -> Option<Vec<String>> {
     let (_, y) = screen.find(&format!("{} Del", text(path)))?;
     let all = screen.text();
     let body = all.lines().skip(usize::from(y) + 1);
-    let mut rows: Vec<String> = body.map(|row| row.chars().skip(1).collect()).collect();
+    let mut rows: Vec<String> = body
+        .take_while(|row| !row.starts_with('□'))
+        .map(|row| row.chars().skip(6).collect())
+        .collect();
     while rows.last().is_some_and(String::is_empty) {
         rows.pop();
     }

@@ -12,6 +12,8 @@ fn a_tool_asks_on_the_screen_and_is_answered_there_or_by_a_command() {
     let path = home.file("a.txt", b"text\n");
     let mut pty = screen(&home, &path);
     home.install("plumb");
+    pty.wait_for("1 tool needs permission");
+    pty.keys("\x1bxGrants\r");
     pty.wait_for("Read all open files: hears of looks in every buffer");
     let said = home.ok(&["tool", "grants"]);
     assert!(said.contains("plumb: asks\n"), "{said}");
@@ -22,6 +24,8 @@ fn a_tool_asks_on_the_screen_and_is_answered_there_or_by_a_command() {
     pty.wait_gone("+Grants");
     home.wait_tool("plumb", |tool| state(tool) == "running");
     home.install("loop");
+    pty.wait_for("1 tool needs permission");
+    pty.keys("\x1bxGrants\r");
     pty.wait_for("Grant loop");
     home.ok(&["tool", "deny", "loop"]);
     pty.wait_gone("+Grants");
@@ -32,7 +36,7 @@ fn a_tool_asks_on_the_screen_and_is_answered_there_or_by_a_command() {
     let pty = screen(&home, &path);
     home.ok(&["notify", "here it is"]);
     pty.wait_for("here it is");
-    assert!(!pty.text().contains("+Grants"), "{}", pty.text());
+    assert!(!pty.text().contains("Grants"), "{}", pty.text());
     let said = home.ok(&["tool", "grants"]);
     assert!(said.contains("loop: denied\n") && said.contains("plumb: granted\n"));
     home.ok(&["tool", "grant", "loop"]);

@@ -100,6 +100,13 @@ impl Home {
         path
     }
 
+    /// Gives new sessions acme's layout and keys.
+    pub fn use_acme_preset(&self) {
+        let directory = self.0.join("config/apex");
+        fs::create_dir_all(&directory).unwrap();
+        fs::write(directory.join("settings.toml"), "preset = 'acme'").unwrap();
+    }
+
     /// What tells the programs that they run for this user.
     #[must_use]
     pub fn environment(&self) -> Vec<(&'static str, PathBuf)> {
