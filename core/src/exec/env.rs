@@ -39,6 +39,8 @@ pub struct Env<'a> {
     pub views: Option<&'a BTreeMap<ViewId, View>>,
     /// Whether files are on another machine, so that only the daemon can check for them.
     pub is_remote: bool,
+    /// Whether extension requests reach the daemon. Front ends of the first release drop them.
+    pub has_extensions: bool,
     /// The width of the last column, in cells.
     pub last_column_width: u16,
 }
@@ -68,6 +70,7 @@ impl<'a> Env<'a> {
             last_window: None,
             views: None,
             is_remote: false,
+            has_extensions: true,
             last_column_width: u16::MAX,
         }
     }

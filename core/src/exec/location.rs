@@ -155,9 +155,10 @@ fn suffix<'a>(before: &str, text: &'a str) -> Option<Suffix<'a>> {
         });
     }
     after(":", ':')
-        // Python, bash and Perl.
+        // Python, bash, dash and Perl.
         .or_else(|| after("\", line ", ':'))
         .or_else(|| after(": line ", ':'))
+        .or_else(|| after(": ", ':').filter(|suffix| suffix.rest.starts_with(": ")))
         .or_else(|| after(" line ", ':').filter(|_| before.contains(" at ")))
         // Maven, then tsc and MSBuild.
         .or_else(|| after(":[", ','))

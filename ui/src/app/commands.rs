@@ -54,6 +54,7 @@ impl Commands {
         env.last_window = ws.last_window;
         env.views = Some(&ws.local);
         env.is_remote = self.is_remote;
+        env.has_extensions = self.has_workers;
         env.last_column_width = ws
             .geometry
             .visible

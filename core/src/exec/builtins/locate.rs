@@ -62,17 +62,25 @@ pub(super) fn first(
         return then(cx, None);
     }
     let directory = cx.env.directory(view);
-    if cx.env.is_offline() || cx.env.node().has_old_daemon {
-        let open = locations.iter().enumerate().find_map(|(index, location)| {
-            let mut paths = location.names.iter().map(|name| join(&directory, name));
-            let path = paths.find(|path| cx.env.state().buffer_named(path).is_some())?;
-            Some(Found {
-                index,
-                address: location.address.clone(),
-                paths: [path].into(),
-            })
+    if cx.env.is_offline() || cx.env.node().has_old_daemon || !cx.env.has_extensions {
+        // Only the window's own directory can be checked.
+        let names = locations.iter().flat_map(|location| &location.names);
+        let paths = names.map(|name| join(&directory, name)).collect();
+        return cx.probe(paths, move |cx, existing| {
+            let found = locations
+                .into_iter()
+                .enumerate()
+                .find_map(|(index, location)| {
+                    let mut paths = location.names.iter().map(|name| join(&directory, name));
+                    let path = paths.find(|path| existing.contains(path))?;
+                    Some(Found {
+                        index,
+                        address: location.address,
+                        paths: [path].into(),
+                    })
+                });
+            then(cx, found)
         });
-        return then(cx, open);
     }
     let mention = |location: &Location| Mention {
         names: location.names.clone(),

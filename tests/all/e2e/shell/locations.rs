@@ -51,6 +51,8 @@ const OUTPUT: &[(&str, &str)] = &[
         "src/t.ts:2:5",
     ),
     ("^src/t.ts:3:42nd street\r", "src/t.ts:3:1"),
+    ("^run.sh: 3: eco: not found", "run.sh:3:1"),
+    ("^run.sh: line 2: eco: command not found", "run.sh:2:1"),
     ("^src/t.ts-4-context", "src/t.ts:4:1"),
     ("src/t.ts\n1:a\n^5:b", "src/t.ts:5:1"),
     ("HEAD:src/^t.ts:2:text", "src/t.ts:2:1"),

@@ -135,7 +135,7 @@ fn what_changed_on_disk_is_shown_beside_what_is_here() {
     world.act(0, "type mine\nkey Ctrl-S");
     let (command, input) = world.piped.last().unwrap();
     assert!(
-        command.starts_with("diff ") && command.ends_with("'/t/f' -"),
+        command.starts_with("diff ") && command.ends_with(" /t/f -"),
         "{command}"
     );
     assert_eq!(input, "mine");
@@ -158,7 +158,7 @@ fn a_dump_is_written_and_loaded() {
     execute(&mut world, "Zerox");
     execute(&mut world, "Dump d");
     let (command, dump) = world.piped.last().unwrap().clone();
-    assert!(command.contains("mv '/t/d'.new '/t/d'"), "{command}");
+    assert!(command.contains("mv /t/d.new /t/d"), "{command}");
     let mut other = World::new(80, 40);
     other.disk.insert("/t/a.txt".into(), "one\ntwo\n".into());
     other.disk.insert("/t/d".into(), dump);

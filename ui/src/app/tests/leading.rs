@@ -64,7 +64,9 @@ fn taking_over_moves_the_lead_and_nothing_is_lost() {
     );
     assert_eq!(world.shown(0, view), "2text1345|");
     assert!(
-        world.status(0).starts_with("watching, led by 2 (ui2)"),
+        world
+            .status(0)
+            .starts_with("your keys still edit; watching, led by 2 (ui2)"),
         "{}",
         world.status(0)
     );
