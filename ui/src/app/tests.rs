@@ -319,7 +319,7 @@ impl World {
                 let name = pipe.environment.iter().find(|(name, _)| name == "samfile");
                 (format!("{}.txt\n", name.unwrap().1), 0)
             }
-            "cat '/t/d'" => (self.disk["/t/d"].clone(), 0),
+            "cat /t/d" => (self.disk["/t/d"].clone(), 0),
             diff if diff.starts_with("diff ") => ("-other\n+mine\n".into(), 1),
             _ => (String::new(), 127),
         };

@@ -312,7 +312,8 @@ fn show_home(
     let home = ws.directory(ViewId::Body(window));
     let is_outdated = |focus: ViewId| match replaces {
         Some(_) => focus.window() == replaces,
-        None => !ws.directory(focus).starts_with(&home),
+        // A shell keeps the keyboard across a reattach, wherever it has changed directory to.
+        None => ws.terminal(focus).is_none() && !ws.directory(focus).starts_with(&home),
     };
     if ws.focus.is_none_or(is_outdated) {
         ws.set_focus(ViewId::Body(window));
