@@ -120,7 +120,7 @@ impl Git {
                 let from = call.body_selection.q0;
                 let q0 = comparison.neighbour(from, name == "NextHunk");
                 let q0 = q0.ok_or_else(|| Error::failed(unchanged()))?;
-                self.selector.select(call.window, Span { q0, q1: q0 })?;
+                self.selector.jump(call, Span { q0, q1: q0 })?;
             }
         }
         Ok(Progress::Done)

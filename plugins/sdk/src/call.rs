@@ -74,6 +74,18 @@ impl Selector {
         Ok(())
     }
 
+    /// Like [`Self::select`] in the command's window, and scrolls there if a UI ran the command.
+    pub fn jump(&mut self, call: &Call, at: Span) -> Result {
+        let window = call.window;
+        if !call.is_interactive() {
+            return self.select(window, at);
+        }
+        let address = format!("#{},#{}", at.q0, at.q1);
+        let id = proposals::propose(&[Change::Show((call.body()?.id, address))])?;
+        self.0 = Some(Proposed { id, window, at });
+        Ok(())
+    }
+
     /// Takes every event of the tool.
     pub fn handle(&mut self, event: &Event) {
         self.0.take_if(|last| match event {

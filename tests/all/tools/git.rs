@@ -122,3 +122,11 @@ fn git_runs_only_while_the_project_is_trusted() {
     editor.home.ok(&["trust", "--deny"]);
     wait_sign(&editor, "beta", None);
 }
+
+#[test]
+fn the_next_hunk_is_scrolled_into_view() {
+    let old = "same\n".repeat(300);
+    let mut editor = open_trusted("a.txt", &old, &format!("{old}added\n"));
+    editor.ui.keys("\x1bj");
+    wait_sign(&editor, "added", Some('+'));
+}
