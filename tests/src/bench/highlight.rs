@@ -36,6 +36,7 @@ enum Editor {
 #[derive(Default)]
 struct Figures {
     open: Samples,
+    open_next: Samples,
     paint: Samples,
     recolour: Samples,
     journal_bytes: Samples,
@@ -87,12 +88,14 @@ pub fn run(copies: &[usize], rounds: usize, keys: usize) -> Result<Table, BenchE
         };
         row("key to paint, µs", |figures| &figures.paint);
         row("start to colours, µs", |figures| &figures.open);
+        row("next file to colours, µs", |figures| &figures.open_next);
         row("key to new colours, µs", |figures| &figures.recolour);
         row("journal bytes from tools", |figures| &figures.journal_bytes);
     }
     table.remark("targets for key to paint: 1.25x of no tools, and 0.2x of Helix");
     table.remark("targets for colours: below 1x of Helix at the start, and 1.5x after a key");
     table.remark("the start includes a new daemon, which finds the compiled tools in its cache");
+    table.remark("the next file is opened by a new UI, while the daemon keeps running");
     if helix::program().is_none() {
         table.remark("Helix is not installed");
     }
@@ -158,7 +161,28 @@ fn round(
         terminal.settle(KEY_PAUSE)?;
         time_letter(&mut terminal, (letter, letter), &mut figures.paint)?;
     }
+    if has_colours {
+        if editor == Editor::WithTools {
+            // Put and Exit.
+            terminal.press(b"\x13\x11")?;
+            terminal.settle(START)?;
+        }
+        drop(terminal);
+        figures.open_next.push(open_next(editor, &home, source)?);
+    }
     Ok(())
+}
+
+fn open_next(editor: Editor, home: &Home, source: &str) -> Result<f64, BenchError> {
+    let path = home.file("next.rs", source.replacen("probe", "another", 1).as_bytes());
+    let command = command(editor, home, &path)?;
+    let start = now();
+    let shown = Terminal::spawn_for(home, command)?.until(|screen| {
+        // The cursor is on the `f` of `fn`.
+        screen.find("fn another").is_some()
+            && screen.colour_of("n another") != screen.colour_of("another")
+    })?;
+    Ok(microseconds(start, shown))
 }
 
 fn is_literal(screen: &Screen) -> Option<bool> {
