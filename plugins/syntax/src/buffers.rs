@@ -39,6 +39,7 @@ impl Buffers {
         entry.spent = Duration::ZERO;
         if let Ok(document) = &mut entry.document
             && (document.edit(edit).is_err()
+                || document.is_too_deep()
                 || document.mirror().text().len_chars() as u64 > CHAR_COUNT_MAX)
         {
             self.remove(edit.buffer);
@@ -124,7 +125,11 @@ fn load(buffer: &BufferInfo) -> Result<Document> {
             "files of more than {CHAR_COUNT_MAX} characters are not parsed"
         )));
     }
-    Ok(Document::new(language_of(buffer)?, Mirror::load(buffer)?))
+    let document = Document::new(language_of(buffer)?, Mirror::load(buffer)?);
+    if document.is_too_deep() {
+        return Err(Error::failed("the file is nested too deeply to parse"));
+    }
+    Ok(document)
 }
 
 fn has_free_memory() -> bool {

@@ -1,22 +1,25 @@
 //! A text and its syntax tree, parsed incrementally and in steps.
 
 use std::ops::{ControlFlow, Range};
+use std::time::{Duration, Instant};
 
 use apex_sdk::types::Edited;
 use apex_sdk::{Mirror, Result, Rope, Splice};
 use tree_sitter::{
-    InputEdit, Node, ParseOptions, ParseState, Parser, Point, Query, QueryCursor, QueryMatch,
-    StreamingIterator as _, Tree,
+    InputEdit, Node, ParseOptions, ParseState, Parser, Point, Query, QueryCursor,
+    QueryCursorOptions, QueryCursorState, QueryMatch, StreamingIterator as _, Tree,
 };
 
 use crate::languages::Language;
+use crate::nesting::Nesting;
 
 /// Progress reports in one step, which then takes a few milliseconds. Steps are counted instead of
 /// timed because a pause can change how the parser recovers from an error.
 const STEP_REPORT_COUNT: usize = 50;
-/// Queries take quadratic time in the depth of the tree and the number of unfinished matches.
+/// Queries take quadratic time in the depth of a tree, its width, and the unfinished matches.
 const QUERY_DEPTH_MAX: u32 = 512;
 const OPEN_MATCH_COUNT_MAX: u32 = 256;
+const QUERY_TIME_MAX: Duration = Duration::from_secs(2);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum State {
@@ -33,6 +36,7 @@ pub struct Document {
     parser: Parser,
     tree: Option<Tree>,
     state: State,
+    nesting: Nesting,
 }
 
 /// A tree with the text that it was parsed from.
@@ -45,7 +49,12 @@ pub struct Parsed<'a> {
 
 impl Document {
     pub fn new(language: &'static Language, mirror: Mirror) -> Self {
+        let mut nesting = Nesting::default();
+        if language.limits_nesting() {
+            nesting.scan(mirror.text(), 0..=mirror.text().len_lines());
+        }
         Self {
+            nesting,
             language,
             mirror,
             parser: language.parser(),
@@ -58,14 +67,30 @@ impl Document {
         &self.mirror
     }
 
+    /// Returns whether parsing the text could abort the tool.
+    pub fn is_too_deep(&self) -> bool {
+        self.nesting.is_too_deep()
+    }
+
     pub fn edit(&mut self, edit: &Edited) -> Result {
+        let (old_version, old_len) = (self.mirror.version(), self.mirror.text().len_chars());
         self.mirror.apply_with(edit, |text, splice| {
             self.parser.reset();
             if let Some(tree) = &mut self.tree {
                 tree.edit(&input_edit(text, splice));
                 self.state = State::Edited;
             }
-        })
+        })?;
+        if self.language.limits_nesting()
+            && self.mirror.version() != old_version
+            && let (Some(first), Some(last)) = (edit.splices.first(), edit.splices.last())
+        {
+            let text = self.mirror.text();
+            let end = last.at.range().end + text.len_chars() - old_len;
+            let lines = text.char_to_line(first.at.range().start)..=text.char_to_line(end);
+            self.nesting.scan(text, lines);
+        }
+        Ok(())
     }
 
     /// Requests a full parse if its result could differ from the tree. Returns whether it did.
@@ -132,7 +157,11 @@ impl Parsed<'_> {
             let slice = text.get_byte_slice(node.byte_range());
             slice.into_iter().flat_map(|slice| slice.chunks())
         };
-        let mut matches = cursor.matches(query, self.tree.root_node(), source);
+        let start = Instant::now();
+        let mut progress = |_: &QueryCursorState| continue_if(start.elapsed() < QUERY_TIME_MAX);
+        let options = QueryCursorOptions::new().progress_callback(&mut progress);
+        let mut matches =
+            cursor.matches_with_options(query, self.tree.root_node(), source, options);
         while let Some(found) = matches.next() {
             visit(found);
         }
@@ -148,14 +177,18 @@ pub fn parse_step(parser: &mut Parser, text: &Rope, old: Option<&Tree>) -> Optio
     let mut reports = 0;
     let mut progress = |_: &ParseState| {
         reports += 1;
-        if reports < STEP_REPORT_COUNT {
-            ControlFlow::Continue(())
-        } else {
-            ControlFlow::Break(())
-        }
+        continue_if(reports < STEP_REPORT_COUNT)
     };
     let options = ParseOptions::new().progress_callback(&mut progress);
     parser.parse_with_options(&mut read, old, Some(options))
+}
+
+fn continue_if(condition: bool) -> ControlFlow<()> {
+    if condition {
+        ControlFlow::Continue(())
+    } else {
+        ControlFlow::Break(())
+    }
 }
 
 fn input_edit(text: &Rope, splice: &Splice) -> InputEdit {

@@ -81,18 +81,18 @@ impl Canvas {
         if depth < INJECTION_DEPTH_MAX
             && let Some(query) = parsed.language.injections()
         {
+            let mut trees = Vec::new();
             parsed.matches(query, start..end, |found| {
-                if let Some((language, tree)) = parse_injection(parsed, query, found) {
-                    self.paint(
-                        Parsed {
-                            language,
-                            text: parsed.text,
-                            tree: &tree,
-                        },
-                        depth + 1,
-                    );
-                }
+                trees.extend(parse_injection(parsed, query, found));
             });
+            for (language, tree) in trees {
+                let inner = Parsed {
+                    language,
+                    text: parsed.text,
+                    tree: &tree,
+                };
+                self.paint(inner, depth + 1);
+            }
         }
     }
 }

@@ -194,6 +194,11 @@ impl Language {
         self.names.split(' ').next().unwrap_or_default()
     }
 
+    /// Returns whether text must pass [`crate::nesting::Nesting`] before it is parsed.
+    pub fn limits_nesting(&self) -> bool {
+        matches!(self.name(), "markdown" | "yaml")
+    }
+
     pub fn parser(&self) -> Parser {
         let mut parser = Parser::new();
         parser

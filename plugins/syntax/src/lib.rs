@@ -4,6 +4,8 @@
 
 mod languages;
 
+mod nesting;
+
 mod document;
 
 mod highlight;

@@ -215,3 +215,25 @@ fn the_selection_grows_node_by_node() {
     let steps: Vec<_> = steps.map(|at| parsed.text.slice(at).to_string()).collect();
     assert_eq!(steps, ["", "ab", "(ab, 2)", "f(ab, 2)", "é = f(ab, 2)"]);
 }
+
+#[test]
+fn blocks_are_either_parsed_or_refused_as_too_deep() {
+    for depth in [50, 400] {
+        let stairs = |step: &str, line: &str| -> String {
+            (0..depth).map(|level| step.repeat(level) + line).collect()
+        };
+        for (language, text) in [
+            ("yaml", stairs(" ", "a:\n")),
+            ("yaml", "- ".repeat(depth)),
+            ("markdown", stairs("\t", "1. a\n")),
+            ("markdown", ">".repeat(depth)),
+        ] {
+            let mut document =
+                Document::new(Language::named(language).unwrap(), Mirror::new(&text, 0));
+            assert_eq!(document.is_too_deep(), depth == 400, "{text}");
+            while !document.is_too_deep() && !document.step() {}
+        }
+    }
+    let table = format!("{}\n{}", "-".repeat(400), "1 ".repeat(400));
+    assert!(!parse("markdown", &table).is_too_deep());
+}

@@ -79,7 +79,8 @@ fn after_random_edits_the_styles_equal_those_of_a_fresh_parse() {
         let len = peer.buffer(&edited).unwrap().1.text().len();
         let start = random.random_range(0..len - 2);
         let at = Span::new(start, start + random.random_range(0..3));
-        drop(peer.edit(&edited, at, pieces[random.random_range(0..pieces.len())]));
+        peer.edit(&edited, at, pieces[random.random_range(0..pieces.len())])
+            .unwrap();
     }
     let styles = |editor: &Editor| {
         editor.window(&["select", ","]);
@@ -115,4 +116,18 @@ fn only_the_bundled_copy_is_granted_by_default_and_revoking_it_lasts() {
     std::fs::write(home.plugins().join("syntax.wasm"), other).unwrap();
     home.ok(&["new", "main"]);
     home.wait_tool("syntax", |tool| state(tool) == "waiting");
+}
+
+#[test]
+fn an_edit_that_nests_too_deeply_does_not_crash_the_tool() {
+    let editor = open("a.md", "# title\n\nprose\n");
+    wait_colours(&editor, ["title", "prose"], false);
+    let mut peer = Peer::follow(&editor.home);
+    peer.wait_buffer(&editor.path, |_| true);
+    peer.edit(&editor.path, Span::at(15), &">".repeat(400))
+        .unwrap();
+    wait_colours(&editor, ["title", "prose"], true);
+    let refused = editor.window(&["exec", "Structure"]);
+    assert!(refused.stderr.contains("too deeply"), "{refused:?}");
+    assert_eq!(editor.home.tool("syntax").unwrap()["restarts"], 0);
 }
