@@ -79,7 +79,7 @@ fn what_fills_the_screen_quits_and_a_swarm_of_processes_ends_with_its_window() {
     while count_with(&seconds) < COUNT {
         patience.check(|| pty.text());
     }
-    execute_in_tag(&mut pty, "Del");
+    execute_in_tag(&mut pty, "Delete");
     while count_with(&seconds) > 0 {
         patience.check(|| format!("{} are alive", count_with(&seconds)));
     }
@@ -260,11 +260,11 @@ fn a_fork_bomb_disturbs_nobody_else_and_ends_with_its_window() {
     }
     // Another shell answers meanwhile.
     open_shell(&mut pty);
-    execute_in_tag(&mut pty, "Del");
+    execute_in_tag(&mut pty, "Delete");
     pty.wait_gone("the shell is ready");
     assert!(count_with(&mark) > 0);
     pty.keys("\x1b[1;3A");
-    execute_in_tag(&mut pty, "Del");
+    execute_in_tag(&mut pty, "Delete");
     while count_with(&mark) > 0 {
         patience.check(|| format!("{} are alive\n{}", count_with(&mark), pty.text()));
     }

@@ -14,6 +14,8 @@ use apex_core::term::Term;
 
 /// How long after a key the daemon is asked to confirm it. A reply to each would delay the echo.
 const CONFIRM_MS: u64 = 250;
+/// The bytes up to which keys are combined into one request.
+const BATCH_LEN: usize = 1024;
 /// The most unconfirmed bytes for one terminal.
 const UNCONFIRMED_LEN_MAX: usize = 64 << 20;
 
@@ -116,6 +118,7 @@ impl Delivery {
         let is_due = self.confirm_at.take_if(|at| *at <= now).is_some();
         for (term, stream) in &mut self.streams {
             while stream.sent_len < stream.unconfirmed.len() {
+                stream.take_back(out);
                 stream.send(*term, self.transport, out);
             }
             if self.transport == Transport::Untracked {
@@ -167,6 +170,17 @@ impl Delivery {
 }
 
 impl Stream {
+    /// Takes back short input that has not left yet, so that a burst of keys needs few requests.
+    fn take_back(&mut self, out: &mut Outgoing<'_>) {
+        if let Some((request, Request::TerminalInput(input))) = out.extensions.last()
+            && *request == self.request
+            && (1..BATCH_LEN).contains(&input.bytes.len())
+        {
+            self.sent_len -= input.bytes.len();
+            out.extensions.pop();
+        }
+    }
+
     /// Sends the next piece of input or, if there is none, a request for confirmation.
     fn send(&mut self, term: TermId, transport: Transport, out: &mut Outgoing<'_>) {
         let unsent = &self.unconfirmed[self.sent_len..];

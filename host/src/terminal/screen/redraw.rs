@@ -10,7 +10,7 @@ use vte::ansi::{CursorShape, Handler, KeyboardModes, KeyboardModesApplyBehavior,
 
 use super::mended::Region;
 use super::pen::CHARSETS;
-use super::{LOOKS, Said, colour_of, is_blank};
+use super::{LOOKS, Said, colour_of};
 
 const MODES: [(TermMode, &str); 13] = [
     (TermMode::INSERT, "4"),
@@ -133,7 +133,7 @@ impl Redraw {
         self.out += "\x1b[K";
         let flags = cells.last().map_or(Flags::empty(), |cell| cell.flags);
         let Some(next) = next.filter(|_| flags.contains(Flags::WRAPLINE)) else {
-            let last = cells.iter().rposition(|cell| !is_blank(cell));
+            let last = cells.iter().rposition(|cell| *cell != Cell::default());
             self.cells(&cells[..last.map_or(0, |last| last + 1)]);
             self.out.extend(next.map(|_| "\r\n"));
             return;
