@@ -382,7 +382,10 @@ impl Dialogs {
 
     fn change(&mut self, ws: &Workspace, sender: AttachmentId, update: Update) {
         let Some(dialog) = &mut self.open else { return };
-        let is_open = |target| matches!(dialog.owner, Owner::Tool { tool, id, .. } if (tool, id) == (sender, target));
+        let is_open = |target| match dialog.owner {
+            Owner::Tool { tool, id, .. } => (tool, id) == (sender, target),
+            _ => false,
+        };
         let is_typed_for = match (update, &dialog.owner) {
             (
                 Update::Items {

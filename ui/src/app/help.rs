@@ -22,17 +22,19 @@ macro_rules! pages {
     };
 }
 
-/// The pages of the manual, by name.
+/// The pages of the manual by name, with the most general first.
 const PAGES: &[(&str, &str)] = pages![
+    "getting-started",
+    "editing",
+    "files",
+    "search",
+    "settings",
+    "commands",
     "agents",
     "building",
     "cli",
-    "commands",
     "edit-language",
-    "editing",
-    "files",
     "finding",
-    "getting-started",
     "git",
     "installation",
     "installing-tools",
@@ -42,10 +44,8 @@ const PAGES: &[(&str, &str)] = pages![
     "remote",
     "screen",
     "scripting",
-    "search",
     "security",
     "sessions",
-    "settings",
     "sharing-tools",
     "shell",
     "syntax",
@@ -132,10 +132,7 @@ fn describe(ws: &Workspace, bindings: &Bindings, topic: &str) -> Result<String, 
         ));
     }
     if let Some((_, page)) = PAGES.iter().find(|(name, _)| *name == topic) {
-        return Ok(page
-            .split_inclusive('\n')
-            .filter(|line| !line.starts_with("<!--"))
-            .collect());
+        return Ok(unwrapped(page));
     }
     let all = commands(ws.state());
     let bound = Key::parse(topic)
@@ -174,6 +171,7 @@ fn describe(ws: &Workspace, bindings: &Bindings, topic: &str) -> Result<String, 
 fn excerpts(matches: impl Fn(&str) -> bool) -> String {
     let mut text = String::new();
     for (name, page) in PAGES {
+        let page = unwrapped(page);
         let passages = page
             .split("\n\n")
             .flat_map(|block| block.split(if block.contains("\n|") { "\n" } else { "\n\n" }));
@@ -186,4 +184,35 @@ fn excerpts(matches: impl Fn(&str) -> bool) -> String {
         }
     }
     text
+}
+
+/// Joins the lines of each paragraph, so that it wraps at the window's width, and drops comments.
+fn unwrapped(page: &str) -> String {
+    let (mut text, mut is_code, mut is_in_paragraph) = (String::new(), false, false);
+    for line in page.lines().filter(|line| !line.starts_with("<!--")) {
+        let is_fence = line.trim_start().starts_with("```");
+        is_code ^= is_fence;
+        let is_prose = !(is_code || is_fence || line.is_empty() || line.starts_with(['|', '#']));
+        let marker = line.trim_start().trim_start_matches(char::is_numeric);
+        if is_in_paragraph && is_prose && !marker.starts_with("- ") && !marker.starts_with(". ") {
+            text.pop();
+            text += &format!(" {}\n", line.trim_start());
+        } else {
+            text += &format!("{line}\n");
+        }
+        is_in_paragraph = is_prose;
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn only_paragraphs_are_joined() {
+        let kept = "\n- c\n- d\n\n```\ne\nf\n```\n|g|\n|h|\n";
+        assert_eq!(
+            super::unwrapped(&format!("a\nb\n{kept}")),
+            format!("a b\n{kept}")
+        );
+    }
 }
