@@ -40,6 +40,9 @@ fn a_file_gets_the_screen_and_grants_get_one_line() {
     run(&mut ui, "Grants");
     ui.wait_for("Grant tidy");
     ui.wait_for("a-20.");
+    run(&mut ui, "seq -f out%g 50");
+    ui.wait_for("out50");
+    ui.wait_for("out46");
 }
 
 #[test]

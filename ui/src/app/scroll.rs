@@ -130,6 +130,11 @@ pub(super) fn reveal(ws: &mut Workspace, view: ViewId, q: u64, how: Reveal) {
         (below <= end).then_some(below)
     };
     let quarter = || flow.scroll(text, row, -(height / 4));
-    let origin = near.unwrap_or_else(quarter);
+    let mut origin = near.unwrap_or_else(quarter);
+    if buffer.kind() == BufferKind::Scratch && ws.terminal(view).is_none() && !ws.session.is_acme()
+    {
+        // The end of long output fills its window.
+        origin = origin.min(flow.scroll(text, text.len(), 1 - height));
+    }
     ws.set_origin(view, origin);
 }

@@ -105,3 +105,8 @@ fn every_colour_pair_is_readable() {
         }
     }
 }
+
+#[test]
+fn a_dark_tint_becomes_grey_with_256_colours() {
+    assert_eq!(rgb::nearest([0x00, 0x2b, 0x36]), 234);
+}

@@ -28,7 +28,9 @@ pub(super) fn indexed(index: u8) -> Rgb {
 /// Returns the nearest colour in xterm's cube, or among its greys if the colour is nearly grey.
 pub(super) fn nearest(rgb: Rgb) -> u8 {
     let [r, g, b] = rgb;
-    let is_grey = r.max(g).max(b) - r.min(g).min(b) <= 20;
+    // The cube has no dark tints.
+    let brightest = r.max(g).max(b);
+    let is_grey = brightest < 80 || brightest - r.min(g).min(b) <= 20;
     let distance = |index: &u8| -> u32 {
         let channels = indexed(*index).into_iter().zip(rgb);
         channels.map(|(a, b)| u32::from(a.abs_diff(b)).pow(2)).sum()

@@ -172,15 +172,16 @@ impl Startup {
         commands: &Commands,
         pending: &mut Pending,
     ) {
-        if self.is_finished {
-            return;
-        }
         let (tally, is_leading) = (commands.tally(), ws.session.is_leading());
         if let Some(window) = self.unwanted.take_if(|_| tally.focused > 0)
+            && tally.failed < self.opened_count
             && ws.focus.and_then(ViewId::window) != Some(window)
             && ws.node_mut().close_window(window).is_ok()
         {
             ws.refresh();
+        }
+        if self.is_finished {
+            return;
         }
         let awaits_address = self.has_address
             && tally.focused > 0

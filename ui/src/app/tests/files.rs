@@ -60,6 +60,8 @@ fn look_opens_files_with_addresses_and_finds_open_windows() {
     world
         .disk
         .insert("/t/src/m.rs".into(), "one\ntwo\nthree\n".into());
+    // The position in a tag would also match ":1".
+    world.use_acme_preset();
     let window = world.open("/t/f", "src/m.rs:2: wrong\nsrc/m.rs:#4\n:1\n|");
     world.act(0, "b3 src/m.rs:2");
     let view = world.uis[0].app.ws.focus.unwrap();
@@ -84,7 +86,7 @@ fn look_takes_names_with_blanks_when_they_are_swept() {
     let view = world.uis[0].app.ws.focus.unwrap();
     // The sweep ends with a blank, which no file has: the text itself is found.
     assert_eq!(world.shown(0, view), "«a b.txt »end");
-    world.act(0, "press3 a b.txt\ndrag @8,14\nrelease3 @8,14");
+    world.act(0, "press3 a b.txt\ndrag @13,14\nrelease3 @13,14");
     let view = world.uis[0].app.ws.focus.unwrap();
     assert_eq!(world.shown(0, view), "|here\n");
 }
