@@ -45,6 +45,13 @@ fn the_keys_bench_sees_each_letter_painted() {
 }
 
 #[test]
+fn the_lsp_bench_sees_definitions_and_completions() {
+    let table = apex_tests::bench::lsp::run(1, 3, 12).unwrap().to_string();
+    println!("{table}");
+    assert!(table.contains("key to completion menu"), "{table}");
+}
+
+#[test]
 fn the_terminals_bench_sees_keys_and_output_come_back() {
     let table = terminals::run(1, 3, 200_000).unwrap().to_string();
     for what in ["a key", "long lines", "unicode", "MiB", "beside `yes`"] {

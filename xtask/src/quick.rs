@@ -33,7 +33,10 @@ pub(crate) fn run(filter: &str) -> Result<(), ChoreError> {
         if !listed.contains(": test") {
             continue;
         }
-        if listed.contains("lsp::real::") || listed.contains("docs::screenshot::") {
+        if ["lsp::real::", "lsp_bench", "docs::screenshot::"]
+            .iter()
+            .any(|name| listed.contains(name))
+        {
             crate::toolchain::of("servers")
                 .words("rust-analyzer pyright")
                 .run_quietly()?;

@@ -47,7 +47,8 @@ struct Figures {
 pub fn run(starts: usize, requests: usize, keys: usize) -> Result<Table, BenchError> {
     let apex = measure(Editor::Apex, starts, requests, keys)?;
     let plain = measure(Editor::WithoutTools, 1, 0, keys)?;
-    let helix = measure(Editor::Helix, starts, requests, 0)?;
+    let helix = helix::program().map(|_| measure(Editor::Helix, starts, requests, 0));
+    let helix = helix.transpose()?.unwrap_or_default();
     let columns = ["work", "apex, µs", "peer, µs", "apex/peer", "target"];
     let mut table = Table::new("lsp: rust-analyzer on a small crate", &columns);
     let mut row = |work: &str, own: f64, peer: f64, target: &str| {
@@ -86,6 +87,9 @@ pub fn run(starts: usize, requests: usize, keys: usize) -> Result<Table, BenchEr
     );
     table.remark("apex starts a UI in a running session; Helix has to start its server");
     table.remark("Helix's completion delay is lowered from 250 ms to 5 ms");
+    if helix.start.count() == 0 {
+        table.remark("Helix is not installed");
+    }
     Ok(table)
 }
 

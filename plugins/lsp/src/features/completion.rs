@@ -17,7 +17,6 @@ use serde_json::json;
 use self::items::{Candidates, Cursor};
 use super::context::{Context, Need, is_trigger, position_params};
 use crate::document::Document;
-use crate::markup::one_line;
 use crate::protocol::message::Json;
 use crate::server::Server;
 use crate::tasks::{self, Slot};
@@ -91,11 +90,12 @@ impl Menu {
         };
         let base = self.document.current();
         let item: CompletionItem = server.parse(original)?;
-        let known = items::documentation(&item);
+        let detail = items::detail(&item);
         let options = server
             .options(Completion::METHOD, &self.document)
             .unwrap_or_default();
         if options["resolveProvider"] != true {
+            let known = items::documentation(&item, &detail);
             return overlays::resolve_completion(self.request, index, &known, base.version(), &[]);
         }
         let reply = server
@@ -118,7 +118,7 @@ impl Menu {
         {
             return Err(server.error("dropped a completion's extra edits, as the text changed"));
         }
-        let documentation = items::documentation(&resolved);
+        let documentation = items::documentation(&resolved, &detail);
         overlays::resolve_completion(self.request, index, &documentation, base.version(), &extra)
     }
 }
@@ -175,13 +175,9 @@ pub async fn list(context: &Context) -> Result {
     let cursor = cursor.ok_or_else(|| Error::failed("the text changed meanwhile; try again"))?;
     let mut candidates = Candidates::default();
     candidates.add(server, &reply.json, &cursor)?;
-    let lines = candidates.items.iter().map(|item| {
-        format!(
-            "{}\t{}\t{}\n",
-            one_line(&item.label),
-            item.kind,
-            item.detail
-        )
-    });
+    let lines = candidates
+        .items
+        .iter()
+        .map(|item| format!("{}\t{}\t{}\n", item.label, item.kind, item.detail));
     context.call.print(&String::from_iter(lines))
 }

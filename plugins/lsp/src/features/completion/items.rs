@@ -145,7 +145,7 @@ impl Candidates {
 
 /// Returns `None` for an item with invalid edits. Documentation follows when an item is selected.
 fn convert(item: CompletionItem, cursor: &Cursor, encoding: Encoding) -> Option<Completion> {
-    let base = cursor.base.text();
+    let (base, detail) = (cursor.base.text(), detail(&item));
     let (range, text) = match item.text_edit {
         Some(CompletionTextEdit::Edit(edit)) => (Some(edit.range), edit.new_text),
         Some(CompletionTextEdit::InsertAndReplace(edit)) => (Some(edit.insert), edit.new_text),
@@ -171,18 +171,17 @@ fn convert(item: CompletionItem, cursor: &Cursor, encoding: Encoding) -> Option<
     extra
         .iter_mut()
         .for_each(|splice| splice.at = cursor.rewind(splice.at));
-    let details = item.label_details.unwrap_or_default();
-    let detail =
-        [details.detail, details.description.or(item.detail)].map(Option::unwrap_or_default);
+    // The suffix tells apart items of one name, such as overloads or imports.
+    let suffix = item.label_details.and_then(|details| details.detail);
     Some(Completion {
-        label: item.label.trim().into(),
+        label: one_line(&format!("{}{}", item.label, suffix.unwrap_or_default())),
         kind: item
             .kind
             .map(|kind| format!("{kind:?}").to_lowercase())
             .unwrap_or_default(),
-        detail: one_line(&detail.join(" ")),
+        detail,
         documentation: String::new(),
-        filter: item.filter_text.unwrap_or_default(),
+        filter: item.filter_text.unwrap_or(item.label),
         replace: replace.map(|span| cursor.rewind(span)),
         text,
         snippet: item.insert_text_format == Some(InsertTextFormat::SNIPPET),
@@ -190,10 +189,30 @@ fn convert(item: CompletionItem, cursor: &Cursor, encoding: Encoding) -> Option<
     })
 }
 
-pub fn documentation(item: &CompletionItem) -> String {
-    let detail = item.detail.clone().unwrap_or_default();
-    let text = markup::paragraphs([detail, markup::documentation(item.documentation.clone())]);
-    clip(&text, 16 << 10).into()
+/// Returns the line that the UI shows above an item's documentation.
+pub fn detail(item: &CompletionItem) -> String {
+    let description = item
+        .label_details
+        .as_ref()
+        .and_then(|details| details.description.as_ref());
+    one_line(
+        description
+            .or(item.detail.as_ref())
+            .map_or("", String::as_str),
+    )
+}
+
+pub fn documentation(item: &CompletionItem, shown_detail: &str) -> String {
+    let detail = item
+        .detail
+        .clone()
+        .filter(|detail| one_line(detail) != shown_detail);
+    let documentation = markup::documentation(item.documentation.clone());
+    clip(
+        &markup::paragraphs(detail.into_iter().chain([documentation])),
+        16 << 10,
+    )
+    .into()
 }
 
 #[cfg(test)]
