@@ -397,7 +397,7 @@ pub const BINDINGS: &[Binding] = &[
         Action::Erase(Erase::Next),
         "delete the next character",
     ),
-    key(KeyCode::Insert, Action::Complete, "complete a file name"),
+    key(KeyCode::Insert, Action::Complete, "complete a word or file"),
     ctrl(KeyCode::Char(' '), Action::Complete, ""),
     ctrl(KeyCode::Char('l'), Action::Redraw, "redraw the screen"),
     key(KeyCode::Enter, Action::Insert('\n'), "insert a line break"),
