@@ -223,10 +223,11 @@ impl Engine {
         ))
     }
 
-    /// Returns whether a file has been requested and has no window yet.
+    /// Returns whether a file has been requested and has no window yet, or is not at its address.
     #[must_use]
     pub fn is_opening(&self) -> bool {
         self.requests().any(|(_, purpose)| purpose == Purpose::Open)
+            || self.runtime.tasks.values().any(|task| task.awaits_address)
     }
 
     /// Returns whether a command with this name is in progress.
