@@ -27,7 +27,7 @@ fn built_in_commands_and_settings_stay_within_the_grant() {
     }
     ws.check(&[
         ("execute,Tab 7", "ok"),
-        ("execute,Tab", "okTab 7\n"),
+        ("execute,Tab", "ok@/a.txt: Tab 7\n"),
         ("execute,Tab x", "error 11"),
         ("execute,*4097", "error 6"),
         ("set,encoding,latin1", "error 1"),

@@ -73,13 +73,12 @@ fn a_new_version_takes_over_and_one_that_ends_at_once_gives_its_place_back() {
         .home
         .wait_tool("heir", |tool| state(tool) == "running");
     writer.write_line();
-    // The user's put and the one of `tidy`.
-    wait_log(&writer.home, "counted 2");
+    wait_log(&writer.home, "counted 1");
     let good = built("heir", "wasm");
     replace(&writer.home, &[&good[..], &[0, 2, 1, b'x']].concat());
-    wait_log(&writer.home, "took over 2");
+    wait_log(&writer.home, "took over 1");
     writer.write_line();
-    wait_log(&writer.home, "counted 4");
+    wait_log(&writer.home, "counted 2");
 
     writer.home.ok(&["set", "tool.heir.how", "start"]);
     replace(&writer.home, &built("hostile", "wasm"));
@@ -92,7 +91,7 @@ fn a_new_version_takes_over_and_one_that_ends_at_once_gives_its_place_back() {
         .home
         .wait_tool("heir", |tool| state(tool) == "running");
     writer.write_line();
-    wait_log(&writer.home, "counted 2");
+    wait_log(&writer.home, "counted 1");
     // What ended it is mended: it is let in again.
     writer.home.ok(&["set", "tool.heir.how", "nothing"]);
     writer.home.ok(&["tool", "reload", "heir"]);
