@@ -38,6 +38,8 @@ use crate::text::Encoding;
 
 /// The pause in typing after which diagnostics are pulled.
 const PULL_DELAY: Duration = Duration::from_millis(250);
+/// The further pause before the files that were not edited.
+const PULL_OTHERS_DELAY: Duration = Duration::from_secs(1);
 
 #[derive(Clone, PartialEq, Eq)]
 pub enum Status {
@@ -266,6 +268,9 @@ impl Server {
             documents.sort_by_key(|document| Some(document.buffer) != first);
             for document in documents {
                 logged(server.pull_diagnostics(&document).await);
+                if Some(document.buffer) == first {
+                    tasks::sleep(PULL_OTHERS_DELAY).await;
+                }
             }
             Ok(())
         });

@@ -185,5 +185,12 @@ async fn execute(server: &Server, command: &Value, summary: &str) -> Result<Stri
     let params = json!({"command": command["command"], "arguments": arguments});
     let reply = server.request(ExecuteCommand::METHOD, params).await;
     let summary = running.outcome.borrow().clone()?;
-    reply.map(|_| summary)
+    let has_edited = running.snapshot.borrow().is_none();
+    match reply {
+        Ok(_) => Ok(summary),
+        Err(error) if has_edited => {
+            Err(Error::failed(format!("{summary}, then {}", error.message)))
+        }
+        Err(error) => Err(error),
+    }
 }

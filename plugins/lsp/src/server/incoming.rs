@@ -145,6 +145,8 @@ fn request(
         WorkspaceDiagnosticRefresh::METHOD => server.schedule_pull(None),
         ShowMessageRequest::METHOD => notification(server, method, params)?,
         WorkDoneProgressCreate::METHOD => {}
+        // An offer to rename what was just extracted. Refusing it would fail the refactoring.
+        "_typescript.rename" => {}
         _ => {
             let message = format!("{method} is not supported");
             result = Err(ResponseError {

@@ -1,13 +1,13 @@
 //! The built-in servers on projects with CRLF line endings and characters outside the BMP.
 
-use apex_tests::harness::{of_run, servers, skip};
+use apex_tests::harness::{Home, of_run, servers, skip};
 use serde_json::json;
 
 use super::{Window, assert_contains, on_disk, path, start, wait_text, write};
 
 /// The first file calls `area` after an emoji, on line 4, and has a type error on line 5. The
 /// second defines it on line 2 and is never opened.
-fn check(files: &[(&str, &str)]) {
+fn check(files: &[(&str, &str)]) -> Home {
     let texts = Vec::from_iter(files.iter().map(|(_, text)| text.replace('\n', "\r\n")));
     let files = Vec::from_iter(
         files
@@ -49,14 +49,15 @@ fn check(files: &[(&str, &str)]) {
     }
     main.move_after("surface(");
     wait_text("side", || main.run("Signature").text());
-    main.exec("Lsp stop");
+    home
 }
 
-fn check_in_long_run(files: &[(&str, &str)]) {
+fn check_in_long_run(files: &[(&str, &str)]) -> Option<Home> {
     if of_run((true, false)) {
-        return skip("this server is tested by `cargo xtask test --long`");
+        skip("this server is tested by `cargo xtask test --long`");
+        return None;
     }
-    check(files);
+    Some(check(files))
 }
 
 #[test]
@@ -64,11 +65,16 @@ fn rust_analyzer() {
     let main = "mod shapes;\n\nfn main() {\n    let _ = (\"😀\", shapes::area(2));\n\
                 let _: u32 = true;\n}\n";
     let shapes = "\n/* 😀 */ pub fn area(side: u32) -> u32 { side }\n";
-    check(&[
+    let home = check(&[
         ("main.rs", main),
         ("shapes.rs", shapes),
         ("Cargo.toml", servers::CARGO_TOML),
     ]);
+    let main = Window::open(&home, "main.rs");
+    main.move_after("mod sha");
+    assert_contains(&main.exec("Rename forms"), "moved shapes.rs to forms.rs");
+    main.move_after("surf");
+    wait_text("forms.rs:2:", || main.run("Def").text());
 }
 
 #[test]
@@ -101,9 +107,15 @@ fn typescript() {
     let main = "import * as shapes from './shapes';\n\nexport function main(): number {\n\
                 console.log('😀', shapes.area(2));\nreturn '';\n}\n";
     let shapes = "\n/* 😀 */ export function area(side: number) { return side; }\n";
-    check_in_long_run(&[
+    let home = check_in_long_run(&[
         ("main.ts", main),
         ("shapes.ts", shapes),
         ("tsconfig.json", "{}"),
     ]);
+    let Some(home) = home else { return };
+    let main = Window::open(&home, "main.ts");
+    home.ok(&["window", "-w", &main.id, "select", "0/'😀'/"]);
+    main.exec("Actions Extract to constant in enclosing scope");
+    main.exec("Format");
+    assert_contains(&main.text(), "const newLocal = '😀';\r\n");
 }
