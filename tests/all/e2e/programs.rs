@@ -258,12 +258,8 @@ fn a_fork_bomb_disturbs_nobody_else_and_ends_with_its_window() {
     while count_with(&mark) < COUNT / 2 {
         patience.check(|| pty.text());
     }
-    // Another shell answers meanwhile.
-    open_shell(&mut pty);
-    execute_in_tag(&mut pty, "Delete");
-    pty.wait_gone("the shell is ready");
+    super::term_cli::Terminal::new(&home, "echo another shell").wait("another shell");
     assert!(count_with(&mark) > 0);
-    pty.keys("\x1b[1;3A");
     execute_in_tag(&mut pty, "Delete");
     while count_with(&mark) > 0 {
         patience.check(|| format!("{} are alive\n{}", count_with(&mark), pty.text()));
