@@ -255,11 +255,7 @@ impl Running {
         let mut ended = ends()?;
         // A file that grows past the user's limit is an error, not the end: that is the default.
         let _too_long = signal(SignalKind::from_raw(Signal::XFSZ.as_raw()))?;
-        self.app
-            .set_clipboard_program(self.desktop.copy_program().is_some());
-        self.attach();
-        self.update(Event::Input(Input::Resize(Terminal::size()?)), terminal)?;
-        terminal.show(self.app.frame())?;
+        self.begin(terminal)?;
         loop {
             let [terminated, hung_up, interrupted] = &mut ended;
             let due_ms = self.due_ms();
@@ -314,6 +310,16 @@ impl Running {
                 self.tell();
             }
         }
+    }
+
+    /// Attaches to the session and paints the first frame.
+    fn begin(&mut self, terminal: &mut Terminal) -> Result<(), UiError> {
+        self.app
+            .set_clipboard_program(self.desktop.copy_program().is_some());
+        self.attach();
+        self.update(Event::Input(Input::Resize(Terminal::size()?)), terminal)?;
+        terminal.show(self.app.frame())?;
+        Ok(())
     }
 
     fn attach(&mut self) {
