@@ -6,7 +6,9 @@
 
 use std::ffi::OsString;
 use std::fs;
+use std::io::{self, Write as _};
 use std::os::unix::ffi::OsStringExt as _;
+use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
 use super::Paths;
@@ -16,6 +18,14 @@ const STATE_POINTER: &str = "state-dir";
 
 fn read(pointer: &Path) -> Option<PathBuf> {
     Some(OsString::from_vec(fs::read(pointer).ok()?).into())
+}
+
+fn write(pointer: &Path, target: &Path) -> io::Result<()> {
+    let mut options = fs::File::options();
+    options.write(true).create(true).truncate(true).mode(0o600);
+    options
+        .open(pointer)?
+        .write_all(target.as_os_str().as_encoded_bytes())
 }
 
 impl Paths {
@@ -44,7 +54,7 @@ impl Paths {
             (state_dir.join(RUNTIME_POINTER), &self.runtime_dir),
         ] {
             if read(&pointer).as_ref() != Some(target)
-                && let Err(error) = fs::write(&pointer, target.as_os_str().as_encoded_bytes())
+                && let Err(error) = write(&pointer, target)
             {
                 tracing::warn!("cannot write {}: {error}", pointer.display());
             }
