@@ -45,13 +45,18 @@ impl Clock {
 }
 
 /// Returns the wall clock's time in seconds since 1970, for file names.
+#[must_use]
+pub fn unix_seconds() -> u64 {
+    unix_time().as_secs()
+}
+
+/// Returns the wall clock's time since 1970.
 #[expect(
     clippy::disallowed_methods,
     reason = "this is the place where time comes in"
 )]
-#[must_use]
-pub fn unix_seconds() -> u64 {
+pub(crate) fn unix_time() -> Duration {
     SystemTime::now()
         .duration_since(UNIX_EPOCH)
-        .map_or(0, |since| since.as_secs())
+        .unwrap_or_default()
 }

@@ -110,7 +110,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
             entries: 8192,
             proposals: 4096,
         })?,
-        "highlight" => highlight::run(&[1, 10], 3, 16)?,
+        "highlight" => highlight::run(&[1, 10], 3, 10)?,
         "lsp" => lsp::run(3, 21, 200)?,
         "entries" => entries::run(5, 8192)?,
         "beside" => beside::run(5, 200)?,

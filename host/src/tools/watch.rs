@@ -68,11 +68,16 @@ pub async fn watch(
     let mut eyes = Eyes::new(&bell);
     let mut looks = Looks::default();
     let mut look_asked = *asked.borrow_and_update();
+    let mut start = Some(crate::clock::unix_time());
     while !sightings.is_closed() {
         let is_complete = eyes.open(&dirs);
         let looked = tokio::task::spawn_blocking({
             let dirs = dirs.clone();
+            let start = start.take();
             move || {
+                if let Some(now) = start {
+                    looks.accept_old_files(&dirs, now);
+                }
                 let told = looks.look(&dirs);
                 (looks, told)
             }
@@ -228,6 +233,20 @@ struct Looks {
 }
 
 impl Looks {
+    /// Lets files that have not changed lately count at the first look, which speeds up the start.
+    fn accept_old_files(&mut self, dirs: &[PathBuf], now: Duration) {
+        let cutoff = now.saturating_sub(Duration::from_millis(limits::DEBOUNCE_MS));
+        let cutoff = (
+            cutoff.as_secs().cast_signed(),
+            i64::from(cutoff.subsec_nanos()),
+        );
+        self.look(dirs);
+        self.last.retain(|_, pair| {
+            let mut stamps = pair.component.iter().chain(&pair.manifest);
+            stamps.all(|stamp| stamp.changed < cutoff)
+        });
+    }
+
     /// Looks at the directories; returns what is to be told and whether everything is at rest.
     fn look(&mut self, dirs: &[PathBuf]) -> (Vec<Sighting>, bool) {
         self.has_link = false;
@@ -418,6 +437,18 @@ mod tests {
         let contents = found.contents.as_ref().unwrap();
         assert_eq!(&*contents.bytes, b"half and the rest");
         assert!(contents.manifest.as_ref().unwrap_err().contains("t.toml"));
+    }
+
+    #[test]
+    fn only_an_old_file_counts_at_the_first_look() {
+        let dir = Dir::new();
+        dir.write("t.wasm", "x");
+        let dirs = std::slice::from_ref(&dir.0);
+        for (now, expected) in [(0, 0), (1 << 40, 1)] {
+            let mut looks = Looks::default();
+            looks.accept_old_files(dirs, Duration::from_secs(now));
+            assert_eq!(looks.look(dirs).0.len(), expected);
+        }
     }
 
     #[test]
