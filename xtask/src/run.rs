@@ -60,7 +60,7 @@ pub(crate) fn provide_tools(program: &Path) -> Result<(), ChoreError> {
             let table = apex(program).arg("tools").output()?;
             match state_of(&tool, &table) {
                 None => {
-                    notify("this daemon uses other tools; run `cargo xtask run daemon restart`")
+                    notify("this daemon uses other tools; run `cargo xtask run daemon restart`");
                 }
                 Some("waiting") if GRANTED.contains(&tool.as_str()) => {
                     if apex(program).words("tool grant").arg(&tool).run().is_err() {

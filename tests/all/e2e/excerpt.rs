@@ -23,7 +23,7 @@ fn input_before_the_snapshot_goes_where_it_was_aimed() {
     let proxy = Proxy::new(&home);
     proxy.hold_after(100_000);
     let mut pty = Pty::apex_of(&home, &[], |command| {
-        command.env("APEX_RUNTIME_DIR", proxy.runtime())
+        command.env("APEX_RUNTIME_DIR", proxy.runtime());
     });
     let cell = pty.wait_for("línea 40002.");
     pty.wait_for("attaching");

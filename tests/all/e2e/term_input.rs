@@ -84,7 +84,7 @@ fn the_first_keys_on_each_connection_stay_in_order() {
 
 fn through(home: &Home, proxy: &Proxy) -> Pty {
     let mut pty = Pty::apex_of(home, &[], |command| {
-        command.env("APEX_RUNTIME_DIR", proxy.runtime())
+        command.env("APEX_RUNTIME_DIR", proxy.runtime());
     });
     pty.wait_for("ready");
     pty.keys("AA");
