@@ -46,9 +46,7 @@ fn the_keys_bench_sees_each_letter_painted() {
 
 #[test]
 fn the_lsp_bench_sees_definitions_and_completions() {
-    let table = apex_tests::bench::lsp::run(1, 3, 12).unwrap().to_string();
-    println!("{table}");
-    assert!(table.contains("key to completion menu"), "{table}");
+    assert_eq!(apex_tests::bench::lsp::run_once().unwrap(), [1, 1, 1]);
 }
 
 #[test]

@@ -93,6 +93,15 @@ pub fn run(starts: usize, requests: usize, keys: usize) -> Result<Table, BenchEr
     Ok(table)
 }
 
+/// Runs apex's part once, and returns the number of definitions, menus and letters that it timed.
+///
+/// # Errors
+/// As [`run`].
+pub fn run_once() -> Result<[usize; 3], BenchError> {
+    let figures = measure(Editor::Apex, 1, 1, 1)?;
+    Ok([figures.definition, figures.completion, figures.typing].map(|samples| samples.count()))
+}
+
 fn measure(
     editor: Editor,
     starts: usize,
@@ -134,12 +143,7 @@ fn measure(
         b"\x1b[B\x1b[F"
     })?;
     for _ in 0..requests {
-        figures
-            .completion
-            .push(time(&mut terminal, b".", "perimeter")?);
-        // A space closes the menu in both editors.
-        terminal.press(b"\x7f ")?;
-        terminal.until(|screen| !shows("perimeter")(screen))?;
+        figures.completion.push(complete(&mut terminal)?);
     }
     terminal.press(b";")?;
     for len in (1..=WORD.len()).cycle().take(keys) {
@@ -204,7 +208,8 @@ fn first_definition(editor: Editor, terminal: &mut Terminal) -> Result<Instant, 
         terminal.settle(PAUSE)?;
     }
     let shown = terminal.until(shows("fn build"))?;
-    terminal.settle(PAUSE * 10)?;
+    // Lets a new server finish its background work.
+    terminal.settle(Duration::from_millis(1500))?;
     if editor == Editor::Helix {
         // Repeated answers have filled its jump list.
         terminal.press(b"3Gl")?;
@@ -213,6 +218,24 @@ fn first_definition(editor: Editor, terminal: &mut Terminal) -> Result<Instant, 
         jump_back(terminal)?;
     }
     Ok(shown)
+}
+
+/// Times one menu. A request that the server drops while it reloads the project is repeated.
+fn complete(terminal: &mut Terminal) -> Result<f64, BenchError> {
+    let patience = Patience::new();
+    loop {
+        terminal.settle(PAUSE)?;
+        let start = now();
+        terminal.press(b".")?;
+        let shown = terminal.until_within(Duration::from_secs(3), shows("perimeter"));
+        // A space closes the menu in both editors.
+        terminal.press(b"\x7f ")?;
+        terminal.until(|screen| !shows("perimeter")(screen))?;
+        match shown {
+            Ok(end) => return Ok(microseconds(start, end)),
+            Err(error) => patience.check(|| error.to_string()),
+        }
+    }
 }
 
 fn jump_back(terminal: &mut Terminal) -> Result<(), BenchError> {

@@ -190,9 +190,17 @@ impl Terminal {
     /// # Errors
     /// The program has ended, or does not come to show it.
     pub fn until(&mut self, is_so: impl Fn(&Screen) -> bool) -> Result<Instant, BenchError> {
+        self.until_within(PATIENCE, is_so)
+    }
+
+    pub(super) fn until_within(
+        &mut self,
+        limit: Duration,
+        is_so: impl Fn(&Screen) -> bool,
+    ) -> Result<Instant, BenchError> {
         let mut at = now();
         // Output that never ends is no reason to wait for ever.
-        let end = at + PATIENCE;
+        let end = at + limit;
         while !is_so(&self.screen) {
             let Some(Ok((came, piece))) = end
                 .checked_duration_since(at)

@@ -136,7 +136,16 @@ async fn gather(served: &Served, cursor: &Cursor, typed: &str) -> Candidates {
         } else {
             return None;
         };
-        Some(async move { (server, server.request(Completion::METHOD, params).await) })
+        Some(async move {
+            let mut reply = server.request(Completion::METHOD, params.clone()).await;
+            // A change elsewhere in the project makes some servers abandon a request.
+            if reply.as_ref().is_err_and(|error| error.retry)
+                && served.document.version() == cursor.base.version()
+            {
+                reply = server.request(Completion::METHOD, params).await;
+            }
+            (server, reply)
+        })
     });
     let mut replies = FuturesUnordered::from_iter(requests);
     let mut candidates = Candidates::default();
