@@ -101,7 +101,7 @@ impl Terminal {
     pub(crate) fn ask_background(&self) -> io::Result<()> {
         match self.styles.depth {
             Depth::Mono | Depth::Sixteen => Ok(()),
-            Depth::Indexed | Depth::True => write_all(b"\x1b]11;?\x1b\\"),
+            Depth::Indexed | Depth::True => write_all(b"\x1b]11;?\x07"),
         }
     }
 
