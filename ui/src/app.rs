@@ -25,6 +25,7 @@ mod overlay;
 mod placement;
 mod questions;
 mod render;
+mod resave;
 mod router;
 mod scroll;
 mod search;

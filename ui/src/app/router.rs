@@ -4,6 +4,7 @@ use apex_core::entry::MetaOp;
 use apex_core::exec::{self, Engine, Env, UiCommand};
 use apex_core::ids::{Shard, ViewId};
 use apex_core::message::extension::channel::ToUi;
+use apex_core::message::extension::overlay::Update;
 
 use super::assist::Assist;
 use super::bindings::Bindings;
@@ -21,6 +22,7 @@ use super::jumps::Jumps;
 use super::notices::Notices;
 use super::overlay::prompt::{History, Prompt};
 use super::overlay::{Overlays, Response};
+use super::resave::Resave;
 use super::search::Search;
 use super::sync::exit::ExitGuard;
 use super::sync::pending::{Pending, Ready};
@@ -58,6 +60,7 @@ pub(super) struct Router {
     pub(super) themes: Themes,
     pub(super) pending: Pending,
     pub(super) recovery: Recovery,
+    resave: Resave,
     exit_guard: ExitGuard,
 }
 
@@ -102,6 +105,7 @@ impl Router {
                 return self.clipboard.read_for(ws, Paste::Key(bound.clone()));
             }
             self.jumps.on_input();
+            self.resave.cancel();
         }
         if self
             .dialogs
@@ -294,6 +298,7 @@ impl Router {
     fn carry_out(&mut self, ws: &mut Workspace, ready: Ready) {
         match ready {
             Ready::Edit(view, edit) => {
+                self.resave.cancel();
                 let next = self.editor.apply(ws, &mut self.clipboard, view, &edit);
                 self.assist.after_edit(ws, &self.editor, &edit);
                 if !self.find.is_active(ws)
@@ -313,6 +318,7 @@ impl Router {
             }
             Ready::Command(invocation) => {
                 self.editor.end_undo_step();
+                self.resave.on_command(ws, &invocation);
                 let effects = self.commands.start(ws, invocation);
                 self.route_effects(ws, effects);
             }
@@ -448,6 +454,10 @@ impl Router {
             }
             Received::Message(ToUi::ToolStopped(tool)) => Some(tool),
             Received::Message(ToUi::Overlay(tool, update)) => {
+                if let Update::CommandFinished(name) = &update {
+                    let save = self.resave.on_finished(ws, tool, name);
+                    self.route(ws, save.map(Intent::Run));
+                }
                 if let Some(update) = self.assist.on_update(ws, tool, update) {
                     self.dialogs.on_update(ws, tool, update);
                 }

@@ -343,3 +343,24 @@ fn a_built_in_picker_opens_while_edits_are_queued() {
 fn a_query_stays_out_of_the_file_while_find_is_missing() {
     check("|", "key Ctrl-P\ntype main\\n\nkey Esc\ntype x", "x|");
 }
+
+#[test]
+fn a_save_that_overtakes_a_tool_is_repeated_unless_the_user_has_moved_on() {
+    for (keys, expected) in [
+        ("key Ctrl-S", "tool a"),
+        ("key F8\ntype Putall\\n", "tool a"),
+        ("key Ctrl-S\ntype b", "a"),
+        ("key Ctrl-S\nwait 30000", "a"),
+    ] {
+        let mut rig = Rig::new("a|");
+        rig.set("command.Format", "ui1: formats");
+        rig.act(&format!("key F8\ntype Format\\n\n{keys}"));
+        assert_eq!(rig.world.disk["/t/a.txt"], "a");
+        let node = rig.world.uis[0].app.ws.node_mut();
+        let (group, splice) = (node.new_group(), Splice::new(Span::at(0), "tool "));
+        node.replace(ViewId::Body(rig.window), splice, Span::at(0), group)
+            .unwrap();
+        rig.send(Update::CommandFinished("Format".into()));
+        assert_eq!(rig.world.disk["/t/a.txt"], expected, "{keys}");
+    }
+}
