@@ -143,13 +143,23 @@ impl Dialogs {
         let Some(command) = ToolCommand::of(ws, &invocation) else {
             return Some(invocation);
         };
+        if let Invocation::Command { view, .. } | Invocation::Execute { view, .. } = &invocation
+            && ws.state().is_private_view(*view)
+            && command.opens_dialog(ws)
+        {
+            // The dialog still opens, to keep the query out of the buffer.
+            self.show(ws, &command.line, Shape::Line, Owner::Lost)
+                .abandon("not available in a private buffer; use another window");
+            return None;
+        }
         self.invited = Some(command.tool.clone());
         let is_offered = command.is_offered(ws);
         if !is_offered || command.opens_dialog(ws) {
             let title = format!("{}: {}", tools::badge(&command.tool), command.line);
+            let status = waiting_status(ws, &command);
             let unsent = (!is_offered).then(|| invocation.clone());
             let dialog = self.show(ws, &title, Shape::Line, Owner::Expected { command, unsent });
-            dialog.picker.status = "waiting for the tool; Esc cancels".into();
+            dialog.picker.status = status;
         }
         is_offered.then_some(invocation)
     }
@@ -168,13 +178,13 @@ impl Dialogs {
                 tool: "find".into(),
                 line: name.into(),
             };
+            let status = waiting_status(ws, &command);
             let unsent = Some(Invocation::Command {
                 view: ws.command_view(),
                 text: name.into(),
             });
             let dialog = self.show(ws, name, Shape::Line, Owner::Expected { command, unsent });
-            dialog.picker.status =
-                "waiting for the tool find (see `apex tools`); Esc cancels".into();
+            dialog.picker.status = status;
         }
     }
 
@@ -506,6 +516,22 @@ impl Dialog {
                 },
             );
         }
+    }
+}
+
+/// Explains why keys have no effect yet, and how to get the keyboard back.
+fn waiting_status(ws: &Workspace, command: &ToolCommand) -> String {
+    let tool = &command.tool;
+    match ws
+        .state()
+        .meta()
+        .grants
+        .get(tool)
+        .map(|grant| grant.is_granted)
+    {
+        _ if command.is_offered(ws) => "waiting for the tool; Esc cancels".into(),
+        Some(None) => format!("{tool} needs permission; press Esc, then run Grants"),
+        _ => format!("{tool} is not running (see `apex tools`); keys wait for it, Esc cancels"),
     }
 }
 
