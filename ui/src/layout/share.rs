@@ -55,6 +55,12 @@ pub(crate) fn grow(panes: &mut [Pane], target: usize, wanted: u16) {
         .filter(|index| panes[**index].rows > 1)
         .count();
     let even = total / u16::try_from(open + 1).unwrap_or(u16::MAX);
+    let latest_other = donors
+        .iter()
+        .map(|index| panes[*index])
+        .filter(|pane| pane.rows > 1 && pane.is_file() != own.is_file())
+        .map(|pane| pane.used)
+        .max();
     let mut take = |goal: u16, floor: &dyn Fn(&Pane) -> u16| {
         for index in &donors {
             let spare = panes[*index].rows.saturating_sub(floor(&panes[*index]));
@@ -76,6 +82,14 @@ pub(crate) fn grow(panes: &mut [Pane], target: usize, wanted: u16) {
     take(wanted, &|pane| match pane.is_file() == own.is_file() {
         true if !pane.is_protected => 1,
         _ => u16::MAX,
+    });
+    // In a crowded column, only the latest window of the other kind stays open.
+    take(wanted.min(total / 2), &|pane| {
+        if !pane.is_protected && Some(pane.used) < latest_other {
+            1
+        } else {
+            u16::MAX
+        }
     });
     take(wanted, &|pane| match pane.is_file() {
         true if pane.is_protected => (total / 2).max(USABLE_ROWS),
@@ -113,4 +127,27 @@ fn by_age(panes: &[Pane], except: usize) -> Vec<usize> {
         .collect();
     indices.sort_by_key(|index| (panes[*index].is_protected, panes[*index].used));
     indices
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn old_output_collapses_for_a_file() {
+        let pane = |content, rows, used| Pane {
+            content,
+            rows,
+            needed: 99,
+            used,
+            is_protected: content == Content::File,
+        };
+        let mut panes = [
+            pane(Content::File, 1, 3),
+            pane(Content::Output, 12, 1),
+            pane(Content::Output, 9, 2),
+        ];
+        grow(&mut panes, 0, FILE_ROWS);
+        assert_eq!(panes.map(|pane| pane.rows), [14, 1, 7]);
+    }
 }
