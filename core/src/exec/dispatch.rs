@@ -1,6 +1,7 @@
 //! Decides who runs a command: a tool that has claimed the window, the table, a tool that offers
 //! the command, the window's terminal, or the shell.
 
+use alloc::format;
 use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
@@ -260,14 +261,8 @@ pub(super) fn run(cx: &mut Context<'_>, line: Line) -> Result {
         && !address.is_empty()
         && is_address(address)
     {
-        // A line number places the cursor, so that the next key does not replace the line.
-        let column = if address.parse::<u64>().is_ok_and(|line| line > 0) {
-            ":1"
-        } else {
-            ""
-        };
-        let (body, target) = (cx.env.body(view)?, line.text.clone() + column);
-        return cx.in_turn(move |cx| look::look_up(cx, body, &target));
+        let (body, address) = (cx.env.body(view)?, String::from(address));
+        return cx.in_turn(move |cx| go_to(cx, body, &address));
     }
     if let Some(command) = table::find(word).filter(|_| !is_for_tool) {
         let argument = if rest.is_empty() {
@@ -296,6 +291,24 @@ pub(super) fn run(cx: &mut Context<'_>, line: Line) -> Result {
             edit::shell_command(cx, view, &line.text, chord)
         }
     })
+}
+
+/// Runs `:ADDRESS`. A line number places the cursor, so that the next key does not replace the
+/// line. A number past the end means the last line.
+fn go_to(cx: &mut Context<'_>, body: ViewId, address: &str) -> Result {
+    let (id, buffer) = cx.env.buffer(body)?;
+    let target = match address.parse::<u64>() {
+        Ok(line @ 1..) if !address.starts_with('+') => {
+            let last = if cx.env.is_loading(id) {
+                line
+            } else {
+                buffer.text().line_count()
+            };
+            format!(":{}:1", line.min(last))
+        }
+        _ => format!(":{address}"),
+    };
+    look::look_up(cx, body, &target)
 }
 
 /// Gives a buffer the name that was typed into its tag, and makes relative names absolute.

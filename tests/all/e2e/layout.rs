@@ -150,3 +150,11 @@ fn themes_follow_the_terminal_and_come_from_files() {
     run(&mut ui, "Theme mine");
     assert_ne!(changed(&ui, Some(light)), dark);
 }
+
+#[test]
+fn a_new_file_with_a_bad_address_gets_the_screen() {
+    let home = Home::new();
+    let ui = start(&home, &["new:4:16"], 160, 24);
+    ui.wait_for("new Del");
+    ui.wait_gone("/ Del");
+}

@@ -174,8 +174,11 @@ impl Startup {
     ) {
         let (tally, is_leading) = (commands.tally(), ws.session.is_leading());
         if let Some(window) = self.unwanted.take_if(|_| tally.focused > 0)
-            && tally.failed < self.opened_count
-            && ws.focus.and_then(ViewId::window) != Some(window)
+            && (tally.failed < self.opened_count || self.has_address)
+            && ws
+                .focus
+                .and_then(ViewId::window)
+                .is_some_and(|focus| focus != window)
             && ws.node_mut().close_window(window).is_ok()
         {
             ws.refresh();

@@ -58,6 +58,7 @@ const EDITS: &[[&str; 4]] = &[
         "key Ctrl-D\nkey Ctrl-D\nkey Ctrl-/\nkey Esc\nkey End",
         "# a\nb\n# a|",
     ],
+    ["f", "|a\nb\nc", "key Ctrl-G\ntype 999\\n", "a\nb\n|c"],
     ["f", "|a\nb\nc", "key Ctrl-G\ntype 2\\n", "a\n|b\nc"],
     [
         "f",
