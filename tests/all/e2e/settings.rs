@@ -24,6 +24,8 @@ fn settings_are_listed_and_misspelled_keys_get_a_warning() {
         "{}",
         set.stderr
     );
+    let warning = home.run(&["set", "wrap", "off"]).stderr;
+    assert!(warning.contains("use words or characters"), "{warning}");
     let list = home.ok(&["settings"]);
     for line in [
         "theme = dark  (default: auto)",
@@ -40,6 +42,10 @@ fn settings_are_listed_and_misspelled_keys_get_a_warning() {
         (
             "[tool.tidy]\n\noff = ['a']",
             "line 3: tool.tidy.off must be a string",
+        ),
+        (
+            "\u{feff}indent = false\r\nterminal.copy = true\r\n",
+            "line 2: unknown value \"true\" for terminal.copy; use yes or no",
         ),
         ("\ntheme = dark", "settings.toml: line 2: "),
     ] {

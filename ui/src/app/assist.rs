@@ -355,7 +355,9 @@ fn menu_after(ws: &mut Workspace, previous: Option<Menu>, edit: &Edit) -> Option
     let is_automatic = ws
         .session
         .setting(AUTOMATIC_SETTING)
-        .map_or(!ws.session.is_acme(), |value| value != "off");
+        .map_or(!ws.session.is_acme(), |value| {
+            !matches!(value, "off" | "no" | "false")
+        });
     (is_automatic && matches!(edit, Edit::Type(_)) && !last.is_whitespace())
         .then(|| Menu::new(ws, caret, Some(last)))
 }

@@ -37,8 +37,9 @@ pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), 
         value: arguments.value.clone(),
     };
     joined.request("the setting", op).await?;
-    if arguments.value.is_some()
-        && let Some(warning) = table::warning(&arguments.key)
+    if let Some(value) = &arguments.value
+        && let Some(warning) =
+            table::warning(&arguments.key).or_else(|| table::value_warning(&arguments.key, value))
     {
         warn(&warning);
     }

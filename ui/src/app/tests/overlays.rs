@@ -377,3 +377,11 @@ fn a_save_that_overtakes_a_tool_is_repeated_unless_the_user_has_moved_on() {
         assert_eq!(rig.world.disk["/t/a.txt"], expected, "{keys}");
     }
 }
+
+#[test]
+fn a_boolean_turns_automatic_completion_off() {
+    let mut rig = Rig::new("|");
+    rig.set("completion.auto", "false");
+    rig.act("type f");
+    assert_eq!(rig.last_request(), None);
+}

@@ -29,8 +29,11 @@ fn check(text: &str, prefix: &str, entries: &DeTable<'_>) -> Result<Vec<String>,
             DeValue::Array(_) | DeValue::Datetime(_) => {
                 return Err(locate(format!("{key} must be a string, number or boolean")));
             }
-            _ => warnings
-                .extend(table::warning(&key).map(|cause| format!("{NAME}: {}", locate(cause)))),
+            scalar => {
+                let written = scalar.as_str().or_else(|| text.get(value.span()));
+                let cause = table::warning(&key).or_else(|| table::value_warning(&key, written?));
+                warnings.extend(cause.map(|cause| format!("{NAME}: {}", locate(cause))));
+            }
         }
     }
     Ok(warnings)

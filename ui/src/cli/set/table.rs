@@ -144,6 +144,28 @@ pub(super) fn warning(key: &str) -> Option<String> {
     })
 }
 
+/// Returns a warning if a setting has a fixed set of values and `value` is not one of them.
+pub(super) fn value_warning(key: &str, value: &str) -> Option<String> {
+    let (choices, synonyms): ([&str; 2], &[&str]) = match key {
+        "preset" => (["standard", "acme"], &[]),
+        "wrap" => (["words", "characters"], &[]),
+        "line-numbers" | "completion.auto" | "session.per-project" => {
+            (["on", "off"], &["true", "false", "yes", "no"])
+        }
+        "indent" => (["on", "off"], &["true", "false", "no"]),
+        "clipboard.ask" => (["yes", "no"], &["false", "off"]),
+        "terminal.copy" => (["yes", "no"], &[]),
+        "terminal.predict" => (["slow-links", "off"], &["false", "no"]),
+        _ => return None,
+    };
+    (!choices.contains(&value) && !synonyms.contains(&value)).then(|| {
+        format!(
+            "unknown value {value:?} for {key}; use {}",
+            choices.join(" or ")
+        )
+    })
+}
+
 fn tool_of(key: &str) -> Option<&str> {
     Some(key.strip_prefix("tool.")?.split_once('.')?.0)
 }
