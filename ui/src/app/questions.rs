@@ -15,7 +15,7 @@ const GRANTS_WINDOW: &str = "+Grants";
 /// The most rows that each window takes when a question arrives.
 const GRANTS_ROWS_MAX: usize = 3;
 const TRUST_ROWS_MAX: usize = 8;
-const HEAD: &str = "Tools request permissions. Middle-click an answer:\n";
+const HEAD: &str = "Tools request permissions. F5 or a middle click answers:\n";
 /// The argument of `Grant` that leaves out optional permissions.
 const NEEDED: &str = "needed";
 /// Marks a permission that the tool can do without.
@@ -135,7 +135,7 @@ fn prompt(question: &Question<'_>) -> String {
     format!(
         "Do you trust this project?\n\
          {reason}, which can run the project's code as you.\n\
-         Middle-click an answer:\n\
+         Press F5 on Trust or Distrust, or middle-click it:\n\
          Trust {root}\n\
          Distrust {root}\n\n"
     )

@@ -91,7 +91,7 @@ pub(super) fn column(grid: &mut Grid, state: &State, column: &ColumnArea, mut fr
     grid.fill(free, Role::plain(Surface::Tag));
     if hidden > 0 {
         right_align(grid, &mut free, &format!("{hidden} more (Alt-W) "), role);
-    } else if is_untouched(state) {
+    } else if is_untouched(state) && state.meta().label != "tutor" {
         right_align(grid, &mut free, HINT, role);
     }
 }
