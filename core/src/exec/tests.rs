@@ -9,9 +9,11 @@ use super::effect::Effect;
 use super::env::Env;
 use super::{Engine, Job, commands, completions};
 use crate::entry::{ApplyLimits, BufferKind, BufferOp};
-use crate::ids::{Incarnation, Millis, SessionId, ViewId, WindowId};
+use crate::ids::{Incarnation, Millis, RequestId, SessionId, ViewId, WindowId};
 use crate::message::extension::exec::{Mode, Report, Submission};
+use crate::message::{ClientMessage, ErrorCode, ErrorMessage};
 use crate::node::authority::{Authority, Genesis};
+use crate::node::client::ClientEvent;
 use crate::node::windows::Placement;
 use crate::state::State;
 
@@ -21,6 +23,7 @@ struct Session {
     window: WindowId,
     jobs: VecDeque<Job>,
     reports: Vec<Report>,
+    puts: Vec<RequestId>,
 }
 
 impl Session {
@@ -43,6 +46,7 @@ impl Session {
             window,
             jobs: VecDeque::new(),
             reports: Vec::new(),
+            puts: Vec::new(),
         }
     }
 
@@ -52,6 +56,7 @@ impl Session {
             Env::daemon(&mut self.authority, &mut Vec::new(), Millis::new(0)),
         ) {
             match effect {
+                Effect::Send(ClientMessage::FilePut { request, .. }) => self.puts.push(request),
                 Effect::Job(job) => self.jobs.push_back(job),
                 Effect::Done { report, .. } => self.reports.push(report),
                 _ => {}
@@ -183,4 +188,22 @@ fn completion_follows_the_table() {
             expected
         );
     }
+}
+
+#[test]
+fn repeating_del_during_a_put_that_fails_discards_nothing() {
+    let mut session = Session::new("a");
+    session.type_text("x");
+    for command in ["Put", "Del", "Del"] {
+        session.start(command);
+    }
+    let failure = ClientEvent::Reply {
+        request: session.puts[0],
+        answer: Err(ErrorMessage::new(ErrorCode::System, "the disk is full")),
+    };
+    session.call(|engine, env| engine.handle(env, &failure));
+    assert_eq!(session.reports.len(), 3);
+    assert_eq!(session.finish(), "xa");
+    session.start("Del");
+    assert_eq!(session.authority.node().state().buffer_named("/t/f"), None);
 }

@@ -73,16 +73,18 @@ pub(crate) fn zerox(cx: &mut Context<'_>, call: &Call) -> Result {
 
 pub(crate) fn del(cx: &mut Context<'_>, call: &Call) -> Result {
     with_window(cx, call, |cx, window| {
+        let (id, buffer) = cx.env.buffer(ViewId::Body(window))?;
+        let warned = cx.runtime.warned.get(&id).copied();
         let finish = move |cx: &mut Context<'_>| {
+            // This Del cannot confirm a warning that appeared while it waited.
+            if cx.runtime.warned.get(&id).copied() != warned {
+                cx.runtime.warned.remove(&id);
+            }
             confirm(cx, "Del", &[window])?;
             close(cx, window)
         };
         // A Put that is still running may make the warning unnecessary.
-        if cx
-            .env
-            .buffer(ViewId::Body(window))
-            .is_ok_and(|(_, buffer)| buffer.is_unsaved())
-        {
+        if buffer.is_unsaved() {
             cx.after_saves(finish)
         } else {
             finish(cx)
