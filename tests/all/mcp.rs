@@ -175,3 +175,22 @@ fn a_read_only_server_pages_large_files_and_cannot_write() {
         assert_eq!(response["error"]["code"], -32602);
     }
 }
+
+#[test]
+fn a_failed_edit_leaves_no_outdated_text_for_the_agent_or_the_user() {
+    for has_ui in [false, true] {
+        let home = Home::new();
+        let _ui = has_ui.then(|| screen(&home, &home.file("shown", b"shown")));
+        home.file("existing", b"old");
+        let mut agent = Agent::start(&mut home.command(&["mcp"]));
+        for name in ["existing", "missing"] {
+            let edit = agent.prepare(name, "absent", "x");
+            assert_eq!(agent.edit(&[edit])["error"], "invalid");
+            home.file(name, b"newer");
+            assert_eq!(agent.read(name)["text"], "newer");
+            home.file(name, b"newest");
+            home.ok(&["open", name]);
+            assert_eq!(home.ok(&["cat", name]), "newest");
+        }
+    }
+}

@@ -24,6 +24,7 @@ use apex_core::proposal::{Change, Outcome, Refusal};
 
 use self::compare::{Difference, Goal, compare};
 use super::open::NO_CONTENT;
+use super::open::reopen::{self, Reopen};
 use super::{OnDecided, Session};
 use crate::files::Known;
 
@@ -39,6 +40,7 @@ pub(super) struct Gets {
 #[derive(Debug, Default)]
 struct Requests {
     askers: Vec<Asker>,
+    opens: Vec<Reopen>,
     /// The version whose unsaved edits may be discarded.
     version: Version,
     /// Set when the leader turned out to be too old to record an encoding.
@@ -77,6 +79,7 @@ impl Gets {
     fn enqueue(&mut self, id: BufferId, requests: Requests) {
         let waiting = self.waiting.entry(id).or_default();
         waiting.askers.extend(requests.askers);
+        waiting.opens.extend(requests.opens);
         waiting.version = waiting.version.max(requests.version);
         waiting.is_raw |= requests.is_raw;
         waiting.is_merge |= requests.is_merge;
@@ -130,10 +133,22 @@ impl Session {
         self.request_get(asker, id, true);
     }
 
+    /// Reloads a version of a buffer, then finishes opening it whether or not that succeeded.
+    pub(super) fn get_for_open(&mut self, id: BufferId, version: Version, open: Reopen) {
+        let requests = Requests {
+            opens: vec![open],
+            version,
+            ..Requests::default()
+        };
+        self.gets.enqueue(id, requests);
+        self.start_get(id);
+    }
+
     fn request_get(&mut self, asker: Asker, id: BufferId, is_merge: bool) {
         let buffer = self.authority.node().state().buffer(id);
         let requests = Requests {
             askers: vec![asker],
+            opens: Vec::new(),
             version: buffer.map(Buffer::version).unwrap_or_default(),
             is_raw: false,
             is_merge,
@@ -298,6 +313,9 @@ impl Session {
             let directory =
                 directory_of(buffer.map_or("/", Buffer::name).trim_end_matches('/')).to_owned();
             self.tell_error(&directory, &error.message);
+        }
+        for open in requests.opens {
+            reopen::finish(self, open);
         }
         for asker in requests.askers {
             self.answer(asker, answer.clone());

@@ -1,6 +1,8 @@
 //! Opening files: the daemon makes the buffer, loads it piece by piece, and gives it to whoever
 //! leads. A large file is on screen after its first piece.
 
+pub(super) mod reopen;
+
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -17,6 +19,7 @@ use apex_core::private::is_private_name;
 use apex_core::proposal::Change;
 use tokio::sync::{mpsc, oneshot};
 
+use self::reopen::Reopen;
 use super::lookup::{self, Contents, Lookup, Unopened};
 use super::{NO_REQUEST, OnDecided, Session, private};
 use crate::config::{LOAD_AHEAD_LEN, LOAD_PACE_MS};
@@ -75,7 +78,14 @@ impl Session {
         };
         let state = self.authority.node().state();
         if let Some(buffer) = lookup::named(state, &name) {
-            return self.join_open(opener, buffer);
+            return reopen::start(
+                self,
+                Reopen {
+                    opener,
+                    buffer,
+                    name,
+                },
+            );
         }
         let (state, wanted) = (state.clone(), name.clone());
         self.background.run(
@@ -133,11 +143,17 @@ impl Session {
     fn found(&mut self, opener: Opener, name: &str, found: Result<Lookup, DiskError>) {
         let state = self.authority.node().state();
         let buffer = match found {
-            // It was closed during the lookup.
-            Ok(Lookup::Open(id)) if state.buffer(id).is_none() => {
-                return self.open(opener, "/", name);
+            Ok(Lookup::Open(buffer)) => {
+                let name = name.into();
+                return reopen::start(
+                    self,
+                    Reopen {
+                        opener,
+                        buffer,
+                        name,
+                    },
+                );
             }
-            Ok(Lookup::Open(id)) => Ok(id),
             Ok(Lookup::Unopened(unopened)) => match unopened.opened_since(state) {
                 Some(id) => Ok(id),
                 None => self

@@ -150,6 +150,7 @@ impl Session {
     pub(super) async fn open(&mut self, file: &File) -> Result<BufferId, Failure> {
         if let Content::Open(id) = file.content
             && self.buffer(id)?.saved().is_some()
+            && self.following.node().window_of_buffer(id).is_some()
         {
             return Ok(id);
         }
