@@ -5,6 +5,7 @@ use std::thread;
 use apex_core::entry::{BufferOp, Op};
 use apex_core::proposal::Refusal;
 use apex_core::text::Span;
+use apex_tests::harness::Pty;
 
 use super::workspace::Workspace;
 
@@ -161,4 +162,13 @@ fn a_hook_cannot_prevent_a_save_or_add_later_typing_to_it() {
     ws.check(&[("hook,trap,2000", "ok"), ("insert,x", "ok")]);
     ws.ok("Put");
     assert_eq!(ws.on_disk("a.txt"), "xone\n");
+}
+
+#[test]
+fn a_tools_output_is_escaped_only_for_a_terminal() {
+    let ws = Workspace::new("caller", false);
+    let command = format!("Call read,{}", ws.write("b", "a\x1b[2Jb").display());
+    assert_eq!(ws.ok(&command), "a\x1b[2Jb");
+    let script = Pty::apex(&ws.home, &["window", "-w", &ws.window, "exec", &command]);
+    script.wait_for(r"a\x1b[2Jb");
 }

@@ -12,7 +12,7 @@ use crate::e2e::screen;
 pub(super) struct Workspace {
     pub(super) ui: Option<Pty>,
     pub(super) home: Home,
-    window: String,
+    pub(super) window: String,
 }
 
 impl Workspace {

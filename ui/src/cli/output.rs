@@ -3,7 +3,7 @@
 use std::fmt;
 use std::io::{self, BufWriter, IsTerminal as _, Stdout, Write};
 
-use apex_core::text::escaped_byte;
+use apex_core::text::{encode, escaped_byte};
 use serde::Serialize;
 
 use crate::cli::error::CliError;
@@ -53,6 +53,14 @@ impl<W: Write> Output<W> {
             return self.bytes(printable(text).as_bytes());
         }
         self.bytes(text.as_bytes())
+    }
+
+    /// Like [`Self::text`], but a script gets the original bytes of invalid UTF-8.
+    pub(super) fn buffer_text(&mut self, text: &str) -> Result<(), CliError> {
+        if self.is_terminal {
+            return self.text(text);
+        }
+        self.bytes(&encode(text))
     }
 
     /// Returns text for use within one line. For a terminal, its newlines are escaped.

@@ -8,7 +8,6 @@ use apex_core::message::extension::Request;
 use apex_core::message::extension::exec::{Mode, Packet, Submission};
 use apex_core::message::{ErrorCode, ErrorMessage};
 use apex_core::proposal::Change;
-use apex_core::text::encode;
 
 use crate::cli::error::CliError;
 use crate::cli::follow::Following;
@@ -81,7 +80,7 @@ pub(super) async fn run(
     let Some(Packet::Finished(report)) = Packet::from_answer(&answer) else {
         return Err(CliError::Unexpected("the command"));
     };
-    output.bytes(&encode(&report.output))?;
+    output.buffer_text(&report.output)?;
     output.flush()?;
     for warning in &report.warnings {
         complain(&format!("apex: {warning}\n"));
