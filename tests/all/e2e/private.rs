@@ -257,3 +257,19 @@ fn stop_asks_first_when_the_ui_has_just_been_killed() {
     assert_eq!(home.run(&["daemon", "stop"]).code, Some(0));
     assert!(daemon.wait());
 }
+
+#[test]
+fn an_old_daemon_gets_no_variable_from_a_script() {
+    let home = Home::new();
+    let _ui = super::screen(&home, &home.file("plain", b"public"));
+    let proxy = Proxy::old_daemon(&home);
+    let window = Peer::follow(&home).wait(|peer| Some(peer.state().windows().next()?.0));
+    let mut script = home.command(&["window", "-w", &window.to_string(), "exec", "Local K=v"]);
+    let output = script
+        .env("APEX_RUNTIME_DIR", proxy.runtime())
+        .output()
+        .unwrap();
+    let error = String::from_utf8_lossy(&output.stderr);
+    assert!(error.contains("too old to set variables"), "{error}");
+    assert!(Peer::follow(&home).state().meta().execs.is_empty());
+}

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use apex_core::entry::{Exec, MetaOp, Op};
+use apex_core::exec::sets_variables;
 use apex_core::ids::{ExecId, ProcessId, SERVER, Shard, ViewId};
 use apex_core::message::extension::Request;
 use apex_core::message::extension::exec::{Mode, Packet, Submission};
@@ -123,6 +124,9 @@ async fn run_unobserved(following: &mut Following, submission: Submission) -> Re
         following
             .propose(vec![Change::Look { window, text }])
             .await?;
+    } else if sets_variables(&text) {
+        let message = "this daemon is too old to set variables; upgrade with `apex daemon restart`";
+        return Err(failure(ErrorCode::Protocol, message));
     } else {
         let view = ViewId::Body(window);
         let found = node
