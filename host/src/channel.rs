@@ -276,7 +276,9 @@ impl Drop for Port {
 
 #[cfg(test)]
 mod tests {
+    use apex_core::ids::{BufferId, Version};
     use apex_core::message::extension::overlay::{Event, Update};
+    use apex_core::wire::Frames;
 
     use super::*;
 
@@ -299,6 +301,50 @@ mod tests {
             (UI, ToTool::Disconnected)
         );
         assert!(!channel.is_subscribed(UI));
+    }
+
+    #[tokio::test]
+    async fn a_slow_ui_receives_only_the_latest_version_of_each_layer() {
+        let (channel, outlet) = (Channel::default(), Outlet::new());
+        channel.subscribe(UI, outlet.clone(), RequestId::new(1));
+        let filler = ToUi::Overlay(TOOL, Update::CommandFinished("x".repeat(OUTLET_SHARE_LEN)));
+        channel.send_to_ui(None, &filler);
+        let id = |name: &str| LayerId {
+            buffer: BufferId::new(1),
+            tool: TOOL,
+            name: name.into(),
+        };
+        let layer =
+            |version| Layer::new(Version::new(version), vec!["x".repeat(1 << 20)], Vec::new());
+        channel.send_layer(None, id("ab"), Some(layer(0)));
+        channel.send_layer(None, id("removed"), Some(layer(0)));
+        // Together these would overflow the UI's queue.
+        for version in 1..=40 {
+            channel.send_layer(None, id("a"), Some(layer(version)));
+        }
+        channel.send_layer(None, id("removed"), None);
+        channel.send_layer(Some(UI.next()), id("a"), None);
+
+        let (mut frames, mut batch) = (Frames::default(), Vec::new());
+        let expected = [
+            filler,
+            ToUi::Decorations(id("ab"), Some(layer(0))),
+            ToUi::Decorations(id("a"), Some(layer(40))),
+            ToUi::Decorations(id("removed"), None),
+        ];
+        for (index, message) in expected.into_iter().enumerate() {
+            let answer = loop {
+                if let Some(ServerMessage::Reply { answer, .. }) = frames.next_server().unwrap() {
+                    break answer.unwrap();
+                }
+                outlet.next(&mut batch).await;
+                frames.push(&batch);
+            };
+            assert!(
+                ToUi::from_answer(&answer) == Some(message),
+                "message {index}"
+            );
+        }
     }
 
     #[test]

@@ -134,3 +134,62 @@ impl Drop for Decorator {
         self.exchange.push(Update::Stopped(self.tool));
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use apex_core::decoration::{Item, Kind};
+    use apex_core::entry::{ApplyLimits, BufferKind};
+    use apex_core::ids::{BufferId, Incarnation, SessionId, Version};
+    use apex_core::node::authority::{Authority, Genesis};
+    use apex_core::text::Span;
+
+    use super::*;
+
+    const TOOL: AttachmentId = AttachmentId::new(1);
+
+    /// Sets a layer of this many KiB, or removes it for 0.
+    fn change(buffer: BufferId, kib: usize) -> Change {
+        let item = Item {
+            at: Span::at(0),
+            kind: Kind::LineEnd,
+            style: 0,
+            text: "x".repeat(1024 - 64),
+        };
+        Change {
+            id: LayerId {
+                buffer,
+                tool: TOOL,
+                name: "main".into(),
+            },
+            within: None,
+            layer: (kib > 0).then(|| Layer::new(Version::default(), Vec::new(), vec![item; kib])),
+        }
+    }
+
+    #[test]
+    fn all_layers_of_a_tool_share_16_mib() {
+        let mut authority = Authority::new(Genesis {
+            session: SessionId(uuid::Uuid::nil()),
+            incarnation: Incarnation(uuid::Uuid::nil()),
+            label: "main".into(),
+            limits: ApplyLimits::default(),
+        });
+        let node = authority.node_mut();
+        let [last, full @ ..]: [BufferId; 9] =
+            std::array::from_fn(|n| node.new_buffer(BufferKind::File, &format!("/{n}")).unwrap());
+        let mut decorator = Decorator::new(TOOL);
+        let mut set = |buffer, kib| decorator.admit(node.state(), change(buffer, kib));
+        for buffer in full {
+            set(buffer, 2048).unwrap();
+        }
+        let error = set(last, 1).unwrap_err();
+        assert_eq!(error.code, code::LIMIT);
+        assert!(error.message.ends_with("16777216 bytes per tool"));
+        set(full[0], 2048).expect("a replaced layer counts once");
+        set(full[0], 0).unwrap();
+        set(last, 2048).expect("a removed layer frees its share");
+        decorator
+            .admit(&State::new(), change(full[0], 2048))
+            .expect("closed buffers free their shares");
+    }
+}
