@@ -103,7 +103,7 @@ pub enum Request {
         /// The height of the screen.
         rows: u16,
     },
-    /// Lists the diagnostics of all buffers, for [`channel::decode_diagnostics`].
+    /// Lists the diagnostics of all buffers. The [`payload`] is a `Vec<Diagnostic>`.
     Diagnostics,
 }
 

@@ -8,7 +8,6 @@ use std::sync::mpsc::{SyncSender, sync_channel};
 use std::time::Duration;
 
 use apex_core::ids::{BufferId, ConnectionId, ExecId, RequestId};
-use apex_core::message::Answer;
 use apex_core::message::extension::exec::Submission;
 use apex_core::state::State;
 use serde::{Deserialize, Serialize};
@@ -77,23 +76,6 @@ pub(crate) struct PendingPut {
     pub(crate) put: u64,
     pub(crate) buffer: u64,
     pub(crate) version: u64,
-}
-
-impl PendingPut {
-    pub(crate) fn to_answer(&self) -> Answer {
-        let bytes = postcard::to_allocvec(self).expect("integers always encode");
-        Answer::Piece {
-            bytes: bytes.into(),
-            is_last: false,
-        }
-    }
-
-    pub(crate) fn from_answer(answer: &Answer) -> Option<Self> {
-        let Answer::Piece { bytes, .. } = answer else {
-            return None;
-        };
-        postcard::from_bytes(bytes).ok()
-    }
 }
 
 #[derive(Debug)]

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use apex_core::decoration::{Layer, LayerId, VIEWPORT_COUNT_MAX, Viewport};
 use apex_core::edit::{self, Bias};
 use apex_core::ids::AttachmentId;
-use apex_core::limits::APPEND_LEN_MAX;
+use apex_core::message::extension::payload;
 use apex_core::message::{Answer, ErrorCode, ErrorMessage};
 use apex_core::node::Node;
 use apex_core::node::decorations::Store;
@@ -128,15 +128,11 @@ impl Decorations {
 
     pub(super) fn diagnostics(&mut self, node: &Node) -> Result<Answer, ErrorMessage> {
         self.advance(node);
-        match postcard::to_allocvec(&self.store.diagnostics(node)) {
-            Ok(bytes) if bytes.len() <= APPEND_LEN_MAX => Ok(Answer::Piece {
-                bytes: bytes.into(),
-                is_last: true,
-            }),
-            _ => Err(ErrorMessage::new(
+        payload::encode(&self.store.diagnostics(node)).map_err(|_| {
+            ErrorMessage::new(
                 ErrorCode::Limit,
                 "the diagnostics exceed 4 MiB; close some files and try again",
-            )),
-        }
+            )
+        })
     }
 }

@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use apex_core::ids::RequestId;
 use apex_core::message::extension::exec::Packet;
+use apex_core::message::extension::payload;
 use apex_core::message::{Answer, ErrorCode, ErrorMessage};
 use tokio::sync::{Notify, Semaphore, mpsc};
 
@@ -171,7 +172,7 @@ impl Requests {
                     put,
                     buffer,
                     version,
-                } = PendingPut::from_answer(&answer.ok()?)?;
+                } = payload::decode(&answer.ok()?).ok()?;
                 return Some(Callback::BeforePut {
                     put,
                     buffer,

@@ -21,8 +21,7 @@ use crate::exec::effect::Effect;
 use crate::exec::error::{Error, Result};
 use crate::exec::location::{self, Location};
 use crate::ids::ViewId;
-use crate::message::extension::Request;
-use crate::message::extension::channel::decode_diagnostics;
+use crate::message::extension::{Request, payload};
 use crate::text::{Span, Text};
 
 /// How many locations are sent to the daemon at once.
@@ -136,10 +135,9 @@ impl Step {
 
     fn try_diagnostics(self, cx: &mut Context<'_>) -> Result {
         cx.ask_extension(Purpose::Open, Request::Diagnostics, move |cx, reply| {
-            let all = reply
+            let all: Vec<Diagnostic> = reply
                 .answer
-                .ok()
-                .and_then(|answer| decode_diagnostics(&answer))
+                .and_then(|answer| payload::decode(&answer))
                 .unwrap_or_default();
             let here = (cx.env.buffer(self.view)?.1.name(), cx.env.dot(self.view).q0);
             let order = |found: &&Diagnostic| (found.name.as_str(), found.at.q0).cmp(&here);

@@ -6,8 +6,8 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-use super::overlay;
-use crate::decoration::{Diagnostic, Layer, LayerId, Viewport};
+use super::{overlay, payload};
+use crate::decoration::{Layer, LayerId, Viewport};
 use crate::ids::{AttachmentId, BufferId, Version};
 use crate::message::Answer;
 
@@ -50,10 +50,7 @@ impl ToUi {
     /// Decodes the message in an answer, if it holds one.
     #[must_use]
     pub fn from_answer(answer: &Answer) -> Option<Self> {
-        let Answer::Piece { bytes, .. } = answer else {
-            return None;
-        };
-        postcard::from_bytes(bytes).ok()
+        payload::decode(answer).ok()
     }
 }
 
@@ -90,14 +87,5 @@ impl ToTool {
     #[must_use]
     pub fn encoded_len(&self) -> usize {
         postcard::to_allocvec(self).map_or(usize::MAX, |bytes| bytes.len())
-    }
-}
-
-/// Decodes the answer to [`super::Request::Diagnostics`].
-#[must_use]
-pub fn decode_diagnostics(answer: &Answer) -> Option<Vec<Diagnostic>> {
-    match answer {
-        Answer::Piece { bytes, .. } => postcard::from_bytes(bytes).ok(),
-        _ => None,
     }
 }

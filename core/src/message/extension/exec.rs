@@ -77,9 +77,6 @@ impl Packet {
     /// Decodes the packet in an answer, if it holds one.
     #[must_use]
     pub fn from_answer(answer: &Answer) -> Option<Self> {
-        let Answer::Piece { bytes, .. } = answer else {
-            return None;
-        };
-        postcard::from_bytes(bytes).ok()
+        super::payload::decode(answer).ok()
     }
 }

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use apex_core::entry::SaveCause;
 use apex_core::ids::{AttachmentId, BufferId, Millis};
+use apex_core::message::extension::payload;
 use apex_core::node::authority::{Asker, Authority, Output};
 
 use super::Put;
@@ -196,7 +197,7 @@ impl Held {
             version: wish.version.raw(),
         };
         if let Some(connection) = tool.connection {
-            authority.reply(connection, tool.request, Ok(call.to_answer()), out);
+            authority.reply(connection, tool.request, payload::encode(&call), out);
         }
         true
     }

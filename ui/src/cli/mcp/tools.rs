@@ -2,12 +2,12 @@
 
 use std::num::NonZeroUsize;
 
+use apex_core::decoration::Diagnostic;
 use apex_core::edit::Splice;
 use apex_core::ids::{BufferId, ViewId};
 use apex_core::limits;
-use apex_core::message::extension::Request;
 use apex_core::message::extension::agent::{self, AgentRequest, Content, Match};
-use apex_core::message::extension::channel::decode_diagnostics;
+use apex_core::message::extension::{Request, payload};
 use apex_core::proposal::Change;
 use apex_core::text::Span;
 use serde_json::{Value, json};
@@ -17,7 +17,6 @@ use super::page::{self, PAGE_LEN_MAX, line_and_column};
 use super::replace;
 use super::session::Session;
 use super::versions::Snapshot;
-use crate::cli::error::CliError;
 
 const MATCH_COUNT_DEFAULT: usize = 100;
 const MATCH_COUNT_MAX: usize = 1000;
@@ -132,7 +131,7 @@ async fn diagnostics(session: &mut Session, call: &Diagnostics) -> Result {
         .following
         .ask_extension(what, Request::Diagnostics)
         .await?;
-    let mut all = decode_diagnostics(&answer).ok_or(CliError::Unexpected(what))?;
+    let mut all: Vec<Diagnostic> = payload::decode(&answer)?;
     let mut buffers = session.buffers().await?;
     if let Some(path) = &call.path {
         let file = session.file(path).await?;
