@@ -70,7 +70,7 @@ fn left_part(name: &str, buffer: &Buffer, segments: &str) -> String {
 fn properties(buffer: &Buffer) -> String {
     let has_bom = buffer.kind() == BufferKind::File && buffer.text().char_at(0) == Some('\u{FEFF}');
     let shown = [
-        buffer.setting("private").map(|_| "private"),
+        buffer.is_private().then_some("private"),
         buffer.setting("encoding").or(has_bom.then_some("BOM")),
         buffer
             .setting("eol")

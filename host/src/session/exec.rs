@@ -206,32 +206,7 @@ fn apply(session: &mut Session, effect: Effect) {
                 bytes: bytes.into(),
             }),
         ),
-        Effect::Extension(id, Request::History(request)) => {
-            let asker = Asker {
-                connection: Some(loopback(session)),
-                attachment: SERVER,
-                request: id,
-            };
-            super::history::request(session, asker, request);
-        }
-        Effect::Extension(id, Request::Shell(request)) => {
-            let asker = Asker {
-                connection: Some(loopback(session)),
-                attachment: SERVER,
-                request: id,
-            };
-            super::shell::handle(session, asker, request);
-        }
-        Effect::Extension(id, Request::Diagnostics) => {
-            let asker = Asker {
-                connection: Some(loopback(session)),
-                attachment: SERVER,
-                request: id,
-            };
-            let answer = session.decorations.diagnostics(session.authority.node());
-            session.answer(asker, answer);
-        }
-        Effect::Extension(id, request) => ask_trust_store(session, id, request),
+        Effect::Extension(id, request) => request_extension(session, id, request),
         Effect::Probe { probe, paths } => session.background.run(
             || files::existing(paths),
             move |session, found| drive(session, |engine, env| engine.probed(env, probe, found)),
@@ -251,6 +226,23 @@ fn apply(session: &mut Session, effect: Effect) {
             &mut session.out,
         ),
         _ => {}
+    }
+}
+
+fn request_extension(session: &mut Session, id: RequestId, request: Request) {
+    let asker = Asker {
+        connection: Some(loopback(session)),
+        attachment: SERVER,
+        request: id,
+    };
+    match request {
+        Request::History(request) => super::history::request(session, asker, request),
+        Request::Shell(request) => super::shell::handle(session, asker, request),
+        Request::Diagnostics => {
+            let answer = session.decorations.diagnostics(session.authority.node());
+            session.answer(asker, answer);
+        }
+        request => ask_trust_store(session, id, request),
     }
 }
 

@@ -11,6 +11,7 @@ use apex_core::limits;
 use apex_core::message::extension::Request;
 use apex_core::message::extension::terminal::Input;
 use apex_core::message::{Answer, ClientMessage, ErrorCode, ErrorMessage, Run};
+use apex_core::name::quote;
 use apex_core::proposal::Change;
 use apex_core::term::{SIZE_MAX, Term, mode};
 use apex_core::text::Span;
@@ -264,18 +265,6 @@ async fn start(
         .await?;
     let window = landed.first().and_then(|landed| landed.window);
     Ok(window.ok_or(CliError::Unexpected(what))?.raw())
-}
-
-/// Quotes a shell word only if necessary, because the first one names the window.
-fn quote(word: &str) -> String {
-    if !word.is_empty()
-        && word
-            .chars()
-            .all(|c| c.is_ascii_alphanumeric() || "-_./".contains(c))
-    {
-        return word.into();
-    }
-    format!("'{}'", word.replace('\'', "'\\''"))
 }
 
 /// Returns the number of bytes, once the daemon has accepted them.

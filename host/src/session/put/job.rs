@@ -109,7 +109,7 @@ impl Job {
             }
         }
         self.ensure_directory(&canonical)?;
-        let is_private = self.buffer.setting("private").is_some();
+        let is_private = self.buffer.is_private();
         let backups = (!is_private).then_some(self.backups.as_path());
         let written = match encoded {
             Some(bytes) => save(&path, std::iter::once(bytes), backups)?,

@@ -12,6 +12,7 @@ use super::super::bindings::{code, error};
 use super::super::guest::{Guest, Wish};
 use super::super::manifest::Cap;
 use super::super::overlays::{TOTAL_LEN_MAX, next_id};
+use super::editor::check_limit;
 use super::span;
 
 const LINE_LEN_MAX: usize = 1024;
@@ -23,9 +24,9 @@ const COMMAND_COUNT_MAX: usize = 64;
 
 impl Host for Guest {
     fn declare_commands(&mut self, names: Vec<String>) -> Result<(), Error> {
-        at_most(names.len(), COMMAND_COUNT_MAX, "commands")?;
+        check_limit(names.len(), COMMAND_COUNT_MAX, "commands")?;
         let value = names.join(" ");
-        at_most(value.len(), NAME_LEN_MAX, "bytes of command names")?;
+        check_limit(value.len(), NAME_LEN_MAX, "bytes of command names")?;
         set(self, overlay::commands_setting, value)
     }
 
@@ -56,7 +57,7 @@ impl Host for Guest {
     }
 
     fn prompt(&mut self, call: u64, title: String, text: String) -> Result<u64, Error> {
-        at_most(text.len(), NAME_LEN_MAX, "bytes in a prompt")?;
+        check_limit(text.len(), NAME_LEN_MAX, "bytes in a prompt")?;
         self.overlays.open(call, None, |id| Update::Prompt {
             id,
             title: line(title),
@@ -65,7 +66,7 @@ impl Host for Guest {
     }
 
     fn pick(&mut self, call: u64, options: Picker) -> Result<u64, Error> {
-        at_most(
+        check_limit(
             options.query.len().max(options.directory.len()),
             NAME_LEN_MAX,
             "bytes in a query or directory",
@@ -89,7 +90,7 @@ impl Host for Guest {
         items: Vec<Item>,
         is_done: bool,
     ) -> Result<(), Error> {
-        at_most(items.len(), BATCH_COUNT_MAX, "items at once")?;
+        check_limit(items.len(), BATCH_COUNT_MAX, "items at once")?;
         let (ui, mut dialog) = self.overlays.dialog(id)?;
         let Some(directory) = &dialog.directory else {
             return Err(error(
@@ -106,8 +107,8 @@ impl Host for Guest {
                 + item.detail.len()
                 + item.location.as_ref().map_or(0, |at| at.path.len());
         }
-        at_most(dialog.item_count, ITEM_COUNT_MAX, "items in a picker")?;
-        at_most(dialog.items_len, TOTAL_LEN_MAX, "bytes in a picker")?;
+        check_limit(dialog.item_count, ITEM_COUNT_MAX, "items in a picker")?;
+        check_limit(dialog.items_len, TOTAL_LEN_MAX, "bytes in a picker")?;
         let items = items
             .into_iter()
             .map(|item| checked_item(self, directory, item))
@@ -153,7 +154,7 @@ impl Host for Guest {
         items: Vec<Completion>,
         is_incomplete: bool,
     ) -> Result<(), Error> {
-        at_most(items.len(), BATCH_COUNT_MAX, "completions")?;
+        check_limit(items.len(), BATCH_COUNT_MAX, "completions")?;
         let items = items
             .into_iter()
             .map(completion)
@@ -241,7 +242,7 @@ fn checked_item(guest: &Guest, directory: &str, item: Item) -> Result<overlay::I
         location,
     };
     if let Some(at) = item.resolve(directory) {
-        at_most(at.path.len(), NAME_LEN_MAX, "bytes in a path")?;
+        check_limit(at.path.len(), NAME_LEN_MAX, "bytes in a path")?;
         if !at.path.starts_with('/') || at.path.split('/').any(|part| part == "..") {
             return Err(error(
                 code::OUT_OF_RANGE,
@@ -272,18 +273,11 @@ fn completion(item: Completion) -> Result<overlay::Completion, Error> {
 }
 
 fn splices(extra: Vec<types::Splice>) -> Result<Vec<Splice>, Error> {
-    at_most(extra.len(), EXTRA_COUNT_MAX, "extra edits")?;
+    check_limit(extra.len(), EXTRA_COUNT_MAX, "extra edits")?;
     Ok(extra
         .into_iter()
         .map(|splice| Splice::new(span(splice.at), splice.text))
         .collect())
-}
-
-fn at_most(count: usize, limit: usize, what: &str) -> Result<(), Error> {
-    if count > limit {
-        return Err(error(code::LIMIT, format!("at most {limit} {what}")));
-    }
-    Ok(())
 }
 
 fn line(text: String) -> String {
