@@ -181,16 +181,18 @@ fn a_failed_edit_leaves_no_outdated_text_for_the_agent_or_the_user() {
     for has_ui in [false, true] {
         let home = Home::new();
         let _ui = has_ui.then(|| screen(&home, &home.file("shown", b"shown")));
-        home.file("existing", b"old");
+        home.file("a", b"old");
+        home.file("b", b"old");
         let mut agent = Agent::start(&mut home.command(&["mcp"]));
-        for name in ["existing", "missing"] {
-            let edit = agent.prepare(name, "absent", "x");
-            assert_eq!(agent.edit(&[edit])["error"], "invalid");
-            home.file(name, b"newer");
-            assert_eq!(agent.read(name)["text"], "newer");
-            home.file(name, b"newest");
-            home.ok(&["open", name]);
-            assert_eq!(home.ok(&["cat", name]), "newest");
+        for [read, opened] in [["a", "b"], ["missing-a", "missing-b"]] {
+            for name in [read, opened] {
+                let edit = agent.prepare(name, "absent", "x");
+                assert_eq!(agent.edit(&[edit])["error"], "invalid");
+                home.file(name, b"new");
+            }
+            assert_eq!(agent.read(read)["text"], "new");
+            home.ok(&["open", opened]);
+            assert_eq!(home.ok(&["cat", opened]), "new");
         }
     }
 }
