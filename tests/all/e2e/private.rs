@@ -261,7 +261,7 @@ fn stop_asks_first_when_the_ui_has_just_been_killed() {
 #[test]
 fn an_old_daemon_gets_no_variable_from_a_script() {
     let home = Home::new();
-    let _ui = super::screen(&home, &home.file("plain", b"public"));
+    let _ui = screen(&home, &home.file("plain", b"public"));
     let proxy = Proxy::old_daemon(&home);
     let window = Peer::follow(&home).wait(|peer| Some(peer.state().windows().next()?.0));
     let mut script = home.command(&["window", "-w", &window.to_string(), "exec", "Local K=v"]);

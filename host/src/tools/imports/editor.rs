@@ -60,7 +60,7 @@ impl Host for Guest {
         match text.split_once(' ').unwrap_or((&text, "")) {
             ("ID", "") => {}
             ("Look" | "Zerox" | "Tab" | "Eol" | "Encoding", _) => {
-                self.check(Cap::Propose, &subject)?
+                self.check(Cap::Propose, &subject)?;
             }
             ("Undo" | "Redo" | "Indent" | "Sort" | "Newcol", _) => check_all(self, Cap::Propose)?,
             ("Put", "") => self.check(Cap::Put, &subject)?,
