@@ -198,12 +198,14 @@ fn host_and_ui_meet_only_on_the_wire_and_tools_see_only_wit() {
 
 #[test]
 fn the_interface_for_tools_only_grows() {
-    let [frozen, now] = ["tests/data/wit-1.0.0", "wit"].map(|folder| {
-        let files = sources(folder).into_iter();
-        files.map(|source| source.text).collect::<String>()
-    });
-    let broken = frozen::broken(&frozen, &now);
-    assert!(broken.is_empty(), "{}", broken.join("\n"));
+    for frozen in ["tests/data/wit-1.0.0", "tests/data/wit-1.1.0"] {
+        let [frozen, now] = [frozen, "wit"].map(|folder| {
+            let files = sources(folder).into_iter();
+            files.map(|source| source.text).collect::<String>()
+        });
+        let broken = frozen::broken(&frozen, &now);
+        assert!(broken.is_empty(), "{}", broken.join("\n"));
+    }
 }
 
 #[test]
