@@ -21,19 +21,7 @@ const PROGRAMS: &str = "bash cc go gzip less make node npm openssl python3 setpr
 /// tests that take their time from `APEX_LONG` all they want.
 pub(crate) fn run(is_long: bool) -> Result<(), ChoreError> {
     let root = files::root();
-    toolchain::require(PROGRAMS)?;
-    toolchain::of("sharing").run_quietly()?;
-    let more_servers = if is_long {
-        "gopls clangd typescript"
-    } else {
-        ""
-    };
-    toolchain::of("servers")
-        .words("rust-analyzer pyright")
-        .words(more_servers)
-        .run_quietly()?;
-    need_component("rustfmt", "fmt")?;
-    need_component("clippy", "clippy")?;
+    set_up(is_long)?;
     let cargo = |words| Step::new("cargo").words(words).folder(&root);
 
     part("format");
@@ -90,6 +78,23 @@ pub(crate) fn run(is_long: bool) -> Result<(), ChoreError> {
         )),
     }
     Ok(())
+}
+
+/// Installs everything that the checks need.
+fn set_up(is_long: bool) -> Result<(), ChoreError> {
+    toolchain::require(PROGRAMS)?;
+    toolchain::of("sharing").run_quietly()?;
+    let more_servers = if is_long {
+        "gopls clangd typescript"
+    } else {
+        ""
+    };
+    toolchain::of("servers")
+        .words("rust-analyzer pyright")
+        .words(more_servers)
+        .run_quietly()?;
+    need_component("rustfmt", "fmt")?;
+    need_component("clippy", "clippy")
 }
 
 /// Runs files of cases for the Edit command language.
