@@ -73,7 +73,7 @@ fn after_the_screen_was_closed_commands_and_the_tool_work_and_the_daemon_leads()
     pty.keys(EXIT);
     let (code, last) = pty.end();
     assert_eq!(code, 0, "{last}");
-    assert!(last.contains("session main is still running"), "{last}");
+    assert!(last.contains("session main goes on running"), "{last}");
     let (id, _) = peer.buffer(&path).unwrap();
     peer.wait(|peer| (peer.leader(Shard::Buffer(id)) == Some(SERVER)).then_some(()));
     peer.wait(|peer| (peer.leader(Shard::Layout) == Some(SERVER)).then_some(()));

@@ -60,7 +60,7 @@ impl ExitGuard {
                 "apexd was disconnected; `apex --session {label}` opens its copy of the session"
             )
         } else {
-            format!("session {label} is still running; reopen it with `apex --session {label}`")
+            format!("session {label} goes on running; reopen it with `apex --session {label}`")
         };
         ws.effects.push(Effect::Leave(message));
     }
