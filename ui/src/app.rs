@@ -331,6 +331,13 @@ impl App {
     fn is_holding_input(&self) -> bool {
         !self.startup.is_finished()
             || self.router.clipboard.deadline().is_some()
+            || self
+                .ws
+                .session
+                .delivery
+                .direct
+                .busy_until(self.ws.now)
+                .is_some()
             || self.router.commands.busy_until(self.ws.now).is_some()
     }
 
@@ -587,6 +594,7 @@ impl App {
             self.router.pending.deadline(self.ws.now),
             self.startup.deadline(),
             self.ws.session.delivery.deadline(),
+            self.ws.session.delivery.direct.busy_until(self.ws.now),
             self.router.dialogs.deadline(self.ws.now),
             self.router.assist.deadline(),
             self.router.clipboard.deadline(),

@@ -2,14 +2,24 @@
 
 use std::fs;
 
-use apex_tests::harness::{Home, Pty};
+use apex_tests::harness::{Home, Proxy, Pty, Way};
 
 use super::private::{SECRET, assert_not_stored, paste, run};
 use super::text;
 
 fn start(home: &Home, script: &str) -> Pty {
+    start_in(Pty::apex(home, &[]), home, script)
+}
+
+fn start_through(home: &Home, proxy: &Proxy, script: &str) -> Pty {
+    let pty = Pty::apex_of(home, &[], |command| {
+        command.env("APEX_RUNTIME_DIR", proxy.runtime());
+    });
+    start_in(pty, home, script)
+}
+
+fn start_in(mut pty: Pty, home: &Home, script: &str) -> Pty {
     let path = home.file("script", script.as_bytes());
-    let mut pty = Pty::apex(home, &[]);
     pty.wait_for("Newcol");
     run(&mut pty, &format!("win sh {}", text(&path)));
     pty
@@ -77,4 +87,55 @@ fn fish_shows_each_line_once() {
         !shown.contains('⏎') && !shown.contains("unfinishedfish"),
         "{shown}"
     );
+}
+
+/// Presses keys, and waits until the UI has handled them.
+fn press(pty: &mut Pty, keys: &str) {
+    pty.keys(&format!("{keys}\x1b[19~handled"));
+    pty.wait_for("handled");
+    pty.keys("\x1b");
+    pty.wait_gone("handled");
+}
+
+/// Presses keys on a dead connection, and waits for the warning on the next one.
+fn lose(pty: &mut Pty, proxy: &Proxy, keys: &str) {
+    proxy.hold(Way::Up);
+    press(pty, keys);
+    proxy.cut();
+    pty.wait_for("offline");
+    proxy.release(Way::Up);
+    pty.wait_for("keys may be lost");
+}
+
+#[test]
+fn a_password_with_lost_keys_is_not_submitted() {
+    for is_offline in [false, true] {
+        let home = Home::new();
+        let _daemon = home.daemon();
+        let proxy = Proxy::new(&home);
+        let script = "stty -echo; printf 'Key? '; read p; echo \"got [$p]\"; cat";
+        let mut pty = start_through(&home, &proxy, script);
+        pty.wait_for("hidden input");
+        press(&mut pty, "AA");
+        if is_offline {
+            proxy.hold(Way::Up);
+            proxy.cut();
+            pty.wait_for("offline");
+        }
+        lose(&mut pty, &proxy, "BB");
+        pty.keys("CC\r\x07AABBCC\r");
+        pty.wait_for("got [AABBCC]");
+    }
+}
+
+#[test]
+fn no_line_follows_a_lost_interrupt() {
+    let home = Home::new();
+    let _daemon = home.daemon();
+    let proxy = Proxy::new(&home);
+    let mut pty = start_through(&home, &proxy, "echo begin; read l; echo \"got [$l]\"; cat");
+    pty.wait_for("begin");
+    lose(&mut pty, &proxy, "AA\x03BB\r");
+    pty.keys("CC\r\x07DD\r");
+    pty.wait_for("got [AADD]");
 }

@@ -2,6 +2,8 @@
 //! again after a reconnect. If its fate cannot be known, the terminal takes no more input until
 //! the user has been told.
 
+mod direct;
+
 use std::collections::BTreeMap;
 
 use apex_core::ids::{Millis, RequestId, TermId};
@@ -11,6 +13,8 @@ use apex_core::message::extension::terminal::{Input, Position};
 use apex_core::message::{Answer, ClientMessage, ErrorCode, ErrorMessage, Query};
 use apex_core::node::client::Client;
 use apex_core::term::Term;
+
+use self::direct::DirectInput;
 
 /// How long after a key the daemon is asked to confirm it. A reply to each would delay the echo.
 const CONFIRM_MS: u64 = 250;
@@ -40,6 +44,7 @@ pub(super) struct Outgoing<'a> {
 #[derive(Debug, Default)]
 pub(super) struct Delivery {
     pub(super) transport: Transport,
+    pub(super) direct: DirectInput,
     streams: BTreeMap<TermId, Stream>,
     /// The terminals that take no input, and why.
     stopped: BTreeMap<TermId, String>,
@@ -135,6 +140,7 @@ impl Delivery {
     }
 
     pub(super) fn on_reply(&mut self, request: RequestId, answer: &Result<Answer, ErrorMessage>) {
+        self.direct.on_reply(request, answer);
         let mut streams = self.streams.iter_mut();
         let Some((&term, stream)) = streams.find(|(_, stream)| stream.request == request) else {
             return;
@@ -151,6 +157,7 @@ impl Delivery {
     }
 
     pub(super) fn on_disconnect(&mut self) {
+        self.direct.on_disconnect();
         self.confirm_at = None;
         for (term, stream) in std::mem::take(&mut self.streams) {
             if self.transport == Transport::Plain && stream.sent_len > 0 {

@@ -175,7 +175,7 @@ impl Router {
 
     fn route_key(&mut self, ws: &mut Workspace, key: Key) {
         if let Some((view, text)) = ws.focus.zip(win::control_key(ws, key)) {
-            win::send(ws, view, text);
+            win::press(ws, view, text);
         } else {
             self.terminal.key(ws, key);
         }

@@ -45,6 +45,9 @@ pub(super) fn status(
     if let Some(warning) = terminal.and_then(|(id, _)| ws.session.delivery.warning(id)) {
         return alarm(warning);
     }
+    if let Some(warning) = ws.focus.and_then(|view| win::warning(ws, view)) {
+        return alarm(warning.into());
+    }
     if copy::is_active(ws) {
         return plain(copy::HINT.into());
     }

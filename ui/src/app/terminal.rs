@@ -96,6 +96,9 @@ impl TerminalInput {
             win::send(ws, view, text);
             return None;
         }
+        if edit.changes_text() && !win::admits_edit(ws, view) {
+            return None;
+        }
         let Some((id, term)) = ws.terminal(view).filter(|_| edit.changes_text()) else {
             return Some(edit);
         };

@@ -1,6 +1,6 @@
 //! Keys in a `win` window that go directly to the program: passwords, Ctrl-C and Ctrl-D.
 
-use apex_core::ids::{Shard, ViewId};
+use apex_core::ids::{RequestId, Shard, ViewId, WindowId};
 use apex_core::limits;
 use apex_core::message::extension::Request;
 
@@ -9,6 +9,11 @@ use crate::app::workspace::Workspace;
 use crate::input::Erase;
 use crate::input::key::{Code, Key};
 use crate::win::{END_OF_INPUT, INTERRUPT, Keys, Mode};
+
+/// Ctrl-G, which acknowledges a warning and is not sent.
+const RESUME: &str = "\x07";
+/// Ctrl-U.
+const ERASE_LINE: &str = "\x15";
 
 fn mode(ws: &Workspace, view: ViewId) -> Option<Mode> {
     let ViewId::Body(window) = view else {
@@ -28,6 +33,7 @@ pub(crate) fn control_key(ws: &Workspace, key: Key) -> Option<&'static str> {
         _ if !key.ctrl || key.alt || key.shift => return None,
         Code::Char('c') => INTERRUPT,
         Code::Char('d') => END_OF_INPUT,
+        Code::Char('g') => return warning(ws, ws.focus?).map(|_| RESUME),
         _ => return None,
     };
     let view = ws.focus?;
@@ -38,32 +44,90 @@ pub(super) const fn erase_key(edit: &Edit) -> Option<&'static str> {
     match edit {
         Edit::Erase(Erase::Char) => Some("\x7f"),
         Edit::Erase(Erase::Word) => Some("\x17"),
-        Edit::Erase(Erase::Line) => Some("\x15"),
+        Edit::Erase(Erase::Line) => Some(ERASE_LINE),
         _ => None,
     }
 }
 
-pub(crate) fn send(ws: &mut Workspace, view: ViewId, text: &str) {
-    if text.len() > limits::PIECE_LEN_MAX {
-        return ws.error(&"not sent: the text is too long for a password prompt");
-    }
-    let after = ws
-        .state()
-        .buffer_of(view)
-        .and_then(|id| ws.state().applied(Shard::Buffer(id)));
-    if let Some((window, after)) = view.window().zip(after)
-        && ws.require_connection()
-        && ws.require_lead()
-    {
-        let bytes = Keys {
-            after,
-            text: text.to_owned(),
+/// Returns the message for a view that takes no input because keys may have been lost.
+pub(crate) fn warning(ws: &Workspace, view: ViewId) -> Option<&'static str> {
+    let ViewId::Body(window) = view else {
+        return None;
+    };
+    ws.session.delivery.direct.is_stopped(window).then(|| {
+        if is_input_hidden(ws, view) {
+            "keys may be lost; press Ctrl-G, then type the whole password again"
+        } else {
+            "keys may be lost; check, then press Ctrl-G"
         }
-        .encode();
-        let id = ws.session.client.next_request();
-        ws.session
-            .extensions
-            .push((id, Request::WindowInput { window, bytes }));
-        ws.session.checked.insert(id);
+    })
+}
+
+/// Shows the warning of a stopped view. Returns whether there is one.
+fn warn(ws: &mut Workspace, view: ViewId) -> bool {
+    let Some(text) = warning(ws, view) else {
+        return false;
+    };
+    ws.error(&text);
+    true
+}
+
+/// Returns whether a view's text may be edited. Edits survive a dropped connection, so one must not
+/// follow a key that might not: the program would run a line that Ctrl-C had cancelled.
+pub(super) fn admits_edit(ws: &mut Workspace, view: ViewId) -> bool {
+    if let ViewId::Body(window) = view
+        && ws.session.delivery.direct.has_unconfirmed(window)
+    {
+        ws.session.delivery.direct.stop(window);
     }
+    !warn(ws, view)
+}
+
+/// Handles the result of [`control_key`].
+pub(crate) fn press(ws: &mut Workspace, view: ViewId, text: &str) {
+    if text != RESUME {
+        send(ws, view, text);
+    } else if let Some(window) = view.window() {
+        ws.session.delivery.direct.resume(window);
+        if is_input_hidden(ws, view) {
+            send(ws, view, ERASE_LINE);
+        }
+    }
+}
+
+pub(super) fn send(ws: &mut Workspace, view: ViewId, text: &str) {
+    let Some(window) = view.window().filter(|_| !warn(ws, view)) else {
+        return;
+    };
+    let Some(id) = request(ws, window, text) else {
+        return ws.session.delivery.direct.stop(window);
+    };
+    ws.session.delivery.direct.on_sent(id, window);
+    if !is_input_hidden(ws, view) {
+        ws.session.delivery.direct.await_reply(id, ws.now);
+    }
+}
+
+/// Queues keys for a window's program, or shows why they cannot be sent.
+fn request(ws: &mut Workspace, window: WindowId, text: &str) -> Option<RequestId> {
+    if text.len() > limits::PIECE_LEN_MAX {
+        ws.error(&"not sent: the text is too long for a password prompt");
+        return None;
+    }
+    if !ws.require_connection() || !ws.require_lead() {
+        return None;
+    }
+    let buffer = ws.state().buffer_of(ViewId::Body(window))?;
+    let after = ws.state().applied(Shard::Buffer(buffer))?;
+    let bytes = Keys {
+        after,
+        text: text.to_owned(),
+    }
+    .encode();
+    let id = ws.session.client.next_request();
+    ws.session
+        .extensions
+        .push((id, Request::WindowInput { window, bytes }));
+    ws.session.checked.insert(id);
+    Some(id)
 }
