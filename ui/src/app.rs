@@ -331,6 +331,7 @@ impl App {
     fn is_holding_input(&self) -> bool {
         !self.startup.is_finished()
             || self.router.clipboard.deadline().is_some()
+            || self.router.launch.deadline().is_some()
             || self
                 .ws
                 .session
@@ -597,6 +598,7 @@ impl App {
             self.ws.session.delivery.direct.busy_until(self.ws.now),
             self.router.dialogs.deadline(self.ws.now),
             self.router.assist.deadline(),
+            self.router.launch.deadline(),
             self.router.clipboard.deadline(),
             self.router.pointer.deadline(),
             self.router.terminal.echo.deadline(),

@@ -1,5 +1,6 @@
 //! Keys reach a terminal exactly once, and copy mode keeps them from it.
 
+use apex_tests::harness::pty::Button;
 use apex_tests::harness::sshd::Sshd;
 use apex_tests::harness::{Home, Proxy, Pty, Way};
 
@@ -109,4 +110,33 @@ fn scrollback_is_searched_and_copied_by_keyboard() {
     Terminal::new(&home, "echo other; cat");
     pty.keys("\x1bV\r");
     pty.wait_for("got [two]");
+}
+
+#[test]
+fn keys_for_a_terminal_that_fails_to_start_stay_out_of_the_file() {
+    for is_offline in [false, true] {
+        let home = Home::new();
+        let _daemon = home.daemon();
+        let directory = home.files().join("gone");
+        std::fs::create_dir(&directory).unwrap();
+        home.file("gone/file", b"original\n");
+        let proxy = Proxy::new(&home);
+        let mut pty = Pty::apex_of(&home, &["gone/file"], |command| {
+            command.env("APEX_RUNTIME_DIR", proxy.runtime());
+        });
+        pty.keys("<");
+        pty.wait_for("<original");
+        if is_offline {
+            proxy.hold(Way::Up);
+            proxy.cut();
+            pty.wait_for("offline");
+        } else {
+            std::fs::remove_dir_all(directory).unwrap();
+        }
+        pty.keys("\x1b[19~Term\rmake\r");
+        pty.wait_for("keys discarded");
+        pty.click(Button::B1, pty.wait_for("original"));
+        pty.keys(">");
+        pty.wait_for("<>original");
+    }
 }

@@ -28,6 +28,7 @@ use super::sync::exit::ExitGuard;
 use super::sync::pending::{Pending, Ready};
 use super::sync::recovery::Recovery;
 use super::terminal::copy::CopyMode;
+use super::terminal::launch::Launch;
 use super::terminal::{self, TerminalInput, win};
 use super::themes::Themes;
 use super::workspace::Workspace;
@@ -55,6 +56,7 @@ pub(super) struct Router {
     history: History,
     pub(super) commands: Commands,
     pub(super) terminal: TerminalInput,
+    pub(super) launch: Launch,
     copy_mode: CopyMode,
     pub(super) notices: Notices,
     pub(super) themes: Themes,
@@ -93,12 +95,16 @@ impl Router {
             self.pending.end_turn(ws);
         }
         self.pending.release_views(ws);
+        self.launch.advance(ws, &self.commands, &mut self.pending);
     }
 
     pub(super) fn route_input(&mut self, ws: &mut Workspace, input: UserInput) {
         let raw = input.clone();
         let bound = self.resolve(ws, input);
         if let Some(bound) = &bound {
+            if self.launch.discards(ws, bound) {
+                return;
+            }
             ws.message = Status::default();
             self.bindings.is_quoting = false;
             if bound.command() == Some("Paste") && self.clipboard.is_stale(ws) {
@@ -318,6 +324,8 @@ impl Router {
             }
             Ready::Command(invocation) => {
                 self.editor.end_undo_step();
+                self.launch
+                    .on_command(ws, &invocation, self.commands.tally());
                 self.resave.on_command(ws, &invocation);
                 let effects = self.commands.start(ws, invocation);
                 self.route_effects(ws, effects);

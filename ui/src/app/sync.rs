@@ -10,4 +10,4 @@ pub(super) mod positions;
 pub(super) mod recovery;
 mod sole_copies;
 pub(super) mod startup;
-mod step;
+pub(super) mod step;

@@ -2,6 +2,7 @@
 
 pub(super) mod copy;
 mod echo;
+pub(super) mod launch;
 pub(super) mod views;
 pub(super) mod win;
 

@@ -127,7 +127,7 @@ impl Step {
     }
 }
 
-pub(super) fn is_command(ws: &Workspace, invocation: &Invocation, name: &str) -> bool {
+pub(crate) fn is_command(ws: &Workspace, invocation: &Invocation, name: &str) -> bool {
     match invocation {
         Invocation::Command { text, .. } => text.split_whitespace().next() == Some(name),
         Invocation::Execute { view, at, .. } => ws.text(*view).is_some_and(|(_, buffer, _)| {

@@ -1,0 +1,96 @@
+//! Keeps keys that are meant for a new terminal out of the window in which `Term` was run.
+
+use apex_core::exec::Invocation;
+use apex_core::ids::Millis;
+
+use crate::app::commands::{Commands, Tally};
+use crate::app::sync::pending::Pending;
+use crate::app::sync::step::is_command;
+use crate::app::workspace::Workspace;
+use crate::input::Action;
+use crate::input::key::UserInput;
+
+const COMMAND: &str = "Term";
+/// How long input is held for the terminal.
+const WAIT_MS: u64 = 10_000;
+/// The pause in typing after which the user is assumed to have seen a failure.
+const PAUSE_MS: u64 = 1000;
+
+#[derive(Debug, Default)]
+pub(in crate::app) enum Launch {
+    #[default]
+    Idle,
+    /// Input is held.
+    Starting { before: Tally, until: Millis },
+    /// Input is discarded.
+    Failed { message: String, until: Millis },
+}
+
+impl Launch {
+    /// Call this before a command starts.
+    pub(in crate::app) fn on_command(
+        &mut self,
+        ws: &Workspace,
+        invocation: &Invocation,
+        before: Tally,
+    ) {
+        if is_command(ws, invocation, COMMAND) {
+            let until = ws.now.after(WAIT_MS);
+            *self = Self::Starting { before, until };
+        }
+    }
+
+    /// Returns until when input is held.
+    pub(in crate::app) const fn deadline(&self) -> Option<Millis> {
+        match self {
+            Self::Starting { until, .. } => Some(*until),
+            _ => None,
+        }
+    }
+
+    /// Releases the held input if the terminal has opened, and discards it if `Term` has failed.
+    pub(in crate::app) fn advance(
+        &mut self,
+        ws: &mut Workspace,
+        commands: &Commands,
+        held: &mut Pending,
+    ) {
+        let Self::Starting { before, until } = *self else {
+            return;
+        };
+        let (tally, is_running) = (commands.tally(), commands.engine.is_running(COMMAND));
+        let has_failed = !is_running && (tally.failed > before.failed || commands.engine.is_idle());
+        if !is_running && tally.focused > before.focused {
+            *self = Self::Idle;
+        } else if has_failed || ws.now >= until {
+            let cause = ws
+                .last_error()
+                .unwrap_or_else(|| "Term has not opened a terminal".into());
+            let message = format!("keys discarded; {cause}");
+            while held.pop_input().is_some() {
+                ws.error(&message);
+            }
+            let until = ws.now.after(PAUSE_MS);
+            *self = Self::Failed { message, until };
+        }
+    }
+
+    /// Returns whether an input continues the typing for a terminal that did not open.
+    pub(in crate::app) fn discards(&mut self, ws: &mut Workspace, input: &UserInput) -> bool {
+        let Self::Failed { message, until } = self else {
+            return false;
+        };
+        let is_deliberate = matches!(input.command(), Some("Exit" | "Palette"))
+            || matches!(
+                input,
+                UserInput::Mouse(_) | UserInput::Action(Action::Escape | Action::Prompt)
+            );
+        if is_deliberate || ws.now >= *until {
+            *self = Self::Idle;
+            return false;
+        }
+        *until = ws.now.after(PAUSE_MS);
+        ws.error(&*message);
+        true
+    }
+}
