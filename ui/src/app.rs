@@ -682,12 +682,17 @@ impl App {
     /// Describes the edits and saves that are not confirmed.
     #[must_use]
     pub fn owed(&self) -> Option<String> {
-        exit::report(
+        let report = exit::report(
             &self.ws,
             &self.router.commands.engine,
             &self.router.pending,
             &self.router.recovery,
-        )
+        )?;
+        let typed = self
+            .excerpt
+            .report(&self.router.pending, &self.startup.opening.keymap);
+        let lines: Vec<_> = [report].into_iter().chain(typed).collect();
+        Some(lines.join("\n"))
     }
 
     /// Returns the queued text by buffer, except private text.

@@ -1,12 +1,17 @@
 //! Shows the visible text of a large session while its snapshot loads. Input is held meanwhile.
 
+use apex_core::entry::BufferKind;
 use apex_core::ids::RequestId;
 use apex_core::message::extension::Request;
 use apex_core::message::{Answer, ClientMessage, Hello, ServerMessage};
 use apex_core::state::State;
 
+use super::pending::Pending;
 use crate::app::terminal::views::TerminalViews;
 use crate::app::workspace::Workspace;
+use crate::input::key::UserInput;
+use crate::input::keymap::Keymap;
+use crate::input::{Action, Erase};
 
 #[derive(Debug, Default)]
 pub(crate) struct Excerpt {
@@ -49,6 +54,31 @@ impl Excerpt {
             self.shown = Some(shown);
         }
         true
+    }
+
+    /// Describes the held text that was typed into an ordinary file. It ends at the first input
+    /// that could have moved the focus, because later keys may be a secret.
+    pub(crate) fn report(&self, pending: &Pending, keymap: &Keymap) -> Option<String> {
+        let shown = self.shown.as_ref()?;
+        let (_, buffer, _) = shown.text(shown.focus?)?;
+        if buffer.kind() != BufferKind::File || buffer.is_private() {
+            return None;
+        }
+        let mut text = String::new();
+        for input in pending.inputs() {
+            match input.clone().resolve(keymap) {
+                Some(UserInput::Action(Action::Insert(c))) => text.push(c),
+                Some(UserInput::Paste(pasted)) => text.push_str(&pasted),
+                Some(UserInput::Action(Action::Erase(Erase::Char))) => {
+                    text.pop();
+                }
+                Some(UserInput::Action(
+                    Action::Erase(_) | Action::Move(_) | Action::Extend(_) | Action::Command("Put"),
+                )) => {}
+                _ => break,
+            }
+        }
+        (!text.is_empty()).then(|| format!("typed in {}:\n{text}", buffer.name()))
     }
 
     pub(crate) fn arrange(&mut self, ws: &Workspace) {
