@@ -5,7 +5,7 @@
 
 mod browser;
 mod jobs;
-mod theme;
+pub(crate) mod theme;
 
 use std::fmt;
 use std::io;

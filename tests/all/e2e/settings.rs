@@ -15,7 +15,13 @@ fn settings_are_listed_and_misspelled_keys_get_a_warning() {
     let home = Home::new();
     let _daemon = home.daemon();
     home.ok(&["open", "a.txt"]);
-    home.ok(&["set", "theme", "dark"]);
+    let warning = home.run(&["set", "theme", "drak"]).stderr;
+    assert!(warning.contains("no theme \"drak\""), "{warning}");
+    fs::create_dir_all(home.path().join("config/apex/themes")).unwrap();
+    configure(&home, "themes/mine.toml", "inherits = 'dark'");
+    for theme in ["mine", "dark"] {
+        assert_eq!(home.run(&["set", "theme", theme]).stderr, "");
+    }
     assert_eq!(home.run(&["set", "tool.mine.size", "3"]).stderr, "");
     let set = home.run(&["set", "line_numbers", "off"]);
     assert_eq!(set.code, Some(0));

@@ -20,7 +20,8 @@ pub(super) fn surroundings(depth: Depth, report: Option<&str>) -> Surroundings {
     }
 }
 
-fn read(name: &str) -> io::Result<Option<String>> {
+/// Returns the text of the user's theme file with a name, if there is one.
+pub(crate) fn read(name: &str) -> io::Result<Option<String>> {
     let Some(directory) = config::directory() else {
         return Ok(None);
     };

@@ -1,6 +1,7 @@
 //! The table of session settings. `apex set --help` and the manual are generated from it.
 
 use crate::config::nearest;
+use crate::{run, theme};
 
 /// A setting that apex or a bundled tool reads.
 pub(super) struct Setting {
@@ -144,9 +145,13 @@ pub(super) fn warning(key: &str) -> Option<String> {
     })
 }
 
-/// Returns a warning if a setting has a fixed set of values and `value` is not one of them.
+/// Returns a warning if `value` is not one of a setting's values, or is an unusable theme.
 pub(super) fn value_warning(key: &str, value: &str) -> Option<String> {
     let (choices, synonyms): ([&str; 2], &[&str]) = match key {
+        "theme" => {
+            let loaded = theme::file::load(value, false, run::theme::read);
+            return loaded.err().map(|error| error.to_string());
+        }
         "preset" => (["standard", "acme"], &[]),
         "wrap" => (["words", "characters"], &[]),
         "line-numbers" | "completion.auto" | "session.per-project" => {
