@@ -34,7 +34,7 @@ pub(super) fn check(
     let status = store.map_or(Ok(TrustStatus::Denied), |store| store.status(&root));
     let program = visible(program, 100);
     let message = format!(
-        "{program} can run project code, and {} is not trusted; see `apex trust --help`",
+        "project is not trusted; run `apex trust` in {} to let {program} run its code",
         root.display()
     );
     match status.map_err(|why| error(code::FAILED, why.to_string()))? {
@@ -101,8 +101,10 @@ impl TrustGate {
             .value(),
         );
         let notice = identity.counters.next_notice();
-        let text = format!("{reason} in untrusted {name}; run `apex trust` there to allow it");
-        let text = visible(&text, apex_core::limits::MESSAGE_LEN_MAX / 2);
+        let detail = format!("{reason} in {name}");
+        let detail = visible(&detail, apex_core::limits::MESSAGE_LEN_MAX / 2);
+        // The top row of an 80-column screen shows 36 characters of the first line.
+        let text = format!("untrusted project: run `apex trust`\n{detail}");
         let mut requests = vec![
             Wish::Set {
                 key: key.clone(),

@@ -5,9 +5,9 @@ use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
 
 use apex_core::message::extension::trust::QUESTION_PREFIX;
-use apex_tests::harness::home::{Daemon, text};
+use apex_tests::harness::home::{Daemon, program, text};
 use apex_tests::harness::pty::Button;
-use apex_tests::harness::{Home, Peer};
+use apex_tests::harness::{Home, Peer, Pty};
 
 use super::state;
 use crate::e2e::{PUT, screen};
@@ -139,6 +139,21 @@ fn fmt_obeys_the_project_and_reports_a_missing_formatter_once() {
     assert_eq!(fixture.fmt_log().matches("runs ").count(), 1);
     let errors = fixture.home.ok(&["cat", "p/a/+Errors"]);
     assert_eq!(errors.matches("gofmt").count(), 1, "{errors}");
+}
+
+#[test]
+fn the_trust_notice_fits_in_80_columns() {
+    let fixture = Fixture::new("fmt");
+    fixture.script(PRETTIER, UPPERCASE);
+    let path = fixture.write("p/a.json", "text\n");
+    let apex = program("apex");
+    let mut pty = Pty::program(&fixture.home, (&apex, &[text(&path)]), (80, 24), |_| {});
+    pty.wait_for("a.json Del");
+    pty.keys(PUT);
+    pty.wait_for("Do you trust this project?");
+    // A key clears the message about the save.
+    pty.keys("x");
+    pty.wait_for("untrusted project: run `apex trust`");
 }
 
 #[test]
