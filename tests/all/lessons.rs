@@ -145,7 +145,7 @@ const LESSONS: [(u8, &str, &str, &str); 25] = [
         24,
         "a formatter's edits come between a tool and the text",
         "tests/all/tools/fmt.rs",
-        "a_file_that_is_put_is_formatted_in_one_step_and_put_again_beside_tidy",
+        "a_file_that_is_put_is_formatted_in_one_step_beside_tidy",
     ),
     (
         25,

@@ -115,7 +115,7 @@ fn a_long_path_is_shortened_and_lines_wrap_at_words() {
     home.ok(&["set", "line-numbers", "off"]);
     ui.wait_for("│↪overflowing");
     ui.click(Button::B1, ui.wait_for("…/directory"));
-    ui.wait_for("□ /");
+    ui.wait_gone("…/directory");
 }
 
 #[test]

@@ -263,7 +263,10 @@ fn an_old_daemon_gets_no_variable_from_a_script() {
     let home = Home::new();
     let _ui = screen(&home, &home.file("plain", b"public"));
     let proxy = Proxy::old_daemon(&home);
-    let window = Peer::follow(&home).wait(|peer| Some(peer.state().windows().next()?.0));
+    let window = Peer::follow(&home).wait(|peer| {
+        let (_, buffer) = peer.buffer(&home.files().join("plain"))?;
+        buffer.views().next()?.0.window()
+    });
     let mut script = home.command(&["window", "-w", &window.to_string(), "exec", "Local K=v"]);
     let output = script
         .env("APEX_RUNTIME_DIR", proxy.runtime())

@@ -40,7 +40,7 @@ fn search_path(home: &Home) -> String {
 
 fn screen(home: &Home, path: &Path) -> Pty {
     let pty = Pty::apex_of(home, &[text(path)], |command| {
-        command.env("PATH", search_path(home))
+        command.env("PATH", search_path(home));
     });
     pty.wait_for(&format!("{} Del", path.file_name().unwrap().display()));
     pty
@@ -62,6 +62,9 @@ fn a_file_that_is_put_is_formatted_in_one_step_beside_tidy() {
     let mut peer = Peer::follow(&home);
     peer.wait_attached("fmt");
     peer.wait_attached(TIDY);
+    pty.wait_for("var  x");
+    home.ok(&["open", "a.go:99999"]);
+    pty.wait_for("99999 var");
     pty.keys(TO_END);
     pty.keys("var  y  ");
     wait_end(&mut peer, &path, "\nvar  y  ");

@@ -57,7 +57,10 @@ impl Home {
         ] {
             builder.create(path.join(name)).unwrap();
         }
-        symlink(shared_cache(), path.join(COMPONENT_CACHE)).unwrap();
+        // Some tests rerun themselves as a user who cannot write to the target directory.
+        if rustix::process::geteuid().as_raw() != super::ordinary::NOBODY {
+            symlink(shared_cache(), path.join(COMPONENT_CACHE)).unwrap();
+        }
         Self(path)
     }
 
