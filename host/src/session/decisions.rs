@@ -21,11 +21,19 @@ pub(super) enum OnDecided {
     Get(BufferId),
     /// A client receives the outcome.
     Reply(Asker),
+    /// Like `Reply`, for these changes, which follow a renamed file.
+    Renamed(Asker, Vec<Change>),
     /// A buffer without a window was to be deleted.
     Unload(BufferId),
 }
 
 impl Session {
+    fn reply_outcome(&mut self, asker: Asker, outcome: Outcome) {
+        let result = outcome.map_err(|why| ErrorMessage::new(ErrorCode::BadOp, why.to_string()));
+        self.answer(asker, result.map(|_| Answer::Done));
+        services::advance(self);
+    }
+
     /// Proposes as SERVER: to the leading UI, or to itself.
     pub(super) fn propose(&mut self, changes: Vec<Change>, then: OnDecided) {
         let now = self.now();
@@ -60,11 +68,14 @@ impl Session {
                 tracing::warn!(session, "{what} was refused: {refusal}");
             }
             (Some(OnDecided::Tell(_)), Ok(_)) => {}
-            (Some(OnDecided::Reply(asker)), outcome) => {
-                let result =
-                    outcome.map_err(|why| ErrorMessage::new(ErrorCode::BadOp, why.to_string()));
-                self.answer(asker, result.map(|_| Answer::Done));
-                services::advance(self);
+            (Some(OnDecided::Reply(asker)), outcome) => self.reply_outcome(asker, outcome),
+            (Some(OnDecided::Renamed(asker, changes)), outcome) => {
+                let landed = outcome.as_deref().unwrap_or_default();
+                let changes = services::operations::corrections(changes, landed);
+                if !changes.is_empty() {
+                    self.propose(changes, OnDecided::Tell("recording a rename"));
+                }
+                self.reply_outcome(asker, outcome);
             }
             (Some(OnDecided::Unload(buffer)), _) => {
                 self.services.loads.unloaded(buffer);

@@ -2,7 +2,7 @@
 
 mod leases;
 pub(super) mod loads;
-mod operations;
+pub(super) mod operations;
 
 use apex_core::ids::{BufferId, Version};
 use apex_core::node::authority::Asker;

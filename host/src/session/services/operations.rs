@@ -10,7 +10,7 @@ use apex_core::entry::{SaveCause, Saved};
 use apex_core::ids::BufferId;
 use apex_core::message::{Answer, ErrorCode, ErrorMessage};
 use apex_core::node::authority::Asker;
-use apex_core::proposal::Change;
+use apex_core::proposal::{Change, Landed};
 use apex_core::state::State;
 use rustix::fs::{CWD, RenameFlags, renameat_with};
 use rustix::io::Errno;
@@ -58,7 +58,7 @@ pub(super) fn advance(session: &mut Session) {
         || session
             .decisions
             .values()
-            .any(|then| matches!(then, OnDecided::Reply(_)))
+            .any(|then| matches!(then, OnDecided::Renamed(..)))
     {
         return;
     }
@@ -73,7 +73,7 @@ pub(super) fn advance(session: &mut Session) {
             session.services.operations.is_running = false;
             match result.map(|names| renames(session.authority.node().state(), names)) {
                 Ok(changes) if changes.is_empty() => session.answer(tool, Ok(Answer::Done)),
-                Ok(changes) => session.propose(changes, OnDecided::Reply(tool)),
+                Ok(changes) => session.propose(changes.clone(), OnDecided::Renamed(tool, changes)),
                 Err(error) => session.answer(tool, Err(error)),
             }
         },
@@ -110,6 +110,23 @@ fn renames(state: &State, names: Vec<(BufferId, String)>) -> Vec<Change> {
         }
     }
     changes
+}
+
+/// Corrects each `Saved` whose predicted version went to a key that was typed before the rename.
+/// Undoing the rename would otherwise make that text look saved.
+pub(in crate::session) fn corrections(changes: Vec<Change>, landed: &[Landed]) -> Vec<Change> {
+    let correct = |(change, landed): (Change, &Landed)| match change {
+        Change::Saved { buffer, mut saved } if saved.version != landed.version => {
+            saved.content = NO_CONTENT;
+            Some(Change::Saved { buffer, saved })
+        }
+        _ => None,
+    };
+    changes
+        .into_iter()
+        .zip(landed)
+        .filter_map(correct)
+        .collect()
 }
 
 /// Returns the new names of buffers. Blocks.
@@ -218,4 +235,40 @@ fn buffers_under<'a>(
         let rest = names.iter().find_map(|name| name.strip_prefix(path).ok())?;
         Some((id, buffer, rest.to_owned()))
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use apex_core::ids::Version;
+
+    use super::*;
+
+    #[test]
+    fn a_rename_that_typing_overtook_leaves_no_version_clean() {
+        let version = Version::new(2);
+        let saved = |content| {
+            let saved = Saved {
+                version,
+                content,
+                digest: [0; 32],
+                path: "/b".into(),
+                cause: SaveCause::Load,
+            };
+            vec![Change::Saved {
+                buffer: BufferId::new(1),
+                saved,
+            }]
+        };
+        let at = |version| {
+            [Landed {
+                version,
+                ..Landed::default()
+            }]
+        };
+        assert_eq!(corrections(saved(version), &at(version)), []);
+        assert_eq!(
+            corrections(saved(version), &at(version.next())),
+            saved(NO_CONTENT)
+        );
+    }
 }
