@@ -95,7 +95,7 @@ impl Command {
 
 /// The commands that no tool can replace. Do not add to it: existing tools may use any other name.
 const RESERVED: &str = "\
-    Cut Del Delcol Delete Deny Distrust Dump Edit Encoding Eol Exit Get Grant Grants ID Incl \
+    Cut Del Delcol Delete Deny Distrust Dump Edit Exit Get Grant Grants ID Incl \
     Indent Keys Kill Load Local Look New Newcol Notices Paste Private Put Put! Putall Redo \
     Send Snarf Sort Tab Term Theme Trust Undo Zerox win";
 
