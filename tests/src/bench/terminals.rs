@@ -111,7 +111,11 @@ fn print(terminal: &mut Terminal, file: &Path, number: usize) -> Result<f64, Ben
     terminal.settle(keys::SILENCE * 5)?;
     let end = format!("end {number}.");
     let start = now();
-    let line = format!("cat {}; printf '\\nend %d.' {number}\r", file.display());
+    // Inside a long wrapped line, the marker could be split over two rows.
+    let line = format!(
+        "cat {}; printf '\\033[2J\\nend %d.' {number}\r",
+        file.display()
+    );
     terminal.press(line.as_bytes())?;
     let came = terminal.until(|screen| screen.find(&end).is_some())?;
     terminal.settle(keys::SILENCE * 5)?;
