@@ -280,10 +280,11 @@ impl Router {
             Intent::Run(invocation) => {
                 if let Some(picker) = dialog::built_in(ws, &invocation) {
                     self.route_ui_command(ws, ws.command_view(), picker);
-                } else if let Some(invocation) = self.dialogs.admit(ws, invocation)
-                    && let Some(invocation) = self.pending.admit_command(ws, invocation)
-                {
-                    self.carry_out(ws, Ready::Command(invocation));
+                } else if let Some(invocation) = self.dialogs.admit(ws, invocation) {
+                    match self.pending.admit_command(ws, invocation) {
+                        Some(invocation) => self.carry_out(ws, Ready::Command(invocation)),
+                        None => self.launch.on_queued(ws, &self.pending),
+                    }
                 }
             }
             Intent::Submit(line) => {

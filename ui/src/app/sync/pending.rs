@@ -217,15 +217,19 @@ impl Pending {
         None
     }
 
+    /// Returns whether a command with this name is queued.
+    pub(crate) fn has_command(&self, ws: &Workspace, name: &str) -> bool {
+        self.steps.iter().any(|step| match &step.task {
+            Task::Command { invocation, .. } => is_command(ws, invocation, name),
+            _ => false,
+        })
+    }
+
     /// Queues Exit behind a waiting command, such as a Put of a file that is still loading. A
     /// second Exit does not wait.
     fn admit_exit(&mut self, ws: &mut Workspace, invocation: Invocation) -> Option<Invocation> {
-        let is_exit = |step: &Step| match &step.task {
-            Task::Command { invocation, .. } => is_command(ws, invocation, "Exit"),
-            _ => false,
-        };
         let may_wait =
-            ws.session.is_leading() && !ws.session.is_offline() && !self.steps.iter().any(is_exit);
+            ws.session.is_leading() && !ws.session.is_offline() && !self.has_command(ws, "Exit");
         let last = self
             .steps
             .iter()

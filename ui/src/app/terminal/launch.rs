@@ -20,6 +20,8 @@ const PAUSE_MS: u64 = 1000;
 pub(in crate::app) enum Launch {
     #[default]
     Idle,
+    /// `Term` waits behind earlier edits. Input is held.
+    Queued { until: Millis },
     /// Input is held.
     Starting { before: Tally, until: Millis },
     /// Input is discarded.
@@ -40,10 +42,19 @@ impl Launch {
         }
     }
 
+    /// Call this when a command has to wait.
+    pub(in crate::app) fn on_queued(&mut self, ws: &Workspace, pending: &Pending) {
+        if pending.has_command(ws, COMMAND) {
+            *self = Self::Queued {
+                until: ws.now.after(WAIT_MS),
+            };
+        }
+    }
+
     /// Returns until when input is held.
     pub(in crate::app) const fn deadline(&self) -> Option<Millis> {
         match self {
-            Self::Starting { until, .. } => Some(*until),
+            Self::Queued { until } | Self::Starting { until, .. } => Some(*until),
             _ => None,
         }
     }
@@ -55,14 +66,20 @@ impl Launch {
         commands: &Commands,
         held: &mut Pending,
     ) {
-        let Self::Starting { before, until } = *self else {
-            return;
-        };
         let (tally, is_running) = (commands.tally(), commands.engine.is_running(COMMAND));
-        let has_failed = !is_running && (tally.failed > before.failed || commands.engine.is_idle());
-        if !is_running && tally.focused > before.focused {
-            *self = Self::Idle;
-        } else if has_failed || ws.now >= until {
+        let (has_failed, until) = match *self {
+            Self::Idle | Self::Failed { .. } => return,
+            Self::Queued { until } => (!held.has_command(ws, COMMAND), until),
+            Self::Starting { before, .. } if !is_running && tally.focused > before.focused => {
+                *self = Self::Idle;
+                return;
+            }
+            Self::Starting { before, until } => {
+                let has_ended = tally.failed > before.failed || commands.engine.is_idle();
+                (!is_running && has_ended, until)
+            }
+        };
+        if has_failed || ws.now >= until {
             let cause = ws
                 .last_error()
                 .unwrap_or_else(|| "Term has not opened a terminal".into());
