@@ -183,6 +183,8 @@ fn what_a_screen_typed_that_ended_without_its_daemon_is_shown_by_the_next_one_on
                 // This message would replace the warning.
                 pty.wait_for("are in +Recovered");
             }
+            // Exit as the very first key would abandon start-up without a warning.
+            pty.keys("\x0c");
             // The first Exit warns that a file is modified, the second one leaves.
             pty.keys(EXIT);
             pty.wait_for("Exit again to quit");

@@ -32,13 +32,15 @@ fn add_program(home: &Home, name: &str) {
 #[test]
 fn a_complete_installation_has_no_problems() {
     let home = Home::new();
-    for program in "rustfmt gofmt black clang-format prettier xclip".split(' ') {
+    let programs = "rustfmt gofmt black clang-format prettier xclip rust-analyzer gopls clangd \
+                    pyright-langserver typescript-language-server";
+    for program in programs.split(' ') {
         add_program(&home, program);
     }
     let _daemon = home.daemon_of(|daemon| {
         daemon.env("PATH", home.files());
     });
-    for tool in ["fmt", "tidy", "watch"] {
+    for tool in ["find", "fmt", "git", "lsp", "syntax", "tidy", "watch"] {
         home.add_tool(tool);
     }
     let expected = [
@@ -70,7 +72,7 @@ fn missing_optional_parts_are_warnings_with_fixes() {
         "fix: export LC_ALL=C.UTF-8",
         "fix: install the package wl-clipboard",
         "`apex tool grant tidy`",
-        "missing: fmt, watch fix: unset APEX_PLUGINS",
+        "missing: find, fmt, git, lsp, syntax, watch fix: unset APEX_PLUGINS",
         "fix: rustup component add rustfmt",
         "black: /",
     ];
