@@ -482,6 +482,11 @@ impl Session {
         if !matches!(wake, Wake::Input(_)) {
             self.keeping.hasten();
         }
+        if matches!(wake, Wake::FeedRoom | Wake::FeedWish) {
+            // An unpublished entry would reach the tool host twice: in its snapshot, and later.
+            self.settle();
+            self.deliver();
+        }
         let mut next = match wake {
             Wake::Input(input) => Some(input),
             Wake::Extension(request) => {

@@ -120,3 +120,13 @@ fn switching_sessions_keeps_unsaved_text() {
     ui.keys("\x1b[19~Sessions main\r");
     ui.wait_for("unsaved here");
 }
+
+#[test]
+fn a_tool_that_starts_while_a_file_opens_receives_commands() {
+    // The tool host's snapshot only sometimes falls between a buffer's creation and its first text.
+    for _ in 0..20 {
+        let mut editor = start("overlay", "a.txt", "kept\n");
+        editor.command("Info");
+        editor.ui.wait_for("after");
+    }
+}
