@@ -479,54 +479,7 @@ impl Session {
     /// Takes what woke the task and what has come since, and carries out what follows from all of
     /// it together: what waits anyway is published, sent and written in one go, and nothing waits.
     fn step(&mut self, wake: Wake, inputs: &mut mpsc::Receiver<SessionInput>) -> Option<Stop> {
-        if !matches!(wake, Wake::Input(_)) {
-            self.keeping.hasten();
-        }
-        if matches!(wake, Wake::FeedRoom | Wake::FeedWish) {
-            // An unpublished entry would reach the tool host twice: in its snapshot, and later.
-            self.settle();
-            self.deliver();
-        }
-        let mut next = match wake {
-            Wake::Input(input) => Some(input),
-            Wake::Extension(request) => {
-                self.take_extension(request);
-                None
-            }
-            Wake::Decorations(update) => {
-                self.decorations.apply(self.authority.node(), update);
-                None
-            }
-            Wake::Background(then) => {
-                self.heard_at = self.now();
-                then(self);
-                None
-            }
-            Wake::Deadline => {
-                let now = self.now();
-                self.authority.tick(now, &mut self.out);
-                self.questions.end_late(now);
-                self.end_late_puts(now);
-                self.retry_journal(now);
-                None
-            }
-            Wake::Kept(progress) => {
-                self.kept(&progress);
-                None
-            }
-            Wake::FeedRoom => {
-                self.feed.open(&self.authority);
-                None
-            }
-            Wake::FeedWish => {
-                self.feed.serve(&self.authority);
-                None
-            }
-            Wake::Grants => {
-                self.tell_grants();
-                None
-            }
-        };
+        let mut next = self.handle_wake(wake);
         let mut count = 0;
         while let Some(input) = next.take() {
             self.note_input(&input);
@@ -548,6 +501,51 @@ impl Session {
         }
         self.carry_out();
         self.is_full = count >= STEP_MESSAGE_COUNT_MAX;
+        None
+    }
+
+    /// Handles the event that woke the task, or returns it if it is an input.
+    fn handle_wake(&mut self, wake: Wake) -> Option<SessionInput> {
+        if !matches!(wake, Wake::Input(_)) {
+            self.keeping.hasten();
+        }
+        if matches!(wake, Wake::FeedRoom | Wake::FeedWish) {
+            // An unpublished entry would reach the tool host twice: in its snapshot, and later.
+            self.settle();
+            self.deliver();
+        }
+        match wake {
+            Wake::Input(input) => return Some(input),
+            Wake::Extension(request) => {
+                self.take_extension(request);
+            }
+            Wake::Decorations(update) => {
+                self.decorations.apply(self.authority.node(), update);
+            }
+            Wake::Background(then) => {
+                self.heard_at = self.now();
+                then(self);
+            }
+            Wake::Deadline => {
+                let now = self.now();
+                self.authority.tick(now, &mut self.out);
+                self.questions.end_late(now);
+                self.end_late_puts(now);
+                self.retry_journal(now);
+            }
+            Wake::Kept(progress) => {
+                self.kept(&progress);
+            }
+            Wake::FeedRoom => {
+                self.feed.open(&self.authority);
+            }
+            Wake::FeedWish => {
+                self.feed.serve(&self.authority);
+            }
+            Wake::Grants => {
+                self.tell_grants();
+            }
+        }
         None
     }
 
