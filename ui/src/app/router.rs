@@ -281,9 +281,9 @@ impl Router {
                 if let Some(picker) = dialog::built_in(ws, &invocation) {
                     self.route_ui_command(ws, ws.command_view(), picker);
                 } else if let Some(invocation) = self.dialogs.admit(ws, invocation) {
-                    match self.pending.admit_command(ws, invocation) {
-                        Some(invocation) => self.carry_out(ws, Ready::Command(invocation)),
-                        None => self.launch.on_queued(ws, &self.pending),
+                    self.launch.on_request(ws, &invocation);
+                    if let Some(invocation) = self.pending.admit_command(ws, invocation) {
+                        self.carry_out(ws, Ready::Command(invocation));
                     }
                 }
             }

@@ -20,8 +20,8 @@ const PAUSE_MS: u64 = 1000;
 pub(in crate::app) enum Launch {
     #[default]
     Idle,
-    /// `Term` waits behind earlier edits. Input is held.
-    Queued { until: Millis },
+    /// `Term` has not started yet. Input is held.
+    Requested { until: Millis },
     /// Input is held.
     Starting { before: Tally, until: Millis },
     /// Input is discarded.
@@ -42,10 +42,10 @@ impl Launch {
         }
     }
 
-    /// Call this when a command has to wait.
-    pub(in crate::app) fn on_queued(&mut self, ws: &Workspace, pending: &Pending) {
-        if pending.has_command(ws, COMMAND) {
-            *self = Self::Queued {
+    /// Call this before a command is run, queued or refused.
+    pub(in crate::app) fn on_request(&mut self, ws: &Workspace, invocation: &Invocation) {
+        if is_command(ws, invocation, COMMAND) {
+            *self = Self::Requested {
                 until: ws.now.after(WAIT_MS),
             };
         }
@@ -54,7 +54,7 @@ impl Launch {
     /// Returns until when input is held.
     pub(in crate::app) const fn deadline(&self) -> Option<Millis> {
         match self {
-            Self::Queued { until } | Self::Starting { until, .. } => Some(*until),
+            Self::Requested { until } | Self::Starting { until, .. } => Some(*until),
             _ => None,
         }
     }
@@ -69,7 +69,7 @@ impl Launch {
         let (tally, is_running) = (commands.tally(), commands.engine.is_running(COMMAND));
         let (has_failed, until) = match *self {
             Self::Idle | Self::Failed { .. } => return,
-            Self::Queued { until } => (!held.has_command(ws, COMMAND), until),
+            Self::Requested { until } => (!held.has_command(ws, COMMAND), until),
             Self::Starting { before, .. } if !is_running && tally.focused > before.focused => {
                 *self = Self::Idle;
                 return;
