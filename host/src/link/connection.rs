@@ -50,6 +50,12 @@ fn protocol(message: &str) -> End {
     End::Refused(ErrorMessage::new(ErrorCode::Protocol, message))
 }
 
+/// A slow link is not a protocol error, which would make a reconnecting UI exit.
+fn timed_out() -> End {
+    let message = "timed out waiting for the handshake; check the connection and try again";
+    End::Refused(ErrorMessage::new(ErrorCode::Retry, message))
+}
+
 /// Tells a peer why it is not served, and ends the connection, on which nothing was said yet: there
 /// is room for these words, and nobody waits for the peer.
 pub fn refuse(stream: UnixStream, error: ErrorMessage) {
@@ -139,8 +145,7 @@ impl Connection {
         tokio::pin!(late);
         let greeted = tokio::select! {
             greeted = self.greet() => greeted,
-            () = &mut late => Err(protocol("timed out waiting for the first frame; is the client \
-                                            an apex program?")),
+            () = &mut late => Err(timed_out()),
         };
         if let Err(end) = greeted {
             return end;
@@ -158,9 +163,7 @@ impl Connection {
                     Ok(count) => self.frames.push(&buffer[..count]),
                 },
                 () = asked.notified() => self.tell_room().await,
-                () = &mut late, if !self.has_spoken => {
-                    return protocol("timed out waiting for a message after the first frame");
-                }
+                () = &mut late, if !self.has_spoken => return timed_out(),
             }
         }
     }

@@ -126,6 +126,7 @@ fn a_handshake_that_ends_or_stalls_at_any_byte_keeps_nobody_waiting_and_leaves_n
     for mut raw in stalled {
         let error = raw.last_error();
         assert!(error.message.contains("timed out"), "{error:?}");
+        assert_eq!(error.code, ErrorCode::Retry);
     }
     check_others(&home, &path, &mut peer);
     wait_left(&home);

@@ -83,6 +83,21 @@ fn the_first_keys_on_each_connection_stay_in_order() {
     }
 }
 
+#[test]
+fn a_reconnect_that_stalls_in_the_handshake_is_retried() {
+    let home = Home::new();
+    Terminal::new(&home, PROGRAM);
+    let proxy = Proxy::new(&home);
+    let mut pty = through(&home, &proxy);
+    proxy.hold(Way::Up);
+    proxy.cut();
+    pty.wait_for("trying again: timed out");
+    proxy.release(Way::Up);
+    pty.wait_gone("offline");
+    pty.keys("BB\r");
+    pty.wait_for("got [AABB]");
+}
+
 fn through(home: &Home, proxy: &Proxy) -> Pty {
     let mut pty = Pty::apex_of(home, &[], |command| {
         command.env("APEX_RUNTIME_DIR", proxy.runtime());
