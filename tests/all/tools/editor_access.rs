@@ -1,6 +1,6 @@
 //! The `editor` interface: what it does, and what it refuses a hostile tool.
 
-use std::thread;
+use std::{fs, thread};
 
 use apex_core::entry::{BufferOp, Op};
 use apex_core::proposal::Refusal;
@@ -52,6 +52,31 @@ fn built_in_commands_and_settings_stay_within_the_grant() {
         ("lease,1", "error 1"),
         ("execute,Zerox", "error 1"),
     ]);
+}
+
+#[test]
+fn a_tool_reads_only_its_own_configuration_and_checks_only_the_programs_in_it() {
+    let ws = Workspace::new("caller", false);
+    let directory = ws.home.path().join("config/apex/tools");
+    fs::create_dir_all(&directory).unwrap();
+    let text = "command = ['touch', 'ran']";
+    fs::write(directory.join("other.toml"), text).unwrap();
+    ws.check(&[("config", ""), ("check,@,touch,ran", "error 1")]);
+
+    let own = directory.join("caller.toml");
+    fs::write(&own, text).unwrap();
+    ws.check(&[
+        ("config", text),
+        ("check,@,touch,ran", "ok"),
+        ("check,@,touch,other", "error 1"),
+        ("check,@,no-such-program", "error 1"),
+        ("check,@", "error 4"),
+        ("check,@,touch,*1048577", "error 6"),
+    ]);
+    assert!(!ws.path("ran").exists());
+
+    fs::write(&own, text.to_owned() + &" ".repeat(1 << 20)).unwrap();
+    ws.check(&[("config", "error 11"), ("check,@,touch,ran", "error 1")]);
 }
 
 #[test]

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use apex_sdk::proposals::{self, Annotation, Change, Layer};
 use apex_sdk::{
-    BufferId, Call, Event, Progress, RequestEvent, Result, Span, Tool, editor, files, session,
+    BufferId, Call, Event, Progress, RequestEvent, Result, Span, Tool, config, editor, files,
+    project, session,
 };
 
 #[derive(Default)]
@@ -67,6 +68,10 @@ impl Caller {
                     .count();
                 return Ok(Reply::Text(count.to_string()));
             }
+            ["check", directory, ref words @ ..] => {
+                let words: Vec<_> = words.iter().copied().map(expand).collect();
+                project::check_program(&words, directory)?;
+            }
             ["churn", path] => files::cancel(files::list_files(path)?),
             _ => return self.query(call, words),
         }
@@ -114,6 +119,7 @@ impl Caller {
                 Reply::Proposal(proposals::propose(&[Change::Annotate(layer)])?)
             }
             ["get", key] => Reply::Text(body.settings()?.remove(key).unwrap_or_default()),
+            ["config"] => Reply::Text(config::read()?.text),
             ["features"] => Reply::Text(session::features().join(" ")),
             ["events"] => Reply::Text(self.events.clone()),
             ["hang"] => {
