@@ -2,7 +2,7 @@
 
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::sshd::Sshd;
-use apex_tests::harness::{Home, Proxy, Pty, Way};
+use apex_tests::harness::{Home, Peer, Proxy, Pty, Way};
 
 use super::term_cli::Terminal;
 
@@ -146,12 +146,18 @@ fn keys_for_a_terminal_that_fails_to_start_stay_out_of_the_file() {
             proxy.cut();
             pty.wait_for("offline");
         } else {
-            std::fs::remove_dir_all(directory).unwrap();
+            std::fs::remove_dir_all(&directory).unwrap();
         }
         pty.keys("\x1b[19~Term\rmake\r");
         pty.wait_for("keys discarded");
         pty.click(Button::B1, pty.wait_for("original"));
         pty.keys(">");
+        // If the link dropped while the file was loading, the keys wait for the reconnect.
+        proxy.release(Way::Up);
         pty.wait_for("<>original");
+        let path = directory.join("file");
+        Peer::follow(&home).wait(|peer| {
+            (peer.buffer(&path)?.1.text().to_string() == "<>original\n").then_some(())
+        });
     }
 }
