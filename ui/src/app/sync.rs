@@ -11,3 +11,4 @@ pub(super) mod recovery;
 mod sole_copies;
 pub(super) mod startup;
 pub(super) mod step;
+mod unmoved;

@@ -25,7 +25,8 @@ use apex_core::proposal::{Change, Outcome, Refusal};
 use apex_core::text::Span;
 
 use super::connection::LEASE_REQUEST_PREFIX;
-use super::step::{Sent, Step, Task, is_command, map_span, ordered_view, target};
+use super::step::{Sent, Step, Task, is_command, map_since, map_span, ordered_view, target};
+use super::unmoved::Unmoved;
 use crate::app::clipboard::Clipboard;
 use crate::app::editor::splices;
 use crate::app::intent::Edit;
@@ -51,6 +52,7 @@ pub(crate) struct Pending {
     unconfirmed: Vec<Step>,
     /// Buffers whose lease has been requested.
     requested: BTreeSet<BufferId>,
+    pub(super) unmoved: Unmoved,
     turn: Option<Turn>,
     recovery_deadline: Option<Millis>,
 }
@@ -546,6 +548,14 @@ impl Pending {
         index.is_some()
     }
 
+    /// Notes that this UI has applied its own proposal, which the daemon has yet to confirm.
+    pub(super) fn on_applied(&mut self, ws: &Workspace, id: ProposalId, buffer: BufferId) {
+        let steps = self.steps.iter().map(|step| (step.view, step.at));
+        let views = ws.local.iter().map(|(view, local)| (*view, local.dot));
+        self.unmoved
+            .record(id, buffer, steps.chain(views).collect());
+    }
+
     /// Finds the edit to `buffer` that a proposal carries.
     pub(super) fn position(&self, id: ProposalId, buffer: BufferId) -> Option<usize> {
         self.steps
@@ -565,6 +575,8 @@ impl Pending {
                 map_span(splices, span, Bias::Left)
             }
         };
+        let id = step.sent.as_ref().map(|sent| sent.id);
+        let dot = self.unmoved.restrict(id, dot);
         self.map_positions(ws, step.buffer, dot, |q| edit::map(splices, q, Bias::Left));
         if ws.dot(step.view) == after {
             reveal(ws, step.view, after.q1, Reveal::Near);
@@ -581,6 +593,9 @@ impl Pending {
         id: ProposalId,
         outcome: &Outcome,
     ) -> bool {
+        if outcome.is_err() {
+            self.unmoved.forget(id);
+        }
         if let Some(index) = self.unconfirmed.iter().position(|step| step.is_sent_as(id)) {
             let step = self.unconfirmed.remove(index);
             // A daemon that crashed before its next sync has lost the entry.
@@ -685,6 +700,7 @@ impl Pending {
         dot: impl Fn(ViewId, Span) -> Span,
         origin: impl Fn(u64) -> u64,
     ) {
+        self.unmoved.map(buffer, &dot);
         for step in self.steps.iter_mut().filter(|step| step.buffer == buffer) {
             step.at = dot(step.view, step.at);
         }
@@ -769,13 +785,4 @@ fn explain_wait(ws: &mut Workspace, buffer: BufferId) {
             ws.session.name_of(leader)
         )),
     }
-}
-
-fn map_since(ws: &Workspace, view: ViewId, base: Version, span: Span) -> Option<Span> {
-    let changes = ws.node().changes_since(ws.state().buffer_of(view)?, base)?;
-    Some(
-        changes
-            .iter()
-            .fold(span, |span, splices| map_span(splices, span, Bias::Right)),
-    )
 }

@@ -87,7 +87,11 @@ impl Positions {
         self.reapplied.retain(|id, (buffer, splices)| {
             let is_open = is_recovery(ws, *id);
             if !is_open && is_confirmed {
-                map_across(ws, pending, *buffer, splices, Bias::Right);
+                let dot = |_, span| map_span(splices, span, Bias::Right);
+                let dot = pending.unmoved.restrict(Some(*id), dot);
+                pending.map_positions(ws, *buffer, dot, |q| edit::map(splices, q, Bias::Left));
+            } else if !is_open {
+                pending.unmoved.forget(*id);
             }
             is_open
         });
@@ -142,11 +146,13 @@ impl Positions {
                     .entry(id)
                     .or_insert((buffer, splices.to_vec()));
             } else if pending.position(id, buffer).is_none() {
-                map_across(ws, pending, buffer, splices, Bias::Right);
+                return map_across(ws, pending, buffer, splices, Bias::Right);
             }
+            pending.on_applied(ws, id, buffer);
         } else if !pending.on_entry(ws, id, buffer, splices) {
             // The user continues after their own text.
             self.reapplied.remove(&id);
+            pending.unmoved.forget(id);
             map_across(ws, pending, buffer, splices, Bias::Right);
         }
     }

@@ -170,3 +170,13 @@ pub(super) fn map_span(splices: &[Splice], span: Span, bias: Bias) -> Span {
     let q0 = edit::map(splices, span.q0, Bias::Right);
     Span::new(q0, edit::map(splices, span.q1, Bias::Left).max(q0))
 }
+
+/// Maps a selection from an earlier version of a view's buffer.
+pub(super) fn map_since(ws: &Workspace, view: ViewId, base: Version, span: Span) -> Option<Span> {
+    let changes = ws.node().changes_since(ws.state().buffer_of(view)?, base)?;
+    Some(
+        changes
+            .iter()
+            .fold(span, |span, splices| map_span(splices, span, Bias::Right)),
+    )
+}

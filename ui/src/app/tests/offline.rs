@@ -11,7 +11,7 @@ const CLOSED: &str = "the daemon closed the connection";
 
 impl World {
     /// Ends a connection; what is under way on it is lost.
-    fn cut(&mut self, ui: usize) {
+    pub(super) fn cut(&mut self, ui: usize) {
         let old = self.uis[ui].connection;
         self.uis[ui].connection = ConnectionId::new(old.raw() + 100);
         self.uis[ui].from_daemon.clear();

@@ -1,6 +1,6 @@
 //! The order and placement of input through start-up, loading, jobs and takeovers.
 
-use apex_core::limits::TRANSFER_MS;
+use apex_core::limits::{GRACE_UI_MS, TRANSFER_MS};
 
 use super::random::Dice;
 use super::*;
@@ -81,6 +81,77 @@ fn typing_into_a_loading_file_does_not_wait_for_acknowledgements() {
     }
     assert_eq!(world.text_of("/t/g").unwrap(), "abcone\n");
     assert!(world.uis[1].app.owed().unwrap().ends_with("\nabc"));
+}
+
+/// While "ab" is on its way, selects "ne" after each number of messages, and then replaces it.
+fn select_between_messages(start: impl Fn() -> World, ui: usize) {
+    for count in 0..30 {
+        let mut world = start();
+        for _ in 0..count {
+            world.flush(ui);
+            if let Some(message) = world.uis[ui].from_daemon.pop_front() {
+                world.update(ui, Event::Message(message));
+            }
+        }
+        let ws = &mut world.uis[ui].app.ws;
+        let view = ws.focus.unwrap();
+        let text = ws.text(view).unwrap().1.text().to_string();
+        let at = text.find("ne").unwrap() as u64;
+        ws.set_dot(view, Span::new(at, at + 2));
+        world.run();
+        world.act(ui, "type X");
+        assert_eq!(world.text_of("/t/g").unwrap(), "aboX\ntwo\n", "{count}");
+    }
+}
+
+#[test]
+fn a_selection_made_as_a_file_finishes_loading_stays_on_its_text() {
+    let start = || {
+        let mut world = starting_on("");
+        world.run();
+        world.press(1, "ab");
+        let late = world.uis[1].app.flush();
+        world.read_on();
+        for message in late {
+            world.tell_daemon(1, message);
+        }
+        world
+    };
+    select_between_messages(start, 1);
+}
+
+#[test]
+fn a_selection_made_during_a_reconnect_stays_on_its_text() {
+    let start = || {
+        let mut world = World::new(80, 24);
+        world.open("/t/g", "|one\ntwo\n");
+        world.cut(0);
+        world.act(0, "type ab");
+        world.pass(2 * GRACE_UI_MS);
+        let hello = world.uis[0].app.rejoin();
+        world.tell_daemon(0, hello);
+        world
+    };
+    select_between_messages(start, 0);
+}
+
+#[test]
+fn a_selection_made_while_taking_the_lead_back_stays_on_its_text() {
+    let start = || {
+        let mut world = World::new(80, 24);
+        world.open("/t/g", "|one\ntwo\n");
+        world.join(80, 24, Takeover::Watch);
+        world.press(0, "ab");
+        world.tell_daemon(1, Client::take_over(true));
+        // The other UI does not decide the overtaken edit, so it comes back to this one.
+        while let Some(message) = world.uis[0].from_daemon.pop_front() {
+            world.update(0, Event::Message(message));
+            world.flush(0);
+        }
+        world.tell_daemon(0, Client::take_over(true));
+        world
+    };
+    select_between_messages(start, 0);
 }
 
 #[test]
