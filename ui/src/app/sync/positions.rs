@@ -81,6 +81,18 @@ impl Positions {
                 }
             }
         }
+        self.settle_reapplied(ws, pending, &events);
+        pending.release_views(ws);
+        events
+    }
+
+    /// Moves positions across the reapplied edits that the daemon has confirmed.
+    fn settle_reapplied(
+        &mut self,
+        ws: &mut Workspace,
+        pending: &mut Pending,
+        events: &[ClientEvent],
+    ) {
         let is_confirmed = events
             .iter()
             .any(|event| matches!(event, ClientEvent::Recovered(_)));
@@ -95,8 +107,6 @@ impl Positions {
             }
             is_open
         });
-        pending.release_views(ws);
-        events
     }
 
     fn on_event(&mut self, ws: &mut Workspace, pending: &mut Pending, event: &ClientEvent) {
