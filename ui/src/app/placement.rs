@@ -80,7 +80,7 @@ fn catch_up(history: &mut History, ws: &mut Workspace) {
 
 /// Starts again from a column's previous heights if windows have opened or closed in it.
 fn share_column(history: &History, ws: &mut Workspace, index: usize, has_moved: bool) {
-    let mut panes = panes(history, ws, index);
+    let mut panes = panes(history, ws, index, None);
     let column = &ws.geometry.screen.columns[index];
     let total = column.area.height.saturating_sub(1);
     let before: Vec<_> = column
@@ -93,11 +93,11 @@ fn share_column(history: &History, ws: &mut Workspace, index: usize, has_moved: 
         .flatten()
         .map(|known| u32::from(known.rows))
         .sum();
-    let has_closed = history
-        .known
-        .iter()
-        .any(|(window, known)| known.column == column.id && ws.state().window(*window).is_none());
-    let has_changed = has_closed || has_moved || before.iter().any(Option::is_none);
+    let is_closed = |(window, known): (&WindowId, &Known)| {
+        known.column == column.id && ws.state().window(*window).is_none()
+    };
+    let has_changed =
+        has_moved || before.iter().any(Option::is_none) || history.known.iter().any(is_closed);
     let free = u16::try_from(kept)
         .ok()
         .and_then(|kept| total.checked_sub(kept));
@@ -132,7 +132,7 @@ fn expand(history: &History, ws: &mut Workspace, window: WindowId, body_rows: u1
     let Some((column, index, area)) = ws.geometry.screen.window(window) else {
         return;
     };
-    let before = panes(history, ws, column);
+    let before = panes(history, ws, column, Some(window));
     let mut panes = before.clone();
     let mut wanted = body_rows
         .saturating_add(area.tag.height.max(1))
@@ -151,23 +151,27 @@ fn expand(history: &History, ws: &mut Workspace, window: WindowId, body_rows: u1
 
 fn remember(history: &mut History, ws: &Workspace) {
     history.inputs = Some(inputs(ws));
-    history.known.clear();
+    let mut count = 0;
     for column in &ws.geometry.screen.columns {
+        count += column.windows.len();
         for window in &column.windows {
+            let (id, rows) = (window.id, window.area.height);
             let known = Known {
                 column: column.id,
-                rows: window.area.height,
-                content: content(ws, window.id),
+                rows,
+                content: history
+                    .still_hidden(id, rows)
+                    .unwrap_or_else(|| content(ws, id)),
             };
-            history.known.insert(window.id, known);
+            history.known.insert(id, known);
         }
     }
-    history
-        .used
-        .retain(|window, _| history.known.contains_key(window));
-    history
-        .focused
-        .retain(|window, _| history.known.contains_key(window));
+    if history.known.len() > count {
+        let is_open = |window: &WindowId| ws.state().window(*window).is_some();
+        history.known.retain(|window, _| is_open(window));
+        history.used.retain(|window, _| is_open(window));
+        history.focused.retain(|window, _| is_open(window));
+    }
 }
 
 fn inputs(ws: &Workspace) -> Inputs {

@@ -45,6 +45,12 @@ impl History {
             .map(|(window, _)| *window)
     }
 
+    /// Returns the recorded content of a window that had no rows and, at `rows`, still has none.
+    pub(super) fn still_hidden(&self, window: WindowId, rows: u16) -> Option<Content> {
+        let known = self.known.get(&window)?;
+        (rows == 0 && known.rows == 0).then_some(known.content)
+    }
+
     pub(super) fn touch(&mut self, window: WindowId) {
         self.clock += 1;
         self.used.insert(window, self.clock);

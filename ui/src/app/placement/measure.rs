@@ -7,15 +7,29 @@ use super::history::History;
 use crate::app::workspace::Workspace;
 use crate::layout::share::{Content, Pane};
 
-pub(super) fn panes(history: &History, ws: &Workspace, column: usize) -> Vec<Pane> {
+/// Describes a column's windows. Hidden ones have no rows to give up and can number thousands, so
+/// of those only `growing` is measured.
+pub(super) fn panes(
+    history: &History,
+    ws: &Workspace,
+    column: usize,
+    growing: Option<WindowId>,
+) -> Vec<Pane> {
     let focus = ws.focus.and_then(ViewId::window);
     let windows = ws.geometry.screen.columns[column].windows.iter();
-    let panes = windows.map(|window| Pane {
-        content: content(ws, window.id),
-        rows: window.area.height,
-        needed: needed_rows(ws, window.id, window.area.width),
-        used: history.used.get(&window.id).copied().unwrap_or(0),
-        is_protected: focus == Some(window.id),
+    let panes = windows.map(|window| {
+        let (id, rows) = (window.id, window.area.height);
+        let (content, needed) = match history.still_hidden(id, rows) {
+            Some(content) if growing != Some(id) => (content, u16::MAX),
+            _ => (content(ws, id), needed_rows(ws, id, window.area.width)),
+        };
+        Pane {
+            content,
+            rows,
+            needed,
+            used: history.used.get(&id).copied().unwrap_or(0),
+            is_protected: focus == Some(id),
+        }
     });
     panes.collect()
 }
