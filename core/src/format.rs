@@ -14,6 +14,8 @@ use crate::text::{Span, Text};
 pub const ENCODING: &str = "encoding";
 /// The buffer setting that is `crlf` when most lines end that way. Absent for LF.
 pub const EOL: &str = "eol";
+/// The buffer setting that identifies the last merge that its text contains.
+pub const MERGE: &str = "merge";
 
 /// Returns the encoding in which a buffer is saved.
 #[must_use]

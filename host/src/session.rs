@@ -26,6 +26,7 @@ mod keeping;
 mod listing;
 mod lookup;
 mod merge;
+mod merge_mark;
 mod open;
 mod plumbing;
 mod preview;

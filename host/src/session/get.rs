@@ -25,7 +25,7 @@ use apex_core::proposal::{Change, Outcome, Refusal};
 use self::compare::{Difference, Goal, compare};
 use super::open::NO_CONTENT;
 use super::open::reopen::{self, Reopen};
-use super::{OnDecided, Session};
+use super::{OnDecided, Session, merge_mark};
 use crate::files::Known;
 
 /// The reloads of a session.
@@ -96,6 +96,9 @@ impl Get {
                 base,
                 splices,
             });
+            if self.requests.is_merge {
+                changes.extend(merge_mark::changes(buffer, base));
+            }
             self.version = base.next();
             self.content = self.version;
         }

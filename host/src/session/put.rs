@@ -18,7 +18,7 @@ use apex_core::proposal::Change;
 use apex_core::text::Span;
 
 use self::job::{Done, Job};
-use super::{OnDecided, Session, lookup};
+use super::{OnDecided, Session, lookup, merge_mark};
 use crate::config::PUT_WAIT_MS;
 use crate::disk::{Written, backup, temporary};
 use crate::files::{Known, paths};
@@ -274,6 +274,9 @@ impl Session {
         let mut changes = Vec::new();
         if let Some(eol) = eol.filter(|eol| eol.setting() != put.buffer.setting(EOL)) {
             changes.push(Change::setting(buffer, version, EOL, eol.setting()));
+        }
+        if put.buffer.setting(merge_mark::LATEST).is_some() {
+            changes.push(Change::setting(buffer, version, merge_mark::LATEST, None));
         }
         changes.push(Change::Saved { buffer, saved });
         self.propose(changes, OnDecided::Tell("recording a Put"));

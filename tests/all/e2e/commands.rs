@@ -12,7 +12,7 @@ use apex_core::message::Takeover;
 use apex_tests::harness::home::{Ended, text};
 use apex_tests::harness::{Home, Peer, Pty};
 
-use self::changes::{merge, merge_formats, revert};
+use self::changes::{merge, merge_formats, merge_undone, revert};
 use super::screen;
 
 const TEXT: &str = "one\ntwo\nthree\n";
@@ -134,6 +134,7 @@ in_both_modes! {
     revert,
     merge,
     merge_formats,
+    merge_undone,
 }
 
 fn edit_and_undo(s: &mut Session) {

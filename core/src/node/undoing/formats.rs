@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use crate::buffer::Buffer;
 use crate::edit;
 use crate::entry::{BufferOp, SaveCause, Saved};
-use crate::format::{ENCODING, EOL, Reformat};
+use crate::format::{ENCODING, EOL, MERGE, Reformat};
 use crate::ids::{BufferId, GroupId, Version};
 use crate::node::{Node, NodeError};
 use crate::proposal::Change;
@@ -18,7 +18,7 @@ use crate::proposal::Change;
 /// Prefix of the layer name that carries a proposed setting.
 pub(crate) const SETTING_LAYER: &str = "setting:";
 
-const UNDOABLE_KEYS: [&str; 2] = [ENCODING, EOL];
+const UNDOABLE_KEYS: [&str; 3] = [ENCODING, EOL, MERGE];
 
 impl Change {
     /// Returns a change that sets or removes a buffer setting. Only the daemon may propose it.

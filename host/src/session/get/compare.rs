@@ -17,7 +17,7 @@ use crate::diff::{TEXT_LEN_MAX, differences};
 use crate::disk::{self, DiskError};
 use crate::files::decoding::TextFile;
 use crate::files::{self, Found, Known};
-use crate::session::{listing, lookup};
+use crate::session::{listing, lookup, merge_mark};
 
 /// What makes a buffer match the disk.
 #[derive(Debug, Default)]
@@ -54,7 +54,9 @@ impl Difference {
             ))
         };
         let too_large = "the file or the change is too large; `Put NAME` saves your text elsewhere";
-        if buffer.saved().map(|saved| saved.digest) == self.known.map(|known| known.digest) {
+        let is_undone = merge_mark::is_undone(buffer);
+        let digest = buffer.saved().map(|saved| saved.digest);
+        if !is_undone && digest == self.known.map(|known| known.digest) {
             return refuse("it has not changed on disk");
         }
         if buffer.text().len_bytes().max(self.disk.len_bytes()) > TEXT_LEN_MAX {
@@ -65,6 +67,9 @@ impl Difference {
         // Each step would be an Undo of its own.
         if edit::steps(splices.clone()).len() > 1 {
             return refuse(too_large);
+        }
+        if is_undone && splices.is_empty() {
+            self.settings.push((merge_mark::LATEST, None));
         }
         self.is_modified = merged != self.disk.to_string();
         self.conflicts = Some(conflicts);
@@ -120,7 +125,10 @@ pub(super) fn compare(
             difference.known = (buffer.kind() == BufferKind::File).then_some(known);
             difference.disk = text;
             match goal {
-                Goal::Disk => Vec::from_iter(edit::difference(buffer.text(), &difference.disk)),
+                Goal::Disk => {
+                    difference.settings.push((merge_mark::LATEST, None));
+                    Vec::from_iter(edit::difference(buffer.text(), &difference.disk))
+                }
                 Goal::Merge(base) => difference.merge(buffer, base)?,
             }
         }

@@ -13,6 +13,7 @@ use similar::{DiffOp, TextMerge};
 
 use crate::diff::{self, TEXT_LEN_MAX};
 use crate::session::history::steps;
+use crate::session::merge_mark;
 
 /// The text that each buffer last read or wrote. It shares memory with the buffer.
 #[derive(Debug, Default)]
@@ -48,6 +49,8 @@ impl Bases {
 /// Returns the merged text and its number of conflicts.
 pub(super) fn merge(buffer: &Buffer, base: Option<Text>, disk: &Text) -> (String, usize) {
     let saved = buffer.saved().filter(|saved| saved.path == buffer.name());
+    // With the last merge as the base, undoing it would count as deleting its changes.
+    let saved = saved.filter(|_| !merge_mark::is_undone(buffer));
     // After a restart, only the undo history can have the base.
     let base = saved.and_then(|saved| {
         let is_saved = |step: &steps::Step| step.content == saved.content;

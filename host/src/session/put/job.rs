@@ -19,7 +19,7 @@ use crate::disk::save::save;
 use crate::disk::{self, DiskError, Written};
 use crate::files::{self, Found, GuardError, Known, Reader, paths};
 use crate::lock::lock;
-use crate::session::lookup;
+use crate::session::{lookup, merge_mark};
 
 /// One write.
 pub(super) struct Job {
@@ -65,6 +65,8 @@ enum JobError {
     NoDirectory,
     #[error("it is already open as {0}; choose another name, or use Put! to overwrite it")]
     AlreadyOpen(String),
+    #[error("its Merge was undone; Redo or Merge keeps the changes on disk, Put! overwrites them")]
+    Unmerged,
 }
 
 impl Job {
@@ -74,7 +76,9 @@ impl Job {
                 JobError::Guard(GuardError::Disk(_))
                 | JobError::Disk(_)
                 | JobError::NoDirectory => ErrorCode::System,
-                JobError::Guard(_) | JobError::AlreadyOpen(_) => ErrorCode::ChangedOnDisk,
+                JobError::Guard(_) | JobError::AlreadyOpen(_) | JobError::Unmerged => {
+                    ErrorCode::ChangedOnDisk
+                }
                 JobError::Encode(_) | JobError::Mixed | JobError::Incomplete => ErrorCode::Denied,
                 JobError::Part => ErrorCode::BadOp,
             };
@@ -104,6 +108,9 @@ impl Job {
                 return Err(JobError::AlreadyOpen(other.into()));
             }
             files::guard(&path, self.known_at(&canonical).filter(|_| is_own).as_ref())?;
+            if is_own && merge_mark::is_undone(&self.buffer) && path.exists() {
+                return Err(JobError::Unmerged);
+            }
             if encoded.is_none() && self.mixes_encodings(&text) {
                 return Err(JobError::Mixed);
             }

@@ -75,6 +75,40 @@ pub(super) fn merge(s: &mut Session) {
     assert_eq!(s.body(), "mine\nours\nagain\n");
 }
 
+fn undo_a_merge(s: &Session) {
+    s.exec("Edit ,c/mine\\n/");
+    fs::write(&s.path, fs::read_to_string(&s.path).unwrap() + "theirs\n").unwrap();
+    s.exec("Merge");
+    s.exec("Undo");
+}
+
+pub(super) fn merge_undone(s: &mut Session) {
+    for way_out in ["Redo", "Merge", "Get", "Put!"] {
+        undo_a_merge(s);
+        s.fails("Put", "Merge was undone");
+        assert!(fs::read_to_string(&s.path).unwrap().ends_with("theirs\n"));
+        if way_out == "Get" {
+            s.fails("Get", "modified");
+        }
+        s.exec(way_out);
+        s.exec("Edit 0a/x/");
+        s.exec("Put");
+        let saved = fs::read_to_string(&s.path).unwrap();
+        assert_eq!(saved, s.body());
+        assert_eq!(saved.contains("theirs"), way_out != "Put!", "{way_out}");
+    }
+}
+
+#[test]
+fn an_undone_merge_protects_the_file_after_more_edits_and_a_restart() {
+    let s = Session::new(false);
+    undo_a_merge(&s);
+    s.exec("Edit 0a/x/");
+    s.home.ok(&["daemon", "stop"]);
+    s.home.ok(&["daemon", "start"]);
+    s.fails("Put", "Merge was undone");
+}
+
 pub(super) fn merge_formats(s: &mut Session) {
     fs::write(&s.path, "\u{feff}a\r\nb").unwrap();
     s.exec("Get");
