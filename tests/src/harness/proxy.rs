@@ -130,7 +130,12 @@ impl Proxy {
 
     /// Lets everything pass, what was held back first.
     pub fn release(&self, way: Way) {
-        self.lock().is_held[way as usize] = false;
+        let mut passed = self.lock();
+        passed.is_held[way as usize] = false;
+        if way == Way::Down {
+            passed.allowance = None;
+        }
+        drop(passed);
         self.shared.1.notify_all();
     }
 
