@@ -42,8 +42,15 @@ impl Home {
     #[must_use]
     pub fn new() -> Self {
         static NEXT: AtomicU64 = AtomicU64::new(0);
-        let number = NEXT.fetch_add(1, Ordering::Relaxed);
-        let path = std::env::temp_dir().join(format!("apex-test-{}-{number}", std::process::id()));
+        // An earlier run with the same process ID may have left its directories behind.
+        let path = loop {
+            let number = NEXT.fetch_add(1, Ordering::Relaxed);
+            let name = format!("apex-test-{}-{number}", std::process::id());
+            let path = std::env::temp_dir().join(name);
+            if !path.exists() {
+                break path;
+            }
+        };
         let mut builder = DirBuilder::new();
         builder.mode(0o700).recursive(true);
         for name in [
