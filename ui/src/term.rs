@@ -19,16 +19,30 @@ use crate::theme::scheme::Scheme;
 use crate::theme::{Colours, Depth, Role, Theme};
 use crate::view::grid::{Cell, Content, Grid};
 
-/// Alternate screen; buttons, motion while a button is down, SGR coordinates; whether the terminal
-/// has the user's keyboard; bracketed paste; keys that cannot be confused, where kitty's protocol
-/// is known; a bar for a cursor.
-const ENTER: &[u8] = b"\x1b[?1049h\x1b[?1000h\x1b[?1002h\x1b[?1006h\x1b[?1004h\x1b[?2004h\
-    \x1b[>5u\x1b[6 q\x1b[2J";
-/// All of it back, the cursor shown. The screen is cleared first, because tmux, resized since,
-/// would push full rows of it into the scrollback.
-const LEAVE: &[u8] =
-    b"\x1b[0m\x1b[2J\x1b[<u\x1b[?2004l\x1b[?1004l\x1b[?1006l\x1b[?1002l\x1b[?1000l\x1b[0 q\
-    \x1b[?25h\x1b[?1049l";
+/// The terminal modes that the UI needs: the sequence that sets each, and the one that undoes it.
+const MODES: [(&str, &str); 10] = [
+    // The alternate screen.
+    ("\x1b[?1049h", "\x1b[?1049l"),
+    // Mouse buttons, motion while a button is down, and SGR coordinates.
+    ("\x1b[?1000h", "\x1b[?1000l"),
+    ("\x1b[?1002h", "\x1b[?1002l"),
+    ("\x1b[?1006h", "\x1b[?1006l"),
+    // Focus reports and bracketed paste.
+    ("\x1b[?1004h", "\x1b[?1004l"),
+    ("\x1b[?2004h", "\x1b[?2004l"),
+    // Meta and Alt send an escape; a stock xterm would send "ð" for Alt-P. Most other terminals
+    // start with these modes set, so they are saved and restored instead of being reset.
+    ("\x1b[?1036;1039s\x1b[?1036h\x1b[?1039h", "\x1b[?1036;1039r"),
+    // xterm's modifyOtherKeys, without which Ctrl-1 would type a 1. Some terminals mistake these
+    // sequences for underlining, so the style is reset too.
+    ("\x1b[>4;1m", "\x1b[>4m\x1b[0m"),
+    // kitty's keyboard protocol.
+    ("\x1b[>5u", "\x1b[<u"),
+    // A bar as the cursor.
+    ("\x1b[6 q", "\x1b[0 q\x1b[?25h"),
+];
+/// Resets the style and clears the screen.
+const CLEAR: &str = "\x1b[0m\x1b[2J";
 /// From this length on a frame is wrapped so that the terminal shows it at once.
 const SYNCHRONIZED_LEN_MIN: usize = 512;
 /// Unchanged cells that are written again rather than jumped over.
@@ -71,7 +85,8 @@ impl Terminal {
             role: None,
             frame: Vec::with_capacity(8192),
         };
-        write_all(ENTER)?;
+        let modes = MODES.map(|(set, _)| set).concat();
+        write_all((modes + CLEAR).as_bytes())?;
         Ok(terminal)
     }
 
@@ -120,7 +135,7 @@ impl Terminal {
         if self.is_stale || has_new_looks || self.shown.size != grid.size {
             self.styles.clear();
             self.shown = Rc::default();
-            self.frame.extend_from_slice(b"\x1b[0m\x1b[2J");
+            self.frame.extend_from_slice(CLEAR.as_bytes());
             self.role = None;
             self.is_stale = false;
         }
@@ -178,8 +193,11 @@ impl Drop for Terminal {
 /// Gives the terminal back as it was; does nothing when it is not ours.
 pub fn restore() {
     if IS_ENTERED.swap(false, Ordering::SeqCst) {
+        // Without clearing, a tmux that was resized would push full rows into its scrollback.
+        let resets = MODES.iter().rev().map(|(_, reset)| *reset);
+        let sequence: String = [CLEAR].into_iter().chain(resets).collect();
         // The way out goes on, whatever a terminal that may be gone says.
-        let _written = write_all(LEAVE);
+        let _written = write_all(sequence.as_bytes());
         let _raw = crossterm::terminal::disable_raw_mode();
     }
 }
@@ -370,6 +388,22 @@ mod tests {
         };
         pen.difference();
         assert_eq!(String::from_utf8_lossy(&frame).replace('\x1b', "^"), expect);
+    }
+
+    #[test]
+    fn every_private_mode_is_reset_or_restored_on_exit() {
+        let numbers = |sequences: &'static str, last: char| -> Vec<&str> {
+            let private = sequences.split("\x1b[?");
+            let lists = private.filter_map(|sequence| sequence.strip_suffix(last));
+            lists.flat_map(|list| list.split(';')).collect()
+        };
+        for (set, reset) in MODES {
+            let undone = [numbers(reset, 'l'), numbers(reset, 'r')].concat();
+            assert_eq!(numbers(set, 'h'), undone, "{set:?}");
+            assert_eq!(numbers(set, 's'), numbers(reset, 'r'), "{set:?}");
+        }
+        let mut sets = MODES.iter().map(|(set, _)| numbers(set, 'h'));
+        assert!(sets.any(|modes| modes == ["1036", "1039"]), "Alt");
     }
 
     #[test]
