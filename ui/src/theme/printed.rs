@@ -77,8 +77,11 @@ mod tests {
     fn lines_under_text_have_their_forms_where_terminals_know_them() {
         for (attributes, expect) in [
             (attribute::UNDERLINED, "0;4"),
-            (attribute::DOUBLE | attribute::BOLD, "0;1;4m\x1b[4:2"),
-            (attribute::WAVE, "0;4m\x1b[4:3"),
+            (
+                attribute::DOUBLE | attribute::BOLD,
+                "0;1;4m\x1b[4:2m\x1b[39",
+            ),
+            (attribute::WAVE, "0;4m\x1b[4:3m\x1b[39"),
         ] {
             let style = Style {
                 attributes,
@@ -100,21 +103,19 @@ mod tests {
             let theme = Theme::Terminal;
             parameters(style(line), Colours { depth, theme })
         };
-        let wave = "0;4m\x1b[4:3";
-        assert_eq!(own(red, Depth::True), format!("{wave}m\x1b[58:5:1"));
-        assert_eq!(
-            own(pink, Depth::True),
-            format!("{wave}m\x1b[58:2::255:0:128")
-        );
-        assert_eq!(own(pink, Depth::Indexed), format!("{wave}m\x1b[58:5:198"));
-        assert_eq!(own(pink, Depth::Sixteen), wave);
+        // The foreground comes last, because xterm 379 loses it at a parameter with a colon.
+        let wave = |line: &str| format!("0;4m\x1b[4:3{line}m\x1b[39");
+        assert_eq!(own(red, Depth::True), wave("m\x1b[58:5:1"));
+        assert_eq!(own(pink, Depth::True), wave("m\x1b[58:2::255:0:128"));
+        assert_eq!(own(pink, Depth::Indexed), wave("m\x1b[58:5:198"));
+        assert_eq!(own(pink, Depth::Sixteen), wave(""));
         let plain = "0;38;2;0;0;0;48;2;255;255;234;4m\x1b[4:3";
         check(
             style(red),
             Depth::True,
-            &format!("{plain}m\x1b[58:2::170:0:0"),
+            &format!("{plain}m\x1b[58:2::170:0:0m\x1b[38;2;0;0;0"),
         );
-        check(style(red), Depth::Mono, wave);
+        check(style(red), Depth::Mono, &wave(""));
     }
 
     #[test]

@@ -22,20 +22,27 @@ const ATTRIBUTES: [(u16, &str); 9] = [
 
 /// Returns the parameters that reset all attributes and then set the style.
 pub(crate) fn parameters(style: Style, depth: Depth) -> String {
-    let mut out = format!(
-        "0{}{}",
-        colour(style.ink, 30, depth),
-        colour(style.ground, 40, depth)
-    );
+    let ink = colour(style.ink, 30, depth);
+    let mut out = format!("0{ink}{}", colour(style.ground, 40, depth));
     let set = ATTRIBUTES
         .iter()
         .filter(|(bits, _)| style.attributes & bits != 0);
     out.extend(set.map(|(_, code)| *code));
-    match (style.line, depth) {
-        (Colour::Default, _) | (_, Depth::Mono | Depth::Sixteen) => out,
-        (Colour::Indexed(index), _) => format!("{out}m\x1b[58:5:{index}"),
-        (Colour::Rgb(r, g, b), Depth::True) => format!("{out}m\x1b[58:2::{r}:{g}:{b}"),
-        (Colour::Rgb(r, g, b), _) => format!("{out}m\x1b[58:5:{}", nearest([r, g, b])),
+    out += &underline_colour(style.line, depth);
+    // xterm 379 turns the foreground black after any parameter with a colon that it does not know.
+    if out.contains(':') {
+        out += "m\x1b[";
+        out += ink.strip_prefix(';').unwrap_or("39");
+    }
+    out
+}
+
+fn underline_colour(colour: Colour, depth: Depth) -> String {
+    match (colour, depth) {
+        (Colour::Default, _) | (_, Depth::Mono | Depth::Sixteen) => String::new(),
+        (Colour::Indexed(index), _) => format!("m\x1b[58:5:{index}"),
+        (Colour::Rgb(r, g, b), Depth::True) => format!("m\x1b[58:2::{r}:{g}:{b}"),
+        (Colour::Rgb(r, g, b), _) => format!("m\x1b[58:5:{}", nearest([r, g, b])),
     }
 }
 
