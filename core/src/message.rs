@@ -18,6 +18,7 @@ use crate::text::Span;
 
 pub mod extension;
 mod figures;
+mod stop;
 
 pub use self::figures::{
     AttachmentFigures, Figures, Latencies, QueueFigures, SessionFigures, ToolInfo, ToolLoad,

@@ -576,13 +576,10 @@ impl Daemon {
 
     /// Ends everything: sessions are kept, tools and commands stopped, peers told.
     async fn end(mut self) {
-        let reason = ErrorMessage::new(
-            ErrorCode::Retry,
-            format!(
-                "the daemon stopped; the next one restores the sessions from {}",
-                self.config.paths.sessions().display()
-            ),
-        );
+        let reason = ErrorMessage::daemon_stop(&format!(
+            "the next one restores the sessions from {}",
+            self.config.paths.sessions().display()
+        ));
         let mut ends = JoinSet::new();
         for (session, entry) in self.sessions {
             let label = self.register.label(session);

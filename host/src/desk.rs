@@ -1,7 +1,7 @@
 //! What connections and sessions ask of the daemon, which knows the sessions and the tool host.
 
 use apex_core::ids::RequestId;
-use apex_core::message::{ErrorCode, ErrorMessage, Query, SessionName, ToolOrder};
+use apex_core::message::{ErrorMessage, Query, SessionName, ToolOrder};
 use tokio::sync::{mpsc, oneshot};
 
 use crate::extensions;
@@ -180,8 +180,5 @@ impl Desk {
 }
 
 fn ending() -> ErrorMessage {
-    ErrorMessage::new(
-        ErrorCode::Retry,
-        "the daemon is shutting down; run apex to start it again",
-    )
+    ErrorMessage::daemon_stop("run apex to start it again")
 }

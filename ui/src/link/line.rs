@@ -12,7 +12,7 @@ use std::time::Duration;
 use apex_core::ids::RequestId;
 use apex_core::message::extension::Request;
 use apex_core::message::extension::shell::ShellRequest;
-use apex_core::message::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
+use apex_core::message::{ClientMessage, ErrorMessage, ServerMessage};
 use tokio::time::{Instant, sleep};
 
 use super::route::Route;
@@ -160,12 +160,8 @@ impl Line {
     }
 
     fn take(&mut self, message: ServerMessage) -> Heard {
-        // Its last word, to everybody.
-        self.is_ended = matches!(
-            &message,
-            ServerMessage::Error { error, shards }
-                if error.code == ErrorCode::Retry && shards.is_empty()
-        );
+        self.is_ended |=
+            matches!(&message, ServerMessage::Error { error, .. } if error.is_daemon_stop());
         Heard::Message(message)
     }
 
@@ -203,6 +199,7 @@ impl fmt::Debug for Line {
 
 #[cfg(test)]
 mod tests {
+    use apex_core::message::ErrorCode;
     use apex_core::wire::{self, Preamble};
     use tokio::io::AsyncWriteExt;
     use tokio::net::UnixListener;
@@ -218,10 +215,10 @@ mod tests {
     }
 
     /// Takes a connection, says who it is and a word, and hangs up.
-    async fn serve_one(listener: &UnixListener, number: u64) {
+    async fn serve_one(listener: &UnixListener, message: ServerMessage) {
         let (mut stream, _) = listener.accept().await.unwrap();
         let mut bytes = Preamble::new("apexd test").encode();
-        bytes.extend(wire::encode_server(&ServerMessage::Pong(number)));
+        bytes.extend(wire::encode_server(&message));
         stream.write_all(&bytes).await.unwrap();
     }
 
@@ -235,9 +232,8 @@ mod tests {
         assert_eq!(pauses, expect);
     }
 
-    #[tokio::test]
-    async fn after_the_end_of_a_connection_there_is_another_one() {
-        let scratch = Scratch::new();
+    /// Returns a line whose first connection carries one message.
+    async fn connect(scratch: &Scratch, message: ServerMessage) -> (Line, UnixListener) {
         let dir = RuntimeDir::find(&Surroundings {
             apex_runtime_dir: Some(scratch.path().into()),
             xdg_runtime_dir: None,
@@ -245,8 +241,29 @@ mod tests {
         })
         .unwrap();
         let listener = UnixListener::bind(dir.socket()).unwrap();
-        let (link, ()) = tokio::join!(Link::connect(&dir), serve_one(&listener, 0));
-        let mut line = Line::new(link.unwrap(), Route::Socket(dir, no_launch));
+        let (link, ()) = tokio::join!(Link::connect(&dir), serve_one(&listener, message));
+        let line = Line::new(link.unwrap(), Route::Socket(dir, no_launch));
+        (line, listener)
+    }
+
+    #[tokio::test]
+    async fn a_daemon_is_restarted_unless_it_announced_a_stop() {
+        let full = ErrorMessage::new(ErrorCode::Retry, "no space left on device");
+        for (error, is_restarted) in [(full, true), (ErrorMessage::daemon_stop("bye"), false)] {
+            let (scratch, shards) = (Scratch::new(), Vec::new());
+            let (mut line, _) = connect(&scratch, ServerMessage::Error { error, shards }).await;
+            assert!(matches!(line.hear().await, Heard::Message(_)));
+            assert!(matches!(line.hear().await, Heard::Lost(_)));
+            let heard = line.hear().await;
+            let has_tried = matches!(heard, Heard::Lost(LinkError::Start(_)));
+            assert_eq!(has_tried, is_restarted, "{heard:?}");
+        }
+    }
+
+    #[tokio::test]
+    async fn after_the_end_of_a_connection_there_is_another_one() {
+        let scratch = Scratch::new();
+        let (mut line, listener) = connect(&scratch, ServerMessage::Pong(0)).await;
         for number in 0..2 {
             let heard = line.hear().await;
             assert!(matches!(heard, Heard::Message(ServerMessage::Pong(n)) if n == number));
@@ -256,7 +273,8 @@ mod tests {
             ));
             line.send(&ClientMessage::Ping(1));
             assert!(line.try_hear().is_none());
-            let (heard, ()) = tokio::join!(line.hear(), serve_one(&listener, number + 1));
+            let next = ServerMessage::Pong(number + 1);
+            let (heard, ()) = tokio::join!(line.hear(), serve_one(&listener, next));
             assert!(matches!(heard, Heard::Connected), "{heard:?}");
         }
         let words = "the disk is slow; come again";
