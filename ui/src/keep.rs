@@ -17,11 +17,16 @@ const FILE_COUNT_MAX: usize = 16;
 /// # Errors
 /// There is no home, there are enough files, or the system refuses.
 pub fn keep(seconds: i64, name: &str, bytes: &[u8]) -> io::Result<PathBuf> {
-    write(
-        &state_dir("diverged")?,
-        &format!("{seconds}-apex-{name}"),
-        bytes,
-    )
+    let dir = state_dir("diverged")?;
+    write(&dir, &format!("{seconds}-apex-{name}"), bytes).map_err(in_directory(&dir))
+}
+
+/// Returns a function that adds a directory's name to an error from the system.
+pub(crate) fn in_directory(dir: &Path) -> impl Fn(io::Error) -> io::Error {
+    move |error| match error.raw_os_error() {
+        Some(_) => io::Error::new(error.kind(), format!("{}: {error}", dir.display())),
+        None => error,
+    }
 }
 
 /// Returns the path of a directory beside what the daemon keeps.

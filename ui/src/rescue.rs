@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use apex_core::buffer::Buffer;
 
-use crate::keep::state_dir;
+use crate::keep::{in_directory, state_dir};
 
 /// The most characters of a buffer's name in the name of its file.
 const NAME_COUNT_MAX: usize = 50;
@@ -55,10 +55,11 @@ fn write_buffers(dir: PathBuf, buffers: &[Buffer]) -> io::Result<PathBuf> {
 }
 
 fn write(dir: &Path, name: &str, pieces: impl IntoIterator<Item: AsRef<[u8]>>) -> io::Result<()> {
-    DirBuilder::new().recursive(true).mode(0o700).create(dir)?;
+    let created = DirBuilder::new().recursive(true).mode(0o700).create(dir);
+    created.map_err(in_directory(dir))?;
     let mut options = OpenOptions::new();
     options.write(true).create(true).truncate(true).mode(0o600);
-    let mut file = options.open(dir.join(name))?;
+    let mut file = options.open(dir.join(name)).map_err(in_directory(dir))?;
     for piece in pieces {
         file.write_all(piece.as_ref())?;
     }

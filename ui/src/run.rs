@@ -373,7 +373,7 @@ impl Running {
                 }
                 _ => "",
             };
-            let words = format!("{advice}cannot write the local recovery file: {error}");
+            let words = format!("{advice}cannot write the local recovery file in {error}");
             self.app.update(now(), Event::Failed(words));
             self.is_changed = true;
         }

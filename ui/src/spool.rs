@@ -1,13 +1,14 @@
 //! What the user typed and the daemon does not keep yet, in a file of this program.
 //!
-//! 1. It has a frame for each entry of a text, COBS: only the last byte is zero, which a kill may
-//!    cut off. It is written without a sync: it survives a kill of this
-//!    program, not a loss of power.
+//! 1. It has one checksummed frame for each entry of a buffer. It is not synced, so it survives a
+//!    kill of this program, which may truncate the last frame, but not a loss of power.
 //! 2. The file is emptied when the daemon keeps everything, and removed when the program ends so.
 //!    Where it cannot be written, the disk is full for the daemon too: it goes on from there then.
 //! 3. It is locked while its program lives. What another one left behind, the next screen on that
 //!    session shows, as far as the daemon does not have it.
 //! 4. Edits to private buffers are never written.
+
+mod frame;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, DirBuilder, File, OpenOptions};
@@ -16,7 +17,6 @@ use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, OpenOptionsExt as 
 use std::path::{Path, PathBuf};
 
 use apex_core::buffer::Buffer;
-use apex_core::bytes::Bytes;
 use apex_core::edit::apart::Apart;
 use apex_core::edit::{Composition, difference};
 use apex_core::entry::{BufferOp, Entry, Op};
@@ -26,8 +26,9 @@ use apex_core::node::client::Client;
 use apex_core::text::Text;
 use apex_core::wire::{decode_entry, encode_entry};
 use rustix::fs::{FlockOperation, flock};
-use serde::{Deserialize, Serialize};
 
+use self::frame::Frame;
+use crate::keep::in_directory;
 use crate::rescue::quarantine_spool;
 
 /// Bytes that are gathered for one write, and a frame.
@@ -38,29 +39,6 @@ const HELD: Seq = Seq::new(u64::MAX);
 
 /// What waits to get into texts that others lead, by text.
 pub type HeldTexts = BTreeMap<BufferId, String>;
-
-/// An entry, as a frame of the file has it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-struct Frame {
-    session: SessionId,
-    buffer: BufferId,
-    /// The buffer's name then; of a tag, that of its window's text.
-    name: String,
-    seq: Seq,
-    /// The entry's own bytes.
-    entry: Bytes,
-}
-
-impl Frame {
-    /// Decodes a frame. Its last byte is the terminator, which carries no data and is not checked.
-    fn decode(encoded: &[u8]) -> Option<Self> {
-        let mut bytes = encoded.split_last()?.1.to_vec();
-        let frame: Self = postcard::from_bytes_cobs(&mut bytes).ok()?;
-        // A damaged terminator joins two frames, and the decoder would ignore the second.
-        let len = postcard::to_allocvec_cobs(&frame).ok()?.len();
-        (len == encoded.len()).then_some(frame)
-    }
-}
 
 /// The file of this program; made when there is something to keep.
 #[derive(Debug)]
@@ -106,7 +84,7 @@ impl Spool {
             let written =
                 written.and_then(|()| self.whole(|spool| spool.append_held(client, held)));
             self.is_failed = written.is_err();
-            return written;
+            return written.map_err(in_directory(&self.dir));
         }
         self.is_failed = false;
         if self.len > 0 && !client.is_recovering() {
@@ -176,8 +154,7 @@ impl Spool {
                     seq: record.entry.seq,
                     entry: record.bytes.clone(),
                 };
-                let frame = postcard::to_allocvec_cobs(&frame);
-                bytes.extend(frame.map_err(io::Error::other)?);
+                bytes.extend(frame.encode());
                 if bytes.len() > WRITE_LEN_MAX {
                     self.write(&bytes)?;
                     bytes.clear();
@@ -224,8 +201,7 @@ impl Spool {
                 seq: HELD,
                 entry: encode_entry(&entry),
             };
-            let frame = postcard::to_allocvec_cobs(&frame);
-            bytes.extend(frame.map_err(io::Error::other)?);
+            bytes.extend(frame.encode());
         }
         self.write(&bytes)?;
         self.held.clone_from(held);
@@ -284,7 +260,15 @@ impl Orphan {
     /// their names, and words about each that cannot be read.
     #[must_use]
     pub fn find(dir: &Path) -> (Vec<Self>, Vec<String>) {
-        let entries = fs::read_dir(dir).into_iter().flatten().flatten();
+        let entries = match fs::read_dir(dir) {
+            Ok(entries) => entries.flatten(),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Default::default(),
+            Err(error) => {
+                let dir = dir.display();
+                let warning = format!("cannot look for recovery files in {dir}: {error}");
+                return (Vec::new(), vec![warning]);
+            }
+        };
         let is_hidden = |path: &PathBuf| {
             let name = path.file_name().unwrap_or_default();
             name.as_encoded_bytes().starts_with(b".")
@@ -382,7 +366,7 @@ impl Orphan {
     /// # Errors
     /// The system refuses.
     pub fn remove(self) -> io::Result<()> {
-        fs::remove_file(self.path)
+        fs::remove_file(&self.path).map_err(in_directory(self.path.parent().unwrap_or(&self.path)))
     }
 }
 
@@ -498,7 +482,7 @@ mod tests {
         let mut written = Vec::new();
         for (number, end) in ["", "cut", "no frame\0"].iter().enumerate() {
             let (path, mut file) = create(&dir).unwrap();
-            let whole = postcard::to_allocvec_cobs(&frame(number as u64)).unwrap();
+            let whole = frame(number as u64).encode();
             file.write_all(&[&whole, end.as_bytes()].concat()).unwrap();
             let mode = |path: &Path| path.metadata().unwrap().permissions().mode() & 0o777;
             assert_eq!((mode(&path), mode(&dir)), (0o600, 0o700));

@@ -1,0 +1,89 @@
+//! One record of a spool file. Frames are COBS-encoded, so only their last byte is zero.
+//!
+//! | Version | Contents |
+//! |---|---|
+//! | 1 | The [`Frame`] in postcard, which always starts with 16, the length of a UUID |
+//! | 2 | The byte 2, the frame in postcard, and the CRC-32 of both, little-endian |
+
+use apex_core::bytes::Bytes;
+use apex_core::ids::{BufferId, Seq, SessionId};
+use serde::{Deserialize, Serialize};
+
+const VERSION: u8 = 2;
+
+/// A log entry, with what is needed to recover its text without the session.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Frame {
+    pub(super) session: SessionId,
+    pub(super) buffer: BufferId,
+    /// The buffer's name at the time. For a tag, the name of its window's body.
+    pub(super) name: String,
+    pub(super) seq: Seq,
+    /// The encoded entry.
+    pub(super) entry: Bytes,
+}
+
+impl Frame {
+    /// Returns the bytes to append to the file, including the terminator.
+    pub(super) fn encode(&self) -> Vec<u8> {
+        let mut bytes = postcard::to_extend(self, vec![VERSION]).expect("a frame is plain data");
+        bytes.extend(crc32fast::hash(&bytes).to_le_bytes());
+        let mut encoded = vec![0; cobs::max_encoding_length(bytes.len())];
+        let len = cobs::encode(&bytes, &mut encoded);
+        encoded.truncate(len);
+        encoded.push(0);
+        encoded
+    }
+
+    /// Decodes a frame of either version. The last byte carries no data and is not checked.
+    pub(super) fn decode(encoded: &[u8]) -> Option<Self> {
+        let mut bytes = encoded.split_last()?.1.to_vec();
+        let len = cobs::decode_in_place(&mut bytes).ok()?;
+        bytes.truncate(len);
+        let contents = if bytes.first() == Some(&VERSION) {
+            let (checked, sum) = bytes.split_last_chunk()?;
+            let contents = checked.get(1..)?;
+            (crc32fast::hash(checked) == u32::from_le_bytes(*sum)).then_some(contents)?
+        } else {
+            &bytes
+        };
+        let (frame, rest) = postcard::take_from_bytes(contents).ok()?;
+        // A damaged terminator joins two frames, and the second would be ignored.
+        rest.is_empty().then_some(frame)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn frame() -> Frame {
+        Frame {
+            session: SessionId(uuid::Uuid::from_u128(1)),
+            buffer: BufferId::new(7),
+            name: "/t/f".into(),
+            seq: Seq::new(3),
+            entry: Bytes::from(b"pay 1000".repeat(40)),
+        }
+    }
+
+    #[test]
+    fn frames_of_both_versions_are_read() {
+        let old = postcard::to_allocvec_cobs(&frame()).unwrap();
+        assert_eq!(Frame::decode(&old), Some(frame()));
+        assert_eq!(Frame::decode(&frame().encode()), Some(frame()));
+    }
+
+    #[test]
+    fn no_changed_byte_or_truncation_gives_another_frame() {
+        let whole = frame().encode();
+        for at in 0..whole.len() - 1 {
+            assert_eq!(Frame::decode(&whole[..=at]), None, "cut after {at}");
+            for value in (1..=u8::MAX).filter(|value| *value != whole[at]) {
+                let mut damaged = whole.clone();
+                damaged[at] = value;
+                assert_eq!(Frame::decode(&damaged), None, "{value} at {at}");
+            }
+        }
+    }
+}
