@@ -62,6 +62,7 @@ use self::sync::awaited::Awaited;
 use self::sync::connection::{self, Connection};
 use self::sync::excerpt::Excerpt;
 use self::sync::exit;
+use self::sync::overdue::Overdue;
 use self::sync::positions::Positions;
 use self::sync::recovery;
 use self::sync::startup::Startup;
@@ -105,6 +106,7 @@ pub struct App {
     excerpt: Excerpt,
     awaited: Option<Awaited>,
     connection: Connection,
+    overdue: Overdue,
     positions: Positions,
     deferred: Deferred,
 }
@@ -124,6 +126,7 @@ impl App {
             excerpt: Excerpt::default(),
             startup: Startup::new(opening),
             connection: Connection::Up,
+            overdue: Overdue::default(),
             positions: Positions::default(),
             awaited: None,
             deferred: Deferred::Nothing,
@@ -227,6 +230,8 @@ impl App {
         } else {
             self.settle();
         }
+        self.overdue
+            .update(&self.ws, &self.router.commands.engine, &self.router.pending);
         if let Some(node) = self.ws.session.client.node() {
             self.ws.decorations.advance(node);
         }
@@ -486,6 +491,13 @@ impl App {
                 is_alarm: false,
             };
         }
+        let overdue = self.overdue.warning(&self.ws, &self.router.commands.engine);
+        if let Some(text) = overdue.filter(|_| !self.ws.message.is_alarm) {
+            return Status {
+                text,
+                is_alarm: true,
+            };
+        }
         let offline = self
             .connection
             .status(|| self.router.pending.text(&self.ws));
@@ -594,6 +606,7 @@ impl App {
             self.router.commands.busy_until(self.ws.now),
             self.router.pending.deadline(self.ws.now),
             self.startup.deadline(),
+            self.overdue.deadline(self.ws.now),
             self.ws.session.delivery.deadline(),
             self.ws.session.delivery.direct.busy_until(self.ws.now),
             self.router.dialogs.deadline(self.ws.now),

@@ -111,8 +111,8 @@ pub(crate) struct Task {
     pub(crate) applied: Applied,
     /// The window that the task created last.
     pub(crate) created: Option<WindowId>,
-    /// Whether it will select an address once its file has loaded.
-    pub(crate) awaits_address: bool,
+    /// Whether it is about to change where keys go, by selecting an address or closing a window.
+    pub(crate) moves_focus: bool,
     pub(crate) monitor: Arc<Monitor>,
     pub(super) started: Millis,
     pub(super) wait_count: usize,

@@ -223,11 +223,12 @@ impl Engine {
         ))
     }
 
-    /// Returns whether a file has been requested and has no window yet, or is not at its address.
+    /// Returns whether keys should wait for a file that has no window yet or is not at its address,
+    /// or for a window that is about to close.
     #[must_use]
     pub fn is_opening(&self) -> bool {
         self.requests().any(|(_, purpose)| purpose == Purpose::Open)
-            || self.runtime.tasks.values().any(|task| task.awaits_address)
+            || self.runtime.tasks.values().any(|task| task.moves_focus)
     }
 
     /// Returns whether a command with this name is in progress.

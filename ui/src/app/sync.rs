@@ -5,6 +5,7 @@ mod closed;
 pub(super) mod connection;
 pub(super) mod excerpt;
 pub(super) mod exit;
+pub(super) mod overdue;
 pub(super) mod pending;
 pub(super) mod positions;
 pub(super) mod recovery;

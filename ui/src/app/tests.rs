@@ -5,6 +5,7 @@ mod coding;
 mod commands;
 mod each;
 mod editing;
+mod failures;
 mod files;
 mod leading;
 mod lessons;

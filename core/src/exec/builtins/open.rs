@@ -135,12 +135,12 @@ fn show(cx: &mut Context<'_>, buffer: BufferId, target: Target) -> Result {
     if target.address.is_empty() && !target.awaits_load && cx.task().script.is_none() {
         return Ok(());
     }
-    cx.task().awaits_address = !target.address.is_empty();
+    cx.task().moves_focus = !target.address.is_empty();
     cx.until(
         None,
         move |env| !env.is_loading(buffer),
         move |cx| {
-            cx.task().awaits_address = false;
+            cx.task().moves_focus = false;
             if target.address.is_empty() || cx.env.buffer(view).is_err() {
                 return Ok(());
             }

@@ -2,9 +2,11 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::vec;
 use alloc::vec::Vec;
 
 use super::open;
+use crate::buffer::Buffer;
 use crate::entry::{BufferKind, LayoutOp};
 use crate::exec::call::Call;
 use crate::exec::context::Context;
@@ -80,8 +82,7 @@ pub(crate) fn del(cx: &mut Context<'_>, call: &Call) -> Result {
             if cx.runtime.warned.get(&id).copied() != warned {
                 cx.runtime.warned.remove(&id);
             }
-            confirm(cx, "Del", &[window])?;
-            close(cx, window)
+            confirm(cx, "Del", vec![window], move |cx| close(cx, window))
         };
         // A Put that is still running may make the warning unnecessary.
         if buffer.is_unsaved() {
@@ -103,8 +104,46 @@ pub(super) fn close(cx: &mut Context<'_>, window: WindowId) -> Result {
     Ok(())
 }
 
-/// Fails, once per version, if closing the windows would lose edits or a running job.
-fn confirm(cx: &mut Context<'_>, command: &str, windows: &[WindowId]) -> Result {
+/// Continues unless closing the windows would lose something that the user was not warned about.
+fn confirm(
+    cx: &mut Context<'_>,
+    command: &'static str,
+    windows: Vec<WindowId>,
+    then: impl FnOnce(&mut Context<'_>) -> Result + Send + 'static,
+) -> Result {
+    let paths: Vec<String> = windows
+        .iter()
+        .filter_map(|window| file_of(cx.env.buffer(ViewId::Body(*window)).ok()?.1))
+        .map(String::from)
+        .collect();
+    // The files of a remote session cannot be checked while offline.
+    if paths.is_empty() || cx.env.is_remote && cx.env.is_offline() {
+        warn_of_losses(cx, command, &windows, &[])?;
+        return then(cx);
+    }
+    cx.task().moves_focus = true;
+    cx.probe(paths.clone(), move |cx, found| {
+        let mut deleted = paths;
+        deleted.retain(|path| !found.contains(path));
+        warn_of_losses(cx, command, &windows, &deleted)?;
+        then(cx)
+    })
+}
+
+/// Returns the file that should hold a copy of an unmodified buffer's text.
+fn file_of(buffer: &Buffer) -> Option<&str> {
+    let has_copy = !buffer.is_unsaved() && !buffer.text().is_empty();
+    Some(&buffer.saved().filter(|_| has_copy)?.path)
+}
+
+/// Fails, once per version, if closing the windows would lose edits, the last copy of a deleted
+/// file or a running job.
+fn warn_of_losses(
+    cx: &mut Context<'_>,
+    command: &str,
+    windows: &[WindowId],
+    deleted: &[String],
+) -> Result {
     let mut warnings = String::new();
     for view in windows.iter().copied().map(ViewId::Body) {
         let (id, buffer) = cx.env.buffer(view)?;
@@ -139,6 +178,12 @@ fn confirm(cx: &mut Context<'_>, command: &str, windows: &[WindowId]) -> Result 
         } else if buffer.is_unsaved() && cx.runtime.warn_once(id, buffer.version()) {
             warnings +=
                 &format!("{name} modified; Put to save it, or {command} again to discard it\n");
+        } else if file_of(buffer).is_some_and(|file| deleted.iter().any(|path| path == file))
+            && cx.runtime.warn_once(id, buffer.version())
+        {
+            warnings += &format!(
+                "{name} was deleted on disk; Put to restore it, or {command} again to discard it\n"
+            );
         }
     }
     if warnings.is_empty() {
@@ -178,10 +223,15 @@ pub(crate) fn delcol(cx: &mut Context<'_>, call: &Call) -> Result {
             )));
         }
     }
-    confirm(cx, "Delcol", &windows)?;
-    cx.env.node_mut().close_column(column)?;
-    cx.emit(Effect::Closed);
-    Ok(())
+    let (view, checked) = (call.view, windows.clone());
+    confirm(cx, "Delcol", windows, move |cx| {
+        if self::column(&cx.env, view)? != (column, checked) {
+            return Err(Error::alert("the column has changed; run Delcol again"));
+        }
+        cx.env.node_mut().close_column(column)?;
+        cx.emit(Effect::Closed);
+        Ok(())
+    })
 }
 
 pub(crate) fn sort(cx: &mut Context<'_>, call: &Call) -> Result {

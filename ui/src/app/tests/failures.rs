@@ -1,0 +1,79 @@
+//! Warnings about saves that have not happened and files that no longer exist.
+
+use super::*;
+
+fn with_file(is_remote: bool) -> World {
+    let mut world = World::new(120, 24);
+    world.uis[0].app.router.commands.is_remote = is_remote;
+    world.open("/t/other", "|");
+    world.act(0, "key Ctrl-S");
+    world.open("/t/f", "only copy|");
+    world.act(0, "key Ctrl-S");
+    world
+}
+
+#[test]
+fn closing_the_last_copy_of_a_deleted_file_warns_once() {
+    for (is_remote, command) in [(false, "Del"), (true, "Del"), (false, "Delcol")] {
+        let mut world = with_file(is_remote);
+        world.disk.remove("/t/f");
+        let focus = world.uis[0].app.ws.focus.unwrap();
+        world.input(0, Input::Action(Action::Command(command)));
+        assert_eq!(
+            world.status(0),
+            format!(
+                "/t/f was deleted on disk; Put to restore it, or {command} again to discard it"
+            )
+        );
+        assert_eq!(world.text_of("/t/f").as_deref(), Some("only copy"));
+        world.uis[0].app.ws.set_focus(focus);
+        world.input(0, Input::Action(Action::Command(command)));
+        assert_eq!(world.text_of("/t/f"), None);
+    }
+}
+
+#[test]
+fn a_file_that_exists_or_has_another_window_closes_at_once() {
+    let mut world = with_file(false);
+    world.disk.remove("/t/f");
+    world.act(0, "key Alt-2\nkey Alt-D");
+    assert_eq!(world.status(0), "");
+    world.act(0, "key Ctrl-S\nkey Alt-D");
+    assert_eq!(world.disk["/t/f"], "only copy");
+    assert_eq!(world.text_of("/t/f"), None);
+}
+
+#[test]
+fn a_key_behind_del_waits_for_the_check_of_the_file() {
+    let mut world = with_file(true);
+    for action in [Action::Command("Del"), Action::Insert('x')] {
+        world.update(0, Event::Input(Input::Action(action)));
+    }
+    world.run();
+    assert_eq!(world.text_of("/t/f"), None);
+    assert_eq!(world.text_of("/t/other").as_deref(), Some("x"));
+}
+
+#[test]
+fn saves_are_reported_after_two_seconds_without_an_answer() {
+    for (command, expected) in [("Put", "f"), ("Putall", "2 files")] {
+        let mut world = World::new(120, 24);
+        world.open("/t/g", "one|");
+        let view = ViewId::Body(world.open("/t/f", "two|"));
+        let start = world.now;
+        let app = &mut world.uis[0].app;
+        app.run(view, command);
+        app.update(start, Event::Due);
+        for seconds in [2, 3] {
+            let due = app.deadline().unwrap();
+            assert_eq!(due, start.after(seconds * 1000));
+            app.update(due, Event::Due);
+            let text = format!("not saved yet: {expected}; waiting {seconds} s for apexd");
+            assert_eq!(app.status().text, text);
+        }
+        world.pass(3000);
+        assert_eq!(world.disk["/t/f"], "two");
+        assert!(!world.status(0).contains("not saved"));
+        assert_eq!(world.uis[0].app.deadline(), None);
+    }
+}
