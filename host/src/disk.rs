@@ -1,5 +1,6 @@
 //! Reads and writes files. A failed write leaves the old contents in the file or in a backup.
 
+mod ancestors;
 mod attributes;
 pub(crate) mod backup;
 pub(crate) mod save;
@@ -177,6 +178,7 @@ fn words(error: &io::Error) -> String {
     text.to_lowercase()
 }
 
+/// Returns a function that wraps a system error, naming the directory that caused it if one did.
 pub(crate) fn system<'a>(
     doing: &'static str,
     path: &'a Path,
@@ -184,7 +186,10 @@ pub(crate) fn system<'a>(
     move |source| DiskError::System {
         doing,
         path: path.to_owned(),
-        source,
+        source: match ancestors::fault(path, &source) {
+            Some(fault) => io::Error::new(source.kind(), format!("{} ({fault})", words(&source))),
+            None => source,
+        },
     }
 }
 

@@ -557,13 +557,19 @@ pub fn list(dir: &Path) -> Vec<PathBuf> {
 /// # Errors
 /// Another daemon has them, or the directory cannot be made.
 pub async fn lock(dir: &Path) -> std::io::Result<File> {
-    drop(Directory::open(dir).map_err(|error| error.source)?);
+    let unusable = |source: std::io::Error| {
+        let kind = source.kind();
+        let error = crate::disk::system("store sessions in", dir)(source);
+        std::io::Error::new(kind, format!("{error}; fix that, or set XDG_STATE_HOME"))
+    };
+    drop(Directory::open(dir).map_err(|error| unusable(error.source))?);
     let file = OpenOptions::new()
         .create(true)
         .truncate(false)
         .write(true)
         .mode(0o600)
-        .open(dir.join(LOCK))?;
+        .open(dir.join(LOCK))
+        .map_err(unusable)?;
     if flock(&file, FlockOperation::NonBlockingLockExclusive).is_ok() {
         return Ok(file);
     }

@@ -13,6 +13,7 @@ mod commands;
 mod damage;
 mod excerpt;
 mod export;
+mod failures;
 mod handover;
 mod hashes;
 mod keys;

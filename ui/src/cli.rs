@@ -353,7 +353,11 @@ fn session_label(given: Option<String>, inherited: Option<OsString>) -> Result<S
 
 fn working_directory() -> Result<PathBuf, CliError> {
     std::env::current_dir().map_err(|error| {
-        CliError::Usage(format!("cannot determine the working directory: {error}"))
+        // The system cannot name a directory that was removed, but the shell remembers it.
+        let name = std::env::var("PWD").map_or(String::new(), |name| format!(" {name}"));
+        CliError::Usage(format!(
+            "cannot use the working directory{name}: {error}; change to another directory"
+        ))
     })
 }
 

@@ -61,8 +61,8 @@ enum JobError {
     Incomplete,
     #[error("only that part would be left in the file; write the part to another file")]
     Part,
-    #[error("its directory does not exist; Put! creates it")]
-    NoDirectory,
+    #[error("its directory does not exist; Put! creates {}", .0.display())]
+    NoDirectory(PathBuf),
     #[error("it is already open as {0}; choose another name, or use Put! to overwrite it")]
     AlreadyOpen(String),
     #[error("its Merge was undone; Redo or Merge keeps the changes on disk, Put! overwrites them")]
@@ -75,7 +75,7 @@ impl Job {
             let code = match error {
                 JobError::Guard(GuardError::Disk(_))
                 | JobError::Disk(_)
-                | JobError::NoDirectory => ErrorCode::System,
+                | JobError::NoDirectory(_) => ErrorCode::System,
                 JobError::Guard(_) | JobError::AlreadyOpen(_) | JobError::Unmerged => {
                     ErrorCode::ChangedOnDisk
                 }
@@ -211,7 +211,7 @@ impl Job {
             return Ok(());
         };
         if !self.is_forced {
-            return Err(JobError::NoDirectory);
+            return Err(JobError::NoDirectory(directory.into()));
         }
         std::fs::create_dir_all(directory).map_err(disk::system("create a directory for", file))?;
         missing.into_iter().for_each(disk::sync_dir);

@@ -102,7 +102,12 @@ async fn build(directory: &Path, output: &mut Output) -> Result<bool, CliError> 
 }
 
 fn component_in(directory: &Path) -> Result<PathBuf, CliError> {
-    let entries = directory.read_dir().map_err(CliError::System)?.flatten();
+    let entries = directory.read_dir().map_err(|source| CliError::File {
+        doing: "read",
+        path: directory.to_owned(),
+        source: source.into(),
+    });
+    let entries = entries?.flatten();
     let mut components = entries
         .map(|entry| entry.path())
         .filter(|path| is_wasm(path) && path.with_extension("toml").is_file());
