@@ -35,7 +35,7 @@ use crate::path::path_of;
 use crate::rescue;
 use crate::spool::{Orphan, Spool};
 use crate::term::Terminal;
-use crate::theme::{Depth, Theme};
+use crate::theme::{Depth, Theme, rgb};
 
 /// How long the rest of an escape sequence may take, in milliseconds.
 const ESCAPE_MS: u64 = 25;
@@ -415,6 +415,7 @@ impl Running {
                 let mut events = Vec::new();
                 self.decoder.push(&self.bytes[..len], &mut events);
                 if let Some(report) = self.decoder.take_background() {
+                    terminal.set_background(rgb::from_report(&report));
                     self.app
                         .set_surroundings(theme::surroundings(depth(), Some(&report)));
                     self.update(Event::Due, terminal)?;

@@ -15,6 +15,7 @@ use rustix::event::{PollFd, PollFlags, poll};
 
 use self::styles::Styles;
 use crate::layout::Size;
+use crate::theme::rgb::Rgb;
 use crate::theme::scheme::Scheme;
 use crate::theme::{Colours, Depth, Role, Theme};
 use crate::view::grid::{Cell, Content, Grid};
@@ -50,6 +51,8 @@ const GAP_COUNT_MAX: usize = 4;
 
 /// Whether the terminal is in raw mode and shows the alternate screen.
 static IS_ENTERED: AtomicBool = AtomicBool::new(false);
+/// Whether the cursor has a colour of the theme.
+static IS_CURSOR_COLOURED: AtomicBool = AtomicBool::new(false);
 
 /// The terminal, as long as it is ours; dropping it restores it.
 #[derive(Debug)]
@@ -62,6 +65,8 @@ pub struct Terminal {
     /// what the key before wrote in.
     role: Option<Role>,
     frame: Vec<u8>,
+    /// The background colour that the terminal has reported.
+    background: Option<Rgb>,
 }
 
 impl Terminal {
@@ -84,6 +89,7 @@ impl Terminal {
             is_stale: true,
             role: None,
             frame: Vec::with_capacity(8192),
+            background: None,
         };
         let modes = MODES.map(|(set, _)| set).concat();
         write_all((modes + CLEAR).as_bytes())?;
@@ -120,6 +126,11 @@ impl Terminal {
         }
     }
 
+    pub(crate) const fn set_background(&mut self, background: Option<Rgb>) {
+        self.background = background;
+        self.forget();
+    }
+
     /// Makes the next frame a whole one, whatever the terminal shows now.
     pub const fn forget(&mut self) {
         self.is_stale = true;
@@ -136,6 +147,8 @@ impl Terminal {
             self.styles.clear();
             self.shown = Rc::default();
             self.frame.extend_from_slice(CLEAR.as_bytes());
+            let cursor = cursor_colour(self.styles.scheme.cursor(self.background));
+            self.frame.extend_from_slice(cursor.as_bytes());
             self.role = None;
             self.is_stale = false;
         }
@@ -195,10 +208,21 @@ pub fn restore() {
     if IS_ENTERED.swap(false, Ordering::SeqCst) {
         // Without clearing, a tmux that was resized would push full rows into its scrollback.
         let resets = MODES.iter().rev().map(|(_, reset)| *reset);
-        let sequence: String = [CLEAR].into_iter().chain(resets).collect();
+        let cursor = cursor_colour(None);
+        let sequence: String = [CLEAR, &cursor].into_iter().chain(resets).collect();
         // The way out goes on, whatever a terminal that may be gone says.
         let _written = write_all(sequence.as_bytes());
         let _raw = crossterm::terminal::disable_raw_mode();
+    }
+}
+
+/// Returns the sequence that sets the cursor's colour, or resets it if it was set.
+fn cursor_colour(colour: Option<Rgb>) -> String {
+    let was_set = IS_CURSOR_COLOURED.swap(colour.is_some(), Ordering::SeqCst);
+    match colour {
+        Some([r, g, b]) => format!("\x1b]12;#{r:02x}{g:02x}{b:02x}\x07"),
+        None if was_set => "\x1b]112\x07".into(),
+        None => String::new(),
     }
 }
 
@@ -404,6 +428,22 @@ mod tests {
         }
         let mut sets = MODES.iter().map(|(set, _)| numbers(set, 'h'));
         assert!(sets.any(|modes| modes == ["1036", "1039"]), "Alt");
+    }
+
+    #[test]
+    fn the_cursor_is_coloured_only_where_the_theme_could_hide_it() {
+        let (black, white) = (Some([0; 3]), Some([255; 3]));
+        for (theme, background, expected) in [
+            (Theme::Acme, white, ""),
+            (Theme::Acme, black, "\x1b]12;#000000\x07"),
+            (Theme::Acme, None, "\x1b]12;#000000\x07"),
+            (Theme::Terminal, None, "\x1b]112\x07"),
+            (Theme::Dark, black, ""),
+        ] {
+            let depth = Depth::True;
+            let colour = Colours { depth, theme }.scheme().cursor(background);
+            assert_eq!(cursor_colour(colour), expected);
+        }
     }
 
     #[test]

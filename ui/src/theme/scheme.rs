@@ -97,6 +97,13 @@ impl Scheme {
             .join(" ")
     }
 
+    /// Returns a colour for the cursor, unless the terminal's own is known to be visible.
+    pub(crate) fn cursor(&self, terminal_background: Option<Rgb>) -> Option<Rgb> {
+        let plain = self.text();
+        let is_light = rgb::is_light(to_rgb(plain.ground)?);
+        to_rgb(plain.ink).filter(|_| terminal_background.map(rgb::is_light) != Some(is_light))
+    }
+
     fn text(&self) -> Style {
         self.over(Style::default(), "ui.text")
     }
