@@ -26,7 +26,7 @@ if [ $# -eq 0 ]; then
   clippy) sh "$scripts/rust.sh" "$folder" clippy --version >/dev/null ;;
   ruff) sh "$scripts/pip.sh" "$folder" ruff 0.17.8 ;;
   mypy) sh "$scripts/pip.sh" "$folder" mypy 2.5.0 ;;
-  vet) sh "$scripts/packages.sh" go ;;
+  vet) sh "$scripts/go.sh" "$folder" ;;
   eslint | tsc) install_npm_packages ;;
   shellcheck) sh "$scripts/packages.sh" shellcheck ;;
   esac
@@ -51,7 +51,7 @@ mypy)
   "$folder/bin/mypy" --cache-dir "$folder/mypy-cache" --ignore-missing-imports \
     --follow-imports silent --check-untyped-defs --scripts-are-modules "$@"
   ;;
-vet) GOOS=wasip1 GOARCH=wasm go vet . ;;
+vet) PATH=$folder/bin:$PATH GOOS=wasip1 GOARCH=wasm go vet . ;;
 eslint) "$npm/node_modules/.bin/eslint" --config "$npm/eslint.config.mjs" --max-warnings 0 "$@" ;;
 tsc)
   "$npm/node_modules/.bin/tsc" --checkJs --allowJs --noEmit --skipLibCheck --pretty false \

@@ -9,68 +9,26 @@ use crate::dist;
 use crate::files;
 use crate::guests;
 use crate::lint;
-use crate::process::Step;
+use crate::process::{ProcessError, Step};
+use crate::quick;
 use crate::say::say;
+use crate::stages::Stages;
 use crate::toolchain;
 
 /// The programs that the checks need. They are installed together, so that sudo is needed once.
 const PROGRAMS: &str = "bash cc go gzip less make node npm openssl python3 setpriv sha256sum \
                         shellcheck strip tar rg tmux git top vim fish ssh /usr/sbin/sshd";
+const CLIPPY: &str = "xtask/lint/clippy.sh";
 
-/// Runs every check, the quick ones first, and stops at the first that fails. A long run gives the
-/// tests that take their time from `APEX_LONG` all they want.
+/// Runs every check, stops at the first that fails, and prints the time of each stage. A long run
+/// sets `APEX_LONG`, with which the tests use their large inputs.
 pub(crate) fn run(is_long: bool) -> Result<(), ChoreError> {
-    let root = files::root();
-    set_up(is_long)?;
-    let cargo = |words| Step::new("cargo").words(words).folder(&root);
-
-    part("format");
-    cargo("fmt --all --check").run()?;
-    let mut folders = guests::folders()?;
-    folders.push(bench::peers_folder());
-    for folder in folders {
-        Step::new("cargo")
-            .words("fmt --all --check")
-            .folder(&folder)
-            .run()?;
-    }
-    part("tools");
-    guests::build()?;
-    part("lints");
-    cargo("clippy --workspace --all-targets --release -- -D warnings").run()?;
-    lint::run()?;
-    part("documentation");
-    cargo("doc --no-deps --workspace --release")
-        .env("RUSTDOCFLAGS", "-D warnings")
-        .run()?;
-    part("unit tests of the bundled tools");
-    for folder in guests::folders()? {
-        if folder.join("src").is_dir() {
-            test_natively(&folder)?;
-        }
-    }
-    guests::test_foreign()?;
-    part("tests");
-    // The tests run the programs themselves, which `cargo test` would not build for them.
-    dist::build_programs()?;
+    let mut stages = Stages::default();
     let skipped = files::target().join("skipped-tests");
     files::write_if_changed(&skipped, b"")?;
-    let tests = cargo("test --workspace --release --no-fail-fast").env("APEX_SKIPPED", &skipped);
-    if is_long {
-        // One after the other: each takes all that the machine has.
-        tests.env("APEX_LONG", "1").words("-- --test-threads=1")
-    } else {
-        tests
-    }
-    .run()?;
-    part("bugs that the simulator must find");
-    // The whole workspace, for the same features of all other packages, and so none is built twice.
-    let canaries = "test --release --workspace --features apex-sim/canaries --test canaries";
-    cargo(canaries)
-        // It is built for this alone, and need not be fast.
-        .words("--config profile.release.package.apex-core.codegen-units=16")
-        .env("APEX_LONG", if is_long { "1" } else { "" })
-        .run()?;
+    let result = run_stages(&mut stages, &skipped, is_long);
+    say(&stages.table());
+    result?;
     match files::read_or_empty(&skipped)?.trim_end() {
         "" => say("every check passed"),
         tests => say(&format!(
@@ -78,6 +36,84 @@ pub(crate) fn run(is_long: bool) -> Result<(), ChoreError> {
         )),
     }
     Ok(())
+}
+
+fn run_stages(stages: &mut Stages, skipped: &Path, is_long: bool) -> Result<(), ChoreError> {
+    stages.run("set-up", || set_up(is_long))?;
+    stages.run("format", check_format)?;
+    stages.run("build the programs", dist::build_programs)?;
+    stages.run("build the tools", guests::build)?;
+    stages.run("build and lint the tests", || {
+        tests(is_long).arg("--no-run").run()
+    })?;
+    stages.run("lint the tools and scripts", lint::run)?;
+    stages.run("API documentation", || check_documentation(is_long))?;
+    stages.run("unit tests of the tools", test_tools)?;
+    let tests = tests(is_long).env("APEX_SKIPPED", skipped);
+    Ok(stages.run("tests", || {
+        if is_long {
+            // Each long test uses the whole machine.
+            tests.env("APEX_LONG", "1").words("-- --test-threads=1")
+        } else {
+            tests
+        }
+        .run()
+    })?)
+}
+
+fn cargo(words: &str) -> Step {
+    Step::new("cargo").words(words).folder(&files::root())
+}
+
+/// Returns the command for the workspace's tests, which run the optimized programs. Building them
+/// also runs clippy on every crate.
+///
+/// The tests themselves are worth optimizing only for a long run. They are all built with the
+/// simulator's planted bugs, which are off until a test switches one on, to build the core once.
+fn tests(is_long: bool) -> Step {
+    let tests = if is_long {
+        cargo("test --release")
+    } else {
+        quick::cargo("test").env("CARGO_INCREMENTAL", "0")
+    };
+    tests
+        .words("--workspace --features apex-sim/canaries --no-fail-fast")
+        .env("APEX_BIN", files::target().join("release"))
+        .env("PATH", toolchain::path())
+        .env("RUSTC_WORKSPACE_WRAPPER", files::root().join(CLIPPY))
+}
+
+/// Only a long run documents every crate, because rustdoc makes cargo check wasmtime again.
+fn check_documentation(is_long: bool) -> Result<(), ProcessError> {
+    cargo("doc --no-deps --release")
+        .words(if is_long {
+            "--workspace"
+        } else {
+            "-p apex-core"
+        })
+        .env("RUSTDOCFLAGS", "-D warnings")
+        .run()
+}
+
+fn check_format() -> Result<(), ChoreError> {
+    let mut folders = guests::folders()?;
+    folders.extend([files::root(), bench::peers_folder()]);
+    for folder in folders {
+        cargo("fmt --all --check").folder(&folder).run()?;
+    }
+    Ok(())
+}
+
+/// Runs the tests of the tools that need no apex.
+fn test_tools() -> Result<(), ChoreError> {
+    let target = files::target().join("guests-native");
+    for folder in guests::folders()? {
+        if folder.join("src").is_dir() {
+            let tests = cargo("test --target-dir").arg(&target);
+            tests.folder(&folder).run()?;
+        }
+    }
+    Ok(guests::test_foreign()?)
 }
 
 /// Installs everything that the checks need.
@@ -116,13 +152,6 @@ pub(crate) fn sim(words: &[OsString]) -> Result<(), ChoreError> {
     Ok(words.iter().fold(cargo, Step::arg).run()?)
 }
 
-/// The tests of a bundled tool that need no apex.
-fn test_natively(folder: &Path) -> Result<(), ChoreError> {
-    let target = files::target().join("guests-native");
-    let tests = Step::new("cargo").words("test --target-dir").arg(target);
-    tests.folder(folder).run().map_err(ChoreError::Process)
-}
-
 /// Makes sure of a part of the Rust toolchain.
 fn need_component(name: &str, command: &str) -> Result<(), ChoreError> {
     if !Step::new("cargo").arg(command).arg("--version").succeeds() {
@@ -130,8 +159,4 @@ fn need_component(name: &str, command: &str) -> Result<(), ChoreError> {
         Step::new("rustup").words("component add").arg(name).run()?;
     }
     Ok(())
-}
-
-fn part(name: &str) {
-    say(&format!("---- {name} ----"));
 }

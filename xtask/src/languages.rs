@@ -4,10 +4,8 @@
 //! What a language needs is installed by `xtask/toolchains/LANGUAGE.sh`: system packages, and
 //! the rest below `target/toolchains`. Each does nothing when all is there.
 
-use std::env;
 use std::path::{Path, PathBuf};
 
-use crate::files;
 use crate::process::{ProcessError, Step};
 use crate::toolchain;
 
@@ -44,17 +42,15 @@ impl Makefile {
 
     /// Makes a goal. Call `set_up` first.
     pub(crate) fn make(&self, goal: &str) -> Result<(), ProcessError> {
-        let path = env::var_os("PATH").unwrap_or_default();
-        let own = [files::toolchains().join("bin")].into_iter();
-        let path = env::join_paths(own.chain(env::split_paths(&path))).unwrap_or(path);
         let make = Step::new("make").arg("--directory").arg(&self.folder);
-        make.arg(goal).env("PATH", path).run()
+        make.arg(goal).env("PATH", toolchain::path()).run()
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::files;
 
     #[test]
     fn each_language_has_a_script_that_installs_what_it_needs() {

@@ -11,6 +11,8 @@ use std::process::ExitCode;
 
 mod say;
 
+mod stages;
+
 mod process;
 
 mod files;

@@ -65,7 +65,8 @@ fn select(filter: &str) -> (Vec<&str>, &str) {
     }
 }
 
-fn cargo(command: &str) -> Step {
+/// Returns a cargo command that builds this workspace without optimizing it.
+pub(crate) fn cargo(command: &str) -> Step {
     let target = files::target();
     Step::new("cargo")
         .words(command)

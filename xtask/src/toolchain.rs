@@ -1,5 +1,8 @@
 //! Runs the set-up scripts in `xtask/toolchains`. Each does nothing if everything is installed.
 
+use std::env;
+use std::ffi::OsString;
+
 use crate::files;
 use crate::process::{ProcessError, Step};
 
@@ -14,6 +17,13 @@ pub(crate) fn of(language: &str) -> Step {
 /// Installs the system packages for those of the space-separated programs that are not on `PATH`.
 pub(crate) fn require(programs: &str) -> Result<(), ProcessError> {
     script("packages").words(programs).run_quietly()
+}
+
+/// Returns `PATH` with the installed toolchains first.
+pub(crate) fn path() -> OsString {
+    let path = env::var_os("PATH").unwrap_or_default();
+    let own = [files::toolchains().join("bin")].into_iter();
+    env::join_paths(own.chain(env::split_paths(&path))).unwrap_or(path)
 }
 
 fn script(name: &str) -> Step {

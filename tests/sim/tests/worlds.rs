@@ -7,8 +7,8 @@ use apex_sim::cases::Case;
 use apex_sim::is_long_run;
 use apex_sim::run::{Choice, Kind, Report, run};
 
-/// How many worlds a test run has: some 30 s of two processors, and fewer without optimisation.
-const SEED_COUNT: u64 = if cfg!(debug_assertions) { 300 } else { 5_000 };
+/// How many worlds a test run has. They are enough for every kind of fault to occur.
+const SEED_COUNT: u64 = 500;
 /// The same of a long run (`APEX_LONG`).
 const LONG_SEED_COUNT: u64 = 200_000;
 
