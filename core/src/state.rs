@@ -10,6 +10,7 @@
 //!    or a leader that makes the shard ahead of the metalog.
 
 mod apply;
+mod directory;
 mod excerpt;
 mod hash;
 mod names;
@@ -23,6 +24,7 @@ use serde::Serialize;
 use triomphe::Arc;
 
 pub use self::apply::ApplyError;
+pub(crate) use self::directory::DIRECTORY_SETTING;
 pub use self::hash::combine;
 use self::names::Names;
 use self::snapshot::{Snapshot, SnapshotReader};

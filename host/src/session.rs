@@ -411,7 +411,9 @@ impl Session {
         let slash = if directory.ends_with('/') { "" } else { "/" };
         let first = open::cut(&listing, limits::PIECE_LEN_MAX);
         let name = format!("{directory}{slash}");
-        if let Err(error) = self.authority.node_mut().init_session(&name, first) {
+        let node = self.authority.node_mut();
+        let created = node.init_session(&name, first);
+        if let Err(error) = created.and_then(|_| node.set_user_directory(&name)) {
             let session = &self.config.label;
             tracing::error!(session, "cannot create the initial layout: {error}");
         }

@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 
 use super::error::{Error, Result};
 use crate::buffer::{Buffer, View};
-use crate::entry::BufferKind;
 use crate::ids::{BufferId, Millis, SERVER, Shard, TermId, ViewId, WindowId};
 use crate::message::{ClientMessage, Takeover};
 use crate::node::Node;
@@ -219,13 +218,8 @@ impl<'a> Env<'a> {
 /// Returns the working directory of commands executed in a view, ending in a slash.
 #[must_use]
 pub fn directory(node: &Node, view: ViewId, last_window: Option<WindowId>) -> String {
-    node.directory_of(view)
-        .or_else(|| node.directory_of(ViewId::Tag(last_window?)))
-        .or_else(|| {
-            let mut buffers = node.state().buffers();
-            let (_, listing) =
-                buffers.find(|(_, buffer)| buffer.kind() == BufferKind::Directory)?;
-            Some(listing.name().into())
-        })
-        .unwrap_or_else(|| "/".into())
+    let window = view.window().or(last_window);
+    let named = window.and_then(|window| node.directory_of(ViewId::Tag(window)));
+    let state = node.state();
+    state.directory_for(named.as_deref().unwrap_or("")).into()
 }

@@ -11,6 +11,7 @@ use crate::edit::Splice;
 use crate::entry::{Body, BufferKind, BufferOp, LayoutOp, WindowOp};
 use crate::ids::{BufferId, ColumnId, Shard, ViewId, WindowId};
 use crate::layout::{Column, WEIGHT_DEFAULT};
+use crate::state::DIRECTORY_SETTING;
 use crate::text::Span;
 
 /// Where a new window goes.
@@ -473,6 +474,24 @@ impl Node {
             self.select(view, Span::at(u64::MAX))?;
         }
         Ok((id, window))
+    }
+
+    /// Records the directory in which windows without a file name work. The root is ignored.
+    ///
+    /// # Errors
+    /// As [`Node::append`].
+    pub fn set_user_directory(&mut self, directory: &str) -> Result<(), NodeError> {
+        let top = self.buffer_of(ViewId::Top)?;
+        let value = alloc::format!("{}/", directory.trim_end_matches('/'));
+        let known = self
+            .state
+            .buffer(top)
+            .and_then(|top| top.setting(DIRECTORY_SETTING));
+        if value != "/" && known != Some(&value) {
+            let (key, value) = (DIRECTORY_SETTING.into(), Some(value));
+            self.append_buffer(top, BufferOp::Setting { key, value })?;
+        }
+        Ok(())
     }
 
     /// Returns the directory that a window's name stands for, ending in a slash; purely textual.

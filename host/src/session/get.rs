@@ -14,7 +14,6 @@ use std::collections::BTreeMap;
 
 use apex_core::buffer::Buffer;
 use apex_core::entry::{BufferKind, SaveCause, Saved};
-use apex_core::exec::path::directory_of;
 use apex_core::format::ENCODING;
 use apex_core::ids::{BufferId, Version};
 use apex_core::message::extension::payload;
@@ -312,9 +311,9 @@ impl Session {
                 .iter()
                 .any(|asker| asker.connection.is_none())
         {
-            let buffer = self.authority.node().state().buffer(id);
-            let directory =
-                directory_of(buffer.map_or("/", Buffer::name).trim_end_matches('/')).to_owned();
+            let state = self.authority.node().state();
+            let name = state.buffer(id).map_or("", Buffer::name);
+            let directory = state.directory_for(name.trim_end_matches('/')).to_owned();
             self.tell_error(&directory, &error.message);
         }
         for open in requests.opens {

@@ -9,7 +9,6 @@ use std::path::PathBuf;
 
 use apex_core::buffer::Buffer;
 use apex_core::entry::{BufferKind, SaveCause, Saved};
-use apex_core::exec::path::directory_of;
 use apex_core::format::{EOL, Eol};
 use apex_core::ids::{BufferId, Epoch, Millis, Version};
 use apex_core::message::{Answer, ErrorCode, ErrorMessage};
@@ -180,7 +179,9 @@ impl Session {
         }
         let name = buffer.name();
         let target = wish.path.as_deref().unwrap_or(name);
-        let path = paths::join(directory_of(name.trim_end_matches('/')), target)
+        let state = self.authority.node().state();
+        let directory = state.directory_for(name.trim_end_matches('/'));
+        let path = paths::join(directory, target)
             .map_err(|error| ErrorMessage::new(ErrorCode::NotFound, error.to_string()))?;
         if self.opens.is_loading(wish.buffer) {
             let words = format!("{name} is still being read; try Put again when it has loaded");
@@ -315,13 +316,9 @@ impl Session {
         if asker.connection.is_some() {
             return self.answer(asker, Err(error));
         }
-        let name = self
-            .authority
-            .node()
-            .state()
-            .buffer(buffer)
-            .map(|b| b.name().to_owned());
-        let name = name.unwrap_or_default();
-        self.tell_error(directory_of(name.trim_end_matches('/')), &error.message);
+        let state = self.authority.node().state();
+        let name = state.buffer(buffer).map_or("", |buffer| buffer.name());
+        let directory = state.directory_for(name.trim_end_matches('/')).to_owned();
+        self.tell_error(&directory, &error.message);
     }
 }

@@ -16,6 +16,7 @@ use apex_core::entry::{Body, BufferKind};
 use apex_core::ids::{BufferId, TermId, ViewId, WindowId};
 use apex_core::meta::{Rule, claim_setting};
 use apex_core::regexp::Regexp;
+use apex_core::state::State;
 use apex_core::term::Term;
 use apex_core::text::{Span, Text};
 
@@ -75,7 +76,7 @@ impl Guest {
             self.line_ends.clear();
         }
         self.line_ends.insert(id, (version, line_end));
-        buffer_info(id, buffer, line_end)
+        buffer_info(&self.state, id, buffer, line_end)
     }
 
     fn window_infos(&self) -> Vec<WindowInfo> {
@@ -172,7 +173,7 @@ const fn span(at: types::Span) -> Span {
     Span::new(at.q0, at.q1)
 }
 
-fn buffer_info(id: BufferId, buffer: &Buffer, line_end: u32) -> BufferInfo {
+fn buffer_info(state: &State, id: BufferId, buffer: &Buffer, line_end: u32) -> BufferInfo {
     let text = buffer.text();
     let is_ended = text.is_empty() || text.char_at(text.len() - 1) == Some('\n');
     let marks = [
@@ -185,7 +186,7 @@ fn buffer_info(id: BufferId, buffer: &Buffer, line_end: u32) -> BufferInfo {
     BufferInfo {
         id: id.raw(),
         name: buffer.name().to_owned(),
-        directory: directory(buffer.name()).to_owned(),
+        directory: directory(state.directory_for(buffer.name())).to_owned(),
         version: buffer.version().raw(),
         length: text.len(),
         lines: text.line_count() - u64::from(is_ended),

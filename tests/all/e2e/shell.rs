@@ -4,6 +4,7 @@ mod build;
 mod environment;
 mod habits;
 mod locations;
+mod unnamed;
 mod workday;
 
 use std::fs;

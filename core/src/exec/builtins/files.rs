@@ -10,7 +10,7 @@ use crate::entry::{BufferKind, SaveCause};
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose};
 use crate::exec::error::{Error, Result};
-use crate::exec::path::{directory_of, join};
+use crate::exec::path::join;
 use crate::format::charset_of;
 use crate::ids::{BufferId, Shard, ViewId};
 use crate::message::{ClientMessage, ErrorCode, PipeInput};
@@ -155,7 +155,7 @@ pub(crate) fn reload(cx: &mut Context<'_>, buffer: BufferId) -> Result {
 /// Sends the task's errors to the error window of a file's directory.
 fn report_beside(cx: &mut Context<'_>, buffer: BufferId) {
     if !cx.env.name(buffer).is_empty() {
-        cx.task().directory = directory_of(cx.env.name(buffer)).into();
+        cx.task().directory = cx.env.state().directory_for(cx.env.name(buffer)).into();
     }
 }
 

@@ -481,7 +481,7 @@ fn working_directory(exec: &Exec, state: &State) -> String {
     let body = exec.view.window().map(ViewId::Body);
     let body = body.and_then(|view| state.buffer_of(view));
     let buffer = state.buffer(body.unwrap_or(exec.buffer));
-    directory(buffer.map_or("/", Buffer::name)).to_owned()
+    directory(state.directory_for(buffer.map_or("", Buffer::name))).to_owned()
 }
 
 #[cfg(test)]

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use apex_core::buffer::Buffer;
 use apex_core::entry::{AttachmentKind, BufferKind, MetaOp};
-use apex_core::exec::path::directory_of;
 use apex_core::ids::{BufferId, Incarnation, NoticeId};
 use apex_core::message::{ClientMessage, ErrorCode, ServerMessage};
 use apex_core::node::marks::Divergence;
@@ -195,7 +194,7 @@ fn recover_lines(ws: &mut Workspace, id: BufferId, copy: &Buffer) {
     if lines.is_empty() {
         return;
     }
-    let target = format!("{}+Recovered", directory_of(copy.name()));
+    let target = format!("{}+Recovered", ws.state().directory_for(copy.name()));
     let text = format!("text that apexd lost from {}:\n{lines}\n", copy.name());
     match ws.node_mut().append_scratch(&target, &text) {
         Ok(_) => ws.error(&"apexd lost edits made in another UI; see +Recovered"),

@@ -17,8 +17,6 @@ use apex_core::node::{Node, NodeError};
 use apex_core::state::State;
 use apex_core::text::{Span, Text};
 
-use apex_core::exec::path::directory_of;
-
 /// The most characters in one entry.
 const PIECE_COUNT_MAX: usize = limits::PIECE_LEN_MAX / 4;
 
@@ -139,7 +137,7 @@ fn put_back(
     let current = node.state().buffer(id);
     let current = current.ok_or(NodeError::Missing("the buffer"))?;
     if target.is_some() && salvaged_version(current) != Some(current.version()) {
-        let name = format!("{}+Recovered", directory_of(copy.name()));
+        let name = format!("{}+Recovered", node.state().directory_for(copy.name()));
         let title = format!("{} before the journal was damaged:\n", copy.name());
         node.append_scratch(&name, &title)?;
         for piece in pieces(copy.text()) {

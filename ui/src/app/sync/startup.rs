@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 
 use apex_core::entry::{AttachmentKind, BufferKind};
 use apex_core::exec::Invocation;
-use apex_core::exec::path::directory_of;
 use apex_core::ids::{
     AttachmentId, BufferId, Millis, ProposalId, RequestId, SERVER, Shard, ViewId, WindowId,
 };
@@ -36,6 +35,8 @@ pub(crate) struct Startup {
     pub(crate) is_private: bool,
     /// The focus that an excerpt has shown. The user may already be typing there.
     pub(crate) shown_focus: Option<ViewId>,
+    /// The working directory, until it is recorded in the session.
+    directory: Option<String>,
     home: Option<Home>,
     /// The session's only window, if it is a listing that the first file replaces.
     unwanted: Option<WindowId>,
@@ -59,6 +60,7 @@ struct Home {
 impl Startup {
     pub(crate) fn new(opening: Opening) -> Self {
         Self {
+            directory: opening.directory.clone(),
             opening,
             ..Self::default()
         }
@@ -91,6 +93,11 @@ impl Startup {
             self.home = None;
             return Vec::new();
         }
+        if let Some(path) = self.directory.take_if(|_| ws.leads_text(ViewId::Top))
+            && let Err(error) = ws.node_mut().set_user_directory(&path)
+        {
+            ws.error(&error);
+        }
         if let Some(path) = self.opening.directory.take() {
             self.choose_listing(ws, path);
         }
@@ -113,10 +120,8 @@ impl Startup {
             ws.error(&error);
         }
         for (name, text) in self.opening.typed.drain(..) {
-            self.recovering.extend(
-                ws.session
-                    .propose(recovery(directory_of(&name), &name, &text)),
-            );
+            let change = recovery(ws.state().directory_for(&name), &name, &text);
+            self.recovering.extend(ws.session.propose(change));
         }
         let last_column = ws
             .state()

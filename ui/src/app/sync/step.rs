@@ -1,7 +1,6 @@
 //! One entry in the queue of pending input, and how positions move across edits.
 
 use apex_core::edit::{self, Bias, Splice};
-use apex_core::exec::path::directory_of;
 use apex_core::exec::search::word_at;
 use apex_core::exec::{Invocation, Ticket};
 use apex_core::ids::{BufferId, ProposalId, Version, ViewId};
@@ -123,7 +122,11 @@ impl Step {
         } else {
             recovery
         };
-        change(directory_of(name), name, self.text().unwrap_or_default())
+        change(
+            ws.state().directory_for(name),
+            name,
+            self.text().unwrap_or_default(),
+        )
     }
 }
 

@@ -334,7 +334,7 @@ fn what_was_typed_into_a_window_that_closes_when_its_file_was_read_is_recovered(
     world.read_on();
     world.act(0, "key Ctrl-L");
     assert!(world.uis[0].app.ws.node().state().window(window).is_none());
-    let recovered = world.text_of("/+Recovered").unwrap();
+    let recovered = world.text_of("/t/+Recovered").unwrap();
     assert!(recovered.contains("cdef"), "{recovered}");
     assert!(!world.uis[0].app.is_owing());
     world.check_hashes();
