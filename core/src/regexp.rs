@@ -251,6 +251,14 @@ pub(crate) fn summarize(pattern: &str, dialect: Dialect) -> Summary {
         .unwrap_or_default()
 }
 
+/// Returns whether a pattern has a repeat such as `*?`, which is lazy in other engines.
+#[must_use]
+pub fn looks_lazy(pattern: &str) -> bool {
+    summarize(pattern, Dialect::Extended)
+        .plain_escapes
+        .contains(&'?')
+}
+
 /// Returns a pattern that matches exactly `text`.
 #[must_use]
 pub fn escape(text: &str) -> String {

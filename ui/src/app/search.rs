@@ -1,15 +1,17 @@
 //! The search bar: incremental search, next and previous match, and replace with confirmation.
 
+mod matcher;
 mod pattern;
 mod replace;
+mod syntax;
 
 use apex_core::buffer::View;
 use apex_core::exec::search::word_at;
 use apex_core::ids::{Version, ViewId};
-use apex_core::regexp::{self, Dialect};
+use apex_core::regexp::Dialect;
 use apex_core::text::Span;
 
-use self::pattern::{Pattern, SCAN_COUNT_MAX};
+use self::pattern::{Pattern, SCAN_COUNT_MAX, Syntax};
 use self::replace::{Replace, ReplaceError};
 use super::overlay::prompt::{History, Prompt};
 use super::overlay::{Overlay, Response};
@@ -46,6 +48,8 @@ struct Bar {
     suggestion: String,
     /// The match count, or what is wrong with the query.
     note: String,
+    /// Names syntax in the query or the replacement that may not do what the user expects.
+    warning: Option<String>,
     has_match: bool,
 }
 
@@ -85,8 +89,7 @@ impl Search {
         let suggestion = match &self.pattern {
             Some(last) if !is_usable || last.find(text, dot) == Some(dot) => last.query.clone(),
             _ if !is_usable => String::new(),
-            _ if self.is_regex => regexp::escape(&text.slice(dot)),
-            _ => text.slice(dot),
+            _ => self.syntax(ws).escape(&text.slice(dot)),
         };
         self.bar = Some(Bar {
             view,
@@ -100,8 +103,17 @@ impl Search {
             line: Prompt::new(&self.history),
             suggestion,
             note: String::new(),
+            warning: None,
             has_match: false,
         });
+    }
+
+    fn syntax(&self, ws: &Workspace) -> Syntax {
+        match Dialect::from_settings(&ws.state().meta().settings) {
+            _ if !self.is_regex => Syntax::Literal,
+            Dialect::Sam => Syntax::Sam,
+            _ => Syntax::Grep,
+        }
     }
 
     pub(super) fn toggle_regex(&mut self, ws: &mut Workspace) {
@@ -127,7 +139,7 @@ impl Search {
                 dot
             };
             if (1..=QUERY_COUNT_MAX).contains(&dot.len()) {
-                self.pattern = Pattern::new(&text.slice(dot), None).ok();
+                self.pattern = Pattern::new(&text.slice(dot), Syntax::Literal).ok();
             }
         }
         let Some(pattern) = &self.pattern else {
@@ -173,12 +185,20 @@ impl Search {
             (Stage::ReplaceWith, UserInput::Action(Action::Insert('\n'))) => {
                 self.start_replacing(ws, &mut bar)
             }
-            (Stage::ReplaceWith, _) => Ok(bar.edit(input, clipboard)),
+            (Stage::ReplaceWith, _) => {
+                let outcome = bar.edit(input, clipboard);
+                self.check_template(&mut bar);
+                Ok(outcome)
+            }
             _ => Ok(self.edit_query(ws, &mut bar, input, clipboard)),
         };
         match outcome {
             Ok(Outcome::Keep) => self.bar = Some(bar),
-            Ok(Outcome::Close) => {}
+            Ok(Outcome::Close) => {
+                if let Some(warning) = bar.warning.filter(|_| !ws.message.text.is_empty()) {
+                    ws.message.text += &format!("; {warning}");
+                }
+            }
             Ok(Outcome::Pass) => return false,
             Err(error) => {
                 self.deselect(ws, bar.view);
@@ -228,11 +248,9 @@ impl Search {
         if bar.query().is_empty() {
             return false;
         }
-        let dialect = self
-            .is_regex
-            .then(|| Dialect::from_settings(&ws.state().meta().settings));
-        match Pattern::new(bar.query(), dialect) {
+        match Pattern::new(bar.query(), self.syntax(ws)) {
             Ok(pattern) => {
+                bar.warning = pattern.warning.map(String::from);
                 self.pattern = Some(pattern);
                 true
             }
@@ -248,6 +266,7 @@ impl Search {
         self.restore(ws, bar);
         bar.has_match = false;
         bar.note.clear();
+        bar.warning = None;
         if bar.line.entry().text.is_empty() || !self.compile(ws, bar) {
             return;
         }
@@ -309,11 +328,27 @@ impl Search {
         Outcome::Close
     }
 
+    /// Updates the bar's warning for its replacement. Returns false if that is invalid.
+    fn check_template(&self, bar: &mut Bar) -> bool {
+        let Some(pattern) = &self.pattern else {
+            return true;
+        };
+        let checked = pattern.check_template(&bar.line.entry().text);
+        let is_valid = checked.is_ok();
+        bar.warning = checked
+            .unwrap_or_else(Some)
+            .or(pattern.warning.map(String::from));
+        is_valid
+    }
+
     fn start_replacing(
         &mut self,
         ws: &mut Workspace,
         bar: &mut Bar,
     ) -> Result<Outcome, ReplaceError> {
+        if !self.check_template(bar) {
+            return Ok(Outcome::Keep);
+        }
         let (Some(pattern), Some((_, buffer, _))) = (&self.pattern, ws.text(bar.view)) else {
             return Ok(Outcome::Close);
         };
@@ -348,7 +383,8 @@ impl Search {
                 'q' => (None, Outcome::Close),
                 _ => return Ok(Outcome::Keep),
             },
-            UserInput::Action(Action::Erase(_)) | UserInput::Paste(_) => return Ok(Outcome::Keep),
+            UserInput::Action(Action::Erase(_) | Action::Command("Paste"))
+            | UserInput::Paste(_) => return Ok(Outcome::Keep),
             UserInput::Action(Action::Escape) => (None, Outcome::Close),
             _ => (None, Outcome::Pass),
         };
@@ -387,10 +423,15 @@ impl Search {
             ("", "regex")
         };
         let line = bar.line.entry();
+        let warning = bar.warning.as_ref();
+        let warning = warning.map_or(String::new(), |text| format!("   {text}"));
         let hint = if line.text.is_empty() && !bar.suggestion.is_empty() {
-            format!("[{}]   {}   (Tab: {other})", bar.suggestion, bar.note)
+            format!(
+                "[{}]   {}{warning}   (Tab: {other})",
+                bar.suggestion, bar.note
+            )
         } else {
-            format!("   {}   (Tab: {other})", bar.note)
+            format!("   {}{warning}   (Tab: {other})", bar.note)
         };
         let (label, hint) = match &bar.stage {
             Stage::Find => (format!("Find{mode}: "), hint),
@@ -398,13 +439,13 @@ impl Search {
                 (format!("Replace{mode} in selection: "), hint)
             }
             Stage::ReplaceWhat => (format!("Replace{mode}: "), hint),
-            Stage::ReplaceWith => ("Replace with: ".into(), String::new()),
+            Stage::ReplaceWith => ("Replace with: ".into(), warning),
             Stage::Confirm(replace) => {
                 let text = replace.question();
                 return Some(Entry {
                     at: text.len(),
                     text,
-                    hint: String::new(),
+                    hint: warning,
                 });
             }
         };

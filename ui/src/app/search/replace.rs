@@ -59,9 +59,6 @@ impl Replace {
         if matches.len() > MATCH_COUNT_MAX {
             return Err(ReplaceError::TooMany);
         }
-        // `^` matches after the range's last line ending, which is outside its lines.
-        let end = range.q1.min(text.len());
-        matches.pop_if(|last| last.q0 == end && text.chars_before(end).next() == Some('\n'));
         let first = matches.partition_point(|at| at.q0 < shown.dot.q0);
         matches.rotate_left(first);
         Ok(Self {

@@ -74,3 +74,85 @@ fn replacing_stops_when_another_client_edits() {
     assert_eq!(world.text_of("/t/f").unwrap(), "b a!");
     assert!(world.status(0).starts_with("replace stopped"));
 }
+
+/// Types a regular expression and a replacement into the bar, and answers "all".
+fn replace_all(world: &mut World, query: &str, template: &str) {
+    world.act(0, "key Ctrl-R\nkey Tab");
+    for line in [query, template] {
+        world.input(0, Input::Paste(line.into()));
+        world.act(0, "key Enter");
+    }
+    world.act(0, "type a");
+}
+
+#[test]
+fn regular_expressions_have_the_syntax_of_grep() {
+    for [before, query, template, after] in [
+        ["<b>1</b> keep <b>2</b>", "<b>.*?</b>", "X", "X keep X"],
+        ["1 22 333", r"\b\d{2,3}\b", "N", "1 N N"],
+        ["é Éa", r"\p{Lu}", "_", "é _a"],
+        ["aA", "(?-i)a", "_", "_A"],
+        ["A\tb", r"a\x09\S", "_", "_"],
+        ["k=v", r"(?<key>\w)(x)?=(\w)", r"\3\2\1\0", "vkk=v"],
+        ["a\nb", "$", ",", "a,\nb,"],
+        ["a\r\n\r\nb\r\n", "$", ",", "a,\r\n,\r\nb,\r\n"],
+        ["", "$", ",", ","],
+        ["a\n", r"\z", "b", "a\nb"],
+        ["\u{FEFF}a\nb\n", "^.", r">\0", "\u{FEFF}>a\n>b\n"],
+        ["baac", "a*", "-", "-b-c-"],
+        ["111\n112\n", ".$", "7", "117\n117\n"],
+        ["a \r\n\r\n \r\nb ", r"\s+$", "", "a\r\n\r\n\r\nb"],
+        ["a \n\nb", "[[:space:]]+$", "", "a\n\nb"],
+        ["a,b\nc,d", "[^,][^,]*", "x", "x,x\nx,x"],
+        ["1\r\n2\r\n", r"(1)$\n(2)", r"\2\n\1", "2\r\n1\r\n"],
+        ["a\r\nb a\nb", r"a\sb", "x", "x x"],
+        ["<\n1\n>\n<\n>", r"^<[\s\S]*?>$", "x", "x\nx"],
+        ["a\r\nb\r\n", r"\r$", "", "a\nb\n"],
+    ] {
+        let (mut world, view) = run(&format!("|{before}"), "");
+        replace_all(&mut world, query, template);
+        let text = world.uis[0].app.ws.text(view).unwrap().1.text();
+        assert_eq!(text.to_string(), after, "{query}");
+    }
+}
+
+#[test]
+fn unsupported_syntax_is_named() {
+    for [query, template, message, after] in [
+        ["a(?=b)", "", "(?=: look-around is not supported", "aab"],
+        [r"(a)\1", "", r"\1: backreferences are not", "aab"],
+        [r"a\K", "", r"\K: unrecognized escape", "aab"],
+        ["a{", "", "a count looks like {2}", "aab"],
+        ["(a{999}){999}", "", "too large", "aab"],
+        ["(a)", r"\2", r"\2: the pattern has no such group", "aab"],
+        ["(b)", "$1", "warning: $1 is literal", "aa$1"],
+        ["a++", "", "not possessive", "b"],
+    ] {
+        let (mut world, _) = run("|aab", "");
+        replace_all(&mut world, query, template);
+        let screen = world.uis[0].app.grid().to_text();
+        assert!(screen.contains(message), "{screen}");
+        assert_eq!(world.text_of("/t/f").unwrap(), after, "{query}");
+    }
+}
+
+#[test]
+fn a_setting_keeps_the_syntax_of_sam() {
+    let (mut world, _) = run("|a{2} <1> <2> aa", "");
+    let (key, value) = ("regexp.syntax".into(), Some("sam".into()));
+    let node = world.authority.node_mut();
+    node.append_meta(MetaOp::Setting { key, value }).unwrap();
+    world.pass(1);
+    replace_all(&mut world, "a{2}|<.*?>", "x");
+    assert_eq!(world.text_of("/t/f").unwrap(), "x x aa");
+    assert!(world.status(0).contains("not lazy"));
+}
+
+#[test]
+fn a_selection_is_searched_for_literally() {
+    let (world, view) = run(
+        "«a{2}» aa a{2}",
+        "key Ctrl-F\nkey Tab\nkey Esc\nkey Ctrl-F\nkey Enter",
+    );
+    assert_eq!(world.shown(0, view), "a{2} aa «a{2}»");
+}
