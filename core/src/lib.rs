@@ -20,6 +20,8 @@ pub mod bytes;
 
 pub mod text;
 
+pub mod word;
+
 pub mod name;
 
 pub mod charset;

@@ -1,31 +1,20 @@
-//! Word boundaries and literal search.
+//! The text around a click, and literal search.
 
 use crate::regexp;
 use crate::regexp::{Dialect, Regexp};
 use crate::text::lines::{BOM, LineEnding};
 use crate::text::{Span, Text};
+pub use crate::word::{is_word, word_at};
 
 /// The longest needle, in bytes, whose line endings match both LF and CRLF. That takes a compiled
 /// pattern, which is far larger than the needle.
 const PATTERN_LEN_MAX: usize = 4096;
-
-/// Returns whether a character is part of a word, by acme's rule.
-#[must_use]
-pub fn is_word(c: char) -> bool {
-    c == '_' || c.is_ascii_alphanumeric() || c > '\u{a0}' && c != BOM
-}
 
 /// Returns the longest run of accepted characters around `q`.
 pub fn run_at(text: &Text, q: u64, is_part: impl Fn(char) -> bool) -> Span {
     let left = text.chars_before(q).take_while(|c| is_part(*c)).count();
     let right = text.chars_from(q).take_while(|c| is_part(*c)).count();
     Span::new(q - left as u64, q + right as u64)
-}
-
-/// Returns the word around `q`.
-#[must_use]
-pub fn word_at(text: &Text, q: u64) -> Span {
-    run_at(text, q, is_word)
 }
 
 /// Returns the text that a gesture covers: a click inside the selection means all of it.

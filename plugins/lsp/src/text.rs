@@ -147,7 +147,7 @@ pub fn find_lone_cr(text: &Rope, range: std::ops::Range<usize>) -> Option<usize>
 }
 
 pub fn is_word(c: char) -> bool {
-    c.is_alphanumeric() || c == '_'
+    unicode_ident::is_xid_continue(c)
 }
 
 /// Returns the word that contains or touches an offset.

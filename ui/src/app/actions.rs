@@ -21,7 +21,7 @@ pub(super) fn perform(ws: &mut Workspace, action: Action) -> Option<Intent> {
         Action::MoveWindow(direction) => windows::move_focused(ws, direction),
         Action::TakeOver => connection::take_over(ws),
         Action::Redraw => ws.effects.push(Effect::Redraw),
-        Action::Command(name) => return Some(command(ws, name)),
+        Action::Command(name) => return command(ws, name),
         _ => {
             let view = ws.require_focus()?;
             if action == Action::Insert('\t')
@@ -38,15 +38,25 @@ pub(super) fn perform(ws: &mut Workspace, action: Action) -> Option<Intent> {
     None
 }
 
-/// Unlike the commands of the same name, the clipboard keys act on a focused tag itself.
-fn command(ws: &Workspace, name: &str) -> Intent {
-    let view = ws.command_view();
-    match name {
-        "Cut" if !ws.dot(view).is_empty() => Intent::Edit(view, Edit::Cut),
-        "Snarf" if !ws.dot(view).is_empty() => Intent::Edit(view, Edit::Copy),
-        "Paste" if ws.focus.is_some() => Intent::Edit(view, Edit::Paste),
-        _ => Intent::command(view, name),
+/// Unlike the commands of the same name, the clipboard keys act on the focused view only. With the
+/// acme preset, Cut and Snarf fall back on the command if nothing is selected there.
+fn command(ws: &mut Workspace, name: &str) -> Option<Intent> {
+    let (view, is_acme) = (ws.command_view(), ws.session.is_acme());
+    let edit = match name {
+        "Cut" => Edit::Cut,
+        "Snarf" => Edit::Copy,
+        "Paste" => Edit::Paste { selects: is_acme },
+        _ => return Some(Intent::command(view, name)),
+    };
+    let lacks_selection = name != "Paste" && ws.dot(view).is_empty();
+    if is_acme && (lacks_selection || name == "Paste" && ws.focus.is_none()) {
+        return Some(Intent::command(view, name));
     }
+    if lacks_selection {
+        // The edit is still passed on, because queued keys may yet make a selection.
+        ws.info("nothing is selected");
+    }
+    Some(Intent::Edit(ws.require_focus()?, edit))
 }
 
 fn edit(action: Action) -> Option<Edit> {

@@ -13,6 +13,7 @@ mod words;
 use apex_core::ids::{AttachmentId, GroupId, Millis, ViewId};
 use apex_core::message::extension::overlay::{Resolution, Update};
 use apex_core::text::Span;
+use apex_core::word::{is_name_symbol, is_word};
 
 use self::menu::{Caret, Menu, Origin};
 use self::popup::Popup;
@@ -192,7 +193,8 @@ impl Assist {
         };
         let is_path = ws.state().buffer(caret.buffer).is_some_and(|buffer| {
             let mut before = buffer.text().chars_before(caret.position);
-            before.find(|c| !words::is_word(*c) && !".-+@".contains(*c)) == Some('/')
+            before.find(|c| !is_word(*c) && !is_name_symbol(*c) && !".-+@".contains(*c))
+                == Some('/')
         });
         if is_path || ws.session.is_acme() && tools::completion_providers(ws).is_empty() {
             return false;
@@ -346,8 +348,7 @@ fn menu_after(ws: &mut Workspace, previous: Option<Menu>, edit: &Edit) -> Option
         position: caret.position,
         ..old
     };
-    if let Some(mut menu) =
-        previous.filter(|menu| words::is_word(last) && continued(menu.caret) == caret)
+    if let Some(mut menu) = previous.filter(|menu| is_word(last) && continued(menu.caret) == caret)
     {
         menu.follow(ws, caret, last);
         return Some(menu);

@@ -6,6 +6,7 @@ use apex_core::state::State;
 use super::terminal::{self, win};
 use super::tools;
 use super::workspace::Workspace;
+use crate::input::Action;
 use crate::input::key::{Code, Key, UserInput};
 use crate::input::keymap::Keymap;
 use crate::input::named::ACTIONS;
@@ -40,7 +41,12 @@ impl Bindings {
         if !has_overlay && win::control_key(ws, key).is_some() {
             return Some(input);
         }
-        self.lookup(ws, key)
+        let bound = self.lookup(ws, key)?;
+        // A key that the user has bound to a clipboard command acts like the default key.
+        let clipboard = ["Cut", "Snarf", "Paste"]
+            .into_iter()
+            .find(|name| bound.command() == Some(name) && !ws.session.is_acme());
+        Some(clipboard.map_or(bound, |name| UserInput::Action(Action::Command(name))))
     }
 
     fn lookup(&self, ws: &Workspace, key: Key) -> Option<UserInput> {

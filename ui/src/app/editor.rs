@@ -12,6 +12,7 @@ mod pairs;
 pub(super) mod selections;
 pub(super) mod splices;
 
+use apex_core::edit::Splice;
 use apex_core::ids::{GroupId, ViewId};
 use apex_core::text::Span;
 
@@ -21,6 +22,7 @@ use super::clipboard::Clipboard;
 use super::intent::{Edit, Intent};
 use super::scroll::{Reveal, reveal};
 use super::workspace::Workspace;
+use crate::input::Erase;
 
 #[derive(Debug, Default)]
 pub(super) struct Editor {
@@ -28,10 +30,35 @@ pub(super) struct Editor {
     /// The view and focus epoch for which the fields below are valid.
     scope: Option<(ViewId, u64)>,
     cursor: Cursor,
-    /// The open undo step, and the position at which typing continues it.
-    undo_step: Option<(GroupId, u64)>,
+    undo_step: Option<OpenStep>,
     /// The start of the text typed since the last click or motion.
     typed_from: Option<u64>,
+}
+
+/// An undo step that the next edit joins, if it is of the same run and at the same position.
+#[derive(Clone, Copy, Debug)]
+struct OpenStep {
+    group: GroupId,
+    run: Run,
+    position: u64,
+}
+
+/// A kind of edit that is undone together with its repetitions.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Run {
+    Typing,
+    Erasing,
+}
+
+impl Run {
+    /// Returns `None` for an edit that is an undo step of its own.
+    const fn of(edit: &Edit) -> Option<Self> {
+        match edit {
+            Edit::Type(_) | Edit::Tab | Edit::Newline => Some(Self::Typing),
+            Edit::Erase(Erase::Char | Erase::Next) => Some(Self::Erasing),
+            _ => None,
+        }
+    }
 }
 
 impl Editor {
@@ -57,12 +84,8 @@ impl Editor {
         if self.scope.replace(scope) != Some(scope) {
             self.reset();
         }
-        if !matches!(
-            edit,
-            Edit::Type(_) | Edit::Tab | Edit::Newline | Edit::Erase(_)
-        ) {
-            self.end_undo_step();
-        }
+        self.undo_step
+            .take_if(|step| Run::of(edit) != Some(step.run));
         match edit {
             Edit::Move(motion) | Edit::Extend(motion) => {
                 self.typed_from = None;
@@ -95,8 +118,8 @@ impl Editor {
                     self.change(ws, view, edit, "");
                 }
             }
-            Edit::Paste if clipboard.text().is_empty() => {}
-            Edit::Paste
+            Edit::Paste { .. } if clipboard.text().is_empty() => {}
+            Edit::Paste { .. }
             | Edit::Tab
             | Edit::Lines(_)
             | Edit::Type(_)
@@ -118,29 +141,63 @@ impl Editor {
             }
             return self.reset();
         }
-        if self.selections.change(ws, view, edit, clipboard) {
-            return self.end_undo_step();
-        }
         let dot = ws.aligned_dot(view);
-        let splice = splices::for_edit(ws, view, dot, edit, clipboard);
-        if splices::is_noop(&splice) {
-            return;
+        let group = self.undo_group(ws, view, dot);
+        if !self.selections.change(ws, view, edit, clipboard, group) {
+            let splice = splices::for_edit(ws, view, dot, edit, clipboard);
+            if splices::is_noop(&splice) {
+                return;
+            }
+            self.replace(ws, view, edit, splice, group);
         }
+        let position = ws.dot(view).q1;
+        self.undo_step = Run::of(edit)
+            .filter(|_| *edit != Edit::Newline)
+            .map(|run| OpenStep {
+                group,
+                run,
+                position,
+            });
+    }
+
+    /// Applies an edit at a view's only selection.
+    fn replace(
+        &mut self,
+        ws: &mut Workspace,
+        view: ViewId,
+        edit: &Edit,
+        splice: Splice,
+        group: GroupId,
+    ) {
+        let dot = ws.aligned_dot(view);
         let (start, end) = (splice.at.q0, splice.at.q0 + splice.count());
-        if !edit.uses_clipboard() {
+        if !matches!(edit, Edit::Cut | Edit::Paste { selects: true }) {
             self.typed_from = Some(
                 self.typed_from
                     .filter(|_| dot.is_empty())
                     .map_or(start, |from| from.min(start)),
             );
         }
-        let group = self.undo_group(ws, view, dot);
-        let after = Span::new(if *edit == Edit::Paste { start } else { end }, end);
+        let after = Span::new(
+            if *edit == Edit::ACME_PASTE {
+                start
+            } else {
+                end
+            },
+            end,
+        );
         if let Err(error) = ws.node_mut().replace(view, splice, after, group) {
             return ws.error(&error);
         }
-        self.undo_step =
-            matches!(edit, Edit::Type(_) | Edit::Tab | Edit::Erase(_)).then_some((group, end));
+        // Undo and Redo would select the text that they bring back, for the next key to replace.
+        if matches!(
+            edit,
+            Edit::Erase(_) | Edit::Paste { selects: false } | Edit::Insert(_)
+        ) && matches!(view, ViewId::Body(_))
+            && !ws.session.is_acme()
+        {
+            self.selections.remember_one(group, view, dot, after);
+        }
         ws.selected = Some(view);
         reveal(ws, view, after.q0, Reveal::Near);
     }
@@ -148,12 +205,11 @@ impl Editor {
     fn undo_group(&self, ws: &mut Workspace, view: ViewId, dot: Span) -> GroupId {
         // Another client's edit ends the step. Tags have no undo history.
         let latest = ws.text(view).and_then(|(_, buffer, _)| buffer.undo_group());
-        match self.undo_step {
-            Some((group, at)) if dot == Span::at(at) && latest.is_none_or(|id| id == group) => {
-                group
-            }
-            _ => ws.node_mut().new_group(),
-        }
+        self.undo_step
+            .filter(|step| dot == Span::at(step.position))
+            .map(|step| step.group)
+            .filter(|group| latest.is_none_or(|id| id == *group))
+            .unwrap_or_else(|| ws.node_mut().new_group())
     }
 
     fn escape(&mut self, ws: &mut Workspace, view: ViewId) -> Option<Intent> {

@@ -20,7 +20,10 @@ pub(super) enum Edit {
     Erase(Erase),
     Cut,
     Copy,
-    Paste,
+    /// Inserts the clipboard. The new text is selected, or else the cursor follows it.
+    Paste {
+        selects: bool,
+    },
     Move(Motion),
     Extend(Motion),
     SelectAll,
@@ -42,6 +45,9 @@ pub(super) enum LineEdit {
 }
 
 impl Edit {
+    /// The paste of mouse chords, of the `Paste` command and of the acme preset.
+    pub(super) const ACME_PASTE: Self = Self::Paste { selects: true };
+
     /// Returns the text that would be lost if the edit were dropped.
     pub(super) fn text(&self) -> Option<&str> {
         match self {
@@ -66,7 +72,7 @@ impl Edit {
     }
 
     pub(super) const fn uses_clipboard(&self) -> bool {
-        matches!(self, Self::Cut | Self::Copy | Self::Paste)
+        matches!(self, Self::Cut | Self::Copy | Self::Paste { .. })
     }
 }
 

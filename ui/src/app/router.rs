@@ -110,6 +110,10 @@ impl Router {
             if bound.command() == Some("Paste") && self.clipboard.is_stale(ws) {
                 return self.clipboard.read_for(ws, Paste::Key(bound.clone()));
             }
+            if matches!(bound, UserInput::Named(_) | UserInput::Action(Action::Find)) {
+                // A search or a jump moves the cursor, even if it later comes back.
+                self.editor.end_undo_step();
+            }
             self.jumps.on_input();
             self.resave.cancel();
         }
@@ -127,6 +131,11 @@ impl Router {
         let Some(input) = bound else {
             return self.dialogs.on_unbound(ws, &raw);
         };
+        let has_line = !self.overlays.is_empty() || self.search.is_open();
+        if has_line && input.command() == Some("Cut") && !ws.session.is_acme() {
+            // The line has the keyboard, so the window's selection must stay.
+            return;
+        }
         if self.overlays.is_empty() && self.search.is_open() {
             if self.search.handle(ws, &input, self.clipboard.text()) {
                 return;
@@ -267,7 +276,7 @@ impl Router {
     pub(super) fn route(&mut self, ws: &mut Workspace, intent: Option<Intent>) {
         let Some(intent) = intent else { return };
         match intent {
-            Intent::Edit(_, Edit::Paste) if self.clipboard.is_stale(ws) => {
+            Intent::Edit(_, Edit::Paste { .. }) if self.clipboard.is_stale(ws) => {
                 self.clipboard.read_for(ws, Paste::Chord(intent));
             }
             Intent::Edit(view, edit) => {
@@ -406,7 +415,7 @@ impl Router {
         match command {
             UiCommand::Cut => self.route(ws, Some(Intent::Edit(view, Edit::Cut))),
             UiCommand::Snarf => self.route(ws, Some(Intent::Edit(view, Edit::Copy))),
-            UiCommand::Paste => self.route(ws, Some(Intent::Edit(view, Edit::Paste))),
+            UiCommand::Paste => self.route(ws, Some(Intent::Edit(view, Edit::ACME_PASTE))),
             UiCommand::Send(text) => {
                 let next = self
                     .terminal

@@ -86,7 +86,7 @@ impl TerminalInput {
         edit: Edit,
         clipboard: &str,
     ) -> Option<Edit> {
-        let text = if edit == Edit::Paste {
+        let text = if matches!(edit, Edit::Paste { .. }) {
             Some(clipboard)
         } else {
             edit.text()

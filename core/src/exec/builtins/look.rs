@@ -23,6 +23,7 @@ use crate::exec::search::{find_next, find_previous, is_word, run_at, swept, word
 use crate::ids::ViewId;
 use crate::name::unquote;
 use crate::text::{Span, Text};
+use crate::word::is_name_symbol;
 
 /// The longest text, in characters, that is tried as a file name.
 const NAME_COUNT_MAX: u64 = 4096;
@@ -71,7 +72,7 @@ pub(crate) fn look_at(cx: &mut Context<'_>, view: ViewId, at: Span) -> Result {
         return plumbing::perform(cx, view, plumbed);
     }
     let (word, span) = if at.is_empty() {
-        (word_at(text, at.q0), name_at(text, at.q0))
+        (word_at(text, at.q0), name_at(text, at.q0, is_word))
     } else {
         (at, at)
     };
@@ -90,6 +91,7 @@ pub(crate) fn look_at(cx: &mut Context<'_>, view: ViewId, at: Span) -> Result {
         locations_in(&name)
     };
     let mut files = all_candidates(&directory, &name, &printed);
+    files.splice(..0, with_symbols(&directory, text, at, span));
     if is_between_angles(text, span) {
         files.extend(included(&cx.env, view, &name));
     }
@@ -377,6 +379,15 @@ fn included(env: &Env<'_>, view: ViewId, name: &str) -> Vec<Candidate> {
         .collect()
 }
 
+/// Returns the files that a click may mean if punctuation such as `’` is part of their names.
+fn with_symbols(directory: &str, text: &Text, at: Span, name: Span) -> Vec<Candidate> {
+    let wide = name_at(text, at.q0, |c| is_word(c) || is_name_symbol(c));
+    if !at.is_empty() || wide == name || wide.len() > NAME_COUNT_MAX {
+        return Vec::new();
+    }
+    candidates(directory, &text.slice(wide))
+}
+
 /// Returns whether a name stands between angles, as in `#include <stdio.h>`.
 fn is_between_angles(text: &Text, name: Span) -> bool {
     let before = text.chars_before(name.q0).next();
@@ -384,8 +395,8 @@ fn is_between_angles(text: &Text, name: Span) -> bool {
 }
 
 /// Returns the file name with its address, or the address, at a click.
-fn name_at(text: &Text, q: u64) -> Span {
-    let run = run_at(text, q, |c| is_word(c) || ".-+/:@#~".contains(c));
+fn name_at(text: &Text, q: u64, is_part: fn(char) -> bool) -> Span {
+    let run = run_at(text, q, |c| is_part(c) || ".-+/:@#~".contains(c));
     let mut colons = (run.q0..run.q1).filter(|q| text.char_at(*q) == Some(':'));
     // An address has characters that no name has, and goes on where the name ends.
     let end = colons.find_map(|colon| {
@@ -424,7 +435,7 @@ mod tests {
     #[test]
     fn a_click_takes_the_name_or_the_word_round_it() {
         let text = Text::from("at src/ma_in.rs:12:5: error");
-        assert_eq!(text.slice(name_at(&text, 9)), "src/ma_in.rs:12:5:");
+        assert_eq!(text.slice(name_at(&text, 9, is_word)), "src/ma_in.rs:12:5:");
         for (source, q, expect) in [
             ("at a.c:/fn main/: no", 3, "a.c:/fn main/"),
             ("at a.c:12,14: no", 3, "a.c:12,14"),
@@ -438,7 +449,7 @@ mod tests {
             ("at host:/usr/x y", 3, "host:/usr/x"),
         ] {
             let text = Text::from(source);
-            assert_eq!(text.slice(name_at(&text, q)), expect, "{source}");
+            assert_eq!(text.slice(name_at(&text, q, is_word)), expect, "{source}");
         }
         assert_eq!(text.slice(word_at(&text, 9)), "ma_in");
         assert_eq!(text.slice(word_at(&text, 2)), "at");

@@ -6,6 +6,7 @@ use apex_core::entry::BufferKind;
 use apex_core::ids::BufferId;
 use apex_core::state::State;
 use apex_core::text::{Span, Text};
+use apex_core::word::{self, is_word};
 
 /// How far from its cursor each buffer is searched, in code points.
 const REACH_LEN: u64 = 128 << 10;
@@ -13,19 +14,13 @@ const REACH_LEN: u64 = 128 << 10;
 const SEARCHED_LEN_MAX: usize = 1 << 20;
 const WORD_LEN_MAX: usize = 100;
 const WORD_COUNT_MAX: usize = 1000;
-
-pub(super) fn is_word(c: char) -> bool {
-    c == '_' || c.is_alphanumeric()
-}
+/// The most combining marks that are skipped to find out whether a match is inside a word.
+const MARK_COUNT_MAX: usize = 4;
 
 /// Returns the start of the word that ends at a position, unless it is too long to complete.
 pub(super) fn start(text: &Text, end: u64) -> Option<u64> {
-    let len = text
-        .chars_before(end)
-        .take(WORD_LEN_MAX)
-        .take_while(|c| is_word(*c))
-        .count();
-    (len < WORD_LEN_MAX).then_some(end - len as u64)
+    let len = word::count_back(text.chars_before(end).take(WORD_LEN_MAX));
+    (len < WORD_LEN_MAX as u64).then_some(end - len)
 }
 
 /// Returns the words that continue `prefix`, which is being typed at `start`, nearest first.
@@ -53,7 +48,8 @@ pub(super) fn find(state: &State, current: BufferId, start: u64, prefix: &str) -
         let middle = part.len();
         part += &text.slice(Span::new(cursor, span.q1));
         for (at, _) in part.match_indices(prefix) {
-            if part[..at].ends_with(is_word) || (order, at) == (0, middle) {
+            let before = part[..at].chars().rev().take(MARK_COUNT_MAX + 1);
+            if word::count_back(before) > 0 || (order, at) == (0, middle) {
                 continue;
             }
             let word = part[at..].split(|c| !is_word(c)).next().unwrap_or_default();

@@ -1,13 +1,15 @@
 //! Completion of file names in buffers, and of commands and arguments in the prompt.
 
+use std::borrow::Cow;
+
 use apex_core::entry::BufferKind;
-use apex_core::exec::search::is_word;
 use apex_core::exec::{self, Invocation};
 use apex_core::ids::{RequestId, ViewId};
 use apex_core::message::{Answer, ClientMessage, ErrorMessage};
 use apex_core::name;
 use apex_core::node::tags::tag_name;
 use apex_core::text::Span;
+use apex_core::word::{is_name_symbol, is_word};
 
 use crate::app::intent::{Edit, Intent};
 use crate::app::workspace::Workspace;
@@ -40,7 +42,7 @@ impl Completer {
         };
         let before = buffer.text().chars_before(shown.dot.q0);
         let reversed: Vec<char> = before
-            .take_while(|c| is_word(*c) || ".-+/@".contains(*c))
+            .take_while(|c| is_word(*c) || is_name_symbol(*c) || ".-+/@".contains(*c))
             .collect();
         self.list(
             ws,
@@ -92,10 +94,16 @@ impl Completer {
             .lookup
             .as_mut()
             .filter(|lookup| lookup.request == request)?;
-        match answer {
-            Ok(Answer::Text(text)) => lookup.listing.push_str(text),
-            Ok(_) => return self.lookup.take()?.finish(ws),
-            Err(error) => ws.error(&format!(
+        // Punctuation such as `“` may be part of the name, or only in front of it.
+        let shorter = lookup.cursor.and(lookup.typed.split_once(is_name_symbol));
+        match (answer, shorter) {
+            (Ok(Answer::Text(text)), _) => lookup.listing.push_str(text),
+            (_, Some((_, rest))) if lookup.names().is_empty() => {
+                let (rest, cursor) = (rest.to_owned(), lookup.cursor);
+                self.list(ws, rest, cursor);
+            }
+            (Ok(_), _) => return self.lookup.take()?.finish(ws),
+            (Err(error), _) => ws.error(&format!(
                 "cannot complete {}: {}",
                 lookup.typed, error.message
             )),
@@ -105,12 +113,19 @@ impl Completer {
 }
 
 impl Lookup {
+    /// Returns the listed names that continue the typed one.
+    fn names(&self) -> Vec<Cow<'_, str>> {
+        let stem = split_path(&self.typed).1;
+        let listed = self.listing.lines().map(name::unquote);
+        listed
+            .filter(|name| name.starts_with(stem) && !(stem.is_empty() && name.starts_with('.')))
+            .collect()
+    }
+
     fn finish(self, ws: &mut Workspace) -> Option<Intent> {
         let (parent, stem) = split_path(&self.typed);
-        let listed: Vec<_> = self.listing.lines().map(name::unquote).collect();
-        let matches =
-            |name: &&str| name.starts_with(stem) && !(stem.is_empty() && name.starts_with('.'));
-        let names: Vec<&str> = listed.iter().map(AsRef::as_ref).filter(matches).collect();
+        let listed = self.names();
+        let names: Vec<&str> = listed.iter().map(AsRef::as_ref).collect();
         if names.is_empty() {
             ws.info(format!("no completions for {stem}"));
             return None;

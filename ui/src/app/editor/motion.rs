@@ -1,8 +1,8 @@
 //! Cursor motion.
 
-use apex_core::exec::search::is_word;
 use apex_core::ids::ViewId;
 use apex_core::text::{Span, Text};
+use apex_core::word;
 
 use crate::app::scroll::{Reveal, reveal, scroll_page};
 use crate::app::workspace::Workspace;
@@ -92,8 +92,8 @@ fn horizontal(text: &Text, q: u64, motion: Motion, shape: Shape) -> u64 {
     match motion {
         Motion::Left => previous(text, q, shape),
         Motion::Right => next(text, q, shape),
-        Motion::WordLeft => word_left(text, q),
-        Motion::WordRight => word_right(text, q),
+        Motion::WordLeft => word::previous_start(text, q),
+        Motion::WordRight => word::next_end(text, q),
         Motion::LineStart => text.line_content(q).q0,
         Motion::LineEnd => text.line_content(q).q1,
         Motion::Start => text.content_start(),
@@ -125,19 +125,4 @@ pub(super) fn next(text: &Text, q: u64, shape: Shape) -> u64 {
     glyph
         .map_or(q, |glyph| glyph.q + u64::from(glyph.count))
         .min(text.len())
-}
-
-pub(super) fn word_left(text: &Text, q: u64) -> u64 {
-    let blanks = count(text.chars_before(q).take_while(|c| !is_word(*c)));
-    let word = count(text.chars_before(q - blanks).take_while(|c| is_word(*c)));
-    text.align(q - blanks - word)
-}
-
-fn word_right(text: &Text, q: u64) -> u64 {
-    let blanks = count(text.chars_from(q).take_while(|c| !is_word(*c)));
-    q + blanks + count(text.chars_from(q + blanks).take_while(|c| is_word(*c)))
-}
-
-fn count(chars: impl Iterator<Item = char>) -> u64 {
-    chars.count() as u64
 }

@@ -250,10 +250,12 @@ impl Pointer {
                     (Chord::None, Button::Second) => {
                         (Chord::Cut, Some(Intent::Edit(*view, Edit::Cut)))
                     }
-                    (Chord::None, _) => (Chord::Pasted, Some(Intent::Edit(*view, Edit::Paste))),
+                    (Chord::None, _) => {
+                        (Chord::Pasted, Some(Intent::Edit(*view, Edit::ACME_PASTE)))
+                    }
                     // In a tag, Undo would act on the body.
                     (Chord::Cut, Button::Third) if !matches!(view, ViewId::Body(_)) => {
-                        (Chord::Finished, Some(Intent::Edit(*view, Edit::Paste)))
+                        (Chord::Finished, Some(Intent::Edit(*view, Edit::ACME_PASTE)))
                     }
                     (Chord::Cut, Button::Third) | (Chord::Pasted, Button::Second)
                         if matches!(view, ViewId::Body(_)) =>

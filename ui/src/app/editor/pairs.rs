@@ -2,8 +2,7 @@
 //! between.
 
 use apex_core::text::{Span, Text};
-
-use apex_core::exec::search::{is_word, run_at};
+use apex_core::word::word_at;
 
 const BRACKETS: [(char, char); 3] = [('(', ')'), ('[', ']'), ('{', '}')];
 /// How far a bracket's partner is searched for, in characters.
@@ -46,7 +45,7 @@ pub(super) fn double_click(text: &Text, q: u64) -> Span {
             return Span::new(q - distance, q);
         }
     }
-    run_at(text, q, is_word)
+    word_at(text, q)
 }
 
 /// Returns the opening bracket that `close` would match at `q`.

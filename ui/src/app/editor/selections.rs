@@ -33,7 +33,6 @@ struct Active {
     view: ViewId,
     version: Version,
     spans: Rc<[Span]>,
-    group: Option<GroupId>,
 }
 
 #[derive(Debug)]
@@ -78,7 +77,6 @@ impl Selections {
                 view,
                 version,
                 spans: spans.into(),
-                group: None,
             });
         }
     }
@@ -119,6 +117,7 @@ impl Selections {
         view: ViewId,
         edit: &Edit,
         clipboard: &str,
+        group: GroupId,
     ) -> bool {
         let active = self
             .active(ws)
@@ -138,16 +137,9 @@ impl Selections {
             splice.at = Span::new(splice.at.q0.max(end), splice.at.q1.max(end));
             end = splice.at.q1;
         }
-        let ends_line = splices
-            .iter()
-            .any(|splice| splice.text.as_str().contains('\n'));
-        let group = old.group.unwrap_or_else(|| ws.node_mut().new_group());
-        let mut spans = spans_after(&splices, *edit == Edit::Paste);
+        let mut spans = spans_after(&splices, *edit == Edit::ACME_PASTE);
         spans.dedup();
         self.apply(ws, old, Plan { splices, spans }, group);
-        if let Some(active) = &mut self.active {
-            active.group = (!ends_line).then_some(group);
-        }
         true
     }
 
@@ -163,7 +155,6 @@ impl Selections {
                 view,
                 version,
                 spans: Rc::from([ws.aligned_dot(view)]),
-                group: None,
             })
         })
     }
@@ -198,7 +189,9 @@ impl Selections {
             return ws.error(&refusal);
         }
         let spans: Rc<[Span]> = plan.spans.into();
-        let is_multiple = old.spans.len() > 1 || old.group.is_some();
+        // Cursors that have merged into one still update their undo step.
+        let is_multiple =
+            old.spans.len() > 1 || self.history.back().is_some_and(|last| last.group == group);
         self.remember(UndoStep {
             group,
             view,
@@ -212,7 +205,6 @@ impl Selections {
                 view,
                 version: buffer.version(),
                 spans,
-                group: None,
             });
         reveal(ws, view, at.q1, Reveal::Near);
     }
@@ -251,6 +243,16 @@ impl Selections {
         self.select(ws, view, old.version, [&old.spans[..], &[found]].concat());
         ws.info(format!("{} selections", old.spans.len() + 1));
         reveal(ws, view, found.q0, Reveal::Quarter);
+    }
+
+    /// Records a single selection for Undo and Redo to restore.
+    pub(super) fn remember_one(&mut self, group: GroupId, view: ViewId, before: Span, after: Span) {
+        self.remember(UndoStep {
+            group,
+            view,
+            before: Rc::from([before]),
+            after: Rc::from([after]),
+        });
     }
 
     fn remember(&mut self, step: UndoStep) {

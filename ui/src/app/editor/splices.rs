@@ -6,7 +6,7 @@ use apex_core::entry::BufferKind;
 use apex_core::ids::ViewId;
 use apex_core::text::Span;
 use apex_core::text::lines::LineEnding;
-use apex_core::{exec, indent};
+use apex_core::{exec, indent, word};
 
 use super::{indentation, lines, motion};
 use crate::app::intent::{Edit, LineEdit};
@@ -33,7 +33,7 @@ pub(crate) fn for_edit(
             Some(buffer) => Splice::new(at, indentation::tab(buffer, at.q0)),
             None => Splice::new(at, "\t"),
         },
-        Edit::Paste if !clipboard.is_empty() => replacement(ws, view, at, clipboard),
+        Edit::Paste { .. } if !clipboard.is_empty() => replacement(ws, view, at, clipboard),
         Edit::Erase(what) if at.is_empty() => Splice::new(erased(ws, view, at.q0, *what), ""),
         Edit::Erase(_) | Edit::Cut => Splice::new(at, ""),
         _ => Splice::new(Span::at(at.q0), ""),
@@ -124,7 +124,7 @@ fn erased(ws: &Workspace, view: ViewId, q: u64, what: Erase) -> Span {
             .and_then(|buffer| indentation::soft_tab_before(buffer, q))
             .unwrap_or_else(|| Span::new(motion::previous(text, q, shape), q)),
         Erase::Next => Span::new(q, motion::next(text, q, shape)),
-        Erase::Word => Span::new(motion::word_left(text, q), q),
+        Erase::Word => Span::new(word::previous_start(text, q), q),
         Erase::Line => {
             let start = text.line_content(q).q0;
             // At the start of a line it joins the line to the one before, as acme does.

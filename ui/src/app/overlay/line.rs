@@ -1,5 +1,7 @@
 //! Editing one line of input.
 
+use apex_core::text::{Span, Text};
+use apex_core::word;
 use unicode_segmentation::UnicodeSegmentation as _;
 
 use crate::input::key::UserInput;
@@ -36,17 +38,16 @@ fn insert(entry: &mut Entry, text: &str) {
 fn target(entry: &Entry, motion: Motion) -> usize {
     let (before, after) = entry.text.split_at(entry.at);
     let at = entry.at;
-    let last = |parts: &mut dyn DoubleEndedIterator<Item = (usize, &str)>| {
-        parts.next_back().map_or(0, |(start, _)| start)
+    let by_word = |step: fn(&Text, u64) -> u64| {
+        let text = Text::from(entry.text.as_str());
+        let q = step(&text, before.chars().count() as u64);
+        text.slice(Span::new(0, q)).len()
     };
     match motion {
-        Motion::Left => last(&mut before.grapheme_indices(true)),
-        Motion::WordLeft => last(&mut before.unicode_word_indices()),
+        Motion::Left => at - before.graphemes(true).next_back().map_or(0, str::len),
+        Motion::WordLeft => by_word(word::previous_start),
         Motion::Right => at + after.graphemes(true).next().map_or(0, str::len),
-        Motion::WordRight => {
-            let word = after.unicode_word_indices().next();
-            at + word.map_or(after.len(), |(start, word)| start + word.len())
-        }
+        Motion::WordRight => by_word(word::next_end),
         Motion::LineStart | Motion::Start => 0,
         Motion::LineEnd | Motion::End => entry.text.len(),
         Motion::Up | Motion::Down | Motion::PageUp | Motion::PageDown => at,

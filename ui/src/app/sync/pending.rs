@@ -503,7 +503,7 @@ impl Pending {
                 clipboard.copy(text.slice(at), &mut ws.effects);
                 *edit = Edit::Erase(Erase::Char);
             }
-            Edit::Paste => *edit = Edit::Insert(clipboard.text().into()),
+            Edit::Paste { .. } => *edit = Edit::Insert(clipboard.text().into()),
             _ => {}
         }
         let splices = vec![splice.clone()];

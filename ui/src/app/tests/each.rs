@@ -20,11 +20,7 @@ fn what_an_edit_finds_is_typed_over_erased_cut_and_pasted_in_each_place() {
     check_each(names, "type x\\n", "x\n a\nb x\n|\n");
     check_each(names, "type xyz\nkey Backspace", "xy a\nb xy|\n");
     check_each(names, "key Backspace\ntype (", "( a\nb (|\n");
-    check_each(
-        names,
-        "key Ctrl-X\nkey Ctrl-V",
-        "foo\nfoo a\nb «foo\nfoo»\n",
-    );
+    check_each(names, "key Ctrl-X\nkey Ctrl-V", "foo\nfoo a\nb foo\nfoo|\n");
     // A cursor among selections has nothing to cut.
     check_each(("|cba", ",x/a*/"), "key Ctrl-X", "cb|");
     let lines = ("|one\ntwo\n", ",x/^/");
@@ -44,6 +40,9 @@ fn what_was_typed_in_each_place_is_one_step_of_undo() {
     check_each(("|a a", ",x/a/"), hands, "b b|");
     let hands = "type xy\nkey Ctrl-Z\nkey Ctrl-Y\ntype b";
     check_each(("|a a", ",x/a/"), hands, "xyb xyb|");
+    let hands = "type xy\nkey Ctrl-W\nkey Ctrl-Z\ntype b";
+    check_each(("|a a", ",x/a/"), hands, "xyb xyb|");
+    check_each(("|a a", ",x/a/"), "type x\npaste y\nkey Ctrl-Z", "x x|");
     check_each(("|a a", ",x/a/"), "type x\\ny\nkey Ctrl-Z", "x\n x\n|");
 }
 

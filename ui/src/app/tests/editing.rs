@@ -70,9 +70,95 @@ fn a_line_of_typing_is_one_step_of_undo() {
 }
 
 #[test]
+fn undo_steps_end_between_typing_erasing_pasting_and_moving() {
+    for [keys, undone] in [
+        ["type one two\nkey Ctrl-W", "x one two|"],
+        ["type one two\nkey Ctrl-U", "x one two|"],
+        ["type one two\nkey Ctrl-W\nkey Ctrl-W", "x one |"],
+        ["type one\nkey Backspace\nkey Backspace", "x one|"],
+        ["type one\nkey Home\nkey Delete\nkey Delete", "|x one"],
+        ["type one\nkey Backspace\ntype ly", "x on|"],
+        ["type one\nkey Backspace\nkey Enter", "x on|"],
+        ["type a\nkey Ctrl-V", "x a|"],
+        ["key Ctrl-V\ntype a", "x x|"],
+        ["key Ctrl-V\nkey Ctrl-V", "x x|"],
+        ["type a\npaste b\ntype c", "x ab|"],
+        ["type a\nkey Left\nkey Right\ntype b", "x a|"],
+        ["type a\nb1 x a\nkey End\ntype b", "x a|"],
+        ["type a\nkey Ctrl-F\ntype x\nkey Esc\ntype b", "x a|"],
+    ] {
+        let script = format!("key Ctrl-C\nkey End\n{keys}\nkey Ctrl-Z");
+        check("«x» ", &script, undone);
+    }
+    check(
+        "«x»",
+        "key Ctrl-X\nkey Ctrl-V\nkey Ctrl-Z\nkey Ctrl-Y",
+        "x|",
+    );
+}
+
+#[test]
+fn words_end_at_unicode_punctuation() {
+    check("yes—no|", "key Ctrl-W", "yes—|");
+    check("句。第二句|", "key Ctrl-W", "句。|");
+    check("a हिन्दी 👨\u{200d}👩|", "key Ctrl-W", "a |");
+    check("|“cafe\u{301}”", "key Ctrl-Right", "“cafe\u{301}|”");
+    check("s|um “sum”", "key Ctrl-D\nkey Ctrl-D\ntype N", "N “N|”");
+    check(
+        "|a—b c",
+        "key Ctrl-F\ntype a—x\nkey Ctrl-W\ntype b\\n",
+        "«a—b» c",
+    );
+    check(
+        "❤\u{fe0f}cafe\u{301}s cafe\u{301}|",
+        "key Ctrl-Space\nkey Tab",
+        "❤\u{fe0f}cafe\u{301}s cafe\u{301}s|",
+    );
+}
+
+#[test]
+fn unicode_punctuation_may_be_in_a_file_name_or_around_it() {
+    for (text, name) in [("see “qq.c”", "/t/qq.c"), ("see qq’s.c", "/t/qq’s.c")] {
+        let mut world = World::new(80, 24);
+        world.disk.insert(name.into(), "found".into());
+        world.open("/t/f", text);
+        world.act(0, "b3 qq");
+        assert_eq!(world.text_of(name).unwrap(), "found");
+    }
+    for (before, after) in [("“d/q|", "“d/q’s.c|"), ("“d/q’|", "“d/q’s.c|")] {
+        let mut world = World::new(80, 24);
+        world.disk.insert("/t/d/".into(), "q’s.c\ns.h\n".into());
+        let view = ViewId::Body(world.open("/t/f", before));
+        world.act(0, "key Ctrl-Space");
+        assert_eq!(world.shown(0, view), after);
+    }
+}
+
+#[test]
+fn clipboard_keys_act_only_where_the_keyboard_is() {
+    for (is_acme, other_after) in [(false, "«a»b"), (true, "|b")] {
+        let mut world = World::new(80, 24);
+        if is_acme {
+            world.use_acme_preset();
+        }
+        let other = ViewId::Body(world.open("/t/f", "|ab"));
+        world.act(0, "key Shift-Right");
+        let focused = ViewId::Body(world.open("/t/g", "c|"));
+        world.uis[0].app.ws.selected = Some(other);
+        world.act(0, "key Ctrl-C\nkey Ctrl-X\nkey Ctrl-V");
+        assert_eq!(world.shown(0, other), other_after);
+        assert_eq!(world.shown(0, focused), if is_acme { "c«a»" } else { "c|" });
+    }
+    for key in ["F4", "F8", "Ctrl-F"] {
+        check("«a»b", &format!("key {key}\nkey Ctrl-X"), "«a»b");
+    }
+    check("«a»", "key Ctrl-X\nkey F8\ntype Paste\\n", "«a»");
+}
+
+#[test]
 fn cut_snarf_and_paste_go_through_the_snarf_buffer() {
-    check("a«bc»d", "key Ctrl-X\nkey End\nkey Ctrl-V", "ad«bc»");
-    check("a«bc»d", "key Ctrl-C\nkey End\nkey Ctrl-V", "abcd«bc»");
+    check("a«bc»d", "key Ctrl-X\nkey End\nkey Ctrl-V", "adbc|");
+    check("a«bc»d", "key Ctrl-C\nkey End\nkey Ctrl-V", "abcdbc|");
     let mut world = World::new(80, 24);
     world.open("/t/f", "a«b\nc»d");
     world.act(0, "key Ctrl-C");
@@ -90,7 +176,7 @@ fn what_other_programs_copy_is_pasted_and_what_is_swept_is_offered_to_them() {
     told(&mut world, "there");
     world.act(0, "leave\nreturn\nkey Ctrl-V");
     assert_eq!(world.uis[0].asked_count, 2);
-    assert_eq!(world.shown(0, ViewId::Body(window)), "one two«there»");
+    assert_eq!(world.shown(0, ViewId::Body(window)), "one twothere|");
     world.act(0, "b1 one .. \u{20}two");
     assert_eq!(world.uis[0].offered, "one");
     // What was copied here since is newer than what the clipboard had all the time.
@@ -98,7 +184,7 @@ fn what_other_programs_copy_is_pasted_and_what_is_swept_is_offered_to_them() {
     told(&mut world, "one");
     told(&mut world, "");
     world.act(0, "key End\nkey Ctrl-V");
-    assert_eq!(world.shown(0, ViewId::Body(window)), "one twothere«one»");
+    assert_eq!(world.shown(0, ViewId::Body(window)), "one twothereone|");
     // A text too long for the desktop stays, although the desktop has an older one.
     let long = "0123456789\n".repeat(20_000);
     let window = world.open("/t/long", &format!("«{long}»"));

@@ -123,7 +123,7 @@ fn each_line_of_a_mixed_file_keeps_its_ending() {
         "key End\ntype \\n\nkey Down\nkey End\ntype \\n",
         "a\r\n\r\nb\n|\n",
     );
-    check("«a\r\nb\n»", "key Ctrl-X\nkey Ctrl-V", "«a\r\nb\n»");
+    check("«a\r\nb\n»", "key Ctrl-X\nkey Ctrl-V", "a\r\nb\n|");
     check("a\r\nb\n|", "key Backspace\nkey Home\nkey Backspace", "a|b");
 }
 

@@ -35,7 +35,7 @@ fn the_editor_cuts_and_pastes() {
         Edit::Cut,
         Edit::Erase(Erase::Char),
         Edit::Move(Motion::Start),
-        Edit::Paste,
+        Edit::ACME_PASTE,
     ] {
         editor.apply(&mut ws, &mut clipboard, view, &edit);
     }
