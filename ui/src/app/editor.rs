@@ -190,12 +190,7 @@ impl Editor {
             return ws.error(&error);
         }
         // Undo and Redo would select the text that they bring back, for the next key to replace.
-        if matches!(
-            edit,
-            Edit::Erase(_) | Edit::Paste { selects: false } | Edit::Insert(_)
-        ) && matches!(view, ViewId::Body(_))
-            && !ws.session.is_acme()
-        {
+        if matches!(view, ViewId::Body(_)) && !ws.session.is_acme() {
             self.selections.remember_one(group, view, dot, after);
         }
         ws.selected = Some(view);

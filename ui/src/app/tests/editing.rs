@@ -90,6 +90,7 @@ fn undo_steps_end_between_typing_erasing_pasting_and_moving() {
         let script = format!("key Ctrl-C\nkey End\n{keys}\nkey Ctrl-Z");
         check("«x» ", &script, undone);
     }
+    check("|", "type ab\nkey Ctrl-Z\nkey Ctrl-Y\ntype c", "abc|");
     check(
         "«x»",
         "key Ctrl-X\nkey Ctrl-V\nkey Ctrl-Z\nkey Ctrl-Y",
