@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::{Component, Path, PathBuf};
 use std::sync::Mutex;
 
 use apex_core::message::extension::trust::Action;
@@ -15,7 +15,7 @@ use apex_core::name::one_line;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
-use crate::files::{name_of, path_of};
+use crate::files::{name_of, path_of, paths};
 use crate::lock::lock;
 use crate::private_file::replace_private;
 use crate::project::{self, ProjectError};
@@ -131,16 +131,9 @@ impl TrustStore {
     /// Returns one line for each decision.
     fn list(&self) -> Result<Vec<String>, TrustError> {
         let Decisions { trusted, denied } = self.read()?;
-        let trusted = trusted
-            .difference(&denied)
-            .map(|root| format!("trusted {}", one_line(root)));
-        Ok(trusted
-            .chain(
-                denied
-                    .iter()
-                    .map(|root| format!("denied {}", one_line(root))),
-            )
-            .collect())
+        let trusted = trusted.difference(&denied).map(|root| ("trusted", root));
+        let all = trusted.chain(denied.iter().map(|root| ("denied", root)));
+        Ok(all.map(|(verb, root)| describe(verb, root)).collect())
     }
 
     /// Records a decision for the project that contains a directory, and returns a confirmation.
@@ -155,13 +148,16 @@ impl TrustStore {
         let mut decisions = self.read()?;
         let mut forget =
             |root: &str| decisions.trusted.remove(root) | decisions.denied.remove(root);
+        let named = normalize(directory);
         let directory = project::resolve(&path_of(directory));
         let project = project::root(&directory);
         let mut root = name_of(project.unwrap_or(&directory));
         let verb = match action {
             Action::Revoke => {
-                // A listed directory may have been deleted or become part of a larger project.
-                if forget(&name_of(&directory)) {
+                // A listed directory may have been deleted, be a link, or be in a larger project.
+                if forget(&named) {
+                    root = named;
+                } else if forget(&name_of(&directory)) {
                     root = name_of(&directory);
                 } else if !forget(&root) {
                     return Err(TrustError::NotListed(root));
@@ -193,8 +189,37 @@ impl TrustStore {
 
     fn read(&self) -> Result<Decisions, TrustError> {
         let text = project::read_config(&self.path)?.unwrap_or_default();
-        toml::from_str(&text)
-            .map_err(|error| TrustError::Invalid(self.path.clone(), error.message().to_owned()))
+        let Decisions { trusted, denied } = toml::from_str(&text)
+            .map_err(|error| TrustError::Invalid(self.path.clone(), error.message().to_owned()))?;
+        Ok(Decisions {
+            trusted: trusted.iter().map(|root| normalize(root)).collect(),
+            denied: denied.iter().map(|root| normalize(root)).collect(),
+        })
+    }
+}
+
+/// Removes `.`, `..` and extra slashes. Links stay, so that changing one cannot move a decision.
+fn normalize(root: &str) -> String {
+    let path = path_of(root);
+    // Only `..` needs the disk, where an unrelated entry could block every check.
+    if path.is_absolute() && path.components().any(|part| part == Component::ParentDir) {
+        return paths::normalize(root).unwrap_or_else(|_| root.into());
+    }
+    name_of(&path.components().collect::<PathBuf>())
+}
+
+/// Returns the line that lists an entry, which has no effect unless it is a canonical path.
+fn describe(verb: &str, root: &str) -> String {
+    let (path, root) = (path_of(root), one_line(root));
+    if !path.is_absolute() {
+        return format!("ignored {root}: the path must be absolute");
+    }
+    match project::resolve(&path) {
+        real if real == path => format!("{verb} {root}"),
+        real => format!(
+            "ignored {root}: use its real path, {}",
+            one_line(&name_of(&real))
+        ),
     }
 }
 
@@ -223,6 +248,47 @@ mod tests {
             .update(Action::Revoke, "/srv/my project/", true)
             .unwrap();
         assert_eq!(store.list().unwrap(), ["denied /srv/download"]);
+    }
+
+    #[test]
+    fn every_spelling_of_a_path_is_the_same_entry() {
+        let temp = TempDir::new();
+        let root = project::resolve(temp.path()).join("p");
+        fs::create_dir_all(root.join(".git")).unwrap();
+        let name = name_of(&root);
+        for spelling in ["@/", "@//", "/@", "@/.", "/.@/./", "@/.git/.."] {
+            let entry = spelling.replace('@', &name);
+            let trusted = store(&temp, &format!("trusted = ['{entry}']"));
+            assert_eq!(trusted.status(&root).unwrap(), TrustStatus::Trusted);
+            assert_eq!(trusted.list().unwrap(), [format!("trusted {name}")]);
+            trusted.update(Action::Revoke, &name, true).unwrap();
+            assert!(trusted.list().unwrap().is_empty(), "{entry}");
+
+            let denied = store(
+                &temp,
+                &format!("trusted = ['{name}']\ndenied = ['{entry}']"),
+            );
+            assert_eq!(denied.status(&root).unwrap(), TrustStatus::Denied);
+            denied.update(Action::Trust, &entry, true).unwrap();
+            assert_eq!(denied.list().unwrap(), [format!("trusted {name}")]);
+        }
+    }
+
+    #[test]
+    fn an_entry_without_effect_is_not_listed_as_trusted() {
+        let temp = TempDir::new();
+        let root = project::resolve(temp.path());
+        let link = name_of(&root.join("link"));
+        std::os::unix::fs::symlink(".", &link).unwrap();
+        let store = store(&temp, &format!("trusted = ['{link}', '~/p', '']"));
+        assert_eq!(store.status(&root).unwrap(), TrustStatus::Undecided);
+        let ignored = || {
+            let lines = store.list().unwrap().into_iter();
+            lines.filter(|line| line.starts_with("ignored ")).count()
+        };
+        assert_eq!(ignored(), 3);
+        store.update(Action::Revoke, &link, true).unwrap();
+        assert_eq!(ignored(), 2);
     }
 
     #[test]

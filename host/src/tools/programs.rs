@@ -99,7 +99,9 @@ impl Program {
     /// Returns whether a right to these command lines in these directories, a glob, covers it.
     #[must_use]
     pub fn is_covered(&self, scope: &str, directories: &str) -> bool {
-        let is_there = glob(directories, &name_of(&self.directory));
+        // The program's directory has no `.` and no extra slashes.
+        let directories: PathBuf = Path::new(directories).components().collect();
+        let is_there = glob(&name_of(&directories), &name_of(&self.directory));
         is_there && Pattern::parse(scope).is_some_and(|pattern| pattern.covers(self))
     }
 
@@ -214,6 +216,14 @@ mod tests {
             assert!(!program(no).is_covered(scope, "/src/*"), "{scope}: {no}");
             assert!(!program(yes).is_covered(scope, "/etc/*"), "{scope}");
         }
+    }
+
+    #[test]
+    fn extra_slashes_in_a_granted_directory_mean_nothing() {
+        for directory in ["/src/a/", "/src//a", "/src/./a/.", "/src/*/"] {
+            assert!(program("make").is_covered("make", directory), "{directory}");
+        }
+        assert!(!program("make").is_covered("make", "/src/"));
     }
 
     #[test]
