@@ -131,8 +131,9 @@ impl Drafter<'_> {
         let buffer = self.state.buffer(BufferId::new(id));
         let buffer = buffer.filter(|buffer| buffer.kind() != BufferKind::Tag);
         let buffer = buffer.ok_or_else(|| error(code::NOT_FOUND, format!("no buffer {id}")))?;
-        self.check(cap, &format!("buffer:{}", buffer.name()))?;
-        Ok(BufferId::new(id))
+        let id = BufferId::new(id);
+        self.rights.check_buffer(cap, id, buffer.name())?;
+        Ok(id)
     }
 
     /// Returns a window whose body the tool may change.

@@ -11,6 +11,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
+use apex_core::ids::BufferId;
 use serde::{Deserialize, Serialize};
 
 use super::bundled;
@@ -414,7 +415,24 @@ impl Rights {
     /// # Errors
     /// [`Denial`].
     pub fn check(&self, cap: Cap, subject: &str) -> Result<(), Denial> {
-        self.check_by(cap, subject, |want| want.covers(cap, subject))
+        self.check_as(cap, subject, subject)
+    }
+
+    /// Checks a permission for a buffer that the tool identified by id. A denial has the buffer's
+    /// name only if the tool may read it.
+    pub(super) fn check_buffer(&self, cap: Cap, id: BufferId, name: &str) -> Result<(), Denial> {
+        let subject = format!("buffer:{name}");
+        self.check(cap, &subject).or_else(|denial| {
+            if self.check(Cap::Follow, &subject).is_ok() {
+                return Err(denial);
+            }
+            self.check_as(cap, &subject, &format!("buffer {id}"))
+        })
+    }
+
+    /// Like [`Self::check`], but a denial says `label` instead of the subject.
+    pub(super) fn check_as(&self, cap: Cap, subject: &str, label: &str) -> Result<(), Denial> {
+        self.check_by(cap, label, |want| want.covers(cap, subject))
     }
 
     /// Checks the right to run a program.
@@ -427,11 +445,12 @@ impl Rights {
     }
 
     /// Checks the permission to run a program, and returns whether the manifest marks it as running
-    /// project code. A marked permission takes precedence over an unmarked one.
-    pub(super) fn needs_trust(&self, program: &Program) -> Result<bool, Denial> {
+    /// project code. A marked permission takes precedence over an unmarked one. A denial says
+    /// `label` for the program.
+    pub(super) fn needs_trust(&self, program: &Program, label: &str) -> Result<bool, Denial> {
         let is_marked = |want: &Want| want.covers_project_run(program);
         let is_covered = |want: &Want| is_marked(want) || want.covers_run(program);
-        self.check_by(Cap::Run, &program.to_string(), is_covered)?;
+        self.check_by(Cap::Run, label, is_covered)?;
         Ok(self.granted(Cap::Run).iter().any(is_marked))
     }
 

@@ -61,7 +61,8 @@ impl Guest {
         let is_buffer = self.state.term(id.term()).is_none();
         let buffer = self.state.buffer(id).filter(|_| is_buffer);
         let buffer = buffer.ok_or_else(missing)?;
-        self.check(Cap::Follow, &format!("buffer:{}", buffer.name()))?;
+        let rights = &self.identity.rights;
+        rights.check_buffer(Cap::Follow, id, buffer.name())?;
         Ok(buffer)
     }
 
@@ -570,7 +571,9 @@ impl wit::desk::Host for Guest {
         let missing = || error(code::NOT_FOUND, format!("no window {id}"));
         let body = self.state.buffer_of(ViewId::Body(id)).ok_or_else(missing)?;
         let name = self.state.buffer(body).map_or("", Buffer::name);
-        self.check(Cap::Propose, &format!("buffer:{name}"))?;
+        self.identity
+            .rights
+            .check_buffer(Cap::Propose, body, name)?;
         if !port.is_empty() {
             check_name("a port's name", &port)?;
         }
@@ -619,7 +622,8 @@ impl Guest {
     fn terminal(&self, cap: Cap, id: u64) -> Result<&Term, Error> {
         let missing = || error(code::NOT_FOUND, format!("no terminal {id}"));
         let term = self.state.term(TermId::new(id)).ok_or_else(missing)?;
-        self.check(cap, &format!("term:{}", term.program()))?;
+        let (subject, label) = (format!("term:{}", term.program()), format!("terminal {id}"));
+        self.identity.rights.check_as(cap, &subject, &label)?;
         Ok(term)
     }
 }

@@ -66,20 +66,23 @@ impl Membership {
     pub(super) fn tell(&mut self, told: &Told, batch: &mut Vec<Arc<Entry>>) {
         let shard = told.shard();
         let followed = self.shards.get(&shard).cloned();
+        let mut is_granted = true;
         if let Some(name) = told.name() {
-            let is_followed = self.patterns.matches(shard, name) && self.is_granted(shard, name);
+            is_granted = self.is_granted(shard, name);
+            let is_followed = is_granted && self.patterns.matches(shard, name);
             if is_followed && followed.is_none() {
                 self.shards.insert(shard, shard.to_string().into());
                 batch.push(Arc::new(told.reset()));
                 return;
             }
             if !is_followed {
-                // It still hears of the new name, by which it knows that it hears no more.
+                // The tool still receives this entry, so that it knows that no more will come.
                 self.shards.remove(&shard);
             }
         }
         if let Some(name) = followed {
-            batch.extend(told.entries(&name));
+            let entries = told.entries(&name);
+            batch.extend(entries.map(|entry| if is_granted { entry } else { unnamed(entry) }));
         }
         if let Some(gone) = told.gone()
             && let Some(name) = self.shards.remove(&gone)
@@ -97,6 +100,14 @@ impl Membership {
         };
         self.rights.check(Cap::Follow, &subject).is_ok()
     }
+}
+
+/// Removes the new name from a rename.
+fn unnamed(mut entry: Arc<Entry>) -> Arc<Entry> {
+    if let Event::Named(named) = &mut Arc::make_mut(&mut entry).event {
+        named.name.clear();
+    }
+    entry
 }
 
 /// Returns the entry that tells a tool to read these shards anew; none for no shards.
@@ -148,6 +159,7 @@ mod tests {
                 let kind = match entry.event {
                     Event::Reset(_) => "reset",
                     Event::Edited(_) => "edited",
+                    Event::Named(ref named) if named.name.is_empty() => "unnamed",
                     Event::Named(_) => "named",
                     _ => "other",
                 };
@@ -204,6 +216,16 @@ mod tests {
         // A new name is an edit without splices, and then the name.
         assert_eq!(heard, ["reset", "edited", "edited", "named"]);
         assert_eq!(membership.shards().count(), 0);
+    }
+
+    #[test]
+    fn a_new_name_outside_the_grant_is_withheld() {
+        let mut session = Session::new();
+        let mut membership = follower("buffer:*", "buffer:/a/*", &session.script.state);
+        session.script.buffer(7, "/a/x", "");
+        let (name, group) = ("/secret".into(), None);
+        session.script.buffer_op(7, BufferOp::Name { name, group });
+        assert_eq!(session.tell(&mut membership).last().unwrap().1, "unnamed");
     }
 
     #[test]

@@ -22,10 +22,12 @@ const QUESTION_COUNT_MAX: usize = 16;
 const WARNING: u8 = 2;
 
 /// Returns the trusted root of a canonical directory. If the user has not decided, queues a
-/// question in `requests`.
+/// question in `requests`. `given` is the directory before links were resolved; an error shows no
+/// other path.
 pub(super) fn check(
     store: Option<&TrustStore>,
     directory: &Path,
+    given: &Path,
     program: &str,
     requests: &mut Vec<Wish>,
 ) -> Result<PathBuf, Error> {
@@ -35,9 +37,16 @@ pub(super) fn check(
     let program = visible(program, 100);
     let message = format!(
         "project is not trusted; run `apex trust` in {} to let {program} run its code",
-        root.display()
+        if given.starts_with(&root) {
+            &root
+        } else {
+            given
+        }
+        .display()
     );
-    match status.map_err(|why| error(code::FAILED, why.to_string()))? {
+    // The cause may quote the file, which lists the user's other projects.
+    let unusable = "invalid trust file; run `apex trust --list` to see why";
+    match status.map_err(|_| error(code::FAILED, unusable))? {
         TrustStatus::Trusted => Ok(root),
         TrustStatus::Undecided if project.is_some() => {
             requests.push(Wish::AskTrust { root, program });

@@ -5,7 +5,7 @@ use std::{fs, thread};
 use apex_core::entry::{BufferOp, Op};
 use apex_core::proposal::Refusal;
 use apex_core::text::Span;
-use apex_tests::harness::Pty;
+use apex_tests::harness::{Peer, Pty};
 
 use super::workspace::Workspace;
 
@@ -77,6 +77,51 @@ fn a_tool_reads_only_its_own_configuration_and_checks_only_the_programs_in_it() 
 
     fs::write(&own, text.to_owned() + &" ".repeat(1 << 20)).unwrap();
     ws.check(&[("config", "error 11"), ("check,@,touch,ran", "error 1")]);
+}
+
+#[test]
+fn refusals_do_not_name_what_the_tool_may_not_read() {
+    let ws = Workspace::new("caller", false);
+    let manifest = "id = 'org.apex.test.caller'\nversion = '2'\nsummary = ''\nwant = [\
+        { cap = 'shard.follow', scope = 'buffer:*.txt' }, { cap = 'file.put', scope = 'buffer:*' },\
+        { cap = 'dir.read', scope = 'open-project' }]";
+    ws.home.ok(&["tool", "revoke", "caller"]);
+    let provider = |peer: &Peer| peer.state().meta().tool_of("Call").map(drop);
+    ws.peer()
+        .wait(|peer| provider(peer).is_none().then_some(()));
+    fs::write(
+        ws.home.path().join("data/apex/plugins/caller.toml"),
+        manifest,
+    )
+    .unwrap();
+    ws.home.ok(&["tool", "grant", "caller"]);
+    ws.peer().wait(provider);
+
+    let payroll = ws.write("payroll", "x");
+    ws.home.ok(&["open", "payroll"]);
+    let mut peer = ws.peer();
+    peer.wait_buffer(&payroll, |buffer| buffer.saved().is_some());
+    peer.edit(&payroll, Span::at(0), "edited").unwrap();
+    let (id, _) = peer.buffer(&payroll).unwrap();
+    ws.write("payroll", "changed on disk");
+    let outside = ws.home.path().join("payroll");
+    fs::create_dir(&outside).unwrap();
+    std::os::unix::fs::symlink(outside, ws.path("link")).unwrap();
+    for (call, expected) in [
+        (
+            &*format!("buffer,{id}"),
+            &*format!("shard.follow on buffer {id}"),
+        ),
+        ("execute,Putall", "a file that the tool cannot read"),
+        ("kind,@/link", "@/link is outside"),
+        ("check,@/link,true", "true in @/link"),
+    ] {
+        let refusal = ws.call(&format!("why,{call}"));
+        assert!(
+            refusal.contains(expected) && !refusal.contains("payroll"),
+            "{refusal}"
+        );
+    }
 }
 
 #[test]

@@ -36,8 +36,8 @@ enum OperationError {
     Protected,
     #[error("it has unsaved changes; save or discard them first")]
     Unsaved,
-    #[error("{0} is open; close it first")]
-    Open(String),
+    #[error("a file at the new path is open; close it first")]
+    Open,
 }
 
 pub(super) fn enqueue(session: &mut Session, tool: Asker, operation: FileOperation) {
@@ -199,8 +199,8 @@ fn delete(state: &State, path: &Path) -> Result<(), OperationError> {
 }
 
 fn prepare_target(state: &State, path: &Path) -> Result<(), OperationError> {
-    if let Some((_, buffer, _)) = buffers_under(state, path).next() {
-        return Err(OperationError::Open(buffer.name().into()));
+    if buffers_under(state, path).next().is_some() {
+        return Err(OperationError::Open);
     }
     Ok(path.parent().map_or(Ok(()), fs::create_dir_all)?)
 }

@@ -1,9 +1,11 @@
 //! Delivers the session's responses and other queued callbacks to the instance.
 
+use apex_core::entry::BufferKind;
 use apex_core::ids::{BufferId, RequestId};
 use apex_core::message::{Answer, ErrorMessage};
 
 use super::{Actor, End, Life};
+use crate::files::path_of;
 use crate::tools::bindings::wit::editor::Host as _;
 use crate::tools::bindings::wit::files;
 use crate::tools::callbacks::Callback;
@@ -28,6 +30,16 @@ impl Actor {
                     tokio::spawn(async move { drop(queue.send(callback).await) });
                 }));
                 Ok(())
+            }
+            Some(Callback::Finished(id, Err(mut error)))
+                if matches!(requests.pending.get(&id), Some(Pending::Command)) =>
+            {
+                if self.names_unreadable_file(&error.message) {
+                    error.message =
+                        "the command failed for a file that the tool cannot read".into();
+                }
+                self.call_back(life, Callback::Finished(id, Err(error)))
+                    .await
             }
             Some(callback) => self.call_back(life, callback).await,
             None => Ok(()),
@@ -57,6 +69,22 @@ impl Actor {
             life.instance.callback(&callback).await?;
         }
         self.carry_out(life).await
+    }
+
+    /// Built-in commands word their errors for the user, and `Putall` or `Undo` can name any file.
+    fn names_unreadable_file(&self, message: &str) -> bool {
+        // The tool's own replica lacks the private buffers.
+        self.identity.port.state().is_none_or(|state| {
+            state.buffers().any(|(id, buffer)| {
+                let name = buffer.name();
+                let is_named = buffer.kind() == BufferKind::File
+                    && !name.is_empty()
+                    && (message.contains(name)
+                        || message.contains(&*path_of(name).to_string_lossy()));
+                let check = || self.part.rights.check_buffer(Cap::Follow, id, name);
+                is_named && (buffer.is_private() || check().is_err())
+            })
+        })
     }
 
     fn may_hook(&self, buffer: u64, version: u64) -> bool {

@@ -240,3 +240,27 @@ fn a_deed_that_went_wrong_is_an_error_that_names_it() {
     let retry = decided(Err(Refusal::Retry("the leader is away".to_owned())), &[]).unwrap_err();
     assert_eq!((retry.code, retry.retry), (code::RETRY, true));
 }
+
+#[test]
+fn a_refusal_names_a_buffer_only_to_a_tool_that_may_read_it() {
+    use proposals::Change::{Close, GetIfClean, Put, Show};
+    let state = session();
+    for (scope, expected) in [("*.rs", "on buffer:/a/x.rs"), ("*.md", "on buffer 7")] {
+        let want = format!("[[want]]\ncap = 'shard.follow'\nscope = 'buffer:{scope}'");
+        let drafter = Drafter {
+            state: &state,
+            rights: &rights(&want),
+        };
+        let show = Show((7, String::new()));
+        for change in [
+            edit_of(0, 1, 1),
+            show,
+            Put((7, 1)),
+            GetIfClean((7, 1)),
+            Close(9),
+        ] {
+            let refusal = drafter.draft(vec![change]).unwrap_err();
+            assert!(refusal.message.ends_with(expected), "{}", refusal.message);
+        }
+    }
+}

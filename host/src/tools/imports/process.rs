@@ -82,13 +82,8 @@ fn program(
     })
 }
 
-fn check_installed(program: &Program, environment: &Environment) -> Result<(), Error> {
-    let missing = || {
-        error(
-            code::NOT_FOUND,
-            format!("there is no program {} here", program.words[0]),
-        )
-    };
+fn check_installed(program: &Program, name: &str, environment: &Environment) -> Result<(), Error> {
+    let missing = || error(code::NOT_FOUND, format!("there is no program {name} here"));
     program
         .file(environment.path())
         .map(drop)
@@ -114,20 +109,31 @@ pub(super) fn authorize(
     let subject = super::config::permission_subject(&guest.identity, &program);
     let environment = guest.inherited(&subject);
     let mut trusted_root = None;
-    if guest.identity.rights.needs_trust(&subject)? {
-        let (store, name) = (guest.identity.trust.as_ref(), program.words[0].clone());
+    // Errors repeat what the tool gave, because it may not be allowed to see where a link leads.
+    let given = Program {
+        directory: files::path_of(directory),
+        ..subject.clone()
+    };
+    let name = program.words[0].clone();
+    if guest
+        .identity
+        .rights
+        .needs_trust(&subject, &given.to_string())?
+    {
+        let store = guest.identity.trust.as_ref();
         let directory = program.directory.clone();
         program.prefer_project_copy(project::root(&directory).unwrap_or(&directory));
         // There is no point in asking about a program that is not installed.
-        check_installed(&program, &environment)?;
+        check_installed(&program, &name, &environment)?;
         trusted_root = Some(trust_gate::check(
             store,
             &directory,
+            &given.directory,
             &name,
             &mut guest.wishes,
         )?);
     } else {
-        check_installed(&program, &environment)?;
+        check_installed(&program, &name, &environment)?;
     }
     Ok(Launch {
         program,

@@ -91,7 +91,7 @@ impl Host for Guest {
         let directory = program_directory(self, buffer)?;
         self.check_request()?;
         let store = self.identity.trust.as_ref();
-        trust_gate::check(store, &directory, &program, &mut self.wishes).map(drop)
+        trust_gate::check(store, &directory, &directory, &program, &mut self.wishes).map(drop)
     }
 }
 

@@ -1,4 +1,5 @@
 //! `Call NAME,ARGUMENT,...` makes one call and prints its result, or `error CODE`.
+//! `Call why,NAME,...` prints the message of an error instead.
 
 use std::collections::BTreeMap;
 
@@ -37,7 +38,11 @@ fn expand(text: &str) -> String {
 
 fn finish(call: Option<Call>, result: Result<String>) -> Result {
     if let Some(call) = call {
-        call.print(&result.unwrap_or_else(|error| format!("error {}", error.code)))?;
+        call.print(&match result {
+            Ok(text) => text,
+            Err(error) if call.arguments().starts_with("why,") => error.message,
+            Err(error) => format!("error {}", error.code),
+        })?;
         call.finish(Ok(()));
     }
     Ok(())
@@ -47,6 +52,8 @@ impl Caller {
     fn call(&mut self, call: &Call, words: &[&str]) -> Result<Reply> {
         let body = call.body()?;
         match *words {
+            ["why", ref rest @ ..] => return self.call(call, rest),
+            ["buffer", id] => drop(session::buffer(id.parse().unwrap())?),
             ["unload", buffer] => files::unload(buffer.parse().unwrap()),
             ["release"] => editor::release_lease(body.id),
             ["set", key, value] => editor::set_buffer_setting(body.id, key, Some(&expand(value)))?,

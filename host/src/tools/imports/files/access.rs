@@ -20,7 +20,7 @@ use crate::tools::trust_gate;
 /// Resolves the links in a name, and checks that the tool has access to the result.
 pub(super) fn resolve(guest: &mut Guest, name: &str, cap: Cap) -> Result<PathBuf, Error> {
     let path = canonical(name)?;
-    check(guest, &path, cap)?;
+    check(guest, name, &path, cap)?;
     Ok(path)
 }
 
@@ -78,7 +78,8 @@ pub(super) fn enclosing_directory(path: &Path) -> &Path {
     path.ancestors().find(|dir| dir.is_dir()).unwrap_or(path)
 }
 
-fn check(guest: &mut Guest, path: &Path, cap: Cap) -> Result<(), Error> {
+/// An error repeats `name`, because its canonical `path` would reveal the target of a link.
+fn check(guest: &mut Guest, name: &str, path: &Path, cap: Cap) -> Result<(), Error> {
     if !guest.identity.port.is_live() {
         return Err(error(
             code::UNSUPPORTED,
@@ -102,6 +103,7 @@ fn check(guest: &mut Guest, path: &Path, cap: Cap) -> Result<(), Error> {
         let result = trust_gate::check(
             store,
             enclosing_directory(path),
+            enclosing_directory(&path_of(name)),
             &guest.identity.tool,
             &mut questions,
         );
@@ -113,8 +115,7 @@ fn check(guest: &mut Guest, path: &Path, cap: Cap) -> Result<(), Error> {
         }
     }
     let message = format!(
-        "{} is outside the projects and directories granted by {}",
-        path.display(),
+        "{name} is outside the projects and directories granted by {}",
         cap.name()
     );
     Err(error(code::NOT_GRANTED, message))

@@ -55,7 +55,10 @@ impl Job {
         };
         let response = result.map(|summary| Response {
             buffer: 0,
-            output: summary.problem.unwrap_or_default(),
+            output: summary
+                .problem
+                .map(|it| job.confined(it))
+                .unwrap_or_default(),
             truncated: summary.is_truncated,
         });
         // Sending fails only after the instance has stopped, which cancels the job.
@@ -64,6 +67,16 @@ impl Job {
                 .send(Callback::Finished(job.id, response))
                 .await,
         );
+    }
+
+    /// A problem starts with its path, which may be an ignore file that the tool cannot read.
+    fn confined(&self, problem: String) -> String {
+        if problem.starts_with(&*self.directory.join("").to_string_lossy())
+            || problem.starts_with(&format!("{}:", self.directory.display()))
+        {
+            return problem;
+        }
+        "cannot use an ignore file or index outside the directory".into()
     }
 
     async fn on_thread<T: Send + 'static>(
