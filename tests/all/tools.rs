@@ -20,6 +20,7 @@ mod grants;
 mod hostile;
 mod json;
 mod load;
+mod logins;
 mod lsp;
 mod markdown;
 mod overlays;

@@ -1,6 +1,8 @@
 //! Transfer errors, classified by what the user can do about them.
 
-use oci_client::errors::{DigestError, OciDistributionError};
+use std::io::{self, ErrorKind};
+
+use reqwest::StatusCode;
 
 /// Why a transfer failed. The text may quote the server, so escape it before printing.
 #[derive(Debug, thiserror::Error)]
@@ -35,51 +37,49 @@ pub enum Error {
     Network(String),
     /// The runtime could not start.
     #[error(transparent)]
-    System(#[from] std::io::Error),
+    System(#[from] io::Error),
+    /// The server or its token service is down, overloaded or silent.
+    #[error("the server is unavailable ({0}); try again later")]
+    Unavailable(String),
 }
 
 impl Error {
-    /// Classifies an error by its chain of causes, using `other` if none is recognized.
-    pub(crate) fn classify(
-        mut error: &(dyn std::error::Error + 'static),
-        other: fn(String) -> Self,
-    ) -> Self {
-        loop {
-            let io = error.downcast_ref::<std::io::Error>();
-            if let Some(inner) = io.and_then(std::io::Error::get_ref) {
-                error = inner;
-            }
-            if let Some(digest) = error.downcast_ref::<DigestError>() {
-                return Self::Digest(digest.to_string());
-            }
-            let status = |error: &reqwest::Error| error.status().map(|status| status.as_u16());
-            let status = match error.downcast_ref() {
-                Some(
-                    OciDistributionError::AuthenticationFailure(_)
-                    | OciDistributionError::UnauthorizedError { .. },
-                ) => Some(401),
-                Some(OciDistributionError::ServerError { code, .. }) => Some(*code),
-                Some(OciDistributionError::RequestError(error)) => status(error),
-                _ => error.downcast_ref().and_then(status),
-            };
-            match (status, error.source()) {
-                (Some(401 | 403), _) => return Self::Login,
-                (Some(404), _) => return Self::NotFound,
-                (_, Some(source)) => error = source,
-                (_, None) => return other(error.to_string()),
-            }
+    /// Returns the error for an HTTP status that has a remedy of its own.
+    pub(crate) fn of_status(status: StatusCode) -> Option<Self> {
+        match status.as_u16() {
+            401 | 403 => Some(Self::Login),
+            404 => Some(Self::NotFound),
+            408 | 429 | 500.. => Some(Self::Unavailable(status.to_string())),
+            _ => None,
         }
     }
 }
 
 impl From<reqwest::Error> for Error {
     fn from(error: reqwest::Error) -> Self {
-        Self::classify(&error, Self::Network)
+        if let Some(known) = error.status().and_then(Self::of_status) {
+            return known;
+        }
+        let cause = root_cause(&error);
+        let is_down = match cause.downcast_ref().map(io::Error::kind) {
+            Some(ErrorKind::ConnectionRefused | ErrorKind::HostUnreachable) => true,
+            // A server that accepts a connection and then drops it is down too.
+            _ => error.is_timeout() || (error.is_request() && !error.is_connect()),
+        };
+        match error.url().filter(|_| is_down) {
+            Some(url) => Self::Unavailable(format!("{}: {cause}", url.authority())),
+            None if is_down => Self::Unavailable(cause.to_string()),
+            None => Self::Network(cause.to_string()),
+        }
     }
 }
 
-impl From<OciDistributionError> for Error {
-    fn from(error: OciDistributionError) -> Self {
-        Self::classify(&error, Self::Network)
+pub(crate) fn root_cause<'a>(
+    error: &'a (dyn std::error::Error + 'static),
+) -> &'a (dyn std::error::Error + 'static) {
+    let inner = error.downcast_ref().and_then(io::Error::get_ref);
+    match inner {
+        Some(inner) => root_cause(inner),
+        None => error.source().map_or(error, root_cause),
     }
 }

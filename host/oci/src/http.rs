@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 use futures_util::{Stream, StreamExt as _};
-use reqwest::{ClientBuilder, RequestBuilder, Url};
+use reqwest::{ClientBuilder, RequestBuilder, Response, Url};
 
-use crate::error::Error;
+use crate::error::{Error, root_cause};
 
-pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 pub(crate) const READ_TIMEOUT: Duration = Duration::from_secs(30);
-pub(crate) const USER_AGENT: &str = concat!("apex/", env!("CARGO_PKG_VERSION"));
+const USER_AGENT: &str = concat!("apex/", env!("CARGO_PKG_VERSION"));
 
 /// The limit and the observer of a download.
 #[expect(missing_debug_implementations, reason = "it holds a closure")]
@@ -37,7 +37,8 @@ impl Transfer<'_> {
         let mut stream = std::pin::pin!(stream);
         let mut bytes = Vec::new();
         while let Some(chunk) = stream.next().await {
-            let chunk = chunk.map_err(|error| Error::classify(&error, Error::Interrupted))?;
+            let chunk =
+                chunk.map_err(|error| Error::Interrupted(root_cause(&error).to_string()))?;
             bytes.extend_from_slice(chunk.as_ref());
             self.check(bytes.len() as u64)?;
             (self.progress)(bytes.len() as u64, total);
@@ -45,27 +46,30 @@ impl Transfer<'_> {
         Ok(bytes)
     }
 
-    pub(crate) async fn fetch(self, request: RequestBuilder) -> Result<Vec<u8>, Error> {
-        let response = request.send().await?.error_for_status()?;
+    pub(crate) async fn receive(self, response: Response) -> Result<Vec<u8>, Error> {
         self.collect(response.content_length(), response.bytes_stream())
             .await
     }
 }
 
-/// Starts a GET request that cannot be redirected from HTTPS to HTTP.
-pub(crate) fn request(url: &str) -> Result<RequestBuilder, Error> {
-    let builder = ClientBuilder::new()
-        .https_only(url.starts_with("https:"))
+pub(crate) fn builder() -> ClientBuilder {
+    ClientBuilder::new()
         .connect_timeout(CONNECT_TIMEOUT)
         .read_timeout(READ_TIMEOUT)
-        .user_agent(USER_AGENT);
+        .user_agent(USER_AGENT)
+}
+
+/// Starts a GET request that cannot be redirected from HTTPS to HTTP.
+pub(crate) fn request(url: &str) -> Result<RequestBuilder, Error> {
+    let builder = builder().https_only(url.starts_with("https:"));
     Ok(builder.build()?.get(url))
 }
 
 pub(crate) async fn get(url: &Url, transfer: Transfer<'_>) -> Result<Vec<u8>, Error> {
-    let result = transfer.fetch(request(url.as_str())?).await;
-    result.map_err(|error| match error {
+    let response = request(url.as_str())?.send().await?.error_for_status();
+    let response = response.map_err(|error| match error.into() {
         Error::Login => Error::Network("access was denied, and only oci:// can log in".into()),
         error => error,
-    })
+    })?;
+    transfer.receive(response).await
 }

@@ -8,6 +8,10 @@ mod source;
 
 mod http;
 
+mod credentials;
+
+mod client;
+
 mod registry;
 
 pub use error::Error;
