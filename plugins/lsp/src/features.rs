@@ -7,6 +7,7 @@ pub mod actions;
 pub mod completion;
 pub mod diagnostics;
 pub mod format;
+pub mod freshness;
 pub mod hover;
 pub mod navigation;
 pub mod rename;

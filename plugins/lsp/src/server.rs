@@ -7,10 +7,10 @@ mod documents;
 mod incoming;
 pub mod lifecycle;
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 use std::rc::{Rc, Weak};
-use std::time::{Duration, SystemTime};
+use std::time::{Duration, Instant, SystemTime};
 
 use apex_sdk::types::{Edited, Version};
 use apex_sdk::{Error, ErrorKind, FileChange, Result};
@@ -68,6 +68,8 @@ pub struct Server {
     pub running_command: RefCell<Weak<RunningCommand>>,
     /// Notified after every event of the process.
     pub changed: Signal,
+    /// When something last happened that can change its diagnostics.
+    pub touched_at: Cell<Instant>,
     status: RefCell<Status>,
     connection: Connection,
     capabilities: RefCell<Capabilities>,
@@ -88,6 +90,7 @@ impl Server {
             libraries: RefCell::default(),
             running_command: RefCell::default(),
             changed: Signal::default(),
+            touched_at: Instant::now().into(),
             status: Status::Starting.into(),
             connection: Connection::default(),
             capabilities: RefCell::default(),
@@ -261,6 +264,7 @@ impl Server {
 
     /// Pulls the diagnostics of all documents after a pause, since one change can affect them all.
     fn schedule_pull(self: &Rc<Self>, first: Option<&Document>) {
+        self.touched_at.set(Instant::now());
         let (server, first) = (Rc::clone(self), first.map(|document| document.buffer));
         self.pull.start(async move {
             tasks::sleep(PULL_DELAY).await;
@@ -339,6 +343,7 @@ impl Server {
             );
         }
         if let Some((buffer, base)) = target {
+            diagnostics.confirm(path, delivery);
             logged(diagnostics.show(path, delivery, buffer, base, self.encoding()));
         }
     }

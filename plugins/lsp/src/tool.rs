@@ -12,7 +12,7 @@ use crate::features::format::{self, FormatOnPut};
 use crate::features::navigation::find;
 use crate::features::signature::Signatures;
 use crate::features::status::{self, Indicator};
-use crate::features::{Context, actions, diagnostics, hover, rename, symbols};
+use crate::features::{Context, actions, diagnostics, freshness, hover, rename, symbols};
 use crate::tasks::{self, logged};
 use crate::workspace::Workspace;
 
@@ -64,6 +64,9 @@ impl Tool for Lsp {
     fn command(&mut self, call: Call) -> Result<Progress> {
         if call.name() == "Lsp" {
             return status::run(&call, &mut self.workspace).map(|()| Progress::Done);
+        }
+        if let ("Diagnostics", Some(ids)) = (call.name(), call.arguments().strip_prefix("--wait")) {
+            return freshness::run(call.clone(), ids, &mut self.workspace);
         }
         let served = self.workspace.require(call.body()?.id)?;
         let context = Rc::new(Context::new(call, served));

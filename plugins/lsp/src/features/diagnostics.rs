@@ -10,7 +10,7 @@ use super::context::{Context, report};
 use super::places::{Locator, PLACE_COUNT_MAX, Place, Places, present};
 use crate::markup::one_line;
 use crate::server::Server;
-use crate::server::diagnostics::{Delivery, Item};
+use crate::server::diagnostics::Item;
 use crate::tasks;
 
 /// How long a script waits for pushed diagnostics. A server need not send unchanged ones.
@@ -66,15 +66,7 @@ async fn refresh(context: &Context) -> Result {
         if server.pull_diagnostics(document).await? && was_indexed && is_indexed() {
             continue;
         }
-        let is_current = || {
-            let version = |delivery| {
-                server
-                    .diagnostics
-                    .borrow()
-                    .version(&document.file.path, delivery)
-            };
-            version(Delivery::Push).max(version(Delivery::Pull)) == Some(document.version())
-        };
+        let is_current = || server.diagnostics.borrow().is_current(document);
         tasks::timeout(PUSH_WAIT, server.changed.wait_until(is_current)).await;
         if tasks::timeout(server.timeout(), server.changed.wait_until(is_indexed))
             .await

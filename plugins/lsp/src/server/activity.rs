@@ -110,6 +110,10 @@ impl Progress {
             .map_or_else(|| self.jobs.values().any(is_indexing), |is_idle| !is_idle)
     }
 
+    pub fn is_idle(&self) -> bool {
+        self.jobs.is_empty() && !self.is_indexing()
+    }
+
     pub fn summary(&self) -> Option<String> {
         let job = self.jobs.values().next()?;
         let title = if job.title.is_empty() {

@@ -1,11 +1,13 @@
 //! Stores one server's diagnostics and shows them as decorations.
 
 use std::collections::BTreeMap;
+use std::time::Instant;
 
 use apex_sdk::{BufferId, Layer, Mirror, Result, Severity, decorations};
 use lsp_types::{DiagnosticSeverity, Range};
 use serde_json::value::RawValue;
 
+use crate::document::Document;
 use crate::markup::clip;
 use crate::protocol::message::{Json, List};
 use crate::protocol::types::Diagnostic;
@@ -41,6 +43,8 @@ pub struct Report {
     pub total: usize,
     /// The text that the ranges refer to, if the file is open.
     pub base: Option<(BufferId, Mirror)>,
+    /// When it arrived, if that was for the open document rather than for the file on disk.
+    confirmed_at: Option<Instant>,
     len: usize,
 }
 
@@ -74,6 +78,28 @@ impl Diagnostics {
     pub fn version(&self, path: &str, delivery: Delivery) -> Option<u64> {
         let (_, base) = self.reports.get(&(path.into(), delivery))?.base.as_ref()?;
         Some(base.version())
+    }
+
+    /// Returns whether the server has reported on a document's text, and nothing older is shown.
+    pub fn is_current(&self, document: &Document) -> bool {
+        let is_current = |report: &Report| {
+            let version = report.base.as_ref().map(|(_, base)| base.version());
+            report.confirmed_at.is_some() && version == Some(document.version())
+        };
+        let reports = || self.of(&document.file.path);
+        reports().any(is_current) && reports().all(|it| is_current(it) || it.total == 0)
+    }
+
+    /// Returns whether the server has reported on a document since a time.
+    pub fn is_newer(&self, document: &Document, since: Instant) -> bool {
+        let mut reports = self.of(&document.file.path);
+        reports.any(|report| report.confirmed_at >= Some(since))
+    }
+
+    /// Records that a report has just arrived for an open document.
+    pub fn confirm(&mut self, path: &str, delivery: Delivery) {
+        let report = self.reports.entry((path.into(), delivery));
+        report.and_modify(|report| report.confirmed_at = Some(Instant::now()));
     }
 
     /// Replaces a report with the most severe diagnostics that fit, and returns their number.
@@ -148,7 +174,11 @@ impl Diagnostics {
     pub fn close(&mut self, path: &str) {
         for delivery in [Delivery::Push, Delivery::Pull] {
             let report = self.reports.get_mut(&(path.into(), delivery));
-            if let Some((buffer, _)) = report.and_then(|report| report.base.take()) {
+            let base = report.and_then(|report| {
+                report.confirmed_at = None;
+                report.base.take()
+            });
+            if let Some((buffer, _)) = base {
                 // This fails if the buffer was deleted, and its decorations with it.
                 decorations::clear(buffer, &layer_name(&self.server, delivery)).ok();
             }
