@@ -64,6 +64,11 @@ impl Exchange {
         }
     }
 
+    /// Takes all queued updates.
+    pub(crate) fn take(&self) -> VecDeque<Update> {
+        std::mem::take(&mut lock(&self.updates))
+    }
+
     pub(crate) fn set_viewports(&self, ui: AttachmentId, viewports: Vec<Viewport>) {
         self.viewports.send_modify(|all| {
             all.insert(ui, viewports);

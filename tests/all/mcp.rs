@@ -196,3 +196,120 @@ fn a_failed_edit_leaves_no_outdated_text_for_the_agent_or_the_user() {
         }
     }
 }
+
+#[test]
+fn an_unmodified_buffer_follows_its_file() {
+    for has_ui in [false, true] {
+        let home = Home::new();
+        let path = home.file("a", b"old");
+        home.ok(&["open", "a"]);
+        let _ui = has_ui.then(|| screen(&home, &path));
+        let mut agent = Agent::start(&mut home.command(&["mcp"]));
+        let (outdated, a) = (agent.prepare("a", "old", "x"), json!({ "path": "a" }));
+        home.file("a", b"new");
+        let listed = agent.call("list_buffers", &json!({}));
+        assert_eq!(listed["buffers"][0]["disk"], "changed");
+        assert_eq!(agent.call("selection", &json!({}))["disk"], "changed");
+        assert_eq!(
+            agent.edit(std::slice::from_ref(&outdated))["error"],
+            "conflict"
+        );
+        home.file("a", b"newer");
+        let read = agent.read("a");
+        assert!(
+            read["text"] == "newer" && read["warnings"].is_null(),
+            "{read}"
+        );
+        let page = json!({ "path": "a", "version": outdated["version"] });
+        assert!(agent.call("read", &page)["warnings"].is_array());
+
+        let edit = agent.prepare("a", "newer", "x");
+        fs::remove_file(&path).unwrap();
+        let read = agent.read("a");
+        assert!(read["exists"] == false && read["text"] == "", "{read}");
+        assert_eq!(agent.edit(&[edit])["error"], "conflict");
+        assert_eq!(agent.call("save", &a)["error"], "invalid");
+        assert_eq!(home.ok(&["cat", "a"]), "newer");
+        let creation = agent.prepare("a", "", "again");
+        agent.edit(&[creation]);
+        agent.call("save", &a);
+        assert_eq!(fs::read(&path).unwrap(), b"again");
+    }
+}
+
+#[test]
+fn unsaved_text_is_kept_and_marked_when_its_file_changes() {
+    let home = Home::new();
+    let path = home.file("a", b"old");
+    let mut agent = Agent::start(&mut home.command(&["mcp"]));
+    let (edit, a) = (agent.prepare("a", "old", "mine"), json!({ "path": "a" }));
+    agent.edit(&[edit]);
+    home.file("a", b"theirs");
+    let read = agent.read("a");
+    assert!(
+        read["text"] == "mine" && read["disk"] == "changed",
+        "{read}"
+    );
+    let found = agent.call("search", &json!({ "pattern": "theirs" }));
+    assert!(
+        found["warnings"]
+            .to_string()
+            .contains("a has changed on disk")
+    );
+    let edit = agent.prepare("a", "mine", "mine too");
+    assert_eq!(agent.edit(&[edit])["files"][0]["disk"], "changed");
+    let refusal = agent.call("save", &a)["message"].to_string();
+    assert!(
+        refusal.contains("ask the user") && !refusal.contains("Put"),
+        "{refusal}"
+    );
+
+    fs::remove_file(&path).unwrap();
+    assert_eq!(agent.read("a")["disk"], "deleted");
+    agent.call("save", &a);
+    assert_eq!(fs::read(&path).unwrap(), b"mine too");
+    assert!(agent.read("a")["disk"].is_null());
+}
+
+#[test]
+fn a_missing_path_is_reported_without_editor_commands() {
+    let home = Home::new();
+    home.file(".ignore", b"log");
+    home.file("log", b"text");
+    let mut agent = Agent::start(&mut home.command(&["mcp"]));
+    let edit = agent.prepare("no/file", "text", "");
+    for (name, arguments) in [
+        ("search", json!({ "pattern": "text", "path": "no/file" })),
+        ("search", json!({ "pattern": "text", "path": "log/file" })),
+        ("diagnostics", json!({ "path": "no/file" })),
+        ("show", json!({ "path": "no/file" })),
+        ("save", json!({ "path": "no/file" })),
+        ("edit", json!({ "files": [edit] })),
+    ] {
+        let result = agent.call(name, &arguments);
+        assert_eq!(result["error"], "invalid", "{name}");
+        assert!(
+            result.to_string().contains("file does not exist"),
+            "{result}"
+        );
+    }
+    let creation = agent.prepare("no/file", "", "text");
+    agent.edit(&[creation]);
+    for (path, file) in [("no", "no/file"), ("no/file", "no/file"), ("log", "log")] {
+        let found = agent.call("search", &json!({ "pattern": "text", "path": path }));
+        assert_eq!(found["matches"][0]["path"], file, "{found}");
+    }
+    let refusal = agent
+        .call("save", &json!({ "path": "no/file" }))
+        .to_string();
+    assert!(
+        refusal.contains("directory") && !refusal.contains("Put"),
+        "{refusal}"
+    );
+    assert_eq!(agent.call("diagnostics", &json!({}))["current"], false);
+
+    let listed = agent.request("tools/list", &json!({}));
+    for tool in listed["result"]["tools"].as_array().unwrap() {
+        assert!(tool["inputSchema"]["properties"].is_object(), "{tool}");
+    }
+}

@@ -86,7 +86,7 @@ impl Search {
         })
     }
 
-    /// Searches the files under a canonical directory, except private ones. Blocks.
+    /// Searches the files at or under a canonical path, except private ones. Blocks.
     pub(crate) fn run(
         &self,
         directory: &Path,
@@ -122,7 +122,11 @@ impl Search {
             .map(Path::new)
             .filter(is_new)
             .for_each(visitor());
-        walk.run(visitor);
+        if directory.is_file() {
+            visitor()(directory);
+        } else {
+            walk.run(visitor);
+        }
         walk.finish()
     }
 }

@@ -1,22 +1,29 @@
-//! Answers the file requests of `apex mcp`, confined to a project. This code blocks on the disk.
+//! Answers the file requests of `apex mcp`, confined to a project. Scopes block on the disk.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Component, Path, PathBuf};
 use std::sync::Mutex;
 use std::sync::atomic::AtomicBool;
 
+use apex_core::buffer::Buffer;
 use apex_core::entry::BufferKind;
 use apex_core::ids::BufferId;
 use apex_core::limits;
-use apex_core::message::extension::agent::{self, AgentRequest, Content, File, Match, Root};
+use apex_core::message::extension::agent::{
+    self, AgentRequest, Content, File, Match, OnDisk, Root,
+};
 use apex_core::message::extension::{self, payload};
 use apex_core::message::{Answer, ErrorCode, ErrorMessage};
+use apex_core::node::authority::Asker;
 use apex_core::private::is_private_name;
 use apex_core::state::State;
 
+use super::{Session, lookup, merge_mark};
 use crate::files::decoding::TextFile;
+use crate::files::known::KnownFiles;
 use crate::files::paths::canonical;
-use crate::files::{self, Found, name_of, path_of};
+use crate::files::{self, Found, Known, name_of, path_of};
 use crate::lock::lock;
 use crate::project;
 use crate::project::buffers::Buffers;
@@ -38,7 +45,33 @@ struct Scope<'a> {
     open: Vec<(PathBuf, BufferId)>,
 }
 
-pub(super) fn answer(state: &State, root: &Root, request: AgentRequest) -> Result<Answer> {
+/// What the session knows about the files of its buffers.
+struct Loaded {
+    known: KnownFiles,
+    loading: BTreeSet<BufferId>,
+}
+
+pub(super) fn handle(session: &mut Session, asker: Asker, root: Root, request: AgentRequest) {
+    let state = session.authority.node().state().clone();
+    if let AgentRequest::Reload(id) = request {
+        if state.buffer(id).is_some_and(Buffer::is_modified) {
+            return session.answer(asker, Err(invalid(&"the buffer has unsaved changes")));
+        }
+        // A reload never discards edits that are made after it was requested.
+        return session.get(asker, id);
+    }
+    let ids = state.buffers().map(|(id, _)| id);
+    let loaded = Loaded {
+        known: session.known.clone(),
+        loading: ids.filter(|id| session.opens.is_loading(*id)).collect(),
+    };
+    session.background.run(
+        move || answer(&state, &loaded, &root, request),
+        move |session, answer| session.answer(asker, answer),
+    );
+}
+
+fn answer(state: &State, loaded: &Loaded, root: &Root, request: AgentRequest) -> Result<Answer> {
     let open = state
         .buffers()
         .filter(|(_, it)| it.kind() == BufferKind::File && it.name().starts_with('/'))
@@ -51,6 +84,7 @@ pub(super) fn answer(state: &State, root: &Root, request: AgentRequest) -> Resul
         AgentRequest::Buffers => payload::encode(&scope.buffers()),
         AgentRequest::File(name) => payload::encode(&scope.file(&name)?),
         AgentRequest::Search(search) => payload::encode(&scope.search(search)?),
+        AgentRequest::Compare(name) => payload::encode(&scope.compare(loaded, &name)?),
         _ => Err(extension::unsupported()),
     }
 }
@@ -78,7 +112,9 @@ impl Scope<'_> {
     /// Returns the canonical path of an accessible file or directory.
     fn check(&self, name: &str) -> Result<PathBuf> {
         if name.len() > limits::NAME_LEN_MAX || name.contains('\0') {
-            return Err(invalid(&"the path is too long or contains a NUL"));
+            return Err(invalid(
+                &"the path is too long or contains a NUL; correct it",
+            ));
         }
         let given = name_of(&self.root.join(path_of(name)));
         let path = canonical(&given);
@@ -108,7 +144,7 @@ impl Scope<'_> {
         };
         Err(ErrorMessage::new(
             ErrorCode::Denied,
-            format!("cannot access {name}: {why}"),
+            format!("cannot access {name}: {why}; continue without it, or ask the user"),
         ))
     }
 
@@ -142,12 +178,27 @@ impl Scope<'_> {
         })
     }
 
+    fn buffers_under(&self, within: &Path) -> impl Iterator<Item = (BufferId, &Buffer)> {
+        let open = self.open.iter();
+        open.filter(move |(path, _)| path.starts_with(within) && self.check(&name_of(path)).is_ok())
+            .filter_map(|(_, id)| Some((*id, self.state.buffer(*id)?)))
+    }
+
+    fn compare(&self, loaded: &Loaded, name: &str) -> Result<BTreeMap<BufferId, OnDisk>> {
+        let within = self.check(name)?;
+        let compare = |(id, buffer)| Some((id, loaded.compare(id, buffer)?));
+        Ok(self.buffers_under(&within).filter_map(compare).collect())
+    }
+
     fn search(&self, search: agent::Search) -> Result<Vec<Match>> {
         let within = self.check(&search.path)?;
-        let directory = within
-            .ancestors()
-            .find(|it| it.is_dir())
-            .unwrap_or(&self.root);
+        let is_unsaved = || self.buffers_under(&within).any(|(_, it)| it.is_modified());
+        if !within.exists() && !is_unsaved() {
+            return Err(invalid(&format!(
+                "{} does not exist; give a path from the project root, or none to search all of it",
+                search.path
+            )));
+        }
         let query = Query {
             pattern: search.pattern,
             is_regex: search.is_regex,
@@ -156,24 +207,29 @@ impl Scope<'_> {
         };
         let found = Mutex::new(Vec::new());
         let keep = |line: LineMatch| {
-            let path = self
-                .check(&name_of(&directory.join(path_of(&line.path))))
-                .ok()?;
-            path.starts_with(&within).then(|| Match {
-                path: self.relative(&path),
+            let path: PathBuf = within.iter().chain(&path_of(&line.path)).collect();
+            Some(Match {
+                path: self.relative(&self.check(&name_of(&path)).ok()?),
                 line: line.line + 1,
                 text: line.text,
             })
         };
-        let summary = Search::new(&query).map_err(|error| invalid(&error))?.run(
-            directory,
+        let unusable = |error| invalid(&format!("{error}; correct it, or turn `regex` off"));
+        // A file that is named is searched even if it is ignored.
+        let summary = Search::new(&query).map_err(unusable)?.run(
+            &within,
             &Buffers::of(self.state, |_| true),
             &AtomicBool::new(false),
             &|lines: Vec<LineMatch>| lock(&found).extend(lines.into_iter().filter_map(keep)),
         );
         let mut found = std::mem::take(&mut *lock(&found));
         if summary.is_truncated && found.len() < search.limit {
-            return Err(invalid(&"there are too many matches; use a longer pattern"));
+            return Err(invalid(
+                &"there are too many matches; use a longer pattern or a `path`",
+            ));
+        }
+        if summary.problem.is_some() && within.is_file() && found.is_empty() {
+            return Err(unreadable(&format!("cannot search {}", search.path)));
         }
         found.sort();
         found.truncate(search.limit);
@@ -181,22 +237,54 @@ impl Scope<'_> {
     }
 }
 
+impl Loaded {
+    fn compare(&self, id: BufferId, buffer: &Buffer) -> Option<OnDisk> {
+        let (path, latest) = (path_of(buffer.name()), || self.known.get(id, buffer.name()));
+        let before = latest();
+        // After a restart, only the log has the digest.
+        let saved = buffer.saved().filter(|_| lookup::has_file(buffer));
+        let known = before.or(saved.map(|saved| Known {
+            digest: saved.digest,
+            stamp: None,
+        }));
+        let disk = match (path.is_file(), known) {
+            (false, Some(_)) => OnDisk::Deleted,
+            (false, None) => OnDisk::New,
+            _ if self.loading.contains(&id) => return None,
+            _ if merge_mark::is_undone(buffer) => OnDisk::Changed,
+            _ => files::guard(&path, known.as_ref())
+                .err()
+                .map(|_| OnDisk::Changed)?,
+        };
+        // The session's own writes are not changes.
+        (!self.known.is_being_written(id) && latest() == before).then_some(disk)
+    }
+}
+
+fn unreadable(why: &impl std::fmt::Display) -> ErrorMessage {
+    invalid(&format!(
+        "{why}; check the path, or ask the user to make it readable"
+    ))
+}
+
 fn read(path: &Path, name: &str) -> Result<Content> {
     let len = path.metadata().map_or(0, |file| file.len());
-    match files::find(path).map_err(|error| invalid(&error))? {
+    if len > FILE_LEN_MAX && path.is_file() {
+        let limit = FILE_LEN_MAX >> 20;
+        return Err(invalid(&format!(
+            "{name} is larger than {limit} MiB; `search` it instead"
+        )));
+    }
+    match files::find(path).map_err(|error| unreadable(&error))? {
         Found::New => Ok(Content::Missing),
-        Found::Directory(_) => Err(invalid(&format!("{name} is a directory; name a file"))),
-        Found::File(_) if len > FILE_LEN_MAX => {
-            let limit = FILE_LEN_MAX >> 20;
-            Err(invalid(&format!(
-                "{name} is larger than {limit} MiB; search it instead"
-            )))
-        }
+        Found::Directory(_) => Err(invalid(&format!(
+            "{name} is a directory; name a file, or `search` it"
+        ))),
         Found::File(_) if len > SENT_LEN_MAX => Ok(Content::Large),
         Found::File(reader) => {
             let read = TextFile::detect(reader, None).and_then(TextFile::read_all);
             Ok(Content::Disk(
-                read.map_err(|error| invalid(&error))?.0.to_string(),
+                read.map_err(|error| unreadable(&error))?.0.to_string(),
             ))
         }
     }

@@ -127,6 +127,10 @@ impl Decorations {
     }
 
     pub(super) fn diagnostics(&mut self, node: &Node) -> Result<Answer, ErrorMessage> {
+        // A tool's answer to a command can overtake the decorations that it set before.
+        for update in self.exchange.take() {
+            self.apply(node, update);
+        }
         self.advance(node);
         payload::encode(&self.store.diagnostics(node)).map_err(|_| {
             ErrorMessage::new(

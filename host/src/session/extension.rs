@@ -62,13 +62,7 @@ impl Session {
                 move |session, answer| session.answer(asker, answer),
             ),
             Request::History(request) => history::request(self, asker, request),
-            Request::Agent(root, request) => {
-                let state = self.authority.node().state().clone();
-                self.background.run(
-                    move || agent::answer(&state, &root, request),
-                    move |session, answer| session.answer(asker, answer),
-                );
-            }
+            Request::Agent(root, request) => agent::handle(self, asker, root, request),
             Request::Shell(request) => super::shell::handle(self, asker, request),
             Request::LoadFile(name) => loads::load(self, asker, name),
             Request::TerminalInput(input) => self.receive_input(asker, &input),

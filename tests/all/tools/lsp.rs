@@ -1,5 +1,6 @@
 //! The `lsp` tool, with real language servers and with a scripted one.
 
+mod agents;
 mod edits;
 mod faults;
 mod interactive;

@@ -276,6 +276,14 @@ impl Following {
         Ok(())
     }
 
+    /// Returns the daemon's error for the last load or save, if it has sent one.
+    pub(super) const fn file_error(&self) -> Option<&ErrorMessage> {
+        match &self.file_error {
+            FileError::Received(error) => Some(error),
+            _ => None,
+        }
+    }
+
     fn subscribe(&mut self, request: Request) -> Result<(), CliError> {
         self.file_error = FileError::Subscribed(self.asker.send_extension(request)?);
         Ok(())

@@ -4,6 +4,8 @@
 //! session in between.
 
 mod calls;
+mod diagnostics;
+mod disk;
 mod page;
 mod replace;
 mod session;
@@ -112,7 +114,8 @@ impl ServerHandler for Server {
             .with_instructions(format!(
                 "The user is editing {} in apex. Use these tools instead of the file system: they \
                  see unsaved text and keep what the user types. Paths are relative to that \
-                 directory. Lines and columns start at 1, and columns count code points.",
+                 directory. Lines and columns start at 1, and columns count code points. Heed \
+                 a result's `warnings`.",
                 self.root
             ))
     }
@@ -155,7 +158,9 @@ impl ServerHandler for Server {
                 let result = context.ct.run_until_cancelled(queued).await.flatten();
                 result.ok_or_else(|| ErrorData::internal_error("the call was cancelled", None))?
             }
-            Err(error) => Err(Failure::Invalid(format!("invalid arguments: {error}"))),
+            Err(error) => Err(Failure::Invalid(format!(
+                "invalid arguments: {error}; follow the tool's input schema"
+            ))),
         };
         Ok(match result {
             Ok(value) => CallToolResult::structured(value).into(),

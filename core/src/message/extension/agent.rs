@@ -31,6 +31,23 @@ pub enum AgentRequest {
     File(String),
     /// The payload is a `Vec<Match>`, sorted by path and line.
     Search(Search),
+    /// Compares the accessible buffers at or under a path with their files. The payload is a
+    /// `BTreeMap<BufferId, OnDisk>` of those that differ.
+    Compare(String),
+    /// Reloads a buffer unless it has unsaved changes. The answer has no payload.
+    Reload(BufferId),
+}
+
+/// How a file differs from what its buffer last loaded or saved. Add variants at the end only.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum OnDisk {
+    /// It has other contents, or cannot be read.
+    Changed,
+    /// It no longer exists.
+    Deleted,
+    /// It has not been created yet.
+    New,
 }
 
 /// An accessible file.

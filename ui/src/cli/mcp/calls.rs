@@ -1,12 +1,14 @@
 //! The calls that an agent can make. The comments on fields become their JSON Schema descriptions.
 
 use std::num::{NonZeroU32, NonZeroUsize};
+use std::sync::Arc;
 
 use apex_core::message::{ErrorCode, ErrorMessage};
 use apex_core::proposal::Refusal;
 use rmcp::model::{JsonObject, Tool, ToolAnnotations};
 use rmcp::schemars::{self, JsonSchema};
 use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 
 use crate::cli::error::CliError;
 
@@ -123,6 +125,50 @@ impl Failure {
             "{path} has changed since that version; read it again"
         ))
     }
+
+    /// Words the daemon's error for a save.
+    pub(super) fn unsaved(path: &str, error: &ErrorMessage) -> Self {
+        let remedy = match error.code {
+            ErrorCode::ChangedOnDisk => return Self::changed_on_disk(path),
+            ErrorCode::Retry => {
+                return Self::Failed(format!(
+                    "{path} was in use and not saved; call `save` again"
+                ));
+            }
+            ErrorCode::Denied => "`edit` out what its encoding lacks, or ask the user to save it",
+            _ => "your edits stay in the editor, so call `save` again once that is fixed",
+        };
+        Self::Failed(format!("{}; {remedy}", cause(&error.message)))
+    }
+
+    pub(super) fn changed_on_disk(path: &str) -> Self {
+        Self::Failed(format!(
+            "{path} was not saved, because that would overwrite a change on disk; your edits stay \
+             in the editor, so `show` the file and ask the user to reconcile the two"
+        ))
+    }
+
+    fn other(message: &str) -> Self {
+        Self::Failed(format!(
+            "{}; try once more, then ask the user",
+            cause(message)
+        ))
+    }
+}
+
+/// Removes the advice from a message for the user, since an agent cannot run editor commands.
+fn cause(message: &str) -> &str {
+    message
+        .rsplit_once("; ")
+        .map_or(message, |(cause, _)| cause)
+}
+
+/// Adds to the `warnings` of a result.
+pub(super) fn warn(result: &mut Value, warning: String) {
+    match &mut result["warnings"] {
+        Value::Array(warnings) => warnings.push(warning.into()),
+        none => *none = json!([warning]),
+    }
 }
 
 impl From<CliError> for Failure {
@@ -134,10 +180,11 @@ impl From<CliError> for Failure {
             CliError::Answer(error) => error.into(),
             CliError::Link(_) | CliError::Silent { .. } | CliError::Refused(Refusal::Retry(_)) => {
                 Self::Disconnected(format!(
-                    "{error}; read the file to see if a change was applied"
+                    "{}; call again, but first `read` the file to see if a change was applied",
+                    cause(&error.to_string())
                 ))
             }
-            _ => Self::Failed(error.to_string()),
+            _ => Self::other(&error.to_string()),
         }
     }
 }
@@ -147,14 +194,19 @@ impl From<ErrorMessage> for Failure {
         match error.code {
             ErrorCode::Denied => Self::Denied(error.message),
             ErrorCode::BadOp => Self::Invalid(error.message),
-            _ => Self::Failed(error.message),
+            ErrorCode::Protocol => Self::Failed(format!("tell the user: {}", error.message)),
+            _ => Self::other(&error.message),
         }
     }
 }
 
 pub(super) fn describe(is_read_only: bool) -> Vec<Tool> {
     fn tool<T: JsonSchema + 'static>(name: &'static str, description: &'static str) -> Tool {
-        Tool::new(name, description, JsonObject::new()).with_input_schema::<T>()
+        let mut tool = Tool::new(name, description, JsonObject::new()).with_input_schema::<T>();
+        // Some clients reject an object schema without this member.
+        let schema = Arc::make_mut(&mut tool.input_schema);
+        schema.entry("properties").or_insert_with(|| json!({}));
+        tool
     }
     let reads = [
         tool::<Nothing>(
@@ -168,7 +220,7 @@ pub(super) fn describe(is_read_only: bool) -> Vec<Tool> {
         tool::<Read>(
             "read",
             "Returns a file's text, including unsaved changes, and its version. If there is more, \
-             `next` holds the arguments for the next page. A missing file reads as empty.",
+             `next` holds the arguments for the next page. A missing file has `exists: false`.",
         ),
         tool::<Search>(
             "search",
@@ -176,7 +228,8 @@ pub(super) fn describe(is_read_only: bool) -> Vec<Tool> {
         ),
         tool::<Diagnostics>(
             "diagnostics",
-            "Lists the errors and warnings in open files.",
+            "Lists the errors and warnings in open files, after waiting up to 10 s for language \
+             servers. Unless `current` is true, they may be missing or out of date.",
         ),
     ];
     let writes = [

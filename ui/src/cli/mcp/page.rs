@@ -20,7 +20,7 @@ pub(super) fn position(
     let last = text.line_count();
     if line > last {
         return Err(Failure::Invalid(format!(
-            "there is no line {line}; the last is {last}"
+            "there is no line {line}; give one from 1 to {last}"
         )));
     }
     let start = text.align(text.line_start(line - 1));

@@ -30,6 +30,8 @@ pub(super) struct Session {
     pub(super) versions: Versions,
     /// The view of a file that had the focus last.
     pub(super) last_file: Option<ViewId>,
+    /// Whether the daemon has turned out to be unable to compare buffers with their files.
+    pub(super) is_daemon_old: bool,
     client: String,
     /// The last edit by a UI. At first it is the time of joining, since earlier ones are unknown.
     typed_at: Instant,
@@ -60,6 +62,7 @@ impl Session {
             following,
             root: payload::decode(&answer).map_err(CliError::Answer)?,
             versions: Versions::default(),
+            is_daemon_old: false,
             typed_at: Instant::now(),
         })
     }
@@ -119,10 +122,14 @@ impl Session {
         &mut self,
         request: AgentRequest,
     ) -> Result<T, Failure> {
+        Ok(payload::decode(&self.request(request).await?)?)
+    }
+
+    pub(super) async fn request(&mut self, request: AgentRequest) -> Result<Answer, CliError> {
         let request = Request::Agent(Root::Exactly(self.root.clone()), request);
         let answer = self.following.ask_extension(WHAT, request).await?;
         self.note_activity();
-        Ok(payload::decode(&answer)?)
+        Ok(answer)
     }
 
     /// Returns the accessible buffers with their paths.
@@ -141,9 +148,9 @@ impl Session {
 
     pub(super) fn buffer(&self, id: BufferId) -> Result<&Buffer, Failure> {
         let buffer = self.following.node().state().buffer(id);
-        buffer
-            .filter(|buffer| !buffer.is_private())
-            .ok_or_else(|| Failure::Denied("the file was closed or made private".into()))
+        buffer.filter(|buffer| !buffer.is_private()).ok_or_else(|| {
+            Failure::Denied("the file was closed or made private; `read` it again".into())
+        })
     }
 
     /// Returns a file's buffer once it is completely loaded. No window is opened.

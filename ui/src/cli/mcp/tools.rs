@@ -2,25 +2,22 @@
 
 use std::num::NonZeroUsize;
 
-use apex_core::decoration::Diagnostic;
 use apex_core::edit::Splice;
 use apex_core::ids::{BufferId, ViewId};
 use apex_core::limits;
-use apex_core::message::extension::agent::{self, AgentRequest, Content, Match};
-use apex_core::message::extension::{Request, payload};
+use apex_core::message::extension::agent::{self, AgentRequest, Content, File, Match, OnDisk};
 use apex_core::proposal::Change;
-use apex_core::text::Span;
+use apex_core::text::{Span, Text};
 use serde_json::{Value, json};
 
-use super::calls::{Call, Diagnostics, Edit, Failure, FileEdit, Read, Save, Search, Show};
+use super::calls::{Call, Edit, Failure, FileEdit, Read, Save, Search, Show, warn};
 use super::page::{self, PAGE_LEN_MAX, line_and_column};
-use super::replace;
 use super::session::Session;
 use super::versions::Snapshot;
+use super::{diagnostics, disk, replace};
 
 const MATCH_COUNT_DEFAULT: usize = 100;
 const MATCH_COUNT_MAX: usize = 1000;
-const DIAGNOSTIC_COUNT_MAX: usize = 200;
 const FILE_COUNT_MAX: usize = 100;
 const EDIT_COUNT_MAX: usize = 1000;
 
@@ -32,7 +29,7 @@ pub(super) async fn run(session: &mut Session, call: Call) -> Result {
         Call::Selection(_) => selection(session).await,
         Call::Read(call) => read(session, &call).await,
         Call::Search(call) => search(session, call).await,
-        Call::Diagnostics(call) => diagnostics(session, &call).await,
+        Call::Diagnostics(call) => diagnostics::run(session, &call).await,
         Call::Edit(call) => edit(session, &call).await,
         Call::Show(call) => show(session, &call).await,
         Call::Save(call) => save(session, &call).await,
@@ -40,9 +37,14 @@ pub(super) async fn run(session: &mut Session, call: Call) -> Result {
 }
 
 async fn list_buffers(session: &mut Session) -> Result {
+    let mut differences = disk::compare(session, "").await?;
     let mut buffers = Vec::new();
     for (id, path) in session.buffers().await? {
-        buffers.push(json!({ "path": path, "modified": session.buffer(id)?.is_modified() }));
+        let mut buffer = json!({ "path": path, "modified": session.buffer(id)?.is_modified() });
+        if let Some(label) = disk::label(differences.remove(&id)) {
+            buffer["disk"] = label.into();
+        }
+        buffers.push(buffer);
     }
     Ok(json!({ "root": session.root, "buffers": buffers }))
 }
@@ -66,18 +68,22 @@ async fn selection(session: &mut Session) -> Result {
     };
     let snapshot = session.snapshot(path, id)?;
     let text = snapshot.text.clone();
-    Ok(json!({
+    let mut result = json!({
         "path": path,
         "version": session.versions.keep(snapshot),
         "start": line_and_column(&text, dot.q0),
         "end": line_and_column(&text, dot.q1),
         "text": text.slice(Span::new(dot.q0, dot.q1.min(dot.q0 + PAGE_LEN_MAX))),
         "truncated": dot.len() > PAGE_LEN_MAX,
-    }))
+    });
+    // A reload would replace what the user has selected.
+    let disk = disk::compare(session, path).await?.remove(&id);
+    disk::mark(&mut result, path, disk);
+    Ok(result)
 }
 
 async fn read(session: &mut Session, call: &Read) -> Result {
-    let file = session.file(&call.path).await?;
+    let (file, disk) = disk::file(session, &call.path).await?;
     let current = session.current(&file).await?;
     let snapshot = seen(
         session,
@@ -93,14 +99,30 @@ async fn read(session: &mut Session, call: &Read) -> Result {
         next["version"] = json!(version);
         next
     });
-    Ok(json!({
+    let mut result = json!({
         "path": file.path,
         "version": version,
-        "exists": file.content != Content::Missing,
+        "exists": file.content != Content::Missing && disk != Some(OnDisk::Deleted),
         "line": text.line_of(page.q0) + 1,
         "text": text.slice(page),
         "next": next,
-    }))
+    });
+    disk::mark(&mut result, &file.path, disk);
+    if file.content == Content::Missing {
+        let missing = disk::missing(&file.path);
+        warn(
+            &mut result,
+            format!("{missing}. To create it, `edit` it with an empty old_text"),
+        );
+    } else if version != current.version {
+        let warning = "the file has changed since this version; `read` it without `version`";
+        warn(&mut result, warning.into());
+    }
+    if session.is_daemon_old {
+        let warning = "the editor's daemon is too old to notice changes on disk; tell the user";
+        warn(&mut result, warning.into());
+    }
+    Ok(result)
 }
 
 fn seen(session: &Session, current: &Snapshot, version: &str) -> Result<Snapshot> {
@@ -116,42 +138,22 @@ async fn search(session: &mut Session, call: Search) -> Result {
     let search = agent::Search {
         pattern: call.pattern,
         is_regex: call.regex,
-        path: call.path,
+        path: call.path.clone(),
         limit: limit + 1,
     };
     let mut matches: Vec<Match> = session.ask(AgentRequest::Search(search)).await?;
     let is_truncated = matches.len() > limit;
     matches.truncate(limit);
-    Ok(json!({ "matches": matches, "truncated": is_truncated }))
-}
-
-async fn diagnostics(session: &mut Session, call: &Diagnostics) -> Result {
-    let what = "the diagnostics request";
-    let answer = session
-        .following
-        .ask_extension(what, Request::Diagnostics)
-        .await?;
-    let mut all: Vec<Diagnostic> = payload::decode(&answer)?;
-    let mut buffers = session.buffers().await?;
-    if let Some(path) = &call.path {
-        let file = session.file(path).await?;
-        buffers.retain(|_, path| *path == file.path);
-        if buffers.is_empty() {
-            let message = format!("{path} is not open; only open files have diagnostics");
-            return Err(Failure::Invalid(message));
+    let mut result = json!({ "matches": matches, "truncated": is_truncated });
+    let mut differences = disk::compare(session, &call.path).await?;
+    // The other files were searched on disk.
+    differences.retain(|id, _| disk::is_modified(session, *id));
+    if !differences.is_empty() {
+        for (id, path) in session.buffers().await? {
+            disk::warn_about(&mut result, &path, differences.remove(&id));
         }
     }
-    all.retain(|it| buffers.contains_key(&it.buffer));
-    let shown = all.iter().take(DIAGNOSTIC_COUNT_MAX).map(|it| {
-        json!({
-            "path": buffers[&it.buffer],
-            "line": it.line,
-            "column": it.column,
-            "severity": it.severity.name(),
-            "message": it.message,
-        })
-    });
-    Ok(json!({ "diagnostics": shown.collect::<Value>(), "total": all.len() }))
+    Ok(result)
 }
 
 /// One file's part of an `edit` call.
@@ -160,6 +162,7 @@ struct Planned {
     snapshot: Snapshot,
     splices: Vec<Splice>,
     change: Change,
+    disk: Option<OnDisk>,
 }
 
 async fn edit(session: &mut Session, call: &Edit) -> Result {
@@ -169,7 +172,7 @@ async fn edit(session: &mut Session, call: &Edit) -> Result {
     if !is_count_valid || call.files.len() > FILE_COUNT_MAX || len > limits::PIECE_LEN_MAX {
         return Err(Failure::Invalid(format!(
             "a call takes 1 to {EDIT_COUNT_MAX} edits in up to {FILE_COUNT_MAX} files, with up to \
-             1 MiB of new text"
+             1 MiB of new text; split a larger change into several calls"
         )));
     }
     let mut plans: Vec<Planned> = Vec::new();
@@ -190,13 +193,18 @@ async fn edit(session: &mut Session, call: &Edit) -> Result {
         // The edit has been applied, so a buffer that was closed since is not an error.
         let current = session.snapshot(&path, plan.buffer).ok();
         let version = current.map(|current| session.versions.keep(current));
-        files.push(json!({ "path": path, "version": version }));
+        let mut file = json!({ "path": path, "version": version });
+        disk::mark(&mut file, &path, plan.disk);
+        files.push(file);
     }
     Ok(json!({ "files": files }))
 }
 
 async fn plan(session: &mut Session, edit: &FileEdit) -> Result<Planned> {
-    let file = session.file(&edit.path).await?;
+    let (file, disk) = disk::file(session, &edit.path).await?;
+    if file.content == Content::Missing {
+        return plan_creation(session, &file, edit).await;
+    }
     let buffer = session.open(&file).await?;
     let snapshot = seen(
         session,
@@ -220,14 +228,45 @@ async fn plan(session: &mut Session, edit: &FileEdit) -> Result<Planned> {
         snapshot,
         splices,
         change,
+        disk,
+    })
+}
+
+/// Plans the edit of a missing file. It replaces any text that a window still has of a deleted one.
+async fn plan_creation(session: &mut Session, file: &File, edit: &FileEdit) -> Result<Planned> {
+    let mut snapshot = Snapshot::new(file.path.clone(), Text::new(), None);
+    if edit.version != snapshot.version {
+        return Err(Failure::Conflict(disk::missing(&file.path)));
+    }
+    if edit.edits.iter().any(|it| !it.old_text.is_empty()) {
+        return Err(Failure::Invalid(disk::missing(&file.path)));
+    }
+    let splices = replace::splices(&snapshot.text, edit)?;
+    let buffer = session.open(file).await?;
+    // The file may have been created or typed in meanwhile.
+    let is_missing = disk::file(session, &file.path).await?.0.content == Content::Missing;
+    let old = session.buffer(buffer)?;
+    if !is_missing && !old.text().is_empty() {
+        return Err(Failure::conflict(&file.path));
+    }
+    snapshot.base = Some((buffer, old.version()));
+    let text: String = splices.iter().map(|it| it.text.as_str()).collect();
+    let change = Change::Edit {
+        buffer,
+        base: old.version(),
+        splices: vec![Splice::new(Span::new(0, old.text().len()), text)],
+    };
+    Ok(Planned {
+        buffer,
+        snapshot,
+        splices,
+        change,
+        disk: None,
     })
 }
 
 async fn show(session: &mut Session, call: &Show) -> Result {
-    let file = session.file(&call.path).await?;
-    if file.content == Content::Missing {
-        return Err(Failure::Invalid(format!("{} does not exist", file.path)));
-    }
+    let (file, disk) = disk::existing_file(session, &call.path).await?;
     let buffer = session.open(&file).await?;
     // The next keys would go to the wrong place. For the same reason, nothing is selected.
     if !session.await_pause().await {
@@ -241,14 +280,16 @@ async fn show(session: &mut Session, call: &Show) -> Result {
         .following
         .propose(vec![Change::Show { buffer, address }])
         .await?;
-    Ok(json!({ "path": file.path }))
+    let mut result = json!({ "path": file.path });
+    disk::mark(&mut result, &file.path, disk);
+    Ok(result)
 }
 
 async fn save(session: &mut Session, call: &Save) -> Result {
-    let file = session.file(&call.path).await?;
+    let (file, disk) = disk::existing_file(session, &call.path).await?;
     let Content::Open(id) = file.content else {
         return Err(Failure::Invalid(format!(
-            "{} is not open; edit it first",
+            "{} is not open, so it has nothing to save; `edit` it first",
             file.path
         )));
     };
@@ -260,10 +301,17 @@ async fn save(session: &mut Session, call: &Save) -> Result {
     {
         return Err(Failure::conflict(&file.path));
     }
+    if disk == Some(OnDisk::Changed) {
+        return Err(Failure::changed_on_disk(&file.path));
+    }
     let buffer = session.buffer(id)?;
     if buffer.is_modified() {
         let (name, version) = (buffer.name().to_owned(), buffer.version());
-        session.following.put(id, version, &name).await?;
+        let saved = session.following.put(id, version, &name).await;
+        saved.map_err(|error| match session.following.file_error() {
+            Some(error) => Failure::unsaved(&file.path, error),
+            None => error.into(),
+        })?;
     }
     Ok(json!({ "path": file.path, "version": session.versions.keep(current) }))
 }
