@@ -89,11 +89,7 @@ fn refusals_do_not_name_what_the_tool_may_not_read() {
     let provider = |peer: &Peer| peer.state().meta().tool_of("Call").map(drop);
     ws.peer()
         .wait(|peer| provider(peer).is_none().then_some(()));
-    fs::write(
-        ws.home.path().join("data/apex/plugins/caller.toml"),
-        manifest,
-    )
-    .unwrap();
+    fs::write(ws.home.plugins().join("caller.toml"), manifest).unwrap();
     ws.home.ok(&["tool", "grant", "caller"]);
     ws.peer().wait(provider);
 
