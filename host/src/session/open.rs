@@ -365,6 +365,9 @@ impl Session {
             }
         }
         for opener in std::mem::take(&mut loading.openers) {
+            // The file had no piece. Its buffer must reach the UI before the reply, which releases
+            // the keys that wait for it.
+            self.settle();
             self.opened(opener, buffer, false);
         }
         self.authority.end_load(Shard::Buffer(buffer));
