@@ -4,6 +4,8 @@
 
 pub(crate) mod buffers;
 mod editorconfig;
+mod filter;
+mod git;
 pub(crate) mod search;
 pub(crate) mod walk;
 pub(crate) mod watch;
@@ -68,17 +70,22 @@ pub(crate) enum ProjectError {
 /// Returns the project root for files in a canonical directory. Files directly in the home
 /// directory or in `/` have none.
 pub(crate) fn root(directory: &Path) -> Option<&Path> {
-    let home = std::env::home_dir().map(|home| resolve(&home));
-    root_outside(directory, home.as_deref().unwrap_or(Path::new("/")))
+    root_outside(directory, &home())
+}
+
+fn home() -> PathBuf {
+    std::env::home_dir().map_or_else(|| "/".into(), |home| resolve(&home))
+}
+
+/// Returns whether any user can create a marker in a directory, as in /tmp.
+fn is_shared(directory: &Path) -> bool {
+    directory
+        .metadata()
+        .is_ok_and(|data| data.mode() & 0o1002 == 0o1002)
 }
 
 fn root_outside<'a>(directory: &'a Path, home: &Path) -> Option<&'a Path> {
     let is_eligible = |dir: &&Path| !home.starts_with(dir);
-    // Any user can create a marker in a directory such as /tmp.
-    let is_shared = |dir: &Path| {
-        dir.metadata()
-            .is_ok_and(|data| data.mode() & 0o1002 == 0o1002)
-    };
     let nearest = |markers: &[&str]| {
         directory
             .ancestors()
@@ -153,25 +160,28 @@ pub(crate) fn stored_settings(file: &Path) -> BTreeMap<String, String> {
 
 /// Returns the text of a configuration file, or `None` if there is no regular file at `path`.
 pub(crate) fn read_config(path: &Path) -> Result<Option<String>, ProjectError> {
+    let bytes = read_bounded(path, CONFIG_LEN_MAX).map_err(|source| ProjectError::Read {
+        path: path.to_owned(),
+        source,
+    })?;
+    // A byte order mark selects the encoding and is removed.
+    Ok(bytes.map(|bytes| encoding_rs::UTF_8.decode(&bytes).0.into_owned()))
+}
+
+/// Returns the bytes of a file, or `None` if there is no regular file at `path`.
+fn read_bounded(path: &Path, len_max: u64) -> io::Result<Option<Vec<u8>>> {
     if !path.is_file() {
         return Ok(None);
     }
-    let read = || -> io::Result<String> {
-        // Some regular files in /proc block their reader.
-        let flags = OFlags::RDONLY | OFlags::NONBLOCK | OFlags::CLOEXEC;
-        let file = File::from(rustix::fs::open(path, flags, Mode::empty())?);
-        let mut bytes = Vec::new();
-        file.take(CONFIG_LEN_MAX + 1).read_to_end(&mut bytes)?;
-        if bytes.len() as u64 > CONFIG_LEN_MAX {
-            return Err(io::Error::other("the file is larger than 1 MiB"));
-        }
-        // A byte order mark selects the encoding and is removed.
-        Ok(encoding_rs::UTF_8.decode(&bytes).0.into_owned())
-    };
-    read().map(Some).map_err(|source| ProjectError::Read {
-        path: path.to_owned(),
-        source,
-    })
+    // Some regular files in /proc block their reader.
+    let flags = OFlags::RDONLY | OFlags::NONBLOCK | OFlags::CLOEXEC;
+    let file = File::from(rustix::fs::open(path, flags, Mode::empty())?);
+    let (len, mut bytes) = (file.metadata()?.len(), Vec::new());
+    if len > len_max || file.take(len_max + 1).read_to_end(&mut bytes)? as u64 > len_max {
+        let message = format!("the file is larger than {} MiB", len_max >> 20);
+        return Err(io::Error::other(message));
+    }
+    Ok(Some(bytes))
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use std::sync::atomic::AtomicBool;
 use apex_core::text::Span;
 use grep_matcher::{LineTerminator, Matcher as _};
 use grep_regex::{RegexMatcher, RegexMatcherBuilder};
-use grep_searcher::{BinaryDetection, Searcher, SearcherBuilder, sinks};
+use grep_searcher::{BinaryDetection, Searcher, SearcherBuilder, Sink, SinkMatch};
 use rustix::fs::{Mode, OFlags};
 
 use super::buffers::Buffers;
@@ -142,21 +142,14 @@ struct Worker<'a> {
 
 impl Worker<'_> {
     fn search(&mut self, path: &Path) -> io::Result<()> {
-        let (mut batch, mut is_private) = (Batch::new(self.emit), None);
-        let sink = sinks::Bytes(|number, line| {
-            if *is_private.get_or_insert_with(|| self.buffers.is_private(path))
-                || !self.walk.admit()
-            {
-                return Ok(false);
-            }
-            batch.push(line_match(
-                &self.matcher,
-                self.walk.relative(path),
-                number - 1,
-                line,
-            ));
-            Ok(true)
-        });
+        let sink = FileSink {
+            path,
+            matcher: &self.matcher,
+            walk: self.walk,
+            buffers: self.buffers,
+            batch: Batch::new(self.emit),
+            has_matched: false,
+        };
         if let Some(text) = self.buffers.unsaved.get(path) {
             return self
                 .searcher
@@ -173,6 +166,40 @@ impl Worker<'_> {
             },
             sink,
         )
+    }
+}
+
+/// Receives the matching lines of one file.
+struct FileSink<'a> {
+    path: &'a Path,
+    matcher: &'a RegexMatcher,
+    walk: &'a Walk<'a>,
+    buffers: &'a Buffers,
+    batch: Batch<'a, LineMatch>,
+    has_matched: bool,
+}
+
+impl Sink for FileSink<'_> {
+    type Error = io::Error;
+
+    fn matched(&mut self, _: &Searcher, found: &SinkMatch<'_>) -> io::Result<bool> {
+        if !self.has_matched && self.buffers.is_private(self.path) || !self.walk.admit() {
+            return Ok(false);
+        }
+        self.has_matched = true;
+        let line = found.line_number().map_or(0, |number| number - 1);
+        let path = self.walk.relative(self.path);
+        self.batch
+            .push(line_match(self.matcher, path, line, found.bytes()));
+        Ok(true)
+    }
+
+    fn binary_data(&mut self, _: &Searcher, _: u64) -> io::Result<bool> {
+        // The matches so far would look like all of the file's matches.
+        if self.has_matched {
+            return Err(io::Error::other("the rest of the file is binary"));
+        }
+        Ok(false)
     }
 }
 

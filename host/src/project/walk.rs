@@ -1,13 +1,13 @@
-//! Walks a project's files in parallel, honouring ignore files. Symbolic links are not followed.
+//! Walks a project's files in parallel. Symbolic links are not followed.
 
 use std::os::unix::ffi::OsStrExt as _;
-use std::path::Path;
-use std::sync::OnceLock;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::{Arc, OnceLock};
 
-use ignore::{WalkBuilder, WalkState};
+use ignore::{DirEntry, WalkBuilder, WalkState};
 
-use super::VCS_MARKERS;
+use super::filter::{Filter, Rules};
 use crate::files::name_of;
 
 /// How many paths are passed on at once.
@@ -18,7 +18,7 @@ const BATCH_COUNT: usize = 1024;
 pub(crate) struct Summary {
     /// Whether there were more results than the limit.
     pub(crate) is_truncated: bool,
-    /// The first path that could not be read, and why.
+    /// The first path that could not be read, why, and how many others there were.
     pub(crate) problem: Option<String>,
 }
 
@@ -29,6 +29,7 @@ pub(super) struct Walk<'a> {
     limit: usize,
     count: AtomicUsize,
     problem: OnceLock<String>,
+    problem_count: AtomicUsize,
 }
 
 impl<'a> Walk<'a> {
@@ -39,16 +40,21 @@ impl<'a> Walk<'a> {
             limit,
             count: AtomicUsize::new(0),
             problem: OnceLock::new(),
+            problem_count: AtomicUsize::new(0),
         }
     }
 
     /// Passes each regular file to one of the visitors, which are created one per thread.
     pub(super) fn run<V: FnMut(&Path) + Send>(&self, visitor: impl Fn() -> V) {
-        builder(self.directory).build_parallel().run(|| {
-            let mut visit = visitor();
+        let filter = &Filter::new(self.directory);
+        let mut builder = WalkBuilder::new(self.directory);
+        builder.standard_filters(false).build_parallel().run(|| {
+            let (mut visit, mut parent) = (visitor(), Parent::default());
             Box::new(move |entry| {
                 match entry {
                     _ if self.is_over() => return WalkState::Quit,
+                    Ok(entry) if entry.depth() == 0 => {}
+                    Ok(entry) if !parent.includes(filter, &entry) => return WalkState::Skip,
                     Ok(entry) if entry.file_type().is_some_and(|kind| kind.is_file()) => {
                         visit(entry.path());
                     }
@@ -58,6 +64,9 @@ impl<'a> Walk<'a> {
                 WalkState::Continue
             })
         });
+        for problem in filter.take_problems() {
+            self.report(problem);
+        }
     }
 
     /// Counts a result. Returns false if it exceeds the limit.
@@ -71,6 +80,7 @@ impl<'a> Walk<'a> {
 
     pub(super) fn report(&self, problem: String) {
         self.problem.get_or_init(|| problem);
+        self.problem_count.fetch_add(1, Ordering::Relaxed);
     }
 
     /// Returns the name of a file relative to the directory. `Path::strip_prefix` is much slower.
@@ -81,26 +91,33 @@ impl<'a> Walk<'a> {
     }
 
     pub(super) fn finish(self) -> Summary {
+        let describe = |first| match self.problem_count.into_inner() {
+            1 => first,
+            count => format!("{first}, and {} more", count - 1),
+        };
         Summary {
             is_truncated: self.count.into_inner() > self.limit,
-            problem: self.problem.into_inner(),
+            problem: self.problem.into_inner().map(describe),
         }
     }
 }
 
-/// Returns a walker over the entries that belong to a project.
-pub(super) fn builder(directory: &Path) -> WalkBuilder {
-    // Inside a repository, a `.gitignore` above its root must not apply.
-    let is_in_git = directory.ancestors().any(|dir| dir.join(".git").exists());
-    let mut builder = WalkBuilder::new(directory);
-    builder
-        .hidden(false)
-        .require_git(is_in_git)
-        .filter_entry(|entry| {
-            let name = entry.file_name();
-            VCS_MARKERS.iter().all(|marker| name != *marker)
-        });
-    builder
+/// The directory of a thread's previous entry. It saves locking the filter for every file.
+#[derive(Default)]
+struct Parent {
+    path: PathBuf,
+    rules: Arc<Rules>,
+}
+
+impl Parent {
+    fn includes(&mut self, filter: &Filter, entry: &DirEntry) -> bool {
+        let path = entry.path().parent().unwrap_or(Path::new("/"));
+        if self.path.as_os_str() != path.as_os_str() {
+            (self.path, self.rules) = (path.to_owned(), filter.rules(path));
+        }
+        let is_directory = entry.file_type().is_some_and(|kind| kind.is_dir());
+        filter.includes(&self.rules, entry.path(), is_directory)
+    }
 }
 
 /// Lists up to `limit` files under a directory, by their relative names. Blocks.

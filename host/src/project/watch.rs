@@ -3,20 +3,21 @@
 //! An inotify event only marks its directory. Changes come from comparing that directory with its
 //! previous listing, which also covers ignore rules, moved trees and lost events.
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::io;
 use std::mem::MaybeUninit;
 use std::os::fd::OwnedFd;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
+use std::{fs, io};
 
 use rustix::fs::inotify::{self, CreateFlags, ReadFlags, WatchFlags};
 use rustix::io::Errno;
 use tokio::io::Interest;
 use tokio::io::unix::AsyncFd;
 
-use super::walk;
+use super::filter::Filter;
 
 const DIRECTORY_COUNT_MAX: usize = 20_000;
 /// How long events are collected before their directories are read.
@@ -99,10 +100,14 @@ impl Watcher {
     /// Returns the changes since the previous scan. Blocks.
     pub(crate) fn scan(&mut self) -> Result<Vec<(PathBuf, Change)>, WatchError> {
         self.read_events();
+        let filter = LazyCell::new({
+            let root = self.root.clone();
+            move || Filter::new(&root)
+        });
         let mut changes = Vec::new();
         while let Some(path) = self.dirty.pop_first() {
             let old = self.directories.remove(&path).unwrap_or_default();
-            let new = self.read_directory(&path)?;
+            let new = self.read_directory(&path, &filter)?;
             if new.watch != old.watch && self.watches.get(&old.watch) == Some(&path) {
                 self.watches.remove(&old.watch);
                 // The kernel has already dropped the watch of a deleted directory.
@@ -143,9 +148,11 @@ impl Watcher {
         let mut reader = inotify::Reader::new(self.inotify.get_ref(), &mut bytes);
         let mut affects_all = false;
         while let Ok(event) = reader.next() {
+            let directory = self.watches.get(&event.wd());
             affects_all |= event.events().contains(ReadFlags::QUEUE_OVERFLOW)
-                || [Some(c".gitignore"), Some(c".ignore")].contains(&event.file_name());
-            self.dirty.extend(self.watches.get(&event.wd()).cloned());
+                || [Some(c".gitignore"), Some(c".ignore")].contains(&event.file_name())
+                || directory.is_none() && event.file_name() == Some(c"index");
+            self.dirty.extend(directory.cloned());
         }
         if affects_all {
             self.dirty.extend(self.directories.keys().cloned());
@@ -153,7 +160,7 @@ impl Watcher {
     }
 
     /// Watches and then lists a directory. One that has left the project is empty and has watch 0.
-    fn read_directory(&mut self, path: &Path) -> Result<Directory, WatchError> {
+    fn read_directory(&mut self, path: &Path, filter: &Filter) -> Result<Directory, WatchError> {
         let parent = path
             .parent()
             .and_then(|parent| self.directories.get(parent));
@@ -169,9 +176,17 @@ impl Watcher {
             Err(error) => return Err(io::Error::from(error).into()),
         };
         self.watches.insert(watch, path.to_owned());
-        let listing = walk::builder(path).max_depth(Some(1)).build().flatten();
+        let rules = filter.rules(path);
+        if let Some(git_directory) = rules.git_directory() {
+            // Without this watch, only the tracking of an ignored file goes unnoticed.
+            inotify::add_watch(self.inotify.get_ref(), git_directory, EVENTS).ok();
+        }
+        let listing = fs::read_dir(path).into_iter().flatten().flatten();
         let entries = listing
-            .filter(|entry| entry.depth() == 1)
+            .filter(|entry| {
+                let is_directory = entry.file_type().is_ok_and(|kind| kind.is_dir());
+                filter.includes(&rules, &entry.path(), is_directory)
+            })
             .filter_map(|entry| {
                 let data = entry.metadata().ok()?;
                 let (inode, len, changed) =
@@ -185,7 +200,7 @@ impl Watcher {
                         changed,
                     })?
                 };
-                Some((entry.into_path(), kind))
+                Some((entry.path(), kind))
             });
         Ok(Directory {
             watch,

@@ -3,6 +3,8 @@
 use std::fs;
 use std::os::unix::fs::symlink;
 
+use apex_tests::harness::home::Patience;
+
 use super::workspace::Workspace;
 
 #[test]
@@ -157,4 +159,21 @@ fn a_watch_follows_new_and_moved_directories_and_honours_ignore_files() {
     assert!(!ws.call("events").contains("ignored"));
     ws.write(".gitignore", "");
     ws.wait_event("@/c/e/ignored.o 1");
+}
+
+#[test]
+fn a_watch_notices_that_an_ignored_file_becomes_tracked() {
+    let ws = Workspace::new("caller", false);
+    ws.write(".git/config", "");
+    ws.home.git(&["init"]);
+    ws.write(".gitignore", "/target\n");
+    ws.write("target/kept", "");
+    ws.check(&[("watch,@", "ok")]);
+    let patience = Patience::new();
+    while !ws.call("events").contains("@/a.txt 2") {
+        patience.check(|| "the watch has not begun".into());
+        ws.write("a.txt", "changed");
+    }
+    ws.home.git(&["add", "-f", "target/kept"]);
+    ws.wait_event("@/target/kept 1");
 }

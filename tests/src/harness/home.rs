@@ -192,6 +192,13 @@ impl Home {
     /// Runs a git command that must succeed.
     #[track_caller]
     pub fn git(&self, arguments: &[&str]) {
+        drop(self.git_output(arguments));
+    }
+
+    /// Runs a git command that must succeed, and returns what it printed.
+    #[must_use]
+    #[track_caller]
+    pub fn git_output(&self, arguments: &[&str]) -> String {
         let identity = ["-c", "user.name=Ada", "-c", "user.email=ada@example.org"];
         let mut git = self.program(Path::new("git"), &identity);
         // A git hook that runs the tests sets these to the checkout's own repository.
@@ -200,6 +207,7 @@ impl Home {
         }
         let ended = Ended::new(git.args(arguments).output().unwrap());
         assert_eq!(ended.code, Some(0), "{}{}", ended.text(), ended.stderr);
+        ended.text()
     }
 
     /// Commits the user's files to a new git repository.

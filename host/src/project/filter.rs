@@ -1,0 +1,202 @@
+//! Decides which directory entries belong to a project.
+//!
+//! 1. As in git, an entry belongs if it is tracked or not ignored. A nested repository has its own
+//!    rules and index.
+//! 2. `.ignore` files take precedence, even for tracked files.
+//! 3. The home directory and its ancestors are not projects, so their git files have no effect.
+//!
+//! The `ignore` crate matches the patterns. Its walker would apply them too, but it does not know
+//! the index and cannot be kept from reading the home directory's rules.
+
+use std::collections::BTreeMap;
+use std::ffi::OsString;
+use std::os::unix::ffi::OsStrExt as _;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, OnceLock};
+
+use ignore::gitignore::{Gitignore, GitignoreBuilder};
+
+use super::git::{Config, INDEX_LEN_MAX, Index, Repository};
+use super::{CONFIG_LEN_MAX, VCS_MARKERS, home, is_shared, read_bounded};
+use crate::lock::lock;
+
+/// Reads each ignore file and index at most once, so it serves one walk.
+pub(super) struct Filter {
+    top: PathBuf,
+    home: PathBuf,
+    user_config: Config,
+    rules: Mutex<BTreeMap<OsString, Arc<Rules>>>,
+    index_budget_len: Mutex<usize>,
+    /// The files that could not be read, and why.
+    problems: Mutex<Vec<String>>,
+}
+
+/// The rules for the entries of one directory.
+#[derive(Clone, Default)]
+pub(super) struct Rules {
+    /// The patterns of `.ignore` files, in rising precedence.
+    search_patterns: Vec<Arc<Gitignore>>,
+    git_patterns: Vec<Arc<Gitignore>>,
+    work_tree: Option<Arc<WorkTree>>,
+    /// Whether git ignores the directory, and so everything in it that is not tracked.
+    is_ignored: bool,
+}
+
+struct WorkTree {
+    root: PathBuf,
+    repository: Repository,
+    /// Read when the first entry is ignored.
+    index: OnceLock<Index>,
+}
+
+impl Filter {
+    /// Returns a filter for the entries under a canonical directory, even an ignored one.
+    pub(super) fn new(top: &Path) -> Self {
+        Self {
+            top: top.to_owned(),
+            home: home(),
+            user_config: Config::of_user(),
+            rules: Mutex::default(),
+            index_budget_len: Mutex::new(INDEX_LEN_MAX),
+            problems: Mutex::default(),
+        }
+    }
+
+    pub(super) fn rules(&self, directory: &Path) -> Arc<Rules> {
+        if let Some(rules) = lock(&self.rules).get(directory.as_os_str()) {
+            return Arc::clone(rules);
+        }
+        let rules = Arc::new(self.read_rules(directory));
+        Arc::clone(lock(&self.rules).entry(directory.into()).or_insert(rules))
+    }
+
+    /// Returns whether an entry belongs to the project, given the rules of its parent.
+    pub(super) fn includes(&self, rules: &Rules, path: &Path, is_directory: bool) -> bool {
+        let name = path.file_name().unwrap_or_default();
+        if VCS_MARKERS.iter().any(|marker| name == *marker)
+            || verdict(&rules.search_patterns, path, is_directory) == Some(true)
+        {
+            return false;
+        }
+        !rules.ignores(path, is_directory)
+            || (rules.work_tree.as_ref()).is_some_and(|it| self.is_tracked(it, path, is_directory))
+    }
+
+    pub(super) fn take_problems(&self) -> Vec<String> {
+        std::mem::take(&mut lock(&self.problems))
+    }
+
+    fn is_tracked(&self, work_tree: &WorkTree, path: &Path, is_directory: bool) -> bool {
+        let repository = &work_tree.repository;
+        let index = work_tree.index.get_or_init(|| {
+            let index = repository.read_index(&mut lock(&self.index_budget_len));
+            index.unwrap_or_else(|error| {
+                let path = repository.git_directory.join("index");
+                lock(&self.problems).push(format!("{}: {error}", path.display()));
+                Index::default()
+            })
+        });
+        let path = path.strip_prefix(&work_tree.root).unwrap_or(path);
+        let path = path.as_os_str().as_bytes();
+        index.contains(path) || is_directory && index.contains_below(path)
+    }
+
+    fn read_rules(&self, directory: &Path) -> Rules {
+        let parent = directory.parent().map(|parent| self.rules(parent));
+        let mut rules = parent.map(Arc::unwrap_or_clone).unwrap_or_default();
+        let is_above = directory != self.top && self.top.starts_with(directory);
+        rules.is_ignored = !is_above && directory != self.top && rules.ignores(directory, true);
+        let own = self.patterns(directory, &directory.join(".ignore"), false);
+        rules.search_patterns.extend(own);
+        if is_above && (self.home.starts_with(directory) || is_shared(directory)) {
+            rules.leave_repository();
+            return rules;
+        }
+        if let Some(repository) = Repository::open(directory, &self.user_config) {
+            let config = &repository.config;
+            let files = [
+                directory.join(&config.excludes_file),
+                repository.exclude_file(),
+            ];
+            let read = |file: &PathBuf| self.patterns(directory, file, config.ignores_case);
+            rules.leave_repository();
+            rules.git_patterns = files.iter().filter_map(read).collect();
+            rules.work_tree = Some(Arc::new(WorkTree {
+                root: directory.to_owned(),
+                repository,
+                index: OnceLock::new(),
+            }));
+        } else if directory.join(".jj").exists() {
+            rules.leave_repository();
+        }
+        if directory == self.top && rules.work_tree.is_none() {
+            let file = directory.join(&self.user_config.excludes_file);
+            let user = self.patterns(directory, &file, false);
+            rules.git_patterns.splice(..0, user);
+        }
+        let file = directory.join(".gitignore");
+        // Git does not follow a link here.
+        if file.symlink_metadata().is_ok_and(|data| data.is_file()) {
+            let work_tree = rules.work_tree.as_ref();
+            let ignores_case = work_tree.is_some_and(|it| it.repository.config.ignores_case);
+            let own = self.patterns(directory, &file, ignores_case);
+            rules.git_patterns.extend(own);
+        }
+        rules
+    }
+
+    /// Reads a file of patterns that are relative to `base`.
+    fn patterns(&self, base: &Path, file: &Path, ignores_case: bool) -> Option<Arc<Gitignore>> {
+        let report = |error: &dyn std::error::Error| {
+            lock(&self.problems).push(format!("{}: {error}", file.display()));
+        };
+        let bytes = read_bounded(file, CONFIG_LEN_MAX).inspect_err(|error| report(error));
+        let bytes = bytes.ok()??;
+        let mut builder = GitignoreBuilder::new(base);
+        builder.allow_unclosed_class(false);
+        builder.case_insensitive(ignores_case).ok()?;
+        for line in encoding_rs::UTF_8.decode(&bytes).0.lines() {
+            // As in git, an invalid pattern matches nothing.
+            builder.add_line(None, &escape_braces(line)).ok();
+        }
+        let patterns = builder.build().inspect_err(|error| report(error));
+        patterns.ok().map(Arc::new)
+    }
+}
+
+impl Rules {
+    /// Returns the directory with the index that these rules depend on.
+    pub(super) fn git_directory(&self) -> Option<&Path> {
+        Some(&self.work_tree.as_ref()?.repository.git_directory)
+    }
+
+    fn leave_repository(&mut self) {
+        (self.git_patterns, self.work_tree, self.is_ignored) = (Vec::new(), None, false);
+    }
+
+    fn ignores(&self, path: &Path, is_directory: bool) -> bool {
+        self.is_ignored
+            || verdict(&self.search_patterns, path, is_directory)
+                .or_else(|| verdict(&self.git_patterns, path, is_directory))
+                .unwrap_or(false)
+    }
+}
+
+/// Returns whether the last pattern that matches a path excludes it, if any matches.
+fn verdict(patterns: &[Arc<Gitignore>], path: &Path, is_directory: bool) -> Option<bool> {
+    let mut matches = (patterns.iter().rev()).map(|it| it.matched(path, is_directory));
+    matches.find(|it| !it.is_none()).map(|it| it.is_ignore())
+}
+
+/// Git reads braces literally, but the matcher would expand them.
+fn escape_braces(pattern: &str) -> String {
+    let (mut escaped, mut follows_backslash) = (String::new(), false);
+    for c in pattern.chars() {
+        if matches!(c, '{' | '}') && !follows_backslash {
+            escaped.push('\\');
+        }
+        escaped.push(c);
+        follows_backslash = c == '\\' && !follows_backslash;
+    }
+    escaped
+}

@@ -1,0 +1,119 @@
+//! The few git settings that decide which files belong to a project.
+
+use std::env;
+use std::path::{Path, PathBuf};
+
+use crate::project::read_config;
+
+/// The most files that one configuration file includes, directly or not.
+const INCLUDE_COUNT_MAX: usize = 16;
+const SHA1_LEN: usize = 20;
+const SHA256_LEN: usize = 32;
+
+#[derive(Clone, Debug)]
+pub(in crate::project) struct Config {
+    /// A relative path starts at the root of the work tree.
+    pub(in crate::project) excludes_file: PathBuf,
+    pub(in crate::project) ignores_case: bool,
+    /// The length of an object id, in bytes.
+    pub(super) hash_len: usize,
+}
+
+impl Config {
+    /// Returns the settings of the system and the user.
+    pub(in crate::project) fn of_user() -> Self {
+        let variable = |name| env::var_os(name).map(PathBuf::from);
+        let directory = variable("XDG_CONFIG_HOME").filter(|path| path.is_absolute());
+        let directory = directory.unwrap_or_else(|| expand_home("~/.config"));
+        let mut config = Self {
+            excludes_file: directory.join("git/ignore"),
+            ignores_case: false,
+            hash_len: SHA1_LEN,
+        };
+        config.read(&variable("GIT_CONFIG_SYSTEM").unwrap_or_else(|| "/etc/gitconfig".into()));
+        if let Some(path) = variable("GIT_CONFIG_GLOBAL") {
+            config.read(&path);
+        } else {
+            config.read(&directory.join("git/config"));
+            config.read(&expand_home("~/.gitconfig"));
+        }
+        config
+    }
+
+    /// Applies the settings of a file, if it can be read. Conditional includes are not followed.
+    pub(super) fn read(&mut self, path: &Path) {
+        self.include(path, &mut 0);
+    }
+
+    fn include(&mut self, path: &Path, include_count: &mut usize) {
+        let text = read_config(path).ok().flatten().unwrap_or_default();
+        let mut section = String::new();
+        for mut line in text.lines().map(str::trim_start) {
+            if let Some((name, rest)) = line.strip_prefix('[').and_then(|it| it.split_once(']')) {
+                (section, line) = (name.to_ascii_lowercase(), rest);
+            }
+            let (key, value) = line.split_once('=').unwrap_or((line, "true"));
+            let value = unquote(value);
+            match (section.as_str(), key.trim().to_ascii_lowercase().as_str()) {
+                ("core", "excludesfile") => self.excludes_file = expand_home(&value),
+                ("core", "ignorecase") => {
+                    self.ignores_case =
+                        ["true", "yes", "on", "1"].contains(&&*value.to_lowercase());
+                }
+                ("extensions", "objectformat") if value == "sha256" => self.hash_len = SHA256_LEN,
+                ("include", "path") if *include_count < INCLUDE_COUNT_MAX => {
+                    *include_count += 1;
+                    self.include(
+                        &path.with_file_name("").join(expand_home(&value)),
+                        include_count,
+                    );
+                }
+                _ => {}
+            }
+        }
+    }
+}
+
+/// Removes the quotes, escapes and comment from a value.
+fn unquote(text: &str) -> String {
+    let (mut value, mut is_quoted) = (String::new(), false);
+    let mut chars = text.chars();
+    while let Some(c) = chars.next() {
+        match c {
+            '"' => is_quoted = !is_quoted,
+            '\\' => value.extend(chars.next()),
+            '#' | ';' if !is_quoted => break,
+            _ => value.push(c),
+        }
+    }
+    value.trim().into()
+}
+
+fn expand_home(name: &str) -> PathBuf {
+    match name.strip_prefix("~/").zip(env::home_dir()) {
+        Some((rest, home)) => home.join(rest),
+        None => name.into(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+    use crate::disk::testing::TempDir;
+
+    #[test]
+    fn values_are_unquoted_and_an_include_loop_ends() {
+        let temp = TempDir::new();
+        let main = "\u{feff}[Core] ignoreCase\r\n[include]\r\n\tpath = more ; comment\r\n\
+                    [core \"other\"]\r\nexcludesfile = wrong\r\n";
+        let more = "[core]\nexcludesFile = \"my #1\" # comment\n[include]\npath = more\n";
+        fs::write(temp.path().join("main"), main).unwrap();
+        fs::write(temp.path().join("more"), more).unwrap();
+        let mut config = Config::of_user();
+        config.read(&temp.path().join("main"));
+        assert_eq!(config.excludes_file, Path::new("my #1"));
+        assert!(config.ignores_case);
+    }
+}
