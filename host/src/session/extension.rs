@@ -57,10 +57,7 @@ impl Session {
             Request::RunCommand(submission) => exec::submit(self, asker, submission),
             Request::OpenChannel => channel::subscribe(self, asker, client.peer),
             Request::ToTool(message) => channel::receive(self, asker, &message),
-            Request::Preview { path, skip } => self.background.run(
-                move || preview::read(&path, skip),
-                move |session, answer| session.answer(asker, answer),
-            ),
+            Request::Preview { path, skip } => preview::request(self, asker, path, skip),
             Request::History(request) => history::request(self, asker, request),
             Request::Agent(root, request) => agent::handle(self, asker, root, request),
             Request::Shell(request) => super::shell::handle(self, asker, request),

@@ -6,14 +6,32 @@ use std::path::Path;
 
 use apex_core::message::extension::overlay::{PREVIEW_LINE_COUNT_MAX, PREVIEW_LINE_LEN_MAX};
 use apex_core::message::{Answer, ErrorCode, ErrorMessage};
+use apex_core::node::authority::Asker;
+use apex_core::private::is_private_name;
+use apex_core::state::State;
 
-use crate::files::path_of;
+use super::Session;
+use crate::files::paths;
+use crate::project::buffers::Buffers;
 
 /// How far into a file a preview can reach, in bytes.
 const READ_LEN_MAX: u64 = 64 << 20;
 
-pub(super) fn read(name: &str, skip: u32) -> Result<Answer, ErrorMessage> {
-    lines(&path_of(name), skip)
+pub(super) fn request(session: &Session, asker: Asker, name: String, skip: u32) {
+    let state = session.authority.node().state().clone();
+    session.background.run(
+        move || read(&state, &name, skip),
+        move |session, answer| session.answer(asker, answer),
+    );
+}
+
+fn read(state: &State, name: &str, skip: u32) -> Result<Answer, ErrorMessage> {
+    let path = paths::canonical(name);
+    if is_private_name(state, name) || Buffers::of(state, |_| false).is_private(&path) {
+        let message = "no preview: the file is private";
+        return Err(ErrorMessage::new(ErrorCode::Denied, message));
+    }
+    lines(&path, skip)
         .map(Answer::Lines)
         .map_err(|error| ErrorMessage::new(ErrorCode::NotFound, format!("no preview: {error}")))
 }

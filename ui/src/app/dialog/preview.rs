@@ -7,6 +7,7 @@ use apex_core::message::extension::overlay::{
     Location, PREVIEW_LINE_COUNT_MAX, PREVIEW_LINE_LEN_MAX,
 };
 use apex_core::message::{Answer, ErrorMessage};
+use apex_core::private::is_private_name;
 use apex_core::text::Span;
 
 use crate::app::workspace::Workspace;
@@ -33,7 +34,14 @@ impl Preview {
             return;
         }
         let (state, skipped) = (ws.state(), lines_before(&location));
-        if let Some(buffer) = state
+        // The daemon checks where links lead.
+        if is_private_name(state, &location.path) {
+            self.excerpt = Some(Excerpt {
+                location,
+                skipped,
+                lines: Err("no preview: the file is private".into()),
+            });
+        } else if let Some(buffer) = state
             .buffer_named(&location.path)
             .and_then(|id| state.buffer(id))
         {
