@@ -32,4 +32,5 @@ pub use self::engine::Engine;
 pub use self::env::{Env, directory};
 pub use self::error::OFFLINE;
 pub use self::job::{Job, JobResult};
+pub use self::location::pasted::PastedLocation;
 pub use self::table::{Command, Completion, commands, completions, find, help, is_tool_command};

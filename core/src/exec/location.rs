@@ -3,6 +3,8 @@
 //! Output does not say where a file name starts, and names may contain spaces. The parser therefore
 //! finds each line number and lists the names that could precede it. The file system decides.
 
+pub(super) mod pasted;
+
 use alloc::format;
 use alloc::string::String;
 use alloc::vec;

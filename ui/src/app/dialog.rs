@@ -6,7 +6,9 @@
 mod list;
 mod picker;
 mod preview;
+mod query;
 mod sources;
+mod unlisted;
 
 use std::collections::VecDeque;
 
@@ -295,6 +297,9 @@ impl Dialogs {
             } => {
                 let event = if is_prompt {
                     Event::Submitted(id, choice.query)
+                } else if choice.index.is_none() && !choice.is_alternate {
+                    // The user picked a file that is not one of the tool's items.
+                    Event::Cancelled(id)
                 } else {
                     Event::Picked(id, choice)
                 };
@@ -336,7 +341,7 @@ impl Dialogs {
         answer: &Result<Answer, ErrorMessage>,
     ) {
         let Some(dialog) = &mut self.open else { return };
-        dialog.picker.preview.on_reply(request, answer);
+        dialog.picker.on_reply(request, answer);
         if let Owner::Sessions(id, name) = &dialog.owner
             && *id == request
         {

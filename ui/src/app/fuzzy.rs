@@ -1,13 +1,24 @@
 //! Fuzzy matching for pickers and the completion menu.
 
+use std::borrow::Cow;
 use std::cell::RefCell;
 
 use nucleo_matcher::pattern::{AtomKind, CaseMatching, Normalization, Pattern};
 use nucleo_matcher::{Config, Matcher, Utf32Str};
+use unicode_normalization::{UnicodeNormalization as _, is_nfc};
 
 thread_local! {
     /// Scratch memory, which is too large to allocate for each key.
     static MATCHER: RefCell<Matcher> = RefCell::new(Matcher::new(Config::DEFAULT.match_paths()));
+}
+
+/// Returns a text in Unicode normal form C.
+pub(super) fn composed(text: &str) -> Cow<'_, str> {
+    if text.is_ascii() || is_nfc(text) {
+        text.into()
+    } else {
+        text.nfc().collect::<String>().into()
+    }
 }
 
 /// Words that must all match, in any order. Case matters only in a word with a capital letter.
@@ -17,7 +28,7 @@ pub(super) struct Query(Pattern);
 impl Query {
     pub(super) fn new(text: &str) -> Self {
         Self(Pattern::new(
-            text,
+            &composed(text),
             CaseMatching::Smart,
             Normalization::Smart,
             AtomKind::Fuzzy,
@@ -30,14 +41,15 @@ impl Query {
 
     /// Returns how well a text matches, if it does. Higher is better.
     pub(super) fn score(&self, text: &str) -> Option<u32> {
-        let mut chars = Vec::new();
-        MATCHER.with_borrow_mut(|matcher| self.0.score(Utf32Str::new(text, &mut chars), matcher))
+        let (text, mut chars) = (composed(text), Vec::new());
+        MATCHER.with_borrow_mut(|matcher| self.0.score(Utf32Str::new(&text, &mut chars), matcher))
     }
 
     /// Returns the indices of the grapheme clusters that match.
     pub(super) fn indices(&self, text: &str) -> Vec<u32> {
         let (mut chars, mut indices) = (Vec::new(), Vec::new());
-        let text = Utf32Str::new(text, &mut chars);
+        let text = composed(text);
+        let text = Utf32Str::new(&text, &mut chars);
         let score = MATCHER.with_borrow_mut(|matcher| self.0.indices(text, matcher, &mut indices));
         score.map_or_else(Vec::new, |_| indices)
     }

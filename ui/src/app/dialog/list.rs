@@ -1,11 +1,10 @@
 //! A picker's items, ranked a slice at a time so that a long list never delays a key.
 
-use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use apex_core::message::extension::overlay::Item;
+use apex_core::message::extension::overlay::{Item, Location};
 
-use crate::app::fuzzy::Query;
+use super::query::{Query, Score, is_path};
 use crate::view::floating::Row;
 
 /// The most text that one step matches, in bytes. Each item counts for a little more.
@@ -15,7 +14,7 @@ const ITEM_OVERHEAD_LEN: usize = 32;
 /// Orders matches, best first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Rank {
-    score: Reverse<u32>,
+    score: Score,
     len: usize,
     index: usize,
 }
@@ -31,11 +30,14 @@ pub(super) struct List {
     ranked_count: usize,
     /// The item that the user moved to. It stays selected when better ones arrive.
     chosen: Option<Rank>,
+    /// Whether the last item is a file that only the current query names.
+    has_unlisted: bool,
 }
 
 impl List {
-    pub(super) fn filter(&mut self, text: &str) {
-        self.query = Query::new(text);
+    pub(super) fn filter(&mut self, text: &str, directory: &str) {
+        self.remove_unlisted();
+        self.query = Query::new(text, directory);
         self.lowercase = text.to_lowercase();
         self.matches.clear();
         self.ranked_count = 0;
@@ -58,7 +60,7 @@ impl List {
                     item.label.len()
                 };
                 self.matches.insert(Rank {
-                    score: Reverse(score),
+                    score,
                     len,
                     index: self.ranked_count,
                 });
@@ -68,16 +70,54 @@ impl List {
         }
     }
 
-    fn score(&self, item: &Item) -> Option<u32> {
-        self.query.score(&item.label).or_else(|| {
+    fn score(&self, item: &Item) -> Option<Score> {
+        self.query.score(item).or_else(|| {
             let text = self
                 .searches_details
                 .then(|| format!("{} {}", item.label, item.detail).to_lowercase())?;
             self.lowercase
                 .split_whitespace()
                 .all(|word| text.contains(word))
-                .then_some(0)
+                .then_some(Score::WEAKEST)
         })
+    }
+
+    /// Returns the paths that the query may mean and that a list of paths lacks.
+    pub(super) fn missing_paths(&self) -> Vec<String> {
+        if !self.items.first().is_some_and(is_path) {
+            return Vec::new();
+        }
+        let best = self.matches.first().map_or(Score::WEAKEST, |it| it.score);
+        self.query.better_paths(best)
+    }
+
+    /// Adds the file that the query names to a complete and ranked list, as its best match.
+    pub(super) fn add_unlisted(&mut self, path: &str) {
+        self.matches.insert(Rank {
+            score: Score::UNLISTED,
+            len: 0,
+            index: self.items.len(),
+        });
+        self.items.push(Item {
+            label: path.into(),
+            detail: String::new(),
+            location: Some(Location::default()),
+        });
+        self.ranked_count += 1;
+        self.has_unlisted = true;
+    }
+
+    pub(super) fn remove_unlisted(&mut self) {
+        if std::mem::take(&mut self.has_unlisted) {
+            self.items.pop();
+            self.ranked_count -= 1;
+            self.matches.pop_first();
+            self.chosen = None;
+        }
+    }
+
+    pub(super) fn is_unlisted(&self, index: usize) -> bool {
+        self.has_unlisted && index + 1 == self.items.len()
     }
 
     pub(super) fn match_count(&self) -> usize {
@@ -90,10 +130,17 @@ impl List {
 
     /// Returns the index of the selected item.
     pub(super) fn selected(&self) -> Option<usize> {
-        self.chosen
-            .as_ref()
-            .or(self.matches.first())
-            .map(|rank| rank.index)
+        self.selected_rank().map(|rank| rank.index)
+    }
+
+    pub(super) fn selected_location(&self, directory: &str) -> Option<Location> {
+        let rank = self.selected_rank()?;
+        let location = self.items[rank.index].resolve(directory)?;
+        Some(self.query.position(location, rank.score))
+    }
+
+    fn selected_rank(&self) -> Option<&Rank> {
+        self.chosen.as_ref().or(self.matches.first())
     }
 
     fn position(&self) -> usize {
@@ -132,7 +179,7 @@ impl List {
             Row {
                 label,
                 detail,
-                matches: self.query.indices(label),
+                matches: self.query.indices(label, rank.score),
                 is_selected: self.selected() == Some(rank.index),
             }
         };
@@ -156,7 +203,7 @@ mod tests {
         let mut list = List::default();
         list.items
             .extend((0..100_000).map(|n| item(format!("src/file{n}.rs"))));
-        list.filter("file9999");
+        list.filter("file9999", "/");
         list.step();
         assert!(list.ranked_count < 20_000);
         while !list.is_ranked() {

@@ -1,10 +1,12 @@
 //! A line of input with an optional list and preview. It does not know where its items come from.
 
-use apex_core::ids::Millis;
+use apex_core::ids::{Millis, RequestId};
 use apex_core::message::extension::overlay::{self, Choice, Item, Location};
+use apex_core::message::{Answer, ErrorMessage};
 
 use super::list::List;
 use super::preview::Preview;
+use super::unlisted::Lookup;
 use crate::app::overlay::line;
 use crate::app::workspace::Workspace;
 use crate::input::key::UserInput;
@@ -28,7 +30,8 @@ pub(super) enum Step {
 pub(super) struct Picker {
     pub(super) options: overlay::Picker,
     pub(super) list: List,
-    pub(super) preview: Preview,
+    preview: Preview,
+    lookup: Lookup,
     pub(super) status: String,
     /// Counts the queries of a live picker.
     pub(super) generation: u64,
@@ -47,7 +50,7 @@ impl Picker {
     pub(super) fn new(options: overlay::Picker, shape: Shape, now: Millis) -> Self {
         let mut list = List::default();
         if !options.is_live {
-            list.filter(&options.query);
+            list.filter(&options.query, &options.directory);
         }
         Self {
             entry: Entry {
@@ -58,6 +61,7 @@ impl Picker {
             options,
             list,
             preview: Preview::default(),
+            lookup: Lookup::Unsent,
             status: String::new(),
             generation: 0,
             listed_generation: 0,
@@ -72,6 +76,10 @@ impl Picker {
     pub(super) fn add(&mut self, generation: u64, items: Vec<Item>, is_done: bool) {
         if generation != self.generation {
             return;
+        }
+        if !items.is_empty() {
+            self.list.remove_unlisted();
+            self.lookup = Lookup::Unsent;
         }
         if std::mem::replace(&mut self.listed_generation, generation) != generation {
             self.list = List::default();
@@ -148,14 +156,35 @@ impl Picker {
             self.is_complete = false;
             self.status.clear();
         } else {
-            self.list.filter(&self.entry.text);
+            self.list.filter(&self.entry.text, &self.options.directory);
+            self.lookup = Lookup::Unsent;
         }
+    }
+
+    pub(super) fn on_reply(&mut self, request: RequestId, answer: &Result<Answer, ErrorMessage>) {
+        self.preview.on_reply(request, answer);
+        if let Some(path) = self.lookup.on_reply(request, answer) {
+            self.list.add_unlisted(path);
+        }
+    }
+
+    /// Returns whether the list has all its rows, in their final order.
+    fn settle(&mut self, ws: &mut Workspace) -> bool {
+        if !self.is_complete || !self.list.is_ranked() {
+            return false;
+        }
+        if ws.session.is_offline() {
+            self.lookup = Lookup::Done;
+        } else if self.lookup == Lookup::Unsent {
+            self.lookup = Lookup::start(ws, &self.options.directory, &self.list.missing_paths());
+        }
+        self.lookup == Lookup::Done
     }
 
     /// Does a slice of work. Returns the user's choice once it is known.
     pub(super) fn advance(&mut self, ws: &mut Workspace) -> Option<Choice> {
         self.list.step();
-        let is_final = self.is_complete && self.list.is_ranked();
+        let is_final = self.settle(ws);
         let has_row = self.listed_generation == self.generation && self.list.selected().is_some();
         let step = self.step.take_if(|step| match step {
             // A live list only grows at its end.
@@ -172,6 +201,7 @@ impl Picker {
                     index: self
                         .list
                         .selected()
+                        .filter(|index| !self.list.is_unlisted(*index))
                         .and_then(|index| u32::try_from(index).ok()),
                     query: self.entry.text.clone(),
                     is_alternate: step == Step::Alternate,
@@ -184,7 +214,7 @@ impl Picker {
     }
 
     pub(super) fn location(&self) -> Option<Location> {
-        self.list.items[self.list.selected()?].resolve(&self.options.directory)
+        self.list.selected_location(&self.options.directory)
     }
 
     pub(super) fn areas(&self, ws: &Workspace) -> Areas {

@@ -1,0 +1,62 @@
+//! Asks the daemon about a path in a picker's query that no item spells out. The file may be
+//! ignored, outside the project, or named through `~`, `..` or a symbolic link.
+
+use apex_core::exec::path::join;
+use apex_core::ids::RequestId;
+use apex_core::message::extension::Request;
+use apex_core::message::extension::shell::{Mention, ShellRequest};
+use apex_core::message::{Answer, ErrorMessage};
+
+use crate::app::workspace::Workspace;
+
+/// The state of the lookup for one query.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Lookup {
+    #[default]
+    Unsent,
+    Waiting(RequestId),
+    Done,
+}
+
+impl Lookup {
+    pub(super) fn start(ws: &mut Workspace, directory: &str, paths: &[String]) -> Self {
+        let absolute = |name: &String| {
+            if name.starts_with("~/") {
+                name.clone()
+            } else {
+                join(directory, name)
+            }
+        };
+        let names: Vec<_> = paths.iter().map(absolute).collect();
+        if names.is_empty() {
+            return Self::Done;
+        }
+        let request = ShellRequest::Locate {
+            directory: directory.into(),
+            // With a line, a directory does not match.
+            mentions: vec![Mention {
+                names,
+                has_line: true,
+            }],
+        };
+        let id = ws.session.client.next_request();
+        ws.session.extensions.push((id, Request::Shell(request)));
+        Self::Waiting(id)
+    }
+
+    /// Returns the file, if this is the awaited reply and the file exists.
+    pub(super) fn on_reply<'a>(
+        &mut self,
+        request: RequestId,
+        answer: &'a Result<Answer, ErrorMessage>,
+    ) -> Option<&'a String> {
+        if *self != Self::Waiting(request) {
+            return None;
+        }
+        *self = Self::Done;
+        match answer {
+            Ok(Answer::Lines(lines)) => lines.get(1),
+            _ => None,
+        }
+    }
+}
