@@ -62,6 +62,7 @@ pub(crate) enum FileOperation {
 pub(crate) enum CommandEvent {
     Finished {
         output: String,
+        warning: Option<String>,
         error: Option<String>,
     },
     /// A 1.0 tool continues in the background, and might never report the end.

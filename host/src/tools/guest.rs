@@ -121,6 +121,8 @@ pub(super) enum Wish {
     Defer(Action),
     /// Adds to the output of a command.
     Print(u64, String),
+    /// Adds a warning to the result of a command.
+    Warn(u64, String),
 }
 
 impl Wish {
@@ -129,7 +131,11 @@ impl Wish {
         !self.is_end()
             && !matches!(
                 self,
-                Self::Propose { .. } | Self::Run(_) | Self::Defer(_) | Self::Print(..)
+                Self::Propose { .. }
+                    | Self::Run(_)
+                    | Self::Defer(_)
+                    | Self::Print(..)
+                    | Self::Warn(..)
             )
     }
 
@@ -204,6 +210,8 @@ pub struct Guest {
     pub(super) state: Arc<State>,
     /// What it asked for in this call.
     pub(super) wishes: Vec<Wish>,
+    /// The last warning that it logged in this call, for the command that the call finishes next.
+    pub(super) warning: Option<String>,
     /// Proposals not decided yet, those of this call among them.
     pub(super) undecided: usize,
     /// The tags of timers that run, those of this call among them.
@@ -255,6 +263,7 @@ impl Guest {
             identity,
             state,
             wishes: Vec::new(),
+            warning: None,
             undecided: 0,
             timers: BTreeSet::new(),
             inputs: BTreeMap::new(),
@@ -267,6 +276,7 @@ impl Guest {
     pub(super) fn begin_call(&mut self, budget: Budget) {
         self.budget = budget;
         self.wishes.clear();
+        self.warning = None;
         self.identity.log.begin_call();
     }
 

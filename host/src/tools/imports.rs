@@ -485,7 +485,11 @@ impl wit::proposals::Host for Guest {
 
 impl wit::desk::Host for Guest {
     fn log(&mut self, level: u32, text: String) {
+        const WARNING: u32 = 3;
         self.identity.log.push_tool(level, &text);
+        if level == WARNING {
+            self.warning = Some(visible(&text, apex_core::limits::MESSAGE_LEN_MAX / 2));
+        }
     }
 
     fn notify(&mut self, level: u32, text: String) -> Result<u64, Error> {
@@ -587,7 +591,11 @@ impl wit::desk::Host for Guest {
     }
 
     fn done(&mut self, call: u64, outcome: Result<(), Error>) {
-        self.requests.output_lens.remove(&call);
+        if self.requests.output_lens.remove(&call).is_some() {
+            let warning = self.warning.take();
+            self.wishes
+                .extend(warning.map(|text| Wish::Warn(call, text)));
+        }
         let outcome = outcome.map_err(|why| {
             error(
                 why.code,

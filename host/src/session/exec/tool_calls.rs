@@ -53,7 +53,12 @@ impl ToolCalls {
         for (_, call) in self.calls.extract_if(.., is_over) {
             let mut report = Report::default();
             match event {
-                CommandEvent::Finished { output, error } => {
+                CommandEvent::Finished {
+                    output,
+                    warning,
+                    error,
+                } => {
+                    report.warnings.extend(warning.clone());
                     report.output.clone_from(output);
                     report.error = error
                         .as_ref()

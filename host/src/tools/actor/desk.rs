@@ -63,6 +63,7 @@ struct RunningCommand {
     directory: String,
     /// The output so far, if a script ran it.
     script_output: Option<String>,
+    warning: Option<String>,
 }
 
 /// Which notice or rule of the tool is which of the session. Both come in the same order: the
@@ -174,6 +175,7 @@ impl Desk {
                     self.settings.insert(key.clone());
                     self.request(MetaOp::Setting { key, value });
                 }
+                Wish::Warn(call, text) => self.warn(call, text),
                 Wish::Done { call, outcome } => self.done(identity, call, outcome),
                 Wish::Follow(wanted) => patterns = Some(wanted),
                 Wish::Timer { tag, after_ms } => {
@@ -236,6 +238,12 @@ impl Desk {
         self.send_proposal(id, vec![Change::Append { name, text }], identity);
     }
 
+    fn warn(&mut self, call: u64, text: String) {
+        if let Some(command) = self.running.get_mut(&call) {
+            command.warning = Some(text);
+        }
+    }
+
     /// Finishes a command and reports its result.
     pub(super) fn done(&mut self, identity: &Identity, call: u64, outcome: Result<(), Error>) {
         let Some(command) = self.running.remove(&call) else {
@@ -249,10 +257,15 @@ impl Desk {
                 let message = visible(&error.message, apex_core::limits::MESSAGE_LEN_MAX / 2);
                 format!("{}: {message}", identity.tool)
             });
+            let warning = command.warning.map(|it| format!("{}: {it}", identity.tool));
             self.notify_script(
                 identity,
                 ExecId::new(call),
-                CommandEvent::Finished { output, error },
+                CommandEvent::Finished {
+                    output,
+                    warning,
+                    error,
+                },
             );
         }
     }
@@ -401,6 +414,7 @@ impl Desk {
         let command = RunningCommand {
             directory: working_directory(exec, state),
             script_output: is_script.then(String::new),
+            warning: None,
         };
         self.running.insert(call, command);
     }
