@@ -30,6 +30,8 @@ pub struct Apply {
     proposed: Vec<Edit>,
     /// A line of output for each edit that cannot be applied.
     skipped: Vec<String>,
+    /// Why the search may have missed matches.
+    omission: Option<String>,
 }
 
 impl Apply {
@@ -37,7 +39,10 @@ impl Apply {
         let body = call.body()?;
         let results = windows.results(body.id)?;
         let mut by_file: BTreeMap<String, Vec<Edit>> = BTreeMap::new();
-        for edit in results.edits(&body.text()?)? {
+        let edits = results.edits(&body.text()?)?.into_iter();
+        let (partial, edits): (Vec<_>, _) = edits.partition(|edit| edit.line.found.partial);
+        let why = Error::failed("the line is too long or is not UTF-8; edit it in its file");
+        for edit in edits {
             by_file
                 .entry(edit.line.found.path.clone())
                 .or_default()
@@ -55,7 +60,8 @@ impl Apply {
             loading: BTreeMap::new(),
             loaded: BTreeMap::new(),
             proposed: Vec::new(),
-            skipped: Vec::new(),
+            skipped: partial.iter().map(|edit| report(edit, &why)).collect(),
+            omission: results.omission.clone(),
         };
         for (path, edits) in by_file {
             match files::load(&format!("{}/{path}", results.root)) {
@@ -134,9 +140,11 @@ impl Apply {
         }
         // Editing the header puts the window into the same undo group as the files.
         let text = format!(
-            "{HEADER_MARK}Changed {} in {}. Putall saves, Undo reverts.\n",
+            "{HEADER_MARK}Changed {} in {}{}. Putall saves, Undo reverts. \
+             Binary, private and ignored files were not searched.\n",
             count(self.proposed.len(), "line"),
-            count(changes.len(), "file")
+            count(changes.len(), "file"),
+            self.shortfall().replace('\n', "\\n")
         );
         let header = session::lines(self.results, 0, 1)?
             .pop()
@@ -156,36 +164,42 @@ impl Apply {
                 .drain(..)
                 .for_each(|edit| results.record(edit));
         }
-        if self.skipped.is_empty() {
+        let shortfall = self.shortfall();
+        if shortfall.is_empty() {
             return Ok(());
         }
         self.skipped.sort();
         self.call.print(&self.skipped.concat())?;
-        Err(Error::failed(format!(
-            "changed {changed} and skipped {}",
-            self.skipped.len()
-        )))
+        Err(Error::failed(format!("changed {changed}{shortfall}")))
+    }
+
+    /// Continues "changed N lines" with what is left to do, if anything.
+    fn shortfall(&self) -> String {
+        let mut text = String::new();
+        if !self.skipped.is_empty() {
+            text += &format!(" and skipped {}", self.skipped.len());
+        }
+        if let Some(omission) = &self.omission {
+            text += &format!("; the search was incomplete ({omission}), so run GrepEdit again");
+        }
+        text
     }
 }
 
 /// Returns the splice for an edit, or none if the line already has the wanted text.
 fn splice(buffer: BufferId, edit: &Edit) -> Result<Option<Splice>> {
-    if edit.line.found.partial {
-        return Err(Error::failed(
-            "the line is too long or is not UTF-8; edit it in its file",
-        ));
-    }
     let line = edit.line.found.line;
     let changed = || Error::failed("the line has changed or moved since the search");
     let current = session::lines(buffer, line, 1)?.pop().ok_or_else(changed)?;
     let without_bom = current.strip_prefix('\u{feff}').filter(|_| line == 0);
     let text = without_bom.unwrap_or(&current).trim_end_matches('\n');
     let text = text.strip_suffix('\r').unwrap_or(text);
-    if text == edit.text {
-        return Ok(None);
-    }
+    // This comes first: a line with the wanted text may be another one that has moved here.
     if !edit.line.has_had(text) {
         return Err(changed());
+    }
+    if text == edit.text {
+        return Ok(None);
     }
     let column = without_bom.is_some().into();
     let q0 = positions::from_line_column(buffer, LineColumn { line, column }, 0)?;

@@ -3,13 +3,15 @@
 mod apply;
 mod listing;
 mod results;
+mod roots;
 mod search;
 mod windows;
 
-use apex_sdk::{Call, Error, Event, Progress, Result, Tool, files, overlays, session};
+use apex_sdk::{Call, Error, Event, Progress, Result, Tool, overlays};
 
 #[derive(Default)]
 struct Find {
+    roots: roots::Roots,
     listings: listing::Listings,
     searches: search::Searches,
     windows: windows::Windows,
@@ -33,13 +35,13 @@ impl Tool for Find {
 
     fn command(&mut self, call: Call) -> Result<Progress> {
         match call.name() {
-            "Files" => self.listings.start(root(&call)?, call),
+            "Files" => self.listings.start(self.roots.of(&call)?, call),
             "Apply" if self.apply.is_some() => Err(Error::failed("another Apply is still running")),
             "Apply" => {
                 self.apply = Some(apply::Apply::new(call, &mut self.windows)?);
                 Ok(Progress::Pending)
             }
-            _ => self.searches.start(root(&call)?, call),
+            _ => self.searches.start(self.roots.of(&call)?, call),
         }
     }
 
@@ -48,9 +50,15 @@ impl Tool for Find {
             apply.handle(&event);
         }
         match event {
-            Event::Request(id, event) if self.listings.owns(id) => self.listings.receive(id, event),
-            Event::Request(id, event) => self.searches.receive(id, event, &mut self.windows),
+            Event::Request(id, event) if self.listings.owns(id) => {
+                self.listings.receive(id, event, &mut self.roots)
+            }
+            Event::Request(id, event) => {
+                self.searches
+                    .receive(id, event, &mut self.windows, &mut self.roots)
+            }
             Event::Overlay(id, event) => {
+                self.roots.picker_event(id, &event);
                 self.listings.close(id);
                 self.searches.picker_event(id, event)
             }
@@ -64,21 +72,6 @@ impl Tool for Find {
             .take_if(|apply| apply.advance(&mut self.windows) == Progress::Done);
         Ok(())
     }
-}
-
-/// Returns the project of the command's window, else of the focused window, else of the newest one.
-fn root(call: &Call) -> Result<String> {
-    let mut windows = session::windows();
-    windows.sort_by_key(|window| (window.id == call.window, window.focused));
-    let mut bodies = windows
-        .iter()
-        .rev()
-        .filter_map(|window| session::buffer(window.body).ok());
-    bodies
-        .find_map(|body| files::root(&body.directory).ok())
-        .ok_or_else(|| {
-            Error::failed("open a file in a project first; the home directory is not a project")
-        })
 }
 
 apex_sdk::export_tool!(Find);

@@ -5,8 +5,10 @@ use std::collections::BTreeMap;
 use apex_sdk::overlays::{self, Item, Location, Picker};
 use apex_sdk::{Call, Error, Progress, RequestEvent, Response, Result, files};
 
+use crate::roots::Roots;
+
 enum Target {
-    Picker(u64),
+    Picker { id: u64, root: String },
     Script(Call),
 }
 
@@ -24,14 +26,12 @@ impl Listings {
         let options = Picker {
             title: "Files".into(),
             query: call.arguments().into(),
-            directory: root,
+            directory: root.clone(),
             live: false,
             alternate: String::new(),
         };
-        self.0.insert(
-            request,
-            Target::Picker(overlays::pick(call.call, &options)?),
-        );
+        let id = overlays::pick(call.call, &options)?;
+        self.0.insert(request, Target::Picker { id, root });
         Ok(Progress::Done)
     }
 
@@ -43,14 +43,14 @@ impl Listings {
     pub fn close(&mut self, picker: u64) {
         let closed = self.0.extract_if(
             ..,
-            |_, target| matches!(target, Target::Picker(id) if *id == picker),
+            |_, target| matches!(target, Target::Picker { id, .. } if *id == picker),
         );
         closed.for_each(|(request, _)| files::cancel(request));
     }
 
-    pub fn receive(&mut self, request: u64, event: RequestEvent) -> Result {
+    pub fn receive(&mut self, request: u64, event: RequestEvent, roots: &mut Roots) -> Result {
         let result = match event {
-            RequestEvent::Listed(paths) => match self.0[&request].add(paths) {
+            RequestEvent::Listed(paths) => match self.0[&request].add(paths, roots) {
                 Ok(()) => return Ok(()),
                 Err(error) => Err(error),
             },
@@ -60,7 +60,7 @@ impl Listings {
         files::cancel(request);
         match self.0.remove(&request) {
             Some(Target::Script(call)) => call.finish(result),
-            Some(Target::Picker(id)) => finish_picker(id, 0, result)?,
+            Some(Target::Picker { id, .. }) => finish_picker(id, 0, result)?,
             None => {}
         }
         Ok(())
@@ -68,15 +68,16 @@ impl Listings {
 }
 
 impl Target {
-    fn add(&self, mut paths: Vec<String>) -> Result {
+    fn add(&self, mut paths: Vec<String>, roots: &mut Roots) -> Result {
         match self {
             Self::Script(call) => {
                 let part = call.arguments();
                 let paths = paths.iter().filter(|path| path.contains(part));
                 call.print(&paths.flat_map(|path| [path, "\n"]).collect::<String>())
             }
-            Self::Picker(id) => {
+            Self::Picker { id, root } => {
                 paths.sort_unstable();
+                roots.add_rows(*id, 0, root, paths.iter());
                 let item = |label| Item {
                     label,
                     detail: String::new(),

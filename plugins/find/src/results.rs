@@ -24,6 +24,8 @@ pub struct Edit {
 /// The lines of one search, by label.
 pub struct Results {
     pub root: String,
+    /// Why the search may have missed matches.
+    pub omission: Option<String>,
     lines: BTreeMap<String, Line>,
 }
 
@@ -33,9 +35,18 @@ pub fn label(found: &LineMatch) -> String {
 
 impl Results {
     /// Returns the results and the text of their window.
-    pub fn new(root: &str, matches: Vec<LineMatch>) -> (Self, String) {
+    pub fn new(
+        root: &str,
+        matches: Vec<LineMatch>,
+        notice: Option<&str>,
+        omission: Option<String>,
+    ) -> (Self, String) {
         let mut text =
-            format!("{HEADER_MARK}Edit the text after the line numbers, then run Apply.\n");
+            format!("{HEADER_MARK}Edit the text after the line numbers, then run Apply.");
+        for note in notice.into_iter().chain(omission.as_deref()) {
+            text += &format!(" Note: {}.", note.replace('\n', "\\n"));
+        }
+        text.push('\n');
         let mut lines = BTreeMap::new();
         for found in matches {
             text += &format!("{} {}\n", label(&found), found.text);
@@ -50,13 +61,15 @@ impl Results {
         (
             Self {
                 root: root.into(),
+                omission,
                 lines,
             },
             text,
         )
     }
 
-    /// Returns the lines that the user has edited at any time. Removed rows are ignored.
+    /// Returns the lines that the user has edited at any time, and those that are shown only in
+    /// part, since their match may be out of sight. Removed rows are ignored.
     pub fn edits(&self, text: &str) -> Result<Vec<Edit>> {
         let (mut edits, mut seen) = (Vec::new(), BTreeSet::new());
         for (index, row) in text.split('\n').enumerate() {
@@ -68,7 +81,7 @@ impl Results {
                 Some((label, line)) if seen.insert(label) => {
                     let rest = &row[label.len()..];
                     let text = rest.strip_prefix(' ').unwrap_or(rest);
-                    if text != line.found.text || !line.applied.is_empty() {
+                    if text != line.found.text || !line.applied.is_empty() || line.found.partial {
                         edits.push(Edit {
                             line: line.clone(),
                             text: text.into(),

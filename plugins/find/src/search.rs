@@ -5,10 +5,13 @@ use std::collections::BTreeMap;
 use apex_sdk::files::{self, Query};
 use apex_sdk::overlays::{self, Item, Location, Picker};
 use apex_sdk::proposals::{self, Change};
-use apex_sdk::{Call, Error, ErrorKind, LineMatch, OverlayEvent, Progress, RequestEvent, Result};
+use apex_sdk::{
+    Call, Error, ErrorKind, Level, LineMatch, OverlayEvent, Progress, RequestEvent, Result, log,
+};
 
 use crate::listing::{check_complete, finish_picker};
-use crate::results::label;
+use crate::results::{Results, label};
+use crate::roots::Roots;
 use crate::windows::Windows;
 
 const MATCH_COUNT_MAX: u32 = 10_000;
@@ -24,6 +27,8 @@ struct Search {
     query: Query,
     target: Target,
     matches: Vec<LineMatch>,
+    /// Says why the pattern is not read as a regular expression.
+    notice: Option<String>,
 }
 
 #[derive(Default)]
@@ -99,6 +104,7 @@ impl Searches {
             query,
             target,
             matches: Vec::new(),
+            notice: None,
         })
     }
 
@@ -116,12 +122,18 @@ impl Searches {
         Ok(())
     }
 
-    pub fn receive(&mut self, request: u64, event: RequestEvent, windows: &mut Windows) -> Result {
+    pub fn receive(
+        &mut self,
+        request: u64,
+        event: RequestEvent,
+        windows: &mut Windows,
+        roots: &mut Roots,
+    ) -> Result {
         if let RequestEvent::Matched(matches) = event {
             return self
                 .running
                 .get_mut(&request)
-                .map_or(Ok(()), |search| search.add(matches));
+                .map_or(Ok(()), |search| search.add(matches, roots));
         }
         let (RequestEvent::Finished(result), Some(mut search)) =
             (event, self.running.remove(&request))
@@ -132,14 +144,15 @@ impl Searches {
             // Code such as `main(` is not a regular expression.
             Err(error) if error.kind() == ErrorKind::OutOfRange && search.query.regex => {
                 search.query.regex = false;
+                let notice = format!("searched literally, as plain text ({})", error.message);
+                if let Target::Picker { id, .. } = search.target {
+                    overlays::set_status(id, &notice)?;
+                }
+                search.notice = Some(notice);
                 self.run(search)
             }
             result => {
-                let result = result.and_then(|response| {
-                    search
-                        .show(windows)
-                        .and_then(|()| check_complete(&response))
-                });
+                let result = result.and_then(|it| search.show(windows, check_complete(&it)));
                 search.finish(result)
             }
         }
@@ -147,11 +160,17 @@ impl Searches {
 }
 
 impl Search {
-    fn add(&mut self, matches: Vec<LineMatch>) -> Result {
+    fn add(&mut self, matches: Vec<LineMatch>, roots: &mut Roots) -> Result {
         let Target::Picker { id, generation } = self.target else {
             self.matches.extend(matches);
             return Ok(());
         };
+        roots.add_rows(
+            id,
+            generation,
+            &self.root,
+            matches.iter().map(|it| &it.path),
+        );
         let item = |found: LineMatch| Item {
             label: format!("{} {}", label(&found), found.text.trim()),
             detail: String::new(),
@@ -169,23 +188,38 @@ impl Search {
         )
     }
 
-    fn show(&mut self, windows: &mut Windows) -> Result {
+    /// Shows the matches. `completeness` is an error if the search left anything out.
+    fn show(&mut self, windows: &mut Windows, completeness: Result) -> Result {
         let mut matches = std::mem::take(&mut self.matches);
         matches.sort_by(|a, b| a.path.cmp(&b.path));
+        let omission = completeness.clone().err().map(|error| error.message);
         match &self.target {
-            Target::Picker { .. } => Ok(()),
-            _ if matches.is_empty() => Err(Error::failed(format!(
-                "no match for {}",
-                self.query.pattern
-            ))),
+            Target::Picker { .. } => {}
+            _ if matches.is_empty() => {
+                let parts = [format!("no match for {}", self.query.pattern)];
+                let parts = Vec::from_iter(parts.into_iter().chain(omission));
+                return Err(Error::failed(parts.join("; ")));
+            }
             Target::Script(call) => matches
                 .iter()
-                .try_for_each(|found| call.print(&format!("{}{}\n", label(found), found.text))),
-            Target::Window(_) => windows.open(&self.root, matches),
+                .try_for_each(|found| call.print(&format!("{}{}\n", label(found), found.text)))?,
+            Target::Window(_) => {
+                let notice = self.notice.as_deref();
+                let (results, text) = Results::new(&self.root, matches, notice, omission);
+                windows.open(results, text)?;
+            }
         }
+        completeness
     }
 
-    fn finish(self, result: Result) -> Result {
+    fn finish(self, mut result: Result) -> Result {
+        match (&self.notice, &mut result, &self.target) {
+            (Some(notice), Err(error), _) => error.message += &format!("; {notice}"),
+            (Some(notice), _, Target::Script(_) | Target::Window(Some(_))) => {
+                log(Level::Warning, notice)
+            }
+            _ => {}
+        }
         match (self.target, result) {
             (Target::Picker { id, generation }, result) => finish_picker(id, generation, result)?,
             (Target::Script(call) | Target::Window(Some(call)), result) => call.finish(result),

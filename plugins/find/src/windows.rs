@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use apex_sdk::proposals::{self, Change};
-use apex_sdk::{BufferId, BufferInfo, Error, Landed, LineMatch, Result, session, show_output};
+use apex_sdk::{BufferId, BufferInfo, Error, Landed, Result, session, show_output};
 
 use crate::results::Results;
 
@@ -18,8 +18,8 @@ pub struct Windows {
 
 impl Windows {
     /// Shows results, in another window if the usual one has edits that were not applied.
-    pub fn open(&mut self, root: &str, matches: Vec<LineMatch>) -> Result {
-        let (results, text) = Results::new(root, matches);
+    pub fn open(&mut self, results: Results, text: String) -> Result {
+        let root = &results.root;
         if text.len() > TEXT_LEN_MAX {
             return Err(Error::failed(
                 "the results exceed 2 MiB; use a narrower pattern",

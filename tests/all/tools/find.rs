@@ -1,9 +1,12 @@
 //! The bundled tool `find`.
 
+mod project;
+mod random;
+
 use std::fs;
 
 use apex_tests::harness::home::text;
-use apex_tests::harness::{Editor, Home, Peer};
+use apex_tests::harness::{Editor, Ended, Home, Peer};
 
 use super::workspace::Workspace;
 use crate::e2e::wait_end;
@@ -111,4 +114,45 @@ fn apply_keeps_file_formats_and_reports_the_lines_that_it_skips() {
     assert_eq!(fs::read(ws.path("wide")).unwrap(), utf16("\u{feff}two\r\n"));
     assert_eq!(ws.on_disk("a.txt"), "typed one\n");
     assert_eq!(ws.on_disk("long"), "one".repeat(400));
+}
+
+#[test]
+fn apply_mentions_every_match_that_it_leaves() {
+    let mut ws = Workspace::new("find", false);
+    ws.write("long", "word ".repeat(250) + "one\n");
+    ws.write("moved", "two\none\n");
+    ws.write("tail", format!("one\n{}\0\none\n", "\n".repeat(200_000)));
+    assert!(ws.fails("GrepEdit one").contains("tail: the rest"));
+    ws.write("moved", "new\ntwo\none\n");
+    ws.switch("+Grep");
+    ws.ok("Edit ,x/: .*/ s/one/two/g");
+    let report = ws.fails("Apply");
+    for part in ["long:1: skipped", "moved:2: skipped", "tail: the rest"] {
+        assert!(report.contains(part), "{report}");
+    }
+    assert!(
+        ws.text("+Grep")
+            .starts_with("# Changed 2 lines in 2 files and skipped 2;")
+    );
+    ws.write("many", "three\n".repeat(10_001));
+    ws.fails("GrepEdit three");
+    ws.switch("+Grep2");
+    assert!(ws.fails("Apply").contains("too many results"));
+}
+
+#[test]
+fn an_invalid_pattern_is_searched_literally_with_a_notice() {
+    const NOTICE: &str = "searched literally, as plain text (invalid pattern: unclosed group)";
+    let mut ws = Workspace::new("find", true);
+    ws.write("b.txt", "main()\n");
+    let ended = Ended::new(ws.command("Grep main(").output().unwrap());
+    assert_eq!((ended.code, &*ended.text()), (Some(0), "b.txt:1:main()\n"));
+    assert_eq!(ended.stderr, format!("apex: find: {NOTICE}\n"));
+    assert!(ws.fails("Grep other(").contains(NOTICE));
+    let ui = ws.ui.as_mut().unwrap();
+    ui.keys("\x1b/main(");
+    ui.wait_for(NOTICE);
+    ui.keys("\x05");
+    ws.switch("+Grep");
+    assert!(ws.text("+Grep").contains(NOTICE));
 }
