@@ -6,6 +6,7 @@ mod protocol;
 
 mod config;
 mod markup;
+mod root;
 mod tasks;
 mod text;
 

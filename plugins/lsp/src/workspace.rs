@@ -14,6 +14,7 @@ use apex_sdk::{
 
 use crate::config::{self, ServerConfig};
 use crate::document::{Document, SourceFile, parent};
+use crate::root;
 use crate::server::{Server, lifecycle};
 use crate::tasks::{self, logged};
 
@@ -270,7 +271,7 @@ impl Workspace {
             return Err(Error::failed(message));
         }
         checked?;
-        let root = find_root(&config, file);
+        let root = root::find(&Disk, &config.roots, &file.project, parent(&file.path));
         let mut known = self.servers.iter();
         if let Some(server) = known.find(|server| server.config == config && server.root == root) {
             return Ok(Rc::clone(server));
@@ -307,19 +308,14 @@ impl Workspace {
     }
 }
 
-/// Returns the nearest directory with the first root marker that exists, or else the project root.
-fn find_root<'a>(config: &ServerConfig, file: &'a SourceFile) -> &'a str {
-    let nearest = |marker: &String| {
-        Path::new(parent(&file.path))
-            .ancestors()
-            .take_while(|directory| directory.starts_with(&file.project))
-            .filter_map(Path::to_str)
-            .filter(|directory| !directory.contains("/node_modules/"))
-            .find(|directory| matches!(files::kind(&format!("{directory}/{marker}")), Ok(1..)))
-    };
-    config
-        .roots
-        .iter()
-        .find_map(nearest)
-        .unwrap_or(&file.project)
+struct Disk;
+
+impl root::Files for Disk {
+    fn exists(&self, path: &Path) -> bool {
+        matches!(files::kind(&path.to_string_lossy()), Ok(1..))
+    }
+
+    fn read(&self, path: &Path) -> Option<String> {
+        files::read(path.to_str()?).ok()
+    }
 }

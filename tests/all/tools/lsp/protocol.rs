@@ -126,6 +126,20 @@ fn a_server_gets_its_settings_and_registers_features() {
 }
 
 #[test]
+fn the_packages_of_a_workspace_share_a_server() {
+    let config = scripted::config("utf-8") + "roots = ['pyproject.toml']\n";
+    let files = [
+        ("all/pyproject.toml", "[tool.uv.workspace]\n"),
+        ("all/a/pyproject.toml", ""),
+        ("all/a/uv.lock", ""),
+        ("all/a/a.x", SOURCE),
+    ];
+    let home = start(&config, &files);
+    let window = Window::open(&home, "all/a/a.x");
+    wait_text("utf-8\tall\trunning", || window.exec("Lsp"));
+}
+
+#[test]
 fn each_root_has_one_instance_of_each_server() {
     let config = scripted::config("utf-8") + "roots = ['marker']\n" + &scripted::config("utf-16");
     let home = start(
