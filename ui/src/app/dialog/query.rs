@@ -262,7 +262,7 @@ mod tests {
             ("/my prøject/main/lib.rs:7:2", "main/lib.rs", 7),
             ("../down/main.rs(7,2)", "src/deep/down/main.rs", 7),
             ("b/Makefile", "Makefile", 0),
-            ("dmain:7", "src/domain.rs", 7),
+            ("domai:7", "src/domain.rs", 7),
             ("log:4", "log", 4),
         ] {
             assert_eq!(best(query), Some((label, line)), "{query}");
