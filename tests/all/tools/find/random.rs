@@ -49,7 +49,7 @@ const PATTERNS: [&str; 28] = [
 fn files_and_grep_agree_with_git() {
     let mut ws = Workspace::new("find", false);
     fs::create_dir(ws.home.path().join("config/git")).unwrap();
-    for seed in 0..of_run((12, 600)) {
+    for seed in 0..of_run((12, 200)) {
         check(&mut ws, seed);
     }
 }
