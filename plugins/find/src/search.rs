@@ -216,7 +216,7 @@ impl Search {
         match (&self.notice, &mut result, &self.target) {
             (Some(notice), Err(error), _) => error.message += &format!("; {notice}"),
             (Some(notice), _, Target::Script(_) | Target::Window(Some(_))) => {
-                log(Level::Warning, notice)
+                log(Level::Warning, notice);
             }
             _ => {}
         }
