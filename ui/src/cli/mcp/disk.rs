@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use apex_core::buffer::Buffer;
 use apex_core::ids::BufferId;
 use apex_core::message::ErrorCode;
 use apex_core::message::extension::agent::{AgentRequest, Content, File, OnDisk};
@@ -81,7 +82,7 @@ pub(super) fn is_gone(session: &Session, id: BufferId, disk: Option<OnDisk>) -> 
 }
 
 pub(super) fn is_modified(session: &Session, id: BufferId) -> bool {
-    session.buffer(id).is_ok_and(|buffer| buffer.is_modified())
+    session.buffer(id).is_ok_and(Buffer::is_modified)
 }
 
 pub(super) fn missing(path: &str) -> String {
