@@ -3,9 +3,12 @@
 use apex_sdk::overlays::{self, Popup};
 use apex_sdk::{BufferInfo, Call, Error, Event, Jobs, Output, Progress, Result, positions};
 
-use crate::file::{self, File};
+use crate::comparison::Comparison;
+use crate::file::{self, File, argv};
+use crate::index::Baseline;
 
-const DESCRIBE: &str = "log -1 --no-show-signature --encoding=UTF-8 --format=%h%x20%an%x20%as%n%B";
+const DESCRIBE: &str = "log -1 --no-show-signature --encoding=UTF-8 --format=%h%x20%aN%x20%as%n%B";
+const UNCOMMITTED: &str = "Not committed yet";
 
 #[derive(Clone)]
 struct Request {
@@ -19,27 +22,46 @@ struct Request {
 pub struct Blame(Jobs<Request>);
 
 impl Blame {
-    pub fn start(&mut self, call: Call, buffer: &BufferInfo) -> Result {
-        let file = File::of(buffer)?;
+    pub fn start(&mut self, call: Call, buffer: &BufferInfo, base: &Baseline) -> Result<Progress> {
         if buffer.lines == 0 {
             return Err(Error::failed("the file is empty"));
         }
-        let line = positions::to_line_column(buffer.id, call.body_selection.q0, 0)?.line + 1;
-        let line = line.min(buffer.lines);
-        let options = format!("blame --porcelain -L {line},{line} --contents - --");
+        let line = positions::to_line_column(buffer.id, call.body_selection.q0, 0)?.line;
+        let mut line = line.min(buffer.lines - 1) as usize;
+        let (staged, text) = (&base.staged, file::read(buffer)?);
+        let (file, attributes) = (&staged.entry.file, &staged.entry.attributes);
         let request = Request {
             call,
             version: buffer.version,
             file: file.clone(),
             has_commit: false,
         };
+        staged.check_encoding(&text)?;
+        let mut contents = text.as_bytes();
+        // Git numbers the lines after its conversions.
+        if attributes.filter.is_some() || attributes.encoding.is_some() {
+            let texts = base.texts(buffer, &text)?;
+            let comparison = Comparison::new(&texts);
+            let cleaned = comparison.cleaned_line(line).filter(|_| !staged.is_opaque);
+            line = cleaned.ok_or_else(|| {
+                Error::failed("git does not store this line as such, because of the file's filter")
+            })?;
+            // Git expects the file's own encoding, in which only the staged version is at hand.
+            if attributes.encoding.is_some() {
+                let Some(staged_line) = comparison.staged_line(line) else {
+                    return show(&request, UNCOMMITTED);
+                };
+                (line, contents) = (staged_line, &staged.checked_out);
+            }
+        }
+        let options = format!("blame --porcelain -L {0},{0} --contents - --", line + 1);
         file.git(
             &mut self.0,
-            &options,
-            &file.name,
-            &file::read(buffer)?,
+            &argv(&options, &[&file.name]),
+            contents,
             request,
-        )
+        )?;
+        Ok(Progress::Pending)
     }
 
     pub fn handle(&mut self, event: &Event) {
@@ -60,15 +82,14 @@ impl Blame {
         }
         let commit = output.split(' ').next().unwrap_or_default();
         if commit.bytes().all(|digit| digit == b'0') {
-            return show(request, "Not committed yet");
+            return show(request, UNCOMMITTED);
         }
         let next = Request {
             has_commit: true,
             ..request.clone()
         };
-        request
-            .file
-            .git(&mut self.0, &format!("{DESCRIBE} {commit}"), "--", "", next)?;
+        let argv = argv(DESCRIBE, &[commit, "--"]);
+        request.file.git(&mut self.0, &argv, &[], next)?;
         Ok(Progress::Pending)
     }
 }

@@ -1,67 +1,145 @@
 //! The differences between a staged text and a buffer. This module does not call apex.
+//!
+//! Like `git diff`, it compares the forms that git stores. It then maps each hunk to the buffer.
 
 use std::borrow::Cow;
 use std::ops::Range;
 
 use apex_sdk::{Span, Splice};
-use imara_diff::{Algorithm, Diff, InternedInput};
+use gix_imara_diff::{Algorithm, Diff, InternedInput};
+
+use crate::alignment::{Source, align, content};
 
 const CONTEXT_LINE_COUNT: usize = 3;
 
-/// Lines of the staged text, and the lines of the buffer that replace them.
+/// Why a hunk is not reverted if its lines are unknown.
+pub const UNMAPPED: &str = "git's filter for this file hides which lines this change covers; edit \
+                            them by hand, or use `git restore`";
+
+/// The two versions of a file, each in its stored and its working form.
+pub struct Texts<'a> {
+    pub staged: &'a str,
+    pub checked_out: &'a str,
+    /// The buffer as git would store it.
+    pub cleaned: Cow<'a, str>,
+    pub buffer: &'a str,
+    /// The position of `buffer`, which is 1 after a byte order mark that git does not store.
+    pub start: usize,
+    /// Whether restored lines get the buffer's line endings, because git does not store those.
+    pub keeps_endings: bool,
+}
+
+impl<'a> Texts<'a> {
+    /// Returns texts that git does not convert.
+    pub fn plain(staged: &'a str, buffer: &'a str) -> Self {
+        Self {
+            staged,
+            checked_out: staged,
+            cleaned: buffer.into(),
+            buffer,
+            start: 0,
+            keeps_endings: false,
+        }
+    }
+}
+
+/// Lines of the staged text, and the lines of the cleaned text that replace them.
 pub struct Hunk {
     pub old: Range<usize>,
     pub new: Range<usize>,
+    /// The lines of the buffer that `new` comes from, without those that a filter drops. For a
+    /// deletion, it is one empty range.
+    pub runs: Vec<Range<usize>>,
+}
+
+/// The result of reverting hunks.
+pub struct Revert {
+    pub splices: Vec<Splice>,
+    /// The buffer's text afterwards.
+    pub text: String,
+    /// The text that git must make of it.
+    pub cleaned: String,
 }
 
 pub struct Comparison<'a> {
+    texts: &'a Texts<'a>,
     old: Vec<&'a str>,
     new: Vec<&'a str>,
+    lines: Vec<&'a str>,
+    /// The lines of the buffer that each line of `new` comes from.
+    sources: Vec<Source>,
     /// The position of each line of the buffer, and of its end.
     starts: Vec<usize>,
     pub hunks: Vec<Hunk>,
 }
 
 impl<'a> Comparison<'a> {
-    pub fn new(old: &'a str, new: &'a str) -> Self {
-        let input = InternedInput::new(old, new);
+    pub fn new(texts: &'a Texts<'a>) -> Self {
+        let input = InternedInput::new(texts.staged, &*texts.cleaned);
         let mut diff = Diff::compute(Algorithm::Myers, &input);
         diff.postprocess_lines(&input);
-        let lines = |range: Range<u32>| range.start as usize..range.end as usize;
+        let [old, new, lines] = [texts.staged, &texts.cleaned, texts.buffer].map(split);
+        let sources = align(&new, &lines);
+        let range = |range: Range<u32>| range.start as usize..range.end as usize;
         let hunks = diff
             .hunks()
             .map(|hunk| Hunk {
-                old: lines(hunk.before),
-                new: lines(hunk.after),
+                old: range(hunk.before),
+                new: range(hunk.after.clone()),
+                runs: runs(&sources, range(hunk.after)),
             })
             .collect();
-        let [old, new] = [old, new].map(|text| text.split_inclusive('\n').collect::<Vec<_>>());
-        let mut starts = vec![0];
-        for (index, line) in new.iter().enumerate() {
+        let mut starts = vec![texts.start];
+        for (index, line) in lines.iter().enumerate() {
             starts.push(starts[index] + line.chars().count());
         }
         Self {
+            texts,
             old,
             new,
+            lines,
+            sources,
             starts,
             hunks,
         }
     }
 
-    /// Returns the text that has a hunk's mark, without its last line feed. Deleted lines are
-    /// marked on the line above them.
-    pub fn marked(&self, hunk: &Hunk) -> Span {
-        let end = hunk.new.end.max(1);
-        let Some(last) = self.new.get(end - 1) else {
-            return (0..0).into();
-        };
-        let start = self.starts[hunk.new.start.min(end - 1)];
-        (start..self.starts[end] - usize::from(last.ends_with('\n'))).into()
+    /// Returns the texts that have a hunk's mark, each without its last line feed. Deleted lines
+    /// are marked on the line above them.
+    pub fn marked(&self, hunk: &Hunk) -> impl DoubleEndedIterator<Item = Span> + Clone {
+        hunk.runs.iter().map(|run| {
+            let end = run.end.max(1);
+            let Some(last) = self.lines.get(end - 1) else {
+                return (0..self.texts.start).into();
+            };
+            let first = run.start.min(end - 1);
+            let start = if first == 0 { 0 } else { self.starts[first] };
+            (start..self.starts[end] - usize::from(last.ends_with('\n'))).into()
+        })
+    }
+
+    /// Returns the line of the cleaned text that comes from a line of the buffer.
+    pub fn cleaned_line(&self, line: usize) -> Option<usize> {
+        self.sources.iter().position(|it| *it == Source::Line(line))
+    }
+
+    /// Returns the staged line that a line of the cleaned text is an unchanged copy of.
+    pub fn staged_line(&self, line: usize) -> Option<usize> {
+        match self.hunks.iter().rfind(|hunk| hunk.new.start <= line) {
+            Some(hunk) => Some(hunk.old.end + line.checked_sub(hunk.new.end)?),
+            None => Some(line),
+        }
     }
 
     /// Returns the start of the next or previous hunk, wrapping around at the ends.
     pub fn neighbour(&self, from: u64, is_forward: bool) -> Option<u64> {
-        let mut marks = self.hunks.iter().map(|hunk| self.marked(hunk));
+        let mut marks = self.hunks.iter().filter_map(|hunk| {
+            let (q0, q1) = (
+                self.marked(hunk).next()?.q0,
+                self.marked(hunk).next_back()?.q1,
+            );
+            Some(Span { q0, q1 })
+        });
         let found = if is_forward {
             marks.clone().find(|mark| mark.q0 > from).or(marks.next())
         } else {
@@ -73,19 +151,63 @@ impl<'a> Comparison<'a> {
         found.map(|mark| mark.q0)
     }
 
-    /// Returns the splices that restore the hunks whose marks a selection touches.
-    pub fn revert(&self, selection: Span) -> Vec<Splice> {
+    /// Restores the hunks whose marks a selection touches, or says why that is impossible.
+    pub fn revert(&self, selection: Span) -> Result<Revert, &'static str> {
         let last = selection.q1 - u64::from(!selection.is_empty());
-        let touched = self.hunks.iter().filter(|hunk| {
-            let mark = self.marked(hunk);
-            mark.q0 <= last && selection.q0 <= mark.q1
+        let is_touched = |mark: Span| mark.q0 <= last && selection.q0 <= mark.q1;
+        let mut touched: Vec<&Hunk> = self.hunks.iter().collect();
+        touched.retain(|hunk| self.marked(hunk).any(is_touched));
+        if touched.is_empty() {
+            return Err("there is no change here; move to a marked line");
+        }
+        let mut sources = touched.iter().flat_map(|it| &self.sources[it.new.clone()]);
+        if sources.any(|source| matches!(source, Source::Within(_))) {
+            return Err(UNMAPPED);
+        }
+        let checked_out = split(self.texts.checked_out);
+        let origins = align(&self.old, &checked_out);
+        let working_form = |line: usize| match origins[line] {
+            Source::Line(origin) => checked_out[origin],
+            Source::Within(_) => self.old[line],
+        };
+        let (mut edits, mut cleaned_edits) = (Vec::new(), Vec::new());
+        for hunk in touched {
+            let mut restored = self.with_endings(hunk.old.clone().map(working_form), &hunk.runs[0]);
+            let runs = hunk.runs.iter().cloned();
+            edits.extend(runs.map(|run| (run, std::mem::take(&mut restored))));
+            cleaned_edits.push((hunk.new.clone(), self.old[hunk.old.clone()].concat()));
+        }
+        let text = replace_lines(&self.lines, &edits);
+        if text == self.texts.buffer {
+            return Err("only git's conversions change these lines; run `git add --renormalize`");
+        }
+        let splices = edits.into_iter().map(|(run, text)| Splice {
+            at: (self.starts[run.start]..self.starts[run.end]).into(),
+            text,
         });
-        touched
-            .map(|hunk| Splice {
-                at: (self.starts[hunk.new.start]..self.starts[hunk.new.end]).into(),
-                text: self.old[hunk.old.clone()].concat(),
-            })
-            .collect()
+        Ok(Revert {
+            splices: splices.collect(),
+            text,
+            cleaned: replace_lines(&self.new, &cleaned_edits),
+        })
+    }
+
+    /// Joins the lines that replace a run. If git does not store line endings, each takes that of
+    /// the line which it replaces, or else of the nearest line above.
+    fn with_endings(&self, restored: impl Iterator<Item = &'a str>, run: &Range<usize>) -> String {
+        let ending = |line: &'a str| &line[content(line).len()..];
+        let mut text = String::new();
+        for (index, line) in (run.start..).zip(restored) {
+            let above = self.lines.iter().take((index + 1).min(run.end).max(1));
+            let mut endings = above.rev().map(|line| ending(line));
+            match endings.find(|ending| !ending.is_empty()) {
+                Some(ending) if self.texts.keeps_endings && line.ends_with('\n') => {
+                    text.extend([content(line), ending]);
+                }
+                _ => text.push_str(line),
+            }
+        }
+        text
     }
 
     /// Returns a unified diff. Each hunk header ends with the address of its first change.
@@ -102,7 +224,7 @@ impl<'a> Comparison<'a> {
             let mut next = first.old.start - before;
             let old = header_range(next..last.old.end + after);
             let new = header_range(first.new.start - before..last.new.end + after);
-            out += &format!("@@ -{old} +{new} @@ {path}:{}\n", first.new.start + 1);
+            out += &format!("@@ -{old} +{new} @@ {path}:{}\n", first.runs[0].start + 1);
             for hunk in group {
                 push_lines(&mut out, ' ', &self.old[next..hunk.old.start]);
                 push_lines(&mut out, '-', &self.old[hunk.old.clone()]);
@@ -115,18 +237,34 @@ impl<'a> Comparison<'a> {
     }
 }
 
-/// Converts `old` to the line endings of `new`, if each uses only one kind. Git accepts either kind
-/// in a working file whose endings it normalizes.
-pub fn match_line_endings<'a>(old: &'a str, new: &str) -> Cow<'a, str> {
-    let ending = |text: &str| match (text.matches('\n').count(), text.matches("\r\n").count()) {
-        (0, _) => None,
-        (_, 0) => Some("\n"),
-        (all, crlf) => (all == crlf).then_some("\r\n"),
-    };
-    match (ending(old), ending(new)) {
-        (Some(from), Some(to)) if from != to => old.replace(from, to).into(),
-        _ => old.into(),
+fn split(text: &str) -> Vec<&str> {
+    text.split_inclusive('\n').collect()
+}
+
+/// Returns [`Hunk::runs`] for lines of the cleaned text.
+fn runs(sources: &[Source], new: Range<usize>) -> Vec<Range<usize>> {
+    let mut runs: Vec<Range<usize>> = Vec::new();
+    for lines in sources[new.clone()].iter().map(Source::lines) {
+        match runs.last_mut() {
+            Some(run) if lines.start <= run.end => run.end = lines.end,
+            _ => runs.push(lines),
+        }
     }
+    if runs.is_empty() {
+        let end = sources[..new.start].last().map_or(0, |it| it.lines().end);
+        runs.push(end..end);
+    }
+    runs
+}
+
+/// Replaces ascending ranges of lines.
+fn replace_lines(lines: &[&str], edits: &[(Range<usize>, String)]) -> String {
+    let (mut text, mut next) = (String::new(), 0);
+    for (range, new) in edits {
+        text.extend([&lines[next..range.start].concat(), new].map(String::as_str));
+        next = range.end;
+    }
+    text + &lines[next..].concat()
 }
 
 fn header_range(lines: Range<usize>) -> String {
@@ -164,17 +302,16 @@ mod tests {
             "c\né\n\nb\n",
         ];
         for (old, new) in texts.iter().flat_map(|old| texts.map(|new| (*old, new))) {
-            let comparison = Comparison::new(old, new);
-            let marks = comparison
-                .hunks
-                .iter()
-                .map(|hunk| comparison.marked(hunk).q0);
+            let texts = Texts::plain(old, new);
+            let comparison = Comparison::new(&texts);
+            let marks = comparison.hunks.iter();
+            let marks = marks.flat_map(|hunk| comparison.marked(hunk).map(|mark| mark.q0));
             let mut marks: Vec<_> = marks.collect();
             marks.dedup();
             let mut text: Vec<char> = new.chars().collect();
             for splice in marks
                 .iter()
-                .flat_map(|&q0| comparison.revert(Span { q0, q1: q0 }))
+                .flat_map(|&q0| comparison.revert(Span { q0, q1: q0 }).unwrap().splices)
                 .rev()
             {
                 text.splice(splice.at.range(), splice.text.chars());
@@ -185,7 +322,8 @@ mod tests {
 
     #[test]
     fn navigation_wraps_and_an_unchanged_line_reverts_nothing() {
-        let comparison = Comparison::new("a\nb\nc\nd\n", "A\nb\nC\nd\n");
+        let texts = Texts::plain("a\nb\nc\nd\n", "A\nb\nC\nd\n");
+        let comparison = Comparison::new(&texts);
         assert_eq!(
             [0, 2, 4].map(|at| comparison.neighbour(at, true).unwrap()),
             [4, 4, 0]
@@ -194,19 +332,38 @@ mod tests {
             [0, 5, 6].map(|at| comparison.neighbour(at, false).unwrap()),
             [4, 0, 4]
         );
-        assert_eq!(comparison.revert((2..4).into()), []);
+        assert!(comparison.revert((2..4).into()).is_err());
     }
 
     #[test]
     fn a_diff_marks_an_empty_side_and_a_missing_line_feed() {
         let expected = "--- a/f\n+++ b/f\n@@ -0,0 +1,1 @@ f:1\n+a\n\\ No newline at end of file\n";
-        assert_eq!(Comparison::new("", "a").unified("f"), expected);
+        assert_eq!(
+            Comparison::new(&Texts::plain("", "a")).unified("f"),
+            expected
+        );
     }
 
     #[test]
-    fn only_uniform_line_endings_are_converted() {
-        assert_eq!(match_line_endings("a\nb\n", "a\r\n"), "a\r\nb\r\n");
-        assert_eq!(match_line_endings("a\r\nb\n", "a\n"), "a\r\nb\n");
-        assert_eq!(match_line_endings("a\r\n", ""), "a\r\n");
+    fn of_equally_short_diffs_it_chooses_the_one_that_git_does() {
+        let texts = Texts::plain("c\nc\nb\nb\nc\nb\nb\nc\n", "c\nc\nb\na\nc\nc\nc\na\n");
+        let diff = Comparison::new(&texts).unified("f");
+        assert!(diff.ends_with("-b\n+a\n+c\n c\n-b\n-b\n c\n+a\n"), "{diff}");
+    }
+
+    #[test]
+    fn dropped_lines_are_neither_marked_nor_reverted() {
+        let texts = Texts {
+            cleaned: "a\nB\nC\n".into(),
+            keeps_endings: true,
+            ..Texts::plain("a\nb\n", "x\na\nB\r\nx\nC\nx")
+        };
+        let comparison = Comparison::new(&texts);
+        let marks: Vec<_> = comparison.marked(&comparison.hunks[0]).collect();
+        assert_eq!(marks, [(4..6).into(), (9..10).into()]);
+        assert!(comparison.revert((7..7).into()).is_err());
+        let revert = comparison.revert((9..9).into()).unwrap();
+        assert_eq!(revert.text, "x\na\nb\r\nx\nx");
+        assert_eq!(revert.cleaned, texts.staged);
     }
 }

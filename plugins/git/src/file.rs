@@ -12,14 +12,18 @@ pub struct File {
     /// The project root, and the path from there.
     pub root: String,
     pub relative: String,
+    /// The encoding of the buffer, unless it is UTF-8.
+    pub encoding: Option<String>,
 }
 
 impl File {
     pub fn of(buffer: &BufferInfo) -> Result<Self> {
         check_size(buffer)?;
         let settings = buffer.settings()?;
-        if buffer.is_lossy() || settings.contains_key("encoding") {
-            return Err(Error::failed("only UTF-8 files can be compared"));
+        if buffer.is_lossy() {
+            return Err(Error::failed(
+                "only UTF-8 files can be compared, unless Encoding and git both know the encoding",
+            ));
         }
         let locate = || {
             let path = settings.get("project.file").filter(|_| buffer.is_file())?;
@@ -31,27 +35,26 @@ impl File {
                 name: name.into(),
                 root,
                 relative,
+                encoding: settings.get("encoding").cloned(),
             })
         };
         locate().ok_or_else(|| Error::failed("this window does not show a file of a project"))
     }
 
-    /// Runs git with space-separated `options` and one more argument, which may contain anything.
-    pub fn git<T>(
-        &self,
-        jobs: &mut Jobs<T>,
-        options: &str,
-        last: &str,
-        input: &str,
-        purpose: T,
-    ) -> Result {
-        let argv: Vec<&str> = ["git"]
-            .into_iter()
-            .chain(options.split(' '))
-            .chain([last])
-            .collect();
-        jobs.start(&argv, &self.directory, input.as_bytes(), purpose)
+    /// Runs a command line from [`argv`] in the file's directory.
+    pub fn git<T>(&self, jobs: &mut Jobs<T>, argv: &[String], input: &[u8], purpose: T) -> Result {
+        let argv: Vec<&str> = argv.iter().map(String::as_str).collect();
+        jobs.start(&argv, &self.directory, input, purpose)
     }
+}
+
+/// Returns a git command with space-separated `options`, and `arguments` that may contain anything.
+pub fn argv(options: &str, arguments: &[&str]) -> Vec<String> {
+    let words = ["git"].into_iter().chain(options.split(' '));
+    words
+        .chain(arguments.iter().copied())
+        .map(String::from)
+        .collect()
 }
 
 /// Reads a buffer unless it is too large to compare.

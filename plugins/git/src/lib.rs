@@ -1,8 +1,16 @@
 //! Compares buffers with git's index: gutter marks, hunk commands, `Diff` and `Blame`.
 
+mod alignment;
+
 mod comparison;
 
+mod attributes;
+
 mod file;
+
+mod staged;
+
+mod filter;
 
 mod index;
 

@@ -1,17 +1,17 @@
 //! Keeps the gutter marks of visible files, and the colours of `+Diff`, up to date.
 //!
 //! Tools cannot watch `.git`, so the index is polled while a UI shows a file of a repository.
+//! A clean filter runs at the same pace, instead of at every pause in typing.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
 
 use apex_sdk::{
     BufferId, ErrorKind, Event, Layer, Level, Result, decorations, log, session, timers, viewports,
 };
 
-use crate::comparison::{Comparison, match_line_endings};
-use crate::file::{self, File};
-use crate::index::{Index, Staged};
+use crate::comparison::Comparison;
+use crate::file;
+use crate::index::{Baseline, Index};
 
 pub const DIFF_SUFFIX: &str = "/+Diff";
 const LAYER: &str = "git";
@@ -32,7 +32,7 @@ enum Schedule {
 
 #[derive(Default)]
 struct Shown {
-    staged: Option<Rc<Staged>>,
+    baseline: Option<Baseline>,
     fetch: Schedule,
     is_painted: bool,
 }
@@ -48,8 +48,8 @@ pub struct Marks {
 
 impl Marks {
     /// Returns the version that a buffer's marks refer to.
-    pub fn staged(&self, buffer: BufferId) -> Option<Rc<Staged>> {
-        self.shown.get(&buffer)?.staged.clone()
+    pub fn baseline(&self, buffer: BufferId) -> Option<Baseline> {
+        self.shown.get(&buffer)?.baseline.clone()
     }
 
     /// Starts and stops following buffers as they are shown and hidden.
@@ -110,18 +110,18 @@ impl Marks {
         let mut result = Ok(());
         for (&buffer, shown) in &mut self.shown {
             if shown.fetch == Schedule::Now
-                && self.index.running().len() < FETCH_COUNT_MAX
+                && self.index.running().count() < FETCH_COUNT_MAX
                 && self.index.running().all(|other| *other != buffer)
             {
                 shown.fetch = Schedule::NextPoll;
-                let file = session::buffer(buffer).and_then(|info| File::of(&info));
-                let known = shown.staged.clone();
-                if let Err(error) = file.and_then(|file| self.index.fetch(&file, known, buffer)) {
+                let known = shown.baseline.clone();
+                let info = session::buffer(buffer);
+                if let Err(error) = info.and_then(|info| self.index.fetch(&info, known, buffer)) {
                     shown.receive(Err(error));
                 }
             }
             if !std::mem::replace(&mut shown.is_painted, true) {
-                result = result.and(paint(buffer, shown.staged.as_deref()));
+                result = result.and(paint(buffer, shown.baseline.as_ref()));
             }
         }
         if !self.is_poll_set && self.shown.values().any(Shown::is_polled) {
@@ -145,7 +145,7 @@ impl Shown {
         self.fetch == Schedule::NextPoll
     }
 
-    fn receive(&mut self, result: Result<Rc<Staged>>) {
+    fn receive(&mut self, result: Result<Baseline>) {
         if let Err(error) = &result
             && error.kind() == ErrorKind::Failed
             && self.is_polled()
@@ -153,27 +153,32 @@ impl Shown {
             log(Level::Debug, &error.message);
             self.fetch = Schedule::NextSave;
         }
-        let staged = result.ok();
-        self.is_painted &= staged == self.staged;
-        self.staged = staged;
+        let baseline = result.ok();
+        self.is_painted &= baseline == self.baseline;
+        self.baseline = baseline;
     }
 }
 
-fn paint(id: BufferId, staged: Option<&Staged>) -> Result {
+fn paint(id: BufferId, baseline: Option<&Baseline>) -> Result {
     let buffer = session::buffer(id)?;
-    let layer = match staged {
-        Some(staged) => signs(&staged.text, &file::read(&buffer)?),
+    let layer = match baseline {
+        // The old marks move with the text until the filter has run again.
+        Some(baseline) if !baseline.is_current(&buffer) => return Ok(()),
+        Some(baseline) => match baseline.texts(&buffer, &file::read(&buffer)?) {
+            Ok(texts) => signs(&Comparison::new(&texts)),
+            Err(_) => Layer::default(),
+        },
         None if buffer.name.ends_with(DIFF_SUFFIX) => diff_colours(&file::read(&buffer)?),
         None => return decorations::clear(id, LAYER),
     };
     layer.show(id, buffer.version, LAYER)
 }
 
-fn signs(old: &str, new: &str) -> Layer {
-    let old = match_line_endings(old, new);
-    let comparison = Comparison::new(&old, new);
+fn signs(comparison: &Comparison) -> Layer {
     let mut layer = Layer::default();
-    for hunk in comparison.hunks.iter().take(Layer::ITEM_COUNT_MAX) {
+    let hunks = comparison.hunks.iter();
+    let marks = hunks.flat_map(|hunk| comparison.marked(hunk).map(move |at| (hunk, at)));
+    for (hunk, mut at) in marks.take(Layer::ITEM_COUNT_MAX) {
         let (style, sign) = match (hunk.old.is_empty(), hunk.new.is_empty()) {
             (true, _) => ("diff.plus", '+'),
             (_, true) if hunk.new.start == 0 => ("diff.minus", '‾'),
@@ -181,7 +186,6 @@ fn signs(old: &str, new: &str) -> Layer {
             _ => ("diff.delta", '~'),
         };
         // The line feed is included so that an empty last line is marked too.
-        let mut at = comparison.marked(hunk);
         at.q1 += 1;
         layer.sign(at, style, sign);
     }

@@ -1,11 +1,15 @@
 //! The `git` tool, on real repositories.
 
+mod conversions;
+mod random;
+
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::PathBuf;
 
 use apex_core::text::Span;
 use apex_tests::harness::home::text;
+use apex_tests::harness::screen::Screen;
 use apex_tests::harness::{Editor, Home, Peer};
 
 use crate::e2e::{PUT, TO_END};
@@ -33,11 +37,15 @@ fn wait_sign(editor: &Editor, word: &str, sign: Option<char>) {
     editor
         .ui
         .wait(&format!("{sign:?} before {word}"), |screen| {
-            let (x, y) = screen.find(word)?;
-            let row = screen.row(y.into());
-            let found = row.chars().take(x.into()).find(|c| "+~_".contains(*c));
-            (found == sign).then_some(())
+            (sign_before(screen, word)? == sign).then_some(())
         });
+}
+
+/// Returns the mark on the row of a word, if the word is shown.
+fn sign_before(screen: &Screen, word: &str) -> Option<Option<char>> {
+    let (x, y) = screen.find(word)?;
+    let row = screen.row(y.into());
+    Some(row.chars().take(x.into()).find(|c| "+~_‾".contains(*c)))
 }
 
 #[test]
