@@ -181,10 +181,7 @@ pub fn start(job: &Job, environment: &[(&str, &OsStr)]) -> Result<Running, Proce
 
 /// As [`start`], in a complete environment instead of the daemon's.
 pub(crate) fn start_in(job: &Job, environment: &Environment) -> Result<Running, ProcessError> {
-    let directory = files::path_of(&job.directory);
-    if let Err(error) = std::fs::metadata(&directory).and_then(|_| std::fs::read_dir(&directory)) {
-        return Err(ProcessError::Directory(directory, error));
-    }
+    let directory = check_directory(&job.directory)?;
     check(job)?;
     let mut command = environment.shell(os_string(&job.command));
     command.current_dir(&directory).process_group(0);
@@ -224,6 +221,16 @@ pub(crate) fn start_in(job: &Job, environment: &Environment) -> Result<Running, 
         streams: [answer, window],
         stage: Stage::Running,
     })
+}
+
+/// Returns the path of a working directory. Spawning would report a missing one like a missing
+/// program.
+pub(crate) fn check_directory(name: &str) -> Result<PathBuf, ProcessError> {
+    let directory = files::path_of(name);
+    match std::fs::read_dir(&directory) {
+        Ok(_) => Ok(directory),
+        Err(error) => Err(ProcessError::Directory(directory, error)),
+    }
 }
 
 fn system(error: rustix::io::Errno) -> ProcessError {

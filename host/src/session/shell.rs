@@ -13,7 +13,7 @@ use super::{Session, build};
 use crate::environment::Environment;
 use crate::files::path_of;
 use crate::locate;
-use crate::process::Group;
+use crate::process::{self, Group};
 
 /// How long the assignments of `Local` may run, in seconds.
 const EVALUATE_SECONDS: u64 = 30;
@@ -101,6 +101,7 @@ async fn evaluate(
         run.command,
         fields.join(" ")
     );
+    let directory = process::check_directory(&run.directory).map_err(|error| error.to_string())?;
     let child = environment
         .shell(path_of(&script))
         .envs(
@@ -108,7 +109,7 @@ async fn evaluate(
                 .iter()
                 .map(|(name, value)| (name, path_of(value))),
         )
-        .current_dir(path_of(&run.directory))
+        .current_dir(directory)
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())

@@ -63,6 +63,8 @@ const NOT_GRANTED: u32 = 1;
 const PENDING_GRANT: u32 = 2;
 const NOT_FOUND: u32 = 3;
 const FAILED: u32 = 11;
+/// Only the message of `process.start` tells a missing program from a missing directory.
+const NO_PROGRAM: &str = "there is no program";
 /// Marks of a buffer: it is modified; its file is not valid UTF-8.
 const MODIFIED: u64 = 1;
 const LOSSY: u64 = 16;
@@ -388,7 +390,9 @@ fn start(text: Text, length: u64) -> Result<(), Error> {
         project::require_trust(text.buffer, &words[0])?;
     }
     let id = process::start(&words, directory, &[]).map_err(|error| match error.code {
-        NOT_FOUND => failed(format!("{}; install it or set tool.fmt.off", error.message)),
+        NOT_FOUND if error.message.starts_with(NO_PROGRAM) => {
+            failed(format!("{}; install it or set tool.fmt.off", error.message))
+        }
         _ => error,
     })?;
     let mut run = Run {

@@ -258,14 +258,15 @@ impl Workspace {
     fn find_or_start(&mut self, config: Rc<ServerConfig>, file: &SourceFile) -> Result<Rc<Server>> {
         // This comes first, so that the user is not asked to trust a program that is missing.
         let check = |directory| project::check_program(&config.command, directory);
-        let checked = check(&file.project).or_else(|error| match error.kind() {
-            ErrorKind::NotFound => check(parent(&file.path)),
-            _ => Err(error),
+        // Only the message tells a missing program from a missing directory.
+        let is_missing = |error: &Error| error.message.starts_with("there is no program");
+        let checked = check(&file.project).or_else(|error| {
+            match is_missing(&error).then(|| check(parent(&file.path))) {
+                Some(Err(other)) if other.kind() == ErrorKind::NotFound => Err(error),
+                other => other.unwrap_or(Err(error)),
+            }
         });
-        if checked
-            .as_ref()
-            .is_err_and(|error| error.kind() == ErrorKind::NotFound)
-        {
+        if checked.as_ref().is_err_and(is_missing) {
             let message = format!("{} is not installed; {}", config.name, config.remedy());
             self.warn(&message);
             return Err(Error::failed(message));

@@ -82,6 +82,7 @@ fn program(
     })
 }
 
+/// Tools recognize this error by the start of its message.
 fn check_installed(program: &Program, name: &str, environment: &Environment) -> Result<(), Error> {
     let missing = || error(code::NOT_FOUND, format!("there is no program {name} here"));
     program

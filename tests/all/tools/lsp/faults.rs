@@ -117,3 +117,15 @@ fn a_server_needs_a_valid_configuration_and_trust() {
     home.ok(&["trust", "--deny", text(&project)]);
     wait_text("is not trusted", || window.exec("Lsp"));
 }
+
+#[test]
+fn a_missing_directory_is_not_a_missing_server() {
+    let home = start("[server.gopls]\ncommand = ['sh']\n", &[]);
+    home.ok(&["open", "gone/a.go"]);
+    let window = home.json(&["window", "ls", "--json"]);
+    let mut windows = window.as_array().unwrap().iter();
+    let window = windows.find(|window| window["name"].as_str().unwrap().ends_with("a.go"));
+    let id = window.unwrap()["id"].to_string();
+    let ended = home.run(&["window", "-w", &id, "exec", "Def"]);
+    assert_contains(&ended.stderr, "there is no directory");
+}
