@@ -24,6 +24,9 @@ use crate::entry::{Annotation, ApplyLimits, BufferKind, BufferOp, Dot, Origin, S
 use crate::ids::{AttachmentId, GroupId, ProposalId, Version, ViewId};
 use crate::text::{Span, Text};
 
+/// The buffer setting with the canonical path at the time of opening, if the name differs from it.
+pub const OPENED_PATH: &str = "opened.path";
+
 /// Why an operation does not apply to the state it meets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OpError {

@@ -52,7 +52,7 @@ pub enum CommandError {
     NoShellCommand,
     /// `X` or `Y` inside another.
     Nested,
-    /// `D` or `e` of a file that has changes which are in no file; the second time does it.
+    /// `D` or `e` would discard the changes of these files, one on each line. Repeating it does.
     FileHasChanges(String),
     /// `w` behind changes of the same command.
     PendingChanges,
@@ -95,6 +95,13 @@ impl fmt::Display for CommandError {
                 f.write_str("empty shell command, and no earlier one to repeat")
             }
             Self::Nested => f.write_str("X and Y can't be nested"),
+            Self::FileHasChanges(names) if names.contains('\n') => {
+                let names = crate::name::list(&names.split('\n').collect::<Vec<_>>());
+                write!(
+                    f,
+                    "{names} have changes; Put them, or repeat the command to discard them"
+                )
+            }
             Self::FileHasChanges(name) => {
                 write!(
                     f,

@@ -7,6 +7,7 @@
 use alloc::borrow::Cow;
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 use core::str::Chars;
 
 /// Returns a name as one word for a POSIX shell or a built-in command, quoted only if necessary.
@@ -29,6 +30,21 @@ pub fn one_line(name: &str) -> Cow<'_, str> {
         quote(name)
     } else {
         name.into()
+    }
+}
+
+/// Lists the files that a warning is about. A count comes first, because the status line may cut
+/// the names off.
+#[must_use]
+pub fn list(names: &[impl AsRef<str>]) -> String {
+    let shown = names.iter().map(|name| match name.as_ref() {
+        "" => "an unnamed window".into(),
+        name => one_line(name),
+    });
+    let joined = shown.collect::<Vec<_>>().join(", ");
+    match names.len() {
+        0 | 1 => joined,
+        count => format!("{count} files ({joined})"),
     }
 }
 
@@ -76,15 +92,16 @@ fn starts_quoted(text: &str) -> bool {
     text.starts_with(['\'', '"']) || text.starts_with("$'")
 }
 
-struct Word<'a> {
-    value: String,
-    rest: &'a str,
+/// A shell word without its quotes, and the text after it.
+pub(crate) struct Word<'a> {
+    pub(crate) value: String,
+    pub(crate) rest: &'a str,
     /// False if the text ended inside quotes.
     is_closed: bool,
 }
 
 impl<'a> Word<'a> {
-    fn read(text: &'a str, is_end: impl Fn(char) -> bool) -> Self {
+    pub(crate) fn read(text: &'a str, is_end: impl Fn(char) -> bool) -> Self {
         let mut word = Self {
             value: String::new(),
             rest: text,
@@ -135,8 +152,6 @@ impl<'a> Word<'a> {
 
 #[cfg(test)]
 mod tests {
-    use alloc::vec::Vec;
-
     use super::*;
 
     #[test]

@@ -2,6 +2,7 @@
 
 use alloc::borrow::Cow;
 use alloc::boxed::Box;
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -12,6 +13,7 @@ use super::{
     Substitute, Verb,
 };
 use crate::address::{self, Address, AddressError, Chain, Files, Pattern, Place};
+use crate::name::one_line;
 use crate::regexp::Submatches;
 use crate::text::lines::LineEnding;
 use crate::text::{Span, Text};
@@ -27,6 +29,8 @@ struct Run<'a> {
     /// How many loops are round what runs.
     loop_depth: usize,
     is_in_files: bool,
+    /// The modified files that it would close without a warning.
+    unwarned: BTreeSet<usize>,
 }
 
 impl Files for Run<'_> {
@@ -88,8 +92,16 @@ pub(super) fn run(
         memory,
         loop_depth: 0,
         is_in_files: false,
+        unwarned: BTreeSet::new(),
     };
-    run.execute(command, current)?;
+    let result = run.execute(command, current);
+    if !run.unwarned.is_empty() {
+        let names = run.unwarned.iter().map(|file| one_line(&files[*file].name));
+        return Err(CommandError::FileHasChanges(
+            names.collect::<Vec<_>>().join("\n"),
+        ));
+    }
+    result?;
     Ok(run.outcome)
 }
 
@@ -571,7 +583,7 @@ impl Run<'_> {
                 return self.replace_by(self.outcome.sources.len() - 1, place);
             }
             Verb::Edit(name) => {
-                self.may_close(file)?;
+                self.note_closing(file);
                 let name = name.clone();
                 Request::Reload { file, name }
             }
@@ -596,17 +608,10 @@ impl Run<'_> {
         Ok(())
     }
 
-    fn may_close(&self, file: usize) -> Result<(), CommandError> {
-        let File {
-            is_modified,
-            is_warned,
-            name,
-            ..
-        } = &self.files[file];
-        if *is_modified && !*is_warned {
-            return Err(CommandError::FileHasChanges(name.clone()));
+    fn note_closing(&mut self, file: usize) {
+        if self.files[file].is_modified && !self.files[file].is_warned {
+            self.unwarned.insert(file);
         }
-        Ok(())
     }
 
     fn named(&self, name: &str) -> Result<usize, CommandError> {
@@ -642,7 +647,7 @@ impl Run<'_> {
                     closed.push(file.ok_or(CommandError::NoFile)?);
                 }
                 for file in closed {
-                    self.may_close(file)?;
+                    self.note_closing(file);
                     self.outcome.requests.push(Request::Close { file });
                     if self.outcome.current == Some(file) {
                         self.outcome.current = None;

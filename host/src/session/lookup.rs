@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use apex_core::buffer::Buffer;
+use apex_core::buffer::{Buffer, OPENED_PATH};
 use apex_core::entry::BufferKind;
 use apex_core::format::{ENCODING, EOL};
 use apex_core::ids::BufferId;
@@ -12,9 +12,6 @@ use apex_core::state::State;
 use crate::disk::DiskError;
 use crate::files::decoding::TextFile;
 use crate::files::{self, Found, paths};
-
-/// The buffer setting with the canonical path at the time of opening, if the name differs from it.
-const OPENED_PATH: &str = "opened.path";
 
 /// How many buffers are resolved on every lookup, in case their file has since become a link.
 /// The others are resolved only if they are likely to match, so that large sessions stay fast.

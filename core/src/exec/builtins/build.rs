@@ -5,6 +5,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::shell;
+use crate::buffer::{Buffer, OPENED_PATH};
+use crate::entry::BufferKind;
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose};
 use crate::exec::error::{Error, Result};
@@ -12,6 +14,8 @@ use crate::exec::path::join;
 use crate::message::extension::shell::{BUILD_WINDOW, ShellRequest};
 use crate::message::extension::{Request, unsupported};
 use crate::message::{Answer, Run};
+use crate::name;
+use crate::state::State;
 
 pub(crate) fn build(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;
@@ -52,16 +56,33 @@ fn start(cx: &mut Context<'_>, run: Run) -> Result {
         Request::Shell(ShellRequest::Build(run)),
         move |cx, reply| {
             reply.answer.map_err(|error| Error::alert(error.message))?;
-            let warning = cx.env.state().buffers().find_map(|(_, buffer)| {
-                let name = buffer.name().strip_prefix(&root)?;
-                buffer
-                    .is_unsaved()
-                    .then(|| format!("building without the unsaved changes in {name}"))
-            });
-            if let Some(warning) = warning {
-                cx.warn(Error::hint(warning));
+            let names = unsaved_files(cx.env.state(), &root);
+            if !names.is_empty() {
+                let names = name::list(&names);
+                cx.warn(Error::hint(format!(
+                    "building without the unsaved changes in {names}"
+                )));
             }
             Ok(())
         },
     )
+}
+
+/// Returns the modified files of a project, relative to its root, through whichever symbolic links
+/// they were opened.
+fn unsaved_files<'a>(state: &'a State, root: &str) -> Vec<&'a str> {
+    let buffers = || state.buffers().map(|(_, buffer)| buffer);
+    let real_root = buffers().find_map(|buffer| {
+        let relative = buffer.name().strip_prefix(root)?;
+        buffer.setting(OPENED_PATH)?.strip_suffix(relative)
+    });
+    let relative = |buffer: &'a Buffer| {
+        let real = buffer.setting(OPENED_PATH).unwrap_or(buffer.name());
+        let spelled = buffer.name().strip_prefix(root);
+        spelled.or(real.strip_prefix(real_root.unwrap_or(root)))
+    };
+    buffers()
+        .filter(|buffer| buffer.kind() == BufferKind::File && buffer.is_unsaved())
+        .filter_map(relative)
+        .collect()
 }

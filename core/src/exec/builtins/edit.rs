@@ -27,7 +27,7 @@ use crate::exec::path::join;
 use crate::ids::ViewId;
 use crate::limits::EDIT_LEN_MAX;
 use crate::message::{Answer, ClientMessage};
-use crate::name::{quote, unquote};
+use crate::name::{one_line, quote, unquote};
 use crate::private::is_private_name;
 
 /// Exit codes of `sh` for a command that is not executable or not found.
@@ -164,14 +164,12 @@ fn computed(cx: &mut Context<'_>, script: &mut Script, result: Result<(), Comman
         cx.print(&output.text, output.is_private);
         script.is_truncated |= output.is_truncated;
     }
-    if let Err(CommandError::FileHasChanges(name)) = &result
-        && let Some(index) = script
-            .files
-            .iter()
-            .position(|file| file.name == *name && file.is_modified && !file.is_warned)
-    {
-        cx.runtime
-            .warn_once(script.drafts[index].buffer, script.drafts[index].base);
+    if let Err(CommandError::FileHasChanges(names)) = &result {
+        for (file, draft) in script.files.iter().zip(&script.drafts) {
+            if file.is_modified && names.split('\n').any(|name| name == one_line(&file.name)) {
+                cx.runtime.warn_once(draft.buffer, draft.base);
+            }
+        }
     }
     result.map_err(|error| Error::logged(error.to_string()))?;
     script.check_read_only()?;

@@ -1,5 +1,6 @@
 //! Commands that create, close and arrange windows and columns.
 
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec;
@@ -145,6 +146,7 @@ fn warn_of_losses(
     deleted: &[String],
 ) -> Result {
     let mut warnings = String::new();
+    let mut unsaved = BTreeMap::new();
     for view in windows.iter().copied().map(ViewId::Body) {
         let (id, buffer) = cx.env.buffer(view)?;
         let is_trivial = buffer.name().is_empty() && buffer.text().len() < UNNAMED_COUNT_MAX;
@@ -156,6 +158,9 @@ fn warn_of_losses(
                 .any(|other| !windows.contains(&other))
         {
             continue;
+        }
+        if buffer.is_unsaved() {
+            unsaved.insert(id, buffer.name());
         }
         let name = if buffer.name().is_empty() {
             "an unnamed window"
@@ -185,6 +190,11 @@ fn warn_of_losses(
                 "{name} was deleted on disk; Put to restore it, or {command} again to discard it\n"
             );
         }
+    }
+    // The status line shows only the first line.
+    if !warnings.is_empty() && unsaved.len() > 1 {
+        let names = crate::name::list(&unsaved.into_values().collect::<Vec<_>>());
+        warnings = format!("{command} again to discard the changes in {names}\n{warnings}");
     }
     if warnings.is_empty() {
         Ok(())

@@ -3,6 +3,7 @@
 use apex_core::buffer::Buffer;
 use apex_core::exec::Engine;
 use apex_core::ids::{Seq, Shard};
+use apex_core::name::list;
 
 use super::pending::Pending;
 use super::recovery::Recovery;
@@ -12,14 +13,14 @@ use crate::spool::Typed;
 
 #[derive(Debug, Default)]
 pub(crate) struct ExitGuard {
-    /// The last warning about private text.
-    private_warning: String,
+    /// The last warnings about private text.
+    private_warnings: Vec<String>,
 }
 
 impl ExitGuard {
     /// Exits, unless there are unsaved changes that the user has not been warned about.
     pub(crate) fn exit(&mut self, ws: &mut Workspace, engine: &mut Engine, recovery: &Recovery) {
-        let mut names = Vec::new();
+        let (mut names, mut count, mut is_new) = (Vec::new(), 0, false);
         for (id, buffer) in ws
             .state()
             .buffers()
@@ -27,32 +28,27 @@ impl ExitGuard {
         {
             // A Put in progress is awaited on the way out.
             let is_saving = engine.saving().any(|saved| saved == (id, buffer.version()));
-            if !is_saving
-                && (ws.session.is_leading() || buffer.is_private())
-                && engine.warn_once(id, buffer.version())
-            {
-                names.push(match buffer.name() {
-                    "" => "an unnamed window",
-                    name => name,
-                });
+            if !is_saving && (ws.session.is_leading() || buffer.is_private()) {
+                count += 1;
+                is_new |= engine.warn_once(id, buffer.version());
+                names.extend((!buffer.is_private()).then_some(buffer.name()));
             }
         }
-        let names = names.join(", ");
-        if let Some(warning) = private_warning(ws, engine, recovery)
-            && (warning != self.private_warning || !names.is_empty())
-        {
-            ws.error(&format!("Exit again to quit; {warning}"));
-            self.private_warning = warning;
-            return;
-        }
         let is_offline = ws.session.is_offline();
-        if !names.is_empty() {
-            let state = if is_offline {
-                "offline with unsaved changes"
-            } else {
-                "unsaved changes stay in the session"
-            };
-            return ws.error(&format!("Exit again to quit; {state}: {names}"));
+        let state = if is_offline {
+            "offline with unsaved changes"
+        } else {
+            "unsaved changes stay in the session"
+        };
+        let mut warnings = private_warnings(ws, engine, recovery);
+        if is_new || !warnings.is_empty() && warnings != self.private_warnings {
+            self.private_warnings.clone_from(&warnings);
+            if !warnings.is_empty() && !names.is_empty() {
+                // The status line may have no room for the second list.
+                warnings.insert(0, format!("{count} files are unsaved"));
+            }
+            warnings.extend((!names.is_empty()).then(|| format!("{state}: {}", list(&names))));
+            return ws.error(&format!("Exit again to quit; {}", warnings.join("; ")));
         }
         let label = &ws.state().meta().label;
         let message = if is_offline {
@@ -67,23 +63,22 @@ impl ExitGuard {
 }
 
 /// Warns if exiting would lose unsaved private text or leave it only in the daemon's memory.
-fn private_warning(ws: &Workspace, engine: &Engine, recovery: &Recovery) -> Option<String> {
-    recovery.warning().or_else(|| {
-        let is_saving = |id| engine.saving().any(|(saved, _)| saved == id);
-        let (_, buffer) = ws
-            .state()
-            .private_buffers()
-            .find(|(id, buffer)| buffer.is_unsaved() && !is_saving(*id))?;
-        let when = if ws.session.is_offline() {
-            "on exit"
-        } else {
-            "if the daemon stops"
-        };
-        Some(format!(
-            "unsaved private text is lost {when}: {}",
-            buffer.name()
-        ))
-    })
+fn private_warnings(ws: &Workspace, engine: &Engine, recovery: &Recovery) -> Vec<String> {
+    let is_saving = |id, version| engine.saving().any(|saved| saved == (id, version));
+    let names: Vec<&str> = ws
+        .state()
+        .private_buffers()
+        .filter(|(id, buffer)| buffer.is_unsaved() && !is_saving(*id, buffer.version()))
+        .map(|(_, buffer)| buffer.name())
+        .collect();
+    let when = if ws.session.is_offline() {
+        "on exit"
+    } else {
+        "if the daemon stops"
+    };
+    let unsaved = format!("unsaved private text is lost {when}: {}", list(&names));
+    let unsaved = Some(unsaved).filter(|_| !names.is_empty());
+    recovery.warning().into_iter().chain(unsaved).collect()
 }
 
 /// Returns whether any input, edit or save has yet to be confirmed.
@@ -118,7 +113,7 @@ pub(crate) fn report(
     lines.extend(held);
     lines.extend(unjournaled_text(ws));
     if ws.session.is_offline() {
-        lines.extend(private_warning(ws, engine, recovery));
+        lines.extend(private_warnings(ws, engine, recovery));
     }
     if ws.session.client.is_recovering() {
         lines.push("edits made before another UI took over have not been recovered yet".into());

@@ -120,14 +120,11 @@ impl Recovery {
 
     /// Returns a warning if this UI has unsaved private text that it cannot restore yet.
     pub(crate) fn warning(&self) -> Option<String> {
-        let name = self
-            .closed
-            .iter()
-            .find(|closed| closed.is_unsaved())?
-            .name();
-        Some(format!(
-            "only this UI has the private text of {name}; F2 restores it"
-        ))
+        let unsaved = self.closed.iter().filter(|closed| closed.is_unsaved());
+        let names: Vec<&str> = unsaved.map(|closed| closed.name()).collect();
+        let listed = apex_core::name::list(&names);
+        (!names.is_empty())
+            .then(|| format!("only this UI has the private text of {listed}; F2 restores it"))
     }
 
     /// Posts a notice about the first divergence, with the location of its dump.
