@@ -1,12 +1,13 @@
 //! Tells clients where projects are, and which files a program's output refers to.
 
-use std::cell::LazyCell;
+mod conventions;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 use apex_core::exec::path::join;
-use apex_core::message::extension::shell::{Mention, ShellRequest};
+use apex_core::message::extension::shell::{Convention, Mention, Origin, Reach, ShellRequest};
 use apex_core::message::{Answer, ErrorMessage, extension};
 
 use crate::files::{name_of, path_of};
@@ -17,7 +18,7 @@ const ENTRY_COUNT_MAX: usize = 200_000;
 /// The most files that are returned for an ambiguous name.
 const MATCH_COUNT_MAX: usize = 256;
 
-/// Answers `Project` and `Locate`. Accesses the disk.
+/// Answers `Project`, `Locate` and `LocateFrom`. Accesses the disk.
 pub(crate) fn answer(request: &ShellRequest) -> Result<Answer, ErrorMessage> {
     Ok(Answer::Lines(match request {
         ShellRequest::Project(directory) => {
@@ -28,6 +29,13 @@ pub(crate) fn answer(request: &ShellRequest) -> Result<Answer, ErrorMessage> {
             ]
         }
         ShellRequest::Locate {
+            directory,
+            mentions,
+        } => {
+            let mentions = mentions.iter().map(|it| (it.clone(), Origin::default()));
+            locate(&path_of(directory), &mentions.collect::<Vec<_>>())
+        }
+        ShellRequest::LocateFrom {
             directory,
             mentions,
         } => locate(&path_of(directory), mentions),
@@ -56,32 +64,121 @@ fn session_name(root: &Path) -> String {
     format!("{name:.40}-{}", &hash[..6])
 }
 
-fn locate(directory: &Path, mentions: &[Mention]) -> Vec<String> {
-    let bases = bases(directory);
-    let namesakes = LazyCell::new(|| namesakes(directory, mentions));
-    for (index, mention) in mentions.iter().enumerate() {
-        let exists = |path: &PathBuf| path.is_file() || !mention.has_line && path.is_dir();
-        let nearby = mention.names.iter().filter_map(|name| {
-            let path = bases
-                .iter()
-                .map(|base| base.join(expand_home(name)))
-                .find(exists)?;
-            Some(vec![path])
-        });
-        let elsewhere = searchable(mention).filter_map(|name| {
-            let suffix = path_of(name.trim_start_matches("./"));
-            let mut paths = namesakes.get(suffix.file_name()?)?.clone();
-            paths.retain(|path| path.ends_with(&suffix));
-            paths.sort();
-            paths.truncate(MATCH_COUNT_MAX);
-            (!paths.is_empty()).then_some(paths)
-        });
-        if let Some(paths) = nearby.chain(elsewhere).next() {
+fn locate(directory: &Path, mentions: &[(Mention, Origin)]) -> Vec<String> {
+    let names = mentions.iter().flat_map(|(mention, _)| searchable(mention));
+    let mut search = Search {
+        directory,
+        bases: bases(directory),
+        wanted: names
+            .filter_map(|name| Some(path_of(name).file_name()?.to_owned()))
+            .collect(),
+        walked: BTreeMap::new(),
+    };
+    for (index, (mention, origin)) in mentions.iter().enumerate() {
+        let (mut paths, mut seen) = (search.find(mention, origin), BTreeSet::new());
+        paths.retain(|path| seen.insert(project::resolve(path)));
+        paths.sort();
+        paths.truncate(MATCH_COUNT_MAX);
+        if !paths.is_empty() {
             let paths = paths.iter().map(|path| join("/", &name_of(path)));
             return [index.to_string()].into_iter().chain(paths).collect();
         }
     }
     Vec::new()
+}
+
+/// The state of one request.
+struct Search<'a> {
+    /// The window's directory.
+    directory: &'a Path,
+    bases: Vec<&'a Path>,
+    /// The base names that may be searched for.
+    wanted: BTreeSet<OsString>,
+    /// The files with those names below each directory that has been walked.
+    walked: BTreeMap<PathBuf, Vec<PathBuf>>,
+}
+
+impl Search<'_> {
+    /// Returns the files that a mention is equally likely to mean.
+    fn find(&mut self, mention: &Mention, origin: &Origin) -> Vec<PathBuf> {
+        let window = self.directory;
+        let absolute = |names: &Vec<String>| -> Vec<PathBuf> {
+            let paths = names.iter().map(|name| window.join(expand_home(name)));
+            paths.collect()
+        };
+        let mut groups: Vec<_> = origin.directories.iter().map(absolute).collect();
+        let likeliest = groups.first().cloned().unwrap_or_default();
+        if let Some(files) = self.in_package(mention, &origin.convention, &likeliest) {
+            return files;
+        }
+        if let Convention::Cargo(packages) = &origin.convention {
+            groups.insert(0, conventions::cargo_roots(&likeliest, &absolute(packages)));
+        }
+        if origin.reach == Reach::Project {
+            groups.extend(self.bases.iter().map(|base| vec![base.to_path_buf()]));
+        }
+        let exists = |path: &PathBuf| path.is_file() || !mention.has_line && path.is_dir();
+        for name in mention.names.iter().map(|name| expand_home(name)) {
+            let absolute = Some(vec![name.clone()]).filter(|_| name.is_absolute());
+            let joined = |group: &Vec<PathBuf>| group.iter().map(|it| it.join(&name)).collect();
+            for mut paths in absolute.into_iter().chain(groups.iter().map(joined)) {
+                paths.retain(exists);
+                if !paths.is_empty() {
+                    return paths;
+                }
+            }
+        }
+        if origin.reach == Reach::Directories || searchable(mention).next().is_none() {
+            return Vec::new();
+        }
+        let roots = match origin.reach {
+            Reach::Below if !likeliest.is_empty() => likeliest,
+            _ => project_root(window).into_iter().collect(),
+        };
+        let mut found = searchable(mention).map(|name| self.below(&roots, name));
+        found.find(|paths| !paths.is_empty()).unwrap_or_default()
+    }
+
+    /// Returns the files for a name that is relative to a package, unless the project has none with
+    /// that name. Of copies of the package, those below the program's directories are preferred.
+    fn in_package(
+        &mut self,
+        mention: &Mention,
+        convention: &Convention,
+        directories: &[PathBuf],
+    ) -> Option<Vec<PathBuf>> {
+        let (Convention::GoTest(package) | Convention::Java(package)) = convention else {
+            return None;
+        };
+        let root = project_root(directories.first().map_or(self.directory, PathBuf::as_path))?;
+        let all = self.below(std::slice::from_ref(&root), searchable(mention).last()?);
+        let mut files = match convention {
+            Convention::GoTest(_) => conventions::in_go_package(&all, &root, package),
+            _ => conventions::in_java_package(&all, package),
+        };
+        let directories: Vec<_> = directories.iter().map(|it| project::resolve(it)).collect();
+        let is_near = |file: &PathBuf| directories.iter().any(|it| file.starts_with(it));
+        if files.iter().any(is_near) {
+            files.retain(is_near);
+        }
+        (!all.is_empty()).then_some(files)
+    }
+
+    /// Returns the files below some directories whose paths end with a name.
+    fn below(&mut self, roots: &[PathBuf], name: &str) -> Vec<PathBuf> {
+        let suffix = path_of(name.trim_start_matches("./"));
+        let mut found = Vec::new();
+        for root in roots {
+            let files = self.walked.entry(root.clone());
+            let files = files.or_insert_with(|| namesakes(root, &self.wanted));
+            found.extend(files.iter().filter(|it| it.ends_with(&suffix)).cloned());
+        }
+        found
+    }
+}
+
+fn project_root(directory: &Path) -> Option<PathBuf> {
+    project::root(&project::resolve(directory)).map(Path::to_owned)
 }
 
 fn expand_home(name: &str) -> PathBuf {
@@ -106,25 +203,17 @@ fn searchable(mention: &Mention) -> impl Iterator<Item = &String> {
     names.filter(|name| mention.has_line && name.contains('.') && !name.starts_with('/'))
 }
 
-/// Lists the project's files that have one of the mentioned base names.
-fn namesakes(directory: &Path, mentions: &[Mention]) -> BTreeMap<OsString, Vec<PathBuf>> {
-    let mut found: BTreeMap<OsString, Vec<PathBuf>> = BTreeMap::new();
-    let canonical = project::resolve(directory);
-    let Some(root) = project::root(&canonical) else {
-        return found;
-    };
-    let names = mentions.iter().flat_map(searchable);
-    let wanted: BTreeSet<OsString> = names
-        .filter_map(|name| Some(path_of(name).file_name()?.to_owned()))
-        .collect();
-    let walk = ignore::WalkBuilder::new(root).require_git(false).build();
-    for entry in walk.take(ENTRY_COUNT_MAX).flatten() {
-        if wanted.contains(entry.file_name()) && entry.path().is_file() {
-            found
-                .entry(entry.file_name().to_owned())
-                .or_default()
-                .push(entry.into_path());
-        }
+/// Lists the files below a directory that have one of these base names.
+fn namesakes(directory: &Path, wanted: &BTreeSet<OsString>) -> Vec<PathBuf> {
+    // The home directory is not a project, and is too large to search.
+    if project_root(directory).is_none() {
+        return Vec::new();
     }
-    found
+    let root = project::resolve(directory);
+    let walk = ignore::WalkBuilder::new(root).require_git(false).build();
+    let entries = walk.take(ENTRY_COUNT_MAX).flatten();
+    entries
+        .filter(|entry| wanted.contains(entry.file_name()) && entry.path().is_file())
+        .map(ignore::DirEntry::into_path)
+        .collect()
 }

@@ -288,6 +288,7 @@ pub(super) fn run(cx: &mut Context<'_>, line: Line) -> Result {
         } else if line.may_type && chord.is_none() && shell::type_line(cx, view, &line.text) {
             Ok(())
         } else {
+            cx.runtime.output.set_command(&line.text);
             edit::shell_command(cx, view, &line.text, chord)
         }
     })

@@ -10,6 +10,7 @@ use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
 
+use super::escapes;
 use super::rule::surroundings;
 use super::search::is_word;
 use crate::text::{Decoder, Text, encode};
@@ -30,6 +31,14 @@ pub(super) struct Location {
     pub(super) names: Vec<String>,
     /// Usually `LINE` or `LINE:COLUMN`; may be empty.
     pub(super) address: String,
+}
+
+impl Location {
+    /// Returns the shortest name if it looks like a file name, unlike `key:1` or `//host.org:80`.
+    pub(super) fn file_name(&self) -> Option<&str> {
+        let name = self.names.last()?;
+        (name.contains(['.', '/']) && !name.starts_with("//")).then_some(name)
+    }
 }
 
 /// A position that follows a file name.
@@ -119,12 +128,12 @@ pub(super) fn file_url_path(url: &str) -> Option<String> {
 }
 
 fn line_at(text: &Text, q: u64) -> String {
-    text.slice(surroundings(text, q))
+    escapes::strip(&text.slice(surroundings(text, q))).into()
 }
 
 fn line_and_offset(text: &Text, q: u64) -> (String, usize) {
-    let span = surroundings(text, q);
-    (text.slice(span), text.slice(span.clamped(q)).len())
+    let before = text.slice(surroundings(text, q).clamped(q));
+    (line_at(text, q), escapes::strip(&before).len())
 }
 
 fn suffixes(line: &str) -> impl Iterator<Item = (usize, Suffix<'_>)> {
@@ -195,7 +204,7 @@ fn number(text: &str) -> Option<(u32, &str)> {
 
 /// Returns the names that end where `before` does, longest first.
 fn names_before(before: &str, latest_start: usize) -> Vec<String> {
-    let delimiters = before.rmatch_indices([' ', '\t', '"', '\'', '`', '(', '[', '<', ':', '=']);
+    let delimiters = before.rmatch_indices(|c| " \t\r\"'`([<:=".contains(c));
     let mut starts: Vec<usize> = delimiters
         .map(|(at, _)| at + 1)
         .take(START_COUNT_MAX)
@@ -205,11 +214,12 @@ fn names_before(before: &str, latest_start: usize) -> Vec<String> {
     let names = starts.into_iter().rev().map(|start| &before[start..]);
     names
         .filter(|name| name.trim() == *name && name.contains(char::is_alphabetic))
-        .flat_map(spellings)
+        .flat_map(|name| spellings(name).into_iter().take(1))
         .collect()
 }
 
-/// Returns a name, and what it would mean as a URL or as git prints it.
+/// Returns what a name means as a URL or in git's quotes, and then without the prefix of a diff.
+/// A name with a line number has no such prefix.
 pub(super) fn spellings(name: &str) -> Vec<String> {
     let name = match name
         .strip_prefix('"')
@@ -321,6 +331,17 @@ mod tests {
             assert_eq!(url_at(&source.into(), 8).as_deref(), Some(url));
             assert_eq!(url_at(&source.into(), 0), None);
         }
+    }
+
+    #[test]
+    fn colours_are_ignored_and_a_directory_is_not_the_prefix_of_a_diff() {
+        let text = Text::from("\x1b[96ma/t.ts\x1b[0m:\x1b[93m3\x1b[0m:\x1b[93m7\x1b[0m - error");
+        let expected = [Location {
+            names: vec!["a/t.ts".into()],
+            address: "3:7".into(),
+        }];
+        assert_eq!(listed(&text, 0), expected);
+        assert_eq!(clicked(&text, 8), expected);
     }
 
     #[test]

@@ -5,6 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::env::Env;
+use super::origin::Commands;
 use crate::buffer::Buffer;
 use crate::entry::BufferKind;
 use crate::ids::{BufferId, Version, ViewId};
@@ -13,6 +14,8 @@ use crate::text::Text;
 
 /// The most windows whose latest command is remembered.
 const WINDOW_COUNT_MAX: usize = 16;
+/// The most commands that are remembered for one window.
+const COMMAND_COUNT_MAX: usize = 64;
 
 /// The latest command that prints to a window.
 struct Run {
@@ -22,6 +25,8 @@ struct Run {
     /// Where its output starts.
     start: u64,
     is_shown: bool,
+    /// This command and earlier ones, each with the start of its output.
+    commands: Vec<(u64, String)>,
 }
 
 #[derive(Default)]
@@ -62,15 +67,41 @@ impl Output {
         let buffer = named(env, &window);
         let kept = buffer.filter(|_| !window.ends_with(BUILD_WINDOW));
         self.is_quiet = false;
-        self.runs.retain(|run| run.window != window);
+        let start = kept.map_or(0, |buffer| buffer.text().len());
+        let earlier = self.runs.extract_if(.., |run| run.window == window).last();
+        let mut commands = earlier.map(|run| run.commands).unwrap_or_default();
+        commands.retain(|(earlier, _)| *earlier < start);
+        commands.drain(..commands.len().saturating_sub(COMMAND_COUNT_MAX));
+        commands.push((start, String::new()));
         self.runs.push(Run {
             window,
             before: buffer.map(Buffer::version),
-            start: kept.map_or(0, |buffer| buffer.text().len()),
+            start,
             is_shown: false,
+            commands,
         });
         if self.runs.len() > WINDOW_COUNT_MAX {
             self.runs.remove(0);
+        }
+    }
+
+    /// Records the command line of the command that was last expected.
+    pub(crate) fn set_command(&mut self, line: &str) {
+        if let Some((_, command)) = self.runs.last_mut().and_then(|run| run.commands.last_mut()) {
+            *command = line.into();
+        }
+    }
+
+    /// Returns the commands whose output a view shows.
+    pub(super) fn commands(&self, env: &Env<'_>, view: ViewId) -> Commands {
+        let name = env.buffer(view).map_or("", |(_, buffer)| buffer.name());
+        if env.terminal(view).is_some() {
+            Commands::Terminal
+        } else if name.ends_with(BUILD_WINDOW) {
+            Commands::Build
+        } else {
+            let run = self.runs.iter().find(|run| run.window == name);
+            Commands::Listed(run.map(|run| run.commands.clone()).unwrap_or_default())
         }
     }
 

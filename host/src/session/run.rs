@@ -7,6 +7,7 @@ use std::time::Duration;
 use apex_core::buffer::errors_name;
 use apex_core::edit::Splice;
 use apex_core::entry::MetaOp;
+use apex_core::exec::escapes::Stripper;
 use apex_core::exec::path::join;
 use apex_core::ids::ProcessId;
 use apex_core::limits::YIELD_LEN_MAX;
@@ -48,6 +49,7 @@ struct Command {
     /// The name of the window that its output goes to.
     errors: String,
     command: String,
+    escapes: Stripper,
     kill: Arc<Notify>,
     /// Who waits for what it prints.
     asker: Option<Asker>,
@@ -176,6 +178,7 @@ impl Session {
             group: running.group(),
             errors,
             command,
+            escapes: Stripper::default(),
             kill: kill.clone(),
             asker: job.is_answered.then_some(asker),
         };
@@ -219,7 +222,9 @@ impl Session {
                 self.commands.running.remove(&process);
                 return;
             }
-            Some(Event::Output(Way::Window, text)) => Some(text),
+            Some(Event::Output(Way::Window, text)) => {
+                Some(command.escapes.strip(&text).into_owned()).filter(|text| !text.is_empty())
+            }
             Some(Event::Output(Way::Answer, text)) => {
                 let asker = command.asker;
                 return self.answer_piece(asker, text, permit);

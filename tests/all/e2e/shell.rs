@@ -4,7 +4,9 @@ mod build;
 mod environment;
 mod habits;
 mod locations;
+mod origins;
 mod unnamed;
+mod unsaved;
 mod workday;
 
 use std::fs;
@@ -28,17 +30,16 @@ fn write(home: &Home, name: &str, contents: &str) {
 
 /// Runs a shell script that starts `apex` in an 80x24 terminal.
 fn terminal(home: &Home, script: &str) -> Pty {
+    terminal_of(home, script, (80, 24))
+}
+
+fn terminal_of(home: &Home, script: &str, size: (u16, u16)) -> Pty {
     let apex = program("apex");
     let script = format!(
         "export PATH='{}':$PATH SHELL=/bin/sh PS1='ready> '; {script}",
         text(apex.parent().unwrap())
     );
-    Pty::program(
-        home,
-        (Path::new("/bin/sh"), &["-c", &script]),
-        (80, 24),
-        |_| {},
-    )
+    Pty::program(home, (Path::new("/bin/sh"), &["-c", &script]), size, |_| {})
 }
 
 /// Types a command into the command line.

@@ -5,104 +5,124 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::exec::context::{Context, Purpose};
-use crate::exec::error::Result;
+use crate::exec::error::{Error, Result};
 use crate::exec::location::Location;
+use crate::exec::origin;
 use crate::exec::path::join;
-use crate::exec::search::is_word;
 use crate::ids::ViewId;
 use crate::message::Answer;
 use crate::message::extension::Request;
-use crate::message::extension::shell::{Mention, ShellRequest};
-use crate::text::Span;
+use crate::message::extension::shell::{Mention, Origin, ShellRequest};
+use crate::name;
 
-/// How many characters after an ambiguous name are searched for its package.
-const HINT_COUNT_MAX: u64 = 1 << 16;
+/// A location, and what its names are relative to.
+pub(super) type Reference = (Location, Origin);
 
 /// A location whose file exists.
 pub(super) struct Found {
     /// Its index in the list that was searched.
     pub(super) index: usize,
     pub(super) address: String,
-    /// Never empty. There are several if the name lacked a directory.
+    /// Never empty. There are several if the name is ambiguous.
     paths: Vec<String>,
 }
 
 impl Found {
-    /// Returns the file. Of several, it takes the one whose directory is named first from the line
-    /// at `q` on: Java names the package in the same line, and Go after the package's failures.
-    pub(super) fn path(&self, cx: &mut Context<'_>, view: ViewId, q: u64) -> Result<String> {
+    /// Returns the file, or fails if there are several.
+    pub(super) fn path(&self, directory: &str) -> Result<String> {
         if let [only] = &self.paths[..] {
             return Ok(only.clone());
         }
-        let text = cx.env.buffer(view)?.1.text();
-        let start = text.line_content(q.min(text.len())).q0;
-        let hints = text.slice(Span::new(start, start + HINT_COUNT_MAX).clamped(text.len()));
-        let mut words = hints.split(|c| !is_word(c) && c != '-');
-        let named = words.find_map(|word| {
-            self.paths
-                .iter()
-                .find(|path| path.rsplit('/').nth(1) == Some(word))
-        });
-        cx.status(format!(
-            "{} files have this name; showing the likeliest",
-            self.paths.len()
-        ));
-        Ok(named.unwrap_or(&self.paths[0]).clone())
+        let paths = self.paths.iter();
+        let paths = paths.map(|path| path.strip_prefix(directory).unwrap_or(path));
+        Err(Error::alert(format!(
+            "ambiguous location: open one of {}",
+            name::list(&paths.collect::<Vec<_>>())
+        )))
     }
+}
+
+/// Returns the path at which a name would most likely be.
+pub(super) fn expected_path(directory: &str, name: &str, origin: &Origin) -> String {
+    let first = origin.directories.iter().flatten().next();
+    join(&join(directory, first.map_or("", String::as_str)), name)
 }
 
 /// Continues with the first location in a view whose file exists.
 pub(super) fn first(
     cx: &mut Context<'_>,
     view: ViewId,
-    locations: Vec<Location>,
+    references: Vec<Reference>,
     then: impl FnOnce(&mut Context<'_>, Option<Found>) -> Result + Send + 'static,
 ) -> Result {
-    if locations.is_empty() {
+    if references.is_empty() {
         return then(cx, None);
     }
     let directory = cx.env.directory(view);
     if cx.env.is_offline() || cx.env.node().has_old_daemon || !cx.env.has_extensions {
-        // Only the window's own directory can be checked.
-        let names = locations.iter().flat_map(|location| &location.names);
-        let paths = names.map(|name| join(&directory, name)).collect();
-        return cx.probe(paths, move |cx, existing| {
-            let found = locations
-                .into_iter()
-                .enumerate()
-                .find_map(|(index, location)| {
-                    let mut paths = location.names.iter().map(|name| join(&directory, name));
-                    let path = paths.find(|path| existing.contains(path))?;
-                    Some(Found {
-                        index,
-                        address: location.address,
-                        paths: [path].into(),
-                    })
-                });
-            then(cx, found)
-        });
+        return probe(cx, &directory, references, then);
     }
-    let mention = |location: &Location| Mention {
-        names: location.names.clone(),
-        has_line: !location.address.is_empty(),
-    };
-    let mentions = locations.iter().map(mention).collect();
-    let request = Request::Shell(ShellRequest::Locate {
-        directory,
-        mentions,
+    let mentions = references.iter();
+    let mentions = mentions.map(|(location, origin)| (mention(location), origin.clone()));
+    let request = Request::Shell(ShellRequest::LocateFrom {
+        directory: directory.clone(),
+        mentions: mentions.collect(),
     });
     cx.ask_extension(Purpose::Open, request, move |cx, reply| {
-        then(
-            cx,
-            reply
-                .answer
-                .ok()
-                .and_then(|answer| decode(&locations, &answer)),
-        )
+        if let Ok(answer) = reply.answer {
+            return then(cx, decode(&references, &answer));
+        }
+        // An older daemon cannot be told origins, so it is given the likeliest paths.
+        let mention = |(location, origin): &Reference| {
+            let mut mention = mention(location);
+            if !origin::is_here(origin) {
+                let path = |name: &String| expected_path(&directory, name, origin);
+                mention.names = location.names.iter().map(path).collect();
+            }
+            mention
+        };
+        let mentions = references.iter().map(mention).collect();
+        let request = Request::Shell(ShellRequest::Locate {
+            directory,
+            mentions,
+        });
+        cx.ask_extension(Purpose::Open, request, move |cx, reply| {
+            let answer = reply.answer.ok();
+            then(cx, answer.and_then(|answer| decode(&references, &answer)))
+        })
     })
 }
 
-fn decode(locations: &[Location], answer: &Answer) -> Option<Found> {
+/// Like [`first`] without the daemon's search: only the likeliest paths are checked.
+fn probe(
+    cx: &mut Context<'_>,
+    directory: &str,
+    references: Vec<Reference>,
+    then: impl FnOnce(&mut Context<'_>, Option<Found>) -> Result + Send + 'static,
+) -> Result {
+    let mut candidates = Vec::new();
+    for (index, (location, origin)) in references.into_iter().enumerate() {
+        candidates.extend(location.names.iter().map(|name| Found {
+            index,
+            address: location.address.clone(),
+            paths: [expected_path(directory, name, &origin)].into(),
+        }));
+    }
+    let paths = candidates.iter().flat_map(|it| it.paths.clone()).collect();
+    cx.probe(paths, move |cx, existing| {
+        let exists = |found: &Found| existing.contains(&found.paths[0]);
+        then(cx, candidates.into_iter().find(exists))
+    })
+}
+
+fn mention(location: &Location) -> Mention {
+    Mention {
+        names: location.names.clone(),
+        has_line: !location.address.is_empty(),
+    }
+}
+
+fn decode(references: &[Reference], answer: &Answer) -> Option<Found> {
     let Answer::Lines(lines) = answer else {
         return None;
     };
@@ -110,7 +130,7 @@ fn decode(locations: &[Location], answer: &Answer) -> Option<Found> {
     let index: usize = index.parse().ok()?;
     Some(Found {
         index,
-        address: locations.get(index)?.address.clone(),
+        address: references.get(index)?.0.address.clone(),
         paths: paths.to_vec(),
     })
 }

@@ -18,9 +18,11 @@ use crate::exec::effect::Effect;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::exec::location::{self, Location};
+use crate::exec::origin;
 use crate::exec::path::join;
 use crate::exec::search::{find_next, find_previous, is_word, run_at, swept, word_at};
 use crate::ids::ViewId;
+use crate::message::extension::shell::{Convention, Origin};
 use crate::name::unquote;
 use crate::text::{Span, Text};
 use crate::word::is_name_symbol;
@@ -39,10 +41,42 @@ type Candidate = (String, String);
 struct Fallback {
     /// Locations to find in the parent directories and the project.
     locations: Vec<Location>,
-    /// Where the text is in its window.
-    position: u64,
+    origin: Origin,
     /// The text to search for. Without one, Look fails.
     needle: Option<String>,
+}
+
+impl Fallback {
+    /// Returns the fallback for a name at a position, given the locations around it.
+    fn at(
+        cx: &Context<'_>,
+        view: ViewId,
+        q: u64,
+        name: &str,
+        printed: &[Location],
+        needle: String,
+    ) -> Result<Self> {
+        let buffer = cx.env.buffer(view)?.1;
+        let locations: Vec<_> = printed.iter().cloned().chain(relative_path(name)).collect();
+        let is_output = buffer.kind() == BufferKind::Scratch;
+        let has_line = |location: &Location| !location.address.is_empty();
+        let has_origin = !name.starts_with('/')
+            && (printed.iter().any(has_line) || is_output && !locations.is_empty());
+        let commands = cx.runtime.output.commands(&cx.env, view);
+        let origin = has_origin.then(|| commands.origins(buffer.text(), &[q]).remove(0));
+        let is_clicked = |location: &Location| {
+            has_line(location) && location.file_name().is_some_and(|it| name.starts_with(it))
+        };
+        Ok(Self {
+            locations,
+            origin: origin.unwrap_or_default(),
+            needle: Some(needle).filter(|_| !(is_output && printed.iter().any(is_clicked))),
+        })
+    }
+
+    fn is_relative_to_window(&self) -> bool {
+        origin::is_here(&self.origin) && self.origin.convention == Convention::Plain
+    }
 }
 
 pub(crate) fn look(cx: &mut Context<'_>, call: &Call) -> Result {
@@ -99,11 +133,15 @@ pub(crate) fn look_at(cx: &mut Context<'_>, view: ViewId, at: Span) -> Result {
     let listed = is_listed.then(|| text.slice(run_at(text, at.q0, |c| c != '\n')));
     let needle = text.slice(word);
     let is_body = matches!(view, ViewId::Body(_));
+    let fallback = Fallback::at(cx, view, at.q0, &name, &printed, needle.clone())?;
     if is_body {
         cx.select(view, word)?;
         if printed.iter().any(|location| !location.address.is_empty()) {
             cx.runtime.output.choose(&cx.env, Some(view));
         }
+    }
+    if !fallback.is_relative_to_window() {
+        return open_located(cx, view, fallback, &name);
     }
     // A line of a listing is one name, even if a part of it names an open file.
     if let Some(line) = listed.filter(|line| *line != name) {
@@ -114,12 +152,6 @@ pub(crate) fn look_at(cx: &mut Context<'_>, view: ViewId, at: Span) -> Result {
     if files.is_empty() && is_body {
         return search_from(cx, view, needle, word, find_next);
     }
-    let locations = printed.into_iter().chain(relative_path(&name)).collect();
-    let fallback = Fallback {
-        locations,
-        position: at.q0,
-        needle: Some(needle),
-    };
     open_or_search(cx, view, files, fallback)
 }
 
@@ -129,10 +161,22 @@ pub(crate) fn look_up(cx: &mut Context<'_>, body: ViewId, text: &str) -> Result 
         return go_to(cx, body, address);
     }
     let whole = Text::from(text);
-    match plumbing::find(&cx.env, &whole, Span::new(0, whole.len())) {
-        Some(plumbed) => plumbing::perform(cx, body, plumbed),
-        None => open_text(cx, body, text, Some(text.into())),
+    if let Some(plumbed) = plumbing::find(&cx.env, &whole, Span::new(0, whole.len())) {
+        return plumbing::perform(cx, body, plumbed);
     }
+    // In output, a location means what its next occurrence from the selected line does.
+    let (buffer, printed) = (cx.env.buffer(body)?.1, locations_in(text));
+    let line = Span::at(buffer.text().line_content(cx.env.dot(body).q0).q0);
+    if buffer.kind() == BufferKind::Scratch
+        && !printed.is_empty()
+        && let Some(at) = buffer.text().find_wrapping(text, line)
+    {
+        let fallback = Fallback::at(cx, body, at.q0, text, &printed, text.into())?;
+        if !fallback.is_relative_to_window() {
+            return open_located(cx, body, fallback, text);
+        }
+    }
+    open_text(cx, body, text, Some(text.into()))
 }
 
 /// Opens the existing file that a text names.
@@ -152,7 +196,7 @@ fn open_text(cx: &mut Context<'_>, view: ViewId, text: &str, needle: Option<Stri
             files,
             Fallback {
                 locations,
-                position: 0,
+                origin: Origin::default(),
                 needle,
             },
         ),
@@ -278,28 +322,34 @@ fn open_or_search(
                 },
             );
         }
-        let Fallback {
-            locations,
-            position,
-            needle,
-        } = fallback;
-        locate::first(cx, view, locations, move |cx, found| {
-            match (found, needle) {
-                (Some(found), _) => {
-                    let path = found.path(cx, view, position)?;
-                    show(
-                        cx,
-                        &path,
-                        Target {
-                            address: found.address,
-                            ..Target::default()
-                        },
-                    )
-                }
-                (None, Some(needle)) => search(cx, view, needle),
-                (None, None) => Err(Error::alert(format!("no such file: {likeliest}"))),
-            }
-        })
+        open_located(cx, view, fallback, &likeliest)
+    })
+}
+
+/// Opens the first of a fallback's locations that exists. `name` is for the error message.
+fn open_located(cx: &mut Context<'_>, view: ViewId, fallback: Fallback, name: &str) -> Result {
+    let Fallback {
+        locations,
+        origin,
+        needle,
+    } = fallback;
+    let directory = cx.env.directory(view);
+    let name = address::split(name.trim_end_matches(':')).0;
+    let expected = locate::expected_path(&directory, name, &origin);
+    let references = locations.into_iter().map(|it| (it, origin.clone()));
+    locate::first(cx, view, references.collect(), move |cx, found| {
+        match (found, needle) {
+            (Some(found), _) => show(
+                cx,
+                &found.path(&directory)?,
+                Target {
+                    address: found.address,
+                    ..Target::default()
+                },
+            ),
+            (None, Some(needle)) => search(cx, view, needle),
+            (None, None) => Err(Error::alert(format!("no such file: {expected}"))),
+        }
     })
 }
 
@@ -314,8 +364,12 @@ fn locations_in(text: &str) -> Vec<Location> {
 fn relative_path(name: &str) -> Option<Location> {
     let (file, address) = address::split(name.trim_end_matches([':', '.']));
     let is_path = file.contains(['/', '.']) && !file.starts_with('/') && !file.contains('\n');
+    let mut names = location::spellings(file);
+    if !address.is_empty() {
+        names.truncate(1);
+    }
     is_path.then(|| Location {
-        names: location::spellings(file),
+        names,
         address: address.into(),
     })
 }

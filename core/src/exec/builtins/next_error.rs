@@ -8,10 +8,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use super::locate::{self, Found};
+use super::locate::{self, Found, Reference};
 use super::look;
 use super::open::{self, Target};
 use crate::address::user as address;
+use crate::buffer::Buffer;
 use crate::decoration::Diagnostic;
 use crate::edit::{self, Bias};
 use crate::entry::BufferKind;
@@ -19,6 +20,7 @@ use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose};
 use crate::exec::effect::Effect;
 use crate::exec::error::{Error, Result};
+use crate::exec::escapes;
 use crate::exec::location::{self, Location};
 use crate::ids::ViewId;
 use crate::message::extension::{Request, payload};
@@ -41,6 +43,8 @@ struct Step {
     view: ViewId,
     is_forward: bool,
     sources: VecDeque<Source>,
+    /// The first file that was skipped because it does not exist.
+    missing: Option<String>,
 }
 
 pub(crate) fn next(cx: &mut Context<'_>, call: &Call) -> Result {
@@ -70,6 +74,7 @@ fn start(cx: &mut Context<'_>, view: ViewId, is_forward: bool) -> Result {
         view,
         is_forward,
         sources,
+        missing: None,
     }
     .try_next_source(cx)
 }
@@ -77,9 +82,10 @@ fn start(cx: &mut Context<'_>, view: ViewId, is_forward: bool) -> Result {
 impl Step {
     fn try_next_source(mut self, cx: &mut Context<'_>) -> Result {
         let Some(source) = self.sources.pop_front() else {
-            return Err(Error::hint(
-                "no errors or other locations; run Build to get some",
-            ));
+            return Err(Error::hint(match self.missing {
+                Some(path) => format!("no such file: {path}"),
+                None => "no errors or other locations; run Build to get some".into(),
+            }));
         };
         self.sources.retain(|other| *other != source);
         let (Source::List(list) | Source::WholeList(list)) = source else {
@@ -103,7 +109,7 @@ impl Step {
         self.try_lines(cx, list, lines)
     }
 
-    fn try_lines(self, cx: &mut Context<'_>, list: ViewId, mut lines: Range<u64>) -> Result {
+    fn try_lines(mut self, cx: &mut Context<'_>, list: ViewId, mut lines: Range<u64>) -> Result {
         if lines.is_empty() {
             let current = cx
                 .runtime
@@ -115,22 +121,93 @@ impl Step {
                 current.filter(|current| !current.is_exhausted && !cx.env.dot(list).is_empty())
             {
                 current.is_exhausted = true;
-                return Err(Error::hint("no more locations in this list"));
+                return Err(Error::hint(self.noted("no more locations in this list")));
             }
             return self.try_next_source(cx);
         }
         let is_forward = self.is_forward;
-        cx.scan(
-            list,
-            move |buffer| (read_batch(buffer.text(), &mut lines, is_forward), lines),
-            move |cx, (batch, rest)| {
-                let (starts, locations): (Vec<u64>, _) = batch.into_iter().unzip();
-                locate::first(cx, list, locations, move |cx, found| match found {
-                    Some(found) => visit(cx, list, starts[found.index], found),
+        let commands = cx.runtime.output.commands(&cx.env, list);
+        let read = move |buffer: &Buffer| {
+            let batch = read_batch(buffer.text(), &mut lines, is_forward);
+            let (starts, locations): (Vec<u64>, Vec<Location>) = batch.into_iter().unzip();
+            let origins = commands.origins(buffer.text(), &starts);
+            let references: Vec<Reference> = locations.into_iter().zip(origins).collect();
+            (starts, references, lines)
+        };
+        cx.scan(list, read, move |cx, (starts, references, rest)| {
+            let directory = cx.env.directory(list);
+            let path = |(location, origin): &Reference| {
+                Some(locate::expected_path(
+                    &directory,
+                    location.file_name()?,
+                    origin,
+                ))
+            };
+            let paths: Vec<Option<String>> = references.iter().map(path).collect();
+            locate::first(cx, list, references, move |cx, found| {
+                let start = found.as_ref().map(|found| starts[found.index]);
+                let mut skipped = starts
+                    .iter()
+                    .zip(paths)
+                    .take_while(|(q, _)| Some(**q) != start);
+                self.missing = self.missing.or(skipped.find_map(|(_, path)| path));
+                match found.zip(start) {
+                    Some((found, start)) => self.visit(cx, list, start, found),
                     None => self.try_lines(cx, list, rest),
-                })
+                }
+            })
+        })
+    }
+
+    /// Selects the line at `q` in a list, and shows the location that it names.
+    fn visit(&self, cx: &mut Context<'_>, list: ViewId, q: u64, found: Found) -> Result {
+        let text = cx.env.buffer(list)?.1.text();
+        let line = text.line_content(q.min(text.len()));
+        let message = message(text, line);
+        cx.runtime.output.choose(&cx.env, Some(list));
+        cx.select(list, line)?;
+        self.report(cx, &message);
+        let reveal_line = move |cx: &mut Context<'_>| {
+            cx.emit(Effect::Uncover(list));
+            cx.emit(Effect::Reveal {
+                view: list,
+                at: Span::at(line.q0),
+            });
+        };
+        let path = found.path(&cx.env.directory(list));
+        let path = path.inspect_err(|_| reveal_line(cx))?;
+        let shown = look::show(
+            cx,
+            &path,
+            Target {
+                awaits_load: true,
+                ..Target::default()
             },
-        )
+        );
+        cx.join(move |cx| {
+            let Some(view) = cx.env.focus.filter(|_| cx.task().report.error.is_none()) else {
+                return Ok(());
+            };
+            reveal_line(cx);
+            let at = position(cx, view, &found.address)?;
+            open::reveal(cx, view, Span::at(at))
+        });
+        shown
+    }
+
+    /// Shows the message of a location. A script receives it only if a file was skipped.
+    fn report(&self, cx: &mut Context<'_>, message: &str) {
+        match self.missing {
+            Some(_) => cx.warn(Error::hint(self.noted(message))),
+            None => cx.status(message),
+        }
+    }
+
+    fn noted(&self, message: &str) -> String {
+        match &self.missing {
+            Some(path) => format!("no such file: {path} (skipped); {message}"),
+            None => message.into(),
+        }
     }
 
     fn try_diagnostics(self, cx: &mut Context<'_>) -> Result {
@@ -154,11 +231,8 @@ impl Step {
                 return self.try_next_source(cx);
             };
             cx.runtime.output.choose(&cx.env, None);
-            cx.status(format!(
-                "{}: {}",
-                found.severity.name(),
-                found.message.lines().next().unwrap_or_default()
-            ));
+            let summary = found.message.lines().next().unwrap_or_default();
+            self.report(cx, &format!("{}: {summary}", found.severity.name()));
             look::show(
                 cx,
                 &found.name,
@@ -191,42 +265,13 @@ fn read_batch(text: &Text, lines: &mut Range<u64>, is_forward: bool) -> Vec<(u64
     batch
 }
 
-/// Selects the line at `q` in a list, and shows the location that it names.
-fn visit(cx: &mut Context<'_>, list: ViewId, q: u64, found: Found) -> Result {
-    let text = cx.env.buffer(list)?.1.text();
-    let line = text.line_content(q.min(text.len()));
-    let message = message(text, line);
-    cx.runtime.output.choose(&cx.env, Some(list));
-    cx.select(list, line)?;
-    cx.status(message);
-    let path = found.path(cx, list, q)?;
-    let shown = look::show(
-        cx,
-        &path,
-        Target {
-            awaits_load: true,
-            ..Target::default()
-        },
-    );
-    cx.join(move |cx| {
-        let Some(view) = cx.env.focus.filter(|_| cx.task().report.error.is_none()) else {
-            return Ok(());
-        };
-        cx.emit(Effect::Uncover(list));
-        cx.emit(Effect::Reveal {
-            view: list,
-            at: Span::at(line.q0),
-        });
-        let at = position(cx, view, &found.address)?;
-        open::reveal(cx, view, Span::at(at))
-    });
-    shown
-}
-
 /// Returns the text that explains a location. rustc prints it on the line above.
 fn message(text: &Text, line: Span) -> String {
     const COUNT_MAX: u64 = 200;
-    let read = |line: Span| String::from(text.slice(line.clamped(line.q0 + COUNT_MAX)).trim());
+    let read = |line: Span| {
+        let head = text.slice(line.clamped(line.q0 + COUNT_MAX));
+        String::from(escapes::strip(&head).trim())
+    };
     match read(line) {
         own if own.starts_with("--> ") => read(text.line_content(line.q0.saturating_sub(1))),
         own => own,

@@ -38,6 +38,47 @@ pub struct Mention {
     pub has_line: bool,
 }
 
+/// What a program's output tells about the files that one of its lines names.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Origin {
+    /// Where the program may have run, in groups of equally likely directories, the likeliest
+    /// first. Each is absolute, starts with `~/`, or is relative to the window's directory.
+    pub directories: Vec<Vec<String>>,
+    /// Where else the file may be.
+    pub reach: Reach,
+    /// How the program writes paths.
+    pub convention: Convention,
+}
+
+/// Where a file may be if it is not in a directory of its [`Origin`].
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Reach {
+    /// Nowhere.
+    Directories,
+    /// Below the first group, or anywhere in the project if that group is empty.
+    Below,
+    /// In the window's directory, in its parents, or anywhere in the project.
+    #[default]
+    Project,
+}
+
+/// What a program's paths are relative to.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Convention {
+    /// Its working directory.
+    #[default]
+    Plain,
+    /// The root of the Cargo workspace. These are the directories of the packages compiled so far.
+    Cargo(Vec<String>),
+    /// The directory of the Go package with this import path.
+    GoTest(String),
+    /// The directory of this package of a JVM language.
+    Java(String),
+}
+
 /// A request to the daemon.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -69,4 +110,11 @@ pub enum ShellRequest {
     },
     /// Undoes every [`Self::SetVariables`].
     ResetVariables,
+    /// Like [`Self::Locate`], for mentions whose origin is known.
+    LocateFrom {
+        /// The directory of the window that contains the mentions.
+        directory: String,
+        /// The mentions.
+        mentions: Vec<(Mention, Origin)>,
+    },
 }

@@ -1,0 +1,46 @@
+//! A warning about unsaved files covers all of them.
+
+use apex_tests::harness::Home;
+
+use super::{command, in_window, terminal_of, try_in_window, write};
+
+/// Returns a user who has changed `p/a`, `p/b` and `p/c`, the last through a symbolic link.
+fn three_modified_files() -> Home {
+    let home = Home::new();
+    write(&home, "p/.git/HEAD", "");
+    std::os::unix::fs::symlink("p", home.files().join("link")).unwrap();
+    for name in ["p/a", "p/b", "link/c"] {
+        write(&home, name, "");
+        home.ok(&["open", name]);
+        in_window(&home, name, &["exec", "Edit a/x/"]);
+    }
+    home
+}
+
+#[test]
+fn commands_name_every_file_in_one_warning() {
+    let home = three_modified_files();
+    for window in ["p/a", "link/c"] {
+        let build = try_in_window(&home, window, &["exec", "Build true"]);
+        assert!(build.stderr.contains("3 files (a, b, c)"), "{build:?}");
+    }
+    let close = ["exec", "Edit X/'/D"];
+    let refused = try_in_window(&home, "p/a", &close);
+    assert!(refused.stderr.contains("3 files ("), "{refused:?}");
+    in_window(&home, "p/b", &["exec", "Edit a/y/"]);
+    let refused = try_in_window(&home, "p/a", &["exec", "Delcol"]);
+    let summary = refused.stderr.lines().next().unwrap();
+    assert!(summary.contains("3 files ("), "{refused:?}");
+}
+
+#[test]
+fn exit_counts_private_files_and_those_that_it_has_warned_about() {
+    let home = three_modified_files();
+    in_window(&home, "p/a", &["exec", "Private"]);
+    let mut ui = terminal_of(&home, "exec apex p/b", (300, 24));
+    ui.wait_for("b Del");
+    command(&mut ui, "Del");
+    command(&mut ui, "Exit");
+    ui.wait_for("3 files are unsaved; unsaved private text is lost if the daemon stops: ");
+    ui.wait_for("stay in the session: 2 files (");
+}
