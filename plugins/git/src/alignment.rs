@@ -1,6 +1,6 @@
 //! Matches the lines of a file as git stores it with the lines of its working form.
 //!
-//! A filter can do anything, so the result is an estimate. An edit that relies on it must be checked
+//! A filter can do anything, so the result is an estimate. An edit that relies on it is checked
 //! by running the filter again.
 
 use std::ops::Range;

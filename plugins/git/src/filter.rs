@@ -1,6 +1,6 @@
 //! Has git run a file's clean filter on a text that may be unsaved.
 //!
-//! No git command exists for this, so it takes up to three:
+//! No git command exists for this, so it takes several:
 //!
 //! 1. `hash-object` gives the id of the result. An unchanged file needs nothing more.
 //! 2. `blame --contents` prints the result without storing it. `^HEAD` keeps it out of the history.
@@ -27,7 +27,7 @@ pub struct Filtered {
 enum Step {
     Hash,
     Print,
-    CheckEnd(Vec<u8>),
+    CheckEnd { result: Vec<u8>, hashed: Vec<u8> },
     Store { next: Box<Self> },
     Read,
     CheckOut,
@@ -89,7 +89,7 @@ impl<T: Clone> Filter<T> {
         let (options, arguments, input): (_, &[&str], _) = match &step {
             Step::Hash => ("hash-object --stdin", &[&path], text),
             Step::Print => (PRINT, &[&file.name], text),
-            Step::CheckEnd(bytes) => ("hash-object --stdin --no-filters", &[], &bytes[..]),
+            Step::CheckEnd { hashed, .. } => ("hash-object --stdin --no-filters", &[], &hashed[..]),
             Step::Store { .. } => ("hash-object -w --stdin", &[&path], text),
             Step::Read => ("cat-file blob", &[&run.object], &[][..]),
             Step::CheckOut => ("cat-file --filters", &[&path, &run.object], &[][..]),
@@ -126,15 +126,28 @@ impl<T: Clone> Filter<T> {
             (Step::Print, Ok(bytes)) => {
                 let lines = bytes.split_inclusive(|byte| *byte == b'\n');
                 let lines = lines.filter_map(|line| line.strip_prefix(b"\t"));
-                Step::CheckEnd(lines.flatten().copied().collect())
+                let result: Vec<u8> = lines.flatten().copied().collect();
+                let hashed = result.clone();
+                Step::CheckEnd { result, hashed }
             }
-            (Step::CheckEnd(mut result), Ok(bytes)) => {
-                // `hash-object` normalizes CRLF even if the index has it, so then the ids differ.
-                let is_crlf_ended = result.contains(&b'\r') && run.text.ends_with('\n');
-                if id(bytes) != run.object && !is_crlf_ended {
-                    result.pop();
+            (Step::CheckEnd { mut result, hashed }, Ok(bytes)) => {
+                if id(bytes) == run.object {
+                    return done(result);
                 }
-                return done(result);
+                // With `text=auto`, `hash-object` converts CRLF even if the index has it.
+                let is_kept = |at: &usize| !result[*at..].starts_with(b"\r\n");
+                let with_lf: Vec<u8> = (0..result.len())
+                    .filter(is_kept)
+                    .map(|at| result[at])
+                    .collect();
+                if with_lf == hashed {
+                    result.pop();
+                    return done(result);
+                }
+                Step::CheckEnd {
+                    result,
+                    hashed: with_lf,
+                }
             }
             (Step::Store { next }, Ok(bytes)) => {
                 run.object = id(bytes);

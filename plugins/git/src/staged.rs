@@ -23,7 +23,7 @@ pub struct Staged {
     pub blob: Vec<u8>,
     /// The file that `git restore` would write.
     pub checked_out: Vec<u8>,
-    /// Whether a filter stores something unrelated to the file's lines, as Git LFS and git-crypt do.
+    /// Whether the blob is unrelated to the file's lines, as with Git LFS and git-crypt.
     pub is_opaque: bool,
 }
 
