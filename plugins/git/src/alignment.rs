@@ -28,15 +28,15 @@ impl Source {
 /// is one that git does not store.
 pub fn align(stored: &[&str], working: &[&str]) -> Vec<Source> {
     let pairs = stored.iter().zip(working);
-    let unequal_count = pairs.filter(|(a, b)| content(a) != content(b)).count();
+    let unequal_count = pairs.filter(|(a, b)| key(a) != key(b)).count();
     let line_by_line = || (0..stored.len()).map(Source::Line).collect();
     let is_same_length = stored.len() == working.len();
     if is_same_length && unequal_count == 0 {
         return line_by_line();
     }
     let mut input = InternedInput::default();
-    input.update_before(stored.iter().map(|line| content(line)));
-    input.update_after(working.iter().map(|line| content(line)));
+    input.update_before(stored.iter().map(|line| key(line)));
+    input.update_after(working.iter().map(|line| key(line)));
     let diff = Diff::compute(Algorithm::Myers, &input);
     if is_same_length && unequal_count <= diff.count_removals() as usize {
         return line_by_line();
@@ -56,6 +56,15 @@ pub fn align(stored: &[&str], working: &[&str]) -> Vec<Source> {
     sources
 }
 
+/// Returns the parts of a line that git's own conversions keep: those around `$Id: ...$`.
+fn key(line: &str) -> (&str, Option<&str>) {
+    let (before, rest) = content(line).split_at(line.find('$').unwrap_or(0));
+    match rest.strip_prefix("$Id").and_then(|id| id.split_once('$')) {
+        Some((_, after)) => (before, Some(after)),
+        None => (content(line), None),
+    }
+}
+
 /// Returns a line without its ending.
 pub fn content(line: &str) -> &str {
     let crlf = line.strip_suffix("\r\n");
@@ -71,6 +80,7 @@ mod tests {
     fn dropped_rewritten_and_added_lines_are_told_apart() {
         for (stored, working, expected) in [
             ("a b", "x a y b z", vec![Line(1), Line(3)]),
+            ("a $Id$", "a x $Id:1$", vec![Line(0), Line(2)]),
             ("A A", "a A", vec![Line(0), Line(1)]),
             ("a B c", "a b c x", vec![Line(0), Line(1), Line(2)]),
             ("a B c", "a b x c", vec![Line(0), Within(1..3), Line(3)]),

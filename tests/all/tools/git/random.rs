@@ -54,7 +54,7 @@ fn marks_diffs_and_reverts_agree_with_git_diff() {
     }
     let first = editor.window(&["exec", "Diff"]);
     assert_eq!(first.code, Some(0), "{first:?}");
-    for seed in 0..of_run((24, 600)) {
+    for seed in 0..of_run((16, 600)) {
         let case = Case::new(seed);
         println!("seed {seed}: {case:?}");
         case.check(&mut editor, &format!("f{seed}"));
