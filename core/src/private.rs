@@ -14,7 +14,7 @@ use alloc::string::String;
 
 use crate::buffer::private::is_marker;
 use crate::entry::Op;
-use crate::ids::Shard;
+use crate::ids::{Shard, ViewId, WindowId};
 use crate::log::Record;
 use crate::message::extension::UPGRADE_COMMAND;
 use crate::message::{ErrorCode, ErrorMessage};
@@ -25,6 +25,9 @@ pub const PATTERNS_SETTING: &str = "private.patterns";
 /// Temporary files of pass, passage, gopass, lastpass-cli and ansible-vault.
 pub const PATTERNS_DEFAULT: &str =
     "*/pass.*/*:*/passage.*/*:*/gopass-edit*:/dev/shm/gopass*:*/lpass.??????*:*/ansible-local-*/*";
+
+/// Stands in the journal for a command line that may quote private text.
+pub const COMMAND_PLACEHOLDER: &str = "private";
 
 const ERRORS: &str = "+Private+Errors";
 const RECOVERED: &str = "+Private+Recovered";
@@ -71,6 +74,13 @@ pub fn is_private_name(state: &State, name: &str) -> bool {
             .buffer_named(file)
             .is_some_and(|id| state.is_private(id))
         || patterns.any(|glob| pattern::matches(glob.trim(), file))
+}
+
+/// Returns whether a command's `winid` variable names the window of a private buffer.
+#[must_use]
+pub fn is_private_winid(state: &State, winid: &str) -> bool {
+    let window = winid.parse().map(WindowId::new);
+    window.is_ok_and(|window| state.is_private_view(ViewId::Body(window)))
 }
 
 /// Tracks which shards of a stream of records are private.

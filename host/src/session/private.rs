@@ -1,13 +1,8 @@
 //! The daemon's decisions about private buffers; `apex_core::private` has the model.
 
-use apex_core::ids::{ViewId, WindowId};
 use apex_core::message::{ErrorCode, ErrorMessage};
+use apex_core::private::is_private_winid;
 use apex_core::state::State;
-
-use crate::process::Job;
-
-/// Stands in the metalog for a command line that may quote private text.
-pub(super) const COMMAND_PLACEHOLDER: &str = "private";
 
 /// Returns the names of the private buffers whose changes would be lost if the daemon stopped.
 pub(super) fn unsaved(state: &State) -> Vec<String> {
@@ -32,10 +27,9 @@ pub(super) fn log_unsaved(state: &State) {
 }
 
 /// Returns whether a command was started from the window of a private buffer.
-pub(super) fn is_from_private_window(state: &State, job: &Job) -> bool {
-    let id = job.environment.iter().find(|(name, _)| name == "winid");
-    let window = id.and_then(|(_, id)| id.parse().ok()).map(WindowId::new);
-    window.is_some_and(|window| state.is_private_view(ViewId::Body(window)))
+pub(super) fn is_from_private_window(state: &State, environment: &[(String, String)]) -> bool {
+    let id = environment.iter().find(|(name, _)| name == "winid");
+    id.is_some_and(|(_, id)| is_private_winid(state, id))
 }
 
 /// Returns the error for `--private` on a file that is open as an ordinary buffer.

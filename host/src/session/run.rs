@@ -134,11 +134,12 @@ impl Session {
 
     pub(super) fn run_command(&mut self, asker: Asker, job: &Job, is_input_private: bool) {
         let state = self.authority.node().state();
-        let destination = if is_input_private || private::is_from_private_window(state, job) {
-            Destination::PrivateErrors
-        } else {
-            Destination::Errors
-        };
+        let destination =
+            if is_input_private || private::is_from_private_window(state, &job.environment) {
+                Destination::PrivateErrors
+            } else {
+                Destination::Errors
+            };
         self.start_command(asker, job, destination);
     }
 
@@ -161,7 +162,7 @@ impl Session {
         let (owner, command) = (asker.attachment, job.command.clone());
         let (logged, errors) = match destination {
             Destination::PrivateErrors => (
-                private::COMMAND_PLACEHOLDER.into(),
+                apex_core::private::COMMAND_PLACEHOLDER.into(),
                 apex_core::private::errors_name(&job.directory),
             ),
             Destination::Errors => (command.clone(), errors_name(&job.directory)),

@@ -12,10 +12,11 @@ use apex_core::ids::{ConnectionId, Millis, Place, ProcessId, Shard, TermId};
 use apex_core::message::extension::terminal::Input;
 use apex_core::message::{Answer, ErrorCode, ErrorMessage, Run, ServerMessage};
 use apex_core::node::authority::{Asker, Output};
+use apex_core::private::COMMAND_PLACEHOLDER;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 
-use super::Session;
+use super::{Session, private};
 use crate::config::PROCESS_COUNT_MAX;
 use crate::seam::{SessionInput, TaskReport};
 use crate::terminal::{
@@ -103,6 +104,10 @@ impl Session {
         let environment = self.environment(&run.directory);
         let mut launch = Launch::new(run, environment.variables, size.0, size.1).map_err(failed)?;
         launch.umask = environment.umask;
+        let state = self.authority.node().state();
+        if !run.command.is_empty() && private::is_from_private_window(state, &run.environment) {
+            launch.name = COMMAND_PLACEHOLDER.into();
+        }
         let command = launch.name.clone();
         let node = self.authority.node_mut();
         let made = node.new_term(size, command.clone(), run.directory.clone());

@@ -9,6 +9,7 @@ use apex_core::entry::SaveCause;
 use apex_core::text::Span;
 use apex_tests::harness::home::Patience;
 use apex_tests::harness::proxy::Proxy;
+use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Home, Peer, Pty};
 
 use super::{EXIT, PUT, TIDY, TO_END, screen, text, wait_end, wait_fixed, wait_saved};
@@ -105,6 +106,42 @@ fn output_that_quotes_private_text_is_private() {
     }
     assert!(!contains(&dump, SECRET));
     assert_not_stored(&home);
+}
+
+#[test]
+fn arguments_of_term_and_win_are_not_stored() {
+    for command in [
+        format!("Term X={SECRET} sh"),
+        format!("win env X={SECRET} sh"),
+        format!("win bin/{SECRET}"),
+    ] {
+        let home = Home::new();
+        let _daemon = home.daemon();
+        fs::create_dir(home.files().join("bin")).unwrap();
+        symlink("/bin/sh", home.files().join("bin").join(SECRET)).unwrap();
+        let (_, mut pty) = private_screen(&home);
+        run(&mut pty, &format!("{command} -c 'echo be\"\"gun; read x'"));
+        pty.wait_for("begun");
+        pty.wait_for("/-private");
+        assert!(!home.ok(&["term", "ls"]).contains(SECRET));
+        assert_not_stored(&home);
+    }
+}
+
+#[test]
+fn a_private_selection_that_a_chord_passes_to_term_is_not_its_name() {
+    let home = Home::new();
+    let _daemon = home.daemon();
+    let (_, mut pty) = private_screen(&home);
+    home.ok(&["open", text(&home.file("guide", b"public: Term"))]);
+    let (x, y) = pty.wait_for("public: Term");
+    pty.sweep(Button::B1, SECRET);
+    // The middle button goes down, the left one is clicked, and the middle one goes up.
+    for (button, action) in [(1, 'M'), (0, 'M'), (0, 'm'), (1, 'm')] {
+        pty.keys(&format!("\x1b[<{button};{};{}{action}", x + 10, y + 1));
+    }
+    pty.wait_for("/-private");
+    assert!(!home.ok(&["term", "ls"]).contains(SECRET));
 }
 
 #[test]

@@ -22,6 +22,7 @@ use apex_core::log::SharedRecord;
 use apex_core::message::extension::Request;
 use apex_core::meta::claim_setting;
 use apex_core::plumb::DECLINED_MS;
+use apex_core::private::{COMMAND_PLACEHOLDER, is_private_winid};
 use apex_core::proposal::Change;
 use apex_core::state::State;
 use apex_core::text::{Decoder, Span};
@@ -93,8 +94,12 @@ pub(super) async fn run(
     arguments: &Arguments,
     output: &mut Output,
 ) -> Result<(), CliError> {
-    let (mut command, name) = command_of(&arguments.command);
+    let (mut command, mut name) = command_of(&arguments.command);
     let mut following = Following::join_existing(context, "win").await?;
+    let winid = std::env::var("winid").unwrap_or_default();
+    if !arguments.command.is_empty() && is_private_winid(following.node().state(), &winid) {
+        name = COMMAND_PLACEHOLDER.into();
+    }
     let directory = crate::path::name_of(&context.directory);
     let name = format!("{}/-{name}", directory.trim_end_matches('/'));
     let name = free_name(following.node().state(), name);

@@ -6,6 +6,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::open::{self, Target};
+use crate::buffer::Buffer;
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose, Reply};
 use crate::exec::effect::Effect;
@@ -117,13 +118,27 @@ pub(crate) fn type_line(cx: &mut Context<'_>, view: ViewId, text: &str) -> bool 
     true
 }
 
+/// Returns the view that a program is started from. If a chord took the argument from a private
+/// window, it is that window, which keeps the argument out of the journal.
+fn source(env: &Env<'_>, call: &Call) -> ViewId {
+    let is_argument = |view: &ViewId| {
+        let selected = |(_, buffer): (_, &Buffer)| buffer.text().slice(env.dot(*view));
+        let text = env.buffer(*view).map(selected);
+        !call.argument.is_empty() && text.is_ok_and(|text| text.trim() == call.argument.trim())
+    };
+    let private = env
+        .selected
+        .filter(|view| env.state().is_private_view(*view));
+    private.filter(is_argument).unwrap_or(call.view)
+}
+
 pub(crate) fn win(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;
     let command = format!("apex win {}", call.argument);
     run(
         cx,
         command.trim_end().into(),
-        variables(&cx.env, call.view, false),
+        variables(&cx.env, source(&cx.env, call), false),
     )
 }
 
@@ -133,7 +148,7 @@ pub(crate) fn term(cx: &mut Context<'_>, call: &Call) -> Result {
         directory: cx.task().directory.clone(),
         command: call.argument.clone(),
         input: String::new(),
-        environment: variables(&cx.env, call.view, false),
+        environment: variables(&cx.env, source(&cx.env, call), false),
     };
     let (columns, rows) = INITIAL_SIZE;
     let target = Target {
