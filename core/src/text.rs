@@ -6,6 +6,7 @@
 //!    valid input inside that range is escaped byte by byte, and writing reverses it exactly.
 
 mod builder;
+pub mod cluster;
 pub mod digest;
 pub mod lines;
 

@@ -42,7 +42,9 @@ pub(crate) use self::parent::LOST_STATUS;
 use self::parent::Parent;
 use self::pty::{Program, Read};
 pub(crate) use self::routes::{Route, Routes};
-use self::screen::Screen;
+// Public only for the test that compares the emulator's cells with what the UI paints.
+#[doc(hidden)]
+pub use self::screen::Screen;
 use self::screen_log::ScreenLog;
 use self::spawn::Handles;
 pub(crate) use self::spawn::Launch;

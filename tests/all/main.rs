@@ -21,6 +21,8 @@ mod pressure;
 
 mod private;
 
+mod term_grid;
+
 mod tidy;
 
 mod tools;

@@ -20,7 +20,7 @@ const FOLDERS_LEFT_OUT: [&str; 6] = [
 /// Kinds of text files that the rules look at.
 const KINDS: [&str; 6] = ["rs", "toml", "wit", "md", "sh", ""];
 /// All that core may depend on: it has no clock, no files, no network and no chance.
-const CORE_DEPENDENCIES: [&str; 13] = [
+const CORE_DEPENDENCIES: [&str; 15] = [
     "blake3",
     "crc32fast",
     "ecow",
@@ -33,6 +33,8 @@ const CORE_DEPENDENCIES: [&str; 13] = [
     "serde",
     "siphasher",
     "triomphe",
+    "unicode-segmentation",
+    "unicode-width",
     "uuid",
 ];
 /// What core may not name: the world outside, and maps whose order differs from run to run.

@@ -3,20 +3,24 @@
 //! The emulator keeps few of the lines that scrolled off: those that it wraps anew when the width
 //! changes. The others are taken from it as they come, which keeps it fast too.
 
+mod alternate;
 mod bulk;
+mod cells;
 mod checkpoint;
 mod heard;
 mod mended;
 mod pen;
 mod redraw;
 mod scrolled;
+mod soft_reset;
 mod unfinished;
 
+use std::borrow::Cow;
 use std::mem::take;
 use std::sync::{Arc, Mutex};
 
 use alacritty_terminal::event::{Event, EventListener, WindowSize};
-use alacritty_terminal::grid::{Dimensions, Row};
+use alacritty_terminal::grid::{Dimensions, Grid, Row};
 use alacritty_terminal::index::Line;
 use alacritty_terminal::term::cell::{Cell, Flags, Hyperlink};
 use alacritty_terminal::term::{Config, MIN_COLUMNS, Term, TermMode};
@@ -24,13 +28,14 @@ use apex_core::entry::{TermLine, TermRun};
 use apex_core::limits;
 use apex_core::term::{Colour, Frame, Style, attribute, mode};
 use tokio::time::Instant;
-use vte::ansi::{CharsetIndex, Color, CursorShape, NamedColor, Processor};
+use vte::ansi::{Color, CursorShape, NamedColor, Processor};
 
+use self::alternate::Alternate;
 pub(super) use self::checkpoint::Checkpoint;
 use self::heard::{Heard, Listener};
-use self::mended::{Mended, Region};
-use self::pen::Pen;
+use self::mended::{Mended, Tracked};
 use self::scrolled::Scrolled;
+use self::soft_reset::SoftResets;
 use self::unfinished::Unfinished;
 use super::Palette;
 use crate::lock::lock;
@@ -75,12 +80,11 @@ impl Dimensions for Size {
 }
 
 /// The screen.
-pub(super) struct Screen {
+pub struct Screen {
     term: Term<Said>,
-    region: Region,
-    /// The active character set, which the emulator does not expose.
-    charset: CharsetIndex,
+    tracked: Tracked,
     parser: Processor,
+    soft_resets: SoftResets,
     unfinished: Unfinished,
     pub(super) palette: Palette,
     /// The absolute numbers of the session's scrollback lines, once it has applied all frames.
@@ -88,8 +92,9 @@ pub(super) struct Screen {
     said: Said,
     /// Lines of those that the emulator keeps which were taken.
     taken: usize,
-    /// Whether it has wrapped them anew since.
-    is_rewrapped: bool,
+    /// Rows of the primary screen that are reported as scrollback while the alternate screen hides
+    /// them. Otherwise they would not be in the journal, and a reboot would lose them.
+    hidden_count: usize,
     /// Lines that scrolled off and were not told, the oldest first.
     scrolled: Scrolled,
     /// Most of them that are worth telling.
@@ -119,7 +124,8 @@ impl std::fmt::Debug for Screen {
 impl Screen {
     /// Returns an empty screen of so many columns and rows, of which at most so many lines are kept
     /// for the next frame.
-    pub(super) fn new(size: (u16, u16), line_count: usize) -> Self {
+    #[must_use]
+    pub fn new(size: (u16, u16), line_count: usize) -> Self {
         let said = Said::default();
         let config = Config {
             scrolling_history: HISTORY_COUNT,
@@ -128,15 +134,15 @@ impl Screen {
         };
         Self {
             term: Term::new(config, &Size(size), said.clone()),
-            region: None,
-            charset: CharsetIndex::G0,
+            tracked: Tracked::default(),
             parser: Processor::new(),
+            soft_resets: SoftResets::default(),
             unfinished: Unfinished::default(),
             palette: Palette::default(),
             reported: 0..0,
             said,
             taken: 0,
-            is_rewrapped: false,
+            hidden_count: 0,
             scrolled: Scrolled::default(),
             line_count,
             recalled: 0,
@@ -151,15 +157,27 @@ impl Screen {
         }
     }
 
-    pub(super) fn resize(&mut self, size: (u16, u16)) {
+    /// Returns the emulator's cells and cursor.
+    #[must_use]
+    pub fn grid(&self) -> &Grid<Cell> {
+        self.term.grid()
+    }
+
+    /// Changes the number of columns and rows, and wraps the emulator's lines again.
+    pub fn resize(&mut self, size: (u16, u16)) {
         self.term.resize(Size(size));
-        self.region = None;
-        self.is_rewrapped = true;
+        // The alternate screen is cut off instead of wrapped.
+        for row in 0..=self.term.bottommost_line().0 {
+            cells::repair_row(&mut self.term, Line(row));
+        }
+        (self.tracked.region, self.tracked.has_hidden_changes) = (None, true);
+        let count = take(&mut self.taken) + take(&mut self.hidden_count);
+        self.recall(count);
         self.take_scrolled();
     }
 
     /// Takes what the program prints.
-    pub(super) fn feed(&mut self, bytes: &[u8]) {
+    pub fn feed(&mut self, bytes: &[u8]) {
         self.unfinished.push(bytes);
         let mut rest = bytes;
         while let Some((end, heard)) = self.listener.next(rest) {
@@ -190,17 +208,20 @@ impl Screen {
     }
 
     /// Gives the emulator a piece.
-    fn advance(&mut self, piece: &[u8]) {
-        let (pen, region) = (Pen::new(&mut self.term), &mut self.region);
-        let charset = &mut self.charset;
-        self.parser.advance(
-            &mut Mended {
-                pen,
-                region,
-                charset,
-            },
-            piece,
-        );
+    fn advance(&mut self, mut piece: &[u8]) {
+        loop {
+            let reset = self.soft_resets.find(piece);
+            let before;
+            (before, piece) = piece.split_at(reset.unwrap_or(piece.len()));
+            self.parser
+                .advance(&mut Mended::new(&mut self.term, &mut self.tracked), before);
+            if reset.is_none() {
+                return;
+            }
+            // The reset must follow any output that a synchronized update holds back.
+            self.flush_update();
+            Mended::new(&mut self.term, &mut self.tracked).soft_reset();
+        }
     }
 
     /// Returns when an update that the program holds back is shown although it has not ended.
@@ -222,13 +243,8 @@ impl Screen {
     pub(super) fn flush_update(&mut self) -> bool {
         let is_pending = self.update_end().is_some();
         if is_pending {
-            let charset = &mut self.charset;
-            let (pen, region) = (Pen::new(&mut self.term), &mut self.region);
-            self.parser.stop_sync(&mut Mended {
-                pen,
-                region,
-                charset,
-            });
+            self.parser
+                .stop_sync(&mut Mended::new(&mut self.term, &mut self.tracked));
             self.take_scrolled();
             self.take_said();
         }
@@ -251,7 +267,7 @@ impl Screen {
     }
 
     /// Returns the screen; with what scrolled off since that was told last, or without it.
-    pub(super) fn frame(&mut self, has_scrolled: bool) -> Frame {
+    pub fn frame(&mut self, has_scrolled: bool) -> Frame {
         self.reported.end = self.scrollback_end(has_scrolled);
         let oldest = self.reported.end.saturating_sub(self.line_count as u64);
         self.reported.start = self.reported.start.max(oldest);
@@ -298,15 +314,42 @@ impl Screen {
 
     /// Takes the lines that scrolled off since the last look.
     fn take_scrolled(&mut self) {
-        // The alternate screen has none, and hides those of the other.
-        if self.term.mode().contains(TermMode::ALT_SCREEN) {
+        let has_hidden_changes = take(&mut self.tracked.has_hidden_changes);
+        // The alternate screen has no scrollback of its own.
+        let is_alternate = self.term.mode().contains(TermMode::ALT_SCREEN);
+        if is_alternate && !has_hidden_changes {
             return;
         }
+        let count = take(&mut self.hidden_count);
+        self.recall(count);
+        if is_alternate {
+            let alternate = Alternate::hide(&mut self.term);
+            self.take_history();
+            self.take_hidden_rows();
+            alternate.show(&mut self.term);
+        } else {
+            self.take_history();
+        }
+    }
+
+    /// Adds the rows of the primary screen to the scrollback, up to the last one that is not blank.
+    fn take_hidden_rows(&mut self) {
+        let grid = self.term.grid();
+        let rows = (0..=grid.bottommost_line().0).map(|row| line_of(&grid[Line(row)]));
+        let mut lines: Vec<TermLine> = rows.collect();
+        while lines.pop_if(|line| line.runs.is_empty()).is_some() {}
+        if let Some(last) = lines.last_mut() {
+            last.is_wrapped = false;
+        }
+        self.hidden_count = lines.len();
+        self.top += lines.len() as u64;
+        lines.into_iter().for_each(|line| self.scrolled.push(line));
+    }
+
+    /// Takes the new lines of the primary screen's history.
+    fn take_history(&mut self) {
         let count = self.term.grid().history_size();
-        if self.is_rewrapped {
-            self.is_rewrapped = false;
-            self.recall(self.taken);
-        } else if count < self.taken {
+        if take(&mut self.tracked.is_history_cleared) {
             // The program has cleared them, and all before them.
             self.scrolled.clear();
             (self.recalled, self.taken) = (u64::MAX, 0);
@@ -338,7 +381,6 @@ impl Screen {
         self.scrolled.forget_last(untold);
         self.recalled = self.recalled.saturating_add((count - untold) as u64);
         self.top = self.top.saturating_sub(count as u64);
-        self.taken = 0;
     }
 
     fn take_said(&mut self) {
@@ -419,7 +461,10 @@ fn title_of(title: &str) -> String {
 
 /// Returns a row of the emulator as a line: runs of one look, without what is blank at its end.
 fn line_of(row: &Row<Cell>) -> TermLine {
-    let cells = &row[..];
+    let mut cells = Cow::Borrowed(&row[..]);
+    if cells::has_fragments(&cells) {
+        cells::erase_fragments(cells.to_mut());
+    }
     let is_wrapped = cells
         .last()
         .is_some_and(|cell| cell.flags.contains(Flags::WRAPLINE));
@@ -445,9 +490,9 @@ fn line_of(row: &Row<Cell>) -> TermLine {
                     || (cell.hyperlink(), cell.underline_color())
                         == (first.hyperlink(), first.underline_color()))
         };
-        let (alike, behind) = rest.split_at(rest.iter().take_while(is_alike).count());
-        rest = behind;
-        let (text, mut style) = (text_of(alike), style_of(first));
+        let (text, count) = text_of(&rest[..rest.iter().take_while(is_alike).count()]);
+        rest = &rest[count..];
+        let mut style = style_of(first);
         if style.line != under {
             under = style.line;
             runs.push(line_colour(under));
@@ -458,7 +503,7 @@ fn line_of(row: &Row<Cell>) -> TermLine {
         }
         let style = style.pack();
         match runs.last_mut() {
-            Some(run) if run.style == style => run.text.push_str(&text),
+            Some(run) if run.style == style && first.c.is_ascii() => run.text.push_str(&text),
             _ => runs.push(TermRun { text, style }),
         }
     }
@@ -490,8 +535,9 @@ fn line_colour(ink: Colour) -> TermRun {
     }
 }
 
-/// Returns the text of cells.
-fn text_of(cells: &[Cell]) -> String {
+/// Returns the text of the first cells, and their number. It stops between cells that would read as
+/// one cluster, because only the end of a run keeps them apart in a UI.
+fn text_of(cells: &[Cell]) -> (String, usize) {
     let spacers = Flags::WIDE_CHAR_SPACER | Flags::LEADING_WIDE_CHAR_SPACER;
     let plain = |cell: &Cell| match cell.c {
         ' '..='~' if cell.extra.is_none() && !cell.flags.intersects(spacers) => Some(cell.c as u8),
@@ -500,15 +546,20 @@ fn text_of(cells: &[Cell]) -> String {
     // Mostly it is nothing else, and then it is fastest by bytes.
     let bytes: Option<Vec<u8>> = cells.iter().map(plain).collect();
     if let Some(text) = bytes.and_then(|bytes| String::from_utf8(bytes).ok()) {
-        return text;
+        return (text, cells.len());
     }
-    let mut text = String::with_capacity(cells.len());
-    for cell in cells.iter().filter(|cell| !cell.flags.intersects(spacers)) {
-        // A tab is the blanks that it made.
-        text.push(if cell.c == '\t' { ' ' } else { cell.c });
-        text.extend(cell.zerowidth().into_iter().flatten());
+    let (mut text, mut previous) = (String::with_capacity(cells.len()), None);
+    for (index, cell) in cells.iter().enumerate() {
+        if cell.flags.intersects(spacers) {
+            continue;
+        }
+        if previous.is_some_and(|previous| cells::is_extended_by(previous, cell.c)) {
+            return (text, index);
+        }
+        previous = Some(cell);
+        text.extend(cells::chars(cell));
     }
-    text
+    (text, cells.len())
 }
 
 /// The flags that are to be seen.

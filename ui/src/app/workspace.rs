@@ -148,7 +148,7 @@ impl Workspace {
     }
 
     /// Returns how a view's rows break on the screen, and its height.
-    pub(super) fn flow(&self, id: ViewId) -> Option<(Flow, u16)> {
+    pub(super) fn flow(&self, id: ViewId) -> Option<(Flow<'_>, u16)> {
         let area = self.geometry.text_area(id)?;
         Some((
             self.geometry.options.flow(self.state(), id, area)?,

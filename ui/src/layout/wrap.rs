@@ -8,20 +8,19 @@
 //! 4. A CRLF is one newline glyph, and a leading BOM has no glyph.
 
 mod flow;
+mod screen;
 
 use std::rc::Rc;
 
 use apex_core::text::lines::BOM;
-use apex_core::text::{Text, escaped_byte};
+use apex_core::text::{Text, cluster, escaped_byte};
 use unicode_segmentation::UnicodeSegmentation;
-use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+use unicode_width::UnicodeWidthChar;
 
 pub(crate) use self::flow::Flow;
 
 /// Code points after which a line is broken whatever its width.
 pub const SEGMENT_COUNT: u64 = 1 << 14;
-/// Most code points that one cluster may have; a longer pile of marks is broken up.
-const CLUSTER_COUNT_MAX: u32 = 32;
 
 /// How a text is laid out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,8 +29,7 @@ pub struct Shape {
     pub width: u16,
     /// Cells between tab stops; at least 1.
     pub tab: u16,
-    /// Whether characters have cells of their own, as terminals count them, also where several of
-    /// them look like one.
+    /// Whether the text is a terminal's, where characters without a width take no cells.
     pub is_of_cells: bool,
 }
 
@@ -220,6 +218,8 @@ struct Rows<'t, I: Iterator<Item = &'t str>> {
     held: Option<Glyph>,
     /// Where the next forced break is.
     break_at: u64,
+    /// A position that no row extends past.
+    stop_at: u64,
     shape: Shape,
     keeps_glyphs: bool,
 }
@@ -244,6 +244,7 @@ fn layout(text: &Text, from: u64, shape: Shape) -> Rows<'_, impl Iterator<Item =
         q: from,
         held: None,
         break_at,
+        stop_at: u64::MAX,
         shape,
         keeps_glyphs: true,
     }
@@ -261,6 +262,7 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
         if start == self.break_at {
             self.break_at += self.shape.segment_count();
         }
+        self.break_at = self.break_at.min(self.stop_at);
         row.start = start;
         row.is_last = false;
         row.glyphs.clear();
@@ -374,6 +376,10 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
                     Shown::Tab,
                 )
             }
+            // A terminal has no raw bytes, so there this is a character.
+            _ if self.shape.is_of_cells && escaped_byte(first).is_some() => {
+                return Some(self.gather(first, q));
+            }
             _ => match spell(first) {
                 Some(spelled) => spelled,
                 None => return Some(self.gather(first, q)),
@@ -390,39 +396,23 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
 
     /// Gathers the code points that join `first`, which was taken already.
     fn gather(&mut self, first: char, q: u64) -> Glyph {
+        let extends = if self.shape.is_of_cells {
+            cluster::extends_cell
+        } else {
+            cluster::extends
+        };
         let mut cluster = String::from(first);
         let mut count = 1;
         while let Some(next) = self.source.peek() {
-            let is_cut = count >= CLUSTER_COUNT_MAX || self.q >= self.break_at;
-            if is_cut || next.is_ascii() || escaped_byte(next).is_some() {
-                break;
-            }
-            let len = cluster.len();
-            // Behind a joiner a terminal gives a wide character all that follows.
-            let is_joined = cluster.ends_with('\u{200d}') && first.width() == Some(2);
-            if self.shape.is_of_cells && next.width() != Some(0) && !is_joined {
+            if self.q >= self.break_at || escaped_byte(next).is_some() || !extends(&cluster, next) {
                 break;
             }
             cluster.push(next);
-            if !self.shape.is_of_cells
-                && cluster
-                    .graphemes(true)
-                    .next()
-                    .is_some_and(|joined| joined.len() <= len)
-            {
-                cluster.truncate(len);
-                break;
-            }
             let _next = self.source.next();
             self.q += 1;
             count += 1;
         }
-        let cells = if self.shape.is_of_cells {
-            first.width().unwrap_or(1)
-        } else {
-            cluster.width()
-        };
-        let width = u16::try_from(cells).unwrap_or(2).clamp(1, 2);
+        let width = cluster::width(&cluster);
         let shown = if count == 1 {
             Shown::Char(first)
         } else {

@@ -67,7 +67,7 @@ impl Options {
     }
 
     /// Returns how a view's text is laid out in `area`, which excludes the gutter.
-    pub(crate) fn flow(self, state: &State, view: ViewId, area: Rect) -> Option<Flow> {
+    pub(crate) fn flow(self, state: &State, view: ViewId, area: Rect) -> Option<Flow<'_>> {
         let id = state.buffer_of(view)?;
         let buffer = state.buffer(id)?;
         let shape = super::shape(state, (id, buffer), area);
@@ -82,6 +82,7 @@ impl Options {
             shape,
             is_by_word: self.is_by_word && !shape.is_of_cells,
             elided,
+            term: state.term(id.term()),
         })
     }
 

@@ -55,7 +55,7 @@ pub(super) struct TextView<'a> {
     pub(super) scene: &'a Scene<'a>,
     pub(super) extras: &'a Extras<'a>,
     pub(super) buffer: &'a Buffer,
-    pub(super) flow: Flow,
+    pub(super) flow: Flow<'a>,
     pub(super) key: Key,
 }
 

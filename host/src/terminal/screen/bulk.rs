@@ -101,7 +101,7 @@ impl Screen {
     /// Returns the rows in which text scrolls; none where it scrolls above others and is kept.
     fn page(&self) -> Option<Page> {
         let last = i32::try_from(self.term.screen_lines()).unwrap_or(i32::MAX) - 1;
-        let (top, bottom) = self.region.unwrap_or((0, last));
+        let (top, bottom) = self.tracked.region.unwrap_or((0, last));
         let is_kept = top == 0 && !self.term.mode().contains(TermMode::ALT_SCREEN);
         (bottom == last || !is_kept).then_some(Page {
             top,

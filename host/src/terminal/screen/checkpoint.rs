@@ -19,21 +19,16 @@ pub(crate) struct Checkpoint {
 
 impl Screen {
     pub(in crate::terminal) fn checkpoint(&mut self) -> Checkpoint {
-        // After a resize behind the alternate screen, the whole history replaces what was taken.
-        let skipped = if self.is_rewrapped {
-            0
-        } else {
-            self.taken.saturating_sub(KEPT_COUNT)
-        };
-        let mut bytes = Redraw::all(&mut self.term, self.region, skipped).into_bytes();
-        if self.charset == CharsetIndex::G1 {
+        let skipped = self.taken.saturating_sub(KEPT_COUNT);
+        let mut bytes = Redraw::all(&mut self.term, self.tracked.region, skipped).into_bytes();
+        if self.tracked.charset == CharsetIndex::G1 {
             bytes.push(0x0e);
         }
         bytes.extend(self.unfinished.bytes());
         Checkpoint {
             first_line: self
                 .scrollback_end(true)
-                .saturating_sub((self.taken - skipped) as u64),
+                .saturating_sub((self.taken - skipped + self.hidden_count) as u64),
             columns: u16::try_from(self.term.columns()).unwrap_or(u16::MAX),
             rows: u16::try_from(self.term.screen_lines()).unwrap_or(u16::MAX),
             bytes,
@@ -55,7 +50,7 @@ impl Screen {
         screen.reported = shown.first_line..shown.first_line + shown.scrollback.len() as u64;
         screen.recalled = screen.reported.end.saturating_sub(saved.first_line);
         screen.top = saved.first_line;
-        // Scrollback is collected between pieces, and is hidden once the alternate screen is shown.
+        // Scrollback is collected between pieces.
         for line in saved
             .bytes
             .split_inclusive(|byte| matches!(byte, b'\n' | b'?'))

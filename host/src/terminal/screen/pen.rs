@@ -7,16 +7,10 @@ use alacritty_terminal::grid::Dimensions as _;
 use alacritty_terminal::index::Column;
 use alacritty_terminal::term::cell::{Cell, Flags};
 use alacritty_terminal::term::{Term, TermMode};
-use unicode_width::UnicodeWidthChar as _;
-use vte::ansi::{CharsetIndex, Handler as _, StandardCharset};
+use vte::ansi::{CharsetIndex, StandardCharset};
 
-use super::Said;
+use super::{Said, cells};
 
-/// What makes one character of those beside it (U+200D).
-const JOINER: char = '\u{200d}';
-/// Most characters that join one: the longest emoji have nine, and a screen shows no more of them
-/// as one.
-const MARK_COUNT_MAX: usize = 31;
 /// Most characters that wait.
 const RUN_LEN: usize = 256;
 pub(super) const CHARSETS: [CharsetIndex; 4] = [
@@ -51,12 +45,13 @@ impl<'a> Pen<'a> {
         self.term
     }
 
-    /// Writes a character, at once or with the next ones.
-    pub(super) fn write(&mut self, c: char) {
+    /// Writes a character, at once or with the next ones. `follows_text` is false if the cursor was
+    /// moved since the last character.
+    pub(super) fn write(&mut self, c: char, follows_text: bool) {
         if !matches!(c, ' '..='~') {
             let term = self.term();
-            if !join(term, c) {
-                term.input(c);
+            if !cells::extend(term, c, follows_text) {
+                cells::print(term, c);
             }
             return;
         }
@@ -72,43 +67,13 @@ impl<'a> Pen<'a> {
         while let Some((first, behind)) = rest.split_first() {
             match fill(self.term, rest) {
                 0 => {
-                    self.term.input(char::from(*first));
+                    cells::print(self.term, char::from(*first));
                     rest = behind;
                 }
                 len => rest = &rest[len..],
             }
         }
     }
-}
-
-/// Gives the cell before the cursor a character that joins it: behind a joiner in a wide cell any
-/// but ASCII's does, as emoji are made and tmux has them. Of marks it takes so many. Returns
-/// whether there is nothing left to write.
-fn join(term: &mut Term<Said>, c: char) -> bool {
-    let Some(width) = c.width() else {
-        return false;
-    };
-    let cursor = &term.grid().cursor;
-    let mut place = cursor.point;
-    let is_behind = cursor.input_needs_wrap || place.column > Column(0);
-    if !cursor.input_needs_wrap {
-        place.column = Column(place.column.saturating_sub(1));
-    }
-    let grid = term.grid_mut();
-    if grid[place].flags.contains(Flags::WIDE_CHAR_SPACER) {
-        place.column = Column(place.column.saturating_sub(1));
-    }
-    let cell = &mut grid[place];
-    let marks = cell.zerowidth().unwrap_or_default();
-    if marks.len() >= MARK_COUNT_MAX {
-        return width == 0;
-    }
-    let is_joined =
-        is_behind && cell.flags.contains(Flags::WIDE_CHAR) && marks.last() == Some(&JOINER);
-    if is_joined {
-        cell.push_zerowidth(c);
-    }
-    is_joined
 }
 
 impl Drop for Pen<'_> {
@@ -161,7 +126,7 @@ mod tests {
     use vte::ansi::{Processor, StdSyncHandler};
 
     use super::super::Size;
-    use super::super::mended::Mended;
+    use super::super::mended::{Mended, Tracked};
     use super::*;
 
     /// What makes a difference to the next character, and what does not.
@@ -198,17 +163,16 @@ mod tests {
         for _ in 0..20_000 {
             number = number.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);
             let piece = PIECES[(number >> 16) as usize % PIECES.len()].as_bytes();
-            let (pen, region) = (Pen::new(&mut runs), &mut None);
-            let charset = &mut CharsetIndex::G0;
-            parser.advance(
-                &mut Mended {
-                    pen,
-                    region,
-                    charset,
-                },
-                piece,
-            );
+            parser.advance(&mut Mended::new(&mut runs, &mut Tracked::default()), piece);
             bare_parser.advance(&mut bare, piece);
+            // The bare emulator leaves halves of wide characters when it inserts or erases.
+            let halves = Flags::WIDE_CHAR | Flags::WIDE_CHAR_SPACER;
+            let mut cells = (0..4).flat_map(|row| &bare.grid()[Line(row)][..]);
+            if (piece == b"\x1b[K" || bare.mode().contains(TermMode::INSERT))
+                && cells.any(|cell| cell.flags.intersects(halves))
+            {
+                *bare.grid_mut() = runs.grid().clone();
+            }
             assert_eq!(runs.grid().cursor, bare.grid().cursor);
             for row in (0..4).map(Line) {
                 assert_eq!(runs.grid()[row], bare.grid()[row]);

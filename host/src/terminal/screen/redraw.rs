@@ -1,13 +1,17 @@
 //! Describes the emulator's state as escape sequences.
 
+use std::ops::Range;
+
 use alacritty_terminal::grid::{Cursor, Dimensions as _, Grid};
 use alacritty_terminal::index::{Column, Line};
 use alacritty_terminal::term::cell::{Cell, Flags};
 use alacritty_terminal::term::{Term, TermMode};
 use apex_core::term::Colour;
 use unicode_width::UnicodeWidthChar as _;
-use vte::ansi::{CursorShape, Handler, KeyboardModes, KeyboardModesApplyBehavior, StandardCharset};
+use vte::ansi::{CursorShape, Handler as _, StandardCharset};
 
+use super::alternate::{Alternate, keyboard};
+use super::cells::{WIDE_BLANK, is_extended_by};
 use super::mended::Region;
 use super::pen::CHARSETS;
 use super::{LOOKS, Said, colour_of};
@@ -55,13 +59,10 @@ impl Redraw {
         let (mut redraw, modes) = (Self::default(), *term.mode());
         redraw.tab_stops(term);
         if modes.contains(TermMode::ALT_SCREEN) {
-            let alternate = term.grid().clone();
-            term.swap_alt();
+            let alternate = Alternate::hide(term);
             redraw.screen(term, skipped);
             redraw.cursor(term.grid(), &term.grid().cursor, 0);
-            term.swap_alt();
-            *term.grid_mut() = alternate;
-            Handler::set_keyboard_mode(term, keyboard(modes), KeyboardModesApplyBehavior::Replace);
+            alternate.show(term);
             redraw.out += "\x1b[?1049h";
         }
         redraw.screen(term, skipped);
@@ -116,8 +117,7 @@ impl Redraw {
         let last = grid.bottommost_line().0;
         self.out += "\x1b(B\x1b[H";
         for line in -history..=last {
-            let next = (line < last).then(|| &grid[Line(line + 1)][Column(0)]);
-            self.row(&grid[Line(line)][..], next);
+            self.row(&grid[Line(line)][..], line < last);
         }
         self.cursor(grid, &grid.saved_cursor, 0);
         self.out += "\x1b7";
@@ -127,33 +127,42 @@ impl Redraw {
         }
     }
 
-    /// Draws a row and moves to the next one, whose first cell is `next`.
-    fn row(&mut self, cells: &[Cell], next: Option<&Cell>) {
+    /// Draws a row and moves to the next one.
+    fn row(&mut self, cells: &[Cell], has_next: bool) {
         self.style(&Cell::default());
         self.out += "\x1b[K";
         let flags = cells.last().map_or(Flags::empty(), |cell| cell.flags);
-        let Some(next) = next.filter(|_| flags.contains(Flags::WRAPLINE)) else {
+        if !has_next || !flags.contains(Flags::WRAPLINE) {
             let last = cells.iter().rposition(|cell| *cell != Cell::default());
-            self.cells(&cells[..last.map_or(0, |last| last + 1)]);
-            self.out.extend(next.map(|_| "\r\n"));
+            self.cells(cells, 0..last.map_or(0, |last| last + 1));
+            self.out.extend(has_next.then_some("\r\n"));
             return;
-        };
+        }
         // A placeholder of the right width causes the wrap. The next row erases it.
-        let is_padded = flags.contains(Flags::LEADING_WIDE_CHAR_SPACER)
-            && next.flags.contains(Flags::WIDE_CHAR);
-        self.cells(&cells[..cells.len() - usize::from(is_padded)]);
-        self.out += if is_padded { "\u{3000}\r" } else { " \r" };
+        let is_padded = flags.contains(Flags::LEADING_WIDE_CHAR_SPACER);
+        self.cells(cells, 0..cells.len() - usize::from(is_padded));
+        self.out
+            .extend([if is_padded { WIDE_BLANK } else { ' ' }, '\r']);
     }
 
-    fn cells(&mut self, cells: &[Cell]) {
-        let mut cells = cells.iter().peekable();
-        while let Some(cell) = cells.next() {
+    fn cells(&mut self, row: &[Cell], columns: Range<usize>) {
+        let mut cells = row[columns.clone()].iter().zip(columns).peekable();
+        let mut previous = None;
+        while let Some((cell, column)) = cells.next() {
+            if previous.is_some_and(|previous| is_extended_by(previous, cell.c)) {
+                // A cursor movement keeps the two cells apart.
+                self.out += "\x08\x1b[C";
+            }
+            previous = Some(cell);
             self.style(cell);
-            let is_whole = match cell.c.width() {
-                Some(2) => cells
-                    .next_if(|next| next.flags.contains(Flags::WIDE_CHAR_SPACER))
-                    .is_some(),
-                width => width == Some(1),
+            let is_whole = if cell.flags.contains(Flags::WIDE_CHAR) {
+                cells
+                    .next_if(|(next, _)| next.flags.contains(Flags::WIDE_CHAR_SPACER))
+                    .is_some()
+            } else {
+                // A wide character needs two cells until its variation selector narrows it.
+                let width = cell.c.width();
+                width.is_some_and(|width| column + width <= row.len())
             };
             if is_whole {
                 self.out.push(cell.c);
@@ -166,19 +175,18 @@ impl Redraw {
 
     fn cursor(&mut self, grid: &Grid<Cell>, cursor: &Cursor<Cell>, origin: i32) {
         let (line, mut column) = (cursor.point.line, cursor.point.column.0);
-        let mut reprinted: &[Cell] = &[];
+        let (row, mut reprinted) = (&grid[line][..], 0..0);
         if cursor.input_needs_wrap && column + 1 == grid.columns() {
             // Only printing in the last column leaves a wrap pending.
-            let row = &grid[line][..];
             column -= usize::from(row[column].flags.contains(Flags::WIDE_CHAR_SPACER));
-            reprinted = &row[column..];
+            reprinted = column..row.len();
         }
         self.out += &format!(
             "\x1b(B\x1b[{};{}H",
             (line.0 - origin).max(0) + 1,
             column + 1
         );
-        self.cells(reprinted);
+        self.cells(row, reprinted);
         self.style(&cursor.template);
         for (index, designator) in CHARSETS.into_iter().zip("()*+".chars()) {
             let is_ascii = cursor.charsets[index] == StandardCharset::Ascii;
@@ -217,11 +225,4 @@ impl Redraw {
         }
         self.out.push('m');
     }
-}
-
-fn keyboard(modes: TermMode) -> KeyboardModes {
-    let flags = KeyboardModes::all().iter();
-    flags
-        .filter(|flag| modes.contains(TermMode::from(*flag)))
-        .collect()
 }

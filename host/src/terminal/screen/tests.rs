@@ -6,7 +6,9 @@ use apex_core::term::Term as Shown;
 use super::*;
 
 mod checkpoints;
+mod clusters;
 mod escapes;
+mod resets;
 
 const LIMITS: ApplyLimits = ApplyLimits {
     undo_len: 0,
@@ -78,12 +80,31 @@ fn lines_are_wrapped_anew_when_the_width_changes_and_none_is_lost() {
 fn the_alternate_screen_hides_the_other_one_and_gives_it_back() {
     let mut pair = Pair::new((9, 2));
     pair.print("a\r\nb\r\nc");
-    assert_eq!(pair.print("\x1b[?1049h\x1b[Hvi"), "a\nvi\n\n");
+    assert_eq!(pair.print("\x1b[?1049h\x1b[Hvi"), "a\nb\nc\nvi\n\n");
     assert!(pair.shown.has(mode::ALTERNATE));
     pair.screen.resize((5, 2));
-    assert_eq!(pair.print("m"), "a\nvim\n\n");
+    assert_eq!(pair.print("m"), "a\nb\nc\nvim\n\n");
     assert_eq!(pair.print("\x1b[?1049l"), "a\nb\nc\n");
     assert_eq!(pair.print("\x1b[H\x1b[2J\x1b[3J"), "\n\n", "cleared");
+}
+
+#[test]
+fn the_text_behind_the_alternate_screen_is_in_the_scrollback_once() {
+    let output = "1\r\n2\r\n3\r\n4\x1b[?1049hless\x1b[?1049l\r\n5 wraps here\x1b[?47h\x1b[Hvi";
+    for piece_len in [1, 9, output.len()] {
+        let mut pair = Pair::new((9, 3));
+        for piece in output.as_bytes().chunks(piece_len) {
+            pair.screen.feed(piece);
+            pair.tell(true);
+        }
+        for size in [(9, 3), (5, 2), (20, 9)] {
+            pair.screen.resize(size);
+            assert_eq!(pair.print("").trim_end(), "1\n2\n3\n4\n5 wraps here\nvi");
+            pair.screen = Screen::restore(&pair.screen.checkpoint(), &pair.shown, 50);
+        }
+        let text = pair.print("\x1b[?47l");
+        assert_eq!(text.trim_end(), "1\n2\n3\n4\n5 wraps here");
+    }
 }
 
 #[test]
@@ -215,8 +236,11 @@ fn who_looks_often_and_who_looks_once_see_the_same() {
         once.tell(true);
         often.tell(true);
         assert_eq!(often.shown.rows, once.shown.rows, "{seed}");
-        assert_eq!(often.shown.scrollback, once.shown.scrollback, "{seed}");
-        assert_eq!(often.text(), once.text(), "{seed}");
+        // Rows that were hidden for a while may have displaced the oldest lines.
+        let (often, once) = (often.shown.scrollback, once.shown.scrollback);
+        let displaced = once.len() - often.len();
+        assert!(displaced == 0 || (displaced <= 5 && often.len() >= 45));
+        assert!(often.iter().eq(once.range(displaced..)), "{seed}");
     }
 }
 

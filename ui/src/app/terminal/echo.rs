@@ -20,6 +20,7 @@ use apex_core::entry::TermLine;
 use apex_core::ids::{Millis, TermId};
 use apex_core::meta::Meta;
 use apex_core::term::{Term, mode};
+use apex_core::text::cluster;
 use unicode_width::UnicodeWidthChar as _;
 
 pub(super) use self::input::Edit;
@@ -354,12 +355,9 @@ fn cells(term: &Term, first: usize, count: usize) -> Vec<char> {
     let rows = term.rows.iter().skip(first).take(count);
     for (line, end) in rows.zip((1..).map(|row| row * columns)) {
         let text = TermLine::shown(line);
-        for c in text.flat_map(|run| run.text.chars()) {
-            match c.width() {
-                Some(0) | None => {}
-                Some(1) => cells.push(c),
-                Some(_) => cells.extend([c, '\0']),
-            }
+        for cell in text.flat_map(|run| cluster::cells(&run.text)) {
+            cells.extend(cell.chars().next());
+            cells.extend((cluster::width(cell) > 1).then_some('\0'));
         }
         // What is blank at the end is in no line.
         cells.resize(end, ' ');

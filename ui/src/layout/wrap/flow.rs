@@ -1,33 +1,37 @@
 //! Walks and scrolls visual rows, optionally wrapped at words or with an elided start.
 
+use apex_core::term::Term;
 use apex_core::text::Text;
 use unicode_segmentation::UnicodeSegmentation as _;
 
-use super::{Glyph, Row, Shape, Shown, layout, segment_start};
+use super::{Glyph, Row, Shape, Shown, layout, screen, segment_start};
 
 /// A word is cut instead of moved to the next row if this many of its characters fit.
 const WORD_COUNT_MAX: usize = 24;
 
 /// Everything that decides where a view's rows break.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Flow {
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Flow<'a> {
     pub(crate) shape: Shape,
     pub(crate) is_by_word: bool,
     /// The code points at the start of the text that are shown as one ellipsis.
     pub(crate) elided: u16,
+    /// The terminal whose text this is. Only its scrollback is wrapped here.
+    pub(crate) term: Option<&'a Term>,
 }
 
-impl From<Shape> for Flow {
+impl From<Shape> for Flow<'_> {
     fn from(shape: Shape) -> Self {
         Self {
             shape,
             is_by_word: false,
             elided: 0,
+            term: None,
         }
     }
 }
 
-impl Flow {
+impl Flow<'_> {
     /// Lays out at least one and at most `count` rows. `from` must start a row.
     pub(crate) fn rows(self, text: &Text, from: u64, count: usize) -> Vec<Row> {
         let mut found = Vec::new();
@@ -65,7 +69,7 @@ impl Flow {
     /// Returns the start of the row that holds `q`.
     pub(crate) fn row_start(self, text: &Text, q: u64) -> u64 {
         let q = q.min(text.len());
-        let from = segment_start(text, q, self.shape);
+        let from = self.segment_start(text, q);
         self.walk(text, from, false, &mut |row| !row.holds(q)).start
     }
 
@@ -81,7 +85,7 @@ impl Flow {
         }
         let mut wanted = usize::try_from(delta.unsigned_abs()).unwrap_or(usize::MAX);
         while at > 0 {
-            let (segment, mut starts) = (segment_start(text, at - 1, self.shape), Vec::new());
+            let (segment, mut starts) = (self.segment_start(text, at - 1), Vec::new());
             self.walk(text, segment, false, &mut |row| {
                 starts.push(row.start);
                 row.end < at
@@ -93,6 +97,12 @@ impl Flow {
             at = segment;
         }
         0
+    }
+
+    /// Returns the latest position at or before `q` from which rows can be visited.
+    fn segment_start(self, text: &Text, q: u64) -> u64 {
+        let screen = self.term.map(Term::screen).filter(|screen| *screen <= q);
+        screen.unwrap_or_else(|| segment_start(text, q, self.shape))
     }
 
     /// Visits rows until `visit` returns false or the text ends. Returns the last one.
@@ -117,8 +127,12 @@ impl Flow {
             shown: Shown::Char('…'),
         });
         let mut row = Row::default();
+        let stop_at = self.term.map_or(u64::MAX, Term::screen);
         loop {
-            rows.keeps_glyphs = keeps_glyphs;
+            if let Some(term) = self.term.filter(|_| rows.at() >= stop_at) {
+                return screen::walk(term, rows.at(), visit);
+            }
+            (rows.keeps_glyphs, rows.stop_at) = (keeps_glyphs, stop_at);
             let has_overflowed = rows.fill_row(&mut row);
             if has_overflowed
                 && self.is_by_word
@@ -155,7 +169,7 @@ mod tests {
 
     use super::*;
 
-    fn flow(width: u16) -> Flow {
+    fn flow(width: u16) -> Flow<'static> {
         Flow {
             shape: Shape {
                 width,
@@ -164,6 +178,7 @@ mod tests {
             },
             is_by_word: true,
             elided: 0,
+            term: None,
         }
     }
 

@@ -187,8 +187,5 @@ fn a_terminals_cells_have_what_its_emulator_puts_there() {
     let text = Text::from("👨\u{200d}👩\u{200d}👧x❤\u{fe0f}👋🏽");
     let row = &rows(&text, 0, shape, 1)[0];
     let cells = row.glyphs.iter().map(|glyph| (glyph.count, glyph.width));
-    assert_eq!(
-        cells.collect::<Vec<_>>(),
-        [(5, 2), (1, 1), (2, 1), (1, 2), (1, 2)]
-    );
+    assert_eq!(cells.collect::<Vec<_>>(), [(5, 2), (1, 1), (2, 2), (2, 2)]);
 }

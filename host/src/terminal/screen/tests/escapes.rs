@@ -22,6 +22,26 @@ const OTHERWISE: &[(&str, &str)] = &[
         "the right half of a wide character is overwritten",
         "0 2\n x字\n\n\n",
     ),
+    (
+        "the right half of a wide character is erased",
+        "0 1\n\n\n\n",
+    ),
+    (
+        "a wide character is pushed over the margin",
+        "0 0\n 012345漢\n\n\n",
+    ),
+    (
+        "the half of a wide character is deleted",
+        "0 1\n 字ab\n\n\n",
+    ),
+    // Clusters are as wide as in the editor. tmux adds the widths of their code points.
+    ("a heart with a selector", "0 3\n❤\u{fe0f}x\n\n\n"),
+    ("a hand with a colour", "0 3\n👋🏽x\n\n\n"),
+    ("a key in a cap", "0 3\n1\u{fe0f}\u{20e3}x\n\n\n"),
+    (
+        "a joiner after a wide character",
+        "0 5\nあ\u{200d}いx\n\n\n",
+    ),
     // tmux leaves the line as it is.
     ("more blanks inserted than there is room", "0 3\nabx\n\n\n"),
     // `capture-pane` tells the letters that stand for the lines.
