@@ -5,7 +5,8 @@
 //!    costs frames, not lines.
 //! 2. What is typed is written at once where the program has room, else it waits in order, up to a
 //!    limit that is told.
-//! 3. A terminal ends with its program. What is ended from here is all that runs in it.
+//! 3. A terminal ends with its program. Closing it spares detached jobs, but stopping its session
+//!    terminates everything in it.
 //! 4. A holder process keeps the pty open, so that the next daemon can adopt the terminal.
 
 mod error;
@@ -98,6 +99,8 @@ pub(crate) struct Shared {
     pub(crate) palette: Palette,
     /// Whether a terminal leaves its program to the next daemon when its controls are dropped.
     pub(crate) is_handing_over: Arc<AtomicBool>,
+    /// Whether the session is stopping. Otherwise dropped controls mean that a window was closed.
+    pub(crate) is_stopping: Arc<AtomicBool>,
 }
 
 /// A program that was started in a terminal.
@@ -255,6 +258,10 @@ impl Terminal {
 
     /// Terminates the program, or reports its latest output and leaves it to the next daemon.
     async fn stop(mut self, report: &Report) {
+        if !self.shared.is_stopping.load(Ordering::SeqCst) {
+            let foreground = self.program.foreground_job();
+            return self.parent.hang_up(self.program.pid, foreground).await;
+        }
         let is_held = matches!(self.parent, Parent::Holder(_));
         if !is_held || !self.shared.is_handing_over.load(Ordering::SeqCst) {
             return self.parent.terminate(self.program.pid).await;

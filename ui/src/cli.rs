@@ -352,12 +352,18 @@ fn session_label(given: Option<String>, inherited: Option<OsString>) -> Result<S
 }
 
 fn working_directory() -> Result<PathBuf, CliError> {
-    std::env::current_dir().map_err(|error| {
-        // The system cannot name a directory that was removed, but the shell remembers it.
-        let name = std::env::var("PWD").map_or(String::new(), |name| format!(" {name}"));
-        CliError::Usage(format!(
-            "cannot use the working directory{name}: {error}; change to another directory"
-        ))
+    std::env::current_dir().or_else(|error| {
+        // Only the shell remembers a removed directory's name. It may have been created again.
+        let named = PathBuf::from(std::env::var_os("PWD").unwrap_or_default());
+        let recreated = Some(&named).filter(|path| path.is_absolute() && path.is_dir());
+        recreated
+            .and_then(|path| path.canonicalize().ok())
+            .ok_or_else(|| {
+                let name = named.display();
+                CliError::Usage(format!(
+                    "cannot use the working directory {name}: {error}; change to another one"
+                ))
+            })
     })
 }
 

@@ -19,7 +19,7 @@ use super::holder::{HOLDER_NAME, receive_handles, with_short_path};
 use super::spawn::{Handles, Launch, memory_file};
 
 /// How long a holder may take to answer.
-const TIMEOUT: Duration = Duration::from_secs(10);
+pub(super) const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The holders of a state directory. Their sockets are `terminals/SESSION.TERMINAL` in it.
 #[derive(Clone, Debug)]

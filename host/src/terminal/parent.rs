@@ -1,8 +1,9 @@
 //! Waits for and terminates a terminal's program, whichever process is its parent.
 
 use rustix::process::Pid;
+use tokio::time::timeout;
 
-use super::holders::Link;
+use super::holders::{Link, TIMEOUT};
 use super::jobs;
 use super::spawn::Process;
 
@@ -30,6 +31,16 @@ impl Parent {
         }
         jobs::wait(pid).await;
         LOST_STATUS
+    }
+
+    /// Terminates the program and the jobs that are not detached, and waits for them.
+    pub(super) async fn hang_up(mut self, pid: Pid, foreground: Option<Pid>) {
+        jobs::hang_up(pid, foreground).await;
+        // A holder that is closed before it has seen the exit terminates the detached jobs too.
+        drop(timeout(TIMEOUT, self.wait(pid)).await);
+        if let Self::Holder(link) = self {
+            link.close().await;
+        }
     }
 
     /// Terminates everything in the terminal, and waits for it.

@@ -2,6 +2,7 @@
 
 use std::fs::File;
 use std::os::fd::OwnedFd;
+use std::os::unix::fs::MetadataExt as _;
 use std::sync::Arc;
 use std::time::Duration;
 use std::{fmt, io};
@@ -73,7 +74,7 @@ impl Program {
         self.foreground_job().is_some() || jobs::is_busy(self.pid)
     }
 
-    fn foreground_job(&self) -> Option<Pid> {
+    pub(super) fn foreground_job(&self) -> Option<Pid> {
         tcgetpgrp(&self.keys.master)
             .ok()
             .filter(|group| *group != self.pid)
@@ -197,8 +198,15 @@ impl Program {
     /// Returns where the program is now, if the system tells.
     pub(super) fn directory(&self) -> Option<String> {
         let link = format!("/proc/{}/cwd", self.pid.as_raw_nonzero());
-        let path = std::fs::read_link(link).ok()?;
-        Some(files::name_of(&path))
+        let name = files::name_of(&std::fs::read_link(&link).ok()?);
+        let identity = |path| std::fs::metadata(path).map(|it| (it.dev(), it.ino())).ok();
+        // The kernel marks a removed directory with a suffix, which a real name may also have.
+        match name.strip_suffix(" (deleted)") {
+            Some(removed) if identity(files::path_of(&name)) != identity(link.into()) => {
+                Some(removed.into())
+            }
+            _ => Some(name),
+        }
     }
 
     /// Ends the job that has the terminal; all that runs in it when that is the first program.

@@ -122,6 +122,52 @@ fn closing_terminals_leaves_no_process() {
 }
 
 #[test]
+fn del_spares_detached_jobs_and_ends_the_others() {
+    const ORDINARY: &str = "sleep 60 & echo $! >>ended; sleep 60 & kill -STOP $!; echo $! >>ended";
+    const DETACHED: &str = "nohup sleep 60 & echo $! >>spared; \
+        setsid sh -c 'echo $$ >>spared; exec sleep 60' & \
+        until [ $(wc -l <spared) = 2 ]; do :; done; \
+        until grep -q sleep /proc/$(head -n1 spared)/comm; do :; done";
+    for (shell, disown) in [
+        ("bash --norc", "sleep 60 & echo $! >>spared; disown $!"),
+        ("dash", ":"),
+    ] {
+        let home = Home::new();
+        let _daemon = replace(&home);
+        let terminal = Terminal::new(&home, &format!("exec {shell}"));
+        terminal.send(&format!(
+            "echo $$ $PPID >ended; {ORDINARY}; {DETACHED}; {disown}"
+        ));
+        terminal.send("sh -c 'trap \"\" HUP; echo $$ >>ended; echo be\"\"gun; exec sleep 60'");
+        terminal.wait("begun");
+        home.ok(&["window", "-w", &terminal.window, "exec", "Delete"]);
+        let read = |name| fs::read_to_string(home.files().join(name)).unwrap();
+        wait_for_exit(&read("ended"));
+        for pid in read("spared").lines() {
+            assert!(is_running(pid), "{shell}: {pid} of {}", read("spared"));
+            kill(pid, Signal::KILL);
+        }
+    }
+}
+
+#[test]
+fn the_text_behind_a_full_screen_program_survives_a_reboot() {
+    let home = Home::new();
+    let daemon = replace(&home);
+    let script = r"seq 30; printf '\033[?1049h\033[H'; echo $PPID $$ .; read x";
+    let terminal = Terminal::new(&home, script);
+    let pids = terminal.wait("[0-9]+ [0-9]+ ");
+    home.wait_kept();
+    drop(daemon);
+    kill(pids.split(' ').next().unwrap(), Signal::KILL);
+    wait_for_exit(&pids);
+    let _daemon = replace(&home);
+    assert_eq!(terminal.status(), 137);
+    let lines: String = (1..=30).map(|number| format!("{number}\n")).collect();
+    assert_eq!(terminal.read(), format!("{lines}{pids} .\n"));
+}
+
+#[test]
 fn a_terminal_without_its_holder_lasts_as_long_as_the_daemon() {
     let home = Home::new();
     let daemon = replace(&home);

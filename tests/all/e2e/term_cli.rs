@@ -5,7 +5,7 @@ use apex_tests::harness::home::Patience;
 
 pub(super) struct Terminal<'a> {
     home: &'a Home,
-    window: String,
+    pub(super) window: String,
 }
 
 impl<'a> Terminal<'a> {
@@ -113,6 +113,41 @@ fn del_asks_once_while_a_job_is_running() {
         }
         home.ok(&del);
         assert_eq!(home.ok(&["term", "ls"]), "");
+    }
+}
+
+#[test]
+fn a_job_under_nohup_does_not_make_a_shell_busy() {
+    let home = Home::new();
+    let terminal = Terminal::new(&home, "exec sh");
+    terminal.send("nohup sleep 60 & echo be''gun; head -n1");
+    terminal.wait("begun");
+    terminal.wait_busy(true);
+    terminal.send("");
+    terminal.wait_busy(false);
+    terminal.send("kill $! && echo was ru''nning");
+    terminal.wait("was running");
+}
+
+#[test]
+fn a_recreated_directory_can_be_used() {
+    let home = Home::new();
+    let apex = apex_tests::harness::home::program("apex");
+    for name in ["build", "real (deleted)"] {
+        let script = format!(
+            "mkdir '{name}'; cd '{name}'; rmdir \"$PWD\"; mkdir \"$PWD\"; \
+             '{}' term new true; echo status $?; read x",
+            apex.display()
+        );
+        let terminal = Terminal::new(&home, &script);
+        terminal.wait("status 0");
+        let directory = home.files().join(name);
+        let patience = Patience::new();
+        let read = || home.json(&["term", "read", "--json", &terminal.window]);
+        while read()["directory"].as_str() != directory.to_str() {
+            patience.check(|| read().to_string());
+        }
+        home.ok(&["window", "-w", &terminal.window, "exec", "Term true"]);
     }
 }
 

@@ -94,11 +94,11 @@ pub(in crate::session) async fn stop(
         && holders
             .as_ref()
             .is_some_and(|it| it.is_handing_over() || stop.panic.is_some());
-    session
-        .terminals
-        .shared
+    let shared = &session.terminals.shared;
+    shared
         .is_handing_over
         .store(is_handing_over, Ordering::SeqCst);
+    shared.is_stopping.store(true, Ordering::SeqCst);
     session.terminals.running.clear();
     loop {
         session.terminals.exits.clear();
