@@ -164,13 +164,12 @@ mod tests {
             number = number.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);
             let piece = PIECES[(number >> 16) as usize % PIECES.len()].as_bytes();
             parser.advance(&mut Mended::new(&mut runs, &mut Tracked::default()), piece);
-            bare_parser.advance(&mut bare, piece);
-            // The bare emulator leaves halves of wide characters when it inserts or erases.
             let halves = Flags::WIDE_CHAR | Flags::WIDE_CHAR_SPACER;
             let mut cells = (0..4).flat_map(|row| &bare.grid()[Line(row)][..]);
-            if (piece == b"\x1b[K" || bare.mode().contains(TermMode::INSERT))
-                && cells.any(|cell| cell.flags.intersects(halves))
-            {
+            let has_wide = !piece.is_ascii() || cells.any(|cell| cell.flags.intersects(halves));
+            bare_parser.advance(&mut bare, piece);
+            // The bare emulator leaves halves of wide characters when it inserts or erases.
+            if has_wide && (piece == b"\x1b[K" || bare.mode().contains(TermMode::INSERT)) {
                 *bare.grid_mut() = runs.grid().clone();
             }
             assert_eq!(runs.grid().cursor, bare.grid().cursor);
