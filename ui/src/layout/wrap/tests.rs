@@ -87,7 +87,7 @@ fn a_pile_of_marks_is_broken_up() {
         },
         1,
     );
-    assert_eq!(found[0].glyphs[0].count, CLUSTER_COUNT_MAX);
+    assert_eq!(found[0].glyphs[0].count as usize, cluster::COUNT_MAX);
     assert_eq!(found[0].end, 101);
 }
 
