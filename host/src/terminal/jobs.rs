@@ -55,11 +55,17 @@ pub(super) async fn terminate(session: Pid) {
 }
 
 /// Like [`terminate`], but spares detached jobs. The background jobs of a shell that has `disown`
-/// are left to that shell. Other processes are spared if they no longer use the terminal.
+/// are left to that shell, unless they ignore SIGHUP. Other processes are spared if they no longer
+/// use the terminal.
 pub(super) async fn hang_up(session: Pid, foreground: Option<Pid>) {
     let is_spared = |member: &Member| member.pid != session && !member.uses_terminal();
     let before: Vec<Member> = members(session).collect();
-    let groups = attached_groups(&before, [session].into_iter().chain(foreground));
+    // The shell's SIGHUP cannot end these, and `nohup` would have redirected their streams.
+    let stubborn = before
+        .iter()
+        .filter(|member| member.ignores_hang_up && member.uses_terminal());
+    let roots = stubborn.map(|member| member.group).chain([session]);
+    let groups = attached_groups(&before, roots.chain(foreground));
     let spared = before.iter().filter(|member| is_spared(member));
     let mixed: BTreeSet<i32> = spared.map(|member| member.group.as_raw_pid()).collect();
     escalate(session, |signal| {

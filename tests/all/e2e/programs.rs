@@ -74,7 +74,7 @@ fn what_fills_the_screen_quits_and_a_swarm_of_processes_ends_with_its_window() {
     // Like a bomb, but it ends: each of them ignores that its terminal hangs up.
     let seconds = format!("{}", 1_000_000 + std::process::id());
     let swarm = format!("for n in $(seq {COUNT}); do (trap '' HUP; exec sleep {seconds}) & done");
-    pty.keys(&format!("({swarm}; wait) >/dev/null\r"));
+    pty.keys(&format!("{swarm} >/dev/null 2>&1\r"));
     let patience = Patience::new();
     while count_with(&seconds) < COUNT {
         patience.check(|| pty.text());

@@ -76,7 +76,7 @@ fn a_shell_outlives_its_screen_and_ends_with_its_window() {
     );
     open_shell(&mut pty);
     pty.keys(&format!("to={to}\r"));
-    pty.keys("(trap '' HUP; sleep 1000 & echo $! >$to/pid2; wait)\r");
+    pty.keys("(trap '' HUP; sleep 1000 & echo $! >$to/pid2; wait) & sleep 1000\r");
     let patience = Patience::new();
     let other = home.files().join("pid2");
     while fs::read_to_string(&other).is_err() || fs::read(&other).unwrap().is_empty() {
