@@ -340,6 +340,12 @@ impl Pen<'_> {
         // Terminals disagree on the width of anything but plain narrow characters.
         let is_certain = match content {
             Content::Cluster(cluster) => {
+                // xterm draws emoji such as ✔️ in one cell, and would leave old text in the other.
+                if cell.is_wide {
+                    self.frame.extend_from_slice(b"  ");
+                    self.at = None;
+                    self.jump(x, y);
+                }
                 self.frame.extend_from_slice(cluster.as_bytes());
                 false
             }
@@ -455,6 +461,20 @@ mod tests {
         check(&old, &grid("hello", None), "^[?25l");
         check(&old, &grid("hexlx", Some((5, 0))), "^[1;3H^[0mxlx");
         check(&old, &grid("hell漢x", Some((7, 0))), "^[1;5H^[0m漢^[1;7Hx");
+    }
+
+    #[test]
+    fn both_cells_of_a_wide_cluster_are_erased_first() {
+        let (old, mut new) = (grid("hello", None), grid("hello", None));
+        let (x, y, width, height) = (3, 0, 2, 1);
+        let at = Rect {
+            x,
+            y,
+            width,
+            height,
+        };
+        new.set_cluster(at, "✔️".into(), Role::plain(Surface::Body));
+        check(&old, &new, "^[1;4H^[0m  ^[1;4H✔️");
     }
 
     #[test]
