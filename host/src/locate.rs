@@ -5,13 +5,15 @@ mod conventions;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::AtomicBool;
+use std::sync::mpsc;
 
 use apex_core::exec::path::join;
 use apex_core::message::extension::shell::{Convention, Mention, Origin, Reach, ShellRequest};
 use apex_core::message::{Answer, ErrorMessage, extension};
 
 use crate::files::{name_of, path_of};
-use crate::project;
+use crate::project::{self, walk};
 
 /// The most directory entries that one search of a project visits.
 const ENTRY_COUNT_MAX: usize = 200_000;
@@ -210,10 +212,13 @@ fn namesakes(directory: &Path, wanted: &BTreeSet<OsString>) -> Vec<PathBuf> {
         return Vec::new();
     }
     let root = project::resolve(directory);
-    let walk = ignore::WalkBuilder::new(root).require_git(false).build();
-    let entries = walk.take(ENTRY_COUNT_MAX).flatten();
-    entries
-        .filter(|entry| wanted.contains(entry.file_name()) && entry.path().is_file())
-        .map(ignore::DirEntry::into_path)
-        .collect()
+    let (sender, found) = mpsc::channel();
+    walk::list(&root, ENTRY_COUNT_MAX, &AtomicBool::new(false), &|names| {
+        for path in names.iter().map(|name| path_of(name)) {
+            if path.file_name().is_some_and(|name| wanted.contains(name)) {
+                sender.send(root.join(path)).expect("`found` is still open");
+            }
+        }
+    });
+    found.try_iter().collect()
 }
