@@ -42,7 +42,7 @@ impl CommandLine {
                 }
                 ["popd", ..] => current = saved.pop().unwrap_or(current),
                 [program, ..] => {
-                    programs.push((QUIET.contains(&program), parsed.read(&current, &words)))
+                    programs.push((QUIET.contains(&program), parsed.read(&current, &words)));
                 }
             }
             match operator {

@@ -46,7 +46,6 @@ const ATTRIBUTES: [&[&str]; 4] = [
 ];
 
 #[test]
-#[expect(clippy::print_stdout, reason = "shows the failing seed")]
 fn marks_diffs_and_reverts_agree_with_git_diff() {
     let mut editor = open_trusted("first", "", "");
     for (key, command) in FILTERS {

@@ -121,7 +121,7 @@ impl Recovery {
     /// Returns a warning if this UI has unsaved private text that it cannot restore yet.
     pub(crate) fn warning(&self) -> Option<String> {
         let unsaved = self.closed.iter().filter(|closed| closed.is_unsaved());
-        let names: Vec<&str> = unsaved.map(|closed| closed.name()).collect();
+        let names: Vec<&str> = unsaved.map(Closed::name).collect();
         let listed = apex_core::name::list(&names);
         (!names.is_empty())
             .then(|| format!("only this UI has the private text of {listed}; F2 restores it"))
