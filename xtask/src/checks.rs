@@ -2,6 +2,7 @@
 
 use std::ffi::OsString;
 use std::path::Path;
+use std::thread;
 
 use crate::ChoreError;
 use crate::bench;
@@ -49,16 +50,21 @@ fn run_stages(stages: &mut Stages, skipped: &Path, is_long: bool) -> Result<(), 
     stages.run("lint the tools and scripts", lint::run)?;
     stages.run("API documentation", || check_documentation(is_long))?;
     stages.run("unit tests of the tools", test_tools)?;
+    Ok(stages.run("tests", || run_tests(skipped, is_long))?)
+}
+
+fn run_tests(skipped: &Path, is_long: bool) -> Result<(), ProcessError> {
     let tests = tests(is_long).env("APEX_SKIPPED", skipped);
-    Ok(stages.run("tests", || {
-        if is_long {
-            // Each long test uses the whole machine.
-            tests.env("APEX_LONG", "1").words("-- --test-threads=1")
-        } else {
-            tests
-        }
-        .run()
-    })?)
+    if is_long {
+        // Each long test uses the whole machine.
+        return tests
+            .env("APEX_LONG", "1")
+            .words("-- --test-threads=1")
+            .run();
+    }
+    // Integration tests spend much of their time waiting for a daemon.
+    let threads = 2 * thread::available_parallelism().map_or(1, usize::from);
+    tests.words(&format!("-- --test-threads={threads}")).run()
 }
 
 fn cargo(words: &str) -> Step {

@@ -30,6 +30,16 @@ pub(super) fn home_with(parts: &[&str]) -> Home {
     home
 }
 
+/// Checks the hashes of a fixture's export, and returns a user who has imported it.
+fn replay_and_import(fixture: &str) -> Home {
+    let home = Home::new();
+    let export = format!("{fixture}/main.apex");
+    let hashes = fs::read_to_string(format!("{fixture}/main.hashes")).unwrap();
+    assert_eq!(home.ok(&["replay", &export]), hashes);
+    assert_eq!(home.ok(&["import", &export]), "main\n");
+    home
+}
+
 /// Checks the text, windows, settings and undo history of the session `main`.
 fn check_main(home: &Home) {
     for (name, bytes) in [
@@ -86,12 +96,7 @@ fn a_stop_marker_and_a_quarantine_report_are_read() {
 
 #[test]
 fn the_export_imports_and_replays_to_the_same_hashes() {
-    let home = Home::new();
-    let export = format!("{FIXTURE}/main.apex");
-    let hashes = fs::read_to_string(format!("{FIXTURE}/main.hashes")).unwrap();
-    assert_eq!(home.ok(&["replay", &export]), hashes);
-    assert_eq!(home.ok(&["import", &export]), "main\n");
-    check_main(&home);
+    check_main(&replay_and_import(FIXTURE));
 }
 
 #[test]

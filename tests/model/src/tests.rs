@@ -82,8 +82,8 @@ fn the_rules_hold_in_every_state() {
         assert_eq!(seen, all);
         assert_eq!(counts, [1_439_125, 391_984, 3_380_328, 1_015_252]);
     } else {
-        assert_eq!(seen, all[..3]);
-        assert_eq!(counts, [0]);
+        assert_eq!(seen, all[..2]);
+        assert_eq!(counts, [178_683, 42_957, 312_719, 109_421]);
     }
 }
 

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use apex_tests::harness::home::program;
-use apex_tests::harness::{Home, Peer, Pty};
+use apex_tests::harness::{Home, Peer, Pty, of_run, skip};
 
 use crate::user::User;
 use crate::{fail, root, succeed};
@@ -165,9 +165,8 @@ fn the_archive_matches_its_checksum_and_works_after_it_is_unpacked_and_moved() {
     assert_eq!(files_in(&local), [""; 0]);
 }
 
-#[test]
-fn the_two_programs_alone_can_add_the_bundled_tools() {
-    let scratch = scratch();
+/// Installs only `apex` and `apexd`, as `cargo install` does, and returns their directory.
+fn install_programs(scratch: &Home) -> PathBuf {
     let bin = scratch.path().join("bin");
     succeed(
         command("install")
@@ -175,11 +174,32 @@ fn the_two_programs_alone_can_add_the_bundled_tools() {
             .arg(&bin)
             .args(["apex", "apexd"].map(program)),
     );
+    bin
+}
+
+#[test]
+fn the_two_programs_alone_know_every_bundled_tool() {
+    let scratch = scratch();
+    let report = User::of(&install_programs(&scratch).join("apex")).run(&["doctor"]);
+    let report = report.split_whitespace().collect::<Vec<_>>().join(" ");
+    let files = bundled_files();
+    let tools: Vec<_> = files
+        .iter()
+        .filter_map(|file| file.strip_suffix(".wasm"))
+        .collect();
+    let expected = format!("{} fix: apex tool install --bundled", tools.join(", "));
+    assert!(report.contains(&expected), "see ui/build.rs: {report}");
+}
+
+/// A short run builds only the Rust template from the embedded sources; see the next test.
+#[test]
+fn the_two_programs_alone_can_add_the_bundled_tools() {
+    if of_run((true, false)) {
+        return skip("building every tool again is tested by `cargo xtask test --long`");
+    }
+    let scratch = scratch();
+    let bin = install_programs(&scratch);
     let user = User::of(&bin.join("apex"));
-    assert!(
-        user.run(&["doctor"])
-            .contains("fix: apex tool install --bundled")
-    );
 
     // Starting from a copy of the tools' build directory saves compiling their dependencies.
     let target = std::env::var_os("CARGO_TARGET_DIR").map_or("target".into(), PathBuf::from);

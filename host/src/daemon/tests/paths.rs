@@ -84,7 +84,8 @@ fn only_a_forced_put_creates_missing_directories() {
         let (buffer, view) = window_on(&mut ui, path.to_str().unwrap()).await;
         type_at(&mut ui, view, 0, "new");
         let error = put(&mut ui, buffer, false).await.unwrap_err();
-        assert!(error.message.contains("Put! creates it"), "{error}");
+        let advice = format!("Put! creates {}", daemon.path("a/b").display());
+        assert!(error.message.ends_with(&advice), "{error}");
         assert!(!daemon.path("a").exists());
         put(&mut ui, buffer, true).await.unwrap();
         assert_eq!(fs::read(path).unwrap(), b"new");

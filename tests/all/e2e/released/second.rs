@@ -1,12 +1,11 @@
 //! Everything that the release c25afa6 stored still opens in full.
 
-use std::fs;
 use std::path::Path;
 
 use alacritty_terminal::vte::ansi::Color;
 use apex_tests::harness::{Editor, Home, Peer, Pty};
 
-use super::{FILES, NOTES};
+use super::{FILES, NOTES, replay_and_import};
 use crate::e2e::{UNDO, wait_end};
 
 const FIXTURE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/data/state-c25afa6");
@@ -48,12 +47,7 @@ fn the_state_directory_and_its_spool_open() {
 
 #[test]
 fn the_export_imports_and_replays_to_the_same_hashes() {
-    let home = Home::new();
-    let export = format!("{FIXTURE}/main.apex");
-    let hashes = fs::read_to_string(format!("{FIXTURE}/main.hashes")).unwrap();
-    assert_eq!(home.ok(&["replay", &export]), hashes);
-    assert_eq!(home.ok(&["import", &export]), "main\n");
-    check_main(&home);
+    check_main(&replay_and_import(FIXTURE));
 }
 
 #[test]
