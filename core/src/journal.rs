@@ -34,11 +34,11 @@ pub use self::memory::{Fault, MemoryError, MemoryFolder};
 pub use self::recovery::{Found, Stretch, read_from, recover};
 pub use self::salvage::{Damage, SALVAGED_SETTING, Salvage, salvage};
 pub use self::segment::Writer;
-use crate::entry::Origin;
 use crate::ids::{AttachmentId, Epoch, Incarnation, Place, SecretHash, Seq, SessionId, Shard};
 use crate::log::SharedRecord;
-use crate::message::Mark;
-use crate::state::State;
+use crate::model::entry::Origin;
+use crate::model::state::State;
+use crate::protocol::v2::Mark;
 
 /// Something to keep, in one piece.
 #[derive(Clone, Debug)]

@@ -20,66 +20,27 @@ pub mod bytes;
 
 pub mod text;
 
-pub mod word;
+pub mod sam;
 
-pub mod name;
+pub mod model;
 
-pub mod charset;
+pub mod editing;
 
-pub mod edit;
-
-pub mod regexp;
-
-pub mod address;
-
-pub mod command;
-
-pub mod entry;
-
-pub mod proposal;
-
-pub mod registry;
-
-pub mod decoration;
-
-pub mod message;
-
-pub mod wire;
-
-pub mod encoding;
-
-pub mod buffer;
-
-pub mod format;
-
-pub mod language;
-
-pub mod indent;
-
-pub mod mru;
-
-pub mod window;
-
-pub mod layout;
-
-pub mod term;
-
-pub mod meta;
-
-pub mod plumb;
-pub mod state;
-
-pub mod preset;
+pub mod protocol;
 
 pub mod log;
 
-pub mod private;
-
 pub mod journal;
 
-pub mod node;
+pub mod replica;
 
 pub mod exec;
+
+#[cfg(not(apex_without_compat))]
+mod compat;
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use self::compat::*;
 
 #[cfg(test)]
 mod golden_tests;

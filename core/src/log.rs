@@ -13,12 +13,12 @@ use core::fmt;
 use self::spares::Spares;
 use crate::bytes::Bytes;
 use crate::canary::{self, Canary};
-use crate::entry::{ChainHash, Entry, MetaOp, Op, Origin};
 use crate::ids::{AttachmentId, Epoch, SERVER, Seq, Shard};
 use crate::limits;
-use crate::message::Mark;
-use crate::meta::{Lease, Meta};
-use crate::mru::MruMap;
+use crate::model::entry::{ChainHash, Entry, MetaOp, Op, Origin};
+use crate::model::meta::{Lease, Meta};
+use crate::model::mru::MruMap;
+use crate::protocol::v2::Mark;
 
 /// An entry with its bytes and the chain hash after it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -465,7 +465,7 @@ impl Log {
             origin,
             op,
         };
-        let bytes = crate::wire::encode_entry(&entry);
+        let bytes = crate::protocol::wire::encode_entry(&entry);
         let chain = log.chain().extend(&bytes);
         Ok(self.spares.share(Record {
             shard,

@@ -6,9 +6,12 @@
 //!    valid input inside that range is escaped byte by byte, and writing reverses it exactly.
 
 mod builder;
+pub mod charset;
 pub mod cluster;
 pub mod digest;
+pub mod edit;
 pub mod lines;
+pub mod name;
 
 use alloc::string::String;
 use alloc::vec::Vec;

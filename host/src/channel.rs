@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex};
 
 use apex_core::bytes::Bytes;
-use apex_core::decoration::{Layer, LayerId};
 use apex_core::ids::{AttachmentId, RequestId};
 use apex_core::limits::APPEND_LEN_MAX;
-use apex_core::message::extension::channel::{ToTool, ToUi};
-use apex_core::message::{Answer, ServerMessage};
-use apex_core::state::State;
+use apex_core::model::decoration::{Layer, LayerId};
+use apex_core::model::state::State;
+use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
+use apex_core::protocol::v2::{Answer, ServerMessage};
 use tokio::sync::Notify;
 
 use crate::decorations::Exchange;
@@ -277,8 +277,8 @@ impl Drop for Port {
 #[cfg(test)]
 mod tests {
     use apex_core::ids::{BufferId, Version};
-    use apex_core::message::extension::overlay::{Event, Update};
-    use apex_core::wire::Frames;
+    use apex_core::protocol::v2::extension::overlay::{Event, Update};
+    use apex_core::protocol::wire::Frames;
 
     use super::*;
 

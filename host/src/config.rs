@@ -280,7 +280,7 @@ fn flatten(
                 flatten(path, &format!("{key}."), inner, settings)?;
                 continue;
             }
-            toml::Value::Array(items) if key == apex_core::private::PATTERNS_SETTING => {
+            toml::Value::Array(items) if key == apex_core::replica::private::PATTERNS_SETTING => {
                 let patterns: Option<Vec<&str>> = items.iter().map(toml::Value::as_str).collect();
                 patterns
                     .ok_or_else(|| ConfigError::Value(path.to_owned(), key.clone()))?
@@ -350,7 +350,7 @@ mod tests {
 
     #[test]
     fn settings_read_flat_and_nested_and_say_what_is_wrong() {
-        let dir = crate::disk::testing::TempDir::new();
+        let dir = crate::storage::disk::testing::TempDir::new();
         let path = dir.path().join("settings.toml");
         assert_eq!(read_settings(&path).unwrap(), BTreeMap::new());
         std::fs::write(

@@ -11,8 +11,8 @@ use std::time::Duration;
 
 use apex_core::ids::{Millis, RequestId, SessionId};
 use apex_core::limits;
-use apex_core::message::{Answer, ErrorCode, ErrorMessage, SessionName};
-use apex_core::registry::RegistryOp;
+use apex_core::model::registry::RegistryOp;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, SessionName};
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::{JoinError, JoinSet};
 
@@ -20,17 +20,18 @@ use self::state_watch::StateWatch;
 use crate::clock::Clock;
 use crate::config::{END_WAIT_MS, INFO_WAIT_MS, Paths, SOCKET_CHECK_MS, SOCKET_RETRY_MS};
 use crate::desk::{Ask, DaemonInput, Desk, SessionDoor};
-use crate::journal::quarantine::Quarantine;
-use crate::journal::restore::{Restored, restore};
 use crate::link::connection::{self, BUILD};
 use crate::link::gate::Gate;
 use crate::link::{Accepted, Listener};
 use crate::registry::Register;
 use crate::seam::{Asker, SessionInput, ToolHandle, ToolHostMessage};
 use crate::session::{self, Ended, SessionConfig, Started};
+use crate::storage::files;
+use crate::storage::journal;
+use crate::storage::journal::quarantine::Quarantine;
+use crate::storage::journal::restore::{Restored, restore};
 use crate::terminal::Holders;
 use crate::trust::TrustStore;
-use crate::{files, journal};
 
 /// What the daemon is started with.
 #[derive(Debug)]

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Mutex;
 
-use apex_core::decoration::{Layer, LayerId, Viewport};
 use apex_core::ids::AttachmentId;
-use apex_core::node::Node;
+use apex_core::model::decoration::{Layer, LayerId, Viewport};
+use apex_core::replica::node::Node;
 use apex_core::text::Span;
 use tokio::sync::{Notify, OwnedSemaphorePermit, watch};
 

@@ -1,7 +1,7 @@
 //! What connections and sessions ask of the daemon, which knows the sessions and the tool host.
 
 use apex_core::ids::RequestId;
-use apex_core::message::{ErrorMessage, Query, SessionName, ToolOrder};
+use apex_core::protocol::v2::{ErrorMessage, Query, SessionName, ToolOrder};
 use tokio::sync::{mpsc, oneshot};
 
 use crate::extensions;

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use apex_core::edit::{Joined, Splice};
 use apex_core::text::Span;
+use apex_core::text::edit::{Joined, Splice};
 use similar::{Algorithm, DiffOp, TextDiffConfig};
 
 /// After this many milliseconds, the rest of a text counts as one difference.

@@ -11,14 +11,15 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, Weak};
 
 use apex_core::ids::{ConnectionId, SessionId};
-use apex_core::message::extension::shell::Login;
-use apex_core::message::{Hello, Takeover};
+use apex_core::protocol::v2::extension::shell::Login;
+use apex_core::protocol::v2::{Hello, Takeover};
 use tokio::process::Command;
 
 use self::agent::AgentLink;
-use crate::files::path_of;
 use crate::lock::lock;
-use crate::{project, systemd};
+use crate::project;
+use crate::storage::files::path_of;
+use crate::systemd;
 
 /// The most projects per session whose environment is remembered. The oldest is dropped.
 const PROJECT_COUNT_MAX: usize = 256;

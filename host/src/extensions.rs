@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use apex_core::ids::{RequestId, SessionId};
-use apex_core::message::extension::Request;
+use apex_core::protocol::v2::extension::Request;
 use tokio::sync::{mpsc, oneshot};
 
 use crate::lock::lock;

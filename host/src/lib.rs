@@ -10,17 +10,13 @@ pub mod durations;
 
 pub mod systemd;
 
-pub mod disk;
-
 pub mod config;
 
 mod lock;
 
 mod diff;
 
-mod private_file;
-
-pub mod files;
+pub mod storage;
 
 mod project;
 
@@ -48,8 +44,6 @@ mod extensions;
 
 pub mod desk;
 
-pub mod journal;
-
 pub mod session;
 
 pub mod link;
@@ -57,3 +51,9 @@ pub mod link;
 pub mod tools;
 
 pub mod daemon;
+
+#[cfg(not(apex_without_compat))]
+mod compat;
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use self::compat::*;

@@ -456,7 +456,7 @@ fn bind_socket(socket: &Path) -> Result<UnixListener, LinkError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::disk::testing::TempDir;
+    use crate::storage::disk::testing::TempDir;
 
     fn paths(dir: &TempDir) -> Paths {
         let home = dir.path().to_owned();

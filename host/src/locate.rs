@@ -9,11 +9,11 @@ use std::sync::atomic::AtomicBool;
 use std::sync::mpsc;
 
 use apex_core::exec::path::join;
-use apex_core::message::extension::shell::{Convention, Mention, Origin, Reach, ShellRequest};
-use apex_core::message::{Answer, ErrorMessage, extension};
+use apex_core::protocol::v2::extension::shell::{Convention, Mention, Origin, Reach, ShellRequest};
+use apex_core::protocol::v2::{Answer, ErrorMessage, extension};
 
-use crate::files::{name_of, path_of};
 use crate::project::{self, walk};
+use crate::storage::files::{name_of, path_of};
 
 /// The most directory entries that one search of a project visits.
 const ENTRY_COUNT_MAX: usize = 200_000;

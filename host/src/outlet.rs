@@ -11,9 +11,9 @@ use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use apex_core::limits;
-use apex_core::message::{QueueFigures, ServerMessage};
-use apex_core::state::snapshot::Snapshot;
-use apex_core::wire;
+use apex_core::model::state::snapshot::Snapshot;
+use apex_core::protocol::v2::{QueueFigures, ServerMessage};
+use apex_core::protocol::wire;
 use tokio::sync::Notify;
 
 use crate::config::OUTLET_LEN_MAX;
@@ -365,9 +365,9 @@ impl Queue {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use apex_core::entry::{BufferKind, BufferOp, Entry, MetaOp, Op};
     use apex_core::ids::{BufferId, Epoch, SERVER, Shard};
-    use apex_core::state::State;
+    use apex_core::model::entry::{BufferKind, BufferOp, Entry, MetaOp, Op};
+    use apex_core::model::state::State;
 
     fn run<F: Future>(future: F) -> F::Output {
         tokio::runtime::Builder::new_current_thread()

@@ -10,7 +10,7 @@ use std::path::PathBuf;
 use std::process::{ExitStatus, Stdio};
 
 use apex_core::limits::YIELD_LEN_MAX;
-use apex_core::message::Run;
+use apex_core::protocol::v2::Run;
 use apex_core::text::{Decoder, Span, Text, encode};
 use rustix::process::{Pid, Signal};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
@@ -19,7 +19,7 @@ use tokio::process::{Child, ChildStdin};
 
 use crate::config::{OUTPUT_LEN_MAX, OUTPUT_PIECE_LEN_MAX};
 use crate::environment::Environment;
-use crate::files;
+use crate::storage::files;
 
 /// Code points of its input that a command is given at once.
 const INPUT_PIECE_COUNT: u64 = 16 << 10;
@@ -420,7 +420,7 @@ pub(crate) fn exit_code(status: &io::Result<ExitStatus>) -> i32 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::disk::testing::TempDir;
+    use crate::storage::disk::testing::TempDir;
 
     fn events(job: impl Into<Job>) -> Vec<Event> {
         let runtime = tokio::runtime::Builder::new_current_thread()

@@ -18,7 +18,7 @@ use std::path::{Path, PathBuf};
 
 use rustix::fs::{Mode, OFlags};
 
-use crate::files::name_of;
+use crate::storage::files::name_of;
 
 /// Size limit of a configuration file, in bytes.
 pub(crate) const CONFIG_LEN_MAX: u64 = 1 << 20;
@@ -187,7 +187,7 @@ fn read_bounded(path: &Path, len_max: u64) -> io::Result<Option<Vec<u8>>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::disk::testing::TempDir;
+    use crate::storage::disk::testing::TempDir;
 
     #[test]
     fn the_root_is_the_repository_else_the_manifest_else_the_directory_but_never_home() {

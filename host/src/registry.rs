@@ -1,8 +1,8 @@
 //! The registry as the daemon leads it, and the connections that follow it.
 
 use apex_core::ids::{RequestId, SessionId};
-use apex_core::message::{Answer, ErrorCode, ErrorMessage};
-use apex_core::registry::{Registry, RegistryError, RegistryOp};
+use apex_core::model::registry::{Registry, RegistryError, RegistryOp};
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 
 use crate::seam::Asker;
 

@@ -23,26 +23,26 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use apex_core::edit::Splice;
 use apex_core::ids::{
     BufferId, ConnectionId, Millis, ProcessId, RequestId, SessionId, TermId, Version,
 };
 use apex_core::log::SharedRecord;
-use apex_core::message::{
+use apex_core::model::meta::Grant;
+use apex_core::model::state::State;
+use apex_core::protocol::v2::{
     Answer, ClientMessage, ErrorMessage, Mark, Query, ServerMessage, SessionFigures, SessionInfo,
     ToolInfo, ToolLoad, ToolOrder,
 };
-use apex_core::meta::Grant;
-use apex_core::state::State;
+use apex_core::text::edit::Splice;
 use tokio::sync::{OwnedSemaphorePermit, mpsc, oneshot, watch};
 
 use crate::channel::Channel;
-use crate::disk::{DiskError, Written};
 use crate::environment::Environments;
-use crate::files::known::KnownFiles;
-use crate::files::{Found, GuardError, Loaded};
 use crate::outlet::Outlet;
 use crate::process::Event;
+use crate::storage::disk::{DiskError, Written};
+use crate::storage::files::known::KnownFiles;
+use crate::storage::files::{Found, GuardError, Loaded};
 use crate::terminal::TerminalEvent;
 
 /// Most records of one session that wait for the tool host; past it they are forgotten and a

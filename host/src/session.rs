@@ -46,13 +46,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::panic::AssertUnwindSafe;
 use std::path::{Path, PathBuf};
 
-use apex_core::entry::{ApplyLimits, MetaOp};
 use apex_core::ids::{
     BufferId, ConnectionId, Incarnation, Millis, ProposalId, RequestId, SERVER, Secret, SessionId,
 };
 use apex_core::limits;
-use apex_core::message::{Answer, ClientMessage, ErrorMessage};
-use apex_core::node::authority::{self, Authority, Genesis, Output, RecoverError};
+use apex_core::model::entry::{ApplyLimits, MetaOp};
+use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage};
+use apex_core::replica::authority::{self, Authority, Genesis, Output, RecoverError};
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinHandle;
 
@@ -60,16 +60,17 @@ use self::decisions::OnDecided;
 use self::feed::Feed;
 use self::keeping::Keeping;
 use crate::clock::Clock;
+use crate::config;
 use crate::desk::{Desk, SessionDoor};
 use crate::environment::Environments;
 use crate::extensions::SessionRequest;
-use crate::files::known::KnownFiles;
-use crate::files::{self, Found};
-use crate::journal::Progress;
 use crate::seam::{
     Asker, Peer, SESSION_QUEUE_COUNT_MAX, SessionInput, SessionLink, TaskReport, ToolHandle,
 };
-use crate::{config, journal};
+use crate::storage::files::known::KnownFiles;
+use crate::storage::files::{self, Found};
+use crate::storage::journal;
+use crate::storage::journal::Progress;
 
 /// What a session is made with.
 #[derive(Clone, Debug)]

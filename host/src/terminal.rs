@@ -28,8 +28,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use std::{io, thread};
 
-use apex_core::message::Run;
-use apex_core::term::{Frame, Term, mode};
+use apex_core::model::term::{Frame, Term, mode};
+use apex_core::protocol::v2::Run;
 use tokio::runtime::{Handle, RuntimeFlavor};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, Interval, MissedTickBehavior, sleep_until};

@@ -8,17 +8,17 @@ use std::io;
 use std::path::{Component, Path, PathBuf};
 use std::sync::Mutex;
 
-use apex_core::message::extension::trust::Action;
-use apex_core::message::extension::{self, Request};
-use apex_core::message::{Answer, ErrorCode, ErrorMessage};
-use apex_core::name::one_line;
+use apex_core::protocol::v2::extension::trust::Action;
+use apex_core::protocol::v2::extension::{self, Request};
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_core::text::name::one_line;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
-use crate::files::{name_of, path_of, paths};
 use crate::lock::lock;
-use crate::private_file::replace_private;
 use crate::project::{self, ProjectError};
+use crate::storage::files::{name_of, path_of, paths};
+use crate::storage::private_file::replace_private;
 
 const HEADER: &str = "# Projects whose code tools may or may not run. See `apex trust --help`.\n\n";
 
@@ -228,7 +228,7 @@ mod tests {
     use std::fs;
 
     use super::*;
-    use crate::disk::testing::TempDir;
+    use crate::storage::disk::testing::TempDir;
 
     fn store(temp: &TempDir, text: &str) -> TrustStore {
         let store = TrustStore::beside(&temp.path().join("grants.toml"), watch::Sender::new(()));

@@ -13,13 +13,13 @@ use std::process::Stdio;
 use std::thread;
 
 use apex_core::bytes::Bytes;
-use apex_core::edit::Splice;
-use apex_core::entry::AttachmentKind;
 use apex_core::ids::{AttachmentId, BufferId, ProposalId, Seq, SessionId, Version};
-use apex_core::message::{ClientMessage, Hello, ServerMessage, SessionName, Takeover};
-use apex_core::proposal::{Atomicity, Change, Outcome, Proposal};
+use apex_core::model::entry::AttachmentKind;
+use apex_core::model::proposal::{Atomicity, Change, Outcome, Proposal};
+use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage, SessionName, Takeover};
+use apex_core::protocol::wire::Preamble;
 use apex_core::text::Span;
-use apex_core::wire::Preamble;
+use apex_core::text::edit::Splice;
 use apex_tests::harness::home::text;
 use apex_tests::harness::{Ended, Home};
 use apex_ui::link::Link;

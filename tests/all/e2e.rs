@@ -40,9 +40,9 @@ mod win;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use apex_core::buffer::Buffer;
-use apex_core::entry::SaveCause;
 use apex_core::ids::BufferId;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::SaveCause;
 use apex_tests::harness::home::text;
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Home, Peer, Pty};
@@ -111,7 +111,7 @@ pub(super) fn wait_saved(peer: &mut Peer, path: &Path, cause: SaveCause) -> Buff
 /// Waits until a tool's edit is on disk, whether its save hook met the deadline or not.
 #[track_caller]
 pub(super) fn wait_fixed(peer: &mut Peer, path: &Path) {
-    use apex_core::entry::{BufferOp, Op};
+    use apex_core::model::entry::{BufferOp, Op};
     peer.wait(|peer| {
         let (id, buffer) = peer.buffer(path)?;
         let edit = peer.records.iter().rfind(|record| {

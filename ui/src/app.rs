@@ -43,13 +43,13 @@ mod workspace;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use apex_core::buffer::Buffer;
-use apex_core::entry::Op;
 use apex_core::exec::{self, Engine, Job, JobResult};
 use apex_core::ids::{Millis, RequestId, Shard, ViewId};
-use apex_core::message::extension::Request;
-use apex_core::message::{ClientMessage, Hello, ServerMessage};
-use apex_core::node::client::{Client, ClientEvent};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::Op;
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage};
+use apex_core::replica::client::{Client, ClientEvent};
 
 use self::channel::Channel;
 pub(crate) use self::clipboard::LEN_MAX as TERMINAL_COPY_LEN_MAX;

@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use apex_core::message::Takeover;
+use apex_core::protocol::v2::Takeover;
 use clap::Parser;
 
 use crate::link::remote::{Destination, Remote};

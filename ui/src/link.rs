@@ -15,9 +15,9 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use apex_core::ids::RequestId;
-use apex_core::message::extension::{self, ClientFrame, Request};
-use apex_core::message::{ClientMessage, ErrorMessage, ServerMessage};
-use apex_core::wire::{self, Frames, Preamble, PreambleReader, WireError};
+use apex_core::protocol::v2::extension::{self, ClientFrame, Request};
+use apex_core::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage};
+use apex_core::protocol::wire::{self, Frames, Preamble, PreambleReader, WireError};
 use tokio::io::Interest;
 use tokio::net::UnixStream;
 use tokio::time::{sleep, timeout};
@@ -532,7 +532,7 @@ mod tests {
     use super::runtime::Surroundings;
     use super::scratch::Scratch;
     use super::*;
-    use apex_core::message::Query;
+    use apex_core::protocol::v2::Query;
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
     use tokio::net::UnixListener;
 

@@ -5,7 +5,7 @@ use std::io::{self, Write as _};
 use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 
-use apex_core::buffer::Buffer;
+use apex_core::model::buffer::Buffer;
 
 use crate::keep::{in_directory, state_dir};
 

@@ -14,7 +14,7 @@ use std::time::Duration;
 
 use apex_core::exec::JobResult;
 use apex_core::ids::Millis;
-use apex_core::message::{Answer, ClientMessage, Hello, ServerMessage};
+use apex_core::protocol::v2::{Answer, ClientMessage, Hello, ServerMessage};
 use crossterm::event::Event as TerminalEvent;
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::process::Signal;

@@ -16,15 +16,15 @@ use std::io::{self, Read as _, Write as _};
 use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 
-use apex_core::buffer::Buffer;
-use apex_core::edit::apart::Apart;
-use apex_core::edit::{Composition, difference};
-use apex_core::entry::{BufferOp, Entry, Op};
 use apex_core::ids::{BufferId, Epoch, GroupId, Seq, SessionId, Shard};
-use apex_core::message::Mark;
-use apex_core::node::client::Client;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{BufferOp, Entry, Op};
+use apex_core::protocol::v2::Mark;
+use apex_core::protocol::wire::{decode_entry, encode_entry};
+use apex_core::replica::client::Client;
 use apex_core::text::Text;
-use apex_core::wire::{decode_entry, encode_entry};
+use apex_core::text::edit::apart::Apart;
+use apex_core::text::edit::{Composition, difference};
 use rustix::fs::{FlockOperation, flock};
 
 use self::frame::Frame;

@@ -5,10 +5,10 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use apex_core::buffer::{Buffer, View};
 use apex_core::ids::{BufferId, Version, ViewId, WindowId};
-use apex_core::node::decorations::Store;
-use apex_core::state::State;
+use apex_core::model::buffer::{Buffer, View};
+use apex_core::model::state::State;
+use apex_core::replica::node::decorations::Store;
 use apex_core::text::Span;
 
 use crate::layout::wrap::Shape;
@@ -162,7 +162,7 @@ pub fn shape(state: &State, (id, buffer): (BufferId, &Buffer), area: Rect) -> Sh
             is_of_cells: true,
         };
     }
-    let tab = apex_core::indent::tab_width(buffer);
+    let tab = apex_core::editing::indent::tab_width(buffer);
     Shape {
         width: area.width.max(1),
         tab: tab.clamp(1, 64),

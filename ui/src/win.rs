@@ -5,7 +5,7 @@
 
 use apex_core::bytes::Bytes;
 use apex_core::ids::{AttachmentId, Seq, WindowId};
-use apex_core::meta::Meta;
+use apex_core::model::meta::Meta;
 use serde::{Deserialize, Serialize};
 
 /// Where typing in a `win` window goes.

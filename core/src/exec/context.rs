@@ -17,18 +17,19 @@ use super::env::{Driver, Env};
 use super::error::{Error, OFFLINE, Result, Severity};
 use super::job::{Job, Value};
 use super::output::Output;
-use crate::buffer::{Buffer, errors_name};
-use crate::command::Memory;
-use crate::command::monitor::Monitor;
 use crate::ids::{
     BufferId, GroupId, Millis, ProcessId, ProposalId, RequestId, Shard, Version, ViewId, WindowId,
 };
-use crate::message::extension::Request;
-use crate::message::extension::exec::Report;
-use crate::message::{Answer, ClientMessage, ErrorCode, ErrorMessage, Query};
-use crate::proposal::{Change, Outcome};
+use crate::limits;
+use crate::model::buffer::{Buffer, errors_name};
+use crate::model::proposal::{Change, Outcome};
+use crate::protocol::v2::extension::Request;
+use crate::protocol::v2::extension::exec::Report;
+use crate::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Query};
+use crate::replica::private;
+use crate::sam::command::Memory;
+use crate::sam::command::monitor::Monitor;
 use crate::text::Span;
-use crate::{limits, private};
 
 /// The longest text, in characters, that one pass may read without a job.
 const INLINE_COUNT_MAX: u64 = 1 << 18;

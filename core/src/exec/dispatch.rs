@@ -15,17 +15,17 @@ use super::error::Result;
 use super::path::{directory_of, join};
 use super::search::{is_word, run_at, swept};
 use super::table::{self, Completion};
-use crate::address::user::is_address;
-use crate::buffer::Buffer;
-use crate::entry::{BufferKind, BufferOp};
 use crate::ids::{BufferId, Shard, ViewId, WindowId};
-use crate::name;
-use crate::node::decide::FollowUp;
-use crate::node::windows::Placement;
-use crate::node::{Node, NodeError};
-use crate::regexp::Dialect;
+use crate::model::buffer::Buffer;
+use crate::model::entry::{BufferKind, BufferOp};
+use crate::replica::node::decide::FollowUp;
+use crate::replica::node::windows::Placement;
+use crate::replica::node::{Node, NodeError};
+use crate::sam::address::user::is_address;
+use crate::sam::regexp::Dialect;
 use crate::text::Span;
 use crate::text::lines::LineEnding;
+use crate::text::name;
 
 /// Something that the user asked for.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -5,9 +5,9 @@ use alloc::vec::Vec;
 
 use super::job::Job;
 use crate::ids::{BufferId, GroupId, RequestId, TermId, Version, ViewId};
-use crate::message::ClientMessage;
-use crate::message::extension::Request;
-use crate::message::extension::exec::Report;
+use crate::protocol::v2::ClientMessage;
+use crate::protocol::v2::extension::Request;
+use crate::protocol::v2::extension::exec::Report;
 use crate::text::Span;
 
 /// Identifies a command that waits for the driver to resume it.

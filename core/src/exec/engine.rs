@@ -13,8 +13,8 @@ use super::error::{Error, Result};
 use super::job::JobResult;
 use super::remote::{self, Subscription};
 use crate::ids::{BufferId, Millis, Version};
-use crate::message::extension::exec::Submission;
-use crate::node::client::ClientEvent;
+use crate::protocol::v2::extension::exec::Submission;
+use crate::replica::client::ClientEvent;
 use crate::text::Span;
 
 /// How long a command runs before its progress is shown, and the interval between updates.

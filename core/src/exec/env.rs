@@ -6,15 +6,15 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::error::{Error, Result};
-use crate::buffer::{Buffer, View};
 use crate::ids::{BufferId, Millis, SERVER, Shard, TermId, ViewId, WindowId};
-use crate::message::{ClientMessage, Takeover};
-use crate::node::Node;
-use crate::node::authority::{Authority, Output};
-use crate::node::client::Client;
-use crate::regexp::Dialect;
-use crate::state::State;
-use crate::term::Term;
+use crate::model::buffer::{Buffer, View};
+use crate::model::state::State;
+use crate::model::term::Term;
+use crate::protocol::v2::{ClientMessage, Takeover};
+use crate::replica::authority::{Authority, Output};
+use crate::replica::client::Client;
+use crate::replica::node::Node;
+use crate::sam::regexp::Dialect;
 use crate::text::Span;
 
 #[derive(Debug)]

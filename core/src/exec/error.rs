@@ -3,8 +3,8 @@
 use alloc::format;
 use alloc::string::{String, ToString};
 
-use crate::message::{ErrorCode, ErrorMessage};
-use crate::node::NodeError;
+use crate::protocol::v2::{ErrorCode, ErrorMessage};
+use crate::replica::node::NodeError;
 
 /// The message for a request made while the daemon is unreachable.
 pub const OFFLINE: &str = "offline: this needs apexd; try again after reconnecting";

@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use self::command_line::{CommandLine, HERE};
 use self::directories::{DIRECTORY_COUNT_MAX, Directories};
 use super::escapes;
-use crate::message::extension::shell::{Convention, Origin, Reach};
+use crate::protocol::v2::extension::shell::{Convention, Origin, Reach};
 use crate::text::{Span, Text};
 
 /// How many characters before a line are read. A command's output is never longer.

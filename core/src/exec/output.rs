@@ -6,10 +6,10 @@ use alloc::vec::Vec;
 
 use super::env::Env;
 use super::origin::Commands;
-use crate::buffer::Buffer;
-use crate::entry::BufferKind;
 use crate::ids::{BufferId, Version, ViewId};
-use crate::message::extension::shell::BUILD_WINDOW;
+use crate::model::buffer::Buffer;
+use crate::model::entry::BufferKind;
+use crate::protocol::v2::extension::shell::BUILD_WINDOW;
 use crate::text::Text;
 
 /// The most windows whose latest command is remembered.

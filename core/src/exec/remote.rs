@@ -8,12 +8,12 @@ use super::dispatch::{self, Line};
 use super::effect::Effect;
 use super::error::Error;
 use super::table::is_tool_command;
-use crate::entry::{AttachmentKind, MetaOp, Op};
 use crate::ids::{RequestId, SERVER, Shard, ViewId};
 use crate::log::SharedRecord;
-use crate::message::extension::Request;
-use crate::message::extension::exec::{Mode, Packet, Submission};
-use crate::node::client::ClientEvent;
+use crate::model::entry::{AttachmentKind, MetaOp, Op};
+use crate::protocol::v2::extension::Request;
+use crate::protocol::v2::extension::exec::{Mode, Packet, Submission};
+use crate::replica::client::ClientEvent;
 
 /// A UI's request to receive the commands of scripts. It lasts as long as the connection.
 #[derive(Clone, Copy, Debug, Default)]

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::regexp::{Dialect, Regexp};
+use crate::sam::regexp::{Dialect, Regexp};
 use crate::text::{Span, Text};
 
 /// The prefix of the session settings that hold the rules, in order.

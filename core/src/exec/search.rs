@@ -1,10 +1,10 @@
 //! The text around a click, and literal search.
 
-use crate::regexp;
-use crate::regexp::{Dialect, Regexp};
+pub use crate::editing::word::{is_word, word_at};
+use crate::sam::regexp;
+use crate::sam::regexp::{Dialect, Regexp};
 use crate::text::lines::{BOM, LineEnding};
 use crate::text::{Span, Text};
-pub use crate::word::{is_word, word_at};
 
 /// The longest needle, in bytes, whose line endings match both LF and CRLF. That takes a compiled
 /// pattern, which is far larger than the needle.

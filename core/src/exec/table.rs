@@ -13,8 +13,8 @@ use super::call::Call;
 use super::context::Context;
 use super::effect::UiCommand;
 use super::error::Result;
-use crate::name::last_word;
-use crate::state::State;
+use crate::model::state::State;
+use crate::text::name::last_word;
 
 /// How the arguments of a command are completed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

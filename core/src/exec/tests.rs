@@ -8,14 +8,14 @@ use alloc::vec::Vec;
 use super::effect::Effect;
 use super::env::Env;
 use super::{Engine, Job, commands, completions};
-use crate::entry::{ApplyLimits, BufferKind, BufferOp};
 use crate::ids::{Incarnation, Millis, RequestId, SessionId, ViewId, WindowId};
-use crate::message::extension::exec::{Mode, Report, Submission};
-use crate::message::{ClientMessage, ErrorCode, ErrorMessage};
-use crate::node::authority::{Authority, Genesis};
-use crate::node::client::ClientEvent;
-use crate::node::windows::Placement;
-use crate::state::State;
+use crate::model::entry::{ApplyLimits, BufferKind, BufferOp};
+use crate::model::state::State;
+use crate::protocol::v2::extension::exec::{Mode, Report, Submission};
+use crate::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage};
+use crate::replica::authority::{Authority, Genesis};
+use crate::replica::client::ClientEvent;
+use crate::replica::node::windows::Placement;
 
 struct Session {
     authority: Authority,

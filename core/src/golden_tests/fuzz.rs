@@ -8,16 +8,16 @@
 
 use super::*;
 use crate::dice::Dice;
-use crate::entry::{ApplyLimits, Entry, Op};
 use crate::ids::{ConnectionId, Epoch, Incarnation, Millis, SERVER, Secret, SessionId};
-use crate::message::{ClientMessage, ServerMessage, SessionName, Takeover};
-use crate::node::Node;
-use crate::node::authority::{Authority, Genesis, Output};
-use crate::node::client::{Client, ui_hello};
-use crate::proposal::Proposal;
-use crate::state::State;
-use crate::state::snapshot::SnapshotReader;
-use crate::wire::{self, Frames, PreambleReader};
+use crate::model::entry::{ApplyLimits, Entry, Op};
+use crate::model::proposal::Proposal;
+use crate::model::state::State;
+use crate::model::state::snapshot::SnapshotReader;
+use crate::protocol::v2::{ClientMessage, ServerMessage, SessionName, Takeover};
+use crate::protocol::wire::{self, Frames, PreambleReader};
+use crate::replica::authority::{Authority, Genesis, Output};
+use crate::replica::client::{Client, ui_hello};
+use crate::replica::node::Node;
 
 const SEED: u64 = 0x5eed;
 /// Random damages of one value.

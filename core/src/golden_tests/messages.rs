@@ -4,21 +4,23 @@ use super::ops::entry;
 use super::proposals::{landed, proposal};
 use super::*;
 use crate::bytes::Bytes;
-use crate::entry::{AttachmentKind, BufferOp, ChainHash, MetaOp, Op, SaveCause};
 use crate::ids::{
     AttachmentId, BufferId, Epoch, Incarnation, NoticeId, ProcessId, ProposalId, RequestId, SERVER,
     Secret, Seq, Shard, TermId, Version, ViewId, WindowId,
 };
-use crate::message::{
+use crate::model::entry::{AttachmentKind, BufferOp, ChainHash, MetaOp, Op, SaveCause};
+use crate::model::proposal::{Atomicity, Refusal};
+use crate::model::registry::{Registry, RegistryEntry, RegistryOp};
+use crate::protocol::v2::{
     AckMark, Answer, AttachmentFigures, BufferInfo, ClientMessage, ErrorCode, ErrorMessage,
     Figures, Hello, Latencies, Mark, Pipe, PipeInput, PipeOutput, Query, QueueFigures, Resume,
     Resumed, Run, ServerMessage, SessionFigures, SessionInfo, SessionName, ShardHash, Standing,
     Takeover, ToolInfo, ToolLoad, ToolOrder, Welcome,
 };
-use crate::proposal::{Atomicity, Refusal};
-use crate::registry::{Registry, RegistryEntry, RegistryOp};
+use crate::protocol::wire::{
+    Frames, Preamble, PreambleReader, encode_client, encode_entry, encode_server,
+};
 use crate::text::Span;
-use crate::wire::{Frames, Preamble, PreambleReader, encode_client, encode_entry, encode_server};
 
 const BUFFER: BufferId = BufferId::new(3 << 40 | 5);
 const SHARD: Shard = Shard::Buffer(BUFFER);

@@ -4,13 +4,13 @@ use alloc::boxed::Box;
 
 use super::ops::{BODY, PLACE_AT, WINDOW, codec, entry};
 use super::*;
-use crate::entry::{ApplyLimits, AttachmentKind, ChainHash, Entry, Exec, MetaOp, Op};
 use crate::ids::{
     AttachmentId, BufferId, Epoch, ExecId, NoticeId, ProcessId, RuleId, SERVER, Seq, SessionId,
     Shard, TermId, Version, ViewId,
 };
+use crate::model::entry::{ApplyLimits, AttachmentKind, ChainHash, Entry, Exec, MetaOp, Op};
+use crate::protocol::wire::{decode_entry, encode_entry};
 use crate::text::Span;
-use crate::wire::{decode_entry, encode_entry};
 
 const BUFFER: Shard = Shard::Buffer(BufferId::new(3 << 40 | 5));
 

@@ -1,17 +1,17 @@
 //! Entries of buffers, windows, layouts and terminals.
 
 use super::*;
-use crate::edit::Splice;
-use crate::entry::{
-    Annotation, Body, BufferKind, BufferOp, Dot, Entry, LayoutOp, MetaOp, Op, Origin, SaveCause,
-    Saved, TermLine, TermOp, TermRun, WindowOp,
-};
 use crate::ids::{
     AttachmentId, BufferId, ColumnId, Epoch, GroupId, ProposalId, Seq, Shard, TermId, Version,
     ViewId, WindowId,
 };
+use crate::model::entry::{
+    Annotation, Body, BufferKind, BufferOp, Dot, Entry, LayoutOp, MetaOp, Op, Origin, SaveCause,
+    Saved, TermLine, TermOp, TermRun, WindowOp,
+};
+use crate::protocol::wire::{decode_entry, encode_entry};
 use crate::text::Span;
-use crate::wire::{decode_entry, encode_entry};
+use crate::text::edit::Splice;
 
 /// Where the number of an operation stands in an entry whose own numbers are small.
 pub(super) const PLACE_AT: usize = 5;

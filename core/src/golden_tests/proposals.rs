@@ -2,13 +2,13 @@
 
 use super::ops::{BODY, WINDOW};
 use super::*;
-use crate::edit::Splice;
-use crate::entry::{Annotation, SaveCause, Saved};
 use crate::ids::{
     AttachmentId, BufferId, ColumnId, GroupId, ProposalId, Version, ViewId, WindowId,
 };
-use crate::proposal::{Atomicity, Change, Landed, Outcome, Proposal, Refusal};
+use crate::model::entry::{Annotation, SaveCause, Saved};
+use crate::model::proposal::{Atomicity, Change, Landed, Outcome, Proposal, Refusal};
 use crate::text::Span;
+use crate::text::edit::Splice;
 
 const BUFFER: BufferId = BufferId::new(3 << 40 | 5);
 const GROUP: GroupId = GroupId::new(7 << 40 | 1);

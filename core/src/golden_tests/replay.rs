@@ -9,18 +9,18 @@ use alloc::collections::BTreeSet;
 
 use super::*;
 use crate::dice::Dice;
-use crate::edit::Splice;
-use crate::entry::{
-    APPLY_VERSION, Annotation, ApplyLimits, AttachmentKind, Body, BufferKind, BufferOp, ChainHash,
-    Dot, Entry, Exec, LayoutOp, MetaOp, Op, Origin, SaveCause, Saved, TermLine, TermOp, TermRun,
-    WindowOp,
-};
 use crate::ids::{
     AttachmentId, BufferId, ColumnId, ExecId, GroupId, NoticeId, ProcessId, ProposalId, RuleId,
     Seq, Shard, TermId, Version, ViewId, WindowId,
 };
-use crate::state::State;
+use crate::model::entry::{
+    APPLY_VERSION, Annotation, ApplyLimits, AttachmentKind, Body, BufferKind, BufferOp, ChainHash,
+    Dot, Entry, Exec, LayoutOp, MetaOp, Op, Origin, SaveCause, Saved, TermLine, TermOp, TermRun,
+    WindowOp,
+};
+use crate::model::state::State;
 use crate::text::Span;
+use crate::text::edit::Splice;
 
 const ENTRY_COUNT: u64 = 40_000;
 
@@ -109,8 +109,8 @@ impl Writer {
         let known = self.state.buffer(id);
         let (len, version) = known.map_or((0, 0), |it| (it.text().len(), it.version().raw()));
         let (undo, redo) = (
-            known.and_then(crate::buffer::Buffer::undo_group),
-            known.and_then(crate::buffer::Buffer::redo_group),
+            known.and_then(crate::model::buffer::Buffer::undo_group),
+            known.and_then(crate::model::buffer::Buffer::redo_group),
         );
         let view = self.view();
         let group = GroupId::new(version / 6 + self.dice.below(2));
@@ -166,10 +166,10 @@ impl Writer {
         Saved {
             version: Version::new(version),
             content: known
-                .map(crate::buffer::Buffer::content)
+                .map(crate::model::buffer::Buffer::content)
                 .unwrap_or_default(),
             digest: [7; 32],
-            path: known.map_or("", crate::buffer::Buffer::name).into(),
+            path: known.map_or("", crate::model::buffer::Buffer::name).into(),
             cause: SaveCause::Put,
         }
     }

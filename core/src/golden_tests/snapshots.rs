@@ -9,18 +9,18 @@ use alloc::boxed::Box;
 
 use super::ops::entry;
 use super::*;
-use crate::edit::Splice;
-use crate::entry::{
-    APPLY_VERSION, APPLY_VERSION_MIN, Annotation, ApplyLimits, AttachmentKind, Body, BufferKind,
-    BufferOp, ChainHash, Dot, Entry, Exec, LayoutOp, MetaOp, Op, Origin, SaveCause, Saved,
-    TermLine, TermOp, TermRun, WindowOp,
-};
 use crate::ids::{
     AttachmentId, BufferId, ColumnId, Epoch, ExecId, GroupId, NoticeId, ProcessId, ProposalId,
     RuleId, Seq, Shard, TermId, Version, ViewId, WindowId,
 };
-use crate::state::{SnapshotError, State};
+use crate::model::entry::{
+    APPLY_VERSION, APPLY_VERSION_MIN, Annotation, ApplyLimits, AttachmentKind, Body, BufferKind,
+    BufferOp, ChainHash, Dot, Entry, Exec, LayoutOp, MetaOp, Op, Origin, SaveCause, Saved,
+    TermLine, TermOp, TermRun, WindowOp,
+};
+use crate::model::state::{SnapshotError, State};
 use crate::text::Span;
+use crate::text::edit::Splice;
 
 const TAG: BufferId = BufferId::new(1);
 const TEXT: BufferId = BufferId::new(2);

@@ -9,12 +9,12 @@ use serde::{Deserialize, Serialize};
 use super::folder::{Folder, Source};
 use super::segment::{MAGIC, SEGMENT, segment_name};
 use super::{Checkpoint, KeptParty, Reserved};
-use crate::entry::Origin;
 use crate::ids::{AttachmentId, Incarnation, Place, Seq, SessionId, Shard};
 use crate::limits;
-use crate::message::Mark;
-use crate::state::SnapshotError;
-use crate::state::snapshot::{Snapshot, SnapshotReader};
+use crate::model::entry::Origin;
+use crate::model::state::SnapshotError;
+use crate::model::state::snapshot::{Snapshot, SnapshotReader};
+use crate::protocol::v2::Mark;
 
 /// Name of a checkpoint that is not whole yet.
 pub(super) const UNFINISHED: &str = "checkpoint.new";

@@ -17,9 +17,9 @@ use serde::{Deserialize, Serialize};
 use super::checkpoints::{CHECKPOINT, JournalError, hash_of};
 use super::folder::Source;
 use super::segment::SEGMENT;
-use crate::entry::{APPLY_VERSION, APPLY_VERSION_MIN};
 use crate::ids::SessionId;
 use crate::limits;
+use crate::model::entry::{APPLY_VERSION, APPLY_VERSION_MIN};
 
 /// What an exported session begins with.
 const MAGIC: [u8; 8] = *b"apexsess";

@@ -22,11 +22,11 @@ use super::frame::{self, Seed};
 use super::segment::{ItemForm, SEGMENT, SegmentHead, segment_name};
 use super::{Checkpoint, Item, Kept};
 use crate::bytes::Bytes;
-use crate::entry::ChainHash;
 use crate::ids::{Place, Shard};
 use crate::limits;
 use crate::log::{Record, SharedRecord};
-use crate::wire;
+use crate::model::entry::ChainHash;
+use crate::protocol::wire;
 
 /// What was found.
 #[derive(Clone, Debug)]

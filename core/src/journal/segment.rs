@@ -18,9 +18,9 @@ use super::stop_marker::StopMarker;
 use super::{Item, KeptParty, Marks, Reserved};
 use crate::bytes::Bytes;
 use crate::canary::{self, Canary};
-use crate::entry::ChainHash;
 use crate::ids::{Place, SessionId, Shard};
 use crate::limits;
+use crate::model::entry::ChainHash;
 
 /// What the files of a journal begin with: its format is the last byte.
 pub(super) const MAGIC: [u8; 8] = *b"apexlog\x01";

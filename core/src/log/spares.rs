@@ -36,9 +36,9 @@ impl Spares {
 
 #[cfg(test)]
 mod tests {
-    use crate::entry::{MetaOp, Op};
     use crate::ids::{AttachmentId, SERVER, Seq, Shard};
     use crate::log::{Log, Record};
+    use crate::model::entry::{MetaOp, Op};
 
     #[test]
     fn a_record_takes_the_place_of_one_that_nobody_holds() {

@@ -1,7 +1,7 @@
 //! How the daemon, its sessions and its tools do, put together for whoever asks.
 
 use apex_core::ids::RequestId;
-use apex_core::message::{Answer, Figures};
+use apex_core::protocol::v2::{Answer, Figures};
 
 use super::{Daemon, ask_all};
 use crate::link::connection::BUILD;

@@ -7,16 +7,16 @@ use std::path::Path;
 
 use apex_core::ids::{Incarnation, Millis, RequestId, SessionId};
 use apex_core::journal::{ExportError, Exported, salvage};
-use apex_core::message::{Answer, ErrorCode, ErrorMessage};
-use apex_core::node::authority::Authority;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_core::replica::authority::Authority;
 use tokio::sync::oneshot;
 use tokio::task::spawn_blocking;
 
 use super::Daemon;
 use crate::desk::SessionDoor;
-use crate::journal::directory::Directory;
 use crate::seam::{Asker, SessionInput};
 use crate::session;
+use crate::storage::journal::directory::Directory;
 
 /// Who asked for an import, and as what.
 type Asking = (Asker, RequestId);

@@ -10,7 +10,7 @@ use notify::{Event, EventKind, RecommendedWatcher, RecursiveMode, Watcher as _};
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
-use crate::journal;
+use crate::storage::journal;
 
 /// The delay after a removal. Recreating files at once would make a running `rm -r` fail.
 const SETTLE: Duration = Duration::from_millis(500);

@@ -12,14 +12,14 @@ mod sessions;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use apex_core::entry::AttachmentKind;
 use apex_core::ids::{BufferId, RequestId};
-use apex_core::message::{
+use apex_core::model::entry::AttachmentKind;
+use apex_core::protocol::v2::{
     Answer, ClientMessage, ErrorMessage, Hello, Query, ServerMessage, SessionName, Takeover,
 };
-use apex_core::node::Node;
-use apex_core::node::client::{Client, ClientEvent};
-use apex_core::wire::{self, Frames, Preamble, PreambleReader};
+use apex_core::protocol::wire::{self, Frames, Preamble, PreambleReader};
+use apex_core::replica::client::{Client, ClientEvent};
+use apex_core::replica::node::Node;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::UnixStream;
 use tokio::sync::oneshot;
@@ -27,9 +27,9 @@ use tokio::task::JoinHandle;
 
 use super::{DaemonConfig, run};
 use crate::config::Paths;
-use crate::disk::testing::TempDir;
 use crate::link::Listener;
 use crate::seam::ToolHandle;
+use crate::storage::disk::testing::TempDir;
 
 /// A hang is a failure; nothing waits this long otherwise.
 const HANG: Duration = Duration::from_secs(30);

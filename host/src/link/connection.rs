@@ -6,12 +6,12 @@ use std::io::Write as _;
 use std::time::Duration;
 
 use apex_core::ids::{ConnectionId, RequestId, SessionId};
-use apex_core::message::extension::shell::ShellRequest;
-use apex_core::message::extension::{self, ClientFrame, Request};
-use apex_core::message::{
+use apex_core::protocol::v2::extension::shell::ShellRequest;
+use apex_core::protocol::v2::extension::{self, ClientFrame, Request};
+use apex_core::protocol::v2::{
     Answer, ClientMessage, ErrorCode, ErrorMessage, Hello, Query, ServerMessage, SessionName,
 };
-use apex_core::wire::{self, Frames, Preamble, PreambleReader, WireError};
+use apex_core::protocol::wire::{self, Frames, Preamble, PreambleReader, WireError};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::UnixStream;
 use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
@@ -22,10 +22,11 @@ use crate::config::{HANDSHAKE_TIMEOUT_MS, READ_LEN};
 use crate::desk::{Ask, Desk, SessionDoor};
 use crate::environment::Origin;
 use crate::extensions::SessionRequest;
-use crate::files::{path_of, paths};
+use crate::locate;
 use crate::outlet::{Next, Outlet};
+use crate::project;
 use crate::seam::{Asker, Peer, SessionInput};
-use crate::{locate, project};
+use crate::storage::files::{path_of, paths};
 
 /// What this build calls itself in the first frame.
 pub const BUILD: &str = concat!("apexd ", env!("CARGO_PKG_VERSION"));

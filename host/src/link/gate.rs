@@ -3,7 +3,7 @@
 use std::io;
 
 use apex_core::ids::Millis;
-use apex_core::message::{ErrorCode, ErrorMessage};
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use rustix::process::{Resource, getrlimit};
 
 use crate::clock::Clock;

@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::files::{name_of, path_of};
 use crate::project;
+use crate::storage::files::{name_of, path_of};
 
 /// Returns the roots of the workspaces that cargo may have run in, given the directories where it
 /// may have started and the packages that it compiled. It prints paths from that root.

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use apex_core::private::is_private_name;
-use apex_core::state::State;
+use apex_core::model::state::State;
+use apex_core::replica::private::is_private_name;
 use apex_core::text::Text;
 
-use crate::files::{name_of, paths};
+use crate::storage::files::{name_of, paths};
 
 #[derive(Debug)]
 pub(crate) struct Buffers {

@@ -101,7 +101,7 @@ mod tests {
     use std::fs;
 
     use super::*;
-    use crate::disk::testing::TempDir;
+    use crate::storage::disk::testing::TempDir;
 
     /// Resolves `sub/a.c` with this configuration beside it and a fixed one above it.
     fn resolve(config: &[u8]) -> Result<BTreeMap<String, String>, ProjectError> {

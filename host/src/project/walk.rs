@@ -8,7 +8,7 @@ use std::sync::{Arc, OnceLock};
 use ignore::{DirEntry, WalkBuilder, WalkState};
 
 use super::filter::{Filter, Rules};
-use crate::files::name_of;
+use crate::storage::files::name_of;
 
 /// How many paths are passed on at once.
 const BATCH_COUNT: usize = 1024;

@@ -8,8 +8,8 @@ use std::sync::mpsc::{SyncSender, sync_channel};
 use std::time::Duration;
 
 use apex_core::ids::{BufferId, ConnectionId, ExecId, RequestId};
-use apex_core::message::extension::exec::Submission;
-use apex_core::state::State;
+use apex_core::model::state::State;
+use apex_core::protocol::v2::extension::exec::Submission;
 use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc;
 

@@ -6,28 +6,28 @@ use std::path::{Component, Path, PathBuf};
 use std::sync::Mutex;
 use std::sync::atomic::AtomicBool;
 
-use apex_core::buffer::Buffer;
-use apex_core::entry::BufferKind;
 use apex_core::ids::BufferId;
 use apex_core::limits;
-use apex_core::message::extension::agent::{
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::BufferKind;
+use apex_core::model::state::State;
+use apex_core::protocol::v2::extension::agent::{
     self, AgentRequest, Content, File, Match, OnDisk, Root,
 };
-use apex_core::message::extension::{self, payload};
-use apex_core::message::{Answer, ErrorCode, ErrorMessage};
-use apex_core::node::authority::Asker;
-use apex_core::private::is_private_name;
-use apex_core::state::State;
+use apex_core::protocol::v2::extension::{self, payload};
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_core::replica::authority::Asker;
+use apex_core::replica::private::is_private_name;
 
 use super::{Session, lookup, merge_mark};
-use crate::files::decoding::TextFile;
-use crate::files::known::KnownFiles;
-use crate::files::paths::canonical;
-use crate::files::{self, Found, Known, name_of, path_of};
 use crate::lock::lock;
 use crate::project;
 use crate::project::buffers::Buffers;
 use crate::project::search::{Case, LineMatch, Query, Search};
+use crate::storage::files::decoding::TextFile;
+use crate::storage::files::known::KnownFiles;
+use crate::storage::files::paths::canonical;
+use crate::storage::files::{self, Found, Known, name_of, path_of};
 
 /// The largest file that an agent may load, in bytes.
 const FILE_LEN_MAX: u64 = 16 << 20;

@@ -1,15 +1,15 @@
 //! Chooses and starts a project's build command.
 
-use apex_core::entry::MetaOp;
 use apex_core::exec::path::join;
-use apex_core::message::extension::shell::BUILD_WINDOW;
-use apex_core::message::{ErrorCode, ErrorMessage, Run};
-use apex_core::node::authority::Asker;
-use apex_core::proposal::Change;
+use apex_core::model::entry::MetaOp;
+use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::extension::shell::BUILD_WINDOW;
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage, Run};
+use apex_core::replica::authority::Asker;
 
 use super::run::Destination;
 use super::{OnDecided, Session};
-use crate::files::path_of;
+use crate::storage::files::path_of;
 
 /// The setting with the command for projects that have not been given one.
 const DEFAULT_SETTING: &str = "build.command";

@@ -1,9 +1,9 @@
 //! Admits UIs and their messages to the session's channel.
 
-use apex_core::entry::AttachmentKind;
-use apex_core::message::extension::channel::ToTool;
-use apex_core::message::{ErrorCode, ErrorMessage};
-use apex_core::node::authority::Asker;
+use apex_core::model::entry::AttachmentKind;
+use apex_core::protocol::v2::extension::channel::ToTool;
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_core::replica::authority::Asker;
 
 use super::Session;
 use crate::channel::UI_MESSAGE_LEN_MAX;

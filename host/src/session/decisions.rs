@@ -1,11 +1,11 @@
 //! The daemon's own proposals, and what it does when they are decided.
 
-use apex_core::buffer::errors_name;
 use apex_core::ids::{BufferId, ProposalId};
-use apex_core::message::{Answer, ErrorCode, ErrorMessage};
-use apex_core::node::authority::Asker;
-use apex_core::node::client::ClientEvent;
-use apex_core::proposal::{Change, Outcome};
+use apex_core::model::buffer::errors_name;
+use apex_core::model::proposal::{Change, Outcome};
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_core::replica::authority::Asker;
+use apex_core::replica::client::ClientEvent;
 use tokio::sync::oneshot;
 
 use super::{Session, exec, services};

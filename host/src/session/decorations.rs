@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use apex_core::decoration::{Layer, LayerId, VIEWPORT_COUNT_MAX, Viewport};
-use apex_core::edit::{self, Bias};
 use apex_core::ids::AttachmentId;
-use apex_core::message::extension::payload;
-use apex_core::message::{Answer, ErrorCode, ErrorMessage};
-use apex_core::node::Node;
-use apex_core::node::decorations::Store;
+use apex_core::model::decoration::{Layer, LayerId, VIEWPORT_COUNT_MAX, Viewport};
+use apex_core::protocol::v2::extension::payload;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_core::replica::node::Node;
+use apex_core::replica::node::decorations::Store;
 use apex_core::text::Span;
+use apex_core::text::edit::{self, Bias};
 
 use crate::channel::Channel;
 use crate::decorations::{Change, Exchange, ITEM_COUNT_MAX, LAYER_LEN_MAX, TOOL_LEN_MAX, Update};

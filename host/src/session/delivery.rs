@@ -6,10 +6,10 @@ use apex_core::bytes::Bytes;
 use apex_core::ids::{ConnectionId, Shard};
 use apex_core::limits;
 use apex_core::log::SharedRecord;
-use apex_core::message::{ErrorCode, ErrorMessage, ServerMessage, Welcome};
-use apex_core::node::authority::Output;
-use apex_core::state::snapshot::Snapshot;
-use apex_core::wire;
+use apex_core::model::state::snapshot::Snapshot;
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage, ServerMessage, Welcome};
+use apex_core::protocol::wire;
+use apex_core::replica::authority::Output;
 
 use super::{PeerState, Session, merge};
 use crate::seam::{Asker, Peer};

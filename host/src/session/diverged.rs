@@ -5,7 +5,7 @@ use std::io::{self, Write as _};
 use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 
-use apex_core::node::marks::Divergence;
+use apex_core::replica::node::marks::Divergence;
 
 use super::Session;
 use crate::clock;
@@ -63,12 +63,12 @@ fn write(dir: &Path, divergence: &Divergence) -> io::Result<PathBuf> {
 mod tests {
     use std::os::unix::fs::PermissionsExt as _;
 
-    use apex_core::entry::ChainHash;
     use apex_core::ids::{BufferId, SERVER, Seq, Shard};
-    use apex_core::message::ShardHash;
+    use apex_core::model::entry::ChainHash;
+    use apex_core::protocol::v2::ShardHash;
 
     use super::*;
-    use crate::disk::testing::TempDir;
+    use crate::storage::disk::testing::TempDir;
 
     #[test]
     fn divergences_are_kept_for_the_user_alone_and_not_without_end() {

@@ -8,23 +8,23 @@ mod tool_calls;
 
 use std::collections::BTreeMap;
 
-use apex_core::buffer::View;
-use apex_core::entry::MetaOp;
 use apex_core::exec::{Effect, Engine, Env};
 use apex_core::ids::{AttachmentId, ConnectionId, ExecId, Millis, RequestId, SERVER, ViewId};
-use apex_core::message::extension::exec::{Mode, Report, Submission};
-use apex_core::message::extension::{self, Request};
-use apex_core::message::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
-use apex_core::node::authority::Asker;
-use apex_core::node::client::ClientEvent;
-use apex_core::proposal::Change;
+use apex_core::model::buffer::View;
+use apex_core::model::entry::MetaOp;
+use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::extension::exec::{Mode, Report, Submission};
+use apex_core::protocol::v2::extension::{self, Request};
+use apex_core::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
+use apex_core::replica::authority::Asker;
+use apex_core::replica::client::ClientEvent;
 use tokio::sync::mpsc;
 
 use self::router::{Command, Local, Router};
 use super::{NO_REQUEST, Session};
-use crate::files;
 use crate::seam::tools::CommandEvent;
 use crate::seam::{Peer, ToolHostMessage};
+use crate::storage::files;
 
 /// The state of a session's script commands.
 #[derive(Debug, Default)]

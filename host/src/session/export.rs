@@ -4,15 +4,15 @@
 use apex_core::bytes::Bytes;
 use apex_core::ids::{Place, RequestId, SessionId};
 use apex_core::journal::{Export, salvage};
-use apex_core::message::{Answer, ErrorCode, ErrorMessage};
-use apex_core::node::replay::replay;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_core::replica::replay::replay;
 use tokio::sync::oneshot;
 use tokio::task::spawn_blocking;
 
 use super::Session;
-use crate::journal::directory::Held;
-use crate::journal::{Holding, Rewriter};
 use crate::seam::Asker;
+use crate::storage::journal::directory::Held;
+use crate::storage::journal::{Holding, Rewriter};
 
 const CLOSED: &str = "the session's journal is closed; try again";
 

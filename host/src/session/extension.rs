@@ -1,9 +1,9 @@
 //! Dispatches the extension requests of attached clients.
 
 use apex_core::ids::RequestId;
-use apex_core::message::Answer;
-use apex_core::message::extension::{self, Request};
-use apex_core::node::authority::Asker;
+use apex_core::protocol::v2::Answer;
+use apex_core::protocol::v2::extension::{self, Request};
+use apex_core::replica::authority::Asker;
 
 use super::open::Opener;
 use super::services::loads;

@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use apex_core::ids::{Seq, SessionId, Shard};
 use apex_core::log::SharedRecord;
-use apex_core::node::authority::Authority;
-use apex_core::private::PrivateShards;
+use apex_core::replica::authority::Authority;
+use apex_core::replica::private::PrivateShards;
 use tokio::sync::{Semaphore, watch};
 
 use super::Wake;

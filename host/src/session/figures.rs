@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use apex_core::ids::AttachmentId;
-use apex_core::message::{AttachmentFigures, QueueFigures, SessionFigures};
+use apex_core::protocol::v2::{AttachmentFigures, QueueFigures, SessionFigures};
 
 use super::Session;
 use crate::seam::Peer;

@@ -7,8 +7,8 @@
 use std::collections::BTreeMap;
 
 use apex_core::ids::{BufferId, ConnectionId};
-use apex_core::message::{ErrorCode, ErrorMessage};
-use apex_core::node::authority::Asker;
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_core::replica::authority::Asker;
 
 /// Subscriptions to file errors, at most one per connection.
 #[derive(Debug, Default)]

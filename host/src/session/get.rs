@@ -12,20 +12,20 @@ mod merging;
 
 use std::collections::BTreeMap;
 
-use apex_core::buffer::Buffer;
-use apex_core::entry::{BufferKind, SaveCause, Saved};
-use apex_core::format::ENCODING;
 use apex_core::ids::{BufferId, Version};
-use apex_core::message::extension::payload;
-use apex_core::message::{Answer, ErrorCode, ErrorMessage};
-use apex_core::node::authority::Asker;
-use apex_core::proposal::{Change, Outcome, Refusal};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{BufferKind, SaveCause, Saved};
+use apex_core::model::format::ENCODING;
+use apex_core::model::proposal::{Change, Outcome, Refusal};
+use apex_core::protocol::v2::extension::payload;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_core::replica::authority::Asker;
 
 use self::compare::{Difference, Goal, compare};
 use super::open::NO_CONTENT;
 use super::open::reopen::{self, Reopen};
 use super::{OnDecided, Session, merge_mark};
-use crate::files::Known;
+use crate::storage::files::Known;
 
 /// The reloads of a session.
 #[derive(Debug, Default)]

@@ -1,6 +1,6 @@
 //! What tools ask the user for, as the metalog tells it to every screen.
 
-use apex_core::entry::MetaOp;
+use apex_core::model::entry::MetaOp;
 
 use super::Session;
 

@@ -8,10 +8,10 @@ mod listing;
 mod revert;
 pub(super) mod steps;
 
-use apex_core::message::extension::history::HistoryRequest;
-use apex_core::message::extension::{self, payload};
-use apex_core::message::{ErrorCode, ErrorMessage};
-use apex_core::node::authority::Asker;
+use apex_core::protocol::v2::extension::history::HistoryRequest;
+use apex_core::protocol::v2::extension::{self, payload};
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_core::replica::authority::Asker;
 
 pub(super) use self::authors::Authors;
 use super::Session;

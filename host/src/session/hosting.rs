@@ -1,8 +1,8 @@
 //! What only the host can do: files, commands, terminals, tools, other sessions.
 
-use apex_core::entry::SaveCause;
-use apex_core::message::ClientMessage;
-use apex_core::node::authority::{self, HostRequest};
+use apex_core::model::entry::SaveCause;
+use apex_core::protocol::v2::ClientMessage;
+use apex_core::replica::authority::{self, HostRequest};
 
 use super::{Session, open, put};
 use crate::desk::Ask;

@@ -1,19 +1,19 @@
 //! What a session gives its journal, and what it does when that has come further, or fails.
 
-use apex_core::entry::MetaOp;
 use apex_core::ids::{Millis, Place, SERVER};
 use apex_core::journal::{Checkpoint, Marks};
-use apex_core::message::{ClientMessage, ErrorCode, ErrorMessage, Latencies};
+use apex_core::model::entry::MetaOp;
+use apex_core::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage, Latencies};
 use tokio::sync::mpsc;
 
 use super::Session;
 use super::export::ExportSource;
 use crate::clock::Clock;
 use crate::durations::Durations;
-use crate::journal::quarantine::Quarantine;
-use crate::journal::usage::Usage;
-use crate::journal::{Keeper, Progress};
 use crate::seam::{SessionInput, TaskReport};
+use crate::storage::journal::quarantine::Quarantine;
+use crate::storage::journal::usage::Usage;
+use crate::storage::journal::{Keeper, Progress};
 use crate::terminal::TerminalEvent;
 
 /// When a journal is tried again after it failed, in milliseconds.

@@ -3,10 +3,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::buffer::Buffer;
-use apex_core::edit::Splice;
-use apex_core::entry::BufferKind;
 use apex_core::ids::BufferId;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::BufferKind;
+use apex_core::text::edit::Splice;
 use apex_core::text::{Span, Text};
 
 use super::Session;
@@ -81,7 +81,7 @@ fn lines(names: BTreeSet<&str>) -> String {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::edit;
+    use apex_core::text::edit;
 
     use super::*;
 

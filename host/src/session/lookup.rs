@@ -3,15 +3,15 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use apex_core::buffer::{Buffer, OPENED_PATH};
-use apex_core::entry::BufferKind;
-use apex_core::format::{ENCODING, EOL};
 use apex_core::ids::BufferId;
-use apex_core::state::State;
+use apex_core::model::buffer::{Buffer, OPENED_PATH};
+use apex_core::model::entry::BufferKind;
+use apex_core::model::format::{ENCODING, EOL};
+use apex_core::model::state::State;
 
-use crate::disk::DiskError;
-use crate::files::decoding::TextFile;
-use crate::files::{self, Found, paths};
+use crate::storage::disk::DiskError;
+use crate::storage::files::decoding::TextFile;
+use crate::storage::files::{self, Found, paths};
 
 /// How many buffers are resolved on every lookup, in case their file has since become a link.
 /// The others are resolved only if they are likely to match, so that large sessions stay fast.

@@ -8,8 +8,8 @@
 //!    or in it never.
 
 use apex_core::ids::ConnectionId;
-use apex_core::message::{AckMark, ClientMessage, ServerMessage};
-use apex_core::node::authority::Output;
+use apex_core::protocol::v2::{AckMark, ClientMessage, ServerMessage};
+use apex_core::replica::authority::Output;
 
 /// Returns whether what a message leads to may be carried out together with what the next one
 /// leads to.
@@ -107,9 +107,9 @@ fn join(marks: &mut Vec<AckMark>, mark: AckMark) {
 #[cfg(test)]
 mod tests {
     use apex_core::bytes::Bytes;
-    use apex_core::entry::{ChainHash, Entry, MetaOp, Op};
     use apex_core::ids::{Epoch, ProposalId, SERVER, Seq, Shard};
     use apex_core::log::{Record, SharedRecord};
+    use apex_core::model::entry::{ChainHash, Entry, MetaOp, Op};
 
     use super::*;
 

@@ -2,10 +2,10 @@
 //!
 //! A merge gives two buffer settings the same value, and Undo restores only one of them.
 
-use apex_core::buffer::Buffer;
-use apex_core::format::MERGE;
 use apex_core::ids::{BufferId, Version};
-use apex_core::proposal::Change;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::format::MERGE;
+use apex_core::model::proposal::Change;
 
 /// The last merge since the file was saved or reloaded.
 pub(super) const LATEST: &str = "merge.latest";

@@ -6,27 +6,27 @@ pub(super) mod reopen;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use apex_core::buffer::Buffer;
-use apex_core::entry::{BufferKind, BufferOp, SaveCause, Saved};
 use apex_core::exec::path::directory_of;
-use apex_core::format::{EOL, EolCounts};
 use apex_core::ids::{BufferId, Shard, Version};
 use apex_core::limits;
-use apex_core::message::{Answer, ErrorCode, ErrorMessage};
-use apex_core::node::NodeError;
-use apex_core::node::authority::Asker;
-use apex_core::private::is_private_name;
-use apex_core::proposal::Change;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{BufferKind, BufferOp, SaveCause, Saved};
+use apex_core::model::format::{EOL, EolCounts};
+use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_core::replica::authority::Asker;
+use apex_core::replica::node::NodeError;
+use apex_core::replica::private::is_private_name;
 use tokio::sync::{mpsc, oneshot};
 
 use self::reopen::Reopen;
 use super::lookup::{self, Contents, Lookup, Unopened};
 use super::{NO_REQUEST, OnDecided, Session, private};
 use crate::config::{LOAD_AHEAD_LEN, LOAD_PACE_MS};
-use crate::disk::DiskError;
-use crate::files::decoding::TextFile;
-use crate::files::{Known, Loaded, paths};
 use crate::seam::{LoadStep, Peer, SessionInput, TaskReport};
+use crate::storage::disk::DiskError;
+use crate::storage::files::decoding::TextFile;
+use crate::storage::files::{Known, Loaded, paths};
 
 /// A content that no version has: a buffer that was edited while it was loading is modified.
 pub(super) const NO_CONTENT: Version = Version::new(u64::MAX);

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use apex_core::entry::MetaOp;
 use apex_core::exec::rule::{Action, Rule, SETTING_PREFIX};
 use apex_core::ids::SERVER;
+use apex_core::model::entry::MetaOp;
 use serde::Deserialize;
 use toml::Spanned;
 

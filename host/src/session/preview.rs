@@ -4,15 +4,15 @@ use std::fs::File;
 use std::io::{self, BufRead as _, BufReader, Read as _};
 use std::path::Path;
 
-use apex_core::message::extension::overlay::{PREVIEW_LINE_COUNT_MAX, PREVIEW_LINE_LEN_MAX};
-use apex_core::message::{Answer, ErrorCode, ErrorMessage};
-use apex_core::node::authority::Asker;
-use apex_core::private::is_private_name;
-use apex_core::state::State;
+use apex_core::model::state::State;
+use apex_core::protocol::v2::extension::overlay::{PREVIEW_LINE_COUNT_MAX, PREVIEW_LINE_LEN_MAX};
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_core::replica::authority::Asker;
+use apex_core::replica::private::is_private_name;
 
 use super::Session;
-use crate::files::paths;
 use crate::project::buffers::Buffers;
+use crate::storage::files::paths;
 
 /// How far into a file a preview can reach, in bytes.
 const READ_LEN_MAX: u64 = 64 << 20;

@@ -1,8 +1,8 @@
-//! The daemon's decisions about private buffers; `apex_core::private` has the model.
+//! The daemon's decisions about private buffers; `apex_core::replica::private` has the model.
 
-use apex_core::message::{ErrorCode, ErrorMessage};
-use apex_core::private::is_private_winid;
-use apex_core::state::State;
+use apex_core::model::state::State;
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_core::replica::private::is_private_winid;
 
 /// Returns the names of the private buffers whose changes would be lost if the daemon stopped.
 pub(super) fn unsaved(state: &State) -> Vec<String> {

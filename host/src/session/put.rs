@@ -7,20 +7,20 @@ mod job;
 use std::collections::{BTreeSet, VecDeque};
 use std::path::PathBuf;
 
-use apex_core::buffer::Buffer;
-use apex_core::entry::{BufferKind, SaveCause, Saved};
-use apex_core::format::{EOL, Eol};
 use apex_core::ids::{BufferId, Epoch, Millis, Version};
-use apex_core::message::{Answer, ErrorCode, ErrorMessage};
-use apex_core::node::authority::Asker;
-use apex_core::proposal::Change;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{BufferKind, SaveCause, Saved};
+use apex_core::model::format::{EOL, Eol};
+use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_core::replica::authority::Asker;
 use apex_core::text::Span;
 
 use self::job::{Done, Job};
 use super::{OnDecided, Session, lookup, merge_mark};
 use crate::config::PUT_WAIT_MS;
-use crate::disk::{Written, backup, temporary};
-use crate::files::{Known, paths};
+use crate::storage::disk::{Written, backup, temporary};
+use crate::storage::files::{Known, paths};
 
 /// What is to be written.
 #[derive(Clone, Debug)]

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use apex_core::bytes::Bytes;
-use apex_core::charset::Charset;
-use apex_core::format;
 use apex_core::ids::{BufferId, ConnectionId, Millis, RequestId};
 use apex_core::limits;
-use apex_core::message::{Answer, ErrorCode, ErrorMessage, Query};
+use apex_core::model::format;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, Query};
+use apex_core::text::charset::Charset;
 
 use super::Session;
 use crate::config::HASH_QUERY_MS;

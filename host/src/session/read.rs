@@ -1,13 +1,13 @@
 //! Reading a file for an edit, without opening it.
 
 use apex_core::limits::YIELD_LEN_MAX;
-use apex_core::message::{Answer, ErrorCode, ErrorMessage};
-use apex_core::node::authority::Asker;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_core::replica::authority::Asker;
 use apex_core::text::lines::BOM;
 
 use super::Session;
-use crate::files::decoding::TextFile;
-use crate::files::{self, Found, paths};
+use crate::storage::files::decoding::TextFile;
+use crate::storage::files::{self, Found, paths};
 
 /// Pieces that are read ahead of what was sent.
 const PIECE_QUEUE_COUNT_MAX: usize = 4;
@@ -58,8 +58,9 @@ fn read_pieces(
     path: &std::path::Path,
     mut take: impl FnMut(String) -> bool,
 ) -> Result<(), ErrorMessage> {
-    let system =
-        |error: crate::disk::DiskError| ErrorMessage::new(ErrorCode::System, error.to_string());
+    let system = |error: crate::storage::disk::DiskError| {
+        ErrorMessage::new(ErrorCode::System, error.to_string())
+    };
     match files::find(path).map_err(system)? {
         Found::New => {
             let words = format!("no file {}", path.display());

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use apex_core::ids::WindowId;
-use apex_core::message::{ErrorCode, ErrorMessage};
-use apex_core::node::authority::{Asker, Authority};
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_core::replica::authority::{Asker, Authority};
 
 /// The client that receives the direct input of each window.
 #[derive(Debug, Default)]

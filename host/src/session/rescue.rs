@@ -5,10 +5,12 @@ use std::fs::{DirBuilder, Permissions, set_permissions};
 use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 
-use apex_core::state::State;
+use apex_core::model::state::State;
 use apex_core::text::Text;
 
-use crate::{clock, disk, files};
+use crate::clock;
+use crate::storage::disk;
+use crate::storage::files;
 
 /// Returns the texts to rescue: modified files, and what was recovered and not looked at.
 pub(super) fn texts(state: &State) -> Vec<(String, Text)> {
@@ -93,7 +95,7 @@ fn flat(name: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::disk::testing::TempDir;
+    use crate::storage::disk::testing::TempDir;
 
     fn texts(texts: &[(&str, &str)]) -> Vec<(String, Text)> {
         let texts = texts.iter();

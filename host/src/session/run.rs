@@ -4,18 +4,20 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use apex_core::buffer::errors_name;
-use apex_core::edit::Splice;
-use apex_core::entry::MetaOp;
 use apex_core::exec::escapes::Stripper;
 use apex_core::exec::path::join;
 use apex_core::ids::ProcessId;
 use apex_core::limits::YIELD_LEN_MAX;
-use apex_core::message::extension::shell::BUILD_WINDOW;
-use apex_core::message::{Answer, ErrorCode, ErrorMessage, Pipe, PipeInput, PipeOutput, ToolLoad};
-use apex_core::node::authority::Asker;
-use apex_core::node::recent::CarryError;
-use apex_core::proposal::Change;
+use apex_core::model::buffer::errors_name;
+use apex_core::model::entry::MetaOp;
+use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::extension::shell::BUILD_WINDOW;
+use apex_core::protocol::v2::{
+    Answer, ErrorCode, ErrorMessage, Pipe, PipeInput, PipeOutput, ToolLoad,
+};
+use apex_core::replica::authority::Asker;
+use apex_core::replica::node::recent::CarryError;
+use apex_core::text::edit::Splice;
 use apex_core::text::{Span, Text};
 use tokio::sync::{Notify, mpsc, oneshot};
 
@@ -162,8 +164,8 @@ impl Session {
         let (owner, command) = (asker.attachment, job.command.clone());
         let (logged, errors) = match destination {
             Destination::PrivateErrors => (
-                apex_core::private::COMMAND_PLACEHOLDER.into(),
-                apex_core::private::errors_name(&job.directory),
+                apex_core::replica::private::COMMAND_PLACEHOLDER.into(),
+                apex_core::replica::private::errors_name(&job.directory),
             ),
             Destination::Errors => (command.clone(), errors_name(&job.directory)),
             Destination::Build => (command.clone(), join(&job.directory, BUILD_WINDOW)),

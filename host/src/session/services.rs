@@ -5,8 +5,8 @@ pub(super) mod loads;
 pub(super) mod operations;
 
 use apex_core::ids::{BufferId, Version};
-use apex_core::node::authority::Asker;
-use apex_core::proposal::Change;
+use apex_core::model::proposal::Change;
+use apex_core::replica::authority::Asker;
 use tokio::sync::mpsc;
 
 use super::background::Background;
@@ -83,7 +83,7 @@ fn receive(session: &mut Session, envelope: Envelope) {
 
 fn set(session: &mut Session, asker: Asker, id: BufferId, key: &str, value: Option<&str>) {
     let buffer = session.authority.node().state().buffer(id);
-    let version = buffer.map_or_else(Version::default, apex_core::buffer::Buffer::version);
+    let version = buffer.map_or_else(Version::default, apex_core::model::buffer::Buffer::version);
     session.propose(
         vec![Change::setting(id, version, key, value)],
         OnDecided::Reply(asker),

@@ -5,15 +5,15 @@ use std::os::unix::ffi::OsStrExt as _;
 use std::process::Stdio;
 use std::time::Duration;
 
-use apex_core::message::extension::shell::ShellRequest;
-use apex_core::message::{Answer, ErrorCode, ErrorMessage, Run};
-use apex_core::node::authority::Asker;
+use apex_core::protocol::v2::extension::shell::ShellRequest;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, Run};
+use apex_core::replica::authority::Asker;
 
 use super::{Session, build};
 use crate::environment::Environment;
-use crate::files::path_of;
 use crate::locate;
 use crate::process::{self, Group};
+use crate::storage::files::path_of;
 
 /// How long the assignments of `Local` may run, in seconds.
 const EVALUATE_SECONDS: u64 = 30;

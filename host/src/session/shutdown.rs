@@ -1,9 +1,9 @@
 //! Stopping a session, on request or after a panic.
 
-use apex_core::message::{ErrorCode, ErrorMessage};
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 
 use super::{Ended, Session, Stop, private, rescue};
-use crate::journal;
+use crate::storage::journal;
 
 impl Session {
     pub(super) fn stop_of(&self, panic: &(dyn std::any::Any + Send)) -> Stop {

@@ -7,12 +7,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use apex_core::entry::{AttachmentKind, MetaOp, TermOp};
 use apex_core::ids::{ConnectionId, Millis, Place, ProcessId, Shard, TermId};
-use apex_core::message::extension::terminal::Input;
-use apex_core::message::{Answer, ErrorCode, ErrorMessage, Run, ServerMessage};
-use apex_core::node::authority::{Asker, Output};
-use apex_core::private::COMMAND_PLACEHOLDER;
+use apex_core::model::entry::{AttachmentKind, MetaOp, TermOp};
+use apex_core::protocol::v2::extension::terminal::Input;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, Run, ServerMessage};
+use apex_core::replica::authority::{Asker, Output};
+use apex_core::replica::private::COMMAND_PLACEHOLDER;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 

@@ -6,8 +6,8 @@ use std::os::fd::OwnedFd;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use apex_core::message::extension::terminal::{Input, Position};
-use apex_core::message::{Answer, ErrorCode, ErrorMessage};
+use apex_core::protocol::v2::extension::terminal::{Input, Position};
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use rustix::io::Errno;
 use tokio::net::unix::pipe;
 use tokio::sync::Notify;

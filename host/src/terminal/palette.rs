@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, Mutex};
 
-use apex_core::meta::Meta;
+use apex_core::model::meta::Meta;
 use vte::ansi::{NamedColor, Rgb};
 
 use crate::lock::lock;

@@ -16,7 +16,7 @@ use tokio::time::Instant;
 
 use super::{Keys, jobs};
 use crate::config::KILL_WAIT_MS;
-use crate::files;
+use crate::storage::files;
 
 /// Most bytes that are read at once.
 const BUFFER_LEN: usize = 64 << 10;

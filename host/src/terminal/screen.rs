@@ -24,9 +24,9 @@ use alacritty_terminal::grid::{Dimensions, Grid, Row};
 use alacritty_terminal::index::Line;
 use alacritty_terminal::term::cell::{Cell, Flags, Hyperlink};
 use alacritty_terminal::term::{Config, MIN_COLUMNS, Term, TermMode};
-use apex_core::entry::{TermLine, TermRun};
 use apex_core::limits;
-use apex_core::term::{Colour, Frame, Style, attribute, mode};
+use apex_core::model::entry::{TermLine, TermRun};
+use apex_core::model::term::{Colour, Frame, Style, attribute, mode};
 use tokio::time::Instant;
 use vte::ansi::{Color, CursorShape, NamedColor, Processor};
 

@@ -8,7 +8,7 @@ use std::os::fd::{BorrowedFd, OwnedFd};
 use std::path::PathBuf;
 use std::process::Child;
 
-use apex_core::message::Run;
+use apex_core::protocol::v2::Run;
 use portable_pty::{CommandBuilder, PtySize, native_pty_system};
 use rustix::fs::{MemfdFlags, memfd_create};
 use rustix::process::Pid;
@@ -17,7 +17,8 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 
 use super::TerminalError;
 use crate::process::exit_code;
-use crate::{files, systemd};
+use crate::storage::files;
+use crate::systemd;
 
 /// What to run in a terminal. It includes the environment, so it must never be stored.
 #[derive(Serialize, Deserialize)]

@@ -21,12 +21,12 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use apex_core::entry::{AttachmentKind, Exec};
 use apex_core::ids::{AttachmentId, ConnectionId, ProposalId, SessionId};
-use apex_core::message::extension::channel::ToTool;
-use apex_core::message::{ClientMessage, Hello, ServerMessage, SessionName, Takeover};
-use apex_core::proposal::Outcome;
-use apex_core::state::State;
+use apex_core::model::entry::{AttachmentKind, Exec};
+use apex_core::model::proposal::Outcome;
+use apex_core::model::state::State;
+use apex_core::protocol::v2::extension::channel::ToTool;
+use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage, SessionName, Takeover};
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep, sleep_until};
 

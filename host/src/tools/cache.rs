@@ -16,7 +16,7 @@ use wasmtime::component::Component;
 use wasmtime::{Engine, Module};
 
 use super::limits;
-use crate::private_file::replace_private;
+use crate::storage::private_file::replace_private;
 
 /// Bytes of the MAC and of its key.
 const MAC_LEN: usize = 32;

@@ -1,6 +1,6 @@
 //! Calls into the exports that interface 1.1 added. Any thread can queue one for an instance.
 
-use apex_core::message::extension::overlay::Event;
+use apex_core::protocol::v2::extension::overlay::Event;
 use apex_wasi::data::Data;
 use wasmtime::Store;
 use wasmtime::component::{Instance, InstancePre};

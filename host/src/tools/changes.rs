@@ -1,13 +1,13 @@
 //! What a tool proposes, as the core's changes, and what became of it, as the tool hears it.
 
-use apex_core::address;
-use apex_core::buffer::errors_name;
-use apex_core::edit::{self, Splice};
-use apex_core::entry::{Annotation, Body, BufferKind};
 use apex_core::ids::{BufferId, Version, ViewId, WindowId};
-use apex_core::proposal::{Change, Outcome, Refusal};
-use apex_core::state::State;
+use apex_core::model::buffer::errors_name;
+use apex_core::model::entry::{Annotation, Body, BufferKind};
+use apex_core::model::proposal::{Change, Outcome, Refusal};
+use apex_core::model::state::State;
+use apex_core::sam::address;
 use apex_core::text::Span;
+use apex_core::text::edit::{self, Splice};
 
 use super::bindings::exports::outcomes::Landed;
 use super::bindings::wit::{proposals, types};
@@ -347,7 +347,7 @@ pub(super) fn decided(
             return Err(types::Error { message, ..why });
         }
     }
-    let item = |landed: apex_core::proposal::Landed| Landed {
+    let item = |landed: apex_core::model::proposal::Landed| Landed {
         buffer: landed.buffer.map_or(0, BufferId::raw),
         version: landed.version.raw(),
         window: landed.window.map_or(0, WindowId::raw),

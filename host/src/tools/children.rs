@@ -19,9 +19,9 @@ use tokio::sync::{Notify, mpsc};
 use super::limits;
 use super::programs::Program;
 use crate::environment::Environment;
-use crate::files::path_of;
 use crate::lock::lock;
 use crate::process::Group;
+use crate::storage::files::path_of;
 
 /// The exit code of a program that could not be started, as shells have it.
 const NOT_STARTED: i32 = 127;

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use apex_core::decoration::{Layer, LayerId};
 use apex_core::ids::{AttachmentId, SERVER};
-use apex_core::state::State;
+use apex_core::model::decoration::{Layer, LayerId};
+use apex_core::model::state::State;
 use tokio::sync::{Semaphore, watch};
 
 use super::bindings::wit::types::{Error, Event, Other};
@@ -137,10 +137,10 @@ impl Drop for Decorator {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::decoration::{Item, Kind};
-    use apex_core::entry::{ApplyLimits, BufferKind};
     use apex_core::ids::{BufferId, Incarnation, SessionId, Version};
-    use apex_core::node::authority::{Authority, Genesis};
+    use apex_core::model::decoration::{Item, Kind};
+    use apex_core::model::entry::{ApplyLimits, BufferKind};
+    use apex_core::replica::authority::{Authority, Genesis};
     use apex_core::text::Span;
 
     use super::*;

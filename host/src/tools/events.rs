@@ -2,19 +2,19 @@
 
 use std::sync::Arc;
 
-use apex_core::buffer::{Buffer, Effect};
 use apex_core::bytes::Bytes;
-use apex_core::edit::Splice;
-use apex_core::entry::{
-    BufferKind, BufferOp, Exec, LayoutOp, MetaOp, Op, SaveCause, TermLine, TermOp,
-};
 use apex_core::ids::{
     AttachmentId, BufferId, GroupId, NoticeId, RuleId, SERVER, Seq, Shard, TermId, ViewId, WindowId,
 };
 use apex_core::log::{Record, SharedRecord};
-use apex_core::state::State;
-use apex_core::term::Term;
+use apex_core::model::buffer::{Buffer, Effect};
+use apex_core::model::entry::{
+    BufferKind, BufferOp, Exec, LayoutOp, MetaOp, Op, SaveCause, TermLine, TermOp,
+};
+use apex_core::model::state::State;
+use apex_core::model::term::Term;
 use apex_core::text::Span;
+use apex_core::text::edit::Splice;
 
 use super::bindings::{Entry, wit::types as wit};
 use super::files::{Changed, Status};
@@ -547,8 +547,8 @@ pub(super) fn line_text(line: &TermLine) -> String {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::entry::Saved;
     use apex_core::ids::Version;
+    use apex_core::model::entry::Saved;
 
     use super::super::replica::Replica;
     use super::super::testing::Script;

@@ -14,19 +14,19 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use apex_core::buffer::Buffer;
-use apex_core::entry::BufferKind;
 use apex_core::ids::{BufferId, Version};
-use apex_core::state::State;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::BufferKind;
+use apex_core::model::state::State;
 use rustix::io::Errno;
 use tokio::time::{Instant, sleep_until};
 
 use self::notifier::{Notifier, Watches};
 use self::probe::{OnDisk, listing_digest};
 use super::limits;
-use crate::disk::Digest;
-use crate::files::known::KnownFiles;
-use crate::files::{self, Known};
+use crate::storage::disk::Digest;
+use crate::storage::files::known::KnownFiles;
+use crate::storage::files::{self, Known};
 
 /// Delay between an event and the check, which lets the writer finish.
 const QUIET: Duration = Duration::from_millis(limits::FILE_QUIET_MS);

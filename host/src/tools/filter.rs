@@ -177,7 +177,7 @@ pub fn run(paths: &Paths, file: &Path, arguments: &[&str]) -> Result<i32, String
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::disk::testing::TempDir;
+    use crate::storage::disk::testing::TempDir;
 
     #[test]
     fn programs_are_told_from_tools_and_from_what_is_none() {

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::entry::BufferKind;
 use apex_core::ids::Shard;
-use apex_core::state::State;
+use apex_core::model::entry::BufferKind;
+use apex_core::model::state::State;
 
 use super::limits;
 

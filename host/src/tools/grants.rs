@@ -18,7 +18,7 @@ use super::bundled;
 use super::manifest::{Cap, Manifest, Want};
 use super::programs::Program;
 use crate::lock::lock;
-use crate::private_file::replace_private;
+use crate::storage::private_file::replace_private;
 
 /// Longest grants file that is read, in bytes.
 const FILE_LEN_MAX: u64 = 4 << 20;

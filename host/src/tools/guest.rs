@@ -10,9 +10,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use apex_core::ids::{AttachmentId, BufferId, ProposalId, TermId, Version};
-use apex_core::meta::Rule;
-use apex_core::proposal::Change;
-use apex_core::state::State;
+use apex_core::model::meta::Rule;
+use apex_core::model::proposal::Change;
+use apex_core::model::state::State;
 use apex_wasi::data::Data;
 use wasmtime_wasi::WasiCtxBuilder;
 

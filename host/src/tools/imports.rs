@@ -10,14 +10,14 @@ mod project;
 
 use std::sync::Arc;
 
-use apex_core::address;
-use apex_core::buffer::Buffer;
-use apex_core::entry::{Body, BufferKind};
 use apex_core::ids::{BufferId, TermId, ViewId, WindowId};
-use apex_core::meta::{Rule, claim_setting};
-use apex_core::regexp::Regexp;
-use apex_core::state::State;
-use apex_core::term::Term;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{Body, BufferKind};
+use apex_core::model::meta::{Rule, claim_setting};
+use apex_core::model::state::State;
+use apex_core::model::term::Term;
+use apex_core::sam::address;
+use apex_core::sam::regexp::Regexp;
 use apex_core::text::{Span, Text};
 
 use super::bindings::wit::types::{BufferInfo, Error, Selection, WindowInfo};
@@ -88,7 +88,7 @@ impl Guest {
             let index = layout?.columns.iter().position(|column| column.id == id)?;
             Some(index as u64 + 1)
         };
-        let info = |(id, window): (WindowId, &apex_core::window::Window)| {
+        let info = |(id, window): (WindowId, &apex_core::model::window::Window)| {
             let (body, term) = match window.body {
                 Body::Buffer(buffer) => (buffer.raw(), 0),
                 Body::Term(term) => (0, term.raw()),

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use super::manifest::Manifest;
 use super::watch;
-use crate::private_file::replace_private;
+use crate::storage::private_file::replace_private;
 
 /// The file that names what was installed, in the directory of the tools.
 const LOCK: &str = "plugins.lock";
@@ -355,7 +355,7 @@ fn write(path: &Path, bytes: &[u8]) -> Result<(), InstallError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::disk::testing::TempDir;
+    use crate::storage::disk::testing::TempDir;
 
     const MANIFEST: &str = "id = \"a.b\"\nversion = \"1\"\nsummary = \"\"\n";
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use apex_core::ids::{BufferId, Shard};
-use apex_core::state::State;
+use apex_core::model::state::State;
 
 use super::bindings::{Entry, wit::types::Event};
 use super::events::Told;
@@ -124,7 +124,7 @@ pub(super) fn reset(shards: impl Iterator<Item = Shard>, state: &State) -> Optio
 
 #[cfg(test)]
 mod tests {
-    use apex_core::entry::BufferOp;
+    use apex_core::model::entry::BufferOp;
     use apex_core::text::Span;
 
     use super::super::grants::Standing;

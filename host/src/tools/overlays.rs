@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use apex_core::entry::Exec;
 use apex_core::ids::AttachmentId;
-use apex_core::message::extension::channel::{ToTool, ToUi};
-use apex_core::message::extension::overlay::{CompletionRequest, Event, Update};
+use apex_core::model::entry::Exec;
+use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
+use apex_core::protocol::v2::extension::overlay::{CompletionRequest, Event, Update};
 
 use super::bindings::wit::types::Error;
 use super::bindings::{code, error};

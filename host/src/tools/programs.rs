@@ -4,7 +4,7 @@ use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
 use super::follow::glob;
-use crate::files::{name_of, path_of};
+use crate::storage::files::{name_of, path_of};
 
 /// What a scope must be.
 pub const EXPECTED: &str = "a command line such as \"rustfmt --edition * ...\"; each word is a \

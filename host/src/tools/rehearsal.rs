@@ -11,16 +11,16 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use apex_core::buffer::Buffer;
-use apex_core::edit::Splice;
-use apex_core::entry::{AttachmentKind, MetaOp};
 use apex_core::ids::{
     AttachmentId, ConnectionId, Incarnation, Secret, Seq, SessionId, Shard, ViewId,
 };
 use apex_core::journal::{Exported, Item, read_from};
-use apex_core::message::{Answer, ClientMessage, ServerMessage, Welcome};
-use apex_core::proposal::{Change, Landed};
-use apex_core::state::State;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{AttachmentKind, MetaOp};
+use apex_core::model::proposal::{Change, Landed};
+use apex_core::model::state::State;
+use apex_core::protocol::v2::{Answer, ClientMessage, ServerMessage, Welcome};
+use apex_core::text::edit::Splice;
 use tokio::sync::{mpsc, watch};
 use tokio::time::sleep;
 
@@ -32,8 +32,8 @@ use super::manifest::{Cap, Manifest};
 use super::replica::{Backlog, Replica};
 use super::status::{Doing, Status};
 use super::watch as files;
-use crate::journal::directory::Directory;
 use crate::seam::{ConnectionIds, RESTART_WAIT_MS, SessionInput, SessionLink};
+use crate::storage::journal::directory::Directory;
 
 /// How long each step of the session takes.
 const STEP: Duration = Duration::from_millis(100);
@@ -306,7 +306,9 @@ fn asked(op: &MetaOp) -> String {
         MetaOp::Setting { key, value: None } => format!("unset {key}"),
         MetaOp::Notify { level, text, .. } => format!("notify {level} {text:?}"),
         MetaOp::RuleAdd { pattern, port, .. } => format!("rule {pattern} {port}"),
-        MetaOp::Claim { ms, .. } => format!("claim {}", *ms != apex_core::plumb::DECLINED_MS),
+        MetaOp::Claim { ms, .. } => {
+            format!("claim {}", *ms != apex_core::model::plumb::DECLINED_MS)
+        }
         other => format!("{other:?}"),
     }
 }

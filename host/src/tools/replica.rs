@@ -12,11 +12,11 @@ use std::collections::{BTreeMap, VecDeque};
 use std::fmt;
 use std::sync::{Arc, Mutex};
 
-use apex_core::entry::ChainHash;
 use apex_core::ids::{Seq, Shard};
 use apex_core::log::SharedRecord;
-use apex_core::message::{Mark, ShardHash};
-use apex_core::state::{ApplyError, State};
+use apex_core::model::entry::ChainHash;
+use apex_core::model::state::{ApplyError, State};
+use apex_core::protocol::v2::{Mark, ShardHash};
 use tokio::sync::Notify;
 
 use super::events::Told;

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use apex_core::ids::RequestId;
-use apex_core::message::extension::exec::Packet;
-use apex_core::message::extension::payload;
-use apex_core::message::{Answer, ErrorCode, ErrorMessage};
+use apex_core::protocol::v2::extension::exec::Packet;
+use apex_core::protocol::v2::extension::payload;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use tokio::sync::{Notify, Semaphore, mpsc};
 
 use super::bindings::exports::responses::Response;

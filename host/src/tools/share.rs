@@ -19,7 +19,7 @@ use super::log::visible;
 use super::manifest::{Manifest, Want};
 use super::{limits, watch};
 use crate::config::Paths;
-use crate::private_file::replace_private;
+use crate::storage::private_file::replace_private;
 
 const NAME_LEN_MAX: usize = 64;
 

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use apex_core::ids::SessionId;
-use apex_core::message::{ToolInfo, ToolLoad};
-use apex_core::meta::Grant;
+use apex_core::model::meta::Grant;
+use apex_core::protocol::v2::{ToolInfo, ToolLoad};
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio::time::Instant;

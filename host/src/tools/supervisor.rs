@@ -16,7 +16,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use apex_core::ids::{ConnectionId, RequestId, SessionId};
-use apex_core::message::{ClientMessage, ErrorMessage, ServerMessage, ToolLoad};
+use apex_core::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage, ToolLoad};
 use tokio::runtime::{Handle, Runtime, RuntimeFlavor};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::block_in_place;
@@ -604,7 +604,7 @@ impl Supervisor {
 }
 
 /// Returns an error for the peer.
-fn refusal(code: apex_core::message::ErrorCode, message: impl Into<String>) -> ErrorMessage {
+fn refusal(code: apex_core::protocol::v2::ErrorCode, message: impl Into<String>) -> ErrorMessage {
     ErrorMessage::new(code, message)
 }
 

@@ -2,16 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::edit::Splice;
-use apex_core::entry::{
-    Body, BufferKind, BufferOp, ChainHash, Entry, LayoutOp, MetaOp, Op, Origin, WindowOp,
-};
 use apex_core::ids::{BufferId, Epoch, GroupId, SERVER, Seq, Shard, ViewId, WindowId};
 use apex_core::log::{Record, SharedRecord};
-use apex_core::message::Mark;
-use apex_core::state::State;
+use apex_core::model::entry::{
+    Body, BufferKind, BufferOp, ChainHash, Entry, LayoutOp, MetaOp, Op, Origin, WindowOp,
+};
+use apex_core::model::state::State;
+use apex_core::protocol::v2::Mark;
+use apex_core::protocol::wire;
 use apex_core::text::Span;
-use apex_core::wire;
+use apex_core::text::edit::Splice;
 
 /// A component that imports a function `launch` of nobody, and exports nothing.
 pub(super) const UNKNOWN_IMPORT: &[u8] = b"\0asm\x0d\0\x01\0\

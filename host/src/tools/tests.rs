@@ -5,14 +5,14 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use apex_core::entry::{BufferOp, SaveCause, Saved};
 use apex_core::ids::{
     AttachmentId, BufferId, ConnectionId, Incarnation, RequestId, Secret, SessionId, Version,
 };
-use apex_core::message::{
+use apex_core::model::entry::{BufferOp, SaveCause, Saved};
+use apex_core::model::proposal::{Change, Landed, Proposal};
+use apex_core::protocol::v2::{
     Answer, ClientMessage, ErrorMessage, ServerMessage, ToolInfo, ToolOrder, Welcome,
 };
-use apex_core::proposal::{Change, Landed, Proposal};
 use apex_core::text::Span;
 use tokio::sync::{Semaphore, mpsc, oneshot, watch};
 
@@ -39,7 +39,7 @@ struct Bench {
     /// Proposals that came and were not taken.
     proposals: Vec<(ConnectionId, Proposal)>,
     detached: Vec<ConnectionId>,
-    hash_marks: Vec<Vec<apex_core::message::ShardHash>>,
+    hash_marks: Vec<Vec<apex_core::protocol::v2::ShardHash>>,
 }
 
 impl Drop for Bench {

@@ -5,15 +5,15 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use apex_core::ids::SERVER;
-use apex_core::message::extension::trust::Question;
+use apex_core::protocol::v2::extension::trust::Question;
 use tokio::sync::watch;
 
 use super::bindings::wit::types::{Error, Event, Other};
 use super::bindings::{Entry, code, error};
 use super::guest::{Identity, Wish};
 use super::log::visible;
-use crate::files::name_of;
 use crate::project;
+use crate::storage::files::name_of;
 use crate::trust::{TrustStatus, TrustStore};
 
 /// Most open questions of one tool. Another one replaces the oldest.

@@ -5,8 +5,8 @@ use std::io::Write;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
-use apex_core::entry::SaveCause;
 use apex_core::ids::{AttachmentId, Shard};
+use apex_core::model::entry::SaveCause;
 use apex_tests::harness::disk::{Disk, FILLER};
 use apex_tests::harness::home::{Patience, text};
 use apex_tests::harness::pty::Button;

@@ -1,13 +1,13 @@
 //! Peers that break the protocol.
 
-use apex_core::entry::{AttachmentKind, BufferOp, Entry, LayoutOp, Op};
 use apex_core::ids::{Epoch, Seq, Shard};
 use apex_core::limits::FRAME_LEN_MAX;
-use apex_core::message::{
+use apex_core::model::entry::{AttachmentKind, BufferOp, Entry, LayoutOp, Op};
+use apex_core::protocol::v2::{
     ClientMessage, ErrorCode, ErrorMessage, Hello, ServerMessage, SessionName, Takeover,
 };
+use apex_core::protocol::wire::{Preamble, encode_client, encode_entry};
 use apex_core::text::Span;
-use apex_core::wire::{Preamble, encode_client, encode_entry};
 use apex_tests::harness::home::Patience;
 use apex_tests::harness::{Home, Peer, Raw};
 
@@ -179,7 +179,7 @@ fn an_append_that_may_not_be_is_refused_by_its_reason_and_changes_nothing() {
             "wrong seq" => entry.seq = Seq::new(entry.seq.raw() + 5),
             "other kind" => entry.op = Op::Layout(LayoutOp::Focus(None)),
             _ => {
-                let splice = apex_core::edit::Splice::new(Span::new(1000, 2000), "x");
+                let splice = apex_core::text::edit::Splice::new(Span::new(1000, 2000), "x");
                 entry.op = Op::Buffer(BufferOp::Edit {
                     splices: splice.into(),
                     group: None,

@@ -1,6 +1,6 @@
 //! Generates the manual's reference tables from the program's own tables and help.
 
-use apex_core::private::PATTERNS_DEFAULT;
+use apex_core::replica::private::PATTERNS_DEFAULT;
 use apex_host::tools::manifest::{Manifest, ManifestError};
 use apex_host::tools::prompt::describe;
 use apex_tests::harness::home::{Patience, program};

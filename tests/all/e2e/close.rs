@@ -2,10 +2,10 @@
 
 use std::fs;
 
-use apex_core::edit::Splice;
 use apex_core::ids::{SERVER, Shard, ViewId};
-use apex_core::proposal::Change;
+use apex_core::model::proposal::Change;
 use apex_core::text::Span;
+use apex_core::text::edit::Splice;
 use apex_tests::harness::home::text;
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Home, Peer, Pty};

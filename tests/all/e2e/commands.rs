@@ -7,8 +7,8 @@ use std::fs;
 use std::path::PathBuf;
 use std::thread;
 
-use apex_core::entry::AttachmentKind;
-use apex_core::message::Takeover;
+use apex_core::model::entry::AttachmentKind;
+use apex_core::protocol::v2::Takeover;
 use apex_tests::harness::home::{Ended, text};
 use apex_tests::harness::{Home, Peer, Pty};
 

@@ -3,11 +3,11 @@
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 
-use apex_core::edit::Splice;
-use apex_core::entry::AttachmentKind;
 use apex_core::ids::{BufferId, Shard, ViewId};
-use apex_core::message::Takeover;
+use apex_core::model::entry::AttachmentKind;
+use apex_core::protocol::v2::Takeover;
 use apex_core::text::Span;
+use apex_core::text::edit::Splice;
 use apex_tests::harness::home::text;
 use apex_tests::harness::{Home, Peer};
 

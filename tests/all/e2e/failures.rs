@@ -4,7 +4,7 @@ use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 
-use apex_core::entry::SaveCause;
+use apex_core::model::entry::SaveCause;
 use apex_tests::harness::home::{program, text};
 use apex_tests::harness::ordinary::is_ordinary;
 use apex_tests::harness::{Ended, Home, Peer, Pty};

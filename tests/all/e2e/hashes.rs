@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::edit::Splice;
-use apex_core::entry::{BufferOp, Entry, Op};
 use apex_core::ids::{AttachmentId, BufferId, SERVER, Seq, Shard};
-use apex_core::message::{Answer, Query, ServerMessage, ShardHash};
-use apex_core::state::State;
+use apex_core::model::entry::{BufferOp, Entry, Op};
+use apex_core::model::state::State;
+use apex_core::protocol::v2::{Answer, Query, ServerMessage, ShardHash};
+use apex_core::protocol::wire::decode_entry;
 use apex_core::text::Span;
-use apex_core::wire::decode_entry;
+use apex_core::text::edit::Splice;
 use apex_tests::harness::{Home, Peer, Raw};
 use serde_json::Value;
 
@@ -97,12 +97,12 @@ impl Replica {
     /// Follows a session until an edit inserted `last`, losing the one that inserts `lost`.
     fn follow(home: &Home, loss: Loss, lost: &str, last: &str) -> Self {
         let mut raw = Raw::greet(home);
-        let hello = apex_core::node::client::ui_hello(
-            apex_core::message::SessionName::Label("main".into()),
+        let hello = apex_core::replica::client::ui_hello(
+            apex_core::protocol::v2::SessionName::Label("main".into()),
             "replica".into(),
-            apex_core::message::Takeover::Watch,
+            apex_core::protocol::v2::Takeover::Watch,
         );
-        raw.say(&apex_core::message::ClientMessage::Hello(hello));
+        raw.say(&apex_core::protocol::v2::ClientMessage::Hello(hello));
         let mut snapshot = Vec::new();
         let mut snapshot_len = usize::MAX;
         let mut marks = Vec::new();

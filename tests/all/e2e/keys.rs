@@ -1,6 +1,6 @@
 //! The bytes that real terminals send for keys, and what programs receive for them.
 
-use apex_core::term::mode;
+use apex_core::model::term::mode;
 use apex_ui::input::decode::Decoder;
 use apex_ui::input::{Input, Translator, encode};
 

@@ -3,8 +3,8 @@
 use std::fs;
 use std::path::Path;
 
-use apex_core::entry::{AttachmentKind, SaveCause};
-use apex_core::message::Takeover;
+use apex_core::model::entry::{AttachmentKind, SaveCause};
+use apex_core::protocol::v2::Takeover;
 use apex_tests::harness::home::Patience;
 use apex_tests::harness::{Home, Peer, Proxy, Pty, Way};
 

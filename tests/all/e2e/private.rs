@@ -4,8 +4,8 @@ use std::fs;
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 
-use apex_core::buffer::Buffer;
-use apex_core::entry::SaveCause;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::SaveCause;
 use apex_core::text::Span;
 use apex_tests::harness::home::Patience;
 use apex_tests::harness::proxy::Proxy;

@@ -4,7 +4,7 @@ mod preserving;
 
 use std::fs;
 
-use apex_core::entry::SaveCause;
+use apex_core::model::entry::SaveCause;
 use apex_tests::harness::home::text;
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Home, Peer, Pty};

@@ -3,10 +3,10 @@
 use std::fs;
 use std::thread;
 
-use apex_core::entry::{AttachmentKind, SaveCause};
 use apex_core::ids::Shard;
-use apex_core::message::{ClientMessage, Takeover};
-use apex_core::proposal::Change;
+use apex_core::model::entry::{AttachmentKind, SaveCause};
+use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::{ClientMessage, Takeover};
 use apex_core::text::Span;
 use apex_tests::harness::home::text;
 use apex_tests::harness::{Home, Peer};

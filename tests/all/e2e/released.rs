@@ -5,9 +5,9 @@ mod second;
 use std::fs;
 use std::path::Path;
 
-use apex_core::entry::AttachmentKind;
 use apex_core::ids::{Shard, ViewId};
-use apex_core::message::Takeover;
+use apex_core::model::entry::AttachmentKind;
+use apex_core::protocol::v2::Takeover;
 use apex_core::text::Span;
 use apex_tests::harness::home::text;
 use apex_tests::harness::{Home, Peer, Pty};

@@ -8,8 +8,8 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
 use apex_core::ids::RequestId;
-use apex_core::message::{ClientMessage, ServerMessage};
-use apex_core::wire::{self, Frames, Preamble, PreambleReader};
+use apex_core::protocol::v2::{ClientMessage, ServerMessage};
+use apex_core::protocol::wire::{self, Frames, Preamble, PreambleReader};
 use apex_tests::harness::agent::Agent;
 use apex_tests::harness::home::{Patience, program, text};
 use apex_tests::harness::{Ended, Home, Peer, Pty};

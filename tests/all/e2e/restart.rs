@@ -1,10 +1,10 @@
 //! The daemon is killed under a user who types, again and again: nothing is lost, nothing is twice.
 
-use apex_core::edit::Splice;
-use apex_core::entry::AttachmentKind;
 use apex_core::ids::{BufferId, Shard, ViewId};
-use apex_core::message::{Answer, ClientMessage, Query, Takeover};
+use apex_core::model::entry::AttachmentKind;
+use apex_core::protocol::v2::{Answer, ClientMessage, Query, Takeover};
 use apex_core::text::Span;
+use apex_core::text::edit::Splice;
 use apex_tests::harness::home::{Patience, text};
 use apex_tests::harness::{Home, Peer, of_run};
 

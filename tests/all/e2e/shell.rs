@@ -13,7 +13,7 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 
-use apex_core::state::State;
+use apex_core::model::state::State;
 use apex_tests::harness::home::{program, text};
 use apex_tests::harness::{Ended, Home, Peer, Pty};
 

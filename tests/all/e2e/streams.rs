@@ -3,10 +3,10 @@
 use std::fs;
 use std::path::Path;
 
-use apex_core::entry::{APPLY_VERSION, AttachmentKind, BufferKind};
 use apex_core::ids::ViewId;
-use apex_core::message::Takeover;
-use apex_core::wire::{PROTOCOL_MAX, Preamble, encode_client};
+use apex_core::model::entry::{APPLY_VERSION, AttachmentKind, BufferKind};
+use apex_core::protocol::v2::Takeover;
+use apex_core::protocol::wire::{PROTOCOL_MAX, Preamble, encode_client};
 use apex_tests::harness::{Home, Peer, Raw};
 
 /// The file with a line for each version of the protocol and of `apply`: both numbers, a colon and

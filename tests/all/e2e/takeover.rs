@@ -3,10 +3,10 @@
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use apex_core::entry::{BufferOp, MetaOp, Op};
 use apex_core::ids::{AttachmentId, BufferId, Shard};
-use apex_core::message::{ClientMessage, ErrorCode, ServerMessage};
-use apex_core::wire::decode_entry;
+use apex_core::model::entry::{BufferOp, MetaOp, Op};
+use apex_core::protocol::v2::{ClientMessage, ErrorCode, ServerMessage};
+use apex_core::protocol::wire::decode_entry;
 use apex_tests::harness::screen::Screen;
 use apex_tests::harness::{Home, Peer, Proxy, Pty, Way};
 use rustix::process::Signal;

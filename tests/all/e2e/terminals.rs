@@ -2,11 +2,11 @@
 
 use std::fs;
 
-use apex_core::entry::AttachmentKind;
 use apex_core::ids::{SERVER, Shard, TermId, ViewId};
-use apex_core::message::{Answer, ClientMessage, Run, Takeover};
-use apex_core::node::windows::Placement;
-use apex_core::term::{Term, mode};
+use apex_core::model::entry::AttachmentKind;
+use apex_core::model::term::{Term, mode};
+use apex_core::protocol::v2::{Answer, ClientMessage, Run, Takeover};
+use apex_core::replica::node::windows::Placement;
 use apex_tests::harness::home::Patience;
 use apex_tests::harness::{Home, Peer, Pty};
 use rustix::process::{Pid, Signal};

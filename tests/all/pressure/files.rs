@@ -2,9 +2,9 @@
 
 use std::fs::File;
 
-use apex_core::entry::AttachmentKind;
 use apex_core::ids::ProcessId;
-use apex_core::message::{
+use apex_core::model::entry::AttachmentKind;
+use apex_core::protocol::v2::{
     Answer, ClientMessage, ErrorCode, ErrorMessage, Run, ServerMessage, Takeover,
 };
 use apex_tests::harness::home::{Daemon, Patience, text};

@@ -108,7 +108,7 @@ fn the_ui_model_has_no_import_cycles() {
 
 #[test]
 fn the_modules_of_the_node_have_no_import_cycles() {
-    let mut sources = product_code("core/src/node/");
+    let mut sources = product_code("core/src/replica/node/");
     sources.retain(|source| source.path.matches('/').count() == 3);
     assert_eq!(cyclic_modules(&sources), [""; 0]);
 }

@@ -5,7 +5,7 @@ use std::fs;
 use std::io::Read;
 use std::path::Path;
 
-use apex_core::entry::SaveCause;
+use apex_core::model::entry::SaveCause;
 use apex_tests::harness::home::{built, text};
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Home, Peer};

@@ -2,8 +2,8 @@
 
 use std::{fs, thread};
 
-use apex_core::entry::{BufferOp, Op};
-use apex_core::proposal::Refusal;
+use apex_core::model::entry::{BufferOp, Op};
+use apex_core::model::proposal::Refusal;
 use apex_core::text::Span;
 use apex_tests::harness::{Peer, Pty};
 

@@ -4,8 +4,8 @@
 use std::fs;
 use std::path::PathBuf;
 
-use apex_core::entry::SaveCause;
 use apex_core::ids::AttachmentId;
+use apex_core::model::entry::SaveCause;
 use apex_tests::harness::home::{Patience, built, text};
 use apex_tests::harness::{Home, Peer, Pty};
 use serde_json::Value;

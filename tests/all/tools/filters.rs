@@ -4,8 +4,8 @@ use std::fs;
 use std::io::{BufRead, BufReader, Write};
 use std::net::{SocketAddr, TcpListener};
 
-use apex_core::entry::AttachmentKind;
-use apex_core::message::{Answer, ClientMessage, Run, Takeover};
+use apex_core::model::entry::AttachmentKind;
+use apex_core::protocol::v2::{Answer, ClientMessage, Run, Takeover};
 use apex_tests::harness::home::{built, program, text};
 use apex_tests::harness::{Home, Peer};
 

@@ -4,7 +4,7 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
-use apex_core::entry::SaveCause;
+use apex_core::model::entry::SaveCause;
 use apex_tests::harness::home::{Daemon, text};
 use apex_tests::harness::{Home, Peer, Pty};
 

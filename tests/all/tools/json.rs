@@ -1,6 +1,6 @@
 //! The tool `json`, which is written in Python: it formats on its command and marks what is wrong.
 
-use apex_core::buffer::Buffer;
+use apex_core::model::buffer::Buffer;
 use apex_tests::harness::home::text;
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Home, Peer};

@@ -1,10 +1,10 @@
 //! Tools under random edits: what they read is what they were told, and what leaks misses nothing.
 
-use apex_core::edit::Splice;
-use apex_core::entry::AttachmentKind;
 use apex_core::ids::{BufferId, ViewId};
-use apex_core::message::{Query, Takeover};
+use apex_core::model::entry::AttachmentKind;
+use apex_core::protocol::v2::{Query, Takeover};
 use apex_core::text::Span;
+use apex_core::text::edit::Splice;
 use apex_tests::harness::home::{Patience, text};
 use apex_tests::harness::{Home, Peer, of_run};
 use rand::rngs::StdRng;

@@ -4,7 +4,7 @@ use std::fs;
 use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
 
-use apex_core::message::extension::trust::QUESTION_PREFIX;
+use apex_core::protocol::v2::extension::trust::QUESTION_PREFIX;
 use apex_tests::harness::home::{Daemon, program, text};
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Home, Peer, Pty};

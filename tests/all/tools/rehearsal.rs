@@ -1,7 +1,7 @@
 //! Tools without a session: what is wrong with one, and what it asks for when it is told of one
 //! that was recorded.
 
-use apex_core::entry::SaveCause;
+use apex_core::model::entry::SaveCause;
 use apex_tests::harness::home::text;
 use apex_tests::harness::{Home, Peer};
 

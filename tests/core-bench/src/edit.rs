@@ -13,13 +13,15 @@ use std::hint::black_box;
 use std::iter;
 use std::path::Path;
 
-use apex_core::buffer::Buffer;
 use apex_core::bytes::Bytes;
-use apex_core::edit::Splice;
-use apex_core::entry::{ApplyLimits, AttachmentKind, BufferKind, BufferOp, ChainHash, Dot, MetaOp};
 use apex_core::ids::{AttachmentId, BufferId, Epoch, GroupId, Seq, Shard, ViewId, WindowId};
-use apex_core::node::Node;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{
+    ApplyLimits, AttachmentKind, BufferKind, BufferOp, ChainHash, Dot, MetaOp,
+};
+use apex_core::replica::node::Node;
 use apex_core::text::Span;
+use apex_core::text::edit::Splice;
 use ropey::Rope;
 
 use crate::BenchError;

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::path::PathBuf;
 
-use apex_core::node::NodeError;
+use apex_core::replica::node::NodeError;
 
 /// Why a bench has no figures.
 #[derive(Debug)]

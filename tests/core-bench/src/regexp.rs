@@ -5,7 +5,7 @@
 
 use std::path::PathBuf;
 
-use apex_core::regexp::Regexp;
+use apex_core::sam::regexp::Regexp;
 use apex_core::text::{Span, Text};
 
 use crate::BenchError;

@@ -7,19 +7,19 @@
 use std::collections::VecDeque;
 use std::hint::black_box;
 
-use apex_core::edit::Splice;
-use apex_core::entry::{Annotation, ApplyLimits, BufferKind, BufferOp};
 use apex_core::ids::{
     AttachmentId, BufferId, ConnectionId, GroupId, Incarnation, Millis, Secret, SessionId, ViewId,
 };
 use apex_core::limits;
-use apex_core::message::{ClientMessage, ServerMessage, SessionName, Takeover};
-use apex_core::node::Node;
-use apex_core::node::authority::{Authority, Genesis, Output};
-use apex_core::node::client::{Client, ui_hello};
-use apex_core::node::windows::Placement;
-use apex_core::state::State;
+use apex_core::model::entry::{Annotation, ApplyLimits, BufferKind, BufferOp};
+use apex_core::model::state::State;
+use apex_core::protocol::v2::{ClientMessage, ServerMessage, SessionName, Takeover};
+use apex_core::replica::authority::{Authority, Genesis, Output};
+use apex_core::replica::client::{Client, ui_hello};
+use apex_core::replica::node::Node;
+use apex_core::replica::node::windows::Placement;
 use apex_core::text::Span;
+use apex_core::text::edit::Splice;
 use uuid::Uuid;
 
 use crate::BenchError;

@@ -1,9 +1,9 @@
 //! States and texts of any length, as a session comes to them.
 
-use apex_core::entry::{BufferKind, BufferOp, Entry, MetaOp, Op};
 use apex_core::ids::{BufferId, Epoch, SERVER, Shard};
 use apex_core::limits;
-use apex_core::state::State;
+use apex_core::model::entry::{BufferKind, BufferOp, Entry, MetaOp, Op};
+use apex_core::model::state::State;
 
 use crate::BenchError;
 use crate::trace::Trace;

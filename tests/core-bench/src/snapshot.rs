@@ -12,8 +12,8 @@ use std::hint::black_box;
 use std::path::Path;
 
 use apex_core::limits::PIECE_LEN_MAX;
-use apex_core::state::State;
-use apex_core::state::snapshot::{Snapshot, SnapshotReader};
+use apex_core::model::state::State;
+use apex_core::model::state::snapshot::{Snapshot, SnapshotReader};
 use ropey::Rope;
 
 use crate::BenchError;
@@ -107,7 +107,7 @@ fn write_pieces(state: &State) -> usize {
     len
 }
 
-fn read_pieces(whole: &[u8]) -> Result<State, apex_core::state::SnapshotError> {
+fn read_pieces(whole: &[u8]) -> Result<State, apex_core::model::state::SnapshotError> {
     let mut reader = SnapshotReader::new();
     for piece in whole.chunks(PIECE_LEN_MAX) {
         reader.push(piece)?;

@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use apex_core::entry::{AttachmentKind, MetaOp};
 use apex_core::ids::{
     BufferId, ConnectionId, Epoch, GroupId, Incarnation, ProposalId, RequestId, Version, ViewId,
 };
-use apex_core::message::{Hello, PipeInput, SessionName, Takeover};
-use apex_core::node::client::Client;
-use apex_core::proposal::{Change, NO_VERSION, Proposal};
+use apex_core::model::entry::{AttachmentKind, MetaOp};
+use apex_core::model::proposal::{Change, NO_VERSION, Proposal};
+use apex_core::protocol::v2::{Hello, PipeInput, SessionName, Takeover};
+use apex_core::replica::client::Client;
 
 use crate::clock::Clock;
 

@@ -5,9 +5,9 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use apex_core::entry::AttachmentKind;
 use apex_core::ids::ConnectionId;
-use apex_core::wire::Frames;
+use apex_core::model::entry::AttachmentKind;
+use apex_core::protocol::wire::Frames;
 
 use crate::plan::{Kind, Plan};
 use crate::random::Random;

@@ -1,7 +1,7 @@
 //! What happened in a world: a running hash of all of it, and words for whoever asks to be told.
 
-use apex_core::message::ServerMessage;
-use apex_core::wire;
+use apex_core::protocol::v2::ServerMessage;
+use apex_core::protocol::wire;
 
 /// The course of a world.
 #[derive(Debug)]

@@ -22,12 +22,12 @@ mod users;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap, VecDeque};
 
-use apex_core::buffer::Buffer;
-use apex_core::entry::{ApplyLimits, AttachmentKind, BufferKind};
 use apex_core::ids::{AttachmentId, BufferId, ConnectionId, Incarnation, SessionId};
-use apex_core::message::Takeover;
-use apex_core::node::authority::{Authority, Genesis, Output};
-use apex_core::node::client::hashes_of;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{ApplyLimits, AttachmentKind, BufferKind};
+use apex_core::protocol::v2::Takeover;
+use apex_core::replica::authority::{Authority, Genesis, Output};
+use apex_core::replica::client::hashes_of;
 
 use self::disk::Storage;
 use self::host::Host;

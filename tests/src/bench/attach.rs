@@ -4,9 +4,9 @@
 use std::fmt::Write;
 use std::path::Path;
 
-use apex_core::entry::AttachmentKind;
 use apex_core::ids::{SERVER, Shard};
-use apex_core::message::Takeover;
+use apex_core::model::entry::AttachmentKind;
+use apex_core::protocol::v2::Takeover;
 use portable_pty::CommandBuilder;
 use rustix::process::Signal;
 

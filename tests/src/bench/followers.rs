@@ -3,10 +3,10 @@
 use std::fs;
 
 use apex_core::bytes::Bytes;
-use apex_core::entry::AttachmentKind;
 use apex_core::ids::{Seq, Shard, ViewId};
-use apex_core::message::{ClientMessage, Hello, ServerMessage, SessionName, Takeover};
-use apex_core::wire::decode_entry;
+use apex_core::model::entry::AttachmentKind;
+use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage, SessionName, Takeover};
+use apex_core::protocol::wire::decode_entry;
 
 use super::BenchError;
 use super::journal::{lost, open};

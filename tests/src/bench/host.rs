@@ -8,18 +8,18 @@ use std::fs;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use apex_core::edit::Splice;
-use apex_core::entry::{ApplyLimits, BufferKind, MetaOp};
 use apex_core::ids::{
     AttachmentId, BufferId, ConnectionId, Incarnation, Millis, ProposalId, Secret, SessionId,
     Version,
 };
 use apex_core::limits;
 use apex_core::log::SharedRecord;
-use apex_core::message::{ClientMessage, ServerMessage, ToolOrder};
-use apex_core::node::authority::{Authority, Genesis, Output};
-use apex_core::proposal::{Atomicity, Change, Landed, Proposal};
+use apex_core::model::entry::{ApplyLimits, BufferKind, MetaOp};
+use apex_core::model::proposal::{Atomicity, Change, Landed, Proposal};
+use apex_core::protocol::v2::{ClientMessage, ServerMessage, ToolOrder};
+use apex_core::replica::authority::{Authority, Genesis, Output};
 use apex_core::text::Span;
+use apex_core::text::edit::Splice;
 use apex_host::seam::{
     ConnectionIds, RESTART_WAIT_MS, SessionInput, SessionLink, SessionOpened, SessionRecords,
     SessionSnapshot, ToolConfig, ToolHandle, ToolHostMessage, Wish,
@@ -269,7 +269,7 @@ impl Host {
     fn version(&self) -> Version {
         let buffer = self.authority.node().state().buffer(self.buffer);
         buffer
-            .map(apex_core::buffer::Buffer::version)
+            .map(apex_core::model::buffer::Buffer::version)
             .unwrap_or_default()
     }
 

@@ -8,11 +8,11 @@ use std::fs::File;
 use std::io::{Read, Write};
 use std::os::unix::net::UnixStream;
 
-use apex_core::edit::Splice;
-use apex_core::entry::AttachmentKind;
 use apex_core::ids::{Seq, Shard, ViewId};
-use apex_core::message::{AckMark, Answer, ClientMessage, Takeover};
+use apex_core::model::entry::AttachmentKind;
+use apex_core::protocol::v2::{AckMark, Answer, ClientMessage, Takeover};
 use apex_core::text::Span;
+use apex_core::text::edit::Splice;
 
 use super::BenchError;
 use super::stats::{Samples, timed};

@@ -2,9 +2,9 @@
 //!
 //! A line is a step of undo, as it is for who types it.
 
-use apex_core::entry::AttachmentKind;
 use apex_core::ids::{GroupId, Shard};
-use apex_core::message::Takeover;
+use apex_core::model::entry::AttachmentKind;
+use apex_core::protocol::v2::Takeover;
 
 use super::BenchError;
 use super::journal::{lost, open};

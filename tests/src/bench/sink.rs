@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use apex_core::edit::Splice;
-use apex_core::entry::{BufferOp, Exec, MetaOp};
 use apex_core::ids::{AttachmentId, BufferId, ExecId, GroupId, Version, ViewId};
-use apex_core::node::Node;
+use apex_core::model::entry::{BufferOp, Exec, MetaOp};
+use apex_core::replica::node::Node;
 use apex_core::text::Span;
+use apex_core::text::edit::Splice;
 
 use super::BenchError;
 

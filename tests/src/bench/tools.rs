@@ -7,10 +7,10 @@
 use std::fs;
 use std::time::Duration;
 
-use apex_core::entry::{AttachmentKind, BufferKind, MetaOp, Op};
 use apex_core::ids::{BufferId, ExecId};
-use apex_core::message::{ClientMessage, Takeover};
-use apex_core::node::Node;
+use apex_core::model::entry::{AttachmentKind, BufferKind, MetaOp, Op};
+use apex_core::protocol::v2::{ClientMessage, Takeover};
+use apex_core::replica::node::Node;
 use apex_host::tools::limits::PROPOSALS_PER_SECOND;
 use tokio::runtime::Runtime;
 
@@ -120,7 +120,7 @@ impl Stage {
         self.peer.records.clear();
         let buffer = self.peer.state().buffer(self.buffer);
         let version = buffer
-            .map(apex_core::buffer::Buffer::version)
+            .map(apex_core::model::buffer::Buffer::version)
             .unwrap_or_default();
         self.request(sink::question(ExecId::new(0), self.buffer, version))?;
         let line = self.peer.wait_far(|peer| {

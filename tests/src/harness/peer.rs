@@ -6,20 +6,20 @@ use std::io::{Read, Write};
 use std::os::unix::net::UnixStream;
 use std::path::Path;
 
-use apex_core::buffer::Buffer;
-use apex_core::edit::Splice;
-use apex_core::entry::AttachmentKind;
 use apex_core::ids::{AttachmentId, BufferId, ProposalId, RequestId, Shard, Version};
 use apex_core::log::SharedRecord;
-use apex_core::message::{
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::AttachmentKind;
+use apex_core::model::proposal::{Change, Outcome};
+use apex_core::model::state::State;
+use apex_core::protocol::v2::{
     AckMark, Answer, ClientMessage, ErrorCode, ErrorMessage, Hello, Query, ServerMessage,
     SessionName, Takeover,
 };
-use apex_core::node::client::{Client, ClientEvent};
-use apex_core::proposal::{Change, Outcome};
-use apex_core::state::State;
+use apex_core::protocol::wire::{Frames, Preamble, PreambleReader, encode_client};
+use apex_core::replica::client::{Client, ClientEvent};
 use apex_core::text::Span;
-use apex_core::wire::{Frames, Preamble, PreambleReader, encode_client};
+use apex_core::text::edit::Splice;
 
 use super::PATIENCE;
 use super::home::{Home, text};

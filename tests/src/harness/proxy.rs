@@ -10,8 +10,8 @@ use std::os::unix::net::{UnixListener, UnixStream};
 use std::path::PathBuf;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard};
 
-use apex_core::message::{ClientMessage, ServerMessage};
-use apex_core::wire::{Frames, Preamble, PreambleReader};
+use apex_core::protocol::v2::{ClientMessage, ServerMessage};
+use apex_core::protocol::wire::{Frames, Preamble, PreambleReader};
 
 use super::PATIENCE;
 use super::home::Home;

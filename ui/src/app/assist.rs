@@ -10,10 +10,10 @@ mod snippet;
 mod stops;
 mod words;
 
+use apex_core::editing::word::{is_name_symbol, is_word};
 use apex_core::ids::{AttachmentId, GroupId, Millis, ViewId};
-use apex_core::message::extension::overlay::{Resolution, Update};
+use apex_core::protocol::v2::extension::overlay::{Resolution, Update};
 use apex_core::text::Span;
-use apex_core::word::{is_name_symbol, is_word};
 
 use self::menu::{Caret, Menu, Origin};
 use self::popup::Popup;

@@ -1,7 +1,7 @@
 //! Decides what a key does, given the focus, the user's bindings and the running tools.
 
 use apex_core::exec;
-use apex_core::state::State;
+use apex_core::model::state::State;
 
 use super::terminal::{self, win};
 use super::tools;

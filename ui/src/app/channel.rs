@@ -1,9 +1,9 @@
 //! This UI's subscription to the channel that connects it to tools.
 
 use apex_core::ids::RequestId;
-use apex_core::message::extension::Request;
-use apex_core::message::extension::channel::{ToTool, ToUi};
-use apex_core::node::client::ClientEvent;
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
+use apex_core::replica::client::ClientEvent;
 
 use super::session::Session;
 

@@ -5,7 +5,7 @@
 
 use apex_core::exec;
 use apex_core::ids::{Millis, TermId, ViewId};
-use apex_core::term::Term;
+use apex_core::model::term::Term;
 
 use super::events::Effect;
 use super::intent::Intent;

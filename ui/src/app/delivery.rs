@@ -8,11 +8,11 @@ use std::collections::BTreeMap;
 
 use apex_core::ids::{Millis, RequestId, TermId};
 use apex_core::limits;
-use apex_core::message::extension::Request;
-use apex_core::message::extension::terminal::{Input, Position};
-use apex_core::message::{Answer, ClientMessage, ErrorCode, ErrorMessage, Query};
-use apex_core::node::client::Client;
-use apex_core::term::Term;
+use apex_core::model::term::Term;
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::terminal::{Input, Position};
+use apex_core::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Query};
+use apex_core::replica::client::Client;
 
 use self::direct::DirectInput;
 

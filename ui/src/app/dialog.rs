@@ -14,8 +14,8 @@ use std::collections::VecDeque;
 
 use apex_core::exec::{self, Invocation, UiCommand};
 use apex_core::ids::{AttachmentId, Millis, RequestId, WindowId};
-use apex_core::message::extension::overlay::{self, Choice, Event, Location, Update};
-use apex_core::message::{Answer, ClientMessage, ErrorMessage, Query};
+use apex_core::protocol::v2::extension::overlay::{self, Choice, Event, Location, Update};
+use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage, Query};
 
 use self::picker::{Picker, Step};
 use self::sources::{Entries, Target};

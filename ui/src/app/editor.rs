@@ -12,9 +12,9 @@ mod pairs;
 pub(super) mod selections;
 pub(super) mod splices;
 
-use apex_core::edit::Splice;
 use apex_core::ids::{GroupId, ViewId};
 use apex_core::text::Span;
+use apex_core::text::edit::Splice;
 
 use self::motion::Cursor;
 use self::selections::Selections;

@@ -1,6 +1,6 @@
 //! The interface between the UI model and a front end.
 
-use apex_core::message::{ErrorMessage, ServerMessage};
+use apex_core::protocol::v2::{ErrorMessage, ServerMessage};
 
 use crate::input::Input;
 use crate::input::keymap::Keymap;

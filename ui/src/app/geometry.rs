@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use apex_core::ids::{Seq, Shard, ViewId, WindowId};
-use apex_core::state::State;
+use apex_core::model::state::State;
 
 use crate::layout::{Rect, Screen, Size};
 use crate::view;

@@ -2,8 +2,8 @@
 
 use apex_core::exec;
 use apex_core::ids::ViewId;
-use apex_core::node::windows::Placement;
-use apex_core::state::State;
+use apex_core::model::state::State;
+use apex_core::replica::node::windows::Placement;
 use apex_core::text::Span;
 
 use super::bindings::Bindings;

@@ -3,11 +3,11 @@
 //! Jumps are observed, not reported: any move to another line or window that was not made by typing
 //! or ordinary cursor motion is one. That covers commands, pickers, tools and scripts alike.
 
-use apex_core::edit::{self, Bias};
-use apex_core::entry::BufferKind;
 use apex_core::exec::Invocation;
 use apex_core::ids::{BufferId, Millis, Version, ViewId, WindowId};
+use apex_core::model::entry::BufferKind;
 use apex_core::text::Span;
+use apex_core::text::edit::{self, Bias};
 
 use super::intent::Intent;
 use super::scroll::{Reveal, reveal};

@@ -3,11 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::entry::MetaOp;
 use apex_core::ids::{AttachmentId, NoticeId, SERVER, ViewId};
 use apex_core::limits;
-use apex_core::meta::Meta;
-use apex_core::node::windows::Placement;
+use apex_core::model::entry::MetaOp;
+use apex_core::model::meta::Meta;
+use apex_core::replica::node::windows::Placement;
 use apex_core::text::Span;
 
 use super::scroll::{Reveal, reveal};

@@ -1,12 +1,12 @@
 //! The `+Grants` and `+Trust` windows, which list the session's unanswered questions.
 
-use apex_core::entry::MetaOp;
 use apex_core::exec::TRUST_WINDOW;
-use apex_core::message::extension::trust::{QUESTION_PREFIX, Question};
-use apex_core::meta::Grant;
-use apex_core::name::one_line;
-use apex_core::node::NodeError;
-use apex_core::node::windows::Placement;
+use apex_core::model::entry::MetaOp;
+use apex_core::model::meta::Grant;
+use apex_core::protocol::v2::extension::trust::{QUESTION_PREFIX, Question};
+use apex_core::replica::node::NodeError;
+use apex_core::replica::node::windows::Placement;
+use apex_core::text::name::one_line;
 
 use super::windows::uncover_rows;
 use super::workspace::Workspace;

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use apex_core::ids::{Version, ViewId};
-use apex_core::node::Node;
-use apex_core::state::State;
+use apex_core::model::state::State;
+use apex_core::replica::node::Node;
 use apex_core::text::Span;
 
 use super::overlay::Overlays;

@@ -5,9 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::entry::BufferKind;
 use apex_core::exec::Invocation;
 use apex_core::ids::{AttachmentId, BufferId, Millis, Version, ViewId};
+use apex_core::model::entry::BufferKind;
 
 use super::tools::{self, ToolCommand};
 use super::workspace::Workspace;

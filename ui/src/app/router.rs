@@ -1,10 +1,10 @@
 //! Routes the user's input, and the intents and command effects that follow from it, to the parts.
 
-use apex_core::entry::MetaOp;
 use apex_core::exec::{self, Engine, Env, UiCommand};
 use apex_core::ids::{Shard, ViewId};
-use apex_core::message::extension::channel::ToUi;
-use apex_core::message::extension::overlay::Update;
+use apex_core::model::entry::MetaOp;
+use apex_core::protocol::v2::extension::channel::ToUi;
+use apex_core::protocol::v2::extension::overlay::Update;
 
 use super::assist::Assist;
 use super::bindings::Bindings;

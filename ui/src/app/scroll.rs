@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::entry::BufferKind;
 use apex_core::ids::{Version, ViewId};
+use apex_core::model::entry::BufferKind;
 use apex_core::text::Span;
 
 use super::workspace::Workspace;

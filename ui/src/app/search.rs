@@ -5,10 +5,10 @@ mod pattern;
 mod replace;
 mod syntax;
 
-use apex_core::buffer::View;
 use apex_core::exec::search::word_at;
 use apex_core::ids::{Version, ViewId};
-use apex_core::regexp::Dialect;
+use apex_core::model::buffer::View;
+use apex_core::sam::regexp::Dialect;
 use apex_core::text::Span;
 
 use self::pattern::{Pattern, SCAN_COUNT_MAX, Syntax};

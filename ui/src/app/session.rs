@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use apex_core::ids::{
     AttachmentId, BufferId, Millis, ProposalId, RequestId, SERVER, Shard, TermId,
 };
-use apex_core::message::extension::Request;
-use apex_core::message::{ClientMessage, Hello, Takeover};
-use apex_core::node::Node;
-use apex_core::node::client::Client;
-use apex_core::proposal::Change;
+use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::{ClientMessage, Hello, Takeover};
+use apex_core::replica::client::Client;
+use apex_core::replica::node::Node;
 
 use super::delivery::{Delivery, Outgoing};
 
@@ -63,7 +63,7 @@ impl Session {
     pub(super) fn is_acme(&self) -> bool {
         self.client
             .node()
-            .is_some_and(|node| apex_core::preset::is_acme(node.state()))
+            .is_some_and(|node| apex_core::model::preset::is_acme(node.state()))
     }
 
     pub(super) fn setting(&self, key: &str) -> Option<&str> {

@@ -1,9 +1,9 @@
 //! The status text in the top row.
 
-use apex_core::decoration::Kind;
 use apex_core::exec::Invocation;
 use apex_core::ids::{SERVER, TermId, ViewId};
-use apex_core::term::Term;
+use apex_core::model::decoration::Kind;
+use apex_core::model::term::Term;
 use apex_core::text::Span;
 use unicode_width::UnicodeWidthStr as _;
 

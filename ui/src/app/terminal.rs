@@ -7,7 +7,7 @@ pub(super) mod views;
 pub(super) mod win;
 
 use apex_core::ids::{TermId, ViewId};
-use apex_core::term::{Term, mode};
+use apex_core::model::term::{Term, mode};
 use apex_core::text::Span;
 
 use self::echo::Echo;

@@ -26,21 +26,21 @@ mod windows;
 
 use std::collections::{BTreeMap, VecDeque};
 
-use apex_core::edit::Splice;
-use apex_core::entry::BufferKind;
-use apex_core::entry::{ApplyLimits, BufferOp, MetaOp, Saved};
 use apex_core::exec::Invocation;
 use apex_core::ids::{
     BufferId, ConnectionId, Incarnation, ProcessId, SERVER, Secret, SessionId, WindowId,
 };
-use apex_core::message::{
+use apex_core::model::entry::BufferKind;
+use apex_core::model::entry::{ApplyLimits, BufferOp, MetaOp, Saved};
+use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::{
     Answer, ErrorCode, ErrorMessage, Pipe, PipeOutput, Query, SessionName, Takeover,
 };
-use apex_core::node::authority::{Asker, Authority, Genesis, HostRequest, Output};
-use apex_core::node::client::ui_hello;
-use apex_core::node::windows::Placement;
-use apex_core::proposal::Change;
+use apex_core::replica::authority::{Asker, Authority, Genesis, HostRequest, Output};
+use apex_core::replica::client::ui_hello;
+use apex_core::replica::node::windows::Placement;
 use apex_core::text::Span;
+use apex_core::text::edit::Splice;
 
 use super::intent::Intent;
 use super::*;

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use apex_core::entry::MetaOp;
-use apex_core::message::ClientMessage;
+use apex_core::model::entry::MetaOp;
+use apex_core::protocol::v2::ClientMessage;
 
 use super::workspace::Workspace;
 use crate::theme::file::{self, Reader, ThemeError};

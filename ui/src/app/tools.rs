@@ -3,9 +3,9 @@
 use apex_core::exec::search::{is_word, run_at};
 use apex_core::exec::{self, Invocation};
 use apex_core::ids::AttachmentId;
-use apex_core::message::extension::channel::ToTool;
-use apex_core::message::extension::overlay::{Event, commands_setting, completions_setting};
-use apex_core::state::State;
+use apex_core::model::state::State;
+use apex_core::protocol::v2::extension::channel::ToTool;
+use apex_core::protocol::v2::extension::overlay::{Event, commands_setting, completions_setting};
 
 use super::channel;
 use super::workspace::Workspace;

@@ -1,8 +1,8 @@
 //! Tells tools which text this UI shows.
 
-use apex_core::decoration::{VIEWPORT_COUNT_MAX, Viewport};
 use apex_core::ids::BufferId;
-use apex_core::message::extension::channel::ToTool;
+use apex_core::model::decoration::{VIEWPORT_COUNT_MAX, Viewport};
+use apex_core::protocol::v2::extension::channel::ToTool;
 
 use super::channel;
 use super::session::Session;

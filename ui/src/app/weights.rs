@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::entry::LayoutOp;
 use apex_core::ids::WindowId;
+use apex_core::model::entry::LayoutOp;
 
 use super::workspace::Workspace;
 

@@ -1,7 +1,7 @@
 //! Moving the focus, and resizing and moving windows and columns.
 
-use apex_core::entry::LayoutOp;
 use apex_core::ids::{ColumnId, ViewId, WindowId};
+use apex_core::model::entry::LayoutOp;
 use apex_core::text::Span;
 
 use super::placement;

@@ -5,14 +5,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 
-use apex_core::buffer::{Buffer, View};
 use apex_core::exec;
 use apex_core::ids::{BufferId, Millis, Shard, TermId, ViewId, WindowId};
-use apex_core::message::Hello;
-use apex_core::node::Node;
-use apex_core::node::decorations::Store;
-use apex_core::state::State;
-use apex_core::term::Term;
+use apex_core::model::buffer::{Buffer, View};
+use apex_core::model::state::State;
+use apex_core::model::term::Term;
+use apex_core::protocol::v2::Hello;
+use apex_core::replica::node::Node;
+use apex_core::replica::node::decorations::Store;
 use apex_core::text::Span;
 
 use super::events::Effect;

@@ -9,11 +9,11 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use apex_core::ids::RequestId;
-use apex_core::message::extension::Request;
-use apex_core::message::{
+use apex_core::model::registry::RegistryOp;
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::{
     Answer, BufferInfo, ClientMessage, Query, ServerMessage, SessionInfo, SessionName,
 };
-use apex_core::registry::RegistryOp;
 use tokio::time::timeout;
 
 use crate::cli::error::CliError;
@@ -183,7 +183,7 @@ impl Asker {
     /// Fails if the daemon would journal a private buffer like any other.
     pub(super) fn require_private_support(&self) -> Result<(), CliError> {
         if self.link.has_old_daemon() {
-            return Err(CliError::Answer(apex_core::private::unsupported()));
+            return Err(CliError::Answer(apex_core::replica::private::unsupported()));
         }
         Ok(())
     }

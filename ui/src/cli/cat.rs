@@ -1,6 +1,6 @@
 //! `apex cat`: the bytes of a buffer, as they would be written to its file.
 
-use apex_core::message::Query;
+use apex_core::protocol::v2::Query;
 
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;

@@ -5,8 +5,8 @@ use std::fmt;
 use std::io;
 use std::path::PathBuf;
 
-use apex_core::message::{ErrorCode, ErrorMessage};
-use apex_core::proposal::Refusal;
+use apex_core::model::proposal::Refusal;
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 
 use crate::link::LinkError;
 use crate::link::runtime::RuntimeDirError;

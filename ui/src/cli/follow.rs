@@ -7,21 +7,21 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::time::Duration;
 
-use apex_core::buffer::errors_name;
 use apex_core::bytes::Bytes;
-use apex_core::entry::{BufferKind, BufferOp, MetaOp, Op};
 use apex_core::exec::path::directory_of;
 use apex_core::ids::{AttachmentId, BufferId, ProposalId, RequestId, SERVER, Shard, Version};
 use apex_core::limits;
 use apex_core::log::{Record, SharedRecord};
-use apex_core::message::extension::Request;
-use apex_core::message::{
+use apex_core::model::buffer::errors_name;
+use apex_core::model::entry::{BufferKind, BufferOp, MetaOp, Op};
+use apex_core::model::proposal::{Change, Landed, Outcome, Refusal};
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::{
     Answer, ClientMessage, ErrorCode, ErrorMessage, Hello, Query, ServerMessage,
 };
-use apex_core::node::Node;
-use apex_core::node::client::{Client, ClientEvent};
-use apex_core::private::is_private_name;
-use apex_core::proposal::{Change, Landed, Outcome, Refusal};
+use apex_core::replica::client::{Client, ClientEvent};
+use apex_core::replica::node::Node;
+use apex_core::replica::private::is_private_name;
 use tokio::time::Instant;
 
 use crate::app::fresh_window;

@@ -1,9 +1,9 @@
 //! Joining a session as a command: a short-lived attachment that asks for entries of the metalog
 //! and leaves.
 
-use apex_core::entry::{AttachmentKind, MetaOp};
 use apex_core::ids::AttachmentId;
-use apex_core::message::{ClientMessage, Hello, ServerMessage, Takeover};
+use apex_core::model::entry::{AttachmentKind, MetaOp};
+use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage, Takeover};
 
 use crate::cli::ask::{ANSWER_SECONDS, Asker, Context, Missing, within};
 use crate::cli::error::CliError;

@@ -1,6 +1,6 @@
 //! `apex kill`: ends a session, whose name must be spelled out.
 
-use apex_core::message::ClientMessage;
+use apex_core::protocol::v2::ClientMessage;
 
 use crate::cli::ask::{Asker, Context};
 use crate::cli::daemon::start_for_terminals;

@@ -6,8 +6,8 @@ use std::env;
 use std::ffi::{OsStr, OsString};
 use std::io::{self, IsTerminal as _};
 
-use apex_core::address::user::is_address;
-use apex_core::message::Takeover;
+use apex_core::protocol::v2::Takeover;
+use apex_core::sam::address::user::is_address;
 
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;

@@ -1,7 +1,7 @@
 //! Finds the buffer that a command-line argument names, through any path to its file.
 
-use apex_core::message::extension::Request;
-use apex_core::message::{Answer, BufferInfo};
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::{Answer, BufferInfo};
 
 use crate::cli::ask::{Asker, Context, find_buffer};
 use crate::cli::error::CliError;

@@ -2,10 +2,10 @@
 
 use std::fmt;
 
-use apex_core::entry::AttachmentKind;
 use apex_core::ids::SERVER;
-use apex_core::message::{BufferInfo, SessionInfo};
-use apex_core::registry::RegistryOp;
+use apex_core::model::entry::AttachmentKind;
+use apex_core::model::registry::RegistryOp;
+use apex_core::protocol::v2::{BufferInfo, SessionInfo};
 use serde::Serialize;
 
 use crate::cli::ask::{Asker, Context, Missing};

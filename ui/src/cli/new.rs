@@ -1,6 +1,6 @@
 //! `apex new`: makes a session, which the daemon lays out, on the working directory.
 
-use apex_core::message::ClientMessage;
+use apex_core::protocol::v2::ClientMessage;
 
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;

@@ -1,7 +1,7 @@
 //! `apex notify`: tells the user of a session something.
 
-use apex_core::entry::MetaOp;
 use apex_core::ids::NoticeId;
+use apex_core::model::entry::MetaOp;
 
 use crate::cli::ask::Context;
 use crate::cli::error::CliError;

@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 
 use apex_core::ids::BufferId;
-use apex_core::proposal::Change;
+use apex_core::model::proposal::Change;
 use apex_core::text::{Span, Text};
 
 use crate::cli::ask::{Asker, Context, Missing};

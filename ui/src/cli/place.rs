@@ -7,7 +7,7 @@
 use std::ffi::OsStr;
 use std::path::Path;
 
-use apex_core::address;
+use apex_core::sam::address;
 use clap::builder::{OsStringValueParser, TypedValueParser};
 
 use crate::cli::error::CliError;

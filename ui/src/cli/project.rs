@@ -1,8 +1,8 @@
 //! Selects one session per project root.
 
-use apex_core::message::Answer;
-use apex_core::message::extension::Request;
-use apex_core::message::extension::shell::ShellRequest;
+use apex_core::protocol::v2::Answer;
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::shell::ShellRequest;
 
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;

@@ -6,8 +6,8 @@ use std::net::Shutdown;
 use std::os::unix::net::UnixStream;
 
 use apex_core::ids::RequestId;
-use apex_core::message::extension::ClientFrame;
-use apex_core::wire::{PreambleReader, encode_client_frame};
+use apex_core::protocol::v2::extension::ClientFrame;
+use apex_core::protocol::wire::{PreambleReader, encode_client_frame};
 
 use crate::cli::error::CliError;
 use crate::link::start::{Launch, connect_or_start};

@@ -1,6 +1,6 @@
 //! `apex rename`: gives a session another name.
 
-use apex_core::message::ClientMessage;
+use apex_core::protocol::v2::ClientMessage;
 
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;

@@ -7,9 +7,9 @@ use std::path::{Path, PathBuf};
 
 use apex_core::ids::{SERVER, Seq, Shard};
 use apex_core::journal::{Exported, Source, salvage};
-use apex_core::node::Node;
-use apex_core::node::client::hashes_of;
-use apex_core::node::replay::replay;
+use apex_core::replica::client::hashes_of;
+use apex_core::replica::node::Node;
+use apex_core::replica::replay::replay;
 
 use crate::cli::error::CliError;
 use crate::cli::hash::Hashes;
@@ -57,7 +57,7 @@ pub(super) fn run(arguments: &Arguments, output: &mut Output) -> Result<(), CliE
         return hashes.print(arguments.json, output);
     };
     if let Some(buffer) = node.state().buffer(buffer) {
-        let charset = apex_core::format::charset_of(buffer);
+        let charset = apex_core::model::format::charset_of(buffer);
         if charset.setting().is_some()
             && let Ok(bytes) = charset.encode(buffer.text())
         {

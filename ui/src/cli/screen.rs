@@ -3,10 +3,10 @@
 use std::fs;
 use std::io::{self, IsTerminal};
 
-use apex_core::entry::AttachmentKind;
 use apex_core::ids::{BufferId, Seq, SessionId, Shard};
-use apex_core::message::{Answer, ErrorCode, Hello, Query, SessionName, Takeover};
-use apex_core::wire::decode_entry;
+use apex_core::model::entry::AttachmentKind;
+use apex_core::protocol::v2::{Answer, ErrorCode, Hello, Query, SessionName, Takeover};
+use apex_core::protocol::wire::decode_entry;
 
 use crate::app::{FileArgument, Opening};
 use crate::cli::ask::{Asker, Context, Missing};

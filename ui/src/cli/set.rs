@@ -1,6 +1,6 @@
 //! `apex set`: settings of a session.
 
-use apex_core::entry::MetaOp;
+use apex_core::model::entry::MetaOp;
 
 use crate::cli::ask::Context;
 use crate::cli::error::CliError;

@@ -1,6 +1,6 @@
 //! `apex status`: how the daemon, its sessions and its tools do.
 
-use apex_core::message::{
+use apex_core::protocol::v2::{
     Answer, AttachmentFigures, Figures, Latencies, Query, SessionFigures, ToolInfo,
 };
 use serde::Serialize;
@@ -205,9 +205,9 @@ fn tools_text(tools: &[ToolInfo]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use apex_core::entry::AttachmentKind;
     use apex_core::ids::{AttachmentId, SessionId};
-    use apex_core::message::QueueFigures;
+    use apex_core::model::entry::AttachmentKind;
+    use apex_core::protocol::v2::QueueFigures;
 
     fn figures() -> Figures {
         let attachment = |id, kind, name: &str, queue| AttachmentFigures {

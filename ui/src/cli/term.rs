@@ -8,13 +8,13 @@ use std::os::unix::ffi::OsStringExt as _;
 
 use apex_core::ids::{SERVER, Shard, TermId, ViewId, WindowId};
 use apex_core::limits;
-use apex_core::message::extension::Request;
-use apex_core::message::extension::terminal::Input;
-use apex_core::message::{Answer, ClientMessage, ErrorCode, ErrorMessage, Run};
-use apex_core::name::quote;
-use apex_core::proposal::Change;
-use apex_core::term::{SIZE_MAX, Term, mode};
+use apex_core::model::proposal::Change;
+use apex_core::model::term::{SIZE_MAX, Term, mode};
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::terminal::Input;
+use apex_core::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Run};
 use apex_core::text::Span;
+use apex_core::text::name::quote;
 use serde_json::{Value, json};
 
 use crate::cli::ask::{Asker, Context, Missing};

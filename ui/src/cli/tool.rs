@@ -11,7 +11,7 @@ use std::ffi::{OsStr, OsString};
 
 use std::path::{Path, PathBuf};
 
-use apex_core::message::{Answer, ClientMessage, Query, ToolOrder};
+use apex_core::protocol::v2::{Answer, ClientMessage, Query, ToolOrder};
 
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;

@@ -1,6 +1,6 @@
 //! `apex tools`: the tools, what happened to each, and what will happen next.
 
-use apex_core::message::{Answer, Query, ToolInfo};
+use apex_core::protocol::v2::{Answer, Query, ToolInfo};
 use serde::Serialize;
 
 use crate::cli::ask::{Asker, Context, Missing};

@@ -1,8 +1,8 @@
 //! `apex trust`: decides which projects' code tools may run.
 
-use apex_core::message::Answer;
-use apex_core::message::extension::Request;
-use apex_core::message::extension::trust::Action;
+use apex_core::protocol::v2::Answer;
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::trust::Action;
 
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;

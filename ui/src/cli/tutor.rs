@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use apex_core::message::ClientMessage;
+use apex_core::protocol::v2::ClientMessage;
 
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;

@@ -1,8 +1,8 @@
 //! `apex --wait FILE`: for programs that want a file edited, as `$EDITOR` is called.
 
-use apex_core::entry::AttachmentKind;
 use apex_core::ids::ViewId;
-use apex_core::proposal::Change;
+use apex_core::model::entry::AttachmentKind;
+use apex_core::model::proposal::Change;
 
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;

@@ -6,17 +6,17 @@ mod exec;
 use std::collections::BTreeMap;
 use std::io::Read as _;
 
-use apex_core::address::{self, AddressError};
-use apex_core::buffer::{Buffer, View};
-use apex_core::edit::Splice;
-use apex_core::entry::{BufferOp, MetaOp, Op, SaveCause};
 use apex_core::ids::{BufferId, Shard, ViewId, WindowId};
 use apex_core::log::SharedRecord;
-use apex_core::message::extension::exec::{Mode, Submission};
-use apex_core::node::Node;
-use apex_core::node::tags::split_tag;
-use apex_core::proposal::Change;
-use apex_core::regexp::Dialect;
+use apex_core::model::buffer::{Buffer, View};
+use apex_core::model::entry::{BufferOp, MetaOp, Op, SaveCause};
+use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::extension::exec::{Mode, Submission};
+use apex_core::replica::node::Node;
+use apex_core::replica::node::tags::split_tag;
+use apex_core::sam::address::{self, AddressError};
+use apex_core::sam::regexp::Dialect;
+use apex_core::text::edit::Splice;
 use apex_core::text::{Decoder, Span, Text, encode};
 use serde::Serialize;
 

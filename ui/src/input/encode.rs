@@ -1,6 +1,6 @@
 //! Keys and mice as the bytes that a terminal sends for them to the program in it: xterm's.
 
-use apex_core::term::mode;
+use apex_core::model::term::mode;
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
 use super::{Button, MouseKind};

@@ -10,9 +10,9 @@ use std::pin::Pin;
 use std::time::Duration;
 
 use apex_core::ids::RequestId;
-use apex_core::message::extension::Request;
-use apex_core::message::extension::shell::ShellRequest;
-use apex_core::message::{ClientMessage, ErrorMessage, ServerMessage};
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::shell::ShellRequest;
+use apex_core::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage};
 use tokio::time::{Instant, sleep};
 
 use super::route::Route;
@@ -199,8 +199,8 @@ impl fmt::Debug for Line {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::message::ErrorCode;
-    use apex_core::wire::{self, Preamble};
+    use apex_core::protocol::v2::ErrorCode;
+    use apex_core::protocol::wire::{self, Preamble};
     use tokio::io::AsyncWriteExt;
     use tokio::net::UnixListener;
 

@@ -1,7 +1,7 @@
 //! Describes this process's environment to a daemon on the same machine.
 
-use apex_core::message::extension::Request;
-use apex_core::message::extension::shell::{Login, ShellRequest};
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::shell::{Login, ShellRequest};
 
 use crate::path::name_of;
 

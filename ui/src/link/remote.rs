@@ -16,7 +16,7 @@ use std::process::{ExitStatus, Stdio};
 use std::str::FromStr;
 use std::time::Duration;
 
-use apex_core::wire::{Preamble, WireError};
+use apex_core::protocol::wire::{Preamble, WireError};
 use tokio::io::AsyncReadExt as _;
 use tokio::net::UnixStream;
 use tokio::process::{Child, ChildStderr, Command};

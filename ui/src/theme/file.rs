@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::io;
 
-use apex_core::term::{Colour, attribute};
+use apex_core::model::term::{Colour, attribute};
 use serde::Deserialize;
 use toml::{Spanned, Value};
 

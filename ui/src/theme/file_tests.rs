@@ -1,6 +1,6 @@
 //! Tests of theme files and of the contrast of the built-in themes.
 
-use apex_core::term::{Colour, Style};
+use apex_core::model::term::{Colour, Style};
 
 use super::file::{BUILT_IN, load};
 use super::scheme::to_rgb;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use apex_core::term::{Colour, Style, attribute};
+use apex_core::model::term::{Colour, Style, attribute};
 
 use super::rgb::{self, Rgb};
 use super::{Depth, Mark, Role, Surface, Tone};

@@ -1,6 +1,6 @@
 //! Encodes a style as the parameters of an SGR escape sequence.
 
-use apex_core::term::{Colour, Style, attribute};
+use apex_core::model::term::{Colour, Style, attribute};
 
 use super::Depth;
 use super::rgb::nearest;

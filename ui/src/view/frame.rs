@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use apex_core::decoration::Viewport;
 use apex_core::ids::{Version, ViewId};
-use apex_core::node::decorations::Store;
-use apex_core::state::State;
+use apex_core::model::decoration::Viewport;
+use apex_core::model::state::State;
+use apex_core::replica::node::decorations::Store;
 use apex_core::text::Span;
 
 use super::grid::Grid;

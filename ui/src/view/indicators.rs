@@ -1,8 +1,8 @@
 //! Paints scroll bars, and the notes at the right end of tags.
 
-use apex_core::decoration::Severity;
 use apex_core::ids::{ViewId, WindowId};
-use apex_core::state::State;
+use apex_core::model::decoration::Severity;
+use apex_core::model::state::State;
 use apex_core::text::Span;
 use unicode_width::UnicodeWidthStr as _;
 

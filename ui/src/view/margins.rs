@@ -1,6 +1,6 @@
 //! Paints what surrounds a body's text: signs, line numbers, wrap marks and end-of-line text.
 
-use apex_core::decoration::{Item, Kind, Layer, Severity};
+use apex_core::model::decoration::{Item, Kind, Layer, Severity};
 use apex_core::text::Span;
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 

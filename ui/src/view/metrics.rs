@@ -1,11 +1,11 @@
 //! Where each view's text starts and how it wraps. Painting and the mouse share these rules.
 
-use apex_core::buffer::Buffer;
-use apex_core::entry::BufferKind;
 use apex_core::ids::ViewId;
-use apex_core::node::tags::tag_name;
-use apex_core::preset;
-use apex_core::state::State;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::BufferKind;
+use apex_core::model::preset;
+use apex_core::model::state::State;
+use apex_core::replica::node::tags::tag_name;
 use apex_core::text::Span;
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 

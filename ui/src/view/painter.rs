@@ -1,7 +1,7 @@
 //! Paints the top row, the columns and their windows, skipping views that have not changed.
 
-use apex_core::entry::BufferKind;
 use apex_core::ids::ViewId;
+use apex_core::model::entry::BufferKind;
 use unicode_width::UnicodeWidthStr as _;
 
 use super::grid::Grid;

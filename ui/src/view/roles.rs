@@ -5,9 +5,9 @@
 
 use std::iter::Peekable;
 
-use apex_core::buffer::Buffer;
-use apex_core::decoration::{Kind, Layer, Severity};
-use apex_core::term::Styles;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::decoration::{Kind, Layer, Severity};
+use apex_core::model::term::Styles;
 use apex_core::text::{Span, Text};
 
 use super::Sweep;

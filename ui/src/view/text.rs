@@ -1,9 +1,9 @@
 //! Paints the text of one view.
 
-use apex_core::buffer::{Buffer, View};
-use apex_core::decoration::Layer;
 use apex_core::ids::{BufferId, Seq, Version, ViewId};
-use apex_core::term::{Term, mode};
+use apex_core::model::buffer::{Buffer, View};
+use apex_core::model::decoration::Layer;
+use apex_core::model::term::{Term, mode};
 use apex_core::text::{Span, Text};
 use unicode_width::UnicodeWidthChar as _;
 

@@ -5,17 +5,17 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::shell;
-use crate::buffer::{Buffer, OPENED_PATH};
-use crate::entry::BufferKind;
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose};
 use crate::exec::error::{Error, Result};
 use crate::exec::path::join;
-use crate::message::extension::shell::{BUILD_WINDOW, ShellRequest};
-use crate::message::extension::{Request, unsupported};
-use crate::message::{Answer, Run};
-use crate::name;
-use crate::state::State;
+use crate::model::buffer::{Buffer, OPENED_PATH};
+use crate::model::entry::BufferKind;
+use crate::model::state::State;
+use crate::protocol::v2::extension::shell::{BUILD_WINDOW, ShellRequest};
+use crate::protocol::v2::extension::{Request, unsupported};
+use crate::protocol::v2::{Answer, Run};
+use crate::text::name;
 
 pub(crate) fn build(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;

@@ -5,16 +5,16 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::files::close_diff;
-use crate::buffer::Buffer;
-use crate::entry::BufferKind;
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose};
 use crate::exec::error::{Error, Result};
 use crate::ids::ViewId;
-use crate::message::extension::history::{ChangeId, HistoryRequest, Reversal};
-use crate::message::extension::{Request, payload};
-use crate::node::rewriting::Rewrite;
-use crate::node::windows::Placement;
+use crate::model::buffer::Buffer;
+use crate::model::entry::BufferKind;
+use crate::protocol::v2::extension::history::{ChangeId, HistoryRequest, Reversal};
+use crate::protocol::v2::extension::{Request, payload};
+use crate::replica::node::rewriting::Rewrite;
+use crate::replica::node::windows::Placement;
 use crate::text::Span;
 
 const WINDOW: &str = "+Changes";

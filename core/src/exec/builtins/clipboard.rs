@@ -5,13 +5,13 @@ use alloc::format;
 use alloc::string::String;
 
 use super::shell;
-use crate::edit::Splice;
 use crate::exec::call::Call;
 use crate::exec::context::Context;
 use crate::exec::effect::UiCommand;
 use crate::exec::error::{Error, Result};
 use crate::ids::ViewId;
 use crate::text::Span;
+use crate::text::edit::Splice;
 use crate::text::lines::LineEnding;
 
 pub(crate) fn cut(cx: &mut Context<'_>, call: &Call) -> Result {

@@ -12,26 +12,28 @@ use alloc::vec::Vec;
 use self::reader::{Contents, Dump, Window};
 use super::open::{self, Target};
 use super::shell;
-use crate::edit::Splice;
-use crate::entry::{BufferKind, LayoutOp};
 use crate::exec::call::Call;
 use crate::exec::context::{Applied, Context, Purpose};
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::exec::path::join;
 use crate::ids::{BufferId, ColumnId, ViewId};
-use crate::layout::WEIGHT_DEFAULT;
-use crate::message::{Answer, ClientMessage, Run};
-use crate::name::unquote;
-use crate::node::windows::Placement;
-use crate::node::{Node, NodeError};
+use crate::model::entry::{BufferKind, LayoutOp};
+use crate::model::layout::WEIGHT_DEFAULT;
+use crate::protocol::v2::{Answer, ClientMessage, Run};
+use crate::replica::node::windows::Placement;
+use crate::replica::node::{Node, NodeError};
 use crate::text::Span;
+use crate::text::edit::Splice;
+use crate::text::name::unquote;
 
 /// Returns the dump's file name as a shell word.
 fn file(env: &Env<'_>, call: &Call) -> String {
     match call.argument.as_str() {
         "" => "\"$HOME/acme.dump\"".into(),
-        name => crate::name::quote(&join(&env.directory(call.view), &unquote(name))).into_owned(),
+        name => {
+            crate::text::name::quote(&join(&env.directory(call.view), &unquote(name))).into_owned()
+        }
     }
 }
 

@@ -18,7 +18,6 @@ use core::mem;
 use self::script::Script;
 use super::shell::{self, Variables};
 use super::{files, tools};
-use crate::command::{Command, CommandError, Source};
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose, Reply};
 use crate::exec::effect::Effect;
@@ -26,9 +25,10 @@ use crate::exec::error::{Error, Result};
 use crate::exec::path::join;
 use crate::ids::ViewId;
 use crate::limits::EDIT_LEN_MAX;
-use crate::message::{Answer, ClientMessage};
-use crate::name::{one_line, quote, unquote};
-use crate::private::is_private_name;
+use crate::protocol::v2::{Answer, ClientMessage};
+use crate::replica::private::is_private_name;
+use crate::sam::command::{Command, CommandError, Source};
+use crate::text::name::{one_line, quote, unquote};
 
 /// Exit codes of `sh` for a command that is not executable or not found.
 const NOT_RUN: [i32; 2] = [126, 127];

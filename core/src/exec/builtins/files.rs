@@ -6,18 +6,18 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::shell;
-use crate::entry::{BufferKind, SaveCause};
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose};
 use crate::exec::error::{Error, Result};
 use crate::exec::path::join;
-use crate::format::charset_of;
 use crate::ids::{BufferId, Shard, ViewId};
-use crate::message::{ClientMessage, ErrorCode, PipeInput};
-use crate::name::unquote;
-use crate::node::NodeError;
-use crate::node::windows::Placement;
+use crate::model::entry::{BufferKind, SaveCause};
+use crate::model::format::charset_of;
+use crate::protocol::v2::{ClientMessage, ErrorCode, PipeInput};
+use crate::replica::node::NodeError;
+use crate::replica::node::windows::Placement;
 use crate::text::Span;
+use crate::text::name::unquote;
 
 pub(crate) fn put(cx: &mut Context<'_>, call: &Call) -> Result {
     put_window(cx, call.view, &unquote(&call.argument), false)
@@ -169,7 +169,7 @@ fn show_diff(cx: &mut Context<'_>, buffer: BufferId) -> Result {
         at: Span::new(0, text.text().len()),
     };
     let (file, diff) = (
-        crate::name::quote(text.name()),
+        crate::text::name::quote(text.name()),
         "diff -u --label 'on disk' --label 'here' --",
     );
     let command = match charset_of(text).setting() {

@@ -5,14 +5,14 @@ use alloc::string::{String, ToString};
 use alloc::vec;
 use alloc::vec::Vec;
 
-use crate::buffer::Buffer;
 use crate::exec::call::Call;
 use crate::exec::context::Context;
 use crate::exec::effect::Effect;
 use crate::exec::error::{Error, Result};
 use crate::ids::ViewId;
-use crate::node::undoing::Direction;
-use crate::proposal::{Change, Refusal};
+use crate::model::buffer::Buffer;
+use crate::model::proposal::{Change, Refusal};
+use crate::replica::node::undoing::Direction;
 
 pub(crate) fn undo(cx: &mut Context<'_>, call: &Call) -> Result {
     step(cx, cx.env.body(call.view)?, Direction::Back, 1)

@@ -8,9 +8,9 @@ use super::{edit, shell};
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose};
 use crate::exec::error::{Error, Result};
-use crate::message::Run;
-use crate::message::extension::Request;
-use crate::message::extension::shell::ShellRequest;
+use crate::protocol::v2::Run;
+use crate::protocol::v2::extension::Request;
+use crate::protocol::v2::extension::shell::ShellRequest;
 
 pub(crate) fn local(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;

@@ -10,10 +10,10 @@ use crate::exec::location::Location;
 use crate::exec::origin;
 use crate::exec::path::join;
 use crate::ids::ViewId;
-use crate::message::Answer;
-use crate::message::extension::Request;
-use crate::message::extension::shell::{Mention, Origin, ShellRequest};
-use crate::name;
+use crate::protocol::v2::Answer;
+use crate::protocol::v2::extension::Request;
+use crate::protocol::v2::extension::shell::{Mention, Origin, ShellRequest};
+use crate::text::name;
 
 /// A location, and what its names are relative to.
 pub(super) type Reference = (Location, Origin);

@@ -9,9 +9,7 @@ use alloc::vec::Vec;
 use super::open::{self, Target};
 use super::settings::include_directories;
 use super::{locate, plumbing};
-use crate::address::user as address;
-use crate::buffer::Buffer;
-use crate::entry::BufferKind;
+use crate::editing::word::is_name_symbol;
 use crate::exec::call::Call;
 use crate::exec::context::Context;
 use crate::exec::effect::Effect;
@@ -22,10 +20,12 @@ use crate::exec::origin;
 use crate::exec::path::join;
 use crate::exec::search::{find_next, find_previous, is_word, run_at, swept, word_at};
 use crate::ids::ViewId;
-use crate::message::extension::shell::{Convention, Origin};
-use crate::name::unquote;
+use crate::model::buffer::Buffer;
+use crate::model::entry::BufferKind;
+use crate::protocol::v2::extension::shell::{Convention, Origin};
+use crate::sam::address::user as address;
+use crate::text::name::unquote;
 use crate::text::{Span, Text};
-use crate::word::is_name_symbol;
 
 /// The longest text, in characters, that is tried as a file name.
 const NAME_COUNT_MAX: u64 = 4096;

@@ -11,11 +11,6 @@ use core::ops::Range;
 use super::locate::{self, Found, Reference};
 use super::look;
 use super::open::{self, Target};
-use crate::address::user as address;
-use crate::buffer::Buffer;
-use crate::decoration::Diagnostic;
-use crate::edit::{self, Bias};
-use crate::entry::BufferKind;
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose};
 use crate::exec::effect::Effect;
@@ -23,7 +18,12 @@ use crate::exec::error::{Error, Result};
 use crate::exec::escapes;
 use crate::exec::location::{self, Location};
 use crate::ids::ViewId;
-use crate::message::extension::{Request, payload};
+use crate::model::buffer::Buffer;
+use crate::model::decoration::Diagnostic;
+use crate::model::entry::BufferKind;
+use crate::protocol::v2::extension::{Request, payload};
+use crate::sam::address::user as address;
+use crate::text::edit::{self, Bias};
 use crate::text::{Span, Text};
 
 /// How many locations are sent to the daemon at once.

@@ -6,22 +6,22 @@ use alloc::string::{String, ToString};
 use alloc::vec;
 
 use super::settings;
-use crate::address::user as address;
-use crate::buffer::Buffer;
-use crate::edit::{self, Bias};
 use crate::exec::context::{Context, Purpose, Reply};
 use crate::exec::effect::Effect;
 use crate::exec::error::{Error, Result};
 use crate::exec::path::join;
 use crate::ids::{BufferId, ViewId, WindowId};
-use crate::message::extension::Request;
-use crate::message::{Answer, ClientMessage};
-use crate::name;
-use crate::node::tags::split_tag;
-use crate::node::windows::Placement;
-use crate::private::{self, is_private_name};
-use crate::regexp::Dialect;
+use crate::model::buffer::Buffer;
+use crate::protocol::v2::extension::Request;
+use crate::protocol::v2::{Answer, ClientMessage};
+use crate::replica::node::tags::split_tag;
+use crate::replica::node::windows::Placement;
+use crate::replica::private::{self, is_private_name};
+use crate::sam::address::user as address;
+use crate::sam::regexp::Dialect;
 use crate::text::Span;
+use crate::text::edit::{self, Bias};
+use crate::text::name;
 
 /// The least number of rows for a file that is opened, if its column has room.
 const ROWS_MIN: u16 = 5;

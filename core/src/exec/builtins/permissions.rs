@@ -9,11 +9,11 @@ use crate::exec::context::{Context, Purpose, Reply};
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::ids::ViewId;
-use crate::message::extension::Request;
-use crate::message::extension::trust::Action;
-use crate::message::{Answer, ClientMessage, ToolOrder};
-use crate::name::unquote;
+use crate::protocol::v2::extension::Request;
+use crate::protocol::v2::extension::trust::Action;
+use crate::protocol::v2::{Answer, ClientMessage, ToolOrder};
 use crate::text::Span;
+use crate::text::name::unquote;
 
 /// The name of the window in which a UI asks whether to trust a project.
 pub const TRUST_WINDOW: &str = "+Trust";

@@ -12,7 +12,7 @@ use crate::exec::error::{Error, Result};
 use crate::exec::location;
 use crate::exec::rule::{Action, Rule};
 use crate::ids::ViewId;
-use crate::name::quote;
+use crate::text::name::quote;
 use crate::text::{Span, Text};
 
 /// An action with its final text.

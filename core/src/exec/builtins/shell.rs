@@ -6,14 +6,14 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::open::{self, Target};
-use crate::buffer::Buffer;
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose, Reply};
 use crate::exec::effect::Effect;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::ids::{ProcessId, TermId, ViewId};
-use crate::message::{Answer, ClientMessage, Pipe, PipeInput, PipeOutput, Run};
+use crate::model::buffer::Buffer;
+use crate::protocol::v2::{Answer, ClientMessage, Pipe, PipeInput, PipeOutput, Run};
 use crate::text::Span;
 
 /// The size of a terminal until a UI lays out its window.

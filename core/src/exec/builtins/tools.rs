@@ -2,16 +2,16 @@
 
 use alloc::boxed::Box;
 
-use crate::entry::{Exec, MetaOp};
 use crate::exec::context::Context;
 use crate::exec::effect::Effect;
 use crate::exec::env::Env;
 use crate::exec::error::Result;
 use crate::exec::search::swept;
 use crate::ids::{ExecId, RequestId, ViewId};
-use crate::message::ClientMessage;
-use crate::meta::Meta;
-use crate::plumb::{self, CLAIM_MS, DECLINED_MS};
+use crate::model::entry::{Exec, MetaOp};
+use crate::model::meta::Meta;
+use crate::model::plumb::{self, CLAIM_MS, DECLINED_MS};
+use crate::protocol::v2::ClientMessage;
 use crate::text::Span;
 
 /// Returns the metalog entry for a command. The daemon replaces its id with a higher one.

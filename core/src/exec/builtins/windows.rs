@@ -7,18 +7,18 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::open;
-use crate::buffer::Buffer;
-use crate::entry::{BufferKind, LayoutOp};
 use crate::exec::call::Call;
 use crate::exec::context::Context;
 use crate::exec::effect::Effect;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::ids::{ColumnId, Shard, Version, ViewId, WindowId};
-use crate::layout::Column;
-use crate::node::NodeError;
-use crate::node::windows::Placement;
-use crate::term::mode;
+use crate::model::buffer::Buffer;
+use crate::model::entry::{BufferKind, LayoutOp};
+use crate::model::layout::Column;
+use crate::model::term::mode;
+use crate::replica::node::NodeError;
+use crate::replica::node::windows::Placement;
 
 /// An unnamed window with fewer characters is closed without a warning, as in acme.
 const UNNAMED_COUNT_MAX: u64 = 100;
@@ -193,7 +193,7 @@ fn warn_of_losses(
     }
     // The status line shows only the first line.
     if !warnings.is_empty() && unsaved.len() > 1 {
-        let names = crate::name::list(&unsaved.into_values().collect::<Vec<_>>());
+        let names = crate::text::name::list(&unsaved.into_values().collect::<Vec<_>>());
         warnings = format!("{command} again to discard the changes in {names}\n{warnings}");
     }
     if warnings.is_empty() {

@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use crate::name::Word;
+use crate::text::name::Word;
 
 /// The directory in which the command line starts.
 pub(super) const HERE: &str = ".";

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::announcement::Announcement;
 use super::command_line::{CommandLine, HERE, resolve};
-use crate::message::extension::shell::Reach;
+use crate::protocol::v2::extension::shell::Reach;
 
 /// The most directories that are remembered of each kind.
 pub(super) const DIRECTORY_COUNT_MAX: usize = 64;

@@ -1,7 +1,7 @@
 //! A session as one file: its bytes, what is in it, and what becomes of it on the way.
 
 use super::*;
-use crate::entry::APPLY_VERSION;
+use crate::model::entry::APPLY_VERSION;
 
 const NAME: &str = "x.apex";
 

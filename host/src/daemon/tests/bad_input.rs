@@ -1,13 +1,13 @@
 //! What peers send wrong.
 
 use apex_core::bytes::Bytes;
-use apex_core::edit::Splice;
-use apex_core::entry::{AttachmentKind, BufferOp, Entry, LayoutOp, Op};
 use apex_core::ids::{Epoch, RequestId, Seq, Shard};
 use apex_core::limits;
-use apex_core::message::{ClientMessage, ErrorCode, Query, ServerMessage};
+use apex_core::model::entry::{AttachmentKind, BufferOp, Entry, LayoutOp, Op};
+use apex_core::protocol::v2::{ClientMessage, ErrorCode, Query, ServerMessage};
+use apex_core::protocol::wire::{self, Preamble};
 use apex_core::text::Span;
-use apex_core::wire::{self, Preamble};
+use apex_core::text::edit::Splice;
 
 use super::{TestDaemon, test};
 
@@ -182,7 +182,7 @@ fn a_tool_cannot_append_or_put() {
                 epoch: Epoch::default(),
                 path: Some("/tmp/never-written".into()),
                 is_forced: true,
-                cause: apex_core::entry::SaveCause::Put,
+                cause: apex_core::model::entry::SaveCause::Put,
             })
             .await;
         assert_eq!(answer.unwrap_err().code, ErrorCode::Fenced);

@@ -2,16 +2,16 @@
 
 use std::os::unix::fs::PermissionsExt as _;
 
-use apex_core::edit::Splice;
-use apex_core::entry::SaveCause;
 use apex_core::ids::{BufferId, GroupId, RequestId, Seq, Shard, ViewId};
 use apex_core::limits;
-use apex_core::message::{
+use apex_core::model::entry::SaveCause;
+use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::{
     Answer, ClientMessage, ErrorCode, ErrorMessage, Query, Run, ServerMessage, SessionName,
 };
-use apex_core::node::windows::Placement;
-use apex_core::proposal::Change;
+use apex_core::replica::node::windows::Placement;
 use apex_core::text::Span;
+use apex_core::text::edit::Splice;
 
 use super::{Party, TestDaemon, test};
 use crate::config::OUTLET_LEN_MAX;

@@ -3,10 +3,10 @@
 use std::fs;
 use std::path::PathBuf;
 
-use apex_core::buffer::Buffer;
-use apex_core::format::{Eol, FormatError, Reformat};
 use apex_core::ids::{BufferId, Shard, ViewId};
-use apex_core::message::{ClientMessage, Query};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::format::{Eol, FormatError, Reformat};
+use apex_core::protocol::v2::{ClientMessage, Query};
 use apex_core::text::Span;
 
 use super::files::{is_modified, put, type_at, window_on};

@@ -3,8 +3,8 @@
 use std::fs;
 use std::os::unix::fs::symlink;
 
-use apex_core::entry::BufferOp;
-use apex_core::message::ClientMessage;
+use apex_core::model::entry::BufferOp;
+use apex_core::protocol::v2::ClientMessage;
 
 use super::files::{put, type_at, window_on};
 use super::{TestDaemon, test};

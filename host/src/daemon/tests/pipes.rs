@@ -4,10 +4,10 @@ use std::fmt::Write as _;
 
 use apex_core::ids::{BufferId, ProcessId, RequestId, Shard, Version, ViewId};
 use apex_core::limits::YIELD_LEN_MAX;
-use apex_core::message::{
+use apex_core::protocol::v2::{
     Answer, ClientMessage, ErrorCode, ErrorMessage, Pipe, PipeInput, PipeOutput,
 };
-use apex_core::node::windows::Placement;
+use apex_core::replica::node::windows::Placement;
 use apex_core::text::Span;
 
 use super::{Party, TestDaemon, test};

@@ -3,7 +3,7 @@
 use std::fs;
 
 use apex_core::ids::{BufferId, RequestId};
-use apex_core::message::{Answer, ClientMessage, ErrorCode};
+use apex_core::protocol::v2::{Answer, ClientMessage, ErrorCode};
 
 use super::files::{is_modified, put, type_at, window_on};
 use super::{Party, TestDaemon, test};

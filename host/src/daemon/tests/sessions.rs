@@ -1,13 +1,13 @@
 //! Sessions by name, and the daemon's end.
 
-use apex_core::edit::Splice;
-use apex_core::entry::AttachmentKind;
 use apex_core::ids::{RequestId, Shard, ViewId};
-use apex_core::message::{
+use apex_core::model::entry::AttachmentKind;
+use apex_core::protocol::v2::{
     Answer, ClientMessage, ErrorCode, Query, Run, ServerMessage, SessionName, Takeover,
 };
-use apex_core::node::client::ui_hello;
+use apex_core::replica::client::ui_hello;
 use apex_core::text::Span;
+use apex_core::text::edit::Splice;
 
 use super::{HANG, Peer, TestDaemon, test};
 
@@ -156,7 +156,7 @@ fn what_was_not_put_is_there_when_the_next_daemon_begins() {
         ui.until(|ui| ui.client.node().unwrap().leads(Shard::Buffer(buffer)))
             .await;
         let column = ui.node().active_column().unwrap().id;
-        let placement = apex_core::node::windows::Placement::Column(column);
+        let placement = apex_core::replica::node::windows::Placement::Column(column);
         let window = ui.node().new_window(buffer, placement).unwrap();
         let group = ui.node().new_group();
         let splice = Splice::new(Span::at(0), "not put");

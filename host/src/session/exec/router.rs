@@ -5,15 +5,15 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use apex_core::entry::{Exec, MetaOp};
 use apex_core::exec::{is_tool_command, sets_variables};
 use apex_core::ids::{AttachmentId, ConnectionId, ExecId, Millis, SERVER, Shard, ViewId};
 use apex_core::limits;
-use apex_core::message::extension::exec::{Mode, Packet, Report, Submission};
-use apex_core::message::{Answer, ErrorCode, ErrorMessage};
-use apex_core::node::authority::{Asker, Authority, Output};
-use apex_core::node::{Node, NodeError};
-use apex_core::proposal::Change;
+use apex_core::model::entry::{Exec, MetaOp};
+use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::extension::exec::{Mode, Packet, Report, Submission};
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_core::replica::authority::{Asker, Authority, Output};
+use apex_core::replica::node::{Node, NodeError};
 
 use super::tool_calls::{Call, ToolCalls};
 
@@ -357,7 +357,7 @@ fn log(
     let version = node
         .state()
         .buffer(buffer)
-        .map(apex_core::buffer::Buffer::version)
+        .map(apex_core::model::buffer::Buffer::version)
         .unwrap_or_default();
     let id = node.new_exec();
     let exec = Exec {

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use apex_core::ids::{AttachmentId, ConnectionId, ExecId};
-use apex_core::message::extension::exec::{Mode, Packet, Report};
-use apex_core::message::{ErrorCode, ErrorMessage};
-use apex_core::node::authority::{Asker, Authority, Output};
+use apex_core::protocol::v2::extension::exec::{Mode, Packet, Report};
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_core::replica::authority::{Asker, Authority, Output};
 
 use crate::seam::tools::CommandEvent;
 

@@ -2,22 +2,22 @@
 
 use std::collections::VecDeque;
 
-use apex_core::buffer::Buffer;
-use apex_core::edit::{self, Splice};
-use apex_core::entry::BufferKind;
-use apex_core::format::{ENCODING, EOL, EolCounts};
 use apex_core::ids::BufferId;
-use apex_core::message::{ErrorCode, ErrorMessage};
-use apex_core::state::State;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::BufferKind;
+use apex_core::model::format::{ENCODING, EOL, EolCounts};
+use apex_core::model::state::State;
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_core::text::Text;
+use apex_core::text::edit::{self, Splice};
 use rustix::io::Errno;
 
 use super::merging;
 use crate::diff::{TEXT_LEN_MAX, differences};
-use crate::disk::{self, DiskError};
-use crate::files::decoding::TextFile;
-use crate::files::{self, Found, Known};
 use crate::session::{listing, lookup, merge_mark};
+use crate::storage::disk::{self, DiskError};
+use crate::storage::files::decoding::TextFile;
+use crate::storage::files::{self, Found, Known};
 
 /// What makes a buffer match the disk.
 #[derive(Debug, Default)]

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::buffer::Buffer;
-use apex_core::entry::{BufferOp, MetaOp, Op};
 use apex_core::ids::{BufferId, Shard};
 use apex_core::log::SharedRecord;
-use apex_core::state::State;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{BufferOp, MetaOp, Op};
+use apex_core::model::state::State;
 use apex_core::text::Text;
 use apex_core::text::lines::{BOM, LineEnding};
 use similar::{DiffOp, TextMerge};

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use apex_core::entry::{AttachmentKind, BufferOp, MetaOp, Op};
 use apex_core::ids::{AttachmentId, GroupId, Millis, SERVER};
 use apex_core::log::SharedRecord;
-use apex_core::message::extension::agent;
-use apex_core::node::decide::COMMAND_PREFIX;
-use apex_core::state::State;
+use apex_core::model::entry::{AttachmentKind, BufferOp, MetaOp, Op};
+use apex_core::model::state::State;
+use apex_core::protocol::v2::extension::agent;
+use apex_core::replica::node::decide::COMMAND_PREFIX;
 
 const RECORD_COUNT_MAX: usize = 8192;
 

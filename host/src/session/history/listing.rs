@@ -4,8 +4,8 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use apex_core::ids::{GroupId, Millis};
-use apex_core::message::extension::history::ChangeId;
-use apex_core::state::State;
+use apex_core::model::state::State;
+use apex_core::protocol::v2::extension::history::ChangeId;
 use apex_core::text::{Span, Text};
 
 use super::authors::Authors;

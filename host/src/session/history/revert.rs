@@ -2,14 +2,14 @@
 
 use std::collections::VecDeque;
 
-use apex_core::buffer::Buffer;
-use apex_core::buffer::history::Standing;
-use apex_core::edit::{self, Composition, Splice};
 use apex_core::ids::GroupId;
-use apex_core::message::extension::history::{ChangeId, Reversal};
-use apex_core::message::{ErrorCode, ErrorMessage};
-use apex_core::state::State;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::buffer::history::Standing;
+use apex_core::model::state::State;
+use apex_core::protocol::v2::extension::history::{ChangeId, Reversal};
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_core::text::Text;
+use apex_core::text::edit::{self, Composition, Splice};
 use similar::TextMerge;
 
 use super::steps::{self, Step};

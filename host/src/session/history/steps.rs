@@ -1,10 +1,10 @@
 //! Reconstructs earlier texts of a buffer from its undo history.
 
-use apex_core::buffer::Buffer;
-use apex_core::edit::{self, Composition, Splice};
-use apex_core::entry::BufferKind;
 use apex_core::ids::{GroupId, Version};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::BufferKind;
 use apex_core::text::Text;
+use apex_core::text::edit::{self, Composition, Splice};
 
 use crate::diff::TEXT_LEN_MAX;
 

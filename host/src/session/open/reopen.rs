@@ -3,13 +3,13 @@
 //! A tool or an agent may have loaded it without a window long ago. The user cannot see that, and
 //! expects the text that is on disk now.
 
-use apex_core::buffer::Buffer;
-use apex_core::entry::BufferKind;
 use apex_core::ids::BufferId;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::BufferKind;
 
 use super::Opener;
-use crate::files::{self, Known};
 use crate::session::Session;
+use crate::storage::files::{self, Known};
 
 #[derive(Debug)]
 pub(in crate::session) struct Reopen {

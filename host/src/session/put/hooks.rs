@@ -5,10 +5,10 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use apex_core::entry::SaveCause;
 use apex_core::ids::{AttachmentId, BufferId, Millis};
-use apex_core::message::extension::payload;
-use apex_core::node::authority::{Asker, Authority, Output};
+use apex_core::model::entry::SaveCause;
+use apex_core::protocol::v2::extension::payload;
+use apex_core::replica::authority::{Asker, Authority, Output};
 
 use super::Put;
 use crate::seam::tools::PendingPut;

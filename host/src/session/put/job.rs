@@ -5,21 +5,21 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard};
 
-use apex_core::buffer::Buffer;
-use apex_core::charset::{Charset, EncodeError, NonAscii};
-use apex_core::entry::BufferKind;
-use apex_core::format::{self, Eol, EolCounts};
 use apex_core::ids::BufferId;
-use apex_core::message::{ErrorCode, ErrorMessage};
-use apex_core::state::State;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::BufferKind;
+use apex_core::model::format::{self, Eol, EolCounts};
+use apex_core::model::state::State;
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_core::text::charset::{Charset, EncodeError, NonAscii};
 use apex_core::text::lines::BOM;
 use apex_core::text::{Span, Text};
 
-use crate::disk::save::save;
-use crate::disk::{self, DiskError, Written};
-use crate::files::{self, Found, GuardError, Known, Reader, paths};
 use crate::lock::lock;
 use crate::session::{lookup, merge_mark};
+use crate::storage::disk::save::save;
+use crate::storage::disk::{self, DiskError, Written};
+use crate::storage::files::{self, Found, GuardError, Known, Reader, paths};
 
 /// One write.
 pub(super) struct Job {

@@ -1,8 +1,8 @@
 //! Tells tools when their buffer leases begin and end.
 
 use apex_core::ids::{AttachmentId, BufferId, Millis, Shard};
-use apex_core::message::{Answer, ErrorCode, ErrorMessage};
-use apex_core::node::authority::{Asker, Authority, Output};
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_core::replica::authority::{Asker, Authority, Output};
 
 use crate::session::Session;
 

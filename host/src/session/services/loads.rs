@@ -5,15 +5,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use apex_core::ids::{AttachmentId, BufferId};
-use apex_core::message::{Answer, ErrorCode, ErrorMessage};
-use apex_core::node::authority::Asker;
-use apex_core::proposal::Change;
-use apex_core::state::State;
+use apex_core::model::proposal::Change;
+use apex_core::model::state::State;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_core::replica::authority::Asker;
 
-use crate::files::paths;
 use crate::project::buffers::Buffers;
 use crate::session::open::Opener;
 use crate::session::{OnDecided, Session, lookup};
+use crate::storage::files::paths;
 
 const FILE_LEN_MAX: u64 = 64 << 20;
 /// How many unloads are proposed at once, so that they never fill the queue of proposals.

@@ -5,22 +5,22 @@ use std::fs;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
-use apex_core::buffer::Buffer;
-use apex_core::entry::{SaveCause, Saved};
 use apex_core::ids::BufferId;
-use apex_core::message::{Answer, ErrorCode, ErrorMessage};
-use apex_core::node::authority::Asker;
-use apex_core::proposal::{Change, Landed};
-use apex_core::state::State;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{SaveCause, Saved};
+use apex_core::model::proposal::{Change, Landed};
+use apex_core::model::state::State;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_core::replica::authority::Asker;
 use rustix::fs::{CWD, RenameFlags, renameat_with};
 use rustix::io::Errno;
 
-use crate::files::{name_of, paths};
 use crate::project::buffers::Buffers;
 use crate::project::is_vcs_metadata;
 use crate::seam::tools::FileOperation;
 use crate::session::open::NO_CONTENT;
 use crate::session::{OnDecided, Session, lookup};
+use crate::storage::files::{name_of, paths};
 
 #[derive(Debug, Default)]
 pub(super) struct Operations {
@@ -183,7 +183,7 @@ fn rename(
         Err(Errno::INVAL | Errno::NOSYS) if to.symlink_metadata().is_err() => fs::rename(from, to)?,
         result => result.map_err(io::Error::from)?,
     }
-    crate::disk::sync_dir(to);
+    crate::storage::disk::sync_dir(to);
     Ok(names)
 }
 
@@ -230,7 +230,7 @@ fn buffers_under<'a>(
     lookup::on_disk(state).filter_map(move |(id, buffer)| {
         let names = [
             paths::canonical(buffer.name()),
-            crate::files::path_of(buffer.name()),
+            crate::storage::files::path_of(buffer.name()),
         ];
         let rest = names.iter().find_map(|name| name.strip_prefix(path).ok())?;
         Some((id, buffer, rest.to_owned()))

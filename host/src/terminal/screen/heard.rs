@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use memchr::memmem;
 
-use crate::files;
+use crate::storage::files;
 
 /// What a sequence begins with.
 const START: &[u8] = b"\x1b]";

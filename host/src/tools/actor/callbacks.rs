@@ -1,11 +1,11 @@
 //! Delivers the session's responses and other queued callbacks to the instance.
 
-use apex_core::entry::BufferKind;
 use apex_core::ids::{BufferId, RequestId};
-use apex_core::message::{Answer, ErrorMessage};
+use apex_core::model::entry::BufferKind;
+use apex_core::protocol::v2::{Answer, ErrorMessage};
 
 use super::{Actor, End, Life};
-use crate::files::path_of;
+use crate::storage::files::path_of;
 use crate::tools::bindings::wit::editor::Host as _;
 use crate::tools::bindings::wit::files;
 use crate::tools::callbacks::Callback;

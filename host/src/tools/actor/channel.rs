@@ -1,7 +1,7 @@
 //! Passes messages from UIs to the tool's instance.
 
 use apex_core::ids::AttachmentId;
-use apex_core::message::extension::channel::ToTool;
+use apex_core::protocol::v2::extension::channel::ToTool;
 
 use super::super::callbacks::Callback;
 use super::super::imports::overlays;

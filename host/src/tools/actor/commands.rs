@@ -1,6 +1,6 @@
 //! The commands that a tool offers, when somebody executes them.
 
-use apex_core::entry::Exec;
+use apex_core::model::entry::Exec;
 
 use super::super::bindings::{code, error};
 use super::super::events;
@@ -14,7 +14,7 @@ impl Actor {
             let version = self
                 .seen
                 .buffer(exec.buffer)
-                .map(apex_core::buffer::Buffer::version);
+                .map(apex_core::model::buffer::Buffer::version);
             if version.is_some_and(|version| version < exec.version) {
                 return Ok(());
             }

@@ -5,14 +5,14 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
-use apex_core::buffer::{Buffer, errors_name};
-use apex_core::entry::{AttachmentKind, Exec, MetaOp};
 use apex_core::ids::{AttachmentId, ExecId, NoticeId, ProposalId, RequestId, RuleId, ViewId};
-use apex_core::message::ClientMessage;
-use apex_core::meta::{Rule, command_setting};
-use apex_core::plumb;
-use apex_core::proposal::{Atomicity, Change, Proposal};
-use apex_core::state::State;
+use apex_core::model::buffer::{Buffer, errors_name};
+use apex_core::model::entry::{AttachmentKind, Exec, MetaOp};
+use apex_core::model::meta::{Rule, command_setting};
+use apex_core::model::plumb;
+use apex_core::model::proposal::{Atomicity, Change, Proposal};
+use apex_core::model::state::State;
+use apex_core::protocol::v2::ClientMessage;
 use tokio::time::Instant;
 
 use super::super::bindings::exports::commands::Command;

@@ -3,8 +3,8 @@
 //! The owners of rules have their turns in the order of the rules. Each reads in the metalog what
 //! the one before it said, so that no two tools answer one look.
 
-use apex_core::entry::Exec;
-use apex_core::plumb::{self, CLAIM_MS, DECLINED_MS};
+use apex_core::model::entry::Exec;
+use apex_core::model::plumb::{self, CLAIM_MS, DECLINED_MS};
 use tokio::time::{Duration, Instant};
 
 use super::{Actor, End, Life};

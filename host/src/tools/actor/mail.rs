@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use apex_core::ids::ConnectionId;
-use apex_core::message::ServerMessage;
+use apex_core::protocol::v2::ServerMessage;
 use tokio::sync::mpsc;
 
 use crate::lock::lock;

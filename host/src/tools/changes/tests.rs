@@ -1,4 +1,4 @@
-use apex_core::proposal::Landed as CoreLanded;
+use apex_core::model::proposal::Landed as CoreLanded;
 
 use super::super::grants::Standing;
 use super::super::manifest::Manifest;

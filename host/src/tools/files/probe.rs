@@ -3,8 +3,8 @@
 use std::io::ErrorKind;
 use std::path::Path;
 
-use crate::disk::{self, Digest};
-use crate::files::{self, Found, Known};
+use crate::storage::disk::{self, Digest};
+use crate::storage::files::{self, Found, Known};
 
 /// The contents found at a path.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -1,11 +1,11 @@
 use std::fs;
 use std::path::PathBuf;
 
-use apex_core::entry::{BufferOp, SaveCause, Saved};
+use apex_core::model::entry::{BufferOp, SaveCause, Saved};
 
 use super::super::testing::Script;
 use super::*;
-use crate::disk::testing::TempDir;
+use crate::storage::disk::testing::TempDir;
 
 const BUFFER: BufferId = BufferId::new(7);
 

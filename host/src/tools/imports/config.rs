@@ -2,8 +2,8 @@
 
 use toml::Value;
 
-use crate::files::name_of;
 use crate::project;
+use crate::storage::files::name_of;
 use crate::tools::bindings::wit::config::{Host, UserFile};
 use crate::tools::bindings::wit::types::Error;
 use crate::tools::bindings::{code, error};

@@ -1,7 +1,7 @@
 //! The `decorations` and `viewports` interfaces.
 
-use apex_core::decoration::{Item, Kind, Layer, LayerId, Severity};
 use apex_core::ids::{BufferId, Version};
+use apex_core::model::decoration::{Item, Kind, Layer, LayerId, Severity};
 use apex_core::text::Span;
 
 use super::super::bindings::wit::decorations::{self, Decoration};

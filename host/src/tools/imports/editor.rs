@@ -1,8 +1,8 @@
 //! The `editor` interface.
 
-use apex_core::entry::{AttachmentKind, BufferKind};
 use apex_core::ids::{AttachmentId, BufferId, ViewId, WindowId};
-use apex_core::message::extension::exec::{Mode, Submission};
+use apex_core::model::entry::{AttachmentKind, BufferKind};
+use apex_core::protocol::v2::extension::exec::{Mode, Submission};
 
 use crate::seam::tools::ToolRequest;
 use crate::tools::bindings::wit::editor::Host;
@@ -92,7 +92,7 @@ impl Host for Guest {
             "bytes in a key or value",
         )?;
         let prefix = format!("tool.{}.", self.identity.tool);
-        if key != apex_core::language::SETTING && !key.starts_with(&prefix) {
+        if key != apex_core::editing::language::SETTING && !key.starts_with(&prefix) {
             return Err(error(
                 code::NOT_GRANTED,
                 format!("the key must be `language` or start with `{prefix}`"),

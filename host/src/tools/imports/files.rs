@@ -6,15 +6,15 @@ mod jobs;
 use std::sync::Arc;
 
 use apex_core::ids::BufferId;
-use apex_core::state::State;
+use apex_core::model::state::State;
 
 use self::jobs::{Job, Work};
 use super::editor::{ask, begin, check_limit, notify};
-use crate::files::decoding::TextFile;
-use crate::files::{self, Found, name_of};
 use crate::project::buffers::Buffers;
 use crate::project::{self, search};
 use crate::seam::tools::{FileOperation, ToolRequest};
+use crate::storage::files::decoding::TextFile;
+use crate::storage::files::{self, Found, name_of};
 use crate::tools::bindings::wit::files::{Host, Query};
 use crate::tools::bindings::wit::types::Error;
 use crate::tools::bindings::{code, error};
@@ -63,7 +63,7 @@ impl Host for Guest {
         if Buffers::of(&daemon_state(&self.identity)?, |_| false).is_private(&path) {
             return Err(error(code::REFUSED, format!("{name} is private")));
         }
-        let failed = |why: crate::disk::DiskError| error(code::FAILED, why.to_string());
+        let failed = |why: crate::storage::disk::DiskError| error(code::FAILED, why.to_string());
         let Found::File(reader) = files::find(&path).map_err(failed)? else {
             return Err(error(code::NOT_FOUND, format!("{name} is not a file")));
         };

@@ -1,10 +1,10 @@
 //! The `overlays` interface: permissions, limits and conversion to the wire format.
 
-use apex_core::edit::Splice;
 use apex_core::ids::{AttachmentId, BufferId, Version, ViewId, WindowId};
 use apex_core::limits::NAME_LEN_MAX;
-use apex_core::message::extension::channel::ToTool;
-use apex_core::message::extension::overlay::{self, Event, Update};
+use apex_core::protocol::v2::extension::channel::ToTool;
+use apex_core::protocol::v2::extension::overlay::{self, Event, Update};
+use apex_core::text::edit::Splice;
 
 use super::super::bindings::wit::overlays::{Completion, Host, Item, Picker, Popup};
 use super::super::bindings::wit::types::{self, Error};

@@ -14,7 +14,8 @@ use super::super::manifest::Cap;
 use super::super::programs::{self, Program};
 use super::super::trust_gate;
 use crate::environment::Environment;
-use crate::{files, project};
+use crate::project;
+use crate::storage::files;
 
 impl Guest {
     /// Returns the part of the project's environment that the tool's permissions give a program.

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use apex_core::entry::BufferKind;
-use apex_core::indent::{self, Indent};
+use apex_core::editing::indent::{self, Indent};
+use apex_core::model::entry::BufferKind;
 
 use super::super::bindings::wit::project::{ConfigFile, Host};
 use super::super::bindings::wit::types::Error;
@@ -12,8 +12,8 @@ use super::super::bindings::{code, error};
 use super::super::guest::Guest;
 use super::super::manifest::Cap;
 use super::super::trust_gate;
-use crate::files::{name_of, path_of};
 use crate::project;
+use crate::storage::files::{name_of, path_of};
 
 /// The files that a tool may read without `dir.read`. None of these formats is for credentials.
 const CONFIG_NAMES: &[&str] = &[
@@ -44,7 +44,7 @@ impl Host for Guest {
             settings.retain(|key, _| !key.starts_with("editorconfig."));
             settings.extend(project::settings(&path));
         }
-        if let Some(name) = apex_core::language::name_of(buffer) {
+        if let Some(name) = apex_core::editing::language::name_of(buffer) {
             settings.insert("language".into(), name.into());
         }
         let (style, size) = match indent::of(buffer) {

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use apex_core::message::{Answer, ErrorCode, ErrorMessage, ToolInfo, ToolOrder};
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, ToolInfo, ToolOrder};
 
 use super::super::grants::{Extent, Grants, GrantsError, Standing, is_same};
 use super::super::install::{InstallError, Installed};

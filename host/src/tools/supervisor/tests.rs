@@ -94,7 +94,7 @@ async fn a_file_that_is_replaced_while_it_compiles_counts_as_it_lies_there_last(
 
 #[tokio::test]
 async fn granted_tools_compile_first_and_then_small_ones() {
-    let temp = crate::disk::testing::TempDir::new();
+    let temp = crate::storage::disk::testing::TempDir::new();
     let (mut supervisor, _) = supervisor(temp.path());
     let permits = supervisor.loader.as_ref().unwrap().permits();
     permits.forget_permits(usize::MAX);

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use apex_core::ids::SessionId;
-use apex_core::meta::Grant;
+use apex_core::model::meta::Grant;
 use tokio::time::{Instant, sleep_until};
 
 use super::super::grants::{Grants, Rights, Standing};

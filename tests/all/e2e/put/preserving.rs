@@ -4,7 +4,7 @@ use std::fs::{self, Permissions};
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, chown, symlink};
 use std::path::Path;
 
-use apex_core::entry::SaveCause;
+use apex_core::model::entry::SaveCause;
 use apex_tests::harness::disk::Disk;
 use apex_tests::harness::{Home, Peer, Pty, skip};
 use rustix::fs::{XattrFlags, getxattr, setxattr};

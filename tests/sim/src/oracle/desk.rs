@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use apex_core::bytes::Bytes;
-use apex_core::entry::{MetaOp, Op};
 use apex_core::ids::{AttachmentId, SERVER, Shard};
-use apex_core::state::State;
-use apex_core::wire;
+use apex_core::model::entry::{MetaOp, Op};
+use apex_core::model::state::State;
+use apex_core::protocol::wire;
 
 use super::logs::Logs;
 use super::{Failure, hold};

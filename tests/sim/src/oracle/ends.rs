@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::entry::Body;
 use apex_core::ids::{AttachmentId, SERVER, Shard};
-use apex_core::message::ShardHash;
-use apex_core::state::State;
+use apex_core::model::entry::Body;
+use apex_core::model::state::State;
+use apex_core::protocol::v2::ShardHash;
 
 use super::logs::Logs;
 use super::{Failure, hold};

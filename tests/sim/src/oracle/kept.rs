@@ -4,11 +4,11 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::entry::{MetaOp, Op};
 use apex_core::ids::{AttachmentId, Epoch, Place, ProposalId, SERVER, Shard};
 use apex_core::journal::{Checkpoint, Item, Marks, Reserved};
 use apex_core::log::Record;
-use apex_core::message::ServerMessage;
+use apex_core::model::entry::{MetaOp, Op};
+use apex_core::protocol::v2::ServerMessage;
 
 use super::{Failure, hold};
 

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use apex_core::bytes::Bytes;
-use apex_core::entry::{AttachmentKind, ChainHash, MetaOp, Op};
 use apex_core::ids::{AttachmentId, ConnectionId, Epoch, SERVER, Shard};
 use apex_core::log::{Record, SharedRecord};
-use apex_core::message::{AckMark, Mark, ServerMessage};
-use apex_core::wire;
+use apex_core::model::entry::{AttachmentKind, ChainHash, MetaOp, Op};
+use apex_core::protocol::v2::{AckMark, Mark, ServerMessage};
+use apex_core::protocol::wire;
 
 use super::kept::Heads;
 use super::{Failure, hold};

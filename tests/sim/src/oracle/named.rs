@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use apex_core::ids::BufferId;
-use apex_core::state::State;
+use apex_core::model::state::State;
 
 use super::{Failure, hold};
 

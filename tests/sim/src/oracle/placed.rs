@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::entry::{BufferKind, BufferOp, LayoutOp, Op};
 use apex_core::ids::{BufferId, ColumnId, Shard, WindowId};
-use apex_core::state::State;
-use apex_core::wire;
+use apex_core::model::entry::{BufferKind, BufferOp, LayoutOp, Op};
+use apex_core::model::state::State;
+use apex_core::protocol::wire;
 
 use super::logs::Logs;
 use super::typed::Typed;
@@ -34,7 +34,7 @@ pub(crate) fn end(
         }
     }
     let columns = layout.columns.iter();
-    let windows = |column: &apex_core::layout::Column| {
+    let windows = |column: &apex_core::model::layout::Column| {
         let windows = column.windows.iter().map(|slot| slot.window);
         (column.id, windows.collect())
     };

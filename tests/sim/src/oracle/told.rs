@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use apex_core::bytes::Bytes;
-use apex_core::entry::{BufferOp, MetaOp, Op};
 use apex_core::ids::{AttachmentId, BufferId, ProposalId, RequestId, Shard};
 use apex_core::log::SharedRecord;
-use apex_core::proposal::{Change, Outcome, Proposal, Refusal};
-use apex_core::wire;
+use apex_core::model::entry::{BufferOp, MetaOp, Op};
+use apex_core::model::proposal::{Change, Outcome, Proposal, Refusal};
+use apex_core::protocol::wire;
 
 use super::{Failure, hold};
 

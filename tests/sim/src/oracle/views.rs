@@ -1,9 +1,9 @@
 //! Selections stay between the characters that they stood between.
 
-use apex_core::buffer::View;
 use apex_core::ids::ViewId;
-use apex_core::node::Node;
-use apex_core::proposal::{Change, Proposal};
+use apex_core::model::buffer::View;
+use apex_core::model::proposal::{Change, Proposal};
+use apex_core::replica::node::Node;
 
 use super::{Failure, hold};
 

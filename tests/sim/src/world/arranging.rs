@@ -1,10 +1,10 @@
 //! Columns and windows, as users arrange them at their screens.
 
-use apex_core::entry::{Body, LayoutOp};
 use apex_core::ids::{BufferId, ColumnId, Shard, ViewId, WindowId};
-use apex_core::layout::Column;
-use apex_core::node::windows::Placement;
-use apex_core::node::{Node, NodeError};
+use apex_core::model::entry::{Body, LayoutOp};
+use apex_core::model::layout::Column;
+use apex_core::replica::node::windows::Placement;
+use apex_core::replica::node::{Node, NodeError};
 
 use super::World;
 use super::users::text_of;

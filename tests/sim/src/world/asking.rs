@@ -1,9 +1,9 @@
 //! What parties ask of the metalog: settings, notices, plumb rules, executions.
 
-use apex_core::entry::{AttachmentKind, Exec, MetaOp};
 use apex_core::ids::{AttachmentId, ExecId, NoticeId, RuleId, ViewId};
-use apex_core::message::{Answer, ClientMessage, ErrorMessage};
-use apex_core::node::Node;
+use apex_core::model::entry::{AttachmentKind, Exec, MetaOp};
+use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage};
+use apex_core::replica::node::Node;
 use apex_core::text::Span;
 
 use super::World;

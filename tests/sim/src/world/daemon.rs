@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use apex_core::bytes::Bytes;
-use apex_core::entry::{AttachmentKind, BufferOp, Op};
 use apex_core::ids::{ConnectionId, Secret, Shard};
-use apex_core::message::{ClientMessage, Hello, ServerMessage, Takeover, Welcome};
-use apex_core::node::authority::Output;
-use apex_core::wire::encode_server;
+use apex_core::model::entry::{AttachmentKind, BufferOp, Op};
+use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage, Takeover, Welcome};
+use apex_core::protocol::wire::encode_server;
+use apex_core::replica::authority::Output;
 
 use super::{Event, World};
 use crate::oracle::hold;

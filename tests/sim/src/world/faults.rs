@@ -1,7 +1,7 @@
 //! Faults, and parties that come and go.
 
-use apex_core::entry::AttachmentKind;
-use apex_core::message::ClientMessage;
+use apex_core::model::entry::AttachmentKind;
+use apex_core::protocol::v2::ClientMessage;
 
 use super::{Event, World};
 use crate::plan::{Kind, Step};
@@ -165,7 +165,7 @@ impl World {
             return false;
         };
         let tool = self.processes.get(&id).and_then(|p| p.client.node());
-        let Some(tool) = tool.map(apex_core::node::Node::attachment) else {
+        let Some(tool) = tool.map(apex_core::replica::node::Node::attachment) else {
             return false;
         };
         let ms = (!random.percent(25)).then(|| random.range(50, 6_000));

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::edit::{self, Splice};
-use apex_core::entry::{BufferKind, BufferOp, SaveCause, Saved};
 use apex_core::ids::{AttachmentId, BufferId, Epoch, ProposalId, Shard, Version};
-use apex_core::message::{Answer, ErrorCode, ErrorMessage, PipeInput};
-use apex_core::node::authority::{Asker, HostRequest};
-use apex_core::proposal::{Change, Outcome};
+use apex_core::model::entry::{BufferKind, BufferOp, SaveCause, Saved};
+use apex_core::model::proposal::{Change, Outcome};
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, PipeInput};
+use apex_core::replica::authority::{Asker, HostRequest};
+use apex_core::text::edit::{self, Splice};
 use apex_core::text::{Span, Text};
 
 use super::{Event, World};

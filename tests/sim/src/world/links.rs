@@ -1,11 +1,11 @@
 //! Connections: made, carrying bytes, broken.
 
-use apex_core::entry::AttachmentKind;
 use apex_core::ids::ConnectionId;
-use apex_core::message::{ClientMessage, ServerMessage, Takeover};
-use apex_core::node::Node;
-use apex_core::proposal::Change;
-use apex_core::wire::encode_client;
+use apex_core::model::entry::AttachmentKind;
+use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::{ClientMessage, ServerMessage, Takeover};
+use apex_core::protocol::wire::encode_client;
+use apex_core::replica::node::Node;
 
 use super::{Event, World};
 use crate::oracle::{hold, views};

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::entry::{AttachmentKind, BufferOp, Op};
 use apex_core::ids::{ConnectionId, Incarnation, Place, Seq, Shard};
 use apex_core::journal::{JournalError, Kept};
-use apex_core::node::Node;
-use apex_core::node::authority::Authority;
-use apex_core::wire;
+use apex_core::model::entry::{AttachmentKind, BufferOp, Op};
+use apex_core::protocol::wire;
+use apex_core::replica::authority::Authority;
+use apex_core::replica::node::Node;
 
 use super::{Event, World};
 use crate::oracle::hold;

@@ -1,8 +1,8 @@
 //! Parties whose connection ended, and that come back on another one with what they had.
 
-use apex_core::entry::AttachmentKind;
 use apex_core::ids::{AttachmentId, ConnectionId};
-use apex_core::message::ClientMessage;
+use apex_core::model::entry::AttachmentKind;
+use apex_core::protocol::v2::ClientMessage;
 
 use super::{Event, RETRY_US, World};
 use crate::plan::Kind;

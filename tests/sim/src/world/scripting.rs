@@ -1,15 +1,15 @@
 //! `Edit` over several texts, and parts of texts that go through a command of the shell, landing as
 //! the screen program lets them land: here as one step of undo, elsewhere by a proposal.
 
-use apex_core::buffer::Buffer;
-use apex_core::edit::Splice;
-use apex_core::entry::Dot;
 use apex_core::ids::{BufferId, GroupId, Shard, ViewId};
-use apex_core::message::{ClientMessage, Pipe, PipeInput, PipeOutput};
-use apex_core::node::Node;
-use apex_core::node::rewriting::Rewrite;
-use apex_core::proposal::Change;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::Dot;
+use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::{ClientMessage, Pipe, PipeInput, PipeOutput};
+use apex_core::replica::node::Node;
+use apex_core::replica::node::rewriting::Rewrite;
 use apex_core::text::Span;
+use apex_core::text::edit::Splice;
 
 use super::World;
 use super::tooling::SAID_COUNT_MAX;

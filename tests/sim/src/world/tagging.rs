@@ -1,11 +1,11 @@
 //! What users do in the tags of their windows: they write behind the bar, and give names.
 
-use apex_core::buffer::Buffer;
-use apex_core::entry::{BufferKind, BufferOp};
 use apex_core::ids::{BufferId, Shard, ViewId, WindowId};
-use apex_core::node::Node;
-use apex_core::node::tags::tag_name;
-use apex_core::proposal::Change;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{BufferKind, BufferOp};
+use apex_core::model::proposal::Change;
+use apex_core::replica::node::Node;
+use apex_core::replica::node::tags::tag_name;
 use apex_core::text::Span;
 
 use super::World;

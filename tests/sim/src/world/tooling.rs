@@ -1,12 +1,12 @@
 //! What tools do: they propose on what they saw, annotate, and lead a text for a time.
 
-use apex_core::buffer::Buffer;
-use apex_core::edit::Splice;
-use apex_core::entry::{Annotation, AttachmentKind, BufferKind, BufferOp};
 use apex_core::ids::{AttachmentId, BufferId, ProposalId, Shard, Version};
-use apex_core::message::ClientMessage;
-use apex_core::proposal::{Atomicity, Change, Outcome, Refusal};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{Annotation, AttachmentKind, BufferKind, BufferOp};
+use apex_core::model::proposal::{Atomicity, Change, Outcome, Refusal};
+use apex_core::protocol::v2::ClientMessage;
 use apex_core::text::Span;
+use apex_core::text::edit::Splice;
 
 use super::{Event, World};
 use crate::oracle::typed::Parts;

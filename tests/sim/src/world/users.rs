@@ -1,15 +1,15 @@
 //! What users do at their screens, as the screen program does it.
 
-use apex_core::buffer::Buffer;
-use apex_core::entry::{AttachmentKind, Body, BufferKind, SaveCause};
 use apex_core::ids::{BufferId, GroupId, RequestId, Shard, ViewId, WindowId};
-use apex_core::message::{Answer, ClientMessage, ErrorCode, ErrorMessage, Run};
-use apex_core::node::Node;
-use apex_core::node::client::{Client, ClientEvent, recovery};
-use apex_core::node::decide::FollowUp;
-use apex_core::node::undoing::Direction;
-use apex_core::node::windows::Placement;
-use apex_core::proposal::{Change, Outcome, Refusal};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{AttachmentKind, Body, BufferKind, SaveCause};
+use apex_core::model::proposal::{Change, Outcome, Refusal};
+use apex_core::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Run};
+use apex_core::replica::client::{Client, ClientEvent, recovery};
+use apex_core::replica::node::Node;
+use apex_core::replica::node::decide::FollowUp;
+use apex_core::replica::node::undoing::Direction;
+use apex_core::replica::node::windows::Placement;
 use apex_core::text::Span;
 
 use super::World;
@@ -421,7 +421,7 @@ impl World {
             } else {
                 let at = Span::at(dot_of(node, next.view).q1);
                 let base = node.state().buffer(next.buffer).map(Buffer::version);
-                let splices = vec![apex_core::edit::Splice::new(at, next.text.as_str())];
+                let splices = vec![apex_core::text::edit::Splice::new(at, next.text.as_str())];
                 let base = base.unwrap_or_default();
                 Change::Edit {
                     buffer: next.buffer,

@@ -1,10 +1,10 @@
 //! Applies an accepted completion and its extra edits as one undo step.
 
-use apex_core::edit::{self, Splice};
 use apex_core::ids::{BufferId, GroupId, Version, ViewId};
-use apex_core::message::extension::overlay::Completion;
-use apex_core::node::rewriting::Rewrite;
+use apex_core::protocol::v2::extension::overlay::Completion;
+use apex_core::replica::node::rewriting::Rewrite;
 use apex_core::text::Span;
+use apex_core::text::edit::{self, Splice};
 use apex_core::text::lines::LineEnding;
 
 use super::snippet::Snippet;
@@ -100,7 +100,7 @@ fn expand(ws: &Workspace, view: ViewId, at: Span, item: &Completion) -> Option<S
     let margin: String = line.take_while(|c| matches!(c, ' ' | '\t')).collect();
     let source = LineEnding::Lf
         .convert(&item.text)
-        .replace('\t', &apex_core::indent::of(buffer).text());
+        .replace('\t', &apex_core::editing::indent::of(buffer).text());
     let (directory, file) = split_path(buffer.name());
     let variable = |name: &str| {
         Some(match name {

@@ -6,10 +6,12 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use apex_core::buffer::Buffer;
-use apex_core::entry::BufferKind;
 use apex_core::ids::{AttachmentId, BufferId, Millis, Version, ViewId, WindowId};
-use apex_core::message::extension::overlay::{Completion, CompletionRequest, Event, Resolution};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::BufferKind;
+use apex_core::protocol::v2::extension::overlay::{
+    Completion, CompletionRequest, Event, Resolution,
+};
 use apex_core::text::Span;
 
 use super::words;

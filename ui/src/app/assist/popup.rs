@@ -2,10 +2,10 @@
 
 use std::cell::Cell;
 
-use apex_core::edit::{self, Bias};
 use apex_core::ids::{AttachmentId, ViewId};
-use apex_core::message::extension::overlay;
+use apex_core::protocol::v2::extension::overlay;
 use apex_core::text::Span;
+use apex_core::text::edit::{self, Bias};
 
 use crate::app::tools;
 use crate::app::workspace::Workspace;

@@ -1,8 +1,8 @@
 //! The tab stops of an inserted snippet, which move with the text.
 
-use apex_core::edit::{self, Bias};
 use apex_core::ids::{Version, ViewId};
 use apex_core::text::Span;
+use apex_core::text::edit::{self, Bias};
 
 use crate::app::editor::Editor;
 use crate::app::scroll::{Reveal, reveal};

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::entry::BufferKind;
+use apex_core::editing::word::{self, is_word};
 use apex_core::ids::BufferId;
-use apex_core::state::State;
+use apex_core::model::entry::BufferKind;
+use apex_core::model::state::State;
 use apex_core::text::{Span, Text};
-use apex_core::word::{self, is_word};
 
 /// How far from its cursor each buffer is searched, in code points.
 const REACH_LEN: u64 = 128 << 10;

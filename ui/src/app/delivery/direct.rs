@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use apex_core::ids::{Millis, RequestId, WindowId};
-use apex_core::message::{Answer, ErrorCode, ErrorMessage};
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 
 /// How long later input waits for the confirmation of a control key.
 const CONFIRM_MS: u64 = 2000;

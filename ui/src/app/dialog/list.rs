@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::message::extension::overlay::{Item, Location};
+use apex_core::protocol::v2::extension::overlay::{Item, Location};
 
 use super::query::{Query, Score, is_path};
 use crate::view::floating::Row;

@@ -1,8 +1,8 @@
 //! A line of input with an optional list and preview. It does not know where its items come from.
 
 use apex_core::ids::{Millis, RequestId};
-use apex_core::message::extension::overlay::{self, Choice, Item, Location};
-use apex_core::message::{Answer, ErrorMessage};
+use apex_core::protocol::v2::extension::overlay::{self, Choice, Item, Location};
+use apex_core::protocol::v2::{Answer, ErrorMessage};
 
 use super::list::List;
 use super::preview::Preview;

@@ -1,13 +1,13 @@
 //! Fetches the text around a picker's selected location, from its buffer or else from its file.
 
-use apex_core::buffer::Buffer;
 use apex_core::ids::RequestId;
-use apex_core::message::extension::Request;
-use apex_core::message::extension::overlay::{
+use apex_core::model::buffer::Buffer;
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::overlay::{
     Location, PREVIEW_LINE_COUNT_MAX, PREVIEW_LINE_LEN_MAX,
 };
-use apex_core::message::{Answer, ErrorMessage};
-use apex_core::private::is_private_name;
+use apex_core::protocol::v2::{Answer, ErrorMessage};
+use apex_core::replica::private::is_private_name;
 use apex_core::text::Span;
 
 use crate::app::workspace::Workspace;

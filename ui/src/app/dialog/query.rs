@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use apex_core::exec::PastedLocation;
 use apex_core::exec::path::join;
-use apex_core::message::extension::overlay::{Item, Location};
+use apex_core::protocol::v2::extension::overlay::{Item, Location};
 
 use crate::app::fuzzy::{self, composed};
 

@@ -1,9 +1,9 @@
 //! The items of the built-in pickers: commands, windows and sessions.
 
-use apex_core::entry::{AttachmentKind, BufferKind};
 use apex_core::ids::{ViewId, WindowId};
-use apex_core::message::SessionInfo;
-use apex_core::message::extension::overlay::{Item, Location};
+use apex_core::model::entry::{AttachmentKind, BufferKind};
+use apex_core::protocol::v2::SessionInfo;
+use apex_core::protocol::v2::extension::overlay::{Item, Location};
 
 use crate::app::bindings::Bindings;
 use crate::app::editor::complete::{common_prefix, split_path};

@@ -3,9 +3,9 @@
 
 use apex_core::exec::path::join;
 use apex_core::ids::RequestId;
-use apex_core::message::extension::Request;
-use apex_core::message::extension::shell::{Mention, ShellRequest};
-use apex_core::message::{Answer, ErrorMessage};
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::shell::{Mention, ShellRequest};
+use apex_core::protocol::v2::{Answer, ErrorMessage};
 
 use crate::app::workspace::Workspace;
 

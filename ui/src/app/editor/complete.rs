@@ -2,14 +2,14 @@
 
 use std::borrow::Cow;
 
-use apex_core::entry::BufferKind;
+use apex_core::editing::word::{is_name_symbol, is_word};
 use apex_core::exec::{self, Invocation};
 use apex_core::ids::{RequestId, ViewId};
-use apex_core::message::{Answer, ClientMessage, ErrorMessage};
-use apex_core::name;
-use apex_core::node::tags::tag_name;
+use apex_core::model::entry::BufferKind;
+use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage};
+use apex_core::replica::node::tags::tag_name;
 use apex_core::text::Span;
-use apex_core::word::{is_name_symbol, is_word};
+use apex_core::text::name;
 
 use crate::app::intent::{Edit, Intent};
 use crate::app::workspace::Workspace;

@@ -1,10 +1,10 @@
 //! Incremental search for the text typed after `Look ` in a tag.
 
-use apex_core::buffer::View;
 use apex_core::exec::Invocation;
 use apex_core::exec::search::find_next;
 use apex_core::ids::ViewId;
-use apex_core::node::tags::split_tag;
+use apex_core::model::buffer::View;
+use apex_core::replica::node::tags::split_tag;
 use apex_core::text::Span;
 
 use crate::app::intent::{Edit, Intent};

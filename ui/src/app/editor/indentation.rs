@@ -1,8 +1,8 @@
 //! Soft tabs and automatic indentation while typing.
 
-use apex_core::buffer::Buffer;
-use apex_core::indent::{self, Indent};
-use apex_core::language;
+use apex_core::editing::indent::{self, Indent};
+use apex_core::editing::language;
+use apex_core::model::buffer::Buffer;
 use apex_core::text::{Span, Text};
 use unicode_width::UnicodeWidthChar as _;
 

@@ -2,10 +2,10 @@
 
 use std::ops::Range;
 
-use apex_core::buffer::Buffer;
-use apex_core::edit::{self, Bias, Splice};
-use apex_core::indent::{self, Indent};
-use apex_core::language::{self, Language};
+use apex_core::editing::indent::{self, Indent};
+use apex_core::editing::language::{self, Language};
+use apex_core::model::buffer::Buffer;
+use apex_core::text::edit::{self, Bias, Splice};
 use apex_core::text::lines::LineEnding;
 use apex_core::text::{Span, Text};
 

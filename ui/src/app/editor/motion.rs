@@ -1,8 +1,8 @@
 //! Cursor motion.
 
+use apex_core::editing::word;
 use apex_core::ids::ViewId;
 use apex_core::text::{Span, Text};
-use apex_core::word;
 
 use crate::app::scroll::{Reveal, reveal, scroll_page};
 use crate::app::workspace::Workspace;

@@ -1,8 +1,8 @@
 //! What belongs together: brackets, quotes, lines, elements. A double click selects what is
 //! between.
 
+use apex_core::editing::word::word_at;
 use apex_core::text::{Span, Text};
-use apex_core::word::word_at;
 
 const BRACKETS: [(char, char); 3] = [('(', ')'), ('[', ']'), ('{', '}')];
 /// How far a bracket's partner is searched for, in characters.

@@ -5,12 +5,12 @@ use std::collections::VecDeque;
 use std::iter::successors;
 use std::rc::Rc;
 
-use apex_core::edit::Splice;
-use apex_core::entry::Dot;
 use apex_core::exec::search::word_at;
 use apex_core::ids::{GroupId, Version, ViewId};
-use apex_core::node::rewriting::Rewrite;
+use apex_core::model::entry::Dot;
+use apex_core::replica::node::rewriting::Rewrite;
 use apex_core::text::Span;
+use apex_core::text::edit::Splice;
 
 use super::lines::{self, Plan};
 use super::splices;

@@ -1,12 +1,14 @@
 //! The text change that an edit makes, whether it is applied locally or proposed.
 
-use apex_core::buffer::Buffer;
-use apex_core::edit::Splice;
-use apex_core::entry::BufferKind;
+use apex_core::editing::indent;
+use apex_core::editing::word;
+use apex_core::exec;
 use apex_core::ids::ViewId;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::BufferKind;
 use apex_core::text::Span;
+use apex_core::text::edit::Splice;
 use apex_core::text::lines::LineEnding;
-use apex_core::{exec, indent, word};
 
 use super::{indentation, lines, motion};
 use crate::app::intent::{Edit, LineEdit};

@@ -1,7 +1,7 @@
 //! Editing one line of input.
 
+use apex_core::editing::word;
 use apex_core::text::{Span, Text};
-use apex_core::word;
 use unicode_segmentation::UnicodeSegmentation as _;
 
 use crate::input::key::UserInput;

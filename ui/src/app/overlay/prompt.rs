@@ -1,6 +1,6 @@
 //! The command prompt in the top row, with completion and history.
 
-use apex_core::name;
+use apex_core::text::name;
 use unicode_width::UnicodeWidthStr as _;
 
 use super::popup::Popup;

@@ -1,9 +1,9 @@
 //! Keeps output and terminals in a column beside the files on wide screens.
 
-use apex_core::entry::LayoutOp;
 use apex_core::ids::WindowId;
-use apex_core::layout::{Column, WEIGHT_DEFAULT};
-use apex_core::node::NodeError;
+use apex_core::model::entry::LayoutOp;
+use apex_core::model::layout::{Column, WEIGHT_DEFAULT};
+use apex_core::replica::node::NodeError;
 
 use super::history::History;
 use super::measure::content;

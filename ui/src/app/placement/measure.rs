@@ -1,7 +1,7 @@
 //! Describes what windows show and how many rows they need.
 
-use apex_core::entry::BufferKind;
 use apex_core::ids::{ViewId, WindowId};
+use apex_core::model::entry::BufferKind;
 
 use super::history::History;
 use crate::app::workspace::Workspace;

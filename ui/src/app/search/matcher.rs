@@ -5,7 +5,7 @@
 
 use std::iter::successors;
 
-use apex_core::regexp::Submatches;
+use apex_core::sam::regexp::Submatches;
 use apex_core::text::{Span, Text};
 use regex_automata::meta::Regex;
 use regex_automata::{Anchored, Input};

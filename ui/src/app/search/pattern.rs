@@ -2,7 +2,7 @@
 
 use std::cell::RefCell;
 
-use apex_core::regexp::{self, Dialect, Regexp};
+use apex_core::sam::regexp::{self, Dialect, Regexp};
 use apex_core::text::{Span, Text};
 
 use super::matcher::{BLOCK_COUNT, Matcher};

@@ -4,9 +4,9 @@
 
 use std::collections::VecDeque;
 
-use apex_core::edit::Splice;
 use apex_core::ids::{GroupId, Version, ViewId};
-use apex_core::node::rewriting::Rewrite;
+use apex_core::replica::node::rewriting::Rewrite;
+use apex_core::text::edit::Splice;
 use apex_core::text::{Span, Text};
 
 use super::pattern::Pattern;

@@ -5,7 +5,7 @@
 
 use std::convert::Infallible;
 
-use apex_core::regexp::RegexpError;
+use apex_core::sam::regexp::RegexpError;
 use regex_syntax::ast::{self, AssertionKind, Ast, ClassSetItem, RepetitionKind};
 use regex_syntax::hir::Hir;
 

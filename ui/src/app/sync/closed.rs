@@ -1,13 +1,13 @@
 //! This UI's copy of a private buffer that a restarted daemon has closed.
 
-use apex_core::buffer::Buffer;
-use apex_core::edit;
-use apex_core::entry::{BufferKind, BufferOp, LayoutOp};
 use apex_core::ids::{BufferId, Shard, ViewId, WindowId};
-use apex_core::node::windows::Placement;
-use apex_core::node::{Node, NodeError};
-use apex_core::private;
-use apex_core::state::State;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{BufferKind, BufferOp, LayoutOp};
+use apex_core::model::state::State;
+use apex_core::replica::node::windows::Placement;
+use apex_core::replica::node::{Node, NodeError};
+use apex_core::replica::private;
+use apex_core::text::edit;
 
 #[derive(Debug)]
 pub(super) struct Closed {

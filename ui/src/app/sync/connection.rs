@@ -1,8 +1,8 @@
 //! The state of the connection. While it is down, the user keeps editing what this UI leads.
 
 use apex_core::ids::Shard;
-use apex_core::message::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
-use apex_core::node::client::Client;
+use apex_core::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
+use apex_core::replica::client::Client;
 
 use crate::app::events::Effect;
 use crate::app::session::Session;

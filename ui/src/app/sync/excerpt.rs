@@ -1,10 +1,10 @@
 //! Shows the visible text of a large session while its snapshot loads. Input is held meanwhile.
 
-use apex_core::entry::BufferKind;
 use apex_core::ids::RequestId;
-use apex_core::message::extension::Request;
-use apex_core::message::{Answer, ClientMessage, Hello, ServerMessage};
-use apex_core::state::State;
+use apex_core::model::entry::BufferKind;
+use apex_core::model::state::State;
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::{Answer, ClientMessage, Hello, ServerMessage};
 
 use super::pending::Pending;
 use crate::app::terminal::views::TerminalViews;

@@ -1,9 +1,9 @@
 //! The `Exit` command, and the report of work that the daemon has not stored.
 
-use apex_core::buffer::Buffer;
 use apex_core::exec::Engine;
 use apex_core::ids::{Seq, Shard};
-use apex_core::name::list;
+use apex_core::model::buffer::Buffer;
+use apex_core::text::name::list;
 
 use super::pending::Pending;
 use super::recovery::Recovery;

@@ -15,14 +15,14 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use apex_core::buffer::View;
-use apex_core::edit::{self, Bias, Splice};
-use apex_core::entry::AttachmentKind;
 use apex_core::exec::{Invocation, Ticket};
 use apex_core::ids::{BufferId, Millis, ProposalId, SERVER, Shard, Version, ViewId};
-use apex_core::message::ClientMessage;
-use apex_core::proposal::{Change, Outcome, Refusal};
+use apex_core::model::buffer::View;
+use apex_core::model::entry::AttachmentKind;
+use apex_core::model::proposal::{Change, Outcome, Refusal};
+use apex_core::protocol::v2::ClientMessage;
 use apex_core::text::Span;
+use apex_core::text::edit::{self, Bias, Splice};
 
 use super::connection::LEASE_REQUEST_PREFIX;
 use super::step::{Sent, Step, Task, is_command, map_since, map_span, ordered_view, target};

@@ -2,14 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::edit::{self, Bias, Splice};
-use apex_core::entry::{BufferOp, Op, Origin};
 use apex_core::ids::{AttachmentId, BufferId, ProposalId, Seq, Shard};
 use apex_core::log::Record;
-use apex_core::message::{ClientMessage, ServerMessage};
-use apex_core::node::client::ClientEvent;
-use apex_core::proposal::Change;
+use apex_core::model::entry::{BufferOp, Op, Origin};
+use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::{ClientMessage, ServerMessage};
+use apex_core::replica::client::ClientEvent;
 use apex_core::text::Span;
+use apex_core::text::edit::{self, Bias, Splice};
 
 use super::pending::Pending;
 use super::step::map_span;

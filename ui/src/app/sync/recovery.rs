@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::buffer::Buffer;
-use apex_core::entry::{AttachmentKind, BufferKind, MetaOp};
 use apex_core::ids::{BufferId, Incarnation, NoticeId};
-use apex_core::message::{ClientMessage, ErrorCode, ServerMessage};
-use apex_core::node::marks::Divergence;
-use apex_core::private;
-use apex_core::state::State;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{AttachmentKind, BufferKind, MetaOp};
+use apex_core::model::state::State;
+use apex_core::protocol::v2::{ClientMessage, ErrorCode, ServerMessage};
+use apex_core::replica::node::marks::Divergence;
+use apex_core::replica::private;
 
 use super::closed::Closed;
 use super::connection::{Connection, is_snapshot};
@@ -122,7 +122,7 @@ impl Recovery {
     pub(crate) fn warning(&self) -> Option<String> {
         let unsaved = self.closed.iter().filter(|closed| closed.is_unsaved());
         let names: Vec<&str> = unsaved.map(Closed::name).collect();
-        let listed = apex_core::name::list(&names);
+        let listed = apex_core::text::name::list(&names);
         (!names.is_empty())
             .then(|| format!("only this UI has the private text of {listed}; F2 restores it"))
     }

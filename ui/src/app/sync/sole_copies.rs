@@ -4,17 +4,17 @@
 //! the meantime, the copy goes to `+Recovered` instead. Copies that remain when the UI exits are
 //! saved as files.
 
-use apex_core::buffer::Buffer;
-use apex_core::edit::{self, Splice};
-use apex_core::entry::{BufferKind, BufferOp};
-use apex_core::format::{ENCODING, EOL};
 use apex_core::ids::{BufferId, Shard, Version, ViewId};
 use apex_core::journal::SALVAGED_SETTING;
 use apex_core::limits;
-use apex_core::message::{ErrorCode, ServerMessage};
-use apex_core::node::windows::Placement;
-use apex_core::node::{Node, NodeError};
-use apex_core::state::State;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{BufferKind, BufferOp};
+use apex_core::model::format::{ENCODING, EOL};
+use apex_core::model::state::State;
+use apex_core::protocol::v2::{ErrorCode, ServerMessage};
+use apex_core::replica::node::windows::Placement;
+use apex_core::replica::node::{Node, NodeError};
+use apex_core::text::edit::{self, Splice};
 use apex_core::text::{Span, Text};
 
 /// The most characters in one entry.

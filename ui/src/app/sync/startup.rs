@@ -3,18 +3,18 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::entry::{AttachmentKind, BufferKind};
 use apex_core::exec::Invocation;
 use apex_core::ids::{
     AttachmentId, BufferId, Millis, ProposalId, RequestId, SERVER, Shard, ViewId, WindowId,
 };
 use apex_core::limits::TRANSFER_MS;
-use apex_core::message::{Answer, ClientMessage, ErrorMessage};
-use apex_core::node::client::{private_recovery, recovery};
-use apex_core::node::windows::Placement;
-use apex_core::node::{Node, NodeError};
-use apex_core::private::is_private_name;
-use apex_core::proposal::Outcome;
+use apex_core::model::entry::{AttachmentKind, BufferKind};
+use apex_core::model::proposal::Outcome;
+use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage};
+use apex_core::replica::client::{private_recovery, recovery};
+use apex_core::replica::node::windows::Placement;
+use apex_core::replica::node::{Node, NodeError};
+use apex_core::replica::private::is_private_name;
 
 use super::pending::Pending;
 use crate::app::commands::Commands;

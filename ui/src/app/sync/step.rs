@@ -1,12 +1,12 @@
 //! One entry in the queue of pending input, and how positions move across edits.
 
-use apex_core::edit::{self, Bias, Splice};
 use apex_core::exec::search::word_at;
 use apex_core::exec::{Invocation, Ticket};
 use apex_core::ids::{BufferId, ProposalId, Version, ViewId};
-use apex_core::node::client::{private_recovery, recovery};
-use apex_core::proposal::Change;
+use apex_core::model::proposal::Change;
+use apex_core::replica::client::{private_recovery, recovery};
 use apex_core::text::Span;
+use apex_core::text::edit::{self, Bias, Splice};
 use unicode_segmentation::UnicodeSegmentation as _;
 
 use crate::app::intent::Edit;

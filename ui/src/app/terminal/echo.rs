@@ -16,10 +16,10 @@ mod input;
 
 use std::collections::VecDeque;
 
-use apex_core::entry::TermLine;
 use apex_core::ids::{Millis, TermId};
-use apex_core::meta::Meta;
-use apex_core::term::{Term, mode};
+use apex_core::model::entry::TermLine;
+use apex_core::model::meta::Meta;
+use apex_core::model::term::{Term, mode};
 use apex_core::text::cluster;
 use unicode_width::UnicodeWidthChar as _;
 
@@ -376,7 +376,7 @@ fn trim(cells: &mut Vec<char>) {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::entry::{ApplyLimits, TermOp, TermRun};
+    use apex_core::model::entry::{ApplyLimits, TermOp, TermRun};
 
     use super::*;
 

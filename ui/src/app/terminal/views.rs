@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use apex_core::ids::{TermId, ViewId};
-use apex_core::message::ClientMessage;
-use apex_core::term::mode;
+use apex_core::model::term::mode;
+use apex_core::protocol::v2::ClientMessage;
 use apex_core::text::Span;
 
 use crate::app::events::Effect;

@@ -2,7 +2,7 @@
 
 use apex_core::ids::{RequestId, Shard, ViewId, WindowId};
 use apex_core::limits;
-use apex_core::message::extension::Request;
+use apex_core::protocol::v2::extension::Request;
 
 use crate::app::intent::Edit;
 use crate::app::workspace::Workspace;

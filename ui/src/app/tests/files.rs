@@ -1,7 +1,7 @@
 //! Putting, opening, looking up, renaming.
 
 use apex_core::limits::TRANSFER_MS;
-use apex_core::meta::command_setting;
+use apex_core::model::meta::command_setting;
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! What tools and the daemon say.
 
-use apex_core::entry::Annotation;
+use apex_core::model::entry::Annotation;
 
 use super::*;
 use crate::theme::{Mark, Tone};

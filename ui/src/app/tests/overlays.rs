@@ -1,7 +1,7 @@
 //! Dialogs, completion and popups, with the test playing a tool that answers late.
 
-use apex_core::message::extension::channel::{ToTool, ToUi};
-use apex_core::message::extension::overlay::{
+use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
+use apex_core::protocol::v2::extension::overlay::{
     self, Completion, CompletionRequest, Item, Location, Resolution, Update,
 };
 

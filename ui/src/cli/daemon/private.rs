@@ -1,8 +1,8 @@
 //! The warning that stopping the daemon drops unsaved private text.
 
-use apex_core::entry::AttachmentKind;
-use apex_core::message::Answer;
-use apex_core::message::extension::Request;
+use apex_core::model::entry::AttachmentKind;
+use apex_core::protocol::v2::Answer;
+use apex_core::protocol::v2::extension::Request;
 
 use crate::cli::ask::Asker;
 use crate::cli::error::CliError;

@@ -4,7 +4,7 @@ use std::fs;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
-use apex_core::message::{Answer, Query, ToolInfo};
+use apex_core::protocol::v2::{Answer, Query, ToolInfo};
 
 use super::report::Finding;
 use crate::cli::ask::{Asker, Context, Missing};

@@ -3,7 +3,7 @@
 use std::env;
 use std::path::{Path, PathBuf};
 
-use apex_core::message::ToolInfo;
+use apex_core::protocol::v2::ToolInfo;
 use rustix::fs::{Access, access};
 
 use super::report::Finding;
@@ -51,7 +51,7 @@ fn check_tool(tool: &ToolInfo) -> Finding {
         note,
         ..
     } = tool;
-    let argument = apex_core::name::quote(name);
+    let argument = apex_core::text::name::quote(name);
     match state.as_str() {
         "waiting" => Finding::warning(
             format!("{name} is waiting for your permission"),

@@ -5,7 +5,7 @@ use std::io::{self, Read as _};
 
 use apex_core::exec::path::join;
 use apex_core::limits::PIECE_LEN_MAX;
-use apex_core::proposal::Change;
+use apex_core::model::proposal::Change;
 use apex_core::text::Decoder;
 
 use crate::app::fresh_window;

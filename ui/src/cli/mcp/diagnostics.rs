@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::decoration::Diagnostic;
 use apex_core::ids::{BufferId, Version};
-use apex_core::message::extension::agent::Content;
-use apex_core::message::extension::exec::{Mode, Packet, Submission};
-use apex_core::message::extension::{Request, payload};
+use apex_core::model::decoration::Diagnostic;
+use apex_core::protocol::v2::extension::agent::Content;
+use apex_core::protocol::v2::extension::exec::{Mode, Packet, Submission};
+use apex_core::protocol::v2::extension::{Request, payload};
 use serde_json::{Value, json};
 
 use super::calls::{Diagnostics, Failure, warn};

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::buffer::Buffer;
 use apex_core::ids::BufferId;
-use apex_core::message::ErrorCode;
-use apex_core::message::extension::agent::{AgentRequest, Content, File, OnDisk};
-use apex_core::message::extension::payload;
+use apex_core::model::buffer::Buffer;
+use apex_core::protocol::v2::ErrorCode;
+use apex_core::protocol::v2::extension::agent::{AgentRequest, Content, File, OnDisk};
+use apex_core::protocol::v2::extension::payload;
 use serde_json::Value;
 
 use super::calls::{Failure, warn};

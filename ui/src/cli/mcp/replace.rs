@@ -1,6 +1,6 @@
 //! Turns an agent's text replacements into splices.
 
-use apex_core::edit::{self, Splice};
+use apex_core::text::edit::{self, Splice};
 use apex_core::text::lines::LineEnding;
 use apex_core::text::{Span, Text};
 

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use apex_core::buffer::Buffer;
-use apex_core::entry::{BufferKind, BufferOp, LayoutOp, Op};
 use apex_core::ids::{BufferId, ViewId};
-use apex_core::message::Answer;
-use apex_core::message::extension::agent::{AgentRequest, Content, File, NAME_PREFIX, Root};
-use apex_core::message::extension::{Request, payload};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{BufferKind, BufferOp, LayoutOp, Op};
+use apex_core::protocol::v2::Answer;
+use apex_core::protocol::v2::extension::agent::{AgentRequest, Content, File, NAME_PREFIX, Root};
+use apex_core::protocol::v2::extension::{Request, payload};
 use apex_core::text::Text;
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;

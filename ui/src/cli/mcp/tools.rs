@@ -2,11 +2,11 @@
 
 use std::num::NonZeroUsize;
 
-use apex_core::edit::Splice;
 use apex_core::ids::{BufferId, ViewId};
 use apex_core::limits;
-use apex_core::message::extension::agent::{self, AgentRequest, Content, File, Match, OnDisk};
-use apex_core::proposal::Change;
+use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::extension::agent::{self, AgentRequest, Content, File, Match, OnDisk};
+use apex_core::text::edit::Splice;
 use apex_core::text::{Span, Text};
 use serde_json::{Value, json};
 

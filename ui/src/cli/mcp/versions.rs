@@ -6,8 +6,8 @@
 use std::collections::VecDeque;
 use std::hash::{DefaultHasher, Hasher as _};
 
-use apex_core::edit::Splice;
 use apex_core::ids::{BufferId, Version};
+use apex_core::text::edit::Splice;
 use apex_core::text::{Span, Text};
 
 const SNAPSHOT_COUNT_MAX: usize = 256;

@@ -1,6 +1,6 @@
 //! Checks `settings.toml`. The daemon reads it only for new sessions, and accepts any key.
 
-use apex_core::private::PATTERNS_SETTING;
+use apex_core::replica::private::PATTERNS_SETTING;
 use toml::de::{DeTable, DeValue};
 
 use super::table;

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::entry::{Exec, MetaOp, Op};
 use apex_core::exec::sets_variables;
 use apex_core::ids::{ExecId, ProcessId, SERVER, Shard, ViewId};
-use apex_core::message::extension::Request;
-use apex_core::message::extension::exec::{Mode, Packet, Submission};
-use apex_core::message::{ErrorCode, ErrorMessage};
-use apex_core::proposal::Change;
+use apex_core::model::entry::{Exec, MetaOp, Op};
+use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::exec::{Mode, Packet, Submission};
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 
 use crate::cli::error::CliError;
 use crate::cli::follow::Following;

@@ -1,6 +1,6 @@
 //! Walks and scrolls visual rows, optionally wrapped at words or with an elided start.
 
-use apex_core::term::Term;
+use apex_core::model::term::Term;
 use apex_core::text::Text;
 use unicode_segmentation::UnicodeSegmentation as _;
 

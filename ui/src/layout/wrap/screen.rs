@@ -6,8 +6,8 @@
 
 use std::rc::Rc;
 
-use apex_core::entry::TermLine;
-use apex_core::term::Term;
+use apex_core::model::entry::TermLine;
+use apex_core::model::term::Term;
 use apex_core::text::cluster;
 
 use super::{Glyph, Row, Shown};

@@ -1,6 +1,6 @@
 //! Layout and painting of prompts and pickers.
 
-use apex_core::message::extension::overlay::Location;
+use apex_core::protocol::v2::extension::overlay::Location;
 
 use super::{Row, frame, inside, line, list, skip, tail, width_of, write};
 use crate::layout::{Rect, Size};

@@ -4,9 +4,9 @@ use alloc::collections::{BTreeMap, VecDeque};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::name::unquote;
-use crate::node::tags::{split_tag, tag_name};
+use crate::replica::node::tags::{split_tag, tag_name};
 use crate::text::lines::BOM;
+use crate::text::name::unquote;
 use crate::text::{Span, escaped_byte};
 
 /// The width of a number and the space after it.

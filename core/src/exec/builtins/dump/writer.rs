@@ -4,10 +4,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::entry::BufferKind;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::ids::{BufferId, ViewId, WindowId};
+use crate::model::entry::BufferKind;
 use crate::text::Span;
 
 /// The largest dump, in bytes. It is sent to the daemon in one frame.

@@ -6,16 +6,16 @@ use alloc::vec::Vec;
 use core::mem;
 
 use super::script::Script;
-use crate::buffer::Buffer;
-use crate::entry::Dot;
 use crate::exec::context::{Applied, Context};
 use crate::exec::effect::Effect;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::ids::{BufferId, GroupId};
 use crate::limits::PROPOSAL_LEN_MAX;
-use crate::node::rewriting::Rewrite;
-use crate::proposal::{Change, Refusal};
+use crate::model::buffer::Buffer;
+use crate::model::entry::Dot;
+use crate::model::proposal::{Change, Refusal};
+use crate::replica::node::rewriting::Rewrite;
 
 /// An upper bound on the encoded size of a splice without its text.
 const SPLICE_LEN: usize = 16;

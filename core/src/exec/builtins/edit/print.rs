@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use core::fmt::Write as _;
 
-use crate::command::{File, Outcome, Print, Source, WhereForm};
+use crate::sam::command::{File, Outcome, Print, Source, WhereForm};
 use crate::text::{Span, Text};
 
 /// The most that one command prints, in bytes.
@@ -136,7 +136,7 @@ mod tests {
             assert_eq!(said(WhereForm::Columns), columns);
             for (said, is_exact) in [(lines, false), (positions, true)] {
                 let address = said.strip_prefix("/a:").unwrap();
-                let found = crate::address::resolve(&file.text, address).unwrap();
+                let found = crate::sam::address::resolve(&file.text, address).unwrap();
                 assert!(found.q0 <= at.q0 && at.q1 <= found.q1, "{said}");
                 assert!(!is_exact || found == at, "{said}");
             }

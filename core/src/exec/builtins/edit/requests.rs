@@ -7,17 +7,17 @@ use alloc::vec::Vec;
 
 use super::commit::undo_group;
 use super::script::Script;
-use crate::command::{Command, Request};
-use crate::entry::BufferOp;
 use crate::exec::builtins::{files, history, open, shell, windows};
 use crate::exec::context::{Applied, Context};
 use crate::exec::error::{Error, Result};
 use crate::exec::path::join;
 use crate::ids::Shard;
-use crate::message::{Answer, ClientMessage};
-use crate::node::undoing::Direction;
-use crate::node::windows::Placement;
-use crate::proposal::Change;
+use crate::model::entry::BufferOp;
+use crate::model::proposal::Change;
+use crate::protocol::v2::{Answer, ClientMessage};
+use crate::replica::node::undoing::Direction;
+use crate::replica::node::windows::Placement;
+use crate::sam::command::{Command, Request};
 use crate::text::Span;
 
 /// Starts the script's next request and those of the same kind that follow it. So `X/./ w` tries
@@ -114,7 +114,7 @@ fn write(cx: &mut Context<'_>, script: &Script, index: usize, at: Span, name: &s
     let is_own = name.is_empty() || path == file.name;
     if !is_own && cx.env.terminal(draft.view).is_some() {
         // Put needs a lease, and a terminal has none.
-        let command = format!("set -C; cat >{}", crate::name::quote(&path));
+        let command = format!("set -C; cat >{}", crate::text::name::quote(&path));
         return shell::capture(
             cx,
             &command,

@@ -7,19 +7,19 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::print::{self, Output};
-use crate::command::monitor::Monitor;
-use crate::command::{
-    Command, CommandError, File, Memory, Options, Outcome, Print, Request, Source,
-};
-use crate::edit;
-use crate::edit::Splice;
-use crate::entry::BufferKind;
 use crate::exec::context::Context;
 use crate::exec::error::{Error, Result};
 use crate::ids::{BufferId, GroupId, Version, ViewId};
-use crate::message::PipeInput;
-use crate::state::State;
+use crate::model::entry::BufferKind;
+use crate::model::state::State;
+use crate::protocol::v2::PipeInput;
+use crate::sam::command::monitor::Monitor;
+use crate::sam::command::{
+    Command, CommandError, File, Memory, Options, Outcome, Print, Request, Source,
+};
 use crate::text::Span;
+use crate::text::edit;
+use crate::text::edit::Splice;
 use crate::text::lines::LineEnding;
 
 /// A script's uncommitted changes to one buffer. The resulting text is in a [`File`].
@@ -103,7 +103,7 @@ impl Script {
         let windows = state
             .layout()
             .into_iter()
-            .flat_map(crate::layout::Layout::windows);
+            .flat_map(crate::model::layout::Layout::windows);
         let (terminals, texts): (Vec<_>, Vec<_>) = windows
             .map(ViewId::Body)
             .filter(|view| seen.insert(state.buffer_of(*view)))

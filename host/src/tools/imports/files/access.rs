@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 use std::path::{Component, Path, PathBuf};
 
-use apex_core::entry::BufferKind;
 use apex_core::ids::ViewId;
 use apex_core::limits::NAME_LEN_MAX;
-use apex_core::state::State;
+use apex_core::model::entry::BufferKind;
+use apex_core::model::state::State;
 
-use crate::files::{path_of, paths};
 use crate::project;
+use crate::storage::files::{path_of, paths};
 use crate::tools::bindings::wit::types::Error;
 use crate::tools::bindings::{code, error};
 use crate::tools::guest::Guest;
@@ -59,7 +59,11 @@ pub(super) fn writable(guest: &mut Guest, name: &str) -> Result<PathBuf, Error> 
     let (Some(parent), Some(last)) = (path.parent(), path.file_name()) else {
         return Err(error(code::OUT_OF_RANGE, "the path must name a file"));
     };
-    let parent = resolve(guest, &crate::files::name_of(parent), Cap::WriteDir)?;
+    let parent = resolve(
+        guest,
+        &crate::storage::files::name_of(parent),
+        Cap::WriteDir,
+    )?;
     outside_metadata(parent.join(last))
 }
 

@@ -6,11 +6,11 @@ use std::sync::Arc;
 use tokio::sync::{Semaphore, mpsc};
 use tokio::task::spawn_blocking;
 
-use crate::files::name_of;
 use crate::project::buffers::Buffers;
 use crate::project::search::{self, Query, Search};
 use crate::project::walk::{self, Summary};
 use crate::project::watch::{WatchError, Watcher};
+use crate::storage::files::name_of;
 use crate::tools::bindings::exports::responses::{FileChange, LineMatch, Response};
 use crate::tools::bindings::wit::types::Error;
 use crate::tools::bindings::{code, error};

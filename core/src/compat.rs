@@ -1,0 +1,13 @@
+//! Paths and names from earlier releases. Nothing inside apex uses them.
+
+pub use crate::editing::{indent, language, word};
+pub use crate::model::{
+    buffer, decoration, encoding, entry, format, layout, meta, mru, plumb, preset, proposal,
+    registry, state, term, window,
+};
+pub use crate::protocol::{v2 as message, wire};
+pub use crate::replica::private;
+pub use crate::sam::{address, command, regexp};
+pub use crate::text::{charset, edit, name};
+
+pub mod node;

@@ -1,0 +1,114 @@
+//! A buffer's indentation style: from its settings, `.editorconfig`, its text or its language.
+
+use alloc::string::String;
+
+use crate::editing::language;
+use crate::model::buffer::Buffer;
+use crate::text::{Span, Text};
+
+/// The buffer setting that overrides the style: `tabs`, or a number of spaces.
+pub(crate) const SETTING: &str = "indent.unit";
+/// How many characters at the start of a buffer are examined.
+const SAMPLE_COUNT: u64 = 32_768;
+const WIDTH_DEFAULT: u16 = 4;
+
+/// One level of indentation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Indent {
+    /// A tab.
+    Tab,
+    /// From 1 to 64 spaces.
+    Spaces(u16),
+}
+
+impl Indent {
+    pub(crate) fn parse(value: &str) -> Option<Self> {
+        (value == "tabs")
+            .then_some(Self::Tab)
+            .or_else(|| parse_width(value).map(Self::Spaces))
+    }
+
+    /// Returns its characters.
+    #[must_use]
+    pub fn text(self) -> String {
+        match self {
+            Self::Tab => "\t".into(),
+            Self::Spaces(width) => " ".repeat(width.into()),
+        }
+    }
+}
+
+fn parse_width(value: &str) -> Option<u16> {
+    value.parse().ok().filter(|width| (1..=64).contains(width))
+}
+
+/// Returns the distance between a buffer's tab stops.
+#[must_use]
+pub fn tab_width(buffer: &Buffer) -> u16 {
+    let width = |key| parse_width(buffer.setting(key)?);
+    width("tab")
+        .or_else(|| width("editorconfig.tab_width"))
+        .unwrap_or(WIDTH_DEFAULT)
+}
+
+/// Returns a buffer's indentation style.
+#[must_use]
+pub fn of(buffer: &Buffer) -> Indent {
+    if let Some(own) = buffer.setting(SETTING).and_then(Indent::parse) {
+        return own;
+    }
+    let size = buffer
+        .setting("editorconfig.indent_size")
+        .and_then(|size| match size {
+            "tab" => Some(tab_width(buffer)),
+            _ => parse_width(size),
+        });
+    let guess = match (language::name_of(buffer), detect(buffer.text())) {
+        (Some("make"), _) | (Some("go" | "gomod"), None) => Indent::Tab,
+        (_, Some(found)) => found,
+        (None, None) => size.map_or(Indent::Tab, Indent::Spaces),
+        (Some("javascript" | "typescript" | "tsx" | "json" | "yaml" | "ruby"), None) => {
+            Indent::Spaces(2)
+        }
+        (Some(_), None) => Indent::Spaces(WIDTH_DEFAULT),
+    };
+    match (buffer.setting("editorconfig.indent_style"), guess) {
+        (Some("tab"), _) => Indent::Tab,
+        (_, Indent::Spaces(width)) => Indent::Spaces(size.unwrap_or(width)),
+        (Some("space"), Indent::Tab) => Indent::Spaces(size.unwrap_or(WIDTH_DEFAULT)),
+        (_, Indent::Tab) => Indent::Tab,
+    }
+}
+
+/// Returns the most common step by which indentation increases from one line to the next.
+fn detect(text: &Text) -> Option<Indent> {
+    let (mut tabbed, mut spaced, mut previous) = (0_u32, 0_u32, 0);
+    let mut steps = [0_u32; 9];
+    for line in text
+        .slice(Span::new(text.content_start(), SAMPLE_COUNT))
+        .lines()
+    {
+        // The inner lines of a block comment are aligned, not indented.
+        if matches!(line.trim_start().chars().next(), None | Some('*')) {
+            continue;
+        }
+        let width = line.bytes().take_while(|byte| *byte == b' ').count();
+        tabbed += u32::from(line.starts_with('\t'));
+        spaced += u32::from(width > 1);
+        if let Some(count) = steps.get_mut(width.saturating_sub(previous)) {
+            *count += 1;
+        }
+        previous = width;
+    }
+    if tabbed > spaced {
+        return Some(Indent::Tab);
+    }
+    // A few steps of eight are more likely to be continuation lines.
+    steps[8] = steps[8].saturating_sub(2);
+    let count = |width: &u16| steps[usize::from(*width)];
+    [8, 3, 4, 2]
+        .into_iter()
+        .max_by_key(count)
+        .filter(|width| count(width) > 0)
+        .map(Indent::Spaces)
+}

@@ -1,0 +1,33 @@
+//! The replicated data: entries, the proposals that ask for them, and the state that they produce.
+//!
+//! A module imports only the modules listed before it.
+
+pub mod entry;
+
+pub mod proposal;
+
+pub mod registry;
+
+pub mod decoration;
+
+pub mod encoding;
+
+pub mod buffer;
+
+pub mod format;
+
+pub mod mru;
+
+pub mod window;
+
+pub mod layout;
+
+pub mod term;
+
+pub mod meta;
+
+pub mod plumb;
+
+pub mod state;
+
+pub mod preset;

@@ -1,0 +1,255 @@
+//! A buffer's file format: its encoding and line ending, and the edits that change them.
+
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+use core::fmt;
+
+use crate::model::buffer::Buffer;
+use crate::text::charset::{Charset, EncodeError, NonAscii};
+use crate::text::edit::{self, Splice};
+use crate::text::lines::BOM;
+use crate::text::{Span, Text};
+
+/// The buffer setting that names the encoding. Absent for UTF-8.
+pub const ENCODING: &str = "encoding";
+/// The buffer setting that is `crlf` when most lines end that way. Absent for LF.
+pub const EOL: &str = "eol";
+/// The buffer setting that identifies the last merge that its text contains.
+pub const MERGE: &str = "merge";
+
+/// Returns the encoding in which a buffer is saved.
+#[must_use]
+pub fn charset_of(buffer: &Buffer) -> Charset {
+    let named = buffer.setting(ENCODING).and_then(Charset::named);
+    named.unwrap_or(Charset::UTF_8)
+}
+
+/// A line ending.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Eol {
+    /// Line feed.
+    Lf,
+    /// Carriage return and line feed.
+    Crlf,
+}
+
+impl Eol {
+    /// Returns the value of the `eol` setting.
+    #[must_use]
+    pub const fn setting(self) -> Option<&'static str> {
+        match self {
+            Self::Lf => None,
+            Self::Crlf => Some("crlf"),
+        }
+    }
+}
+
+/// Counts the line endings of a text that arrives in pieces.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct EolCounts {
+    total: usize,
+    crlf: usize,
+    is_after_cr: bool,
+}
+
+impl EolCounts {
+    /// Counts a whole text.
+    #[must_use]
+    pub fn of(text: &Text) -> Self {
+        let mut counts = Self::default();
+        text.chunks().for_each(|chunk| counts.add(chunk));
+        counts
+    }
+
+    /// Counts the next piece, which is not empty.
+    pub fn add(&mut self, piece: &str) {
+        let bytes = piece.as_bytes();
+        let is_crlf = |at: &usize| bytes.get(at + 1) == Some(&b'\n');
+        self.total += memchr::memchr_iter(b'\n', bytes).count();
+        self.crlf += memchr::memchr_iter(b'\r', bytes).filter(is_crlf).count();
+        self.crlf += usize::from(self.is_after_cr && piece.starts_with('\n'));
+        self.is_after_cr = piece.ends_with('\r');
+    }
+
+    /// Returns the more common ending: LF in a tie, and `None` if no line has ended.
+    #[must_use]
+    pub fn majority(self) -> Option<Eol> {
+        (self.total > 0).then_some(if self.crlf * 2 > self.total {
+            Eol::Crlf
+        } else {
+            Eol::Lf
+        })
+    }
+}
+
+impl fmt::Display for EolCounts {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} LF, {} CRLF", self.total - self.crlf, self.crlf)
+    }
+}
+
+/// An edit and a setting that together change a buffer's format.
+#[derive(Clone, Debug)]
+pub struct Reformat {
+    pub(crate) splices: Vec<Splice>,
+    pub(crate) key: &'static str,
+    pub(crate) value: Option<&'static str>,
+    is_conversion: bool,
+}
+
+/// Why the encoding cannot be changed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum FormatError {
+    /// No encoding has this name.
+    Unknown(String),
+    /// The text does not fit the encoding.
+    Encode(EncodeError),
+    /// The bytes cannot be decoded without loss.
+    Malformed(Charset),
+    /// Typed characters cannot be told apart from bytes that were decoded wrongly.
+    Modified,
+}
+
+impl fmt::Display for FormatError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Unknown(name) => write!(
+                f,
+                "unknown encoding {name:?}; try utf-8, utf-8-bom, utf-16le, latin1 or shift_jis"
+            ),
+            Self::Encode(error) => write!(f, "{error}; remove it or choose another encoding"),
+            Self::Malformed(charset) => write!(
+                f,
+                "the file cannot be read as {charset} without loss; choose another encoding"
+            ),
+            Self::Modified => f.write_str(
+                "the buffer has both undecoded bytes and unsaved edits; Undo the edits first",
+            ),
+        }
+    }
+}
+
+impl core::error::Error for FormatError {}
+
+impl Reformat {
+    /// Ends every line with `eol`. A carriage return elsewhere is left alone.
+    #[must_use]
+    pub fn eol(text: &Text, eol: Eol) -> Self {
+        let mut splices = Vec::new();
+        let mut is_after_cr = false;
+        for (q, c) in (0..).zip(text.chars_from(0)) {
+            match (c, eol, is_after_cr) {
+                ('\n', Eol::Lf, true) => splices.push(Splice::new(Span::new(q - 1, q), "")),
+                // Replacing the LF keeps a cursor at the end of the line before the CR.
+                ('\n', Eol::Crlf, false) => splices.push(Splice::new(Span::new(q, q + 1), "\r\n")),
+                _ => {}
+            }
+            is_after_cr = c == '\r';
+        }
+        Self {
+            is_conversion: !splices.is_empty(),
+            splices,
+            key: EOL,
+            value: eol.setting(),
+        }
+    }
+
+    /// Changes the encoding. Text that was evidently decoded wrongly, or by a guess that the user
+    /// now corrects, is decoded again from the same bytes. Other text is converted.
+    ///
+    /// # Errors
+    /// See [`FormatError`].
+    pub fn encoding(buffer: &Buffer, name: &str) -> Result<Self, FormatError> {
+        let wants_bom = name.eq_ignore_ascii_case("utf-8-bom");
+        let to = Charset::named(if wants_bom { "utf-8" } else { name });
+        let to = to.ok_or_else(|| FormatError::Unknown(name.into()))?;
+        let (from, text) = (charset_of(buffer), buffer.text());
+        let counts = NonAscii::of(text);
+        // UTF-16 without a BOM often reads as ASCII with NULs, and ISO-2022-JP always as ASCII.
+        let is_undecided = !from.is_utf16()
+            && if to.is_utf16() {
+                text.find("\0", 0).is_some()
+            } else {
+                to.is_legacy() && counts.character_count == 0
+            };
+        let is_new_guess = from.is_legacy() && to.is_legacy() && !buffer.is_modified();
+        let is_reread = from != to && (counts.raw_count > 0 || is_undecided || is_new_guess);
+        let splice = if is_reread {
+            decode_again(buffer, to, counts)?
+        } else {
+            convert(text, from, to, wants_bom || to.is_utf16())?
+        };
+        Ok(Self {
+            is_conversion: !is_reread && splice.is_some(),
+            splices: splice.into_iter().collect(),
+            key: ENCODING,
+            value: to.setting(),
+        })
+    }
+
+    /// Returns whether the bytes that Put writes change.
+    #[must_use]
+    pub const fn is_conversion(&self) -> bool {
+        self.is_conversion
+    }
+}
+
+fn decode_again(
+    buffer: &Buffer,
+    to: Charset,
+    counts: NonAscii,
+) -> Result<Option<Splice>, FormatError> {
+    let from = charset_of(buffer);
+    let source = if !buffer.is_modified() || counts.character_count == 0 {
+        from
+    } else if from == Charset::UTF_8 && to.is_single_byte() {
+        // Typed characters keep their meaning, and only the raw bytes are decoded.
+        to
+    } else {
+        return Err(FormatError::Modified);
+    };
+    let bytes = source.encode(buffer.text()).map_err(FormatError::Encode)?;
+    let decoded = to.decode(&bytes).ok_or(FormatError::Malformed(to))?;
+    Ok(edit::difference(buffer.text(), &decoded.as_str().into()))
+}
+
+/// Returns the edit of the BOM. Even an empty one marks the buffer modified and can be undone.
+fn convert(
+    text: &Text,
+    from: Charset,
+    to: Charset,
+    wants_bom: bool,
+) -> Result<Option<Splice>, FormatError> {
+    let has_bom = text.char_at(0) == Some(BOM);
+    let splice = match (has_bom, wants_bom) {
+        (true, false) => Splice::new(Span::new(0, 1), ""),
+        (false, true) => Splice::new(Span::at(0), BOM.to_string()),
+        _ if from == to => return Ok(None),
+        _ => Splice::new(Span::at(0), ""),
+    };
+    let mut converted = text.clone();
+    converted.replace(splice.at, &splice.text);
+    to.encode(&converted).map_err(FormatError::Encode)?;
+    Ok(Some(splice))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_majority_decides_the_line_ending_wherever_pieces_are_cut() {
+        for (pieces, expected) in [
+            ("a\rb", None),
+            ("a\n", Some(Eol::Lf)),
+            ("a\r|\n", Some(Eol::Crlf)),
+            ("a\r\nb\n", Some(Eol::Lf)),
+            ("a\n|b\r\nc\r|\n", Some(Eol::Crlf)),
+        ] {
+            let mut counts = EolCounts::default();
+            pieces.split('|').for_each(|piece| counts.add(piece));
+            assert_eq!(counts.majority(), expected, "{pieces:?}");
+        }
+    }
+}

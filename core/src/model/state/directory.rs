@@ -1,0 +1,40 @@
+//! The user's directory, in which windows without a file name work.
+//!
+//! It is a setting of the top row's buffer, so it is journaled, and scripts and UIs agree on it.
+//! A session setting would be disclosed to every tool.
+
+use super::State;
+use crate::ids::ViewId;
+use crate::model::entry::BufferKind;
+
+/// The setting's key.
+pub(crate) const DIRECTORY_SETTING: &str = "directory";
+
+impl State {
+    /// Returns the directory part of an absolute name, and the user's directory for any other
+    /// name. It ends in a slash.
+    #[must_use]
+    pub fn directory_for<'a>(&'a self, name: &'a str) -> &'a str {
+        parent(name).unwrap_or_else(|| self.user_directory())
+    }
+
+    /// Returns the directory in which the user last started a UI, ending in a slash.
+    #[must_use]
+    pub fn user_directory(&self) -> &str {
+        let top = self.buffer_of(ViewId::Top).and_then(|id| self.buffer(id));
+        // A session of an earlier release does not have the setting.
+        let first_of = |kind| {
+            let buffers = self.buffers().filter(|(_, buffer)| buffer.kind() == kind);
+            buffers.map(|(_, buffer)| buffer.name()).find_map(parent)
+        };
+        top.and_then(|top| top.setting(DIRECTORY_SETTING))
+            .or_else(|| first_of(BufferKind::Directory))
+            .or_else(|| first_of(BufferKind::File))
+            .unwrap_or("/")
+    }
+}
+
+fn parent(name: &str) -> Option<&str> {
+    let slash = name.rfind('/').filter(|_| name.starts_with('/'))?;
+    Some(&name[..=slash])
+}

@@ -1,0 +1,5 @@
+//! The messages between clients and the daemon, and their encoding.
+
+pub mod v2;
+
+pub mod wire;

@@ -1,0 +1,126 @@
+//! Messages added after the first release of protocol 2.
+//!
+//! They have their own frame kind, which older peers skip, so the released message enums never
+//! change. The daemon answers each request with an ordinary [`super::ServerMessage::Reply`].
+//! Variants are encoded by index: add new ones at the end only.
+
+pub mod agent;
+pub mod channel;
+pub mod exec;
+pub mod history;
+pub mod overlay;
+pub mod payload;
+pub mod shell;
+pub mod terminal;
+pub mod trust;
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use serde::{Deserialize, Serialize};
+
+use super::{ClientMessage, ErrorCode, ErrorMessage};
+use crate::bytes::Bytes;
+use crate::ids::{BufferId, RequestId, SessionId, WindowId};
+
+/// Suffix of the build string in the preamble of a daemon that answers extension requests.
+pub const BUILD_SUFFIX: &str = "+ext";
+/// The shell command that replaces the running daemon with the installed one.
+pub const UPGRADE_COMMAND: &str = "apex daemon restart";
+
+/// A request to the daemon.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Request {
+    /// A request from a newer client that this build cannot decode. It is always refused.
+    Unknown,
+    /// Lists the trusted and denied projects, one per line. Needs no session.
+    ListTrust,
+    /// Changes the trust of a project. The answer names its root. Needs no session.
+    SetTrust {
+        /// The change.
+        action: trust::Action,
+        /// The absolute path of a directory in the project.
+        directory: String,
+        /// Whether the user named the directory, which is required for the home directory and `/`.
+        is_explicit: bool,
+    },
+    /// Resolves absolute names on the daemon's machine. Needs no session. The answer is
+    /// [`super::Answer::Lines`] with the canonical path of each name.
+    ResolvePaths(Vec<String>),
+    /// Waits for the buffer's next failed load or save, and replies with its error. There is no
+    /// reply otherwise. A connection waits for one buffer at a time.
+    NextFileError(BufferId),
+    /// Like [`Self::NextFileError`], but replies at once if the buffer has already failed to load.
+    LoadError(BufferId),
+    /// Opens the file at an absolute path as a private buffer, and replies like `FileOpen`.
+    OpenPrivate(String),
+    /// Lists a session's unsaved private buffers as `Answer::Lines`. It needs no `Hello`.
+    UnsavedPrivate(SessionId),
+    /// Subscribes to a window's direct input: `Answer::Done`, then an `Answer::Piece` for each.
+    ListenToWindow(WindowId),
+    /// Sends input to a window's subscriber without logging it. Only the leading UI may.
+    WindowInput {
+        /// The window.
+        window: WindowId,
+        /// The input, which the daemon does not interpret.
+        bytes: Bytes,
+    },
+    /// Runs a command in the leading UI, or in the daemon if there is none, at most once. The reply
+    /// is [`exec::Packet::Finished`], or an error if the command was interrupted or never started.
+    RunCommand(exec::Submission),
+    /// Subscribes a UI to the commands of scripts, which arrive as [`exec::Packet`] replies.
+    ServeCommands,
+    /// Reports the result of an [`exec::Packet::Run`]. There is no reply.
+    CommandFinished(u64, exec::Report),
+    /// Subscribes a UI to messages from tools, which arrive as [`channel::ToUi`] replies.
+    OpenChannel,
+    /// Sends a message from a subscribed UI to tools. There is a reply only if it is too long.
+    ToTool(channel::ToTool),
+    /// Reads part of a file for a picker's preview. The answer is [`super::Answer::Lines`].
+    Preview {
+        /// An absolute path.
+        path: String,
+        /// The number of lines to skip.
+        skip: u32,
+    },
+    /// Lists, reverts or merges changes. The answer is a [`payload`].
+    History(history::HistoryRequest),
+    /// Accesses a project for an agent. The answer is a [`payload`].
+    Agent(agent::Root, agent::AgentRequest),
+    /// A request about environments, projects or builds.
+    Shell(shell::ShellRequest),
+    /// Loads an existing file without a window, and replies like `FileOpen` once it is complete.
+    /// The buffer is deleted when the client disconnects, unless it was edited or shown.
+    LoadFile(String),
+    /// Types into a terminal. Of the UIs, only the leading one may.
+    TerminalInput(terminal::Input),
+    /// Asks for [`crate::model::state::State::to_excerpt`], to paint while the snapshot loads. It needs
+    /// no `Hello`. The answer is one `Answer::Piece`, or `Answer::Done` for a small session.
+    Excerpt {
+        /// The session.
+        session: super::SessionName,
+        /// The height of the screen.
+        rows: u16,
+    },
+    /// Lists the diagnostics of all buffers. The [`payload`] is a `Vec<Diagnostic>`.
+    Diagnostics,
+}
+
+/// One frame from a client.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ClientFrame {
+    /// A message that every daemon understands.
+    Message(ClientMessage),
+    /// An extension request and the id for its reply.
+    Extension(RequestId, Request),
+}
+
+/// Returns the error for a request that the daemon does not know.
+#[must_use]
+pub fn unsupported() -> ErrorMessage {
+    ErrorMessage::new(
+        ErrorCode::Protocol,
+        alloc::format!("apexd is too old for this; run `{UPGRADE_COMMAND}`"),
+    )
+}

@@ -1,0 +1,91 @@
+//! The channel between tools and UIs. It carries derived data, which is not journaled or hashed.
+//!
+//! Variants are encoded by index: add new ones at the end only. A UI skips those it does not know.
+
+use alloc::vec::Vec;
+
+use serde::{Deserialize, Serialize};
+
+use super::{overlay, payload};
+use crate::ids::{AttachmentId, BufferId, Version};
+use crate::model::decoration::{Layer, LayerId, Viewport};
+use crate::protocol::v2::Answer;
+
+/// A message to a UI, carried in a reply to [`super::Request::OpenChannel`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum ToUi {
+    /// The UI fell behind, and its subscription has ended. It must subscribe again.
+    Overflowed,
+    /// A tool's instance has ended, so everything that it showed is obsolete.
+    ToolStopped(AttachmentId),
+    /// A tool changed one of its overlays.
+    Overlay(AttachmentId, overlay::Update),
+    /// Replaces or removes a layer of decorations.
+    Decorations(LayerId, Option<Layer>),
+}
+
+/// A message from a UI to tools.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum ToTool {
+    /// The UI's subscription has ended or was replaced. The daemon sends this on the UI's behalf.
+    Disconnected,
+    /// Input to an overlay of this tool.
+    Overlay(AttachmentId, overlay::Event),
+    /// The text that the UI shows. The daemon keeps it for the tools.
+    Viewports(Vec<Viewport>),
+}
+
+impl ToUi {
+    /// Encodes the message for an [`Answer::Piece`].
+    ///
+    /// # Panics
+    /// Never: every message can be encoded.
+    #[must_use]
+    pub fn encode(&self) -> Vec<u8> {
+        postcard::to_allocvec(self).expect("a message always encodes")
+    }
+
+    /// Decodes the message in an answer, if it holds one.
+    #[must_use]
+    pub fn from_answer(answer: &Answer) -> Option<Self> {
+        payload::decode(answer).ok()
+    }
+}
+
+impl ToTool {
+    /// Returns the tool that the message is for, or `None` if it is for all of them.
+    #[must_use]
+    pub const fn recipient(&self) -> Option<AttachmentId> {
+        if let Self::Overlay(tool, _) = self {
+            Some(*tool)
+        } else {
+            None
+        }
+    }
+
+    /// Returns the buffer version that a tool must have seen before it receives the message.
+    #[must_use]
+    pub const fn required_version(&self) -> Option<(BufferId, Version)> {
+        match self {
+            Self::Overlay(_, overlay::Event::Complete(at)) => Some((at.buffer, at.version)),
+            _ => None,
+        }
+    }
+
+    /// Returns whether this message makes an undelivered one from the same UI pointless.
+    #[must_use]
+    pub const fn supersedes(&self, older: &Self) -> bool {
+        match (self, older) {
+            (Self::Overlay(_, new), Self::Overlay(_, old)) => new.supersedes(old),
+            _ => false,
+        }
+    }
+
+    /// Returns the size of the encoded message in bytes.
+    #[must_use]
+    pub fn encoded_len(&self) -> usize {
+        postcard::to_allocvec(self).map_or(usize::MAX, |bytes| bytes.len())
+    }
+}

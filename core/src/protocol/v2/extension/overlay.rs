@@ -1,0 +1,185 @@
+//! Popups, prompts, pickers and completions on the [channel](super::channel).
+//!
+//! These types are encoded by position, so their fields cannot change.
+#![expect(missing_docs, reason = "wit/1.1/overlays.wit documents the fields")]
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use serde::{Deserialize, Serialize};
+
+use crate::ids::{BufferId, Version, WindowId};
+use crate::text::Span;
+use crate::text::edit::Splice;
+
+/// The most lines in a preview.
+pub const PREVIEW_LINE_COUNT_MAX: u32 = 200;
+/// The longest line in a preview: bytes of a file, or code points of a buffer.
+pub const PREVIEW_LINE_LEN_MAX: usize = 512;
+
+/// Returns the setting that lists a tool's commands that open a prompt or picker.
+#[must_use]
+pub fn commands_setting(tool: &str) -> String {
+    format!("tool.{tool}.overlay-commands")
+}
+
+/// Returns the setting that exists while a tool provides completions.
+#[must_use]
+pub fn completions_setting(tool: &str) -> String {
+    format!("tool.{tool}.provides-completions")
+}
+
+/// A change that a tool makes to its overlays.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Update {
+    Popup(u64, Popup),
+    Prompt {
+        id: u64,
+        title: String,
+        text: String,
+    },
+    Picker(u64, Picker),
+    Items {
+        id: u64,
+        generation: u64,
+        items: Vec<Item>,
+        is_done: bool,
+    },
+    Status {
+        id: u64,
+        generation: u64,
+        text: String,
+    },
+    Close(u64),
+    /// The command with this name, which the UI ran, has finished.
+    CommandFinished(String),
+    Completions {
+        request: u64,
+        items: Vec<Completion>,
+        is_incomplete: bool,
+    },
+    Resolved(Resolution),
+}
+
+/// The user's input to a tool's overlays.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Event {
+    Query {
+        id: u64,
+        generation: u64,
+        text: String,
+    },
+    Picked(u64, Choice),
+    Submitted(u64, String),
+    Cancelled(u64),
+    Complete(CompletionRequest),
+    Selected {
+        request: u64,
+        index: u32,
+    },
+}
+
+impl Event {
+    pub(super) const fn supersedes(&self, older: &Self) -> bool {
+        matches!(
+            (self, older),
+            (Self::Query { .. }, Self::Query { .. }) | (Self::Complete(_), Self::Complete(_))
+        )
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Popup {
+    pub window: WindowId,
+    pub version: Version,
+    pub at: Span,
+    pub text: String,
+    pub emphasis: Span,
+    pub is_sticky: bool,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Picker {
+    pub title: String,
+    pub query: String,
+    pub directory: String,
+    pub is_live: bool,
+    pub alternate: String,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Location {
+    pub path: String,
+    pub line: u32,
+    pub column: u32,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Item {
+    pub label: String,
+    pub detail: String,
+    pub location: Option<Location>,
+}
+
+impl Item {
+    /// Returns the item's location with an absolute path, given the directory of its picker.
+    #[must_use]
+    pub fn resolve(&self, directory: &str) -> Option<Location> {
+        let location = self.location.as_ref()?;
+        let path = if location.path.is_empty() {
+            &self.label
+        } else {
+            &location.path
+        };
+        let path = if path.starts_with('/') {
+            path.clone()
+        } else {
+            format!("{}/{path}", directory.trim_end_matches('/'))
+        };
+        Some(Location { path, ..*location })
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Choice {
+    pub generation: u64,
+    pub index: Option<u32>,
+    pub query: String,
+    pub is_alternate: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CompletionRequest {
+    pub id: u64,
+    pub window: WindowId,
+    pub buffer: BufferId,
+    pub version: Version,
+    pub position: u64,
+    pub trigger: Option<char>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Completion {
+    pub label: String,
+    pub kind: String,
+    pub detail: String,
+    pub documentation: String,
+    pub filter: String,
+    pub replace: Option<Span>,
+    pub text: String,
+    pub is_snippet: bool,
+    pub extra: Vec<Splice>,
+}
+
+/// The parts of a completion that a tool computes once the user has selected it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Resolution {
+    pub request: u64,
+    pub index: u32,
+    pub documentation: String,
+    pub base: Version,
+    pub extra: Vec<Splice>,
+}

@@ -1,0 +1,39 @@
+//! Typed answers to extension requests, carried in an [`Answer::Piece`].
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use crate::limits;
+use crate::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+
+/// Encodes a value as an answer.
+///
+/// # Errors
+/// It does not fit in a frame.
+pub fn encode(value: &impl Serialize) -> Result<Answer, ErrorMessage> {
+    match postcard::to_allocvec(value) {
+        Ok(bytes) if bytes.len() <= limits::APPEND_LEN_MAX => Ok(Answer::Piece {
+            bytes: bytes.into(),
+            is_last: true,
+        }),
+        _ => Err(ErrorMessage::new(
+            ErrorCode::BadOp,
+            alloc::format!(
+                "the result exceeds the limit of {} MiB",
+                limits::APPEND_LEN_MAX >> 20
+            ),
+        )),
+    }
+}
+
+/// Decodes the value in an answer.
+///
+/// # Errors
+/// The answer holds something else.
+pub fn decode<T: DeserializeOwned>(answer: &Answer) -> Result<T, ErrorMessage> {
+    let value = match answer {
+        Answer::Piece { bytes, .. } => postcard::from_bytes(bytes).ok(),
+        _ => None,
+    };
+    value.ok_or_else(|| ErrorMessage::new(ErrorCode::Protocol, "apexd sent an unexpected answer"))
+}

@@ -1,0 +1,120 @@
+//! Requests about environments, projects and builds. None of them is journaled.
+//!
+//! These types are encoded by position: add variants at the end, and never change fields.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::fmt;
+
+use serde::{Deserialize, Serialize};
+
+use crate::protocol::v2::Run;
+
+/// The name of the window in a project root that shows the latest build.
+pub const BUILD_WINDOW: &str = "+Build";
+
+/// The environment of a client process on the daemon's machine.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Login {
+    /// Names and values, with invalid UTF-8 escaped as in file names.
+    pub variables: Vec<(String, String)>,
+    /// The file mode creation mask, if it is known.
+    pub umask: Option<u32>,
+}
+
+/// Omits the variables, which may hold secrets.
+impl fmt::Debug for Login {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Login").finish_non_exhaustive()
+    }
+}
+
+/// The possible readings of one file name in a program's output.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Mention {
+    /// The names, the likeliest first.
+    pub names: Vec<String>,
+    /// Whether a line number follows. Then only a file matches, anywhere in the project.
+    pub has_line: bool,
+}
+
+/// What a program's output tells about the files that one of its lines names.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Origin {
+    /// Where the program may have run, in groups of equally likely directories, the likeliest
+    /// first. Each is absolute, starts with `~/`, or is relative to the window's directory.
+    pub directories: Vec<Vec<String>>,
+    /// Where else the file may be.
+    pub reach: Reach,
+    /// How the program writes paths.
+    pub convention: Convention,
+}
+
+/// Where a file may be if it is not in a directory of its [`Origin`].
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Reach {
+    /// Nowhere.
+    Directories,
+    /// Below the first group, or anywhere in the project if that group is empty.
+    Below,
+    /// In the window's directory, in its parents, or anywhere in the project.
+    #[default]
+    Project,
+}
+
+/// What a program's paths are relative to.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Convention {
+    /// Its working directory.
+    #[default]
+    Plain,
+    /// The root of the Cargo workspace. These are the directories of the packages compiled so far.
+    Cargo(Vec<String>),
+    /// The directory of the Go package with this import path.
+    GoTest(String),
+    /// The directory of this package of a JVM language.
+    Java(String),
+}
+
+/// A request to the daemon.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum ShellRequest {
+    /// Before `Hello`: the connection's environment. There is no reply.
+    Login(Login),
+    /// Before `Hello`: the client is a UI that the user started in this directory, so programs
+    /// should get its environment. There is no reply.
+    Interactive(String),
+    /// Replies with the project root of a directory, then the name of that project's session.
+    /// Needs no session.
+    Project(String),
+    /// Finds the first mention that names something. Replies with its index and then the
+    /// matching paths, or with no lines.
+    Locate {
+        /// The directory of the window that contains the mentions.
+        directory: String,
+        /// The mentions.
+        mentions: Vec<Mention>,
+    },
+    /// Starts a build in a project root, and replies like `Run`. An empty command repeats the last.
+    Build(Run),
+    /// Evaluates shell assignments, and keeps the results for the session's later programs.
+    SetVariables {
+        /// The assignments, or an `unset` command.
+        run: Run,
+        /// The variables that they change.
+        names: Vec<String>,
+    },
+    /// Undoes every [`Self::SetVariables`].
+    ResetVariables,
+    /// Like [`Self::Locate`], for mentions whose origin is known.
+    LocateFrom {
+        /// The directory of the window that contains the mentions.
+        directory: String,
+        /// The mentions.
+        mentions: Vec<(Mention, Origin)>,
+    },
+}

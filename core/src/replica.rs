@@ -1,0 +1,15 @@
+//! Replication: a node leads some shards and follows the rest. The daemon's node is inside the
+//! [`authority`], and every other node is inside a [`client`].
+
+pub mod private;
+
+pub mod node;
+
+pub mod authority;
+
+pub mod client;
+
+pub mod replay;
+
+#[cfg(test)]
+mod tests;

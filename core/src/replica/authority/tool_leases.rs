@@ -1,0 +1,102 @@
+//! Leases for hosted tools, which have no node of their own.
+
+use alloc::vec::Vec;
+
+use super::{Authority, Output};
+use crate::ids::{AttachmentId, BufferId, ConnectionId, Millis, Seq, Shard};
+use crate::model::entry::AttachmentKind;
+use crate::model::proposal::{Change, Outcome, Proposal, Refusal};
+use crate::protocol::v2::ErrorMessage;
+use crate::replica::node::Node;
+
+impl Authority {
+    /// Returns whether an attachment is a tool or a script.
+    #[must_use]
+    pub fn is_tool(&self, id: AttachmentId) -> bool {
+        self.parties
+            .get(&id)
+            .is_some_and(|party| party.kind == AttachmentKind::Tool)
+    }
+
+    /// Requests a buffer's lease for a tool whose permission the caller has checked.
+    ///
+    /// # Errors
+    /// The buffer is closed, loading or being handed to a UI.
+    pub fn request_tool_lease(
+        &mut self,
+        now: Millis,
+        tool: AttachmentId,
+        buffer: BufferId,
+        duration_ms: u64,
+    ) -> Result<(), ErrorMessage> {
+        self.allow_leases(now, tool, Some(duration_ms));
+        self.request_as_tool(now, tool, &[Shard::Buffer(buffer)])
+    }
+
+    /// Gives back a tool's lease.
+    pub fn end_tool_lease(
+        &mut self,
+        now: Millis,
+        tool: AttachmentId,
+        buffer: BufferId,
+        out: &mut Vec<Output>,
+    ) {
+        if let Some(mark) = self.node.log().mark(Shard::Buffer(buffer)) {
+            self.release(now, tool, mark.shard, mark.seq);
+            self.settle(now, out);
+        }
+    }
+
+    /// Decides on a proposal that was routed to a tool. Only the tool's own edits are accepted.
+    pub fn decide_for_tool(
+        &mut self,
+        now: Millis,
+        connection: ConnectionId,
+        proposal: &Proposal,
+        out: &mut Vec<Output>,
+    ) {
+        let Some(tool) = self.attachment_of(connection) else {
+            return;
+        };
+        let is_edit = |change: &Change| {
+            matches!(
+                change,
+                Change::Edit { .. } | Change::Annotate { .. } | Change::Select { .. }
+            )
+        };
+        let outcome = if proposal.author == tool && proposal.changes.iter().all(is_edit) {
+            self.append_for_tool(now, connection, proposal, out)
+        } else {
+            Err(Refusal::Retry("a tool holds the buffer's lease".into()))
+        };
+        self.decided(now, tool, (proposal.author, proposal.id, outcome), out);
+    }
+
+    /// Applies a proposal to a temporary mirror, whose entries then pass the usual fence.
+    fn append_for_tool(
+        &mut self,
+        now: Millis,
+        connection: ConnectionId,
+        proposal: &Proposal,
+        out: &mut Vec<Output>,
+    ) -> Outcome {
+        let (state, marks) = (self.node.state().clone(), self.node.log().marks());
+        // A proposal allocates at most one id, for its undo group.
+        let mut mirror = Node::mirror(proposal.author, state, &marks, proposal.id.raw());
+        for id in proposal.changes.iter().filter_map(Change::buffer) {
+            if let Some(recent) = self.node.recent.get(&id) {
+                mirror.recent.insert(id, recent.clone());
+            }
+        }
+        let landed = mirror.decide(proposal).0?;
+        let entries = |shard: &Shard| {
+            let records = mirror.log().after(*shard, Seq::default());
+            (*shard, records.map(|record| record.bytes.clone()).collect())
+        };
+        let appends: Vec<_> = mirror.unshipped.iter().map(entries).collect();
+        if !appends.is_empty() {
+            self.append(now, connection, &appends, out);
+        }
+        Ok(landed)
+    }
+}

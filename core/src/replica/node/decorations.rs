@@ -1,0 +1,154 @@
+//! All decorations of a session, kept in step with one node.
+
+use alloc::collections::BTreeMap;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::Node;
+use crate::ids::{BufferId, SERVER};
+use crate::model::decoration::{Diagnostic, Kind, Layer, LayerId, Severity, Viewport};
+use crate::text::edit::{self, Bias};
+
+#[derive(Debug)]
+struct Stored {
+    layer: Layer,
+    /// The number of diagnostics, by severity.
+    counts: [usize; 4],
+}
+
+/// The layers of all buffers.
+#[derive(Debug, Default)]
+pub struct Store {
+    layers: BTreeMap<LayerId, Stored>,
+    revision: u64,
+}
+
+impl Store {
+    /// Replaces or removes a layer. Call [`Self::advance`] before reading positions.
+    pub fn set(&mut self, id: LayerId, layer: Option<Layer>) {
+        self.revision += 1;
+        let Some(layer) = layer else {
+            self.layers.remove(&id);
+            return;
+        };
+        let mut counts = [0; 4];
+        for item in layer.items() {
+            if let Kind::Diagnostic(severity) = item.kind {
+                counts[severity as usize] += 1;
+            }
+        }
+        self.layers.insert(id, Stored { layer, counts });
+    }
+
+    /// Removes all layers.
+    pub fn clear(&mut self) {
+        self.revision += 1;
+        self.layers.clear();
+    }
+
+    /// Moves the layers to the node's versions; a layer that is ahead of the node waits. Removes
+    /// and returns those whose buffer is closed or private, or whose version is no longer retained.
+    pub fn advance(&mut self, node: &Node) -> Vec<LayerId> {
+        let mut removed = Vec::new();
+        for (id, Stored { layer, .. }) in &mut self.layers {
+            let state = node.state();
+            let changes = match state.buffer(id.buffer) {
+                _ if state.is_private(id.buffer) => None,
+                Some(buffer) if buffer.version() <= layer.version() => continue,
+                _ => node.changes_since(id.buffer, layer.version()),
+            };
+            match changes {
+                Some(changes) => changes.into_iter().for_each(|change| layer.apply(change)),
+                None => removed.push(id.clone()),
+            }
+        }
+        for id in &removed {
+            self.set(id.clone(), None);
+        }
+        removed
+    }
+
+    /// Returns a number that changes whenever a layer is set or removed.
+    #[must_use]
+    pub const fn revision(&self) -> u64 {
+        self.revision
+    }
+
+    /// Returns a layer.
+    #[must_use]
+    pub fn get(&self, id: &LayerId) -> Option<&Layer> {
+        self.layers.get(id).map(|stored| &stored.layer)
+    }
+
+    /// Returns the ids of all layers.
+    pub fn ids(&self) -> impl Iterator<Item = &LayerId> {
+        self.layers.keys()
+    }
+
+    /// Returns a buffer's layers, bottom first.
+    pub fn layers(&self, buffer: BufferId) -> impl Iterator<Item = &Layer> {
+        self.of_buffer(buffer).map(|stored| &stored.layer)
+    }
+
+    /// Returns how many diagnostics of a severity a buffer has.
+    #[must_use]
+    pub fn count(&self, buffer: BufferId, severity: Severity) -> usize {
+        self.of_buffer(buffer)
+            .map(|stored| stored.counts[severity as usize])
+            .sum()
+    }
+
+    fn of_buffer(&self, buffer: BufferId) -> impl Iterator<Item = &Stored> {
+        let first = LayerId {
+            buffer,
+            tool: SERVER,
+            name: String::new(),
+        };
+        self.layers
+            .range(first..)
+            .take_while(move |(id, _)| id.buffer == buffer)
+            .map(|(_, stored)| stored)
+    }
+
+    /// Returns all diagnostics, sorted by buffer name and position.
+    #[must_use]
+    pub fn diagnostics(&self, node: &Node) -> Vec<Diagnostic> {
+        let mut found = Vec::new();
+        for (id, stored) in &self.layers {
+            let Some(buffer) = node.state().buffer(id.buffer) else {
+                continue;
+            };
+            let (text, tool) = (buffer.text(), node.state().meta().attachments.get(&id.tool));
+            for item in stored.layer.items() {
+                let Kind::Diagnostic(severity) = item.kind else {
+                    continue;
+                };
+                let at = item.at.clamped(text.len());
+                found.push(Diagnostic {
+                    buffer: id.buffer,
+                    name: buffer.name().into(),
+                    at,
+                    line: text.line_of(at.q0) + 1,
+                    column: at.q0.saturating_sub(text.line_content(at.q0).q0) + 1,
+                    severity,
+                    message: item.text.clone(),
+                    tool: tool.map(|tool| tool.name.clone()).unwrap_or_default(),
+                });
+            }
+        }
+        found.sort_by(|a, b| (&a.name, a.at).cmp(&(&b.name, b.at)));
+        found
+    }
+}
+
+impl Viewport {
+    /// Moves it to the node's version of the buffer, if the changes in between are known.
+    pub fn advance(&mut self, node: &Node) {
+        let changes = node.changes_since(self.buffer, self.version);
+        for change in changes.into_iter().flatten() {
+            self.at.q0 = edit::map(change, self.at.q0, Bias::Left);
+            self.at.q1 = edit::map(change, self.at.q1, Bias::Right);
+            self.version = self.version.next();
+        }
+    }
+}

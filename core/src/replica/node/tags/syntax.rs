@@ -1,0 +1,87 @@
+//! Finds the name and the bar in the text of a tag, whatever characters the name contains.
+
+use alloc::borrow::Cow;
+
+use crate::text::name;
+
+/// The text that follows the name in a tag.
+pub(super) const NAME_END: &str = " Del Snarf";
+
+/// Returns the name in a tag, as it is written there: up to ` Del Snarf` if that precedes the bar,
+/// else up to the first blank. Use [`name::unquote`] to get the buffer name.
+#[must_use]
+pub fn tag_name(tag: &str) -> &str {
+    name_in(tag, "")
+}
+
+/// Splits a tag at the bar between the editor's part and the user's part.
+#[must_use]
+pub fn split_tag(tag: &str) -> Option<(&str, &str)> {
+    split_after(tag, tag_name(tag))
+}
+
+/// Returns a buffer name as it is written in a tag: quoted if it would be ambiguous.
+pub(super) fn written(name: &str) -> Cow<'_, str> {
+    match name::one_line(name) {
+        Cow::Borrowed(name) if name.contains(" |") || name.contains(NAME_END) => name::quote(name),
+        line => line,
+    }
+}
+
+/// Like [`tag_name`], but if the user has edited ` Del Snarf` and the tag still starts with the
+/// `current` name, that name is kept. Cutting it at a blank would rename the buffer.
+pub(super) fn name_in<'a>(tag: &'a str, current: &str) -> &'a str {
+    if let Some((_, rest)) = name::split_quoted(tag)
+        && rest.starts_with(NAME_END)
+    {
+        return &tag[..tag.len() - rest.len()];
+    }
+    let left = tag.split_once(" |").map_or(tag, |(left, _)| left);
+    let is_current = tag
+        .strip_prefix(current)
+        .is_some_and(|rest| rest.starts_with(' '));
+    match left.find(NAME_END) {
+        Some(end) if !is_current || end >= current.len() => &tag[..end],
+        _ if is_current => &tag[..current.len()],
+        _ => left
+            .split([' ', '\t', '\n', '|'])
+            .next()
+            .unwrap_or_default(),
+    }
+}
+
+/// Splits a tag that starts with `name` at the first bar after that name.
+pub(super) fn split_after<'a>(tag: &'a str, name: &str) -> Option<(&'a str, &'a str)> {
+    let bar = name.len() + tag[name.len()..].find('|')?;
+    Some((&tag[..bar], &tag[bar + 1..]))
+}
+
+#[cfg(test)]
+mod tests {
+    use alloc::format;
+
+    use super::*;
+
+    #[test]
+    fn any_name_is_read_back_from_its_tag() {
+        for name in [
+            "/a b",
+            "/in|out",
+            "/a | b",
+            "/x Del Snarf |",
+            "/a\nb",
+            "'q'",
+            "/it's ",
+            "",
+        ] {
+            let written = written(name);
+            let tag = format!("{written} Del Snarf Undo | Look 'x' |sort");
+            assert_eq!(name::unquote(tag_name(&tag)), name);
+            assert_eq!(split_tag(&tag).unwrap().1, " Look 'x' |sort");
+            assert_eq!(
+                name_in(&format!("{written} Dl Snarf | Look"), &written),
+                written
+            );
+        }
+    }
+}

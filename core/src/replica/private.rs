@@ -1,0 +1,109 @@
+//! Private buffers: replicated between the daemon and its clients, and stored nowhere.
+//!
+//! 1. A buffer is private from the entry that sets its `private` setting until it is closed. So
+//!    are the tags of its windows. Only its name reaches the journal.
+//! 2. A restarted daemon closes private buffers, so none returns empty. A running UI creates them
+//!    again from its own replica.
+//! 3. Output that may quote private text goes to a scratch buffer that is private by its name.
+
+mod pattern;
+
+use alloc::collections::BTreeSet;
+use alloc::format;
+use alloc::string::String;
+
+use crate::ids::{Shard, ViewId, WindowId};
+use crate::log::Record;
+use crate::model::buffer::private::is_marker;
+use crate::model::entry::Op;
+use crate::model::state::State;
+use crate::protocol::v2::extension::UPGRADE_COMMAND;
+use crate::protocol::v2::{ErrorCode, ErrorMessage};
+
+/// The session setting with the patterns of private files, separated by colons.
+pub const PATTERNS_SETTING: &str = "private.patterns";
+/// Temporary files of pass, passage, gopass, lastpass-cli and ansible-vault.
+pub const PATTERNS_DEFAULT: &str =
+    "*/pass.*/*:*/passage.*/*:*/gopass-edit*:/dev/shm/gopass*:*/lpass.??????*:*/ansible-local-*/*";
+
+/// Stands in the journal for a command line that may quote private text.
+pub const COMMAND_PLACEHOLDER: &str = "private";
+
+const ERRORS: &str = "+Private+Errors";
+const RECOVERED: &str = "+Private+Recovered";
+
+/// Returns the name of a directory's private counterpart of `+Errors`.
+#[must_use]
+pub fn errors_name(directory: &str) -> String {
+    format!("{}/{ERRORS}", directory.trim_end_matches('/'))
+}
+
+/// Returns the name of the private counterpart of `+Recovered` for a directory (ending in a slash)
+/// or a file.
+#[must_use]
+pub fn recovered_name(prefix: &str) -> String {
+    format!("{prefix}{RECOVERED}")
+}
+
+/// Returns the notice that a restarted daemon shows for a private file.
+#[must_use]
+pub fn closed_notice(name: &str) -> String {
+    format!("private buffer {name} was closed by a restart; reopen the saved file with --private")
+}
+
+/// Returns the error for private text on a daemon that would journal it.
+#[must_use]
+pub fn unsupported() -> ErrorMessage {
+    let message = format!("apexd is too old for private text; run `{UPGRADE_COMMAND}`");
+    ErrorMessage::new(ErrorCode::Protocol, message)
+}
+
+/// Returns whether a buffer with this name must be private: it matches a pattern, holds output
+/// about private text, or names a file that is open privately.
+#[must_use]
+pub fn is_private_name(state: &State, name: &str) -> bool {
+    let file = name.strip_suffix("+Diff").unwrap_or(name);
+    if file.is_empty() || file.ends_with('/') {
+        return false;
+    }
+    let patterns = state.meta().settings.get(PATTERNS_SETTING);
+    let mut patterns = patterns.map_or(PATTERNS_DEFAULT, String::as_str).split(':');
+    name.ends_with(ERRORS)
+        || name.ends_with(RECOVERED)
+        || state
+            .buffer_named(file)
+            .is_some_and(|id| state.is_private(id))
+        || patterns.any(|glob| pattern::matches(glob.trim(), file))
+}
+
+/// Returns whether a command's `winid` variable names the window of a private buffer.
+#[must_use]
+pub fn is_private_winid(state: &State, winid: &str) -> bool {
+    let window = winid.parse().map(WindowId::new);
+    window.is_ok_and(|window| state.is_private_view(ViewId::Body(window)))
+}
+
+/// Tracks which shards of a stream of records are private.
+///
+/// The state cannot answer that, because a buffer may be closed before its records are sent on.
+#[derive(Clone, Debug, Default)]
+pub struct PrivateShards(BTreeSet<Shard>);
+
+impl PrivateShards {
+    /// Returns an empty set.
+    #[must_use]
+    pub const fn new() -> Self {
+        Self(BTreeSet::new())
+    }
+
+    /// Notes the next record. Returns whether it made its shard private.
+    pub fn note(&mut self, record: &Record) -> bool {
+        matches!(&record.entry.op, Op::Buffer(op) if is_marker(op)) && self.0.insert(record.shard)
+    }
+
+    /// Returns whether a noted record made the shard private.
+    #[must_use]
+    pub fn contains(&self, shard: Shard) -> bool {
+        self.0.contains(&shard)
+    }
+}

@@ -1,0 +1,9 @@
+//! Everything that the daemon reads from or writes to disk: the user's files and the journals.
+
+pub mod disk;
+
+pub(crate) mod private_file;
+
+pub mod files;
+
+pub mod journal;

@@ -1,0 +1,205 @@
+//! Replaces a file's contents and nothing else.
+//!
+//! Renaming a complete copy over the file is atomic, so it is tried first. Where that would break
+//! a hard link, lose an attribute or be refused, the file is overwritten in place after a backup.
+
+use std::fs::{self, File};
+use std::io::{self, ErrorKind, Seek as _, Write as _};
+use std::os::unix::fs::MetadataExt as _;
+use std::path::Path;
+
+use super::attributes::Attributes;
+use super::backup::{Backup, copy_all};
+use super::temporary::{self, Temporary};
+use super::{
+    Digest, DiskError, READ_LEN, Stamp, Written, check_writable, follow_links, sync_dir, system,
+    words,
+};
+
+/// Writes a file. A backup, if one is needed, goes into `backups`, or else stays in memory.
+pub(crate) fn save(
+    path: &Path,
+    pieces: impl Iterator<Item = Vec<u8>>,
+    backups: Option<&Path>,
+) -> Result<Written, DiskError> {
+    let target = follow_links(path)?;
+    let fail = system("write", &target);
+    temporary::remove_abandoned(std::slice::from_ref(&target));
+    let (copy, attributes) = match fs::metadata(&target) {
+        Ok(old) => {
+            check_writable(&target, &old)?;
+            match replacement(&target, &old).map_err(&fail)? {
+                Some((copy, attributes)) => (copy, Some(attributes)),
+                None => return in_place(&target, backups, |file| fill(file, pieces)),
+            }
+        }
+        Err(error) if error.kind() == ErrorKind::NotFound => {
+            (Temporary::beside(&target, 0o666).map_err(&fail)?, None)
+        }
+        Err(error) => return Err(fail(error)),
+    };
+    let digest = fill(&copy.file, pieces).map_err(&fail)?;
+    if let Some(attributes) = &attributes {
+        // Writing clears set-id bits and capabilities.
+        attributes.apply(&copy.file).map_err(&fail)?;
+    }
+    copy.file.sync_all().map_err(&fail)?;
+    match fs::rename(&copy.path, &target) {
+        Ok(()) => {}
+        Err(error) if attributes.is_some() && forbids_replacing(&error) => {
+            return in_place(&target, backups, |file| {
+                copy_all(&copy.file, file).map(|()| digest)
+            });
+        }
+        Err(error) => return Err(fail(error)),
+    }
+    let stamp = Stamp::of(&copy.file.metadata().map_err(&fail)?);
+    drop(copy);
+    sync_dir(&target);
+    Ok(Written { digest, stamp })
+}
+
+/// Returns an empty file with all attributes of `target`, or `None` if none can replace it.
+fn replacement(target: &Path, old: &fs::Metadata) -> io::Result<Option<(Temporary, Attributes)>> {
+    if old.nlink() > 1 {
+        return Ok(None);
+    }
+    let copy = match Temporary::beside(target, 0o600) {
+        Ok(copy) => copy,
+        Err(error) if forbids_replacing(&error) => return Ok(None),
+        Err(error) => return Err(error),
+    };
+    let original = File::open(target).or_else(|_| File::options().write(true).open(target))?;
+    let attributes = Attributes::of(&original).ok();
+    let copied = attributes.filter(|attributes| attributes.apply(&copy.file).is_ok());
+    Ok(copied.map(|attributes| (copy, attributes)))
+}
+
+/// Returns whether the error comes from an unwritable directory or a bind mount.
+fn forbids_replacing(error: &io::Error) -> bool {
+    matches!(
+        error.kind(),
+        ErrorKind::PermissionDenied
+            | ErrorKind::ReadOnlyFilesystem
+            | ErrorKind::ResourceBusy
+            | ErrorKind::CrossesDevices
+    )
+}
+
+fn in_place(
+    target: &Path,
+    backups: Option<&Path>,
+    write: impl FnOnce(&File) -> io::Result<Digest>,
+) -> Result<Written, DiskError> {
+    let fail = system("write", target);
+    let file = File::options().write(true).open(target).map_err(&fail)?;
+    let attributes = Attributes::of(&file);
+    let backup = Backup::create(target, backups).map_err(|error| {
+        let place = backups.map_or("memory".into(), Path::to_string_lossy);
+        fail(io::Error::other(format!(
+            "cannot back it up in {place}: {}",
+            words(&error)
+        )))
+    })?;
+    let written = overwrite(&file, write);
+    if let Err(error) = &written
+        && overwrite(&file, |file| copy_all(&backup.file, file)).is_err()
+    {
+        let mut message = format!(
+            "{}; the file may be damaged, so save it with Put!",
+            words(error)
+        );
+        if let Some(path) = &backup.path {
+            message.push_str(&format!(" or restore it from {}", path.display()));
+        }
+        return Err(system("finish writing", target)(io::Error::other(message)));
+    }
+    backup.remove();
+    // Only the owner may restore the set-id bits that writing clears.
+    if let Err(error) = attributes.and_then(|attributes| attributes.apply(&file)) {
+        tracing::warn!(
+            "cannot restore the attributes of {}: {error}",
+            target.display()
+        );
+    }
+    Ok(Written {
+        digest: written.map_err(&fail)?,
+        stamp: Stamp::of(&file.metadata().map_err(&fail)?),
+    })
+}
+
+/// Truncates last, so that on a full disk the old contents still have their blocks.
+fn overwrite<T>(mut file: &File, write: impl FnOnce(&File) -> io::Result<T>) -> io::Result<T> {
+    file.rewind()?;
+    let result = write(file)?;
+    let len = file.stream_position()?;
+    file.set_len(len)?;
+    file.sync_all()?;
+    Ok(result)
+}
+
+fn fill(file: &File, pieces: impl Iterator<Item = Vec<u8>>) -> io::Result<Digest> {
+    let mut hasher = blake3::Hasher::new();
+    let mut writer = io::BufWriter::with_capacity(READ_LEN, file);
+    for piece in pieces {
+        hasher.update(&piece);
+        writer.write_all(&piece)?;
+    }
+    writer.flush()?;
+    Ok(*hasher.finalize().as_bytes())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::storage::disk::backup;
+    use crate::storage::disk::testing::TempDir;
+
+    #[test]
+    fn a_failed_write_in_place_is_rolled_back_from_disk_or_memory() {
+        let dir = TempDir::new();
+        let (path, backups) = (dir.path().join("a"), dir.path().join("backups"));
+        fs::write(&path, "old").unwrap();
+        for place in [Some(backups.as_path()), None] {
+            let result = in_place(&path, place, |mut file| {
+                assert!(
+                    backup::abandoned(&backups).is_empty(),
+                    "a backup in use is not reported"
+                );
+                file.write_all(b"half of the new")?;
+                Err(rustix::io::Errno::NOSPC.into())
+            });
+            assert!(result.unwrap_err().to_string().contains("no space left"));
+            assert_eq!(fs::read(&path).unwrap(), b"old");
+            assert_eq!(fs::read_dir(&backups).unwrap().count(), 0);
+        }
+    }
+
+    #[test]
+    fn an_interrupted_write_in_place_leaves_a_backup_that_only_the_user_can_read() {
+        let dir = TempDir::new();
+        let (path, backups) = (dir.path().join("a"), dir.path().join("backups"));
+        fs::write(&path, "old").unwrap();
+        let crash = || in_place(&path, Some(&backups), |_| panic!("interrupted"));
+        std::panic::catch_unwind(crash).unwrap_err();
+        let backup = fs::read_dir(&backups).unwrap().next().unwrap().unwrap();
+        assert_eq!(fs::read(backup.path()).unwrap(), b"old");
+        assert_eq!(backup.metadata().unwrap().mode() & 0o777, 0o600);
+    }
+
+    #[test]
+    fn saving_removes_only_its_own_abandoned_temporary_files() {
+        let dir = TempDir::new();
+        let path = dir.path().join("a");
+        let live = Temporary::beside(&path, 0o600).unwrap();
+        // Linux process ids are below 2^22.
+        let others = [".apex-9999999-0-a", ".apex-9999999-0-b", ".apex-my-notes-a"];
+        let others = others.map(|name| dir.path().join(name));
+        for other in &others {
+            fs::write(other, "").unwrap();
+        }
+        save(&path, std::iter::empty(), None).unwrap();
+        assert_eq!(others.map(|other| other.exists()), [false, true, true]);
+        assert!(live.path.exists());
+    }
+}

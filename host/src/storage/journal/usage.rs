@@ -1,0 +1,62 @@
+//! Decides when closed buffers take enough space in a journal to justify rewriting it.
+
+use apex_core::ids::{Place, Shard};
+use apex_core::journal::Item;
+use apex_core::model::entry::{MetaOp, Op};
+use apex_core::model::state::State;
+
+use super::records;
+
+/// The fewest bytes that are worth a rewrite.
+const FREED_LEN_MIN: u64 = 2 << 20;
+/// A rewrite must free at least one byte for this many bytes of open buffers.
+const LIVE_PER_FREED_MAX: u64 = 8;
+/// Bytes of entries between two measurements, so that typing does not pay for them.
+const SAMPLE_LEN: usize = 256 << 10;
+
+/// Tracks the size of a session's buffers.
+#[derive(Debug, Default)]
+pub(crate) struct Usage {
+    /// The size at the last measurement.
+    live_len: u64,
+    /// By how much the size has dropped since the last rewrite.
+    freed_len: u64,
+    /// Bytes of entries since the last measurement.
+    unmeasured_len: usize,
+}
+
+impl Usage {
+    pub(crate) fn new(state: &State) -> Self {
+        Self {
+            live_len: live_len(state),
+            ..Self::default()
+        }
+    }
+
+    /// Accounts for the items that led to `state`. Returns whether to rewrite the journal.
+    pub(crate) fn record(&mut self, items: &[(Place, Item)], state: &State) -> bool {
+        let mut has_closed = false;
+        for record in items.iter().flat_map(|(_, item)| records(item)) {
+            self.unmeasured_len += record.bytes.len();
+            let op = &record.entry.op;
+            has_closed |= matches!(op, Op::Meta(MetaOp::ShardDel(Shard::Buffer(_))));
+        }
+        if !has_closed && self.unmeasured_len < SAMPLE_LEN {
+            return false;
+        }
+        let len = live_len(state);
+        self.freed_len += self.live_len.saturating_sub(len);
+        (self.live_len, self.unmeasured_len) = (len, 0);
+        let is_due = has_closed && self.freed_len >= FREED_LEN_MIN.max(len / LIVE_PER_FREED_MAX);
+        if is_due {
+            self.freed_len = 0;
+        }
+        is_due
+    }
+}
+
+fn live_len(state: &State) -> u64 {
+    let buffers = state.buffers();
+    let lens = buffers.map(|(_, buffer)| buffer.text().len_bytes() + buffer.undo_len());
+    lens.sum()
+}
