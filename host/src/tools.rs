@@ -7,96 +7,15 @@
 
 pub mod limits;
 
-pub mod follow;
-
-#[cfg(test)]
-mod testing;
-
 pub mod log;
 
-pub mod programs;
+pub mod permissions;
 
-mod keys;
+pub mod packages;
 
-pub mod manifest;
+pub mod runtime;
 
-pub mod prompt;
-
-mod bundled;
-
-pub mod grants;
-
-mod system;
-
-pub mod clock;
-
-pub mod engine;
-
-mod bindings;
-
-pub mod cache;
-
-mod sections;
-
-pub mod watch;
-
-pub mod filter;
-
-pub mod install;
-
-pub mod events;
-
-mod changes;
-
-mod children;
-
-mod files;
-
-mod callbacks;
-
-mod deferred;
-
-mod requests;
-
-mod overlays;
-
-mod decorator;
-
-pub mod guest;
-
-mod trust_gate;
-
-mod imports;
-
-pub mod loader;
-
-mod call_timer;
-
-mod instance;
-
-pub mod replica;
-
-mod status;
-
-mod membership;
-
-mod restarts;
-
-mod starting;
-
-mod actor;
-
-mod slot;
-
-mod supervisor;
-
-pub mod check;
-
-pub mod rehearsal;
-
-pub mod share;
-
-pub use self::supervisor::ToolHost;
-
-#[cfg(test)]
-mod tests;
+pub use self::runtime::ToolHost;
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::tools::*;

@@ -1,8 +1,8 @@
 //! Generates the manual's reference tables from the program's own tables and help.
 
 use apex_core::replica::private::PATTERNS_DEFAULT;
-use apex_host::tools::manifest::{Manifest, ManifestError};
-use apex_host::tools::prompt::describe;
+use apex_host::tools::packages::manifest::{Manifest, ManifestError};
+use apex_host::tools::permissions::prompt::describe;
 use apex_tests::harness::home::{Patience, program};
 use apex_tests::harness::{Ended, Home, Pty};
 use apex_ui::input::{self, BINDINGS};

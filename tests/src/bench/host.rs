@@ -25,7 +25,7 @@ use apex_host::seam::{
     SessionSnapshot, ToolConfig, ToolHandle, ToolHostMessage, Wish,
 };
 use apex_host::tools::ToolHost;
-use apex_host::tools::replica::Replica;
+use apex_host::tools::runtime::replica::Replica;
 use tokio::sync::{Semaphore, mpsc, oneshot, watch};
 
 use super::BenchError;

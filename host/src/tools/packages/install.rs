@@ -1,0 +1,410 @@
+//! Tools that were installed: copies in the user's own plugin directory, each with the hash that
+//! it had, in `plugins.lock`.
+//!
+//! A copy does not change when its author builds again, and what stands in the lock says where it
+//! came from. Rights are another matter: they are granted as to any tool.
+
+use std::fmt;
+use std::fs;
+use std::io;
+use std::os::unix::fs::{DirBuilderExt as _, symlink};
+use std::path::{Path, PathBuf};
+
+use serde::{Deserialize, Serialize};
+
+use super::manifest::Manifest;
+use super::watch;
+use crate::storage::private_file::replace_private;
+
+/// The file that names what was installed, in the directory of the tools.
+const LOCK: &str = "plugins.lock";
+
+/// The tools that were installed into a directory.
+#[derive(Debug)]
+pub struct Installed {
+    dir: PathBuf,
+    lock: Lock,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Lock {
+    #[serde(default, rename = "tool", skip_serializing_if = "Vec::is_empty")]
+    tools: Vec<Pin>,
+}
+
+/// One installed tool.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Pin {
+    /// Its name, that of its file.
+    pub name: String,
+    /// The id in its manifest; none for a filter without one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub id: Option<String>,
+    /// The version in its manifest.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub version: Option<String>,
+    /// Of the component, in hex; empty for a link, behind which the file changes.
+    pub sha256: String,
+    /// The file or address that it was copied from, or the file that the link leads to.
+    pub from: PathBuf,
+}
+
+impl Pin {
+    /// Returns the address of a downloaded tool.
+    pub(crate) fn address(&self) -> Option<&str> {
+        self.from.to_str().filter(|_| self.from.is_relative())
+    }
+}
+
+/// Why a tool was not installed or removed.
+#[derive(Debug)]
+pub enum InstallError {
+    /// The component or its manifest is no good, or is not there; says why.
+    NoTool {
+        /// Where.
+        path: PathBuf,
+        /// Why.
+        why: String,
+    },
+    /// No tool of this name was installed.
+    Unknown {
+        /// The name.
+        name: String,
+        /// Where it would be.
+        dir: PathBuf,
+    },
+    /// A file cannot be written or removed.
+    Io {
+        /// The file.
+        path: PathBuf,
+        /// Why.
+        source: io::Error,
+    },
+}
+
+impl fmt::Display for InstallError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::NoTool { path, why } => write!(f, "{}: {why}", path.display()),
+            Self::Unknown { name, dir } => write!(
+                f,
+                "{name} was not installed by `apex tool install`; if you copied it into {}, \
+                 delete it there",
+                dir.display()
+            ),
+            Self::Io { path, source } => write!(f, "{}: {source}", path.display()),
+        }
+    }
+}
+
+impl std::error::Error for InstallError {
+    fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
+        match self {
+            Self::Io { source, .. } => Some(source),
+            Self::NoTool { .. } | Self::Unknown { .. } => None,
+        }
+    }
+}
+
+impl Installed {
+    /// Returns what was installed into a directory, which need not exist.
+    ///
+    /// # Errors
+    /// Its lock cannot be read.
+    pub fn read(dir: &Path) -> Result<Self, InstallError> {
+        let path = dir.join(LOCK);
+        let is_missing = matches!(path.try_exists(), Ok(false));
+        let tools = if is_missing {
+            Vec::new()
+        } else {
+            pins_in(&path)?
+        };
+        let (dir, lock) = (dir.to_owned(), Lock { tools });
+        Ok(Self { dir, lock })
+    }
+
+    /// Makes other downloads into the directory wait until the returned file is closed.
+    pub(crate) fn lock_directory(dir: &Path) -> Result<fs::File, InstallError> {
+        let path = dir.to_owned();
+        fs::DirBuilder::new()
+            .recursive(true)
+            .mode(0o700)
+            .create(dir)
+            .and_then(|()| fs::File::open(dir))
+            .and_then(|file| file.lock().map(|()| file))
+            .map_err(|source| InstallError::Io { path, source })
+    }
+
+    pub(crate) fn pins(&self) -> &[Pin] {
+        &self.lock.tools
+    }
+
+    pub(crate) fn path_of(&self, name: &str) -> PathBuf {
+        self.dir.join(format!("{name}.wasm"))
+    }
+
+    /// Copies a component with its manifest into the directory, in place of one of the same name.
+    /// `from` is the component, or a folder with one component in it.
+    ///
+    /// # Errors
+    /// [`InstallError`]; the tool that was there stays.
+    pub fn install(&mut self, from: &Path) -> Result<(Pin, Option<Manifest>), InstallError> {
+        let from = component_in(from)?;
+        let no_tool = |why: String| InstallError::NoTool {
+            path: from.clone(),
+            why,
+        };
+        let name = from.file_stem().and_then(|name| name.to_str());
+        let name = name.ok_or_else(|| no_tool("its name is not UTF-8".into()))?;
+        if from.parent() == Some(&self.dir) {
+            return Err(no_tool("it is already in the plugin directory".into()));
+        }
+        let contents = watch::read(&from).map_err(no_tool)?;
+        let is_filter = crate::tools::runtime::filter::is_filter(&contents.bytes);
+        let manifest = match &contents.manifest {
+            Ok(text) => {
+                let manifest = Manifest::parse(text);
+                Some(manifest.map_err(|error| no_tool(format!("invalid manifest: {error}")))?)
+            }
+            Err(_) if is_filter && !from.with_extension("toml").exists() => None,
+            Err(why) => return Err(no_tool(why.clone())),
+        };
+        if !contents.bytes.starts_with(b"\0asm") {
+            return Err(no_tool("not a WebAssembly file".into()));
+        }
+        let pin = Pin {
+            name: name.to_owned(),
+            id: manifest.as_ref().map(|manifest| manifest.id.clone()),
+            version: manifest.as_ref().map(|manifest| manifest.version.clone()),
+            sha256: contents.sha256,
+            from: from.clone(),
+        };
+        let beside = contents
+            .manifest
+            .ok()
+            .filter(|_| from.with_extension("toml").exists());
+        self.store(pin.clone(), &contents.bytes, beside.as_deref())?;
+        Ok((pin, manifest))
+    }
+
+    /// Writes a component and its separate manifest. An old manifest would hide an embedded one.
+    pub(crate) fn store(
+        &mut self,
+        pin: Pin,
+        bytes: &[u8],
+        manifest: Option<&str>,
+    ) -> Result<(), InstallError> {
+        let component = self.path_of(&pin.name);
+        // The manifest first: with another one in between, the old component could not run.
+        if let Some(text) = manifest {
+            write(&component.with_extension("toml"), text.as_bytes())?;
+        }
+        write(&component, bytes)?;
+        if manifest.is_none() {
+            remove_file(component.with_extension("toml"))?;
+        }
+        self.keep(pin)
+    }
+
+    fn keep(&mut self, pin: Pin) -> Result<(), InstallError> {
+        self.lock.tools.retain(|tool| tool.name != pin.name);
+        self.lock.tools.push(pin);
+        self.lock.tools.sort_by(|a, b| a.name.cmp(&b.name));
+        self.write_lock()
+    }
+
+    /// Puts links to a component and its manifest into the directory, for a tool in the making, in
+    /// place of one that was installed; returns that of the component.
+    ///
+    /// # Errors
+    /// [`InstallError`]: it is not there, or something has its name that was not installed.
+    pub fn link(&mut self, component: &Path) -> Result<PathBuf, InstallError> {
+        let no_tool = |why: &str| InstallError::NoTool {
+            path: component.to_owned(),
+            why: why.into(),
+        };
+        let name = component
+            .file_name()
+            .filter(|_| component.extension().is_some_and(|ending| ending == "wasm"))
+            .ok_or_else(|| no_tool("the file name must end in .wasm"))?;
+        if !component.is_file() {
+            return Err(no_tool("there is no such file; build it first"));
+        }
+        let manifest = component.with_extension("toml");
+        let text = watch::read(component).and_then(|contents| contents.manifest);
+        if text.is_err() && !manifest.is_file() {
+            let why = format!("there is no manifest {} beside it", manifest.display());
+            return Err(no_tool(&why));
+        }
+        let link = self.dir.join(name);
+        let name = component.file_stem().unwrap_or_default().to_string_lossy();
+        if self.lock.tools.iter().any(|tool| tool.name == name) {
+            remove_files(&link)?;
+        }
+        for end in ["toml", "wasm"] {
+            let path = link.with_extension(end);
+            fs::create_dir_all(&self.dir)
+                .and_then(|()| symlink(component.with_extension(end), &path))
+                .map_err(|source| InstallError::Io { path, source })?;
+        }
+        let manifest = text.ok().and_then(|text| Manifest::parse(&text).ok());
+        self.keep(Pin {
+            name: name.into_owned(),
+            id: manifest.map(|manifest| manifest.id),
+            version: None,
+            sha256: String::new(),
+            from: component.to_owned(),
+        })?;
+        Ok(link)
+    }
+
+    /// Removes a tool that was installed; returns what the lock said of it and where it was.
+    ///
+    /// # Errors
+    /// [`InstallError`].
+    pub fn remove(&mut self, name: &str) -> Result<(Pin, PathBuf), InstallError> {
+        let found = self.lock.tools.iter().position(|tool| tool.name == name);
+        let Some(index) = found else {
+            let (name, dir) = (name.to_owned(), self.dir.clone());
+            return Err(InstallError::Unknown { name, dir });
+        };
+        let component = self.path_of(name);
+        remove_files(&component)?;
+        let pin = self.lock.tools.remove(index);
+        self.write_lock()?;
+        Ok((pin, component))
+    }
+
+    fn write_lock(&self) -> Result<(), InstallError> {
+        let path = self.dir.join(LOCK);
+        let text = toml::to_string(&self.lock).map_err(|error| InstallError::NoTool {
+            path: path.clone(),
+            why: error.to_string(),
+        })?;
+        let head = "# What `apex tool install` put here. Written by apex.\n\n";
+        write(&path, format!("{head}{text}").as_bytes())
+    }
+}
+
+/// Reads a lock file.
+pub(crate) fn pins_in(path: &Path) -> Result<Vec<Pin>, InstallError> {
+    let unreadable = |why: String| InstallError::NoTool {
+        path: path.to_owned(),
+        why,
+    };
+    let invalid = |why: &str| unreadable(format!("invalid lock file: {why}; fix or remove it"));
+    let text = fs::read_to_string(path).map_err(|error| unreadable(error.to_string()))?;
+    let lock: Lock = toml::from_str(&text).map_err(|error| invalid(error.message()))?;
+    match lock.tools.iter().find(|pin| pin.name.contains('/')) {
+        Some(pin) => Err(invalid(&format!(
+            "the name {:?} leaves the plugin directory",
+            pin.name
+        ))),
+        None => Ok(lock.tools),
+    }
+}
+
+/// Returns the component that a path means: itself, or the one in a folder that has a manifest.
+pub(crate) fn component_in(place: &Path) -> Result<PathBuf, InstallError> {
+    if !place.is_dir() {
+        return Ok(place.to_owned());
+    }
+    let no_tool = |why: &str| InstallError::NoTool {
+        path: place.to_owned(),
+        why: why.into(),
+    };
+    let files = fs::read_dir(place).map_err(|source| InstallError::Io {
+        path: place.to_owned(),
+        source,
+    })?;
+    let paths = files.filter_map(|file| Some(file.ok()?.path()));
+    let mut found = paths.filter(|path| path.extension().is_some_and(|ending| ending == "wasm"));
+    match (found.next(), found.next()) {
+        (Some(path), None) => Ok(path),
+        (None, _) => Err(no_tool("it has no component NAME.wasm; build it first")),
+        (Some(_), Some(_)) => Err(no_tool(
+            "it has several components; specify which one to install",
+        )),
+    }
+}
+
+/// Removes a component and its manifest, if they are there.
+fn remove_files(component: &Path) -> Result<(), InstallError> {
+    remove_file(component.with_extension("toml"))?;
+    remove_file(component.to_owned())
+}
+
+fn remove_file(path: PathBuf) -> Result<(), InstallError> {
+    match fs::remove_file(&path) {
+        Err(source) if source.kind() != io::ErrorKind::NotFound => {
+            Err(InstallError::Io { path, source })
+        }
+        _ => Ok(()),
+    }
+}
+
+fn write(path: &Path, bytes: &[u8]) -> Result<(), InstallError> {
+    replace_private(path, &[bytes]).map_err(|source| InstallError::Io {
+        path: path.to_owned(),
+        source,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::storage::disk::testing::TempDir;
+
+    const MANIFEST: &str = "id = \"a.b\"\nversion = \"1\"\nsummary = \"\"\n";
+
+    #[test]
+    fn a_tool_is_copied_pinned_replaced_and_removed() {
+        let home = TempDir::new();
+        let (from, dir) = (home.path().join("made"), home.path().join("plugins"));
+        fs::create_dir(&from).unwrap();
+        let install = || Installed::read(&dir).unwrap().install(&from);
+        let why = |error: InstallError| error.to_string();
+        assert!(why(install().unwrap_err()).ends_with("build it first"));
+        fs::write(from.join("x.wasm"), b"\0asm 1").unwrap();
+        assert!(why(install().unwrap_err()).contains("it has no manifest"));
+        fs::write(from.join("x.toml"), "id = 7").unwrap();
+        assert!(why(install().unwrap_err()).contains("invalid manifest: "));
+        assert!(!dir.exists(), "nothing is copied of what is no tool");
+        fs::write(from.join("x.toml"), MANIFEST).unwrap();
+        let (first, manifest) = install().unwrap();
+        assert_eq!(manifest.unwrap().id, "a.b");
+        fs::write(from.join("x.wasm"), b"\0asm 2").unwrap();
+        let (second, _) = install().unwrap();
+        assert_ne!(first.sha256, second.sha256);
+        assert_eq!(fs::read(dir.join("x.wasm")).unwrap(), b"\0asm 2");
+        let mut installed = Installed::read(&dir).unwrap();
+        assert_eq!(installed.lock.tools, [second]);
+        installed.remove("x").unwrap();
+        assert!(!dir.join("x.wasm").exists() && !dir.join("x.toml").exists());
+        let again = Installed::read(&dir).unwrap().remove("x").unwrap_err();
+        assert!(why(again).starts_with("x was not installed by"));
+        install().unwrap();
+        let mut installed = Installed::read(&dir).unwrap();
+        let link = installed.link(&from.join("x.wasm")).unwrap();
+        assert!(link.is_symlink(), "in place of the copy");
+        assert_eq!(fs::read(&link).unwrap(), b"\0asm 2");
+        assert_eq!(
+            fs::read_to_string(link.with_extension("toml")).unwrap(),
+            MANIFEST
+        );
+        assert_eq!(installed.remove("x").unwrap().0.from, from.join("x.wasm"));
+        assert!(!link.exists() && from.join("x.wasm").exists());
+        fs::write(&link, b"put there by hand").unwrap();
+        assert!(installed.link(&from.join("x.wasm")).is_err());
+        fs::remove_file(&link).unwrap();
+        assert!(installed.link(&from.join("x.toml")).is_err() && installed.link(&from).is_err());
+        fs::write(from.join("y.wasm"), b"text").unwrap();
+        let alone = installed.link(&from.join("y.wasm")).unwrap_err();
+        assert!(why(alone).contains("no manifest"));
+        assert!(why(install().unwrap_err()).contains("several components"));
+        let text = Installed::read(&dir).unwrap().install(&from.join("y.wasm"));
+        assert!(why(text.unwrap_err()).contains("y.wasm: "));
+    }
+}

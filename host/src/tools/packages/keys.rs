@@ -1,0 +1,90 @@
+//! The default key bindings in a manifest's `[keys]` table.
+//!
+//! They reach UIs as the session setting `keys.TOOL`, with a line `KEY COMMAND` for each.
+
+use std::collections::BTreeMap;
+
+use serde::Deserialize;
+
+const KEY_COUNT_MAX: usize = 64;
+const BINDING_LEN_MAX: usize = 200;
+const KEY_NAMES: &str =
+    "Space Enter Tab Backspace Esc Up Down Left Right Home End Insert Delete PageUp PageDown";
+
+#[derive(Deserialize)]
+struct File {
+    keys: BTreeMap<String, String>,
+}
+
+pub(crate) fn check(keys: &BTreeMap<String, String>) -> Result<(), String> {
+    if keys.len() > KEY_COUNT_MAX {
+        return Err(format!("[keys] has more than {KEY_COUNT_MAX} bindings"));
+    }
+    for (key, command) in keys {
+        if !is_shortcut(key) {
+            return Err(format!(
+                "[keys] cannot bind {key:?}; use a Ctrl, Alt or F key such as Ctrl-P or Shift-F12"
+            ));
+        }
+        if command.trim().is_empty()
+            || key.len() + command.len() > BINDING_LEN_MAX
+            || command.contains(char::is_control)
+        {
+            return Err(format!(
+                "[keys] {key} needs a one-line command, in at most {BINDING_LEN_MAX} bytes"
+            ));
+        }
+    }
+    Ok(())
+}
+
+fn is_shortcut(mut name: &str) -> bool {
+    let mut has_modifier = false;
+    while let Some((modifier @ ("Ctrl" | "Alt" | "Shift"), rest)) = name.split_once('-') {
+        has_modifier |= modifier != "Shift";
+        name = rest;
+    }
+    let is_key = name.parse::<char>().is_ok_and(|c| c.is_ascii_graphic())
+        || KEY_NAMES.split(' ').any(|known| known == name);
+    has_modifier && is_key
+        || matches!(
+            name.strip_prefix('F').map(str::parse::<u8>),
+            Some(Ok(1..=24))
+        )
+}
+
+/// Returns the setting's value for a valid manifest, if it has a `[keys]` table.
+pub(crate) fn setting(manifest: &str) -> Option<String> {
+    let File { keys } = toml::from_str(manifest).ok()?;
+    let lines: Vec<_> = keys
+        .iter()
+        .map(|(key, command)| format!("{key} {}", command.trim()))
+        .collect();
+    Some(lines.join("\n"))
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::tools::packages::manifest::Manifest;
+
+    #[test]
+    fn a_manifest_binds_only_shortcuts_to_single_lines() {
+        let manifest = |keys| format!("id = 'a.b'\nversion = '1'\nsummary = ''\n[keys]\n{keys}");
+        let valid = manifest("Alt-- = 'Less'\nShift-F12 = 'Refs all'");
+        Manifest::parse(&valid).unwrap();
+        assert_eq!(
+            super::setting(&valid).unwrap(),
+            "Alt-- Less\nShift-F12 Refs all"
+        );
+        for keys in [
+            "a = 'X'",
+            "Shift-Enter = 'X'",
+            "Ctrl-Foo = 'X'",
+            "F1 = ''",
+            "F1 = \"X\\nY\"",
+        ] {
+            let error = Manifest::parse(&manifest(keys)).unwrap_err().to_string();
+            assert!(error.starts_with("[keys]"), "{keys}: {error}");
+        }
+    }
+}

@@ -1,0 +1,269 @@
+//! Packs, publishes and downloads tools for `apex tool`, in a process of its own.
+//!
+//! Nothing is written until a download is complete, verified and loadable, so a failure leaves the
+//! installed version alone. The daemon notices the new file like any other.
+
+mod package;
+mod progress;
+
+use std::io::{self, Write as _};
+use std::path::{Path, PathBuf};
+
+use apex_oci::{Source, Transfer};
+
+use self::package::Package;
+use self::progress::Progress;
+use super::install::{Installed, Pin, component_in, pins_in};
+use super::manifest::{Manifest, Want};
+use super::watch;
+use crate::config::Paths;
+use crate::storage::private_file::replace_private;
+use crate::tools::limits;
+use crate::tools::log::visible;
+use crate::tools::permissions::grants::Grants;
+
+const NAME_LEN_MAX: usize = 64;
+
+/// Each failure is only printed, so none needs a type of its own.
+type Result<T = ()> = std::result::Result<T, Box<dyn std::error::Error>>;
+
+/// The arguments of `apexd share`, which `apex tool` documents.
+#[derive(Debug, clap::Args)]
+pub struct Arguments {
+    #[command(subcommand)]
+    command: Command,
+}
+
+#[derive(Debug, clap::Subcommand)]
+enum Command {
+    Pack {
+        place: PathBuf,
+        out: Option<PathBuf>,
+    },
+    Publish {
+        address: String,
+        place: PathBuf,
+    },
+    Install {
+        address: String,
+        #[arg(long)]
+        name: Option<String>,
+        #[arg(long)]
+        sha256: Option<String>,
+    },
+    Update {
+        names: Vec<String>,
+    },
+    Sync {
+        lock: Option<PathBuf>,
+    },
+}
+
+/// Runs a command, printing its results as they happen.
+///
+/// # Errors
+/// A message that is safe to print on a terminal.
+pub fn run(paths: &Paths, arguments: &Arguments) -> std::result::Result<(), String> {
+    let (verb, result) = match &arguments.command {
+        Command::Pack { place, out } => ("pack the tool", pack(paths, place, out.as_deref())),
+        Command::Publish { address, place } => ("publish the tool", publish(paths, address, place)),
+        Command::Install {
+            address,
+            name,
+            sha256,
+        } => {
+            let result = install(paths, address, name.as_deref(), sha256.as_deref());
+            ("install the tool", result)
+        }
+        Command::Update { names } => ("update", update(paths, names)),
+        Command::Sync { lock } => ("sync", sync(paths, lock.as_deref())),
+    };
+    result.map_err(|error| printable(&format!("apex: cannot {verb}: {error}")))
+}
+
+fn pack(paths: &Paths, place: &Path, out: Option<&Path>) -> Result {
+    let file = component_in(place)?;
+    let package = Package::pack(&file, &paths.cache_dir)?;
+    let out = std::path::absolute(out.unwrap_or(&file))?;
+    if out.extension().is_none_or(|extension| extension != "wasm") {
+        return Err(format!("{} must end in .wasm", out.display()).into());
+    }
+    let permissions = file.metadata()?.permissions();
+    replace_private(&out, &[&package.bytes])
+        .and_then(|()| std::fs::set_permissions(&out, permissions))
+        .map_err(|error| format!("{}: {error}", out.display()))?;
+    say(&format!(
+        "packed {}, sha256 {}",
+        out.display(),
+        package.sha256
+    ))
+}
+
+fn publish(paths: &Paths, address: &str, place: &Path) -> Result {
+    let destination: Source = address.parse()?;
+    let package = Package::pack(&component_in(place)?, &paths.cache_dir)?;
+    let published = apex_oci::publish(&destination, package.bytes);
+    let published = published.map_err(|error| format!("{destination}: {error}"))?;
+    say(&format!("published {published}"))
+}
+
+fn install(paths: &Paths, address: &str, name: Option<&str>, sha256: Option<&str>) -> Result {
+    let source: Source = address.parse()?;
+    fetch(paths, name.unwrap_or(source.name()), &source, sha256)
+}
+
+fn update(paths: &Paths, names: &[String]) -> Result {
+    let mut pins = Installed::read(&paths.plugins())?.pins().to_vec();
+    pins.retain(|pin| pin.address().is_some() && (names.is_empty() || names.contains(&pin.name)));
+    let is_unknown = |name: &&String| pins.iter().all(|pin| pin.name != **name);
+    if let Some(name) = names.iter().find(is_unknown) {
+        return Err(format!("{name} was not installed from a registry or URL").into());
+    }
+    if pins.is_empty() {
+        return say("no tool was installed from a registry or URL");
+    }
+    for_each(&pins, |pin| {
+        let source: Source = pin.address().unwrap_or_default().parse()?;
+        fetch(paths, &pin.name, &source.unpinned(), None)
+    })
+}
+
+fn sync(paths: &Paths, lock: Option<&Path>) -> Result {
+    let installed = Installed::read(&paths.plugins())?;
+    let pins = match lock {
+        Some(lock) => pins_in(lock)?,
+        None => installed.pins().to_vec(),
+    };
+    if pins.is_empty() {
+        return say("the lock file lists no tools");
+    }
+    for_each(&pins, |pin| {
+        let (name, from) = (&pin.name, pin.from.display());
+        let matches = |file: &Path| watch::read(file).is_ok_and(|file| file.sha256 == pin.sha256);
+        if installed.pins().contains(pin) && matches(&installed.path_of(name)) {
+            return say(&format!("{name} is up to date"));
+        }
+        match pin.address() {
+            Some(address) => install(paths, address, Some(name), Some(&pin.sha256)),
+            None if pin.sha256.is_empty() => say(&format!("skipped {name}, a link to {from}")),
+            None => Err(format!(
+                "it came from the file {from}; install it with `apex tool install`"
+            )
+            .into()),
+        }
+    })
+}
+
+/// Runs `action` on every tool, even after a failure.
+fn for_each(pins: &[Pin], action: impl Fn(&Pin) -> Result) -> Result {
+    let mut failed = Vec::new();
+    for pin in pins {
+        if let Err(error) = action(pin) {
+            let message = printable(&format!("apex: {}: {error}", pin.name));
+            writeln!(io::stderr(), "{message}")?;
+            failed.push(pin.name.as_str());
+        }
+    }
+    if failed.is_empty() {
+        return Ok(());
+    }
+    Err(format!("left unchanged: {}", failed.join(", ")).into())
+}
+
+fn fetch(paths: &Paths, name: &str, source: &Source, sha256: Option<&str>) -> Result {
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
+    let starts_well = name.starts_with(|c: char| c.is_ascii_alphanumeric());
+    if !starts_well || name.len() > NAME_LEN_MAX || !name.chars().all(is_allowed) {
+        let rule = format!("up to {NAME_LEN_MAX} letters, digits, `-`, `_` and `.`");
+        return Err(format!("invalid tool name {name:?}; give --name with {rule}").into());
+    }
+    let mut progress = Progress::new(name);
+    let transfer = Transfer {
+        len_max: limits::COMPONENT_LEN_MAX,
+        progress: &mut |done, total| progress.show(done, total),
+    };
+    let download = apex_oci::download(source, transfer);
+    drop(progress);
+    let download = download.map_err(|error| format!("{source}: {error}"))?;
+    let package = Package::verify(download.bytes, sha256, &paths.cache_dir)?;
+    let pin = Pin {
+        name: name.into(),
+        id: Some(package.manifest.id.clone()),
+        version: Some(package.manifest.version.clone()),
+        sha256: package.sha256.clone(),
+        from: download.source.to_string().into(),
+    };
+    store(paths, pin, &package)
+}
+
+fn store(paths: &Paths, pin: Pin, package: &Package) -> Result {
+    let (name, new) = (pin.name.clone(), &package.manifest);
+    let _lock = Installed::lock_directory(&paths.plugins())?;
+    let mut installed = Installed::read(&paths.plugins())?;
+    let path = installed.path_of(&name);
+    let old = watch::read(&path).ok();
+    let is_same = old.as_ref().is_some_and(|old| old.sha256 == pin.sha256);
+    if is_same && installed.pins().contains(&pin) {
+        return say(&format!("{name} is up to date"));
+    }
+    let is_earlier_version = |old: &Pin| old.name == name && old.id == pin.id;
+    if path.exists() && !is_same && !installed.pins().iter().any(is_earlier_version) {
+        let (path, id) = (path.display(), &new.id);
+        return Err(format!("{path} is not an installed version of {id}; remove it first").into());
+    }
+    let mut grants = Grants::read(&paths.grants())?;
+    grants.revoke_dev(&path)?;
+    installed.store(pin, &package.bytes, None)?;
+    let (version, sha256) = (&new.version, &package.sha256);
+    let lines = match old.and_then(|old| Manifest::parse(&old.manifest.ok()?).ok()) {
+        Some(old) => {
+            say(&format!(
+                "updated {name} {} to {version}, sha256 {sha256}",
+                old.version
+            ))?;
+            permission_changes(&old.wants, &new.wants)
+        }
+        None => {
+            say(&format!("installed {name} {version}, sha256 {sha256}"))?;
+            new.wants
+                .iter()
+                .map(crate::tools::permissions::prompt::item)
+                .collect()
+        }
+    };
+    lines.iter().try_for_each(|line| say(line))?;
+    if grants.standing(&path, new, sha256).is_granted() {
+        return say("granted before");
+    }
+    say(&format!("`apex tool grant {name}` lets this version run"))
+}
+
+fn permission_changes(old: &[Want], new: &[Want]) -> Vec<String> {
+    let without_reason = |want: &Want| Want {
+        reason: String::new(),
+        ..want.clone()
+    };
+    let mut lines = Vec::new();
+    for (sign, these, others) in [('+', new, old), ('-', old, new)] {
+        let others: Vec<Want> = others.iter().map(without_reason).collect();
+        let differs = |want: &&Want| !others.contains(&without_reason(want));
+        lines.extend(
+            these
+                .iter()
+                .filter(differs)
+                .map(|want| format!("  {sign} {want}")),
+        );
+    }
+    if lines.is_empty() {
+        lines.push("  its permissions are unchanged".into());
+    }
+    lines
+}
+
+fn say(line: &str) -> Result {
+    Ok(writeln!(io::stdout(), "{}", printable(line))?)
+}
+
+fn printable(line: &str) -> String {
+    visible(line, 4 * limits::MANIFEST_STRING_LEN_MAX)
+}

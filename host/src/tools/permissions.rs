@@ -1,0 +1,11 @@
+//! What a tool may do: capabilities, grants, prompts and project trust.
+//!
+//! Read in this order; a module imports only modules above it.
+
+pub mod follow;
+
+pub mod programs;
+
+pub mod prompt;
+
+pub mod grants;

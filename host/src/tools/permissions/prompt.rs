@@ -1,0 +1,114 @@
+//! Describes requested permissions to the user who has to grant them.
+
+use crate::tools::packages::manifest::{Cap, HERE, OPEN_PROJECT, TRUSTED_PROJECT, Want};
+
+/// Returns one line that says what a permission allows, followed by the author's reason.
+#[must_use]
+pub fn describe(want: &Want) -> String {
+    let mut line = action(want);
+    if want.is_optional {
+        // UIs look for this marker to offer `Grant NAME needed`.
+        line.push_str(" (optional)");
+    }
+    if !want.reason.is_empty() {
+        line.push_str(": ");
+        line.push_str(&want.reason);
+    }
+    line
+}
+
+/// Returns the description as an indented list item.
+pub(crate) fn item(want: &Want) -> String {
+    format!("  {}", describe(want))
+}
+
+fn action(want: &Want) -> String {
+    let scope = want.scope.as_str();
+    let directory = match scope {
+        HERE => "the current directory",
+        OPEN_PROJECT => "each project that has a window",
+        TRUSTED_PROJECT => "each trusted project",
+        path => path,
+    };
+    match want.cap {
+        Cap::Follow if scope == "meta" => "See the session's settings and activity".into(),
+        Cap::Follow if scope == "layout" => "See which window has the focus".into(),
+        Cap::Follow => format!("Read {}", subjects(scope)),
+        Cap::Propose => format!("Edit {}", subjects(scope)),
+        Cap::Put => format!("Save {}", subjects(scope)),
+        Cap::Get => format!("Reload {} from disk", subjects(scope)),
+        Cap::Open if matches!(scope, "*" | "/*") => "Open any file".into(),
+        Cap::Open => format!("Open files matching {scope}"),
+        Cap::Notify => "Show notices".into(),
+        Cap::Run => program(want),
+        Cap::ReadDir => format!("Read everything under {directory}"),
+        Cap::WriteDir => format!("Read, change and delete everything under {directory}"),
+        Cap::Variable => format!("Read the environment variable {scope}"),
+        Cap::Connect => format!("Connect to {scope} over the network"),
+        Cap::Type => format!("Type into {}, which can run any command", subjects(scope)),
+    }
+}
+
+fn program(want: &Want) -> String {
+    let line = match super::programs::command_line(&want.scope) {
+        "@configured" => "the programs that you configure for it".into(),
+        line => format!("`{line}`"),
+    };
+    let sentence = match want.directory.as_str() {
+        "*" | "/*" => format!("Run {line} in any directory"),
+        TRUSTED_PROJECT => format!("Run {line} and project code, only in trusted projects"),
+        pattern => format!("Run {line} in {pattern}"),
+    };
+    match &super::programs::inherited(&want.scope).collect::<Vec<_>>()[..] {
+        [] => sentence,
+        names if names.contains(&"*") => format!("{sentence}, with all your environment variables"),
+        names => format!("{sentence}, with your variables {}", names.join(" ")),
+    }
+}
+
+fn subjects(scope: &str) -> String {
+    match scope.split_once(':') {
+        Some(("buffer", "*")) => "all open files".into(),
+        Some(("buffer", pattern)) => format!("open files matching {pattern}"),
+        Some(("term", "*")) => "all terminals".into(),
+        Some(("term", pattern)) => format!("terminals running {pattern}"),
+        _ => scope.into(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tools::packages::manifest::Manifest;
+
+    #[test]
+    fn a_description_names_the_action_and_its_whole_scope() {
+        let manifest = r#"
+            id = "a.b"
+            version = "1"
+            summary = ""
+            want = [
+                { cap = "shard.follow", scope = "buffer:*" },
+                { cap = "file.put", scope = "buffer:*.rs", optional = true, reason = "why" },
+                { cap = "terminal.input", scope = "term:gdb" },
+                { cap = "process.run", scope = "make *", directory = "trusted-project" },
+                { cap = "dir.read", scope = "." },
+            ]"#;
+        let lines: Vec<_> = Manifest::parse(manifest)
+            .unwrap()
+            .wants
+            .iter()
+            .map(describe)
+            .collect();
+        assert_eq!(
+            lines,
+            [
+                "Read all open files",
+                "Save open files matching *.rs (optional): why",
+                "Type into terminals running gdb, which can run any command",
+                "Run `make *` and project code, only in trusted projects",
+                "Read everything under the current directory",
+            ]
+        );
+    }
+}

@@ -1,0 +1,71 @@
+//! Runs tools: the engine, instances and their imports, actors and the supervisor.
+//!
+//! Read in this order; a module imports only modules above it.
+
+#[cfg(test)]
+mod testing;
+
+mod system;
+
+pub mod clock;
+
+pub mod engine;
+
+mod bindings;
+
+pub mod filter;
+
+pub mod events;
+
+mod changes;
+
+mod children;
+
+mod files;
+
+mod callbacks;
+
+mod deferred;
+
+mod requests;
+
+mod overlays;
+
+mod decorator;
+
+pub mod guest;
+
+mod trust_gate;
+
+mod imports;
+
+pub mod loader;
+
+mod call_timer;
+
+mod instance;
+
+pub mod replica;
+
+mod status;
+
+mod membership;
+
+mod restarts;
+
+mod starting;
+
+mod actor;
+
+mod slot;
+
+mod supervisor;
+
+pub mod check;
+
+pub mod rehearsal;
+
+#[cfg(test)]
+mod tests;
+
+pub use self::supervisor::ToolHost;

@@ -1,0 +1,297 @@
+//! What the store of one instance holds: the call's own view of the session, and its wishes.
+//!
+//! Nothing leaves during a call. Wishes are collected and carried out when the call has returned,
+//! so that a call that traps has asked for nothing.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use apex_core::ids::{AttachmentId, BufferId, ProposalId, TermId, Version};
+use apex_core::model::meta::Rule;
+use apex_core::model::proposal::Change;
+use apex_core::model::state::State;
+use apex_wasi::data::Data;
+use wasmtime_wasi::WasiCtxBuilder;
+
+use super::bindings::wit::types::Error;
+use super::children::Input;
+use super::decorator::Decorator;
+use super::deferred::Action;
+use super::engine::{Budget, Meter, Metered};
+use super::overlays::Overlays;
+use super::requests::Requests;
+use crate::environment::{Environment, Environments};
+use crate::seam::tools::ToolPort;
+use crate::tools::log::{Printed, ToolLog};
+use crate::tools::permissions::follow::Patterns;
+use crate::tools::permissions::grants::Rights;
+use crate::tools::permissions::programs::Program;
+use crate::trust::TrustStore;
+
+/// What a tool asked for in a call.
+#[derive(Debug)]
+pub(super) enum Wish {
+    /// A proposal.
+    Propose {
+        /// Its number.
+        id: ProposalId,
+        /// What.
+        changes: Vec<Change>,
+    },
+    /// A notice.
+    Notify {
+        /// Its number, given here.
+        number: u64,
+        /// 0 debug to 3 error.
+        level: u8,
+        /// What.
+        text: String,
+    },
+    /// Takes a notice back, by the number given here.
+    Clear(u64),
+    /// Adds a plumb rule.
+    AddRule {
+        /// Its number, given here.
+        number: u64,
+        /// What it says.
+        rule: Rule,
+    },
+    /// Takes a plumb rule back, by the number given here.
+    RemoveRule(u64),
+    /// Sets one of its own settings, or takes it back.
+    Set {
+        /// The full key.
+        key: String,
+        /// The value, if it is to have one.
+        value: Option<String>,
+    },
+    /// Ends a command.
+    Done {
+        /// Which execution.
+        call: u64,
+        /// How it ended.
+        outcome: Result<(), Error>,
+    },
+    /// Follows other patterns.
+    Follow(Patterns),
+    /// Sets a timer anew.
+    Timer {
+        /// Its tag.
+        tag: u64,
+        /// After how many milliseconds.
+        after_ms: u64,
+    },
+    /// Stops a timer.
+    Cancel(u64),
+    /// Types into a terminal.
+    Type {
+        /// Which.
+        term: TermId,
+        /// What.
+        bytes: Vec<u8>,
+    },
+    /// Starts a program.
+    Start {
+        /// Its number.
+        id: u64,
+        /// Which, and where.
+        program: Program,
+        /// The variables that it inherits, and its umask.
+        environment: Environment,
+        /// What it reads.
+        input: Arc<Input>,
+        /// The project that must stay trusted while it runs.
+        trusted_root: Option<PathBuf>,
+    },
+    /// Asks the user whether to trust a project.
+    AskTrust {
+        /// The project root.
+        root: PathBuf,
+        /// The program that would run its code.
+        program: String,
+    },
+    /// Ends a program.
+    Kill(u64),
+    /// Runs an action. The import that queues it must limit how many there are.
+    Run(Action),
+    /// Like `Run`, once the tool's earlier proposals are decided.
+    Defer(Action),
+    /// Adds to the output of a command.
+    Print(u64, String),
+    /// Adds a warning to the result of a command.
+    Warn(u64, String),
+}
+
+impl Wish {
+    /// Returns whether it counts towards the limit of requests in one call.
+    pub(super) const fn is_request(&self) -> bool {
+        !self.is_end()
+            && !matches!(
+                self,
+                Self::Propose { .. }
+                    | Self::Run(_)
+                    | Self::Defer(_)
+                    | Self::Print(..)
+                    | Self::Warn(..)
+            )
+    }
+
+    /// Returns whether it ends something and asks for nothing.
+    pub(super) const fn is_end(&self) -> bool {
+        matches!(
+            self,
+            Self::Clear(_)
+                | Self::RemoveRule(_)
+                | Self::Done { .. }
+                | Self::Cancel(_)
+                | Self::Kill(_)
+        )
+    }
+}
+
+/// Numbers that go on over the restarts of a tool in one session.
+#[derive(Debug, Default)]
+pub(super) struct Counters {
+    proposals: AtomicU64,
+    notices: AtomicU64,
+    rules: AtomicU64,
+    programs: AtomicU64,
+}
+
+impl Counters {
+    pub(super) fn next_proposal(&self) -> ProposalId {
+        ProposalId::new(self.proposals.fetch_add(1, Ordering::Relaxed) + 1)
+    }
+
+    pub(super) fn next_program(&self) -> u64 {
+        self.programs.fetch_add(1, Ordering::Relaxed) + 1
+    }
+
+    pub(super) fn next_rule(&self) -> u64 {
+        self.rules.fetch_add(1, Ordering::Relaxed) + 1
+    }
+
+    pub(super) fn next_notice(&self) -> u64 {
+        self.notices.fetch_add(1, Ordering::Relaxed) + 1
+    }
+}
+
+/// Who a tool is in a session; the same for all of its instances there.
+#[derive(Clone, Debug)]
+pub(super) struct Identity {
+    /// The tool's name.
+    pub(super) tool: Arc<str>,
+    /// Its attachment.
+    pub(super) me: AttachmentId,
+    /// What it may do.
+    pub(super) rights: Rights,
+    /// Its log.
+    pub(super) log: Arc<ToolLog>,
+    /// Its numbers.
+    pub(super) counters: Arc<Counters>,
+    /// The trust decisions; `None` in a replay.
+    pub(super) trust: Option<TrustStore>,
+    /// The environments of its session.
+    pub(super) environments: Environments,
+    /// Sends requests to its session.
+    pub(super) port: ToolPort,
+}
+
+/// What is kept of one instance in its store.
+pub struct Guest {
+    budget: Budget,
+    meter: Meter,
+    /// Who it is.
+    pub(super) identity: Identity,
+    /// What the call sees.
+    pub(super) state: Arc<State>,
+    /// What it asked for in this call.
+    pub(super) wishes: Vec<Wish>,
+    /// The last warning that it logged in this call, for the command that the call finishes next.
+    pub(super) warning: Option<String>,
+    /// Proposals not decided yet, those of this call among them.
+    pub(super) undecided: usize,
+    /// The tags of timers that run, those of this call among them.
+    pub(super) timers: BTreeSet<u64>,
+    /// The programs that run, those of this call among them, with what they read.
+    pub(super) inputs: BTreeMap<u64, Arc<Input>>,
+    /// How the lines of a text end, at which version of it.
+    pub(super) line_ends: BTreeMap<BufferId, (Version, u32)>,
+    /// Its unfinished requests and commands, and its queue of callbacks.
+    pub(super) requests: Requests,
+    pub(super) decorator: Decorator,
+    /// Whether it was built for interface 1.0.
+    pub(super) is_legacy: bool,
+    /// Its prompts, pickers and completions.
+    pub(super) overlays: Overlays,
+}
+
+impl fmt::Debug for Guest {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Guest")
+            .field("identity", &self.identity)
+            .finish_non_exhaustive()
+    }
+}
+
+impl Guest {
+    /// Returns the data of a new instance's store, with the guest in it. Of WASI it has what its
+    /// rights give it; what the tool prints goes to its log.
+    ///
+    /// # Errors
+    /// A directory that it asks for cannot be opened.
+    pub(super) fn data(
+        identity: Identity,
+        state: Arc<State>,
+        meter: Meter,
+    ) -> Result<Data, String> {
+        let printed = Printed::new(Arc::clone(&identity.log));
+        let mut wasi = WasiCtxBuilder::new();
+        wasi.stdout(printed.clone()).stderr(printed);
+        identity.rights.admit(&mut wasi, false)?;
+        let endpoints = identity.rights.live_endpoints();
+        let guest = Self {
+            budget: Budget::of_ms(0),
+            meter,
+            decorator: Decorator::new(identity.me),
+            requests: Requests::new(identity.port.clone()),
+            is_legacy: true,
+            overlays: Overlays::default(),
+            identity,
+            state,
+            wishes: Vec::new(),
+            warning: None,
+            undecided: 0,
+            timers: BTreeSet::new(),
+            inputs: BTreeMap::new(),
+            line_ends: BTreeMap::new(),
+        };
+        Ok(Data::new(wasi.build(), endpoints, guest))
+    }
+
+    /// Begins a call that may use this much.
+    pub(super) fn begin_call(&mut self, budget: Budget) {
+        self.budget = budget;
+        self.wishes.clear();
+        self.warning = None;
+        self.identity.log.begin_call();
+    }
+
+    /// Returns how often memory was refused, and the cap in bytes.
+    pub(super) const fn memory(&self) -> (u64, u64) {
+        (self.meter.refused(), self.meter.len_max())
+    }
+}
+
+impl Metered for Data {
+    fn budget(&mut self) -> &mut Budget {
+        &mut self.own_mut::<Guest>().budget
+    }
+
+    fn meter(&mut self) -> &mut Meter {
+        &mut self.own_mut::<Guest>().meter
+    }
+}

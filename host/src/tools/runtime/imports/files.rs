@@ -1,0 +1,188 @@
+//! The `files` interface.
+
+mod access;
+mod jobs;
+
+use std::sync::Arc;
+
+use apex_core::ids::BufferId;
+use apex_core::model::state::State;
+
+use self::jobs::{Job, Work};
+use super::editor::{ask, begin, check_limit, notify};
+use crate::project::buffers::Buffers;
+use crate::project::{self, search};
+use crate::seam::tools::{FileOperation, ToolRequest};
+use crate::storage::files::decoding::TextFile;
+use crate::storage::files::{self, Found, name_of};
+use crate::tools::packages::manifest::Cap;
+use crate::tools::runtime::bindings::wit::files::{Host, Query};
+use crate::tools::runtime::bindings::wit::types::Error;
+use crate::tools::runtime::bindings::{code, error};
+use crate::tools::runtime::deferred::Action;
+use crate::tools::runtime::guest::{Guest, Identity, Wish};
+use crate::tools::runtime::requests::{Pending, Scan};
+
+const READ_LEN_MAX: usize = 8 << 20;
+const CREATE_LEN_MAX: usize = 4 << 20;
+const PATTERN_LEN_MAX: usize = 4096;
+const MATCH_COUNT_MAX: usize = 100_000;
+
+impl Host for Guest {
+    fn root(&mut self, path: String) -> Result<String, Error> {
+        let resolved = access::resolve(self, &path, Cap::ReadDir)?;
+        let root = project::root(access::enclosing_directory(&resolved));
+        root.map(name_of)
+            .ok_or_else(|| error(code::NOT_FOUND, format!("{path} is not in a project")))
+    }
+
+    fn kind(&mut self, path: String) -> Result<u32, Error> {
+        Ok(
+            match access::resolve(self, &path, Cap::ReadDir)?.metadata() {
+                Err(_) => 0,
+                Ok(data) if data.is_file() => 1,
+                Ok(data) if data.is_dir() => 2,
+                Ok(_) => 3,
+            },
+        )
+    }
+
+    fn modified(&mut self, name: String) -> Result<u64, Error> {
+        let time = access::resolve(self, &name, Cap::ReadDir)?
+            .metadata()
+            .and_then(|data| data.modified());
+        let time = time.map_err(|why| error(code::NOT_FOUND, format!("{name}: {why}")))?;
+        let since = time
+            .duration_since(std::time::UNIX_EPOCH)
+            .unwrap_or_default();
+        Ok(u64::try_from(since.as_millis()).unwrap_or(u64::MAX))
+    }
+
+    fn read(&mut self, name: String) -> Result<String, Error> {
+        let path = access::readable(self, &name)?;
+        if Buffers::of(&daemon_state(&self.identity)?, |_| false).is_private(&path) {
+            return Err(error(code::REFUSED, format!("{name} is private")));
+        }
+        let failed = |why: crate::storage::disk::DiskError| error(code::FAILED, why.to_string());
+        let Found::File(reader) = files::find(&path).map_err(failed)? else {
+            return Err(error(code::NOT_FOUND, format!("{name} is not a file")));
+        };
+        let len = path.metadata().map_or(0, |data| data.len());
+        check_limit(
+            usize::try_from(len).unwrap_or(usize::MAX),
+            READ_LEN_MAX,
+            "bytes in a file",
+        )?;
+        let (text, _) = TextFile::detect(reader, None)
+            .and_then(TextFile::read_all)
+            .map_err(failed)?;
+        Ok(text.to_string())
+    }
+
+    fn list_files(&mut self, directory: String) -> Result<u64, Error> {
+        start(self, directory, Work::List)
+    }
+
+    fn search(&mut self, directory: String, query: Query) -> Result<u64, Error> {
+        check_limit(query.pattern.len(), PATTERN_LEN_MAX, "bytes in a pattern")?;
+        check_limit(query.limit as usize, MATCH_COUNT_MAX, "matches")?;
+        let case = match query.case_mode {
+            0 => search::Case::Smart,
+            1 => search::Case::Sensitive,
+            2 => search::Case::Insensitive,
+            mode => {
+                return Err(error(
+                    code::UNSUPPORTED,
+                    format!("unknown case mode {mode}"),
+                ));
+            }
+        };
+        let query = search::Query {
+            pattern: query.pattern,
+            is_regex: query.regex,
+            case,
+            limit: query.limit as usize,
+        };
+        start(self, directory, Work::Search(query))
+    }
+
+    fn watch(&mut self, directory: String) -> Result<u64, Error> {
+        start(self, directory, Work::Watch)
+    }
+
+    fn cancel(&mut self, request: u64) {
+        if let Some(Pending::Scan(_)) = self.requests.pending.get(&request) {
+            self.requests.pending.remove(&request);
+        }
+    }
+
+    fn load(&mut self, path: String) -> Result<u64, Error> {
+        let name = name_of(&access::readable(self, &path)?);
+        self.check(Cap::Follow, &format!("buffer:{name}"))?;
+        ask(self, Pending::Load, ToolRequest::Load(name))
+    }
+
+    fn unload(&mut self, buffer: u64) {
+        if self.requests.loaded.remove(&buffer) {
+            notify(self, ToolRequest::Unload(BufferId::new(buffer)));
+        }
+    }
+
+    fn create(&mut self, path: String, text: String) -> Result<u64, Error> {
+        let path = access::writable(self, &path)?;
+        check_limit(text.len(), CREATE_LEN_MAX, "bytes in a new file")?;
+        operate(self, FileOperation::Create { path, text })
+    }
+
+    fn rename(&mut self, old_path: String, new_path: String) -> Result<u64, Error> {
+        let (from, to) = (
+            access::writable(self, &old_path)?,
+            access::writable(self, &new_path)?,
+        );
+        operate(self, FileOperation::Rename { from, to })
+    }
+
+    fn delete(&mut self, path: String) -> Result<u64, Error> {
+        let path = access::writable(self, &path)?;
+        operate(self, FileOperation::Delete(path))
+    }
+}
+
+fn operate(guest: &mut Guest, operation: FileOperation) -> Result<u64, Error> {
+    ask(guest, Pending::FileOperation, ToolRequest::File(operation))
+}
+
+fn start(guest: &mut Guest, name: String, work: Work) -> Result<u64, Error> {
+    let directory = access::readable(guest, &name)?;
+    if !directory.is_dir() {
+        return Err(error(code::NOT_FOUND, format!("{name} is not a directory")));
+    }
+    let cancel = Arc::default();
+    let id = begin(
+        guest,
+        Pending::Scan(Scan {
+            directory: name,
+            cancel: Arc::clone(&cancel),
+        }),
+    )?;
+    let job = Job {
+        id,
+        directory,
+        identity: guest.identity.clone(),
+        cancel,
+        walks: Arc::clone(&guest.requests.walks),
+        callbacks: guest.requests.callbacks(),
+    };
+    guest.wishes.push(Wish::Run(Action::new(move || {
+        drop(tokio::spawn(job.run(work)));
+    })));
+    Ok(id)
+}
+
+/// The tool's own replica lacks the private buffers.
+fn daemon_state(identity: &Identity) -> Result<State, Error> {
+    identity
+        .port
+        .state()
+        .ok_or_else(|| error(code::RETRY, "the session is busy; try again"))
+}

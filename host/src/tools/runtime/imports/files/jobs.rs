@@ -1,0 +1,170 @@
+//! Runs a list, search or watch away from the tool's thread, and queues its results.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use tokio::sync::{Semaphore, mpsc};
+use tokio::task::spawn_blocking;
+
+use crate::project::buffers::Buffers;
+use crate::project::search::{self, Query, Search};
+use crate::project::walk::{self, Summary};
+use crate::project::watch::{WatchError, Watcher};
+use crate::storage::files::name_of;
+use crate::tools::packages::manifest::Cap;
+use crate::tools::runtime::bindings::exports::responses::{FileChange, LineMatch, Response};
+use crate::tools::runtime::bindings::wit::types::Error;
+use crate::tools::runtime::bindings::{code, error};
+use crate::tools::runtime::callbacks::Callback;
+use crate::tools::runtime::events;
+use crate::tools::runtime::guest::Identity;
+use crate::tools::runtime::requests::Cancel;
+
+const FILE_COUNT_MAX: usize = 1_000_000;
+const CHANGE_BATCH_COUNT: usize = 1024;
+
+pub(super) enum Work {
+    List,
+    Search(Query),
+    Watch,
+}
+
+pub(super) struct Job {
+    pub(super) id: u64,
+    pub(super) directory: PathBuf,
+    pub(super) identity: Identity,
+    pub(super) cancel: Arc<Cancel>,
+    pub(super) walks: Arc<Semaphore>,
+    pub(super) callbacks: mpsc::Sender<Callback>,
+}
+
+impl Job {
+    pub(super) async fn run(self, work: Work) {
+        let job = Arc::new(self);
+        let working = async {
+            match work {
+                Work::List => job.on_thread(Self::list).await,
+                Work::Search(query) => job.on_thread(move |job| job.search(&query)).await?,
+                Work::Watch => job.watch().await,
+            }
+        };
+        let result = tokio::select! {
+            biased;
+            () = job.cancel.signal.notified() => return,
+            result = working => result,
+        };
+        let response = result.map(|summary| Response {
+            buffer: 0,
+            output: summary
+                .problem
+                .map(|it| job.confined(it))
+                .unwrap_or_default(),
+            truncated: summary.is_truncated,
+        });
+        // Sending fails only after the instance has stopped, which cancels the job.
+        drop(
+            job.callbacks
+                .send(Callback::Finished(job.id, response))
+                .await,
+        );
+    }
+
+    /// A problem starts with its path, which may be an ignore file that the tool cannot read.
+    fn confined(&self, problem: String) -> String {
+        if problem.starts_with(&*self.directory.join("").to_string_lossy())
+            || problem.starts_with(&format!("{}:", self.directory.display()))
+        {
+            return problem;
+        }
+        "cannot use an ignore file or index outside the directory".into()
+    }
+
+    async fn on_thread<T: Send + 'static>(
+        self: &Arc<Self>,
+        work: impl FnOnce(&Self) -> T + Send + 'static,
+    ) -> Result<T, Error> {
+        let (job, permit) = (
+            Arc::clone(self),
+            Arc::clone(&self.walks).acquire_owned().await,
+        );
+        let thread = spawn_blocking(move || {
+            let _permit = permit;
+            work(&job)
+        });
+        thread
+            .await
+            .map_err(|why| error(code::FAILED, why.to_string()))
+    }
+
+    fn list(&self) -> Summary {
+        let emit = |paths| {
+            drop(
+                self.callbacks
+                    .blocking_send(Callback::Listed(self.id, paths)),
+            );
+        };
+        walk::list(&self.directory, FILE_COUNT_MAX, &self.cancel.flag, &emit)
+    }
+
+    fn search(&self, query: &Query) -> Result<Summary, Error> {
+        let search =
+            Search::new(query).map_err(|why| error(code::OUT_OF_RANGE, why.to_string()))?;
+        let may_read = |name: &str| {
+            self.identity
+                .rights
+                .check(Cap::Follow, &format!("buffer:{name}"))
+                .is_ok()
+        };
+        let buffers = Buffers::of(&super::daemon_state(&self.identity)?, may_read);
+        let emit = |matches: Vec<search::LineMatch>| {
+            let matches = matches.into_iter().map(|found| LineMatch {
+                path: found.path,
+                line: found.line,
+                at: events::span(found.at),
+                text: found.text,
+                partial: found.is_partial,
+            });
+            drop(
+                self.callbacks
+                    .blocking_send(Callback::Matched(self.id, matches.collect())),
+            );
+        };
+        Ok(search.run(&self.directory, &buffers, &self.cancel.flag, &emit))
+    }
+
+    async fn watch(self: &Arc<Self>) -> Result<Summary, Error> {
+        let mut watcher = Watcher::new(self.directory.clone()).map_err(watch_error)?;
+        let mut is_first = true;
+        loop {
+            let changes;
+            (changes, watcher) = self.on_thread(move |_| (watcher.scan(), watcher)).await?;
+            let mut changes = changes.map_err(watch_error)?;
+            if std::mem::take(&mut is_first) {
+                changes = Vec::new();
+                drop(
+                    self.callbacks
+                        .send(Callback::Changed(self.id, Vec::new()))
+                        .await,
+                );
+            }
+            for chunk in changes.chunks(CHANGE_BATCH_COUNT) {
+                let batch = chunk
+                    .iter()
+                    .map(|(path, change)| FileChange {
+                        path: name_of(path),
+                        kind: *change as u32,
+                    })
+                    .collect();
+                drop(self.callbacks.send(Callback::Changed(self.id, batch)).await);
+            }
+            watcher.wait().await.map_err(watch_error)?;
+        }
+    }
+}
+
+fn watch_error(why: impl Into<WatchError>) -> Error {
+    match why.into() {
+        why @ WatchError::TooLarge => error(code::LIMIT, why.to_string()),
+        why @ WatchError::System(_) => error(code::FAILED, why.to_string()),
+    }
+}

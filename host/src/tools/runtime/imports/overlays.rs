@@ -1,0 +1,291 @@
+//! The `overlays` interface: permissions, limits and conversion to the wire format.
+
+use apex_core::ids::{AttachmentId, BufferId, Version, ViewId, WindowId};
+use apex_core::limits::NAME_LEN_MAX;
+use apex_core::protocol::v2::extension::channel::ToTool;
+use apex_core::protocol::v2::extension::overlay::{self, Event, Update};
+use apex_core::text::edit::Splice;
+
+use super::editor::check_limit;
+use super::span;
+use crate::tools::packages::manifest::Cap;
+use crate::tools::runtime::bindings::wit::overlays::{Completion, Host, Item, Picker, Popup};
+use crate::tools::runtime::bindings::wit::types::{self, Error};
+use crate::tools::runtime::bindings::{code, error};
+use crate::tools::runtime::guest::{Guest, Wish};
+use crate::tools::runtime::overlays::{TOTAL_LEN_MAX, next_id};
+
+const LINE_LEN_MAX: usize = 1024;
+const TEXT_LEN_MAX: usize = 16 << 10;
+const BATCH_COUNT_MAX: usize = 4096;
+const ITEM_COUNT_MAX: usize = 500_000;
+const EXTRA_COUNT_MAX: usize = 256;
+const COMMAND_COUNT_MAX: usize = 64;
+
+impl Host for Guest {
+    fn declare_commands(&mut self, names: Vec<String>) -> Result<(), Error> {
+        check_limit(names.len(), COMMAND_COUNT_MAX, "commands")?;
+        let value = names.join(" ");
+        check_limit(value.len(), NAME_LEN_MAX, "bytes of command names")?;
+        set(self, overlay::commands_setting, value)
+    }
+
+    fn show_popup(&mut self, options: Popup) -> Result<u64, Error> {
+        let window = WindowId::new(options.window);
+        let buffer = self.state.buffer_of(ViewId::Body(window));
+        let buffer = buffer.ok_or_else(|| error(code::NOT_FOUND, format!("no window {window}")))?;
+        let buffer = self.readable(buffer.raw())?;
+        // An older version may have been longer than this one, so only absurd spans are known bad.
+        if options.version > buffer.version().raw() || !span(options.at).fits(u64::MAX / 2) {
+            return Err(error(
+                code::OUT_OF_RANGE,
+                "the popup's span or version does not exist",
+            ));
+        }
+        let popup = overlay::Popup {
+            window,
+            version: Version::new(options.version),
+            at: span(options.at),
+            text: cut(options.text, TEXT_LEN_MAX),
+            emphasis: span(options.emphasis),
+            is_sticky: options.sticky,
+        };
+        let id = next_id();
+        self.overlays
+            .push(None, Update::Popup(id, popup))
+            .map(|()| id)
+    }
+
+    fn prompt(&mut self, call: u64, title: String, text: String) -> Result<u64, Error> {
+        check_limit(text.len(), NAME_LEN_MAX, "bytes in a prompt")?;
+        self.overlays.open(call, None, |id| Update::Prompt {
+            id,
+            title: line(title),
+            text,
+        })
+    }
+
+    fn pick(&mut self, call: u64, options: Picker) -> Result<u64, Error> {
+        check_limit(
+            options.query.len().max(options.directory.len()),
+            NAME_LEN_MAX,
+            "bytes in a query or directory",
+        )?;
+        let picker = overlay::Picker {
+            title: line(options.title),
+            query: options.query,
+            directory: options.directory.clone(),
+            is_live: options.live,
+            alternate: line(options.alternate),
+        };
+        self.overlays.open(call, Some(options.directory), |id| {
+            Update::Picker(id, picker)
+        })
+    }
+
+    fn add_items(
+        &mut self,
+        id: u64,
+        generation: u64,
+        items: Vec<Item>,
+        is_done: bool,
+    ) -> Result<(), Error> {
+        check_limit(items.len(), BATCH_COUNT_MAX, "items at once")?;
+        let (ui, mut dialog) = self.overlays.dialog(id)?;
+        let Some(directory) = &dialog.directory else {
+            return Err(error(
+                code::NOT_FOUND,
+                format!("overlay {id} is not a picker"),
+            ));
+        };
+        if generation != dialog.generation {
+            return Ok(());
+        }
+        for item in &items {
+            dialog.item_count += 1;
+            dialog.items_len += item.label.len()
+                + item.detail.len()
+                + item.location.as_ref().map_or(0, |at| at.path.len());
+        }
+        check_limit(dialog.item_count, ITEM_COUNT_MAX, "items in a picker")?;
+        check_limit(dialog.items_len, TOTAL_LEN_MAX, "bytes in a picker")?;
+        let items = items
+            .into_iter()
+            .map(|item| checked_item(self, directory, item))
+            .collect::<Result<_, _>>()?;
+        self.overlays.push(
+            Some(ui),
+            Update::Items {
+                id,
+                generation,
+                items,
+                is_done,
+            },
+        )?;
+        self.overlays.dialogs.insert(ui, dialog);
+        Ok(())
+    }
+
+    fn set_status(&mut self, id: u64, text: String) -> Result<(), Error> {
+        let (ui, dialog) = self.overlays.dialog(id)?;
+        self.overlays.push(
+            Some(ui),
+            Update::Status {
+                id,
+                generation: dialog.generation,
+                text: line(text),
+            },
+        )
+    }
+
+    fn close(&mut self, id: u64) {
+        if self.overlays.push(None, Update::Close(id)).is_ok() {
+            self.overlays.dialogs.retain(|_, dialog| dialog.id != id);
+        }
+    }
+
+    fn provide_completions(&mut self) -> Result<(), Error> {
+        set(self, overlay::completions_setting, "on".into())
+    }
+
+    fn complete(
+        &mut self,
+        request: u64,
+        items: Vec<Completion>,
+        is_incomplete: bool,
+    ) -> Result<(), Error> {
+        check_limit(items.len(), BATCH_COUNT_MAX, "completions")?;
+        let items = items
+            .into_iter()
+            .map(completion)
+            .collect::<Result<_, _>>()?;
+        let asked = self.overlays.request(request)?;
+        check_editable(self, asked.request.buffer)?;
+        self.overlays.push(
+            Some(asked.ui),
+            Update::Completions {
+                request: asked.request.id,
+                items,
+                is_incomplete,
+            },
+        )
+    }
+
+    fn resolve_completion(
+        &mut self,
+        request: u64,
+        index: u32,
+        documentation: String,
+        base: u64,
+        extra: Vec<types::Splice>,
+    ) -> Result<(), Error> {
+        let extra = splices(extra)?;
+        let asked = self.overlays.request(request)?;
+        check_editable(self, asked.request.buffer)?;
+        let resolution = overlay::Resolution {
+            request: asked.request.id,
+            index,
+            documentation: cut(documentation, TEXT_LEN_MAX),
+            base: Version::new(base),
+            extra,
+        };
+        self.overlays
+            .push(Some(asked.ui), Update::Resolved(resolution))
+    }
+}
+
+/// Returns the event in a UI's message, if the tool may see it.
+pub(in crate::tools) fn event(
+    guest: &mut Guest,
+    ui: AttachmentId,
+    message: &ToTool,
+) -> Option<Event> {
+    if let ToTool::Overlay(_, Event::Complete(request)) = message
+        && check_editable(guest, request.buffer).is_err()
+    {
+        let nothing = Update::Completions {
+            request: request.id,
+            items: Vec::new(),
+            is_incomplete: false,
+        };
+        guest.overlays.push(Some(ui), nothing).ok()?;
+        return None;
+    }
+    guest.overlays.receive(ui, message)
+}
+
+fn check_editable(guest: &Guest, id: BufferId) -> Result<(), Error> {
+    guest.check(
+        Cap::Propose,
+        &format!("buffer:{}", guest.readable(id.raw())?.name()),
+    )
+}
+
+fn set(guest: &mut Guest, key: fn(&str) -> String, value: String) -> Result<(), Error> {
+    guest.check_request()?;
+    guest.wishes.push(Wish::Set {
+        key: key(&guest.identity.tool),
+        value: Some(value),
+    });
+    Ok(())
+}
+
+fn checked_item(guest: &Guest, directory: &str, item: Item) -> Result<overlay::Item, Error> {
+    let location = item.location.map(|at| overlay::Location {
+        path: at.path,
+        line: at.line,
+        column: at.column,
+    });
+    let mut item = overlay::Item {
+        label: item.label,
+        detail: line(item.detail),
+        location,
+    };
+    if let Some(at) = item.resolve(directory) {
+        check_limit(at.path.len(), NAME_LEN_MAX, "bytes in a path")?;
+        if !at.path.starts_with('/') || at.path.split('/').any(|part| part == "..") {
+            return Err(error(
+                code::OUT_OF_RANGE,
+                "a location must resolve to an absolute path without `..`",
+            ));
+        }
+        guest.check(Cap::Open, &at.path)?;
+        if item.label.len() > LINE_LEN_MAX {
+            item.location = Some(at);
+        }
+    }
+    item.label = line(item.label);
+    Ok(item)
+}
+
+fn completion(item: Completion) -> Result<overlay::Completion, Error> {
+    Ok(overlay::Completion {
+        label: line(item.label),
+        kind: line(item.kind),
+        detail: line(item.detail),
+        documentation: cut(item.documentation, TEXT_LEN_MAX),
+        filter: line(item.filter),
+        replace: item.replace.map(span),
+        text: item.text,
+        is_snippet: item.snippet,
+        extra: splices(item.extra)?,
+    })
+}
+
+fn splices(extra: Vec<types::Splice>) -> Result<Vec<Splice>, Error> {
+    check_limit(extra.len(), EXTRA_COUNT_MAX, "extra edits")?;
+    Ok(extra
+        .into_iter()
+        .map(|splice| Splice::new(span(splice.at), splice.text))
+        .collect())
+}
+
+fn line(text: String) -> String {
+    cut(text, LINE_LEN_MAX)
+}
+
+fn cut(mut text: String, len_max: usize) -> String {
+    text.truncate(text.floor_char_boundary(len_max));
+    text.shrink_to_fit();
+    text
+}

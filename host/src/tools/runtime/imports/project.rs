@@ -1,0 +1,114 @@
+//! The `project` interface: buffer settings, configuration files and trust.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+use apex_core::editing::indent::{self, Indent};
+use apex_core::model::entry::BufferKind;
+
+use crate::project;
+use crate::storage::files::{name_of, path_of};
+use crate::tools::packages::manifest::Cap;
+use crate::tools::runtime::bindings::wit::project::{ConfigFile, Host};
+use crate::tools::runtime::bindings::wit::types::Error;
+use crate::tools::runtime::bindings::{code, error};
+use crate::tools::runtime::guest::Guest;
+use crate::tools::runtime::trust_gate;
+
+/// The files that a tool may read without `dir.read`. None of these formats is for credentials.
+const CONFIG_NAMES: &[&str] = &[
+    "Cargo.toml",
+    "rustfmt.toml",
+    ".rustfmt.toml",
+    "rust-toolchain",
+    "rust-toolchain.toml",
+    ".clang-format",
+    "_clang-format",
+    ".clang-format-ignore",
+    ".prettierignore",
+    ".gitignore",
+];
+
+impl Host for Guest {
+    fn buffer_settings(&mut self, buffer: u64) -> Result<Vec<(String, String)>, Error> {
+        let buffer = self.readable(buffer)?;
+        let stored = buffer
+            .settings()
+            .map(|(key, value)| (key.to_owned(), value.to_owned()));
+        let mut settings: BTreeMap<_, _> = stored.collect();
+        let path = path_of(buffer.name());
+        // A replay has no trust store, and must not depend on this machine's files.
+        let is_live = self.identity.trust.is_some();
+        if is_live && buffer.kind() == BufferKind::File && path.is_absolute() {
+            // The stored properties date from when the file was opened.
+            settings.retain(|key, _| !key.starts_with("editorconfig."));
+            settings.extend(project::settings(&path));
+        }
+        if let Some(name) = apex_core::editing::language::name_of(buffer) {
+            settings.insert("language".into(), name.into());
+        }
+        let (style, size) = match indent::of(buffer) {
+            Indent::Tab => ("tab", indent::tab_width(buffer)),
+            Indent::Spaces(count) => ("space", count),
+        };
+        settings.insert("indent.style".into(), style.into());
+        settings.insert("indent.size".into(), size.to_string());
+        Ok(settings.into_iter().collect())
+    }
+
+    fn config_files(&mut self, buffer: u64, name: String) -> Result<Vec<ConfigFile>, Error> {
+        let start = program_directory(self, buffer)?;
+        if !CONFIG_NAMES.contains(&name.as_str()) {
+            let message = format!("only these files can be read: {}", CONFIG_NAMES.join(", "));
+            return Err(error(code::NOT_GRANTED, message));
+        }
+        let (mut files, mut total_len) = (Vec::new(), 0);
+        for directory in start.ancestors() {
+            let text = project::read_config(&directory.join(&name));
+            let Some(text) = text.map_err(|why| error(code::FAILED, why.to_string()))? else {
+                continue;
+            };
+            total_len += text.len() as u64;
+            if total_len > project::CONFIG_LEN_MAX {
+                return Err(error(
+                    code::LIMIT,
+                    format!("the {name} files exceed 1 MiB in total"),
+                ));
+            }
+            files.push(ConfigFile {
+                directory: name_of(directory),
+                text,
+            });
+        }
+        Ok(files)
+    }
+
+    fn check_program(&mut self, argv: Vec<String>, directory: String) -> Result<(), Error> {
+        super::process::authorize(self, argv, &directory, Vec::new()).map(drop)
+    }
+
+    fn require_trust(&mut self, buffer: u64, program: String) -> Result<(), Error> {
+        let directory = program_directory(self, buffer)?;
+        self.check_request()?;
+        let store = self.identity.trust.as_ref();
+        trust_gate::check(store, &directory, &directory, &program, &mut self.wishes).map(drop)
+    }
+}
+
+/// Returns the canonical directory of a buffer's file, if the tool may read it and run programs.
+fn program_directory(guest: &Guest, id: u64) -> Result<PathBuf, Error> {
+    let buffer = guest.readable(id)?;
+    if guest.identity.rights.granted(Cap::Run).is_empty() {
+        return Err(error(
+            code::NOT_GRANTED,
+            "this call requires a process.run permission",
+        ));
+    }
+    let path = path_of(buffer.name());
+    if buffer.kind() != BufferKind::File || !path.is_absolute() {
+        return Err(error(code::NOT_FOUND, format!("buffer {id} is not a file")));
+    }
+    let mut directory = project::resolve(&path);
+    directory.pop();
+    Ok(directory)
+}
