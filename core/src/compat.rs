@@ -11,3 +11,4 @@ pub use crate::sam::{address, command, regexp};
 pub use crate::text::{charset, edit, name};
 
 pub mod node;
+pub(crate) mod records;

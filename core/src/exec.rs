@@ -19,7 +19,6 @@ mod origin;
 mod output;
 pub mod path;
 mod remote;
-pub mod rule;
 pub mod search;
 mod table;
 #[cfg(test)]
@@ -36,3 +35,7 @@ pub use self::error::OFFLINE;
 pub use self::job::{Job, JobResult};
 pub use self::location::pasted::PastedLocation;
 pub use self::table::{Command, Completion, commands, completions, find, help, is_tool_command};
+
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::records::exec::*;

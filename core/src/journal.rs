@@ -32,7 +32,7 @@ pub use self::export::{Export, ExportError, Exported};
 pub use self::folder::{Folder, Source};
 pub use self::memory::{Fault, MemoryError, MemoryFolder};
 pub use self::recovery::{Found, Stretch, read_from, recover};
-pub use self::salvage::{Damage, SALVAGED_SETTING, Salvage, salvage};
+pub use self::salvage::{Damage, Salvage, salvage};
 pub use self::segment::Writer;
 use crate::ids::{AttachmentId, Epoch, Incarnation, Place, SecretHash, Seq, SessionId, Shard};
 use crate::log::SharedRecord;
@@ -133,3 +133,7 @@ pub struct Kept {
 
 #[cfg(test)]
 mod tests;
+
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::records::journal::*;

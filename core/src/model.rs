@@ -4,6 +4,12 @@
 
 pub mod entry;
 
+pub mod role;
+
+pub mod rule;
+
+pub mod records;
+
 pub mod proposal;
 
 pub mod registry;

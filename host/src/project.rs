@@ -19,6 +19,7 @@ use std::path::{Path, PathBuf};
 use rustix::fs::{Mode, OFlags};
 
 use crate::storage::files::name_of;
+use apex_core::model::records;
 
 /// Size limit of a configuration file, in bytes.
 pub(crate) const CONFIG_LEN_MAX: u64 = 1 << 20;
@@ -132,17 +133,17 @@ pub(crate) fn resolve(path: &Path) -> PathBuf {
 /// Returns the buffer settings that follow from a file's location, as listed in `project.wit`.
 pub(crate) fn settings(file: &Path) -> BTreeMap<String, String> {
     let file = resolve(file);
-    let mut settings = BTreeMap::from([("project.file".to_owned(), name_of(&file))]);
+    let mut settings = BTreeMap::from([records::PROJECT_FILE.entry(&name_of(&file))]);
     if let Some(root) = file.parent().and_then(root) {
-        settings.insert("project.root".into(), name_of(root));
+        settings.extend([records::PROJECT_ROOT.entry(&name_of(root))]);
     }
     match editorconfig::properties(&file) {
         Ok(properties) => {
             for (key, value) in properties {
-                settings.insert(format!("editorconfig.{key}"), value);
+                settings.extend([records::EDITORCONFIG.at(&key).entry(&value)]);
             }
         }
-        Err(error) => drop(settings.insert("project.error".into(), error.to_string())),
+        Err(error) => settings.extend([records::PROJECT_ERROR.entry(&error.to_string())]),
     }
     settings
 }
@@ -152,7 +153,7 @@ pub(crate) fn settings(file: &Path) -> BTreeMap<String, String> {
 pub(crate) fn stored_settings(file: &Path) -> BTreeMap<String, String> {
     let mut settings = settings(file);
     settings.retain(|key, value| {
-        let property = key.strip_prefix("editorconfig.").unwrap_or_default();
+        let property = records::EDITORCONFIG.parameter(key).unwrap_or_default();
         ec4rs::property::STANDARD_KEYS.contains(&property) && value.len() <= 32
     });
     settings

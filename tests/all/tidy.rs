@@ -199,6 +199,35 @@ fn host_and_ui_meet_only_on_the_wire_and_tools_see_only_wit() {
 }
 
 #[test]
+fn only_the_registry_spells_the_keys_of_records() {
+    // Some keys are ordinary words, which count only as the argument of `setting`.
+    let spellings =
+        apex_core::model::records::ALL
+            .iter()
+            .map(|spec| match spec.pattern.split_once('*') {
+                Some((prefix, "")) => format!("\"{prefix}"),
+                Some((_, suffix)) => format!("{suffix}\""),
+                None if spec.pattern.contains('.') => format!("\"{}\"", spec.pattern),
+                None => format!("setting(\"{}\"", spec.pattern),
+            });
+    let spellings: Vec<String> = spellings.collect();
+    let mut code: Vec<Source> = ["core/src", "host/src", "ui/src"]
+        .into_iter()
+        .flat_map(code)
+        .collect();
+    let exempt = ["model/records", "compat", "tests"];
+    code.retain(|source| !exempt.iter().any(|part| source.path.contains(part)));
+    hold(&code, |path, text| {
+        let product = text.split("\nmod tests {").next().unwrap_or_default();
+        let product = product.replace("\"keys.toml", "");
+        let found = spellings.iter().filter(|key| product.contains(*key));
+        found
+            .map(|key| format!("{path}: use model::records instead of {key}"))
+            .collect()
+    });
+}
+
+#[test]
 fn the_interface_for_tools_only_grows() {
     for frozen in ["tests/data/wit-1.0.0", "tests/data/wit-1.1.0"] {
         let [frozen, now] = [frozen, "wit"].map(|folder| {

@@ -4,8 +4,9 @@
 //! request, which the daemon relays without logging it.
 
 use apex_core::bytes::Bytes;
-use apex_core::ids::{AttachmentId, Seq, WindowId};
+use apex_core::ids::{Seq, WindowId};
 use apex_core::model::meta::Meta;
+use apex_core::model::records::WIN_INPUT;
 use serde::{Deserialize, Serialize};
 
 /// Where typing in a `win` window goes.
@@ -20,26 +21,14 @@ pub(crate) enum Mode {
 impl Mode {
     /// Returns the mode of a window, if `apex win` is running in it.
     pub(crate) fn of(meta: &Meta, window: WindowId) -> Option<Self> {
-        let (owner, mode) = meta.settings.get(&Self::key(window))?.split_once(' ')?;
-        // A killed `apex win` leaves its setting behind.
-        meta.attachments
-            .get(&AttachmentId::new(owner.parse().ok()?))?;
-        Some(if mode == "hidden" {
+        let input = WIN_INPUT.at(window).get(meta)?;
+        // A killed `apex win` leaves its record behind.
+        meta.attachments.get(&input.owner)?;
+        Some(if input.is_hidden {
             Self::Hidden
         } else {
             Self::Lines
         })
-    }
-
-    pub(crate) fn key(window: WindowId) -> String {
-        format!("win.{window}")
-    }
-
-    pub(crate) fn value(self, owner: AttachmentId) -> String {
-        match self {
-            Self::Lines => format!("{} lines", owner.raw()),
-            Self::Hidden => format!("{} hidden", owner.raw()),
-        }
     }
 }
 

@@ -4,6 +4,7 @@ use alloc::string::String;
 
 use crate::editing::language;
 use crate::model::buffer::Buffer;
+use crate::model::records::EDITORCONFIG;
 use crate::text::{Span, Text};
 
 /// The buffer setting that overrides the style: `tabs`, or a number of spaces.
@@ -45,9 +46,9 @@ fn parse_width(value: &str) -> Option<u16> {
 /// Returns the distance between a buffer's tab stops.
 #[must_use]
 pub fn tab_width(buffer: &Buffer) -> u16 {
-    let width = |key| parse_width(buffer.setting(key)?);
-    width("tab")
-        .or_else(|| width("editorconfig.tab_width"))
+    let width = |value: Option<&str>| parse_width(value?);
+    width(buffer.setting("tab"))
+        .or_else(|| width(EDITORCONFIG.at("tab_width").get(buffer)))
         .unwrap_or(WIDTH_DEFAULT)
 }
 
@@ -57,8 +58,9 @@ pub fn of(buffer: &Buffer) -> Indent {
     if let Some(own) = buffer.setting(SETTING).and_then(Indent::parse) {
         return own;
     }
-    let size = buffer
-        .setting("editorconfig.indent_size")
+    let size = EDITORCONFIG
+        .at("indent_size")
+        .get(buffer)
         .and_then(|size| match size {
             "tab" => Some(tab_width(buffer)),
             _ => parse_width(size),
@@ -72,7 +74,7 @@ pub fn of(buffer: &Buffer) -> Indent {
         }
         (Some(_), None) => Indent::Spaces(WIDTH_DEFAULT),
     };
-    match (buffer.setting("editorconfig.indent_style"), guess) {
+    match (EDITORCONFIG.at("indent_style").get(buffer), guess) {
         (Some("tab"), _) => Indent::Tab,
         (_, Indent::Spaces(width)) => Indent::Spaces(size.unwrap_or(width)),
         (Some("space"), Indent::Tab) => Indent::Spaces(size.unwrap_or(WIDTH_DEFAULT)),

@@ -11,8 +11,8 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::escapes;
-use super::rule::surroundings;
 use super::search::is_word;
+use crate::model::rule::surroundings;
 use crate::text::{Decoder, Text, encode};
 
 /// The most places within a line at which one name may start.

@@ -13,6 +13,7 @@ use super::call::Call;
 use super::context::Context;
 use super::effect::UiCommand;
 use super::error::Result;
+use crate::model::records;
 use crate::model::state::State;
 use crate::text::name::last_word;
 
@@ -427,10 +428,7 @@ pub fn completions(state: &State, line: &str) -> Option<Vec<String>> {
     let first = line[..start].split_whitespace().next();
     let names: BTreeSet<&str> = match first {
         None => {
-            let offered = meta
-                .settings
-                .keys()
-                .filter_map(|key| key.strip_prefix("command."));
+            let offered = records::COMMAND.members(meta).map(|(name, _)| name);
             COMMANDS
                 .iter()
                 .flat_map(Command::names)

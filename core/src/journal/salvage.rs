@@ -20,12 +20,6 @@ use super::stop_marker::StopMarker;
 use super::{Checkpoint, Item, Kept};
 use crate::ids::{Place, SessionId};
 
-/// Marks state that was restored from a damaged journal, so that a running UI can complete it.
-///
-/// As a session setting, its value changes with each such restore. As a buffer setting, its value
-/// is the version that was restored.
-pub const SALVAGED_SETTING: &str = "journal.salvaged";
-
 /// The readable contents of a journal.
 #[derive(Clone, Debug)]
 #[non_exhaustive]

@@ -21,11 +21,9 @@ use self::layer::Layer;
 use crate::canary::{self, Canary};
 use crate::ids::{AttachmentId, GroupId, ProposalId, Version, ViewId};
 use crate::model::entry::{Annotation, ApplyLimits, BufferKind, BufferOp, Dot, Origin, Saved};
+use crate::model::records::Store;
 use crate::text::edit::{self, Splice};
 use crate::text::{Span, Text};
-
-/// The buffer setting with the canonical path at the time of opening, if the name differs from it.
-pub const OPENED_PATH: &str = "opened.path";
 
 /// Why an operation does not apply to the state it meets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -109,6 +107,12 @@ pub struct Buffer {
     layers: BTreeMap<(AttachmentId, String), Layer>,
     /// Highest accepted proposal of each live author.
     authors: BTreeMap<AttachmentId, ProposalId>,
+}
+
+impl Store for Buffer {
+    fn stored(&self) -> &BTreeMap<String, String> {
+        &self.settings
+    }
 }
 
 impl Buffer {
@@ -575,3 +579,7 @@ fn new_len(len: u64, splices: &[Splice]) -> u64 {
 
 #[cfg(test)]
 mod tests;
+
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::records::buffer::*;

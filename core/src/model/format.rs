@@ -5,17 +5,16 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use crate::model::buffer::Buffer;
+use crate::model::records;
 use crate::text::charset::{Charset, EncodeError, NonAscii};
 use crate::text::edit::{self, Splice};
 use crate::text::lines::BOM;
 use crate::text::{Span, Text};
 
 /// The buffer setting that names the encoding. Absent for UTF-8.
-pub const ENCODING: &str = "encoding";
+pub const ENCODING: &str = records::ENCODING.key();
 /// The buffer setting that is `crlf` when most lines end that way. Absent for LF.
-pub const EOL: &str = "eol";
-/// The buffer setting that identifies the last merge that its text contains.
-pub const MERGE: &str = "merge";
+pub const EOL: &str = records::EOL.key();
 
 /// Returns the encoding in which a buffer is saved.
 #[must_use]
@@ -233,6 +232,10 @@ fn convert(
     to.encode(&converted).map_err(FormatError::Encode)?;
     Ok(Some(splice))
 }
+
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::records::format::*;
 
 #[cfg(test)]
 mod tests {

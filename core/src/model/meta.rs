@@ -18,6 +18,7 @@ use crate::limits;
 use crate::model::buffer::{OpError, set};
 use crate::model::encoding::hash_of;
 use crate::model::entry::{ApplyLimits, AttachmentKind, Exec, MetaOp};
+use crate::model::records::{self, Store};
 
 /// Who leads a shard, and what is under way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -138,26 +139,17 @@ impl Default for ApplyLimits {
     }
 }
 
-/// Returns the setting by which a tool offers a command, a word that the user executes. Its value
-/// is the tool's name, a colon, a blank and what the command does.
-#[must_use]
-pub fn command_setting(word: &str) -> String {
-    alloc::format!("command.{word}")
-}
-
-/// Returns the setting by which a tool takes the commands of a window. Its value is the tool's
-/// name, a colon, a blank and the port that they go to.
-#[must_use]
-pub fn claim_setting(window: WindowId) -> String {
-    alloc::format!("claim.{window}")
+impl Store for Meta {
+    fn stored(&self) -> &BTreeMap<String, String> {
+        &self.settings
+    }
 }
 
 impl Meta {
     /// Returns the tool that offers a command.
     #[must_use]
     pub fn tool_of(&self, word: &str) -> Option<&str> {
-        let offered = self.settings.get(&command_setting(word))?;
-        offered.split_once(": ").map(|(tool, _)| tool)
+        records::COMMAND.at(word).get(self).map(|(tool, _)| tool)
     }
 
     /// Returns who leads a shard; none for a shard that the metalog does not know.
@@ -444,3 +436,7 @@ impl Meta {
         Ok(())
     }
 }
+
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::records::meta::*;

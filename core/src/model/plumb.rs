@@ -10,7 +10,8 @@ use alloc::vec::Vec;
 
 use crate::ids::{AttachmentId, WindowId};
 use crate::model::entry::{AttachmentKind, Exec};
-use crate::model::meta::{Attachment, Meta, Rule, claim_setting};
+use crate::model::meta::{Attachment, Meta, Rule};
+use crate::model::records;
 use crate::sam::regexp::Regexp;
 use crate::text::{Span, Text};
 
@@ -53,8 +54,7 @@ pub fn matched(meta: &Meta, window: Option<WindowId>, text: &Text, looked: Span)
 /// Returns the tool that takes the commands of a window, and the port that they go to.
 #[must_use]
 pub fn taker(meta: &Meta, window: Option<WindowId>) -> Option<(AttachmentId, String)> {
-    let said = meta.settings.get(&claim_setting(window?))?;
-    let (tool, port) = said.split_once(": ")?;
+    let (tool, port) = records::CLAIM.at(window?).get(meta)?;
     let mut parties = meta.attachments.iter();
     let is_tool = |party: &Attachment| party.kind == AttachmentKind::Tool && party.name == tool;
     let (id, _) = parties.find(|(_, party)| is_tool(party))?;
@@ -178,8 +178,8 @@ mod tests {
             ..look("Reply")
         };
         assert_eq!(takers(&meta, &command), []);
-        let key = claim_setting(WindowId::new(4));
-        meta.settings.insert(key, "mail: port".into());
+        let claim = records::CLAIM.at(WindowId::new(4));
+        meta.settings.extend([claim.entry(("mail", "port"))]);
         let taker = (AttachmentId::new(3), alloc::vec![String::from("port")]);
         assert_eq!(takers(&meta, &command), [taker]);
         assert_eq!(super::taker(&meta, Some(WindowId::new(5))), None);

@@ -24,7 +24,6 @@ use serde::Serialize;
 use triomphe::Arc;
 
 pub use self::apply::ApplyError;
-pub(crate) use self::directory::DIRECTORY_SETTING;
 pub use self::hash::combine;
 use self::names::Names;
 use self::snapshot::{Snapshot, SnapshotReader};

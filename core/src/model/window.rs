@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::ids::BufferId;
 use crate::model::buffer::{OpError, set};
 use crate::model::entry::{Body, WindowOp};
+use crate::model::records::Store;
 
 /// A window.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -17,6 +18,12 @@ pub struct Window {
     /// What it shows.
     pub body: Body,
     settings: BTreeMap<String, String>,
+}
+
+impl Store for Window {
+    fn stored(&self) -> &BTreeMap<String, String> {
+        &self.settings
+    }
 }
 
 impl Window {

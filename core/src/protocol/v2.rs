@@ -16,6 +16,7 @@ use crate::model::proposal::{Outcome, Proposal};
 use crate::model::registry::{Registry, RegistryEntry};
 use crate::text::Span;
 
+pub(crate) mod change;
 pub mod extension;
 mod figures;
 mod stop;

@@ -1,8 +1,8 @@
 //! Chooses and starts a project's build command.
 
 use apex_core::exec::path::join;
-use apex_core::model::entry::MetaOp;
 use apex_core::model::proposal::Change;
+use apex_core::model::records::{LAST_BUILD, PathDigest};
 use apex_core::protocol::v2::extension::shell::BUILD_WINDOW;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage, Run};
 use apex_core::replica::authority::Asker;
@@ -26,12 +26,12 @@ const CONVENTIONS: &[(&str, &str)] = &[
 ];
 
 pub(super) fn start(session: &mut Session, asker: Asker, mut run: Run) {
-    let hash = blake3::hash(run.directory.as_bytes()).to_hex();
-    let key = format!("build.last.{}", &hash[..16]);
+    let last = LAST_BUILD.at(PathDigest::of(&run.directory));
     if run.command.is_empty() {
-        let settings = &session.authority.node().state().meta().settings;
-        let configured = settings.get(&key).or_else(|| settings.get(DEFAULT_SETTING));
-        let Some(command) = configured.cloned().or_else(|| conventional(&run.directory)) else {
+        let meta = session.authority.node().state().meta();
+        let default = meta.settings.get(DEFAULT_SETTING).map(String::as_str);
+        let configured = last.get(meta).or(default).map(String::from);
+        let Some(command) = configured.or_else(|| conventional(&run.directory)) else {
             let message = format!(
                 "no build command yet; run `Build COMMAND` once for {}",
                 run.directory
@@ -40,8 +40,7 @@ pub(super) fn start(session: &mut Session, asker: Asker, mut run: Run) {
         };
         run.command = command;
     } else {
-        let value = Some(run.command.clone());
-        session.append_meta(MetaOp::Setting { key, value });
+        session.append_meta(last.set(&run.command).into());
         session.settle();
     }
     let name = join(&run.directory, BUILD_WINDOW);

@@ -102,8 +102,8 @@ impl Get {
             self.content = self.version;
         }
         if self.difference.steps.is_empty() {
-            let settings = self.difference.settings.iter();
-            changes.extend(settings.map(|(key, value)| Change::setting(buffer, base, key, *value)));
+            let settings = self.difference.settings.iter().cloned();
+            changes.extend(settings.map(|setting| Change::set(buffer, base, setting)));
             let content = if self.difference.is_modified {
                 NO_CONTENT
             } else {
@@ -270,7 +270,7 @@ impl Session {
         let is_modified = buffer.is_some_and(Buffer::is_modified);
         let is_utf8 = buffer.is_some_and(|buffer| buffer.setting(ENCODING).is_none());
         let mut settings = get.difference.settings.iter();
-        if is_utf8 && settings.any(|(key, value)| *key == ENCODING && value.is_some()) {
+        if is_utf8 && settings.any(|new| new.key == ENCODING && new.value.is_some()) {
             // An older leader ignored the setting, so Put would convert the decoded text.
             get.requests.is_raw = true;
             return self.restart_get(id, get);

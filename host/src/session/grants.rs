@@ -1,31 +1,11 @@
 //! What tools ask the user for, as the metalog tells it to every screen.
 
 use apex_core::model::entry::MetaOp;
+use apex_core::model::records;
 
 use super::Session;
 
 impl Session {
-    /// Returns the ops that bring the default keys of tools up to date.
-    fn key_changes(&self) -> Vec<MetaOp> {
-        let (old, new) = (
-            &self.authority.node().state().meta().settings,
-            self.feed.keys(),
-        );
-        let is_tool = |key: &&String| key.starts_with("keys.");
-        let removed = old
-            .keys()
-            .filter(is_tool)
-            .filter(|key| !new.contains_key(*key));
-        let changed = new.keys().filter(|key| old.get(*key) != new.get(*key));
-        removed
-            .chain(changed)
-            .map(|key| MetaOp::Setting {
-                key: key.clone(),
-                value: new.get(key).cloned(),
-            })
-            .collect()
-    }
-
     /// Tells what is asked and was not told, and what the user has said since.
     pub(super) fn tell_grants(&mut self) {
         let Some(grants) = self.feed.grants() else {
@@ -54,7 +34,10 @@ impl Session {
                 wants: grant.wants.clone(),
             })
         });
-        let ops: Vec<MetaOp> = decided.chain(asked).chain(self.key_changes()).collect();
+        let keys =
+            records::TOOL_KEYS.mirror(self.authority.node().state().meta(), &self.feed.keys());
+        let keys = keys.into_iter().map(MetaOp::from);
+        let ops: Vec<MetaOp> = decided.chain(asked).chain(keys).collect();
         ops.into_iter().for_each(|op| self.append_meta(op));
         self.settle();
     }

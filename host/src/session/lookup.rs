@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use apex_core::ids::BufferId;
-use apex_core::model::buffer::{Buffer, OPENED_PATH};
+use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 use apex_core::model::format::{ENCODING, EOL};
+use apex_core::model::records::{EDITORCONFIG, OPENED_PATH};
 use apex_core::model::state::State;
 
 use crate::storage::disk::DiskError;
@@ -44,7 +45,7 @@ impl Unopened {
     /// Returns a buffer that was opened on the same path during the lookup. Does not block.
     pub(super) fn opened_since(&self, state: &State) -> Option<BufferId> {
         let is_match = |(id, buffer): &(BufferId, &Buffer)| {
-            let path = buffer.setting(OPENED_PATH).unwrap_or(buffer.name());
+            let path = OPENED_PATH.get(*buffer).unwrap_or(buffer.name());
             path.trim_end_matches('/') == self.canonical.trim_end_matches('/')
                 && self.searched.buffer(*id).is_none()
         };
@@ -80,7 +81,7 @@ fn initial_settings(name: &str, canonical: &Path, contents: &Contents) -> BTreeM
         Contents::File(_) | Contents::Missing => crate::project::stored_settings(canonical),
     };
     if files::path_of(name) != canonical {
-        settings.insert(OPENED_PATH.into(), files::name_of(canonical));
+        settings.extend([OPENED_PATH.entry(&files::name_of(canonical))]);
     }
     if let Contents::File(file) = contents
         && let Some(encoding) = file.charset().setting()
@@ -88,10 +89,7 @@ fn initial_settings(name: &str, canonical: &Path, contents: &Contents) -> BTreeM
         settings.insert(ENCODING.into(), encoding.into());
     }
     // The file's own line endings, if it has any, override this while it loads.
-    let is_crlf = settings
-        .get("editorconfig.end_of_line")
-        .is_some_and(|eol| eol == "crlf");
-    if is_crlf {
+    if EDITORCONFIG.at("end_of_line").get(&settings) == Some("crlf") {
         settings.insert(EOL.into(), "crlf".into());
     }
     settings
@@ -142,8 +140,8 @@ fn buffers_at(state: &State, canonical: &Path) -> impl Iterator<Item = BufferId>
         .filter_map(move |(index, (id, buffer))| {
             let is_candidate = index < RESOLVE_COUNT_MAX
                 || buffer.name().trim_end_matches('/').ends_with(&last)
-                || buffer
-                    .setting(OPENED_PATH)
+                || OPENED_PATH
+                    .get(buffer)
                     .is_some_and(|path| path.ends_with(&last));
             (is_candidate && paths::canonical(buffer.name()) == canonical).then_some(id)
         })

@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use apex_core::exec::rule::{Action, Rule, SETTING_PREFIX};
 use apex_core::ids::SERVER;
 use apex_core::model::entry::MetaOp;
+use apex_core::model::records::PLUMBING_RULE;
+use apex_core::model::rule::{Action, Rule};
 use serde::Deserialize;
 use toml::Spanned;
 
@@ -52,19 +53,8 @@ pub(super) fn refresh(session: &mut Session) {
         .map(|error| format!("{WARNING_PREFIX}{error:.1000}"));
     let rules = read.unwrap_or_default();
     let meta = session.authority.node().state().meta();
-    let published = meta
-        .settings
-        .keys()
-        .filter(|key| key.starts_with(SETTING_PREFIX));
-    let mut ops: Vec<MetaOp> = published
-        .filter(|key| !rules.contains_key(*key))
-        .chain(rules.keys())
-        .filter(|key| meta.settings.get(*key) != rules.get(*key))
-        .map(|key| MetaOp::Setting {
-            key: key.clone(),
-            value: rules.get(key).cloned(),
-        })
-        .collect();
+    let changes = PLUMBING_RULE.mirror(meta, &rules);
+    let mut ops: Vec<MetaOp> = changes.into_iter().map(MetaOp::from).collect();
     for (id, notice) in &meta.notices {
         if notice.owner == SERVER
             && notice.text.starts_with(WARNING_PREFIX)
@@ -107,7 +97,7 @@ fn read(path: &Path) -> Result<BTreeMap<String, String>, String> {
             ));
         }
         let rule = entry.rule().map_err(|cause| located(offset, &cause))?;
-        settings.insert(format!("{SETTING_PREFIX}{index:02}"), rule.to_setting());
+        settings.extend([PLUMBING_RULE.at(index).entry(rule)]);
     }
     Ok(settings)
 }

@@ -10,14 +10,15 @@ use std::path::PathBuf;
 use apex_core::ids::{BufferId, Epoch, Millis, Version};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{BufferKind, SaveCause, Saved};
-use apex_core::model::format::{EOL, Eol};
+use apex_core::model::format::Eol;
 use apex_core::model::proposal::Change;
+use apex_core::model::records;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use apex_core::replica::authority::Asker;
 use apex_core::text::Span;
 
 use self::job::{Done, Job};
-use super::{OnDecided, Session, lookup, merge_mark};
+use super::{OnDecided, Session, lookup};
 use crate::config::PUT_WAIT_MS;
 use crate::storage::disk::{Written, backup, temporary};
 use crate::storage::files::{Known, paths};
@@ -273,11 +274,15 @@ impl Session {
             cause: put.wish.cause,
         };
         let mut changes = Vec::new();
-        if let Some(eol) = eol.filter(|eol| eol.setting() != put.buffer.setting(EOL)) {
-            changes.push(Change::setting(buffer, version, EOL, eol.setting()));
+        if let Some(eol) = eol.filter(|eol| eol.setting() != records::EOL.get(&put.buffer)) {
+            changes.push(Change::set(
+                buffer,
+                version,
+                records::EOL.replace(eol.setting()),
+            ));
         }
-        if put.buffer.setting(merge_mark::LATEST).is_some() {
-            changes.push(Change::setting(buffer, version, merge_mark::LATEST, None));
+        if records::LATEST_MERGE.get(&put.buffer).is_some() {
+            changes.push(Change::set(buffer, version, records::LATEST_MERGE.clear()));
         }
         changes.push(Change::Saved { buffer, saved });
         self.propose(changes, OnDecided::Tell("recording a Put"));

@@ -6,6 +6,7 @@ pub(super) mod operations;
 
 use apex_core::ids::{BufferId, Version};
 use apex_core::model::proposal::Change;
+use apex_core::model::records::Setting;
 use apex_core::replica::authority::Asker;
 use tokio::sync::mpsc;
 
@@ -85,7 +86,11 @@ fn set(session: &mut Session, asker: Asker, id: BufferId, key: &str, value: Opti
     let buffer = session.authority.node().state().buffer(id);
     let version = buffer.map_or_else(Version::default, apex_core::model::buffer::Buffer::version);
     session.propose(
-        vec![Change::setting(id, version, key, value)],
+        vec![Change::set(
+            id,
+            version,
+            Setting::new(key, value.map(String::from)),
+        )],
         OnDecided::Reply(asker),
     );
 }

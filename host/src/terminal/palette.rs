@@ -3,6 +3,7 @@
 use std::sync::{Arc, Mutex};
 
 use apex_core::model::meta::Meta;
+use apex_core::model::records;
 use vte::ansi::{NamedColor, Rgb};
 
 use crate::lock::lock;
@@ -21,9 +22,11 @@ pub(crate) struct Palette(Arc<Mutex<String>>);
 impl Palette {
     /// Takes the colours that the leading UI has published.
     pub(crate) fn update(&self, meta: &Meta) {
-        let setting = |key: &str| meta.settings.get(key).map(String::as_str);
-        let dark = || (setting("theme") == Some("dark")).then_some(DARK);
-        let colours = setting("theme.colours").or_else(dark).unwrap_or_default();
+        let dark = || (meta.settings.get("theme")? == "dark").then_some(DARK);
+        let colours = records::TERMINAL_COLOURS
+            .get(meta)
+            .or_else(dark)
+            .unwrap_or_default();
         colours.clone_into(&mut lock(&self.0));
     }
 

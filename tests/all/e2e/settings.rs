@@ -32,6 +32,14 @@ fn settings_are_listed_and_misspelled_keys_get_a_warning() {
     );
     let warning = home.run(&["set", "wrap", "off"]).stderr;
     assert!(warning.contains("use words or characters"), "{warning}");
+    for record in ["command.Foo", "trust.question.0.lsp"] {
+        let set = home.run(&["set", record, "x"]);
+        assert!(
+            set.code == Some(2) && set.stderr.contains("internal state"),
+            "{}",
+            set.stderr
+        );
+    }
     let list = home.ok(&["settings"]);
     for line in [
         "theme = dark  (default: auto)",

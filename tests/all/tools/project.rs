@@ -4,7 +4,7 @@ use std::fs;
 use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
 
-use apex_core::protocol::v2::extension::trust::QUESTION_PREFIX;
+use apex_core::model::records::TRUST_QUESTION;
 use apex_tests::harness::home::{Daemon, program, text};
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Home, Peer, Pty};
@@ -75,7 +75,7 @@ impl Fixture {
     fn wait_questions(&mut self, count: usize) {
         self.peer.wait(|peer| {
             let keys = peer.state().meta().settings.keys();
-            (keys.filter(|key| key.starts_with(QUESTION_PREFIX)).count() == count).then_some(())
+            (keys.filter_map(|key| TRUST_QUESTION.parameter(key)).count() == count).then_some(())
         });
     }
 

@@ -1,6 +1,7 @@
 //! Decides what a key does, given the focus, the user's bindings and the running tools.
 
 use apex_core::exec;
+use apex_core::model::records;
 use apex_core::model::state::State;
 
 use super::terminal::{self, win};
@@ -106,23 +107,21 @@ impl Bindings {
     }
 }
 
-/// Returns the default keys of tools. The setting `keys.TOOL` has a line `KEY COMMAND` for each.
+/// Returns the default keys of tools.
 /// A tool can bind only commands that it offers or is about to offer, and no key that types.
 fn tool_keys(state: &State) -> impl Iterator<Item = (Key, &str)> {
     let meta = state.meta();
-    let tools = meta
-        .settings
-        .iter()
-        .filter_map(|(key, lines)| Some((key.strip_prefix("keys.")?, lines)));
-    tools.flat_map(move |(tool, lines)| {
-        lines.lines().filter_map(move |line| {
-            let (name, command) = line.split_once(' ')?;
-            let key = Key::parse(name).ok()?;
-            let word = command.split(' ').next()?;
-            let is_own = meta.tool_of(word) == Some(tool) && exec::is_tool_command(state, command)
-                || tools::starting_tool(state, word) == Some(tool);
-            (is_own && (key.ctrl || key.alt || matches!(key.code, Code::F(_))))
-                .then_some((key, command))
+    records::TOOL_KEYS
+        .members(meta)
+        .flat_map(move |(tool, bindings)| {
+            bindings.into_iter().filter_map(move |(name, command)| {
+                let key = Key::parse(name).ok()?;
+                let word = command.split(' ').next()?;
+                let is_own = meta.tool_of(word) == Some(tool)
+                    && exec::is_tool_command(state, command)
+                    || tools::starting_tool(state, word) == Some(tool);
+                (is_own && (key.ctrl || key.alt || matches!(key.code, Code::F(_))))
+                    .then_some((key, command))
+            })
         })
-    })
 }

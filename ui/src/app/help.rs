@@ -2,6 +2,7 @@
 
 use apex_core::exec;
 use apex_core::ids::ViewId;
+use apex_core::model::records;
 use apex_core::model::state::State;
 use apex_core::replica::node::windows::Placement;
 use apex_core::text::Span;
@@ -79,11 +80,10 @@ pub(super) fn commands(state: &State) -> Vec<Command> {
             .filter(|name| !exec::is_tool_command(state, name));
         all.extend(names.map(|name| command(name, row.arguments, row.help)));
     }
-    for (key, help) in &state.meta().settings {
-        let name = key
-            .strip_prefix("command.")
-            .filter(|name| exec::is_tool_command(state, name));
-        all.extend(name.map(|name| command(name, "", help)));
+    for (name, (tool, summary)) in records::COMMAND.members(state.meta()) {
+        if exec::is_tool_command(state, name) {
+            all.push(command(name, "", &format!("{tool}: {summary}")));
+        }
     }
     all.sort_by(|a, b| a.name.cmp(&b.name));
     all.extend(ACTIONS.iter().map(|action| Command {

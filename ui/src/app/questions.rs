@@ -3,7 +3,7 @@
 use apex_core::exec::TRUST_WINDOW;
 use apex_core::model::entry::MetaOp;
 use apex_core::model::meta::Grant;
-use apex_core::protocol::v2::extension::trust::{QUESTION_PREFIX, Question};
+use apex_core::model::records::{Question, TRUST_QUESTION};
 use apex_core::replica::node::NodeError;
 use apex_core::replica::node::windows::Placement;
 use apex_core::text::name::one_line;
@@ -29,7 +29,7 @@ pub(super) fn update_all(ws: &mut Workspace) {
 pub(super) fn on_meta(ws: &mut Workspace, op: &MetaOp) {
     match op {
         MetaOp::GrantAsked { .. } | MetaOp::GrantDecided { .. } => update_grants(ws),
-        MetaOp::Setting { key, .. } if key.starts_with(QUESTION_PREFIX) => update_trust(ws),
+        MetaOp::Setting { key, .. } if TRUST_QUESTION.parameter(key).is_some() => update_trust(ws),
         _ => {}
     }
 }
@@ -61,10 +61,8 @@ fn update_grants(ws: &mut Workspace) {
 }
 
 fn update_trust(ws: &mut Workspace) {
-    let settings = ws.state().meta().settings.iter();
-    let mut questions: Vec<_> = settings
-        .filter_map(|(key, value)| Question::from_setting(key, value))
-        .collect();
+    let members = TRUST_QUESTION.members(ws.state().meta());
+    let mut questions: Vec<_> = members.map(|(_, question)| question).collect();
     // Several tools may ask about one project. Their keys are adjacent.
     questions.dedup_by_key(|question| question.root);
     let text: String = questions.iter().map(prompt).collect();

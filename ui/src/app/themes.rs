@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use apex_core::model::entry::MetaOp;
+use apex_core::model::records;
 use apex_core::protocol::v2::ClientMessage;
 
 use super::workspace::Workspace;
@@ -12,8 +13,6 @@ use crate::theme::scheme::Scheme;
 use crate::theme::{Depth, Theme};
 
 const SETTING: &str = "theme";
-/// Holds the colours with which the daemon answers the queries of programs in terminals.
-const REPORT_SETTING: &str = "theme.colours";
 
 /// What a front end knows about the user's terminal and theme files.
 #[derive(Clone, Copy, Debug)]
@@ -71,7 +70,11 @@ impl Themes {
             .as_ref()
             .filter(|_| may_report && !self.is_reported)
         {
-            store(ws, REPORT_SETTING, &scheme.report(background));
+            store(
+                ws,
+                records::TERMINAL_COLOURS.key(),
+                &scheme.report(background),
+            );
         }
         self.is_reported = may_report;
     }

@@ -3,9 +3,10 @@
 use apex_core::exec::search::{is_word, run_at};
 use apex_core::exec::{self, Invocation};
 use apex_core::ids::AttachmentId;
+use apex_core::model::records;
 use apex_core::model::state::State;
 use apex_core::protocol::v2::extension::channel::ToTool;
-use apex_core::protocol::v2::extension::overlay::{Event, commands_setting, completions_setting};
+use apex_core::protocol::v2::extension::overlay::Event;
 
 use super::channel;
 use super::workspace::Workspace;
@@ -31,8 +32,9 @@ pub(super) fn completion_providers(ws: &Workspace) -> Vec<AttachmentId> {
     let attachments = ws.state().meta().attachments.iter();
     attachments
         .filter(|(_, attached)| {
-            ws.session
-                .setting(&completions_setting(&attached.name))
+            records::COMPLETER
+                .at(&attached.name)
+                .get(ws.state().meta())
                 .is_some()
         })
         .map(|(id, _)| *id)
@@ -46,13 +48,16 @@ pub(super) fn starting_tool<'a>(state: &'a State, name: &str) -> Option<&'a str>
     if !is_name || exec::find(name).is_some() || state.meta().tool_of(name).is_some() {
         return None;
     }
-    state.meta().settings.iter().find_map(|(key, lines)| {
-        let tool = key.strip_prefix("keys.")?;
-        lines
-            .lines()
-            .any(|line| line.split(' ').nth(1) == Some(name))
-            .then_some(tool)
-    })
+    records::TOOL_KEYS
+        .members(state.meta())
+        .find_map(|(tool, bindings)| {
+            let mut commands = bindings
+                .iter()
+                .map(|(_, command)| command.split(' ').next());
+            commands
+                .any(|command| command == Some(name))
+                .then_some(tool)
+        })
 }
 
 /// A command line that is meant for a tool.
@@ -106,7 +111,9 @@ impl ToolCommand {
 
     /// Returns whether the tool has declared that the command opens a prompt or picker.
     pub(super) fn opens_dialog(&self, ws: &Workspace) -> bool {
-        let names = ws.session.setting(&commands_setting(&self.tool));
-        names.is_some_and(|names| names.split(' ').any(|name| name == self.line))
+        let names = records::DIALOG_COMMANDS
+            .at(&self.tool)
+            .get(ws.state().meta());
+        names.is_some_and(|names| names.contains(&self.line.as_str()))
     }
 }

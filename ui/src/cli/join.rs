@@ -3,6 +3,7 @@
 
 use apex_core::ids::AttachmentId;
 use apex_core::model::entry::{AttachmentKind, MetaOp};
+use apex_core::model::role::Role;
 use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage, Takeover};
 
 use crate::cli::ask::{ANSWER_SECONDS, Asker, Context, Missing, within};
@@ -73,7 +74,7 @@ pub fn hello(context: &Context, command: &str, is_follower: bool) -> Hello {
     Hello {
         session: context.session_name(),
         kind: AttachmentKind::Tool,
-        name: format!("apex {command}"),
+        name: Role::Command.attachment_name(command),
         takeover: Takeover::Watch,
         is_follower,
         resume: None,

@@ -31,6 +31,9 @@ pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), 
             "the key is empty; see `apex set --help`".into(),
         ));
     }
+    if let Some(message) = table::reserved(&arguments.key) {
+        return Err(CliError::Usage(message));
+    }
     let mut joined = Joined::join(context, "set").await?;
     let op = MetaOp::Setting {
         key: arguments.key.clone(),

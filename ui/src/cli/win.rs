@@ -18,9 +18,9 @@ use apex_core::ids::{BufferId, Seq, Shard, ViewId, WindowId};
 use apex_core::log::SharedRecord;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{BufferOp, Exec, MetaOp, Op};
-use apex_core::model::meta::claim_setting;
 use apex_core::model::plumb::DECLINED_MS;
 use apex_core::model::proposal::Change;
+use apex_core::model::records::{self, WinInput};
 use apex_core::model::state::State;
 use apex_core::protocol::v2::extension::Request;
 use apex_core::replica::private::{COMMAND_PLACEHOLDER, is_private_winid};
@@ -138,7 +138,7 @@ pub(super) async fn run(
         typed: Vec::new(),
         active_at: Instant::now(),
     };
-    win.take_commands(Some(format!("{NAME}: exec"))).await?;
+    win.take_commands(Some((NAME, "exec"))).await?;
     let attended = win.attend().await;
     // It may have ended by itself.
     let _killed = win.pty.child.kill();
@@ -184,9 +184,8 @@ fn command_of(words: &[String]) -> (CommandBuilder, String) {
 
 impl Win {
     /// Says who takes the commands of the window.
-    async fn take_commands(&mut self, value: Option<String>) -> Result<(), CliError> {
-        let key = claim_setting(self.window);
-        let op = MetaOp::Setting { key, value };
+    async fn take_commands(&mut self, taker: Option<(&str, &str)>) -> Result<(), CliError> {
+        let op = records::CLAIM.at(self.window).replace(taker).into();
         self.following.request("the setting", op).await
     }
 
@@ -194,11 +193,10 @@ impl Win {
         if std::mem::replace(&mut self.mode, mode) == mode {
             return Ok(());
         }
-        let key = Mode::key(self.window);
-        let value = mode.map(|mode| mode.value(self.following.attachment()));
-        self.following
-            .request("the setting", MetaOp::Setting { key, value })
-            .await
+        let owner = self.following.attachment();
+        let input = mode.map(|mode| WinInput::new(owner, mode == Mode::Hidden));
+        let op = records::WIN_INPUT.at(self.window).replace(input).into();
+        self.following.request("the setting", op).await
     }
 
     /// Returns the input mode that applies once `output` is printed.

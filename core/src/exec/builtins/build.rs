@@ -9,8 +9,9 @@ use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose};
 use crate::exec::error::{Error, Result};
 use crate::exec::path::join;
-use crate::model::buffer::{Buffer, OPENED_PATH};
+use crate::model::buffer::Buffer;
 use crate::model::entry::BufferKind;
+use crate::model::records::OPENED_PATH;
 use crate::model::state::State;
 use crate::protocol::v2::extension::shell::{BUILD_WINDOW, ShellRequest};
 use crate::protocol::v2::extension::{Request, unsupported};
@@ -74,10 +75,10 @@ fn unsaved_files<'a>(state: &'a State, root: &str) -> Vec<&'a str> {
     let buffers = || state.buffers().map(|(_, buffer)| buffer);
     let real_root = buffers().find_map(|buffer| {
         let relative = buffer.name().strip_prefix(root)?;
-        buffer.setting(OPENED_PATH)?.strip_suffix(relative)
+        OPENED_PATH.get(buffer)?.strip_suffix(relative)
     });
     let relative = |buffer: &'a Buffer| {
-        let real = buffer.setting(OPENED_PATH).unwrap_or(buffer.name());
+        let real = OPENED_PATH.get(buffer).unwrap_or(buffer.name());
         let spelled = buffer.name().strip_prefix(root);
         spelled.or(real.strip_prefix(real_root.unwrap_or(root)))
     };

@@ -10,6 +10,7 @@ use crate::exec::context::Context;
 use crate::exec::effect::UiCommand;
 use crate::exec::error::{Error, Result};
 use crate::ids::ViewId;
+use crate::model::records;
 use crate::text::Span;
 use crate::text::edit::Splice;
 use crate::text::lines::LineEnding;
@@ -71,14 +72,8 @@ pub(crate) fn send(cx: &mut Context<'_>, call: &Call) -> Result {
         return Ok(());
     }
     // Appending to the buffer would put a password into the journal.
-    if cx
-        .env
-        .state()
-        .meta()
-        .settings
-        .get(&format!("win.{window}"))
-        .is_some_and(|mode| mode.contains("hidden"))
-    {
+    let input = records::WIN_INPUT.at(window).get(cx.env.state().meta());
+    if input.is_some_and(|input| input.is_hidden) {
         return Err(Error::alert(
             "the program is reading hidden input; attach a UI to type it",
         ));
@@ -97,7 +92,7 @@ fn replace(cx: &mut Context<'_>, view: ViewId, text: String) -> Result {
     cx.with_lease(view, move |cx| {
         let (_, buffer) = cx.env.buffer(view)?;
         let at = buffer.text().align_span(cx.env.dot(view));
-        let ending = LineEnding::from_setting(buffer.setting("eol"));
+        let ending = LineEnding::from_setting(records::EOL.get(buffer));
         let splice = Splice::new(at, &*buffer.text().adapt(at.q0, &text, ending));
         let dot = Span::new(at.q0, at.q0 + splice.count());
         let group = cx.env.node_mut().new_group();

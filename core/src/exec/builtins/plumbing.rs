@@ -10,8 +10,9 @@ use crate::exec::effect::UiCommand;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::exec::location;
-use crate::exec::rule::{Action, Rule};
 use crate::ids::ViewId;
+use crate::model::records;
+use crate::model::rule::Action;
 use crate::text::name::quote;
 use crate::text::{Span, Text};
 
@@ -23,9 +24,8 @@ pub(super) struct Plumbed {
 
 /// Returns the action for a click or selection, if a rule matches or it is a URL.
 pub(super) fn find(env: &Env<'_>, text: &Text, at: Span) -> Option<Plumbed> {
-    let settings = env.state().meta().settings.iter();
-    let mut rules = settings.filter_map(|(key, value)| Rule::from_setting(key, value));
-    let matched = rules.find_map(|rule| {
+    let mut rules = records::PLUMBING_RULE.members(env.state().meta());
+    let matched = rules.find_map(|(_, rule)| {
         let captures = rule.captures(text, at)?;
         let text = if rule.action == Action::Run {
             // As positional parameters, the captures are never parsed as shell code.

@@ -13,9 +13,10 @@ use crate::exec::error::{Error, Result};
 use crate::exec::path::join;
 use crate::ids::{BufferId, Version, ViewId, WindowId};
 use crate::model::buffer::Buffer;
-use crate::model::entry::{BufferKind, MetaOp, WindowOp};
+use crate::model::entry::{BufferKind, MetaOp};
 use crate::model::format::{Eol, EolCounts, Reformat, charset_of};
 use crate::model::preset;
+use crate::model::records::INCLUDE_DIRECTORIES;
 use crate::model::state::State;
 use crate::protocol::v2::ClientMessage;
 use crate::protocol::v2::extension;
@@ -25,8 +26,6 @@ use crate::text::name;
 const TAB: &str = "tab";
 const LANGUAGE_LEN_MAX: usize = 64;
 const INDENT: &str = "indent";
-/// The window setting that lists the directories for `<name>`, one per line.
-const INCLUDE: &str = "incl";
 
 /// Prints a property after the name of its buffer.
 fn print(cx: &mut Context<'_>, body: ViewId, text: &str) -> Result {
@@ -126,20 +125,14 @@ pub(crate) fn language(cx: &mut Context<'_>, call: &Call) -> Result {
 pub(super) fn include_directories(env: &Env<'_>, view: ViewId) -> String {
     let window = env.window(view).ok().and_then(|id| env.state().window(id));
     window
-        .and_then(|window| window.setting(INCLUDE))
+        .and_then(|window| INCLUDE_DIRECTORIES.get(window))
         .unwrap_or_default()
         .into()
 }
 
 pub(super) fn set_include_directories(node: &mut Node, window: WindowId, lines: &str) -> Result {
     if !lines.is_empty() {
-        node.append_window(
-            window,
-            WindowOp::Setting {
-                key: INCLUDE.into(),
-                value: Some(lines.into()),
-            },
-        )?;
+        node.append_window(window, INCLUDE_DIRECTORIES.set(lines).into())?;
     }
     Ok(())
 }

@@ -4,33 +4,30 @@ use alloc::string::String;
 
 use super::Buffer;
 use crate::model::entry::BufferOp;
+use crate::model::records::PRIVATE;
 
-const KEY: &str = "private";
 const VALUE: &str = "yes";
 
 /// Returns the operation that makes a buffer private.
 pub(crate) fn marker() -> BufferOp {
-    BufferOp::Setting {
-        key: KEY.into(),
-        value: Some(VALUE.into()),
-    }
+    PRIVATE.set(VALUE).into()
 }
 
 pub(crate) fn is_marker(op: &BufferOp) -> bool {
-    matches!(op, BufferOp::Setting { key, value: Some(_) } if key == KEY)
+    matches!(op, BufferOp::Setting { key, value: Some(_) } if key == PRIVATE.key())
 }
 
 impl Buffer {
     /// Returns whether the contents must stay out of the state directory and away from tools.
     #[must_use]
     pub fn is_private(&self) -> bool {
-        self.settings.contains_key(KEY)
+        PRIVATE.get(self).is_some()
     }
 
     /// Returns the placeholder that a checkpoint stores for a private buffer: its kind and name.
     pub(crate) fn redacted(&self) -> Self {
         let mut placeholder = Self::new(self.kind, self.name.clone());
-        placeholder.settings.insert(KEY.into(), VALUE.into());
+        placeholder.settings.extend([PRIVATE.entry(VALUE)]);
         placeholder
     }
 

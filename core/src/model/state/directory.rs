@@ -1,14 +1,9 @@
 //! The user's directory, in which windows without a file name work.
-//!
-//! It is a setting of the top row's buffer, so it is journaled, and scripts and UIs agree on it.
-//! A session setting would be disclosed to every tool.
 
 use super::State;
 use crate::ids::ViewId;
 use crate::model::entry::BufferKind;
-
-/// The setting's key.
-pub(crate) const DIRECTORY_SETTING: &str = "directory";
+use crate::model::records;
 
 impl State {
     /// Returns the directory part of an absolute name, and the user's directory for any other
@@ -27,7 +22,7 @@ impl State {
             let buffers = self.buffers().filter(|(_, buffer)| buffer.kind() == kind);
             buffers.map(|(_, buffer)| buffer.name()).find_map(parent)
         };
-        top.and_then(|top| top.setting(DIRECTORY_SETTING))
+        top.and_then(|top| records::USER_DIRECTORY.get(top))
             .or_else(|| first_of(BufferKind::Directory))
             .or_else(|| first_of(BufferKind::File))
             .unwrap_or("/")

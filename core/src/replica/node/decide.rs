@@ -6,10 +6,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::recent::CarryError;
-use super::tags::segment_setting;
 use super::undoing::Direction;
-use super::undoing::formats::SETTING_LAYER;
-use super::unloading::UNLOAD_LAYER;
 use super::windows::Placement;
 use super::{Node, NodeError};
 use crate::canary::{self, Canary};
@@ -21,11 +18,11 @@ use crate::model::buffer::Buffer;
 use crate::model::buffer::layer::Layer;
 use crate::model::entry::{Annotation, BufferKind, BufferOp, SaveCause};
 use crate::model::proposal::{Atomicity, Change, Landed, Outcome, Parts, Proposal, Refusal};
+use crate::model::records;
+use crate::model::role::Role;
+use crate::protocol::v2::change::Operation;
 use crate::text::Span;
 use crate::text::edit::{self, Composition, Splice};
-
-/// What the names of attachments begin with that are the user's own commands, not tools.
-pub const COMMAND_PREFIX: &str = "apex ";
 
 /// What a leader does after a proposal's edits landed, outside the logs.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -264,8 +261,20 @@ impl Node {
             self.check_close(&proposal.changes[*i])?;
         }
         for i in staying.into_iter().chain(closing) {
-            let change = &proposal.changes[i];
-            landed[i] = self.land((proposal.author, group), change, &versions, &mut after)?;
+            landed[i] = match Operation::decode(proposal.author, &proposal.changes[i]) {
+                Operation::Set(buffer, setting) => {
+                    self.set_in_group(buffer, group, &setting.key, setting.value.as_deref())
+                        .map_err(refused)?;
+                    self.landed(Some(buffer), None)
+                }
+                Operation::Unload(buffer) => {
+                    self.unload(buffer).map_err(refused)?;
+                    Landed::default()
+                }
+                Operation::Plain(change) => {
+                    self.land((proposal.author, group), change, &versions, &mut after)?
+                }
+            };
         }
         Ok((landed, after))
     }
@@ -386,16 +395,6 @@ impl Node {
                 Ok(self.landed(self.state.buffer_of(*view), view.window()))
             }
             Change::Show { buffer, address } => self.show(*buffer, address),
-            Change::Annotate { buffer, layer, .. } if author == SERVER && layer == UNLOAD_LAYER => {
-                self.unload(*buffer).map_err(refused)?;
-                Ok(Landed::default())
-            }
-            Change::Annotate { buffer, layer, .. }
-                if author == SERVER && layer.starts_with(SETTING_LAYER) =>
-            {
-                self.set_proposed(*buffer, group, layer).map_err(refused)?;
-                Ok(self.landed(Some(*buffer), None))
-            }
             Change::Annotate {
                 buffer,
                 base,
@@ -411,10 +410,10 @@ impl Node {
                 Ok(self.landed(Some(buffer), Some(window)))
             }
             Change::TagSegment { window, name, text } => {
-                let key = segment_setting(author, name);
-                let value = (!text.is_empty()).then(|| text.clone());
-                let op = crate::model::entry::WindowOp::Setting { key, value };
-                self.append_window(*window, op).map_err(refused)?;
+                let text = Some(text.as_str()).filter(|text| !text.is_empty());
+                let segment = records::TAG_SEGMENT.at((author, name)).replace(text);
+                self.append_window(*window, segment.into())
+                    .map_err(refused)?;
                 Ok(self.landed(None, Some(*window)))
             }
             Change::Close(window) => self.close(*window),
@@ -516,7 +515,7 @@ impl Node {
     #[must_use]
     pub fn is_command(&self, attachment: AttachmentId) -> bool {
         let party = self.state.meta().attachments.get(&attachment);
-        party.is_some_and(|party| party.name.starts_with(COMMAND_PREFIX))
+        party.is_some_and(|party| Role::of(party.kind, &party.name) == Role::Command)
     }
 
     /// Returns why a put of an author is: of a tool, or of the user's own command.
@@ -700,3 +699,7 @@ pub(in crate::replica) fn refused(error: NodeError) -> Refusal {
         other => Refusal::Refused(other.to_string()),
     }
 }
+
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::records::decide::*;

@@ -1,6 +1,5 @@
 //! Making buffers private, and creating them again after a daemon restart.
 
-use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
 use super::{Node, NodeError};
@@ -9,12 +8,10 @@ use crate::limits;
 use crate::model::buffer::Buffer;
 use crate::model::buffer::private::marker;
 use crate::model::entry::{BufferKind, BufferOp, SaveCause, Saved};
+use crate::model::records;
 use crate::replica::private::is_private_name;
 use crate::text::Span;
 
-/// Lease entries in the metalog carry a buffer's chain hash, against which a short secret could be
-/// guessed offline. This setting is never journaled and makes the hash unpredictable.
-const SALT_SETTING: &str = "private.salt";
 /// What [`NodeError::Missing`] names if the daemon would journal private text.
 pub(in crate::replica) const DAEMON_SUPPORT: &str = "support for private buffers";
 /// Characters that always fit into one `Load` entry.
@@ -49,11 +46,8 @@ impl Node {
             return Ok(());
         }
         self.append_buffer(id, marker())?;
-        let salt = BufferOp::Setting {
-            key: SALT_SETTING.into(),
-            value: Some(blake3::Hash::from(self.salt.0).to_string()),
-        };
-        self.append_buffer(id, salt)?;
+        let salt = blake3::Hash::from(self.salt.0).to_hex();
+        self.append_buffer(id, records::PRIVATE_SALT.set(&salt).into())?;
         let windows = self.state.windows_of(id);
         let tags = windows.filter_map(|window| self.state.buffer_of(ViewId::Tag(window)));
         let tags: Vec<BufferId> = tags.filter(|tag| self.leads(Shard::Buffer(*tag))).collect();

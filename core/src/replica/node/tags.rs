@@ -17,7 +17,7 @@ use super::{Node, NodeError};
 use crate::ids::{AttachmentId, BufferId, Shard, ViewId, WindowId};
 use crate::model::buffer::Buffer;
 use crate::model::entry::{BufferKind, BufferOp, WindowOp};
-use crate::model::window::Window;
+use crate::model::records::{self, TAG_SEGMENT};
 use crate::text::edit::{self, Splice};
 use crate::text::name;
 use crate::text::{Span, Text};
@@ -26,25 +26,12 @@ use crate::text::{Span, Text};
 const USER_PART: &str = " Look ";
 /// The same for a window on a program.
 const PROGRAM_PART: &str = " Look Send ";
-/// What the settings begin with that hold what tools say in a tag.
-const SEGMENT: &str = "segment.";
 /// Most code points that tools say in one tag, blanks included.
 const SEGMENTS_COUNT_MAX: usize = 80;
 /// The tag of a new column.
 pub(in crate::replica) const COLUMN_TAG: &str = "New Cut Paste Snarf Sort Zerox Delcol ";
 /// The tag of the top row.
 pub(in crate::replica) const TOP_TAG: &str = "Newcol Kill Putall Exit ";
-
-/// Returns the setting of a window that holds what an attachment says in its tag under a name.
-pub(in crate::replica) fn segment_setting(author: AttachmentId, name: &str) -> String {
-    alloc::format!("{SEGMENT}{author}.{name}")
-}
-
-/// Returns whose part of the tag a setting of a window holds.
-fn segment_author(key: &str) -> Option<AttachmentId> {
-    let (author, _) = key.strip_prefix(SEGMENT)?.split_once('.')?;
-    author.parse().ok().map(AttachmentId::new)
-}
 
 /// Returns the editor's part of a tag, the bar included. `segments` is what tools say there.
 fn left_part(name: &str, buffer: &Buffer, segments: &str) -> String {
@@ -71,9 +58,9 @@ fn properties(buffer: &Buffer) -> String {
     let has_bom = buffer.kind() == BufferKind::File && buffer.text().char_at(0) == Some('\u{FEFF}');
     let shown = [
         buffer.is_private().then_some("private"),
-        buffer.setting("encoding").or(has_bom.then_some("BOM")),
-        buffer
-            .setting("eol")
+        records::ENCODING.get(buffer).or(has_bom.then_some("BOM")),
+        records::EOL
+            .get(buffer)
             .filter(|eol| *eol == "crlf")
             .map(|_| "CRLF"),
     ];
@@ -117,10 +104,12 @@ impl Node {
     /// Returns what tools that are here say in a window's tag, a blank before each part. What
     /// would end the editor's part is left out.
     fn segments(&self, window: WindowId) -> String {
-        let settings = self.state.window(window).into_iter();
-        let settings = settings.flat_map(Window::settings);
-        let said = settings
-            .filter(|(key, _)| segment_author(key).is_some_and(|author| self.is_attached(author)));
+        let segments = self
+            .state
+            .window(window)
+            .into_iter()
+            .flat_map(|window| TAG_SEGMENT.members(window));
+        let said = segments.filter(|((author, _), _)| self.is_attached(*author));
         let words = said.flat_map(|(_, text)| text.split(['|', ' ', '\t', '\n', '\r']));
         let words = words.filter(|word| !word.is_empty());
         let all = words.flat_map(|word| core::iter::once(' ').chain(word.chars()));
@@ -150,14 +139,15 @@ impl Node {
     ) -> Result<(), NodeError> {
         let windows = self.state.windows();
         let owned = windows.flat_map(|(id, window)| {
-            let keys = window.settings().map(|(key, _)| key);
-            let own = keys.filter(|key| segment_author(key) == Some(attachment));
-            own.map(move |key| (id, String::from(key)))
+            let own = TAG_SEGMENT
+                .members(window)
+                .filter(|((author, _), _)| *author == attachment);
+            own.map(move |(segment, _)| (id, TAG_SEGMENT.at(segment).clear().into()))
         });
-        let owned: Vec<(WindowId, String)> = owned.collect();
-        for (window, key) in owned {
+        let owned: Vec<(WindowId, WindowOp)> = owned.collect();
+        for (window, removal) in owned {
             if self.leads(Shard::Window(window)) {
-                self.append_window(window, WindowOp::Setting { key, value: None })?;
+                self.append_window(window, removal)?;
             }
         }
         Ok(())

@@ -10,7 +10,7 @@ use crate::ids::{BufferId, ColumnId, Shard, ViewId, WindowId};
 use crate::model::buffer::Buffer;
 use crate::model::entry::{Body, BufferKind, BufferOp, LayoutOp, WindowOp};
 use crate::model::layout::{Column, WEIGHT_DEFAULT};
-use crate::model::state::DIRECTORY_SETTING;
+use crate::model::records::USER_DIRECTORY;
 use crate::text::Span;
 use crate::text::edit::Splice;
 
@@ -490,10 +490,9 @@ impl Node {
         let known = self
             .state
             .buffer(top)
-            .and_then(|top| top.setting(DIRECTORY_SETTING));
+            .and_then(|top| USER_DIRECTORY.get(top));
         if value != "/" && known != Some(&value) {
-            let (key, value) = (DIRECTORY_SETTING.into(), Some(value));
-            self.append_buffer(top, BufferOp::Setting { key, value })?;
+            self.append_buffer(top, USER_DIRECTORY.set(&value).into())?;
         }
         Ok(())
     }

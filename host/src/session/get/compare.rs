@@ -5,7 +5,8 @@ use std::collections::VecDeque;
 use apex_core::ids::BufferId;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
-use apex_core::model::format::{ENCODING, EOL, EolCounts};
+use apex_core::model::format::EolCounts;
+use apex_core::model::records::{ENCODING, EOL, LATEST_MERGE, Setting};
 use apex_core::model::state::State;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_core::text::Text;
@@ -25,7 +26,7 @@ pub(super) struct Difference {
     /// Edits that fit one proposal each, in positions of the text after the previous one.
     pub(super) steps: VecDeque<Vec<Splice>>,
     /// The settings that change.
-    pub(super) settings: Vec<(&'static str, Option<&'static str>)>,
+    pub(super) settings: Vec<Setting>,
     /// The file that was read, for a file buffer.
     pub(super) known: Option<Known>,
     /// The names that were read, for a directory.
@@ -69,7 +70,7 @@ impl Difference {
             return refuse(too_large);
         }
         if is_undone && splices.is_empty() {
-            self.settings.push((merge_mark::LATEST, None));
+            self.settings.push(LATEST_MERGE.clear());
         }
         self.is_modified = merged != self.disk.to_string();
         self.conflicts = Some(conflicts);
@@ -112,12 +113,12 @@ pub(super) fn compare(
             };
             difference
                 .settings
-                .push((ENCODING, file.charset().setting()));
+                .push(ENCODING.replace(file.charset().setting()));
             let (text, loaded) = file.read_all().map_err(system)?;
             let eol = EolCounts::of(&text).majority();
             difference
                 .settings
-                .extend(eol.map(|eol| (EOL, eol.setting())));
+                .extend(eol.map(|eol| EOL.replace(eol.setting())));
             let known = Known {
                 digest: loaded.digest,
                 stamp: Some(loaded.stamp),
@@ -126,7 +127,7 @@ pub(super) fn compare(
             difference.disk = text;
             match goal {
                 Goal::Disk => {
-                    difference.settings.push((merge_mark::LATEST, None));
+                    difference.settings.push(LATEST_MERGE.clear());
                     Vec::from_iter(edit::difference(buffer.text(), &difference.disk))
                 }
                 Goal::Merge(base) => difference.merge(buffer, base)?,
@@ -135,7 +136,7 @@ pub(super) fn compare(
     };
     difference
         .settings
-        .retain(|(key, value)| buffer.setting(key) != *value);
+        .retain(|new| buffer.setting(&new.key) != new.value.as_deref());
     difference.steps = edit::steps(splices).into();
     difference.steps.retain(|step| !step.is_empty());
     Ok(difference)

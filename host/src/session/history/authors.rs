@@ -5,9 +5,8 @@ use std::collections::{BTreeMap, VecDeque};
 use apex_core::ids::{AttachmentId, GroupId, Millis, SERVER};
 use apex_core::log::SharedRecord;
 use apex_core::model::entry::{AttachmentKind, BufferOp, MetaOp, Op};
+use apex_core::model::role::Role;
 use apex_core::model::state::State;
-use apex_core::protocol::v2::extension::agent;
-use apex_core::replica::node::decide::COMMAND_PREFIX;
 
 const RECORD_COUNT_MAX: usize = 8192;
 
@@ -67,13 +66,10 @@ impl Authors {
 
 fn describe(kind: AttachmentKind, name: &str) -> String {
     let name = name.replace(char::is_control, " ");
-    if kind != AttachmentKind::Tool {
-        "user".into()
-    } else if name.starts_with(COMMAND_PREFIX) {
-        format!("user ({name})")
-    } else if name.starts_with(agent::NAME_PREFIX) {
-        name
-    } else {
-        format!("tool {name}")
+    match Role::of(kind, &name) {
+        Role::Editor => "user".into(),
+        Role::Command => format!("user ({name})"),
+        Role::Agent => name,
+        _ => format!("tool {name}"),
     }
 }

@@ -4,10 +4,11 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use apex_core::ids::{AttachmentId, Epoch, Incarnation, Millis};
-use apex_core::journal::{Item, Kept, Reserved, SALVAGED_SETTING, Salvage, salvage};
+use apex_core::journal::{Item, Kept, Reserved, Salvage, salvage};
 use apex_core::limits;
 use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{BufferKind, BufferOp, MetaOp};
+use apex_core::model::entry::{BufferKind, MetaOp};
+use apex_core::model::records;
 use apex_core::model::state::State;
 use apex_core::replica::authority::{Authority, RecoverError};
 use apex_core::replica::node::{Node, NodeError};
@@ -137,16 +138,14 @@ fn unused_numbers(kept: &Kept, stranded: &[Item]) -> Reserved {
     }
 }
 
-/// Sets [`SALVAGED_SETTING`] on the session and its buffers.
+/// Marks the session and its buffers as restored from a damaged journal.
 fn mark_salvaged(node: &mut Node) -> Result<(), NodeError> {
-    let key = || SALVAGED_SETTING.to_owned();
-    let value = Some(uuid::Uuid::new_v4().to_string());
-    node.append_meta(MetaOp::Setting { key: key(), value })?;
+    let salvage_id = uuid::Uuid::new_v4().to_string();
+    node.append_meta(records::SALVAGE_ID.set(&salvage_id).into())?;
     let state = node.state().clone();
     for (id, buffer) in state.buffers() {
         if matches!(buffer.kind(), BufferKind::File | BufferKind::Scratch) {
-            let value = Some(buffer.version().raw().to_string());
-            node.append_buffer(id, BufferOp::Setting { key: key(), value })?;
+            node.append_buffer(id, records::SALVAGED_VERSION.set(buffer.version()).into())?;
         }
     }
     Ok(())

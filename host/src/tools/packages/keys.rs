@@ -1,9 +1,8 @@
 //! The default key bindings in a manifest's `[keys]` table.
-//!
-//! They reach UIs as the session setting `keys.TOOL`, with a line `KEY COMMAND` for each.
 
 use std::collections::BTreeMap;
 
+use apex_core::model::records;
 use serde::Deserialize;
 
 const KEY_COUNT_MAX: usize = 64;
@@ -53,14 +52,13 @@ fn is_shortcut(mut name: &str) -> bool {
         )
 }
 
-/// Returns the setting's value for a valid manifest, if it has a `[keys]` table.
-pub(crate) fn setting(manifest: &str) -> Option<String> {
+/// Returns the record that tells UIs the keys of a valid manifest, if it has a `[keys]` table.
+pub(crate) fn setting(tool: &str, manifest: &str) -> Option<(String, String)> {
     let File { keys } = toml::from_str(manifest).ok()?;
-    let lines: Vec<_> = keys
+    let bindings = keys
         .iter()
-        .map(|(key, command)| format!("{key} {}", command.trim()))
-        .collect();
-    Some(lines.join("\n"))
+        .map(|(key, command)| (key.as_str(), command.trim()));
+    Some(records::TOOL_KEYS.at(tool).entry(bindings.collect()))
 }
 
 #[cfg(test)]
@@ -73,7 +71,7 @@ mod tests {
         let valid = manifest("Alt-- = 'Less'\nShift-F12 = 'Refs all'");
         Manifest::parse(&valid).unwrap();
         assert_eq!(
-            super::setting(&valid).unwrap(),
+            super::setting("a", &valid).unwrap().1,
             "Alt-- Less\nShift-F12 Refs all"
         );
         for keys in [

@@ -12,6 +12,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use apex_core::ids::{AttachmentId, BufferId, ProposalId, TermId, Version};
 use apex_core::model::meta::Rule;
 use apex_core::model::proposal::Change;
+use apex_core::model::records::Setting;
 use apex_core::model::state::State;
 use apex_wasi::data::Data;
 use wasmtime_wasi::WasiCtxBuilder;
@@ -62,12 +63,7 @@ pub(super) enum Wish {
     /// Takes a plumb rule back, by the number given here.
     RemoveRule(u64),
     /// Sets one of its own settings, or takes it back.
-    Set {
-        /// The full key.
-        key: String,
-        /// The value, if it is to have one.
-        value: Option<String>,
-    },
+    Set(Setting),
     /// Ends a command.
     Done {
         /// Which execution.

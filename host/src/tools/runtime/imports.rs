@@ -13,7 +13,8 @@ use std::sync::Arc;
 use apex_core::ids::{BufferId, TermId, ViewId, WindowId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{Body, BufferKind};
-use apex_core::model::meta::{Rule, claim_setting};
+use apex_core::model::meta::Rule;
+use apex_core::model::records::{self, Setting};
 use apex_core::model::state::State;
 use apex_core::model::term::Term;
 use apex_core::sam::address;
@@ -528,8 +529,7 @@ impl wit::desk::Host for Guest {
             return Err(error(code::LIMIT, "the value is too long"));
         }
         self.check_request()?;
-        let value = Some(value);
-        self.wishes.push(Wish::Set { key, value });
+        self.wishes.push(Wish::Set(Setting::new(key, Some(value))));
         Ok(())
     }
 
@@ -584,11 +584,9 @@ impl wit::desk::Host for Guest {
             check_name("a port's name", &port)?;
         }
         self.check_request()?;
-        let tool = &self.identity.tool;
-        self.wishes.push(Wish::Set {
-            key: claim_setting(id),
-            value: (!port.is_empty()).then(|| format!("{tool}: {port}")),
-        });
+        let taker = (!port.is_empty()).then_some((&*self.identity.tool, &*port));
+        self.wishes
+            .push(Wish::Set(records::CLAIM.at(id).replace(taker)));
         Ok(())
     }
 

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use apex_core::ids::SERVER;
-use apex_core::protocol::v2::extension::trust::Question;
+use apex_core::model::records::{PathDigest, Question, Record, TRUST_QUESTION};
 use tokio::sync::watch;
 
 use super::bindings::wit::types::{Error, Event, Other};
@@ -71,7 +71,7 @@ pub(super) struct TrustGate {
 #[derive(Debug)]
 struct OpenQuestion {
     root: PathBuf,
-    key: String,
+    record: Record<Question<'static>, String>,
     notice: u64,
 }
 
@@ -101,31 +101,29 @@ impl TrustGate {
         }
         let name = name_of(&root);
         let reason = format!("{} wants to run {program}", identity.tool);
-        let key = Question::key(&identity.tool, &name);
-        let value = Some(
-            Question {
-                root: &name,
-                reason: &reason,
-            }
-            .value(),
-        );
+        let record = TRUST_QUESTION.at((PathDigest::of(&name), &identity.tool));
+        let question = record.set(Question {
+            root: &name,
+            reason: &reason,
+        });
         let notice = identity.counters.next_notice();
         let detail = format!("{reason} in {name}");
         let detail = visible(&detail, apex_core::limits::MESSAGE_LEN_MAX / 2);
         // The top row of an 80-column screen shows 36 characters of the first line.
         let text = format!("untrusted project: run `apex trust`\n{detail}");
         let mut requests = vec![
-            Wish::Set {
-                key: key.clone(),
-                value,
-            },
+            Wish::Set(question),
             Wish::Notify {
                 number: notice,
                 level: WARNING,
                 text,
             },
         ];
-        self.questions.push_back(OpenQuestion { root, key, notice });
+        self.questions.push_back(OpenQuestion {
+            root,
+            record,
+            notice,
+        });
         if self.questions.len() > QUESTION_COUNT_MAX {
             requests.extend(
                 self.questions
@@ -179,8 +177,7 @@ impl TrustGate {
 
 impl OpenQuestion {
     fn withdraw(&self) -> [Wish; 2] {
-        let key = self.key.clone();
-        [Wish::Set { key, value: None }, Wish::Clear(self.notice)]
+        [Wish::Set(self.record.clear()), Wish::Clear(self.notice)]
     }
 
     fn answer(&self, status: TrustStatus) -> Entry {

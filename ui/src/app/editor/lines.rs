@@ -5,6 +5,7 @@ use std::ops::Range;
 use apex_core::editing::indent::{self, Indent};
 use apex_core::editing::language::{self, Language};
 use apex_core::model::buffer::Buffer;
+use apex_core::model::records;
 use apex_core::text::edit::{self, Bias, Splice};
 use apex_core::text::lines::LineEnding;
 use apex_core::text::{Span, Text};
@@ -174,7 +175,7 @@ fn comment_tokens(text: &Text, line: Span, language: &Language) -> Option<[Span;
 fn duplicate(buffer: &Buffer, blocks: &[Block]) -> Plan {
     let (text, fallback) = (
         buffer.text(),
-        LineEnding::from_setting(buffer.setting("eol")),
+        LineEnding::from_setting(records::EOL.get(buffer)),
     );
     let (mut plan, mut added) = (Plan::default(), 0);
     for block in blocks {

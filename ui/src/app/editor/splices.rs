@@ -6,6 +6,7 @@ use apex_core::exec;
 use apex_core::ids::ViewId;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
+use apex_core::model::records;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 use apex_core::text::lines::LineEnding;
@@ -51,7 +52,7 @@ pub(crate) fn replacement(ws: &Workspace, view: ViewId, at: Span, text: &str) ->
     let Some((_, buffer, _)) = ws.text(view) else {
         return Splice::new(at, text);
     };
-    let fallback = LineEnding::from_setting(buffer.setting("eol"));
+    let fallback = LineEnding::from_setting(records::EOL.get(buffer));
     Splice::new(at, &*buffer.text().adapt(at.q0, text, fallback))
 }
 

@@ -4,12 +4,11 @@
 //! the meantime, the copy goes to `+Recovered` instead. Copies that remain when the UI exits are
 //! saved as files.
 
-use apex_core::ids::{BufferId, Shard, Version, ViewId};
-use apex_core::journal::SALVAGED_SETTING;
+use apex_core::ids::{BufferId, Shard, ViewId};
 use apex_core::limits;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{BufferKind, BufferOp};
-use apex_core::model::format::{ENCODING, EOL};
+use apex_core::model::records;
 use apex_core::model::state::State;
 use apex_core::protocol::v2::{ErrorCode, ServerMessage};
 use apex_core::replica::node::windows::Placement;
@@ -44,7 +43,7 @@ impl SoleCopies {
     /// Compares this UI's state with the one that replaced it. Returns whether the daemon restored
     /// the new one from a damaged journal.
     pub(super) fn compare(&mut self, old: &State, new: &State, focus: Option<ViewId>) -> bool {
-        let [before, after] = [old, new].map(|state| state.meta().settings.get(SALVAGED_SETTING));
+        let [before, after] = [old, new].map(|state| records::SALVAGE_ID.get(state.meta()));
         if after.is_none() || before == after {
             return false;
         }
@@ -53,7 +52,7 @@ impl SoleCopies {
         for (id, copy) in old.buffers().filter(|(_, copy)| !copy.is_private()) {
             let is_lost = new.buffer(id).map_or(copy.is_unsaved(), |restored| {
                 (copy.is_unsaved() || copy.kind() == BufferKind::File)
-                    && salvaged_version(restored) < Some(copy.version())
+                    && records::SALVAGED_VERSION.get(restored) < Some(copy.version())
             });
             if is_lost {
                 self.waiting.push((id, copy.clone()));
@@ -119,11 +118,6 @@ impl SoleCopies {
     }
 }
 
-fn salvaged_version(buffer: &Buffer) -> Option<Version> {
-    let version = buffer.setting(SALVAGED_SETTING)?;
-    version.parse().ok().map(Version::new)
-}
-
 /// Puts a copy into the session. Returns its view, or `None` if it went to `+Recovered`.
 fn put_back(
     node: &mut Node,
@@ -136,7 +130,7 @@ fn put_back(
     };
     let current = node.state().buffer(id);
     let current = current.ok_or(NodeError::Missing("the buffer"))?;
-    if target.is_some() && salvaged_version(current) != Some(current.version()) {
+    if target.is_some() && records::SALVAGED_VERSION.get(current) != Some(current.version()) {
         let name = format!("{}+Recovered", node.state().directory_for(copy.name()));
         let title = format!("{} before the journal was damaged:\n", copy.name());
         node.append_scratch(&name, &title)?;
@@ -148,9 +142,8 @@ fn put_back(
     if let Some(splice) = edit::difference(current.text(), copy.text()) {
         replace(node, id, &splice)?;
     }
-    for key in [ENCODING, EOL] {
-        let (key, value) = (key.to_owned(), copy.setting(key).map(str::to_owned));
-        node.append_buffer(id, BufferOp::Setting { key, value })?;
+    for record in [records::ENCODING, records::EOL] {
+        node.append_buffer(id, record.replace(record.get(copy)).into())?;
     }
     let shown = ViewId::Body(match node.window_of_buffer(id) {
         Some(window) => window,

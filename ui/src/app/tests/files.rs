@@ -1,7 +1,6 @@
 //! Putting, opening, looking up, renaming.
 
 use apex_core::limits::TRANSFER_MS;
-use apex_core::model::meta::command_setting;
 
 use super::*;
 
@@ -529,7 +528,7 @@ fn a_word_that_a_tool_offers_is_run_by_the_tool_and_not_by_the_shell() {
     let mut world = World::new(80, 24);
     world.open("/t/f", "Count this|\n");
     let offer = |world: &mut World, value: Option<&str>| {
-        let (key, value) = (command_setting("Count"), value.map(str::to_owned));
+        let (key, value) = ("command.Count".into(), value.map(str::to_owned));
         let node = world.authority.node_mut();
         node.append_meta(MetaOp::Setting { key, value }).unwrap();
         world.pass(1);
@@ -544,7 +543,7 @@ fn a_word_that_a_tool_offers_is_run_by_the_tool_and_not_by_the_shell() {
     world.act(0, "b2 Count");
     assert_eq!(world.ran, [("/t/".to_owned(), "Count".to_owned())]);
     // No tool takes the place of what apex has itself.
-    let (key, value) = (command_setting("Newcol"), Some("bad: x".into()));
+    let (key, value) = ("command.Newcol".into(), Some("bad: x".into()));
     let node = world.authority.node_mut();
     node.append_meta(MetaOp::Setting { key, value }).unwrap();
     world.pass(1);

@@ -6,8 +6,9 @@ use std::time::Duration;
 use apex_core::ids::{BufferId, ViewId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{BufferKind, BufferOp, LayoutOp, Op};
+use apex_core::model::role::Role;
 use apex_core::protocol::v2::Answer;
-use apex_core::protocol::v2::extension::agent::{AgentRequest, Content, File, NAME_PREFIX, Root};
+use apex_core::protocol::v2::extension::agent::{AgentRequest, Content, File, Root};
 use apex_core::protocol::v2::extension::{Request, payload};
 use apex_core::text::Text;
 use serde::de::DeserializeOwned;
@@ -44,10 +45,12 @@ impl Session {
         client: &str,
     ) -> Result<Self, CliError> {
         let mut hello = hello(context, "mcp", true);
-        hello.name = NAME_PREFIX.into();
-        hello
-            .name
-            .extend(client.chars().filter(|c| !c.is_control()).take(40));
+        let client: String = client
+            .chars()
+            .filter(|c| !c.is_control())
+            .take(40)
+            .collect();
+        hello.name = Role::Agent.attachment_name(&client);
         let asker = Asker::connect(context, Missing::Start).await?;
         let mut following = Following::join_as(asker, hello).await?;
         let request = Request::Agent(root, AgentRequest::Root);

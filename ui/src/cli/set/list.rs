@@ -10,6 +10,7 @@ use crate::cli::error::CliError;
 use crate::cli::follow::Following;
 use crate::cli::output::{self, Output};
 use crate::link::LinkError;
+use apex_core::model::records::{self, Scope};
 
 /// Lists every setting with its value, default and meaning.
 #[derive(Debug, clap::Args)]
@@ -59,7 +60,7 @@ pub(crate) async fn run(
     });
     let mut rows: Vec<_> = known.collect();
     for (key, value) in &values {
-        if !table::is_internal(key) && !rows.iter().any(|row| row.key == key) {
+        if records::find(Scope::Session, key).is_none() && !rows.iter().any(|row| row.key == key) {
             let meaning = table::warning(key).unwrap_or_else(|| "A tool's setting.".into());
             rows.push(Row {
                 key,

@@ -1,5 +1,7 @@
 //! The table of session settings. `apex set --help` and the manual are generated from it.
 
+use apex_core::model::records::{self, Owner, Scope};
+
 use crate::config::nearest;
 use crate::{run, theme};
 
@@ -112,31 +114,26 @@ pub(super) fn help() -> String {
     format!("Settings:{}", entries.collect::<String>())
 }
 
-/// Returns whether apex itself maintains a setting, to share state between its processes.
-pub(super) fn is_internal(key: &str) -> bool {
-    const PREFIXES: &[&str] = &[
-        "build.last.",
-        "claim.",
-        "command.",
-        "journal.",
-        "keys.",
-        "plumbing.",
-        "private.salt",
-        "theme.colours",
-        "tool.json.marked",
-        "tool.lsp.formats.",
-        "win.",
-    ];
-    PREFIXES.iter().any(|prefix| key.starts_with(prefix))
-        || key.ends_with(".overlay-commands")
-        || key.ends_with(".provides-completions")
+/// Returns an error message if the key belongs to a record that the user must not write.
+pub(super) fn reserved(key: &str) -> Option<String> {
+    let owner = match records::find(Scope::Session, key)?.owner {
+        Owner::User => return None,
+        Owner::Tool => "a tool",
+        _ => "apex",
+    };
+    Some(format!(
+        "{key} is internal state that {owner} maintains; `apex settings` lists what you can set"
+    ))
 }
 
 /// Returns a warning if a key is unknown. Tools that are not in the table may use any key.
 pub(super) fn warning(key: &str) -> Option<String> {
+    if records::find(Scope::Session, key).is_some() {
+        return reserved(key);
+    }
     let known = || SETTINGS.iter().map(|setting| setting.key);
     let is_foreign = tool_of(key).is_some() && known().all(|other| tool_of(other) != tool_of(key));
-    let is_valid = is_foreign || is_internal(key) || known().any(|other| other == key);
+    let is_valid = is_foreign || known().any(|other| other == key);
     (!is_valid).then(|| {
         format!(
             "unknown setting {key}; did you mean {}?",

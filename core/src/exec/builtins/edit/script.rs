@@ -11,6 +11,7 @@ use crate::exec::context::Context;
 use crate::exec::error::{Error, Result};
 use crate::ids::{BufferId, GroupId, Version, ViewId};
 use crate::model::entry::BufferKind;
+use crate::model::records;
 use crate::model::state::State;
 use crate::protocol::v2::PipeInput;
 use crate::sam::command::monitor::Monitor;
@@ -54,7 +55,7 @@ impl Draft {
             splices: Vec::new(),
             is_file: buffer.kind() == BufferKind::File,
             is_private: buffer.is_private(),
-            ending: LineEnding::from_setting(buffer.setting("eol")),
+            ending: LineEnding::from_setting(records::EOL.get(buffer)),
         };
         Some((file, draft))
     }

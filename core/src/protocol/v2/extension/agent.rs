@@ -7,9 +7,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::ids::BufferId;
 
-/// The start of an agent's attachment name.
-pub const NAME_PREFIX: &str = "agent ";
-
 /// The directory that an agent may access.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Root {
@@ -95,3 +92,7 @@ pub struct Match {
     /// The line, shortened if it is long.
     pub text: String,
 }
+
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::records::agent::*;

@@ -18,18 +18,6 @@ pub const PREVIEW_LINE_COUNT_MAX: u32 = 200;
 /// The longest line in a preview: bytes of a file, or code points of a buffer.
 pub const PREVIEW_LINE_LEN_MAX: usize = 512;
 
-/// Returns the setting that lists a tool's commands that open a prompt or picker.
-#[must_use]
-pub fn commands_setting(tool: &str) -> String {
-    format!("tool.{tool}.overlay-commands")
-}
-
-/// Returns the setting that exists while a tool provides completions.
-#[must_use]
-pub fn completions_setting(tool: &str) -> String {
-    format!("tool.{tool}.provides-completions")
-}
-
 /// A change that a tool makes to its overlays.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -183,3 +171,7 @@ pub struct Resolution {
     pub base: Version,
     pub extra: Vec<Splice>,
 }
+
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::records::overlay::*;

@@ -8,9 +8,10 @@ use std::time::Duration;
 use apex_core::ids::{AttachmentId, ExecId, NoticeId, ProposalId, RequestId, RuleId, ViewId};
 use apex_core::model::buffer::{Buffer, errors_name};
 use apex_core::model::entry::{AttachmentKind, Exec, MetaOp};
-use apex_core::model::meta::{Rule, command_setting};
+use apex_core::model::meta::Rule;
 use apex_core::model::plumb;
 use apex_core::model::proposal::{Atomicity, Change, Proposal};
+use apex_core::model::records::{self, Setting};
 use apex_core::model::state::State;
 use apex_core::protocol::v2::ClientMessage;
 use tokio::time::Instant;
@@ -171,10 +172,7 @@ impl Desk {
                     self.rules.clear(number);
                     self.settle();
                 }
-                Wish::Set { key, value } => {
-                    self.settings.insert(key.clone());
-                    self.request(MetaOp::Setting { key, value });
-                }
+                Wish::Set(setting) => self.set(setting),
                 Wish::Warn(call, text) => self.warn(call, text),
                 Wish::Done { call, outcome } => self.done(identity, call, outcome),
                 Wish::Follow(wanted) => patterns = Some(wanted),
@@ -320,12 +318,14 @@ impl Desk {
                 identity.log.push_host(&words);
                 continue;
             }
-            let key = command_setting(name);
-            let value = format!("{}: {}", identity.tool, visible(summary, SUMMARY_LEN_MAX));
-            self.settings.insert(key.clone());
-            let value = Some(value);
-            self.request(MetaOp::Setting { key, value });
+            let summary = visible(summary, SUMMARY_LEN_MAX);
+            self.set(records::COMMAND.at(name).set((&identity.tool, &summary)));
         }
+    }
+
+    fn set(&mut self, setting: Setting) {
+        self.settings.insert(setting.key.clone());
+        self.request(setting.into());
     }
 
     /// Returns the messages to send, in order.

@@ -2,6 +2,7 @@
 
 use apex_core::ids::{AttachmentId, BufferId, Version, ViewId, WindowId};
 use apex_core::limits::NAME_LEN_MAX;
+use apex_core::model::records::{self, Setting};
 use apex_core::protocol::v2::extension::channel::ToTool;
 use apex_core::protocol::v2::extension::overlay::{self, Event, Update};
 use apex_core::text::edit::Splice;
@@ -25,9 +26,16 @@ const COMMAND_COUNT_MAX: usize = 64;
 impl Host for Guest {
     fn declare_commands(&mut self, names: Vec<String>) -> Result<(), Error> {
         check_limit(names.len(), COMMAND_COUNT_MAX, "commands")?;
-        let value = names.join(" ");
-        check_limit(value.len(), NAME_LEN_MAX, "bytes of command names")?;
-        set(self, overlay::commands_setting, value)
+        check_limit(
+            names.join(" ").len(),
+            NAME_LEN_MAX,
+            "bytes of command names",
+        )?;
+        let names = names.iter().map(String::as_str).collect();
+        set(
+            self,
+            records::DIALOG_COMMANDS.at(&self.identity.tool).set(names),
+        )
     }
 
     fn show_popup(&mut self, options: Popup) -> Result<u64, Error> {
@@ -145,7 +153,7 @@ impl Host for Guest {
     }
 
     fn provide_completions(&mut self) -> Result<(), Error> {
-        set(self, overlay::completions_setting, "on".into())
+        set(self, records::COMPLETER.at(&self.identity.tool).set("on"))
     }
 
     fn complete(
@@ -221,12 +229,9 @@ fn check_editable(guest: &Guest, id: BufferId) -> Result<(), Error> {
     )
 }
 
-fn set(guest: &mut Guest, key: fn(&str) -> String, value: String) -> Result<(), Error> {
+fn set(guest: &mut Guest, setting: Setting) -> Result<(), Error> {
     guest.check_request()?;
-    guest.wishes.push(Wish::Set {
-        key: key(&guest.identity.tool),
-        value: Some(value),
-    });
+    guest.wishes.push(Wish::Set(setting));
     Ok(())
 }
 

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use apex_core::editing::indent::{self, Indent};
 use apex_core::model::entry::BufferKind;
+use apex_core::model::records;
 
 use crate::project;
 use crate::storage::files::{name_of, path_of};
@@ -41,7 +42,7 @@ impl Host for Guest {
         let is_live = self.identity.trust.is_some();
         if is_live && buffer.kind() == BufferKind::File && path.is_absolute() {
             // The stored properties date from when the file was opened.
-            settings.retain(|key, _| !key.starts_with("editorconfig."));
+            settings.retain(|key, _| records::EDITORCONFIG.parameter(key).is_none());
             settings.extend(project::settings(&path));
         }
         if let Some(name) = apex_core::editing::language::name_of(buffer) {

@@ -335,10 +335,7 @@ impl Supervisor {
                 Some(running) => &running.offer,
                 None => slot.offer().filter(|_| slot.standing.is_granted())?,
             };
-            Some((
-                format!("keys.{}", slot.name),
-                crate::tools::packages::keys::setting(&offer.text)?,
-            ))
+            crate::tools::packages::keys::setting(&slot.name, &offer.text)
         });
         let keys: BTreeMap<_, _> = bindings.collect();
         let has_new_keys = self.keys.send_replace(keys.clone()) != keys;

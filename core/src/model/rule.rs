@@ -7,8 +7,6 @@ use alloc::vec::Vec;
 use crate::sam::regexp::{Dialect, Regexp};
 use crate::text::{Span, Text};
 
-/// The prefix of the session settings that hold the rules, in order.
-pub const SETTING_PREFIX: &str = "plumbing.rule.";
 /// The longest pattern or template, in bytes.
 const PART_LEN_MAX: usize = 1000;
 /// How far from a click a match may extend, in characters.
@@ -40,8 +38,8 @@ impl Action {
 #[derive(Clone, Copy, Debug)]
 pub struct Rule<'a> {
     pattern: &'a str,
-    pub(super) action: Action,
-    pub(super) template: &'a str,
+    pub(crate) action: Action,
+    pub(crate) template: &'a str,
 }
 
 impl<'a> Rule<'a> {
@@ -73,8 +71,7 @@ impl<'a> Rule<'a> {
         format!("{} {}\n{}", self.action.name(), self.pattern, self.template)
     }
 
-    pub(super) fn from_setting(key: &str, value: &'a str) -> Option<Self> {
-        key.strip_prefix(SETTING_PREFIX)?;
+    pub(crate) fn from_setting(value: &'a str) -> Option<Self> {
         let (name, rest) = value.split_once(' ')?;
         let (pattern, template) = rest.split_once('\n')?;
         let action = [Action::Open, Action::Url, Action::Run]
@@ -88,7 +85,7 @@ impl<'a> Rule<'a> {
     }
 
     /// Returns the values of `$0` to `$9` if the rule matches around a click or a whole selection.
-    pub(super) fn captures(self, text: &Text, at: Span) -> Option<Vec<String>> {
+    pub(crate) fn captures(self, text: &Text, at: Span) -> Option<Vec<String>> {
         let mut regexp = Regexp::with_dialect(self.pattern, Dialect::Extended).ok()?;
         let found = if at.is_empty() {
             let mut all = regexp
@@ -113,7 +110,7 @@ impl<'a> Rule<'a> {
     }
 
     /// Substitutes captures for `$0` to `$9` in the template.
-    pub(super) fn expand(self, captures: &[String]) -> String {
+    pub(crate) fn expand(self, captures: &[String]) -> String {
         let mut parts = self.template.split('$');
         let mut result = String::from(parts.next().unwrap_or_default());
         for part in parts {
@@ -130,7 +127,7 @@ impl<'a> Rule<'a> {
 }
 
 /// Returns the part of a line that Look examines around a position.
-pub(super) fn surroundings(text: &Text, q: u64) -> Span {
+pub(crate) fn surroundings(text: &Text, q: u64) -> Span {
     let line = text.line_content(q);
     Span::new(
         line.q0.max(q.saturating_sub(REACH_COUNT)),

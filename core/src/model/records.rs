@@ -1,0 +1,114 @@
+//! The registry of the state that apex stores among the settings of sessions, buffers and windows.
+//!
+//! The entry format is frozen, and a setting is the only open-ended state that it offers. No other
+//! module builds or parses these keys. Keys and values are journaled, so neither may change.
+
+mod access;
+mod codec;
+mod spec;
+#[cfg(test)]
+mod tests;
+
+pub use self::access::{Family, Record, Setting, Store};
+pub use self::codec::{Codec, KeyBindings, Offer, PathDigest, Question, WinInput, Words};
+pub use self::spec::{Lifetime, Owner, Scope, Spec};
+use crate::ids::{AttachmentId, GroupId, Version, WindowId};
+use crate::model::rule::Rule;
+
+/// Declares a constant for each record, and lists them in [`ALL`].
+macro_rules! registry {
+    ($(
+        $(#[$doc:meta])*
+        $name:ident: $type:ty = $pattern:literal,
+            $scope:ident, $owner:ident, $lifetime:ident $(, $undoable:ident)?;
+    )*) => {
+        $($(#[$doc])* pub const $name: $type = <$type>::new($pattern);)*
+
+        /// Every record and family of records.
+        pub const ALL: &[Spec] = &[$(
+            Spec::new($pattern, Scope::$scope, Owner::$owner, Lifetime::$lifetime)$(.$undoable())?
+        ),*];
+    };
+}
+
+// Each row is `NAME: TYPE = KEY, SCOPE, OWNER, LIFETIME`. In a family's key, `*` is the parameter.
+registry! {
+    /// The last command that was given to `Build`, by project root.
+    LAST_BUILD: Family<PathDigest, str> = "build.last.*", Session, Daemon, Permanent;
+    /// The tool that takes a window's commands, and the port on which it receives them.
+    CLAIM: Family<WindowId, Offer> = "claim.*", Session, Tool, Attachment;
+    /// The tool that offers a command, and its summary.
+    COMMAND: Family<str, Offer> = "command.*", Session, Tool, Attachment;
+    /// Changes each time the session is restored from a damaged journal, so that a running UI can
+    /// supply what was lost.
+    SALVAGE_ID: Record<str> = "journal.salvaged", Session, Daemon, Permanent;
+    /// The default key bindings in a tool's manifest.
+    TOOL_KEYS: Family<str, KeyBindings> = "keys.*", Session, Daemon, Mirror;
+    /// The rules in the user's `plumbing.toml`, by position.
+    PLUMBING_RULE: Family<usize, Rule<'static>> = "plumbing.rule.*", Session, Daemon, Mirror;
+    /// The colours with which the daemon answers the queries of programs in terminals. The leading
+    /// UI publishes them, and a script may in a session without one.
+    TERMINAL_COLOURS: Record<str> = "theme.colours", Session, User, Permanent;
+    /// A tool's commands that open a prompt or picker.
+    DIALOG_COMMANDS: Family<str, Words> = "tool.*.overlay-commands", Session, Tool, Attachment;
+    /// Exists while a tool provides completions.
+    COMPLETER: Family<str, str> = "tool.*.provides-completions", Session, Tool, Attachment;
+    /// The buffers in which the bundled json tool has marked errors.
+    JSON_MARKED: Record<Words> = "tool.json.marked", Session, Tool, Attachment;
+    /// Tells the bundled fmt tool that a language server formats a buffer.
+    LSP_FORMATS: Family<str, str> = "tool.lsp.formats.*", Session, Tool, Attachment;
+    /// An open question about trusting a project, by its root and the tool that asks.
+    TRUST_QUESTION: Family<(PathDigest, &'static str), Question<'static>> = "trust.question.*",
+        Session, Tool, Attachment;
+    /// Where typing goes in a window in which `apex win` runs. A killed one leaves this behind.
+    WIN_INPUT: Family<WindowId, WinInput> = "win.*", Session, Tool, Permanent;
+
+    /// The user's directory, ending in a slash. It is stored in the top row's buffer, because every
+    /// tool can read the session's settings.
+    USER_DIRECTORY: Record<str> = "directory", Buffer, Leader, Permanent;
+    /// The file's EditorConfig properties.
+    EDITORCONFIG: Family<str, str> = "editorconfig.*", Buffer, Daemon, Permanent;
+    /// The name of the file's encoding. Absent for UTF-8.
+    ENCODING: Record<str> = "encoding", Buffer, User, Permanent, undoable;
+    /// `crlf` if most lines end that way. Absent for LF.
+    EOL: Record<str> = "eol", Buffer, User, Permanent, undoable;
+    /// The version that was restored from a damaged journal.
+    SALVAGED_VERSION: Record<Version> = "journal.salvaged", Buffer, Daemon, Permanent;
+    /// The base version of the last merge that the text contains.
+    MERGE: Record<Version> = "merge", Buffer, Daemon, Permanent, undoable;
+    /// The base version of the last merge since the file was saved or reloaded, even if undone.
+    LATEST_MERGE: Record<Version> = "merge.latest", Buffer, Daemon, Permanent;
+    /// The canonical path at the time of opening, if the buffer's name differs from it.
+    OPENED_PATH: Record<str> = "opened.path", Buffer, Daemon, Permanent;
+    /// Exists if the contents must stay out of the state directory and away from tools.
+    PRIVATE: Record<str> = "private", Buffer, Leader, Permanent;
+    /// Makes a private buffer's chain hash unpredictable. Lease entries in the metalog carry that
+    /// hash, against which a short secret could otherwise be guessed offline.
+    PRIVATE_SALT: Record<str> = "private.salt", Buffer, Leader, Memory;
+    /// Why the file's EditorConfig properties could not be read.
+    PROJECT_ERROR: Record<str> = "project.error", Buffer, Daemon, Computed;
+    /// The file's path with symbolic links resolved.
+    PROJECT_FILE: Record<str> = "project.file", Buffer, Daemon, Computed;
+    /// The root of the file's project.
+    PROJECT_ROOT: Record<str> = "project.root", Buffer, Daemon, Computed;
+    /// The value of an undoable record on the other side of an undo group, or empty for none.
+    UNDO_VALUE: Family<(GroupId, &'static str), str> = "undo.*", Buffer, Leader, Permanent;
+
+    /// The directories in which Look finds `<name>`, one per line.
+    INCLUDE_DIRECTORIES: Record<str> = "incl", Window, User, Permanent;
+    /// Text that an attachment shows in the window's tag, by author and name.
+    TAG_SEGMENT: Family<(AttachmentId, &'static str), str> = "segment.*", Window, Tool, Attachment;
+}
+
+/// Returns the description of the record with this key, or `None` for an ordinary setting.
+#[must_use]
+pub fn find(scope: Scope, key: &str) -> Option<&'static Spec> {
+    ALL.iter()
+        .find(|spec| spec.scope == scope && spec.matches(key))
+}
+
+/// Returns the keys of the buffer records that Undo and Redo restore together with the text.
+pub(crate) fn undoable_keys() -> impl Iterator<Item = &'static str> {
+    let undoable = ALL.iter().filter(|spec| spec.is_undoable);
+    undoable.map(|spec| spec.pattern)
+}

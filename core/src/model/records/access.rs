@@ -1,0 +1,147 @@
+//! Typed reading and writing of records.
+
+use alloc::collections::BTreeMap;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::marker::PhantomData;
+
+use super::codec::Codec;
+use super::spec::parameter;
+use crate::model::entry::{BufferOp, MetaOp, WindowOp};
+
+/// A session's metalog, a buffer or a window.
+pub trait Store {
+    /// Returns its settings, records included.
+    fn stored(&self) -> &BTreeMap<String, String>;
+}
+
+impl Store for BTreeMap<String, String> {
+    fn stored(&self) -> &Self {
+        self
+    }
+}
+
+/// A write to a setting. It converts into an operation on the metalog, a buffer or a window.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Setting {
+    /// The full key.
+    pub key: String,
+    /// The new value, or `None` to remove the setting.
+    pub value: Option<String>,
+}
+
+impl Setting {
+    /// Returns a write to a setting that is not a record, or whose key is already encoded.
+    pub fn new(key: impl Into<String>, value: Option<String>) -> Self {
+        let key = key.into();
+        Self { key, value }
+    }
+}
+
+macro_rules! into_op {
+    ($($op:ty),*) => {$(
+        impl From<Setting> for $op {
+            fn from(Setting { key, value }: Setting) -> Self {
+                Self::Setting { key, value }
+            }
+        }
+    )*};
+}
+
+into_op!(MetaOp, BufferOp, WindowOp);
+
+/// One setting whose value is encoded by `V`.
+#[derive(Debug)]
+pub struct Record<V: ?Sized, Key = &'static str> {
+    key: Key,
+    codec: PhantomData<V>,
+}
+
+impl<V: ?Sized> Record<V> {
+    pub(super) const fn new(key: &'static str) -> Self {
+        let codec = PhantomData;
+        Self { key, codec }
+    }
+
+    /// Returns the setting's key.
+    #[must_use]
+    pub const fn key(&self) -> &'static str {
+        self.key
+    }
+}
+
+impl<V: Codec + ?Sized, Key: AsRef<str>> Record<V, Key> {
+    /// Returns the value, unless it is absent or malformed.
+    pub fn get<'a>(&self, store: &'a impl Store) -> Option<V::Value<'a>> {
+        V::decode(store.stored().get(self.key.as_ref())?)
+    }
+
+    /// Returns the write that stores a value.
+    pub fn set(&self, value: V::Value<'_>) -> Setting {
+        self.replace(Some(value))
+    }
+
+    /// Returns the write that removes the record.
+    pub fn clear(&self) -> Setting {
+        self.replace(None)
+    }
+
+    /// Returns the write that stores a value or removes the record.
+    pub fn replace(&self, value: Option<V::Value<'_>>) -> Setting {
+        Setting::new(self.key.as_ref(), value.map(V::encode))
+    }
+
+    /// Returns the key and the encoded value, for a map of settings.
+    pub fn entry(&self, value: V::Value<'_>) -> (String, String) {
+        (self.key.as_ref().into(), V::encode(value))
+    }
+}
+
+/// Records whose keys differ in a parameter, which is encoded by `K`.
+#[derive(Debug)]
+pub struct Family<K: ?Sized, V: ?Sized> {
+    pattern: &'static str,
+    codecs: PhantomData<fn(&K, &V)>,
+}
+
+impl<K: Codec + ?Sized, V: Codec + ?Sized> Family<K, V> {
+    pub(super) const fn new(pattern: &'static str) -> Self {
+        let codecs = PhantomData;
+        Self { pattern, codecs }
+    }
+
+    /// Returns one member.
+    pub fn at(&self, parameter: K::Value<'_>) -> Record<V, String> {
+        Record {
+            key: self.pattern.replace('*', &K::encode(parameter)),
+            codec: PhantomData,
+        }
+    }
+
+    /// Returns the parameter of a key that belongs to the family.
+    #[must_use]
+    pub fn parameter<'a>(&self, key: &'a str) -> Option<K::Value<'a>> {
+        K::decode(parameter(self.pattern, key)?)
+    }
+
+    /// Returns the well-formed members in the order of their keys.
+    pub fn members<'a>(
+        self,
+        store: &'a impl Store,
+    ) -> impl Iterator<Item = (K::Value<'a>, V::Value<'a>)> {
+        let settings = store.stored().iter();
+        settings.filter_map(move |(key, value)| Some((self.parameter(key)?, V::decode(value)?)))
+    }
+
+    /// Returns the writes after which the family has exactly the [entries](Record::entry) `wanted`.
+    pub fn mirror(&self, store: &impl Store, wanted: &BTreeMap<String, String>) -> Vec<Setting> {
+        let stored = store.stored();
+        let is_obsolete =
+            |key: &&String| parameter(self.pattern, key).is_some() && !wanted.contains_key(*key);
+        let keys = stored.keys().filter(is_obsolete).chain(wanted.keys());
+        keys.filter(|key| stored.get(*key) != wanted.get(*key))
+            .map(|key| Setting::new(key, wanted.get(key).cloned()))
+            .collect()
+    }
+}

@@ -1,0 +1,228 @@
+//! The types of records' values and key parameters, and their encodings as text.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use crate::ids::{AttachmentId, GroupId, Version, WindowId};
+use crate::model::rule::Rule;
+
+/// An encoding of values as text.
+pub trait Codec {
+    /// A value, which may borrow from its encoding.
+    type Value<'a>;
+
+    /// Returns the text that is stored.
+    fn encode(value: Self::Value<'_>) -> String;
+
+    /// Returns `None` if the text is malformed.
+    fn decode(text: &str) -> Option<Self::Value<'_>>;
+}
+
+impl Codec for str {
+    type Value<'a> = &'a Self;
+
+    fn encode(value: &str) -> String {
+        value.into()
+    }
+
+    fn decode(text: &str) -> Option<&str> {
+        Some(text)
+    }
+}
+
+/// A position in a list of at most 100. It has two digits, so that keys sort in order.
+impl Codec for usize {
+    type Value<'a> = Self;
+
+    fn encode(value: Self) -> String {
+        format!("{value:02}")
+    }
+
+    fn decode(text: &str) -> Option<Self> {
+        text.parse().ok()
+    }
+}
+
+macro_rules! decimal {
+    ($($id:ty),*) => {$(
+        impl Codec for $id {
+            type Value<'a> = Self;
+
+            fn encode(value: Self) -> String {
+                value.to_string()
+            }
+
+            fn decode(text: &str) -> Option<Self> {
+                text.parse().ok().map(Self::new)
+            }
+        }
+    )*};
+}
+
+decimal!(AttachmentId, GroupId, Version, WindowId);
+
+/// A number and a name, separated by a dot.
+impl<Number: Codec> Codec for (Number, &str) {
+    type Value<'a> = (Number::Value<'a>, &'a str);
+
+    fn encode((number, name): Self::Value<'_>) -> String {
+        format!("{}.{name}", Number::encode(number))
+    }
+
+    fn decode(text: &str) -> Option<Self::Value<'_>> {
+        let (number, name) = text.split_once('.')?;
+        Some((Number::decode(number)?, name))
+    }
+}
+
+/// Stands for a path, which may be too long for a key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct PathDigest(u64);
+
+impl PathDigest {
+    /// Returns the start of the path's BLAKE3 hash.
+    #[must_use]
+    pub fn of(path: &str) -> Self {
+        let hash = blake3::hash(path.as_bytes());
+        Self(u64::from_be_bytes(core::array::from_fn(|i| {
+            hash.as_bytes()[i]
+        })))
+    }
+}
+
+impl Codec for PathDigest {
+    type Value<'a> = Self;
+
+    fn encode(value: Self) -> String {
+        format!("{:016x}", value.0)
+    }
+
+    fn decode(text: &str) -> Option<Self> {
+        u64::from_str_radix(text, 16).ok().map(Self)
+    }
+}
+
+/// Words, separated by spaces.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Words;
+
+impl Codec for Words {
+    type Value<'a> = Vec<&'a str>;
+
+    fn encode(words: Vec<&str>) -> String {
+        words.join(" ")
+    }
+
+    fn decode(text: &str) -> Option<Vec<&str>> {
+        Some(text.split(' ').collect())
+    }
+}
+
+/// Pairs of a key's name and a command, one per line.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct KeyBindings;
+
+impl Codec for KeyBindings {
+    type Value<'a> = Vec<(&'a str, &'a str)>;
+
+    fn encode(bindings: Self::Value<'_>) -> String {
+        let lines = bindings
+            .iter()
+            .map(|(key, command)| format!("{key} {command}"));
+        lines.collect::<Vec<_>>().join("\n")
+    }
+
+    fn decode(text: &str) -> Option<Self::Value<'_>> {
+        Some(
+            text.lines()
+                .filter_map(|line| line.split_once(' '))
+                .collect(),
+        )
+    }
+}
+
+/// A tool's name, and a detail of what it offers.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Offer;
+
+impl Codec for Offer {
+    type Value<'a> = (&'a str, &'a str);
+
+    fn encode((tool, detail): Self::Value<'_>) -> String {
+        format!("{tool}: {detail}")
+    }
+
+    fn decode(text: &str) -> Option<Self::Value<'_>> {
+        text.split_once(": ")
+    }
+}
+
+/// An open question: may tools run this project's code?
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Question<'a> {
+    /// The project root.
+    pub root: &'a str,
+    /// One line that names the tool and the program.
+    pub reason: &'a str,
+}
+
+impl Codec for Question<'_> {
+    type Value<'a> = Question<'a>;
+
+    fn encode(question: Question<'_>) -> String {
+        format!("{}\t{}", question.reason.replace('\t', " "), question.root)
+    }
+
+    fn decode(text: &str) -> Option<Question<'_>> {
+        let (reason, root) = text.split_once('\t')?;
+        Some(Question { root, reason })
+    }
+}
+
+/// The input mode that `apex win` publishes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct WinInput {
+    /// The attachment of `apex win`.
+    pub owner: AttachmentId,
+    /// Whether the program is reading a secret, which must bypass the buffer.
+    pub is_hidden: bool,
+}
+
+impl WinInput {
+    /// Creates a mode.
+    #[must_use]
+    pub const fn new(owner: AttachmentId, is_hidden: bool) -> Self {
+        Self { owner, is_hidden }
+    }
+}
+
+impl Codec for WinInput {
+    type Value<'a> = Self;
+
+    fn encode(input: Self) -> String {
+        let mode = if input.is_hidden { "hidden" } else { "lines" };
+        format!("{} {mode}", input.owner)
+    }
+
+    fn decode(text: &str) -> Option<Self> {
+        let (owner, mode) = text.split_once(' ')?;
+        Some(Self::new(AttachmentId::decode(owner)?, mode == "hidden"))
+    }
+}
+
+impl Codec for Rule<'_> {
+    type Value<'a> = Rule<'a>;
+
+    fn encode(rule: Rule<'_>) -> String {
+        rule.to_setting()
+    }
+
+    fn decode(text: &str) -> Option<Rule<'_>> {
+        Rule::from_setting(text)
+    }
+}

@@ -1,0 +1,60 @@
+use alloc::collections::BTreeMap;
+use alloc::string::String;
+use alloc::vec;
+
+use super::*;
+
+#[test]
+fn records_have_the_released_encoding() {
+    let (window, author) = (WindowId::new(4), AttachmentId::new(3));
+    let (root, reason) = ("", "lsp wants to run x");
+    let question = TRUST_QUESTION.at((PathDigest::of(root), "lsp"));
+    let bindings = vec![("F1", "A"), ("F2", "B all")];
+    for (entry, key, value) in [
+        (CLAIM.at(window).entry(("a", "b")), "claim.4", "a: b"),
+        (
+            TOOL_KEYS.at("a").entry(bindings),
+            "keys.a",
+            "F1 A\nF2 B all",
+        ),
+        (
+            WIN_INPUT.at(window).entry(WinInput::new(author, true)),
+            "win.4",
+            "3 hidden",
+        ),
+        (
+            TAG_SEGMENT.at((author, "a.b")).entry("x"),
+            "segment.3.a.b",
+            "x",
+        ),
+        (
+            DIALOG_COMMANDS.at("a").entry(vec!["B", "C"]),
+            "tool.a.overlay-commands",
+            "B C",
+        ),
+        (
+            question.entry(Question { root, reason }),
+            "trust.question.af1349b9f5f9a1a6.lsp",
+            "lsp wants to run x\t",
+        ),
+    ] {
+        assert_eq!(entry, (key.into(), value.into()));
+    }
+}
+
+#[test]
+fn mirroring_writes_only_differences_within_the_family() {
+    let map = |entries: &[(&str, &str)]| -> BTreeMap<String, String> {
+        entries
+            .iter()
+            .map(|&(key, value)| (key.into(), value.into()))
+            .collect()
+    };
+    let stored = map(&[("keys.a", "F1 A"), ("keys.b", "F2 B"), ("wrap", "words")]);
+    let wanted = map(&[("keys.b", "F2 B"), ("keys.c", "F3 C")]);
+    let added = TOOL_KEYS.at("c").set(vec![("F3", "C")]);
+    assert_eq!(
+        TOOL_KEYS.mirror(&stored, &wanted),
+        [TOOL_KEYS.at("a").clear(), added]
+    );
+}
