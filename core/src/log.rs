@@ -4,13 +4,10 @@
 //! table. A mirror assigns the numbers that the authority will assign, writes no metalog entries,
 //! reports shards that its node makes or ends, and learns leases by replay.
 
-mod spares;
-
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::vec::Vec;
 use core::fmt;
 
-use self::spares::Spares;
 use crate::bytes::Bytes;
 use crate::canary::{self, Canary};
 use crate::ids::{AttachmentId, Epoch, SERVER, Seq, Shard};
@@ -195,11 +192,10 @@ impl ShardLog {
             .map_or(self.base_chain, |record| record.chain)
     }
 
-    fn drop_first(&mut self, spares: &mut Spares) {
+    fn drop_first(&mut self) {
         if let Some(record) = self.records.pop_front() {
             (self.base, self.base_chain) = (record.entry.seq, record.chain);
             self.len -= record.bytes.len();
-            spares.keep(record);
         }
     }
 
@@ -223,7 +219,6 @@ pub struct Log {
     notices: Vec<MirrorNotice>,
     /// What this mirror ended, as it was: the authority may have come to know other entries.
     ended: BTreeMap<Shard, ShardLog>,
-    spares: Spares,
     /// Includes every shard that has records.
     occupied: BTreeSet<Shard>,
 }
@@ -239,7 +234,6 @@ impl Log {
             shards: MruMap::from_iter([(Shard::Meta, meta)]),
             notices: Vec::new(),
             ended: BTreeMap::new(),
-            spares: Spares::default(),
             occupied: BTreeSet::new(),
         }
     }
@@ -257,7 +251,6 @@ impl Log {
             shards: marks.iter().map(shard_log).collect(),
             notices: Vec::new(),
             ended: BTreeMap::new(),
-            spares: Spares::default(),
             occupied: BTreeSet::new(),
         }
     }
@@ -439,7 +432,7 @@ impl Log {
     /// The party does not hold the lease, or the operation does not fit.
     #[inline]
     pub(crate) fn next(
-        &mut self,
+        &self,
         shard: Shard,
         attachment: AttachmentId,
         origin: Option<Origin>,
@@ -467,7 +460,7 @@ impl Log {
         };
         let bytes = crate::protocol::wire::encode_entry(&entry);
         let chain = log.chain().extend(&bytes);
-        Ok(self.spares.share(Record {
+        Ok(SharedRecord::new(Record {
             shard,
             entry,
             bytes,
@@ -481,7 +474,7 @@ impl Log {
     /// # Errors
     /// As [`Self::check`].
     pub(crate) fn next_of(
-        &mut self,
+        &self,
         shard: Shard,
         entry: Entry,
         bytes: Bytes,
@@ -492,7 +485,7 @@ impl Log {
             .ok_or(LogError::UnknownShard(shard))?
             .chain()
             .extend(&bytes);
-        Ok(self.spares.share(Record {
+        Ok(SharedRecord::new(Record {
             shard,
             entry,
             bytes,
@@ -757,7 +750,7 @@ impl Log {
             .is_some_and(|record| record.entry.seq <= upto)
         {
             log.passed.clear();
-            log.drop_first(&mut self.spares);
+            log.drop_first();
         }
     }
 
@@ -768,7 +761,7 @@ impl Log {
             return;
         };
         while log.records.len() > 1 && (log.records.len() > count || log.len > len) {
-            log.drop_first(&mut self.spares);
+            log.drop_first();
         }
     }
 
@@ -784,7 +777,7 @@ impl Log {
                 log.passed.pop_front();
             }
             log.passed.push_back(log.base_chain);
-            log.drop_first(&mut self.spares);
+            log.drop_first();
         }
         if log.records.is_empty() {
             self.occupied.remove(&shard);

@@ -4,8 +4,6 @@
 //! with [`MUST_UNDERSTAND`] set is refused by who does not know it; another unknown kind is
 //! skipped. Kinds are never reused; payload enums only grow at the end.
 
-mod typing;
-
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
@@ -215,12 +213,6 @@ impl PreambleReader {
 /// Never: an entry always encodes.
 #[must_use]
 pub fn encode_entry(entry: &Entry) -> Bytes {
-    typing::encode(entry).unwrap_or_else(|| encode_any(entry))
-}
-
-/// Returns the bytes of an entry that is not typing.
-#[inline(never)]
-fn encode_any(entry: &Entry) -> Bytes {
     let bytes = postcard::to_allocvec(entry).expect("an entry always encodes");
     Bytes::from(bytes)
 }
@@ -230,10 +222,7 @@ fn encode_any(entry: &Entry) -> Bytes {
 /// # Errors
 /// [`WireError::Payload`].
 pub fn decode_entry(bytes: &[u8]) -> Result<Entry, WireError> {
-    match typing::decode(bytes) {
-        Some(entry) => Ok(entry),
-        None => decode(bytes),
-    }
+    decode(bytes)
 }
 
 /// Returns the whole frame of a client's message.
