@@ -8,6 +8,7 @@
 mod builder;
 pub mod charset;
 pub mod cluster;
+mod code_points;
 pub mod digest;
 pub mod edit;
 pub mod lines;
@@ -25,6 +26,7 @@ use ropey::str_utils::char_to_byte_idx;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 pub use self::builder::{NotUtf8, TextBuilder};
+pub(crate) use self::code_points::{count, split};
 
 /// Longest literal, in bytes, that is looked for by its own searcher; longer ones need a table.
 pub(crate) const LITERAL_LEN_MAX: usize = 256;
@@ -419,23 +421,6 @@ impl Text {
     }
 }
 
-/// Returns how many code points a text has. Most texts of edits are one key's or nothing.
-pub(crate) fn count(text: &str) -> u64 {
-    match text.len() {
-        len @ 0..=1 => len as u64,
-        _ => text.chars().count() as u64,
-    }
-}
-
-/// Returns the first `count` code points of a text, or all there are, and the rest.
-pub(crate) fn split(text: &str, count: u64) -> (&str, &str) {
-    // No text has more code points than bytes: one that is taken whole is not gone over.
-    match usize::try_from(count) {
-        Ok(count) if count < text.len() => text.split_at(char_to_byte_idx(text, count)),
-        _ => (text, ""),
-    }
-}
-
 /// Returns the table of Knuth, Morris and Pratt.
 fn failure_table(needle: &[u8]) -> Vec<usize> {
     let mut table = alloc::vec![0; needle.len()];
@@ -448,6 +433,22 @@ fn failure_table(needle: &[u8]) -> Vec<usize> {
         table[i] = matched;
     }
     table
+}
+
+impl TextBuilder {
+    /// Returns the text of all pieces.
+    ///
+    /// # Errors
+    /// The last piece ended within a code point.
+    pub fn finish(self) -> Result<Text, NotUtf8> {
+        if !self.cut.is_empty() {
+            return Err(NotUtf8);
+        }
+        Ok(Text {
+            rope: self.rope.finish(),
+            len: self.len,
+        })
+    }
 }
 
 impl From<&str> for Text {

@@ -7,8 +7,8 @@ use core::fmt;
 use serde::{Deserialize, Serialize};
 
 use super::folder::{Folder, Source};
-use super::segment::{MAGIC, SEGMENT, segment_name};
-use super::{Checkpoint, KeptParty, Reserved};
+use super::item::{Checkpoint, KeptParty, Reserved};
+use super::segment::{CHECKPOINT, MAGIC, SEGMENT, checkpoint_name, segment_name};
 use crate::ids::{AttachmentId, Incarnation, Place, Seq, SessionId, Shard};
 use crate::limits;
 use crate::model::entry::Origin;
@@ -18,8 +18,6 @@ use crate::protocol::v2::Mark;
 
 /// Name of a checkpoint that is not whole yet.
 pub(super) const UNFINISHED: &str = "checkpoint.new";
-/// How the names of whole checkpoints end.
-pub(super) const CHECKPOINT: &str = ".checkpoint";
 /// Bytes of the hash at the end.
 const HASH_LEN: usize = 32;
 /// Largest checkpoint whose state is made again to compare it, in bytes: it is there twice then.
@@ -73,11 +71,6 @@ impl<E> From<E> for JournalError<E> {
     fn from(error: E) -> Self {
         Self::Disk(error)
     }
-}
-
-/// Returns the name of a whole checkpoint.
-pub(super) fn checkpoint_name(number: u64) -> String {
-    alloc::format!("{number:012}{CHECKPOINT}")
 }
 
 /// Returns the numbers of the files with this ending, the newest last.

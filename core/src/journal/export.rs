@@ -14,9 +14,9 @@ use core::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::checkpoints::{CHECKPOINT, JournalError, hash_of};
+use super::checkpoints::{JournalError, hash_of};
 use super::folder::Source;
-use super::segment::SEGMENT;
+use super::segment::{CHECKPOINT, SEGMENT};
 use crate::ids::SessionId;
 use crate::limits;
 use crate::model::entry::{APPLY_VERSION, APPLY_VERSION_MIN};

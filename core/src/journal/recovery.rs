@@ -16,11 +16,11 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::checkpoints::{CHECKPOINT, JournalError, checkpoint_name, numbers, read_checkpoint};
+use super::checkpoints::{JournalError, numbers, read_checkpoint};
 use super::folder::Source;
 use super::frame::{self, Seed};
-use super::segment::{ItemForm, SEGMENT, SegmentHead, segment_name};
-use super::{Checkpoint, Item, Kept};
+use super::item::{Checkpoint, Item, Kept};
+use super::segment::{CHECKPOINT, ItemForm, SEGMENT, SegmentHead, checkpoint_name, segment_name};
 use crate::bytes::Bytes;
 use crate::ids::{Place, Shard};
 use crate::limits;

@@ -9,15 +9,13 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-use super::checkpoints::{
-    CHECKPOINT, JournalError, UNFINISHED, checkpoint_name, numbers, read_checkpoint,
-};
+use super::checkpoints::{JournalError, UNFINISHED, numbers, read_checkpoint};
 use super::folder::Source;
 use super::frame::{self, Seed};
+use super::item::{Checkpoint, Item, Kept};
 use super::recovery::{decode, read_whole};
-use super::segment::{SEGMENT, SegmentHead, segment_name};
+use super::segment::{CHECKPOINT, SEGMENT, SegmentHead, checkpoint_name, segment_name};
 use super::stop_marker::StopMarker;
-use super::{Checkpoint, Item, Kept};
 use crate::ids::{Place, SessionId};
 
 /// The readable contents of a journal.

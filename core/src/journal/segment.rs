@@ -11,11 +11,10 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-use super::checkpoints::checkpoint_name;
 use super::folder::Folder;
 use super::frame::{self, Seed};
+use super::item::{Item, KeptParty, Marks, Reserved};
 use super::stop_marker::StopMarker;
-use super::{Item, KeptParty, Marks, Reserved};
 use crate::bytes::Bytes;
 use crate::canary::{self, Canary};
 use crate::ids::{Place, SessionId, Shard};
@@ -24,6 +23,9 @@ use crate::model::entry::ChainHash;
 
 /// What the files of a journal begin with: its format is the last byte.
 pub(super) const MAGIC: [u8; 8] = *b"apexlog\x01";
+
+/// How the names of whole checkpoints end.
+pub(super) const CHECKPOINT: &str = ".checkpoint";
 
 /// How the names of files of items end.
 pub(super) const SEGMENT: &str = ".log";
@@ -68,6 +70,11 @@ impl SegmentHead {
         };
         bytes.starts_with(&head.encode()).then_some(head)
     }
+}
+
+/// Returns the name of a whole checkpoint.
+pub(super) fn checkpoint_name(number: u64) -> String {
+    alloc::format!("{number:012}{CHECKPOINT}")
 }
 
 /// Returns the name of a file of items.

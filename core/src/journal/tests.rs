@@ -4,10 +4,13 @@ mod exporting;
 mod salvaging;
 
 use alloc::format;
-use alloc::string::ToString;
+use alloc::string::{String, ToString};
 use alloc::vec;
+use alloc::vec::Vec;
 
 use super::*;
+use crate::ids::{AttachmentId, Incarnation, Place, Seq, SessionId, Shard};
+use crate::model::state::State;
 
 const SESSION: SessionId = SessionId(uuid::Uuid::from_u128(7));
 const FIRST: &str = "000000000001.log";

@@ -8,41 +8,17 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
+pub use self::leases::Lease;
 use self::leases::Leases;
 use crate::canary::{self, Canary};
 use crate::ids::{
-    AttachmentId, Epoch, ExecId, NoticeId, ProcessId, RuleId, SERVER, Seq, SessionId, Shard,
-    WindowId,
+    AttachmentId, ExecId, NoticeId, ProcessId, RuleId, SERVER, SessionId, Shard, WindowId,
 };
 use crate::limits;
 use crate::model::buffer::{OpError, set};
 use crate::model::encoding::hash_of;
 use crate::model::entry::{ApplyLimits, AttachmentKind, Exec, MetaOp};
 use crate::model::records::{self, Store};
-
-/// Who leads a shard, and what is under way.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Lease {
-    /// Who may append.
-    pub holder: AttachmentId,
-    /// Under which fence.
-    pub epoch: Epoch,
-    /// Who asked for it.
-    pub pending: Option<AttachmentId>,
-    /// The holder's last entry, once it gave the shard back.
-    pub released: Option<Seq>,
-}
-
-impl Default for Lease {
-    fn default() -> Self {
-        Self {
-            holder: SERVER,
-            epoch: Epoch::default(),
-            pending: None,
-            released: None,
-        }
-    }
-}
 
 /// A party in the session.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

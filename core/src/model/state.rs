@@ -11,6 +11,7 @@
 
 mod apply;
 mod directory;
+mod error;
 mod excerpt;
 mod hash;
 mod names;
@@ -23,13 +24,12 @@ use rpds::{RedBlackTreeMapSync, RedBlackTreeSetSync};
 use serde::Serialize;
 use triomphe::Arc;
 
-pub use self::apply::ApplyError;
-pub use self::hash::combine;
+pub use self::error::{ApplyError, SnapshotError};
 use self::names::Names;
-use self::snapshot::{Snapshot, SnapshotReader};
 use crate::ids::{BufferId, Seq, Shard, TermId, ViewId, WindowId};
 use crate::model::buffer::Buffer;
-use crate::model::entry::{APPLY_VERSION, BufferKind};
+use crate::model::encoding::hash_of;
+use crate::model::entry::BufferKind;
 use crate::model::layout::Layout;
 use crate::model::meta::Meta;
 use crate::model::mru::MruMap;
@@ -51,31 +51,6 @@ pub struct State {
     #[serde(skip)]
     names: Names,
 }
-
-/// Bytes that are no snapshot of this version.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum SnapshotError {
-    /// Made by another version of `apply`.
-    Version(u32),
-    /// Not an encoded state.
-    Bytes,
-}
-
-impl core::fmt::Display for SnapshotError {
-    fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
-        match self {
-            Self::Version(version) => {
-                write!(
-                    f,
-                    "the snapshot has apply version {version}, but this build uses {APPLY_VERSION}"
-                )
-            }
-            Self::Bytes => f.write_str("damaged snapshot"),
-        }
-    }
-}
-
-impl core::error::Error for SnapshotError {}
 
 impl State {
     /// Returns the empty state, before the first entry.
@@ -284,26 +259,12 @@ impl State {
         };
         bytes.expect("a state always encodes")
     }
+}
 
-    /// Returns the state as bytes, all at once: [`Snapshot`] writes the same in pieces.
-    #[must_use]
-    pub fn to_snapshot(&self) -> Vec<u8> {
-        let mut snapshot = Snapshot::new(self.clone());
-        let len = usize::try_from(snapshot.left()).unwrap_or(usize::MAX);
-        let mut bytes = Vec::with_capacity(len);
-        snapshot.write(len, &mut bytes);
-        bytes
-    }
-
-    /// Returns the state that such bytes hold: [`SnapshotReader`] reads the same in pieces.
-    ///
-    /// # Errors
-    /// The bytes are damaged, or of another version of `apply`.
-    pub fn from_snapshot(bytes: &[u8]) -> Result<Self, SnapshotError> {
-        let mut reader = SnapshotReader::new();
-        reader.push(bytes)?;
-        reader.finish()
-    }
+/// Returns the hash over all shards from the parts: shard, last applied entry and hash, in order.
+#[must_use]
+pub fn combine(parts: &[(Shard, Seq, [u8; 32])]) -> [u8; 32] {
+    hash_of(&parts)
 }
 
 fn drop_key<K: Ord, V>(map: &mut RedBlackTreeMapSync<K, V>, key: &K) {

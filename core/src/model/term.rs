@@ -20,6 +20,7 @@ use crate::model::entry::{ApplyLimits, BufferKind, BufferOp, TermLine, TermOp};
 use crate::text::edit::Splice;
 use crate::text::{Span, count};
 
+mod changes;
 mod frame;
 pub mod mode;
 mod style;

@@ -13,6 +13,7 @@ mod mending;
 pub(super) mod private;
 pub mod recent;
 pub mod rewriting;
+mod splices;
 pub mod tags;
 mod terminals;
 pub mod undoing;
@@ -24,8 +25,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-use self::hashes::Hashed;
-use self::recent::Recent;
+use self::splices::Recent;
 use crate::bytes::Bytes;
 use crate::canary::{self, Canary};
 use crate::ids::{
@@ -123,6 +123,9 @@ pub struct Node {
     /// Whether the daemon predates private buffers and encodings.
     pub(crate) has_old_daemon: bool,
 }
+
+/// The last hash of a shard, and the entry at which it was.
+pub(super) type Hashed = (Seq, [u8; 32]);
 
 /// One thing done for a proposal.
 #[derive(Clone, Copy, Debug)]

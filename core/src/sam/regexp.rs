@@ -21,7 +21,6 @@ mod submatch;
 #[cfg(test)]
 mod tests;
 
-use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
@@ -29,46 +28,13 @@ use core::fmt;
 use memchr::memmem::Finder;
 
 use crate::text::{LITERAL_LEN_MAX, Span, Text};
-use class::{Class, Symbol};
+use class::Symbol;
 use dfa::{Dfa, Mode};
 pub use dialect::{Dialect, EscapeWarning};
+pub use parse::RegexpError;
+pub(crate) use parse::Summary;
+pub use program::SUBMATCH_COUNT;
 use program::{Direction, Program};
-
-/// Why a pattern is no regular expression.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum RegexpError {
-    /// A `(` without its `)`.
-    UnmatchedOpen,
-    /// A `)` without its `(`.
-    UnmatchedClose,
-    /// A class without its `]`, or with a `-` at its edge.
-    BadClass,
-    /// An operator without what it is applied to.
-    NoOperand(char),
-}
-
-impl fmt::Display for RegexpError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::UnmatchedOpen => f.write_str("unmatched (; write \\( to match it literally"),
-            Self::UnmatchedClose => f.write_str("unmatched ); write \\) to match it literally"),
-            Self::BadClass => {
-                f.write_str("unclosed [ or invalid range; write \\[ or \\- to match them literally")
-            }
-            Self::NoOperand(c) => {
-                write!(
-                    f,
-                    "nothing for {c} to apply to: write \\{c} for the character"
-                )
-            }
-        }
-    }
-}
-
-impl core::error::Error for RegexpError {}
-
-/// Most submatches that a replacement can name.
-pub const SUBMATCH_COUNT: usize = 9;
 
 /// What `\1` to `\9` stand for; none where the group took no part.
 pub type Submatches = [Option<Span>; SUBMATCH_COUNT];
@@ -233,15 +199,6 @@ impl Regexp {
     pub fn submatches(&self, text: &Text, found: Span) -> Submatches {
         submatch::submatches(&self.forward, text, found)
     }
-}
-
-/// What a command needs to know about a pattern before it runs.
-#[derive(Debug, Default)]
-pub(crate) struct Summary {
-    /// Whether the pattern explicitly matches a CR.
-    pub(crate) names_cr: bool,
-    /// The escaped letters to warn about, and `?` if a repeat looks lazy.
-    pub(crate) plain_escapes: BTreeSet<char>,
 }
 
 /// Returns the summary of a pattern. It is empty if the pattern is malformed.

@@ -4,16 +4,16 @@ use alloc::vec::Vec;
 
 use ropey::RopeBuilder;
 
-use super::{Text, count};
+use super::code_points::count;
 
 /// Makes a text of pieces of bytes that may be cut anywhere.
 #[derive(Clone, Debug, Default)]
 pub struct TextBuilder {
-    rope: RopeBuilder,
+    pub(super) rope: RopeBuilder,
     /// Code points so far.
-    len: u64,
+    pub(super) len: u64,
     /// The start of a code point that the last piece cut in two; at most 3 bytes.
-    cut: Vec<u8>,
+    pub(super) cut: Vec<u8>,
 }
 
 /// Bytes that are no UTF-8.
@@ -49,20 +49,6 @@ impl TextBuilder {
         self.rope.append(valid);
         Ok(())
     }
-
-    /// Returns the text of all pieces.
-    ///
-    /// # Errors
-    /// The last piece ended within a code point.
-    pub fn finish(self) -> Result<Text, NotUtf8> {
-        if !self.cut.is_empty() {
-            return Err(NotUtf8);
-        }
-        Ok(Text {
-            rope: self.rope.finish(),
-            len: self.len,
-        })
-    }
 }
 
 /// Returns where a code point begins that goes on behind the end; the end when there is none.
@@ -84,6 +70,7 @@ fn cut_of(piece: &[u8]) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::text::Text;
     use alloc::string::ToString;
 
     #[test]

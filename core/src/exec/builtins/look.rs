@@ -7,12 +7,13 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::open::{self, Target};
+use super::plumbing::{self, Plumbed};
 use super::settings::include_directories;
-use super::{locate, plumbing};
+use super::{locate, shell};
 use crate::editing::word::is_name_symbol;
 use crate::exec::call::Call;
 use crate::exec::context::Context;
-use crate::exec::effect::Effect;
+use crate::exec::effect::{Effect, UiCommand};
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::exec::location::{self, Location};
@@ -22,6 +23,7 @@ use crate::exec::search::{find_next, find_previous, is_word, run_at, swept, word
 use crate::ids::ViewId;
 use crate::model::buffer::Buffer;
 use crate::model::entry::BufferKind;
+use crate::model::rule::Action;
 use crate::protocol::v2::extension::shell::{Convention, Origin};
 use crate::sam::address::user as address;
 use crate::text::name::unquote;
@@ -103,7 +105,7 @@ pub(crate) fn look_at(cx: &mut Context<'_>, view: ViewId, at: Span) -> Result {
         return follow_link(cx, view, link);
     }
     if let Some(plumbed) = plumbing::find(&cx.env, text, at) {
-        return plumbing::perform(cx, view, plumbed);
+        return perform(cx, view, plumbed);
     }
     let (word, span) = if at.is_empty() {
         (word_at(text, at.q0), name_at(text, at.q0, is_word))
@@ -162,7 +164,7 @@ pub(crate) fn look_up(cx: &mut Context<'_>, body: ViewId, text: &str) -> Result 
     }
     let whole = Text::from(text);
     if let Some(plumbed) = plumbing::find(&cx.env, &whole, Span::new(0, whole.len())) {
-        return plumbing::perform(cx, body, plumbed);
+        return perform(cx, body, plumbed);
     }
     // In output, a location means what its next occurrence from the selected line does.
     let (buffer, printed) = (cx.env.buffer(body)?.1, locations_in(text));
@@ -273,7 +275,7 @@ fn search_from(
 
 fn follow_link(cx: &mut Context<'_>, view: ViewId, link: String) -> Result {
     if let Some(plumbed) = plumbing::link(&link) {
-        return plumbing::perform(cx, view, plumbed);
+        return perform(cx, view, plumbed);
     }
     cx.status(format!("copied: {link}"));
     cx.emit(Effect::Copy(link));
@@ -460,6 +462,29 @@ fn name_at(text: &Text, q: u64, is_part: fn(char) -> bool) -> Span {
         (end > run.q1).then_some(end)
     });
     Span::new(run.q0, end.unwrap_or(run.q1))
+}
+
+fn perform(cx: &mut Context<'_>, view: ViewId, plumbed: Plumbed) -> Result {
+    let Plumbed { action, text } = plumbed;
+    match action {
+        Action::Open => open_named(cx, view, &text),
+        Action::Url
+            if !text.starts_with(|c: char| c.is_ascii_alphabetic()) || !text.contains(':') =>
+        {
+            Err(Error::alert(format!(
+                "{text:.40} is not a URL; correct the rule in plumbing.toml"
+            )))
+        }
+        Action::Url => {
+            cx.task().title = "opening a URL".into();
+            cx.in_ui(view, UiCommand::OpenUrl(text))
+        }
+        Action::Run => {
+            cx.env.require_lead()?;
+            cx.expect_output(cx.env.state().is_private_view(view));
+            shell::run(cx, text, shell::variables(&cx.env, view, false))
+        }
+    }
 }
 
 #[cfg(test)]

@@ -4,13 +4,8 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{look, shell};
-use crate::exec::context::Context;
-use crate::exec::effect::UiCommand;
 use crate::exec::env::Env;
-use crate::exec::error::{Error, Result};
 use crate::exec::location;
-use crate::ids::ViewId;
 use crate::model::records;
 use crate::model::rule::Action;
 use crate::text::name::quote;
@@ -18,8 +13,8 @@ use crate::text::{Span, Text};
 
 /// An action with its final text.
 pub(super) struct Plumbed {
-    action: Action,
-    text: String,
+    pub(super) action: Action,
+    pub(super) text: String,
 }
 
 /// Returns the action for a click or selection, if a rule matches or it is a URL.
@@ -57,27 +52,4 @@ pub(super) fn link(url: &str) -> Option<Plumbed> {
         action: Action::Url,
         text: url.into(),
     })
-}
-
-pub(super) fn perform(cx: &mut Context<'_>, view: ViewId, plumbed: Plumbed) -> Result {
-    let Plumbed { action, text } = plumbed;
-    match action {
-        Action::Open => look::open_named(cx, view, &text),
-        Action::Url
-            if !text.starts_with(|c: char| c.is_ascii_alphabetic()) || !text.contains(':') =>
-        {
-            Err(Error::alert(format!(
-                "{text:.40} is not a URL; correct the rule in plumbing.toml"
-            )))
-        }
-        Action::Url => {
-            cx.task().title = "opening a URL".into();
-            cx.in_ui(view, UiCommand::OpenUrl(text))
-        }
-        Action::Run => {
-            cx.env.require_lead()?;
-            cx.expect_output(cx.env.state().is_private_view(view));
-            shell::run(cx, text, shell::variables(&cx.env, view, false))
-        }
-    }
 }

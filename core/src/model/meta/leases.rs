@@ -3,11 +3,34 @@
 use rpds::RedBlackTreeMapSync;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::Lease;
-use crate::ids::Shard;
+use crate::ids::{AttachmentId, Epoch, SERVER, Seq, Shard};
 
 /// Most bytes of a shard with its lease: six numbers, and what there is of them.
 const PAIR_LEN_MAX: usize = 64;
+
+/// Who leads a shard, and what is under way.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Lease {
+    /// Who may append.
+    pub holder: AttachmentId,
+    /// Under which fence.
+    pub epoch: Epoch,
+    /// Who asked for it.
+    pub pending: Option<AttachmentId>,
+    /// The holder's last entry, once it gave the shard back.
+    pub released: Option<Seq>,
+}
+
+impl Default for Lease {
+    fn default() -> Self {
+        Self {
+            holder: SERVER,
+            epoch: Epoch::default(),
+            pending: None,
+            released: None,
+        }
+    }
+}
 
 /// The leases of all shards but the metalog, in order. A clone shares them.
 #[derive(Clone, Debug, Default)]

@@ -2,53 +2,14 @@
 
 use triomphe::Arc;
 
-use super::State;
 use super::names::may_rename;
+use super::{ApplyError, State};
 use crate::ids::{BufferId, Seq, Shard, TermId, WindowId};
 use crate::model::buffer::{Buffer, Effect, OpError};
 use crate::model::entry::{BufferOp, Entry, LayoutOp, MetaOp, Op, TermOp, WindowOp};
 use crate::model::layout::Layout;
 use crate::model::term::Term;
 use crate::model::window::Window;
-
-/// Why an entry does not apply.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ApplyError {
-    /// The operation is of another kind of shard.
-    DoesNotFit,
-    /// The seq is not the next one.
-    WrongSeq {
-        /// The seq that would be right.
-        expected: Seq,
-        /// The entry's.
-        found: Seq,
-    },
-    /// No such shard, not yet or not any more.
-    UnknownShard,
-    /// The operation does not apply to the state.
-    Op(OpError),
-}
-
-impl From<OpError> for ApplyError {
-    fn from(error: OpError) -> Self {
-        Self::Op(error)
-    }
-}
-
-impl core::fmt::Display for ApplyError {
-    fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
-        match self {
-            Self::DoesNotFit => f.write_str("the operation is for a different kind of shard"),
-            Self::WrongSeq { expected, found } => {
-                write!(f, "received entry {found}, expected entry {expected}")
-            }
-            Self::UnknownShard => f.write_str("no such shard"),
-            Self::Op(error) => error.fmt(f),
-        }
-    }
-}
-
-impl core::error::Error for ApplyError {}
 
 impl State {
     /// Applies the next entry of a shard and says what it did to a text.

@@ -2,9 +2,9 @@
 
 use alloc::vec::Vec;
 
-use super::State;
+use super::{State, combine};
 use crate::canary::{self, Canary};
-use crate::ids::{Seq, Shard};
+use crate::ids::Shard;
 use crate::model::buffer::hash::BufferHash;
 use crate::model::encoding::hash_of;
 
@@ -47,10 +47,4 @@ impl State {
             .collect();
         combine(&parts)
     }
-}
-
-/// Returns the hash over all shards from the parts: shard, last applied entry and hash, in order.
-#[must_use]
-pub fn combine(parts: &[(Shard, Seq, [u8; 32])]) -> [u8; 32] {
-    hash_of(&parts)
 }

@@ -371,6 +371,28 @@ impl SnapshotReader {
     }
 }
 
+impl State {
+    /// Returns the state as bytes, all at once: [`Snapshot`] writes the same in pieces.
+    #[must_use]
+    pub fn to_snapshot(&self) -> Vec<u8> {
+        let mut snapshot = Snapshot::new(self.clone());
+        let len = usize::try_from(snapshot.left()).unwrap_or(usize::MAX);
+        let mut bytes = Vec::with_capacity(len);
+        snapshot.write(len, &mut bytes);
+        bytes
+    }
+
+    /// Returns the state that such bytes hold: [`SnapshotReader`] reads the same in pieces.
+    ///
+    /// # Errors
+    /// The bytes are damaged, or of another version of `apply`.
+    pub fn from_snapshot(bytes: &[u8]) -> Result<Self, SnapshotError> {
+        let mut reader = SnapshotReader::new();
+        reader.push(bytes)?;
+        reader.finish()
+    }
+}
+
 impl From<postcard::Error> for SnapshotError {
     fn from(_: postcard::Error) -> Self {
         Self::Bytes

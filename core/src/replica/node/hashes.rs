@@ -8,7 +8,7 @@
 //!    hash.
 
 use super::Node;
-use crate::ids::{BufferId, Seq, Shard};
+use crate::ids::{BufferId, Shard};
 use crate::limits;
 use crate::model::buffer::Buffer;
 use crate::model::buffer::hash::BufferHash;
@@ -117,6 +117,3 @@ impl Node {
         }
     }
 }
-
-/// The last hash of a shard, and the entry at which it was.
-pub(in crate::replica) type Hashed = (Seq, [u8; 32]);

@@ -1,81 +1,19 @@
 //! Recent changes of each buffer, so that edits of an older version are carried forward.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::Node;
+pub use super::splices::Recent;
 use crate::ids::{BufferId, Seq, Shard, Version};
-use crate::limits;
 use crate::log::{Record, SharedRecord};
 use crate::model::buffer::{Buffer, Effect};
 use crate::model::entry::{BufferKind, BufferOp, MetaOp, Op, TermOp, WindowOp};
 use crate::protocol::v2::Mark;
 use crate::text::edit::{self, EditError, Overlap, Splice, Splices};
 
-/// Returns about how many bytes the splices that made one version of the next take.
-fn len(change: &[Splice]) -> usize {
-    let texts = change.iter().map(|splice| splice.text.len());
-    size_of::<(Seq, Splices)>() + size_of_val(change) + texts.sum::<usize>()
-}
-
 /// The entry that a change is of, and what it did.
 pub type ChangeOf<'a> = (Seq, &'a [Splice]);
-
-/// The changes of one buffer since `floor`, bounded in bytes.
-#[derive(Clone, Debug, Default)]
-pub struct Recent {
-    floor: Version,
-    /// Highest seq of a change that was dropped.
-    dropped: Seq,
-    /// The splices that made each version of the one before it.
-    changes: VecDeque<(Seq, Splices)>,
-    len: usize,
-    /// What the tags say of the buffer besides its name, after the last edit of its text.
-    standing: Option<Standing>,
-}
-
-/// Whether a buffer can be undone and redone, and whether it is modified.
-type Standing = (bool, bool, bool);
-
-impl Recent {
-    /// Returns that nothing is known of what came before a version.
-    fn at(floor: Version) -> Self {
-        Self {
-            floor,
-            ..Self::default()
-        }
-    }
-
-    /// Returns the version that the changes end at.
-    fn version(&self) -> Version {
-        Version::new(self.floor.raw() + self.changes.len() as u64)
-    }
-
-    /// Returns whether every change of entries after `after` is still here.
-    fn is_whole_after(&self, after: Seq) -> bool {
-        self.dropped <= after
-    }
-
-    /// Forgets the last change.
-    fn take_back(&mut self) {
-        if let Some((_, change)) = self.changes.pop_back() {
-            self.len -= len(&change);
-        }
-    }
-
-    fn push(&mut self, seq: Seq, change: Splices) {
-        self.len += len(&change);
-        // Before the new one comes, so that the list, which grows by doubling, ends at the limit.
-        while (self.len > limits::RECENT_LEN_MAX || self.changes.len() >= limits::RECENT_COUNT_MAX)
-            && let Some((seq, old)) = self.changes.pop_front()
-        {
-            self.len -= len(&old);
-            self.dropped = seq;
-            self.floor = self.floor.next();
-        }
-        self.changes.push_back((seq, change));
-    }
-}
 
 /// Why an edit cannot be carried to the newest version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -376,48 +314,5 @@ const fn is_opaque(op: &BufferOp) -> bool {
         | BufferOp::Annotate { .. }
         | BufferOp::Setting { .. }
         | BufferOp::Forget(_) => false,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::text::Span;
-
-    /// Pushes a change of so many bytes and checks what is known of all.
-    fn check(recent: &mut Recent, number: u64, text_len: usize) {
-        let splice = Splice::new(Span::at(0), "x".repeat(text_len));
-        recent.push(Seq::new(number), splice.into());
-        let lens = recent.changes.iter().map(|(_, change)| len(change));
-        assert_eq!(recent.len, lens.sum());
-        let count = recent.changes.len() as u64;
-        assert_eq!(recent.floor.raw() + count, number);
-        assert_eq!(recent.dropped.raw() + count, number);
-        assert!(!recent.is_whole_after(Seq::new(number - count - 1)) || count == number);
-        assert!(recent.is_whole_after(Seq::new(number - count)));
-    }
-
-    #[test]
-    fn old_changes_go_when_there_are_too_many_or_too_long_ones() {
-        let mut recent = Recent::default();
-        let most = limits::RECENT_COUNT_MAX as u64;
-        for number in 1..=most {
-            recent.push(Seq::new(number), Splice::new(Span::at(0), "x").into());
-        }
-        assert_eq!(
-            recent.floor,
-            Version::default(),
-            "at the limit all are kept"
-        );
-        check(&mut recent, most + 1, 1);
-        assert_eq!(recent.changes.len() as u64, most, "past it the oldest goes");
-        for number in most + 2..most + 9 {
-            check(&mut recent, number, limits::RECENT_LEN_MAX / 3);
-        }
-        assert_eq!(recent.changes.len(), 2);
-        check(&mut recent, most + 9, limits::RECENT_LEN_MAX);
-        assert_eq!(recent.changes.len(), 1, "the newest stays, however long");
-        check(&mut recent, most + 10, 1);
-        assert_eq!(recent.changes.len(), 1);
     }
 }

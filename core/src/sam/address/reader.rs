@@ -1,11 +1,42 @@
 //! Reading a command text code point by code point: blanks, numbers, patterns.
 
+use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{AddressError, Pattern};
-use crate::sam::regexp::{self, Dialect};
+use super::error::AddressError;
+use crate::sam::regexp::{self, Dialect, Regexp, RegexpError};
+
+/// A regular expression as it was written; compiled when it is first used.
+#[derive(Debug)]
+pub(crate) struct Pattern {
+    source: String,
+    dialect: Dialect,
+    compiled: Option<Box<Regexp>>,
+}
+
+impl Pattern {
+    pub(crate) const fn new(source: String, dialect: Dialect) -> Self {
+        Self {
+            source,
+            dialect,
+            compiled: None,
+        }
+    }
+
+    pub(crate) fn source(&self) -> &str {
+        &self.source
+    }
+
+    pub(crate) fn regexp(&mut self) -> Result<&mut Regexp, RegexpError> {
+        let compiled = match self.compiled.take() {
+            Some(compiled) => compiled,
+            None => Box::new(Regexp::with_dialect(&self.source, self.dialect)?),
+        };
+        Ok(self.compiled.insert(compiled))
+    }
+}
 
 /// What of a command text is still to be read. Its end reads as a newline.
 #[derive(Clone, Debug)]

@@ -4,7 +4,7 @@ use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::CommandError;
+use super::error::CommandError;
 use crate::text::edit::Splice;
 use crate::text::lines::LineEnding;
 use crate::text::{Span, Text, count};

@@ -1,6 +1,7 @@
 use alloc::string::ToString;
 
 use super::*;
+use crate::sam::address::AddressError;
 use crate::text::edit::{self, Splice};
 
 fn file(text: &str) -> File {

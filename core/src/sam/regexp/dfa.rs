@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use memchr::memmem::Finder;
 
-use super::Symbol;
+use super::class::Symbol;
 use super::program::{At, Direction, Op, Program};
 use crate::text::Text;
 

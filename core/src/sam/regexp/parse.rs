@@ -1,11 +1,56 @@
 //! Patterns as lists of items in postfix order: a stack machine can build them, however deep
 //! their groups are nested.
 
+use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::fmt;
 use core::str::Chars;
 
-use super::{Class, Dialect, RegexpError, Summary};
+use super::class::Class;
+use super::dialect::Dialect;
+
+/// Why a pattern is no regular expression.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RegexpError {
+    /// A `(` without its `)`.
+    UnmatchedOpen,
+    /// A `)` without its `(`.
+    UnmatchedClose,
+    /// A class without its `]`, or with a `-` at its edge.
+    BadClass,
+    /// An operator without what it is applied to.
+    NoOperand(char),
+}
+
+impl fmt::Display for RegexpError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::UnmatchedOpen => f.write_str("unmatched (; write \\( to match it literally"),
+            Self::UnmatchedClose => f.write_str("unmatched ); write \\) to match it literally"),
+            Self::BadClass => {
+                f.write_str("unclosed [ or invalid range; write \\[ or \\- to match them literally")
+            }
+            Self::NoOperand(c) => {
+                write!(
+                    f,
+                    "nothing for {c} to apply to: write \\{c} for the character"
+                )
+            }
+        }
+    }
+}
+
+impl core::error::Error for RegexpError {}
+
+/// What a command needs to know about a pattern before it runs.
+#[derive(Debug, Default)]
+pub(crate) struct Summary {
+    /// Whether the pattern explicitly matches a CR.
+    pub(crate) names_cr: bool,
+    /// The escaped letters to warn about, and `?` if a repeat looks lazy.
+    pub(crate) plain_escapes: BTreeSet<char>,
+}
 
 /// One step of building a program.
 #[derive(Clone, Debug, PartialEq, Eq)]

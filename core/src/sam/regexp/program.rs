@@ -2,10 +2,14 @@
 
 use alloc::vec::Vec;
 
+use super::class::{Class, Symbol};
+use super::dialect::Dialect;
 use super::parse::{Item, Parsed};
-use super::{Class, Dialect, SUBMATCH_COUNT, Symbol};
 use crate::text::Text;
 use crate::text::lines::BOM;
+
+/// Most submatches that a replacement can name.
+pub const SUBMATCH_COUNT: usize = 9;
 
 /// Which way a program reads the text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
