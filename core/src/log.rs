@@ -6,7 +6,6 @@
 
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::vec::Vec;
-use core::fmt;
 
 use crate::bytes::Bytes;
 use crate::canary::{self, Canary};
@@ -52,13 +51,16 @@ pub enum MirrorNotice {
 }
 
 /// Why an entry is not appended.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LogError {
     /// No such shard.
+    #[error("no shard {0}")]
     UnknownShard(Shard),
     /// A shard of this name exists already.
+    #[error("shard {0} already exists")]
     ShardExists(Shard),
     /// Another party holds the lease, or it was given back.
+    #[error("{shard} is led by client {holder}")]
     NotLeader {
         /// Which shard.
         shard: Shard,
@@ -66,6 +68,7 @@ pub enum LogError {
         holder: AttachmentId,
     },
     /// The fence is not the current one.
+    #[error("fenced: {shard} is at epoch {current}, but the append has epoch {found}")]
     Fenced {
         /// Which shard.
         shard: Shard,
@@ -75,6 +78,7 @@ pub enum LogError {
         found: Epoch,
     },
     /// The seq is not the next one.
+    #[error("received entry {found} of {shard}, expected entry {expected}")]
     WrongSeq {
         /// Which shard.
         shard: Shard,
@@ -84,43 +88,9 @@ pub enum LogError {
         found: Seq,
     },
     /// The operation is of another kind of shard.
+    #[error("the operation is not valid for {0}")]
     DoesNotFit(Shard),
 }
-
-impl fmt::Display for LogError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::UnknownShard(shard) => write!(f, "no shard {shard}"),
-            Self::ShardExists(shard) => write!(f, "shard {shard} already exists"),
-            Self::NotLeader { shard, holder } => {
-                write!(f, "{shard} is led by client {holder}")
-            }
-            Self::Fenced {
-                shard,
-                current,
-                found,
-            } => {
-                write!(
-                    f,
-                    "fenced: {shard} is at epoch {current}, but the append has epoch {found}"
-                )
-            }
-            Self::WrongSeq {
-                shard,
-                expected,
-                found,
-            } => {
-                write!(
-                    f,
-                    "received entry {found} of {shard}, expected entry {expected}"
-                )
-            }
-            Self::DoesNotFit(shard) => write!(f, "the operation is not valid for {shard}"),
-        }
-    }
-}
-
-impl core::error::Error for LogError {}
 
 /// One shard's log.
 #[derive(Clone, Debug)]

@@ -2,7 +2,6 @@
 
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::fmt;
 
 use serde::{Deserialize, Serialize};
 
@@ -39,33 +38,22 @@ struct Head {
 }
 
 /// Why a journal cannot be written, or gives nothing back.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum JournalError<E> {
     /// The disk fails, or is full.
+    #[error("{0}")]
     Disk(E),
     /// A file is damaged otherwise than a loss of power damages it; at which byte. It is left as
     /// it is.
+    #[error("{0} is damaged at byte {1}")]
     Damaged(String, u64),
     /// A checkpoint was made by another version of `apply`.
+    #[error("{0} was written by apply version {1}")]
     Version(String, u32),
     /// There is no whole checkpoint: nothing was promised yet.
+    #[error("there is no complete checkpoint")]
     Nothing,
 }
-
-impl<E: fmt::Display> fmt::Display for JournalError<E> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Disk(error) => write!(f, "{error}"),
-            Self::Damaged(name, offset) => write!(f, "{name} is damaged at byte {offset}"),
-            Self::Version(name, version) => {
-                write!(f, "{name} was written by apply version {version}")
-            }
-            Self::Nothing => f.write_str("there is no complete checkpoint"),
-        }
-    }
-}
-
-impl<E: core::error::Error> core::error::Error for JournalError<E> {}
 
 impl<E> From<E> for JournalError<E> {
     fn from(error: E) -> Self {

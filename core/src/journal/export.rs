@@ -10,7 +10,6 @@
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::fmt;
 
 use serde::{Deserialize, Serialize};
 
@@ -127,45 +126,30 @@ impl<S: Source> Export<S> {
 }
 
 /// Why a file is no session that can be read.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ExportError<E> {
     /// The disk fails, or there is no such file.
+    #[error("{0}")]
     Disk(E),
     /// It is something else.
+    #[error("not an exported session; `apex export SESSION FILE` writes one")]
     Foreign,
     /// Some of it is missing, or was changed.
+    #[error("the file is damaged or incomplete; copy it again, or export the session again")]
     Damaged,
     /// It is of another version of the format.
+    #[error(
+        "it has format version {0}, and this apex reads {FORMAT}; read it with the apex that \
+         wrote it"
+    )]
     Format(u32),
     /// The states in it are of another version of `apply`.
+    #[error(
+        "it has apply version {0}, and this apex has {APPLY_VERSION}; read it with the apex that \
+         wrote it"
+    )]
     Apply(u32),
 }
-
-impl<E: fmt::Display> fmt::Display for ExportError<E> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Disk(error) => write!(f, "{error}"),
-            Self::Foreign => {
-                f.write_str("not an exported session; `apex export SESSION FILE` writes one")
-            }
-            Self::Damaged => f.write_str(
-                "the file is damaged or incomplete; copy it again, or export the session again",
-            ),
-            Self::Format(version) => write!(
-                f,
-                "it has format version {version}, and this apex reads {FORMAT}; read it with the \
-                 apex that wrote it"
-            ),
-            Self::Apply(version) => write!(
-                f,
-                "it has apply version {version}, and this apex has {APPLY_VERSION}; read it with \
-                 the apex that wrote it"
-            ),
-        }
-    }
-}
-
-impl<E: core::error::Error> core::error::Error for ExportError<E> {}
 
 impl<E> From<E> for ExportError<E> {
     fn from(error: E) -> Self {

@@ -5,7 +5,6 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::{RefCell, RefMut};
-use core::fmt;
 
 use super::folder::{Folder, Source};
 
@@ -38,25 +37,18 @@ pub enum Fault {
 }
 
 /// Why a folder in memory did not do something.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum MemoryError {
     /// No file has this name.
+    #[error("no such file")]
     NotFound,
     /// As it was asked for.
+    #[error("{}", match .0 {
+        Fault::Full => "no room on the disk",
+        Fault::Sync => "the disk failed to sync",
+    })]
     Fault(Fault),
 }
-
-impl fmt::Display for MemoryError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::NotFound => "no such file",
-            Self::Fault(Fault::Full) => "no room on the disk",
-            Self::Fault(Fault::Sync) => "the disk failed to sync",
-        })
-    }
-}
-
-impl core::error::Error for MemoryError {}
 
 #[derive(Clone, Debug, Default)]
 struct Files {

@@ -26,38 +26,27 @@ use crate::text::edit::{self, Splice};
 use crate::text::{Span, Text};
 
 /// Why an operation does not apply to the state it meets.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum OpError {
     /// The shard already has its first entry, or does not have it yet.
+    #[error("Create must be a shard's first entry and cannot be repeated")]
     Create,
     /// An edit does not fit the text.
+    #[error(transparent)]
     Edit(edit::EditError),
     /// A span or position is outside the text.
+    #[error("a position is outside the text")]
     OutOfRange,
     /// It names something that does not exist; says what.
+    #[error("{0} does not exist")]
     Missing(&'static str),
     /// It names something that exists already; says what.
+    #[error("{0} already exists")]
     Exists(&'static str),
     /// A limit was reached; says which.
+    #[error("{0}: limit reached")]
     Limit(&'static str),
 }
-
-impl core::fmt::Display for OpError {
-    fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
-        match self {
-            Self::Create => {
-                f.write_str("Create must be a shard's first entry and cannot be repeated")
-            }
-            Self::Edit(error) => error.fmt(f),
-            Self::OutOfRange => f.write_str("a position is outside the text"),
-            Self::Missing(what) => write!(f, "{what} does not exist"),
-            Self::Exists(what) => write!(f, "{what} already exists"),
-            Self::Limit(what) => write!(f, "{what}: limit reached"),
-        }
-    }
-}
-
-impl core::error::Error for OpError {}
 
 /// Returns the name of the window that complaints and output about a directory go to, as in acme;
 /// the directory may end in a slash or not.

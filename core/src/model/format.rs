@@ -97,39 +97,22 @@ pub struct Reformat {
 }
 
 /// Why the encoding cannot be changed.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum FormatError {
     /// No encoding has this name.
+    #[error("unknown encoding {0:?}; try utf-8, utf-8-bom, utf-16le, latin1 or shift_jis")]
     Unknown(String),
     /// The text does not fit the encoding.
+    #[error("{0}; remove it or choose another encoding")]
     Encode(EncodeError),
     /// The bytes cannot be decoded without loss.
+    #[error("the file cannot be read as {0} without loss; choose another encoding")]
     Malformed(Charset),
     /// Typed characters cannot be told apart from bytes that were decoded wrongly.
+    #[error("the buffer has both undecoded bytes and unsaved edits; Undo the edits first")]
     Modified,
 }
-
-impl fmt::Display for FormatError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Unknown(name) => write!(
-                f,
-                "unknown encoding {name:?}; try utf-8, utf-8-bom, utf-16le, latin1 or shift_jis"
-            ),
-            Self::Encode(error) => write!(f, "{error}; remove it or choose another encoding"),
-            Self::Malformed(charset) => write!(
-                f,
-                "the file cannot be read as {charset} without loss; choose another encoding"
-            ),
-            Self::Modified => f.write_str(
-                "the buffer has both undecoded bytes and unsaved edits; Undo the edits first",
-            ),
-        }
-    }
-}
-
-impl core::error::Error for FormatError {}
 
 impl Reformat {
     /// Ends every line with `eol`. A carriage return elsewhere is left alone.

@@ -6,7 +6,6 @@
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
-use core::fmt;
 
 use serde::{Deserialize, Serialize};
 
@@ -43,27 +42,18 @@ pub struct RegistryEntry {
 }
 
 /// Why an entry does not apply.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RegistryError {
     /// Entries before it are missing.
+    #[error("updates to the session list were missed; request it again")]
     Gap,
     /// There is a session of this id or label.
+    #[error("the session already exists")]
     Exists,
     /// There is no such session.
+    #[error("there is no such session")]
     Missing,
 }
-
-impl fmt::Display for RegistryError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Gap => "updates to the session list were missed; request it again",
-            Self::Exists => "the session already exists",
-            Self::Missing => "there is no such session",
-        })
-    }
-}
-
-impl core::error::Error for RegistryError {}
 
 /// The sessions, as of one entry.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

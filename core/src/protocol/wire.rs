@@ -109,11 +109,16 @@ impl fmt::Display for Preamble {
 }
 
 /// What is wrong with the bytes of a peer.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum WireError {
     /// No magic within [`NOISE_LEN_MAX`] bytes; holds the start of what came instead.
+    #[error(
+        "the peer is not using the apex protocol; it sent {:?}",
+        String::from_utf8_lossy(.0.get(..80).unwrap_or(.0))
+    )]
     Magic(Vec<u8>),
     /// No common version.
+    #[error("versions differ: this is {ours}, the peer is {theirs}")]
     Version {
         /// Ours.
         ours: Preamble,
@@ -121,36 +126,18 @@ pub enum WireError {
         theirs: Preamble,
     },
     /// A frame longer than [`limits::FRAME_LEN_MAX`], or shorter than its header.
+    #[error(
+        "invalid frame of {0} bytes; the length must be {HEADER_LEN} to {max} bytes",
+        max = limits::FRAME_LEN_MAX
+    )]
     Length(u64),
     /// A kind that must be understood and is not.
+    #[error("received a frame of unknown kind {0:#06x}")]
     Kind(u16),
     /// A payload that is no message, or has bytes behind it.
+    #[error("received a frame with an invalid message")]
     Payload,
 }
-
-impl fmt::Display for WireError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Magic(noise) => write!(
-                f,
-                "the peer is not using the apex protocol; it sent {:?}",
-                String::from_utf8_lossy(&noise[..noise.len().min(80)])
-            ),
-            Self::Version { ours, theirs } => {
-                write!(f, "versions differ: this is {ours}, the peer is {theirs}")
-            }
-            Self::Length(len) => write!(
-                f,
-                "invalid frame of {len} bytes; the length must be {HEADER_LEN} to {} bytes",
-                limits::FRAME_LEN_MAX
-            ),
-            Self::Kind(kind) => write!(f, "received a frame of unknown kind {kind:#06x}"),
-            Self::Payload => f.write_str("received a frame with an invalid message"),
-        }
-    }
-}
-
-impl core::error::Error for WireError {}
 
 /// A preamble, the noise before it and the bytes behind it.
 pub type Found = (Preamble, Vec<u8>, Vec<u8>);

@@ -23,7 +23,6 @@ pub mod windows;
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::fmt;
 
 use self::splices::Recent;
 use crate::bytes::Bytes;
@@ -42,54 +41,40 @@ use crate::protocol::v2::Mark;
 use crate::protocol::wire;
 
 /// Why a node does not do what was asked.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NodeError {
     /// The log refused it.
-    Log(LogError),
+    #[error(transparent)]
+    Log(#[from] LogError),
     /// The state refused it.
+    #[error("{0}: {1}")]
     Apply(Shard, ApplyError),
     /// Bytes that are no entry.
+    #[error("cannot decode the entry")]
     Bytes,
     /// No such view, window, column or buffer; says which.
+    #[error("{}", describe_missing(.0))]
     Missing(&'static str),
     /// More than the entries of one proposal may be.
+    #[error(
+        "more than {} MiB at once; split the change into smaller parts",
+        limits::PROPOSAL_LEN_MAX >> 20
+    )]
     TooLong,
     /// Entries of a proposal that their leader is not asked about.
+    #[error("the entries belong to a withdrawn proposal")]
     Withdrawn,
     /// More of something than there may be: of what, and the most of it.
+    #[error("{0}: more than {1}")]
     Limit(&'static str, usize),
 }
 
-impl From<LogError> for NodeError {
-    fn from(error: LogError) -> Self {
-        Self::Log(error)
+fn describe_missing(what: &str) -> String {
+    match what {
+        private::DAEMON_SUPPORT => crate::replica::private::unsupported().message,
+        _ => alloc::format!("{what} does not exist"),
     }
 }
-
-impl fmt::Display for NodeError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Log(error) => error.fmt(f),
-            Self::Apply(shard, error) => write!(f, "{shard}: {error}"),
-            Self::Bytes => f.write_str("cannot decode the entry"),
-            Self::Missing(private::DAEMON_SUPPORT) => {
-                f.write_str(&crate::replica::private::unsupported().message)
-            }
-            Self::Missing(what) => write!(f, "{what} does not exist"),
-            Self::Withdrawn => f.write_str("the entries belong to a withdrawn proposal"),
-            Self::Limit(what, most) => write!(f, "{what}: more than {most}"),
-            Self::TooLong => {
-                let most = limits::PROPOSAL_LEN_MAX >> 20;
-                write!(
-                    f,
-                    "more than {most} MiB at once; split the change into smaller parts"
-                )
-            }
-        }
-    }
-}
-
-impl core::error::Error for NodeError {}
 
 /// An attachment's state and logs.
 #[derive(Clone, Debug)]

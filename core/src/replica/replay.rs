@@ -1,6 +1,6 @@
 //! What a journal has, replayed without being its authority: a session as it was, at any entry.
 
-use core::fmt;
+use alloc::format;
 
 use super::authority::{RecoverError, replay_one};
 use super::node::Node;
@@ -8,53 +8,23 @@ use crate::ids::{SERVER, Seq, Shard};
 use crate::journal::{Item, JournalError, Source, read_from};
 
 /// Why a session cannot be shown as it was.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ReplayError<E> {
     /// The journal cannot be read.
-    Journal(JournalError<E>),
+    #[error(transparent)]
+    Journal(#[from] JournalError<E>),
     /// What is in it is no session.
-    Recover(RecoverError),
+    #[error(transparent)]
+    Recover(#[from] RecoverError),
     /// The state behind this entry is not kept. The next of the shard that is.
+    #[error("{0}:{1} is no longer available; the next available state is {0}:{2}")]
     Passed(Shard, Seq, Seq),
     /// There is no such entry. Where the shard's log ends; none when it has none at the end.
+    #[error("there is no {}:{}{}", .0, .1, match .2 {
+        Some(last) => format!("; the last is {}:{last}", .0),
+        None => format!(", and {} does not exist at the end of the session", .0),
+    })]
     Missing(Shard, Seq, Option<Seq>),
-}
-
-impl<E: fmt::Display> fmt::Display for ReplayError<E> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Journal(error) => write!(f, "{error}"),
-            Self::Recover(error) => write!(f, "{error}"),
-            Self::Passed(shard, seq, kept) => write!(
-                f,
-                "{shard}:{seq} is no longer available; the next available state is {shard}:{kept}"
-            ),
-            Self::Missing(shard, seq, Some(last)) => {
-                write!(f, "there is no {shard}:{seq}; the last is {shard}:{last}")
-            }
-            Self::Missing(shard, seq, None) => {
-                write!(
-                    f,
-                    "there is no {shard}:{seq}, and {shard} does not exist at the end of the \
-                     session"
-                )
-            }
-        }
-    }
-}
-
-impl<E: core::error::Error> core::error::Error for ReplayError<E> {}
-
-impl<E> From<JournalError<E>> for ReplayError<E> {
-    fn from(error: JournalError<E>) -> Self {
-        Self::Journal(error)
-    }
-}
-
-impl<E> From<RecoverError> for ReplayError<E> {
-    fn from(error: RecoverError) -> Self {
-        Self::Recover(error)
-    }
 }
 
 /// Returns a session as it was behind an entry, or else at its end. Replays all from the oldest

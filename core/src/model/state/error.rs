@@ -5,11 +5,13 @@ use crate::model::buffer::OpError;
 use crate::model::entry::APPLY_VERSION;
 
 /// Why an entry does not apply.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ApplyError {
     /// The operation is of another kind of shard.
+    #[error("the operation is for a different kind of shard")]
     DoesNotFit,
     /// The seq is not the next one.
+    #[error("received entry {found}, expected entry {expected}")]
     WrongSeq {
         /// The seq that would be right.
         expected: Seq,
@@ -17,53 +19,20 @@ pub enum ApplyError {
         found: Seq,
     },
     /// No such shard, not yet or not any more.
+    #[error("no such shard")]
     UnknownShard,
     /// The operation does not apply to the state.
-    Op(OpError),
+    #[error(transparent)]
+    Op(#[from] OpError),
 }
-
-impl From<OpError> for ApplyError {
-    fn from(error: OpError) -> Self {
-        Self::Op(error)
-    }
-}
-
-impl core::fmt::Display for ApplyError {
-    fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
-        match self {
-            Self::DoesNotFit => f.write_str("the operation is for a different kind of shard"),
-            Self::WrongSeq { expected, found } => {
-                write!(f, "received entry {found}, expected entry {expected}")
-            }
-            Self::UnknownShard => f.write_str("no such shard"),
-            Self::Op(error) => error.fmt(f),
-        }
-    }
-}
-
-impl core::error::Error for ApplyError {}
 
 /// Bytes that are no snapshot of this version.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SnapshotError {
     /// Made by another version of `apply`.
+    #[error("the snapshot has apply version {0}, but this build uses {APPLY_VERSION}")]
     Version(u32),
     /// Not an encoded state.
+    #[error("damaged snapshot")]
     Bytes,
 }
-
-impl core::fmt::Display for SnapshotError {
-    fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
-        match self {
-            Self::Version(version) => {
-                write!(
-                    f,
-                    "the snapshot has apply version {version}, but this build uses {APPLY_VERSION}"
-                )
-            }
-            Self::Bytes => f.write_str("damaged snapshot"),
-        }
-    }
-}
-
-impl core::error::Error for SnapshotError {}

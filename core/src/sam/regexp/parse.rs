@@ -4,44 +4,27 @@
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::fmt;
 use core::str::Chars;
 
 use super::class::Class;
 use super::dialect::Dialect;
 
 /// Why a pattern is no regular expression.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RegexpError {
     /// A `(` without its `)`.
+    #[error("unmatched (; write \\( to match it literally")]
     UnmatchedOpen,
     /// A `)` without its `(`.
+    #[error("unmatched ); write \\) to match it literally")]
     UnmatchedClose,
     /// A class without its `]`, or with a `-` at its edge.
+    #[error("unclosed [ or invalid range; write \\[ or \\- to match them literally")]
     BadClass,
     /// An operator without what it is applied to.
+    #[error("nothing for {0} to apply to: write \\{0} for the character")]
     NoOperand(char),
 }
-
-impl fmt::Display for RegexpError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::UnmatchedOpen => f.write_str("unmatched (; write \\( to match it literally"),
-            Self::UnmatchedClose => f.write_str("unmatched ); write \\) to match it literally"),
-            Self::BadClass => {
-                f.write_str("unclosed [ or invalid range; write \\[ or \\- to match them literally")
-            }
-            Self::NoOperand(c) => {
-                write!(
-                    f,
-                    "nothing for {c} to apply to: write \\{c} for the character"
-                )
-            }
-        }
-    }
-}
-
-impl core::error::Error for RegexpError {}
 
 /// What a command needs to know about a pattern before it runs.
 #[derive(Debug, Default)]
