@@ -12,17 +12,14 @@ use std::os::unix::fs::{
 };
 use std::os::unix::net::UnixListener as StdListener;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 use std::time::Duration;
 
-use notify::event::ModifyKind;
-use notify::{Event, EventKind, RecommendedWatcher, RecursiveMode, Watcher as _};
+use apex_sys::watch::{Watch, Watcher};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::fs::FlockOperation;
 use rustix::net::sockopt::socket_acceptconn;
 use rustix::process::{Pid, umask};
 use tokio::net::{UnixListener, UnixStream};
-use tokio::sync::Notify;
 use tokio::time::Instant;
 
 use crate::config::{END_WAIT_MS, Paths};
@@ -101,8 +98,8 @@ pub struct Listener {
     /// Held as long as the daemon serves.
     lock: File,
     uid: u32,
-    /// None where the system has none left: then the daemon looks from time to time.
-    removals: Option<Removals>,
+    /// If the kernel refuses the watch, only the daemon's periodic check finds a removal.
+    removals: (Watcher, Watch),
 }
 
 /// A connection that was taken, or refused because of who it is.
@@ -138,7 +135,7 @@ impl Listener {
     fn begin(
         paths: &Paths,
         mut lock: File,
-        removals: Option<Removals>,
+        removals: (Watcher, Watch),
         handed_over: Option<StdListener>,
     ) -> Result<Self, LinkError> {
         let socket = paths.socket();
@@ -217,10 +214,7 @@ impl Listener {
 
     /// Waits until something is removed from the runtime directory, or that itself.
     pub async fn removal(&self) {
-        match &self.removals {
-            Some(removals) => removals.removed.notified().await,
-            None => std::future::pending().await,
-        }
+        self.removals.0.changed().await;
     }
 
     /// Makes socket and lock again when something removed them, and renews their times, so that
@@ -297,37 +291,6 @@ impl Listener {
     }
 }
 
-/// Hears when something is removed from a directory, or the directory itself.
-#[derive(Debug)]
-struct Removals {
-    removed: Arc<Notify>,
-    /// Tells of removals as long as it is there.
-    _watcher: RecommendedWatcher,
-}
-
-impl Removals {
-    fn of(dir: &Path) -> notify::Result<Self> {
-        let removed = Arc::new(Notify::new());
-        let told = Arc::clone(&removed);
-        let mut watcher = notify::recommended_watcher(move |event: notify::Result<Event>| {
-            let is_removal = |kind| {
-                matches!(
-                    kind,
-                    EventKind::Remove(_) | EventKind::Modify(ModifyKind::Name(_))
-                )
-            };
-            if event.is_ok_and(|event| is_removal(event.kind)) {
-                told.notify_one();
-            }
-        })?;
-        watcher.watch(dir, RecursiveMode::NonRecursive)?;
-        Ok(Self {
-            removed,
-            _watcher: watcher,
-        })
-    }
-}
-
 /// Returns the number of the file at a path, which another file there would not have.
 fn number_of(path: &Path) -> Option<u64> {
     std::fs::symlink_metadata(path)
@@ -341,9 +304,11 @@ fn own_uid() -> u32 {
 
 /// Makes the runtime directory if need be, and hears of removals in it from then on: before its
 /// files are made, so that none of theirs is missed.
-fn prepare(paths: &Paths) -> Result<Option<Removals>, LinkError> {
+fn prepare(paths: &Paths) -> Result<(Watcher, Watch), LinkError> {
     prepare_dir(&paths.runtime_dir, own_uid())?;
-    Ok(Removals::of(&paths.runtime_dir).ok())
+    let watcher = Watcher::default();
+    let watch = watcher.removals((), &paths.runtime_dir);
+    Ok((watcher, watch))
 }
 
 /// Makes the runtime directory, or checks that nobody else can get at it.

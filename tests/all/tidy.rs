@@ -143,6 +143,7 @@ fn a_module_uses_only_modules_above_it() {
     for (folder, root) in [
         ("core/src", "lib.rs"),
         ("host/src", "lib.rs"),
+        ("host/sys/src", "lib.rs"),
         ("host/wasi/src", "lib.rs"),
         ("ui/src", "lib.rs"),
         ("tests/src", "lib.rs"),
@@ -177,6 +178,7 @@ fn host_and_ui_meet_only_on_the_wire_and_tools_see_only_wit() {
     for (folder, banned) in [
         ("core", &[host, ui][..]),
         ("host", &[ui]),
+        ("host/sys", &[core, host, ui]),
         ("ui", &[host]),
         ("xtask", &[core, host, ui]),
         ("plugins", &[core, host, ui]),

@@ -1,13 +1,10 @@
 //! Notices when journals are removed under an idle daemon, without polling.
 
 use std::fs::File;
-use std::path::PathBuf;
-use std::sync::Arc;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use notify::event::ModifyKind;
-use notify::{Event, EventKind, RecommendedWatcher, RecursiveMode, Watcher as _};
-use tokio::sync::Notify;
+use apex_sys::watch::{Watch, Watcher};
 use tokio::time::Instant;
 
 use crate::storage::journal;
@@ -18,31 +15,22 @@ const SETTLE: Duration = Duration::from_millis(500);
 /// Watches the directory of journals.
 pub(super) struct StateWatch {
     dir: PathBuf,
-    removed: Arc<Notify>,
+    watcher: Watcher,
     /// When to report the removal that was seen.
     report_at: Option<Instant>,
-    /// `None` if inotify is exhausted. Journals still check their files at each write.
-    watcher: Option<RecommendedWatcher>,
+    /// These may have been refused. Journals still check their files at each write.
+    watches: Vec<Watch>,
     /// The lock that replaces a removed one.
     lock: Option<File>,
 }
 
 impl StateWatch {
     pub(super) fn new(dir: PathBuf) -> Self {
-        let removed = Arc::new(Notify::new());
-        let sender = Arc::clone(&removed);
-        let watcher = notify::recommended_watcher(move |event: notify::Result<Event>| {
-            if let Ok(EventKind::Remove(_) | EventKind::Modify(ModifyKind::Name(_))) =
-                event.map(|event| event.kind)
-            {
-                sender.notify_one();
-            }
-        });
         let mut watch = Self {
             dir,
-            removed,
+            watcher: Watcher::default(),
             report_at: None,
-            watcher: watcher.ok(),
+            watches: Vec::new(),
             lock: None,
         };
         watch.watch();
@@ -52,7 +40,7 @@ impl StateWatch {
     /// Waits until something was removed or renamed. Safe to cancel.
     pub(super) async fn removal(&mut self) {
         if self.report_at.is_none() {
-            self.removed.notified().await;
+            self.watcher.changed().await;
         }
         let at = self.report_at.get_or_insert(Instant::now() + SETTLE);
         tokio::time::sleep_until(*at).await;
@@ -71,13 +59,13 @@ impl StateWatch {
     }
 
     fn watch(&mut self) {
-        let Some(watcher) = &mut self.watcher else {
-            return;
-        };
-        for dir in self.dir.ancestors().take(2) {
-            if let Err(error) = watcher.watch(dir, RecursiveMode::NonRecursive) {
+        let watch = |dir: &Path| {
+            let watch = self.watcher.removals((), dir);
+            if let Err(error) = watch.check() {
                 tracing::warn!("cannot watch {}: {error}", dir.display());
             }
-        }
+            watch
+        };
+        self.watches = self.dir.ancestors().take(2).map(watch).collect();
     }
 }

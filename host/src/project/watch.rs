@@ -1,33 +1,23 @@
 //! Watches the files of a project.
 //!
-//! An inotify event only marks its directory. Changes come from comparing that directory with its
+//! An event only marks its directory. Changes come from comparing that directory with its
 //! previous listing, which also covers ignore rules, moved trees and lost events.
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::mem::MaybeUninit;
-use std::os::fd::OwnedFd;
+use std::io::ErrorKind::{NotADirectory, NotFound, PermissionDenied};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 use std::{fs, io};
 
-use rustix::fs::inotify::{self, CreateFlags, ReadFlags, WatchFlags};
-use rustix::io::Errno;
-use tokio::io::Interest;
-use tokio::io::unix::AsyncFd;
+use apex_sys::watch::{self, Watch};
 
 use super::filter::Filter;
 
 const DIRECTORY_COUNT_MAX: usize = 20_000;
 /// How long events are collected before their directories are read.
 const DELAY: Duration = Duration::from_millis(100);
-const EVENTS: WatchFlags = WatchFlags::CREATE
-    .union(WatchFlags::DELETE)
-    .union(WatchFlags::MOVE)
-    .union(WatchFlags::MODIFY)
-    .union(WatchFlags::DONT_FOLLOW)
-    .union(WatchFlags::ONLYDIR);
 
 /// The values are those of `wit/1.1/responses.wit`.
 #[derive(Clone, Copy, Debug)]
@@ -57,49 +47,55 @@ enum Entry {
     },
 }
 
+/// The part of the project that an event affects.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Scope {
+    /// The ignore rules or the set of tracked files may have changed.
+    Everything,
+    Directory(PathBuf),
+}
+
 #[derive(Debug, Default)]
 struct Directory {
-    watch: i32,
+    /// Empty if the directory has left the project.
+    watches: Vec<Watch>,
     entries: BTreeMap<PathBuf, Entry>,
 }
 
 #[derive(Debug)]
 pub(crate) struct Watcher {
     root: PathBuf,
-    inotify: AsyncFd<OwnedFd>,
+    events: watch::Watcher<Scope>,
     directories: BTreeMap<PathBuf, Directory>,
-    watches: BTreeMap<i32, PathBuf>,
     /// The directories to read. Parents sort before their children.
     dirty: BTreeSet<PathBuf>,
 }
 
 impl Watcher {
     /// The first [`Self::scan`] reports every file as created.
-    #[expect(
-        deprecated,
-        reason = "the descriptor is owned; the replacement is unsafe"
-    )]
-    pub(crate) fn new(root: PathBuf) -> io::Result<Self> {
-        let fd = inotify::init(CreateFlags::CLOEXEC | CreateFlags::NONBLOCK)?;
-        Ok(Self {
-            inotify: AsyncFd::with_interest(fd, Interest::READABLE)?,
+    pub(crate) fn new(root: PathBuf) -> Self {
+        Self {
+            events: watch::Watcher::default(),
             directories: BTreeMap::new(),
-            watches: BTreeMap::new(),
             dirty: BTreeSet::from([root.clone()]),
             root,
-        })
+        }
     }
 
     /// Waits until something may have changed.
-    pub(crate) async fn wait(&self) -> io::Result<()> {
-        self.inotify.readable().await?.clear_ready();
+    pub(crate) async fn wait(&self) {
+        self.events.ready().await;
         tokio::time::sleep(DELAY).await;
-        Ok(())
     }
 
     /// Returns the changes since the previous scan. Blocks.
     pub(crate) fn scan(&mut self) -> Result<Vec<(PathBuf, Change)>, WatchError> {
-        self.read_events();
+        for scope in self.events.take() {
+            match scope {
+                Scope::Everything => self.dirty.extend(self.directories.keys().cloned()),
+                Scope::Directory(path) => self.dirty.extend([path]),
+            }
+        }
         let filter = LazyCell::new({
             let root = self.root.clone();
             move || Filter::new(&root)
@@ -108,11 +104,6 @@ impl Watcher {
         while let Some(path) = self.dirty.pop_first() {
             let old = self.directories.remove(&path).unwrap_or_default();
             let new = self.read_directory(&path, &filter)?;
-            if new.watch != old.watch && self.watches.get(&old.watch) == Some(&path) {
-                self.watches.remove(&old.watch);
-                // The kernel has already dropped the watch of a deleted directory.
-                inotify::remove_watch(self.inotify.get_ref(), old.watch).ok();
-            }
             let added = new
                 .entries
                 .keys()
@@ -136,31 +127,15 @@ impl Watcher {
                 };
                 changes.push((path.clone(), change));
             }
-            if new.watch != 0 {
+            if !new.watches.is_empty() {
                 self.directories.insert(path, new);
             }
         }
         Ok(changes)
     }
 
-    fn read_events(&mut self) {
-        let mut bytes = [MaybeUninit::uninit(); 16 << 10];
-        let mut reader = inotify::Reader::new(self.inotify.get_ref(), &mut bytes);
-        let mut affects_all = false;
-        while let Ok(event) = reader.next() {
-            let directory = self.watches.get(&event.wd());
-            affects_all |= event.events().contains(ReadFlags::QUEUE_OVERFLOW)
-                || [Some(c".gitignore"), Some(c".ignore")].contains(&event.file_name())
-                || directory.is_none() && event.file_name() == Some(c"index");
-            self.dirty.extend(directory.cloned());
-        }
-        if affects_all {
-            self.dirty.extend(self.directories.keys().cloned());
-        }
-    }
-
-    /// Watches and then lists a directory. One that has left the project is empty and has watch 0.
-    fn read_directory(&mut self, path: &Path, filter: &Filter) -> Result<Directory, WatchError> {
+    /// Watches and then lists a directory. One that has left the project is empty.
+    fn read_directory(&self, path: &Path, filter: &Filter) -> Result<Directory, WatchError> {
         let parent = path
             .parent()
             .and_then(|parent| self.directories.get(parent));
@@ -170,16 +145,24 @@ impl Watcher {
         if self.directories.len() >= DIRECTORY_COUNT_MAX {
             return Err(WatchError::TooLarge);
         }
-        let watch = match inotify::add_watch(self.inotify.get_ref(), path, EVENTS) {
-            Ok(watch) => watch,
-            Err(Errno::NOENT | Errno::NOTDIR | Errno::ACCESS) => return Ok(Directory::default()),
-            Err(error) => return Err(io::Error::from(error).into()),
-        };
-        self.watches.insert(watch, path.to_owned());
+        let scopes = [
+            (None, Scope::Directory(path.to_owned())),
+            (Some(".gitignore"), Scope::Everything),
+            (Some(".ignore"), Scope::Everything),
+        ];
+        let watch = self.events.directory(path, &scopes);
+        if let Err(error) = watch.check() {
+            return match error.kind() {
+                NotFound | NotADirectory | PermissionDenied => Ok(Directory::default()),
+                _ => Err(error.into()),
+            };
+        }
+        let mut watches = vec![watch];
         let rules = filter.rules(path);
         if let Some(git_directory) = rules.git_directory() {
             // Without this watch, only the tracking of an ignored file goes unnoticed.
-            inotify::add_watch(self.inotify.get_ref(), git_directory, EVENTS).ok();
+            let scopes = [(Some("index"), Scope::Everything)];
+            watches.push(self.events.directory(git_directory, &scopes));
         }
         let listing = fs::read_dir(path).into_iter().flatten().flatten();
         let entries = listing
@@ -203,7 +186,7 @@ impl Watcher {
                 Some((entry.path(), kind))
             });
         Ok(Directory {
-            watch,
+            watches,
             entries: entries.collect(),
         })
     }

@@ -14,10 +14,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use notify::event::{AccessKind, AccessMode};
-use notify::{EventKind, RecommendedWatcher, RecursiveMode, Watcher as _};
+use apex_sys::watch::{Depth, Watch, Watcher};
 use sha2::{Digest as _, Sha256};
-use tokio::sync::{Notify, mpsc, watch};
+use tokio::sync::{mpsc, watch};
 
 use super::manifest::hex;
 use super::sections;
@@ -64,20 +63,19 @@ pub async fn watch(
     mut asked: watch::Receiver<u64>,
     sightings: mpsc::UnboundedSender<Sighting>,
 ) {
-    let bell = Arc::new(Notify::new());
-    let mut eyes = Eyes::new(&bell);
+    let watcher = Watcher::default();
     let mut looks = Looks::default();
     let mut look_asked = *asked.borrow_and_update();
     let mut start = Some(crate::clock::unix_time());
     while !sightings.is_closed() {
-        let is_complete = eyes.open(&dirs);
         let looked = tokio::task::spawn_blocking({
-            let dirs = dirs.clone();
+            let (dirs, watcher) = (dirs.clone(), watcher.clone());
             let start = start.take();
             move || {
                 if let Some(now) = start {
                     looks.accept_old_files(&dirs, now);
                 }
+                looks.renew_watches(&dirs, &watcher);
                 let told = looks.look(&dirs);
                 (looks, told)
             }
@@ -103,10 +101,9 @@ pub async fn watch(
         if sightings.send(Sighting::Settled(look_asked)).is_err() {
             return;
         }
-        // Nobody tells of what a link leads to, or of a directory that is not there yet.
-        let is_told_all = is_complete && !looks.has_link;
+        let is_told_all = looks.watches.iter().all(|watch| watch.check().is_ok());
         tokio::select! {
-            () = event(&bell, is_told_all) => {}
+            () = event(&watcher, is_told_all) => {}
             changed = asked.changed() => if changed.is_err() { return },
             () = sightings.closed() => return,
         }
@@ -115,83 +112,29 @@ pub async fn watch(
 }
 
 /// Waits for an event and the end of its burst; for a moment only where events may be missed.
-async fn event(bell: &Notify, is_told_all: bool) {
+async fn event(watcher: &Watcher, is_told_all: bool) {
     if is_told_all {
-        bell.notified().await;
-        return quiet(bell).await;
+        watcher.changed().await;
+        return quiet(watcher).await;
     }
     let poll = Duration::from_millis(limits::POLL_MS);
-    if tokio::time::timeout(poll, bell.notified()).await.is_ok() {
-        quiet(bell).await;
+    if tokio::time::timeout(poll, watcher.changed()).await.is_ok() {
+        quiet(watcher).await;
     }
 }
 
-/// Waits until the bell has been silent for a moment, but not for ever.
-async fn quiet(bell: &Notify) {
+/// Waits until there has been no event for a moment, but not for ever.
+async fn quiet(watcher: &Watcher) {
     /// A directory that is written to all the time is looked at this often.
     const BURSTS: u32 = 10;
     let moment = Duration::from_millis(limits::DEBOUNCE_MS);
     for _ in 0..BURSTS {
-        if tokio::time::timeout(moment, bell.notified()).await.is_err() {
+        if tokio::time::timeout(moment, watcher.changed())
+            .await
+            .is_err()
+        {
             return;
         }
-    }
-}
-
-/// The kernel's events on the directories.
-struct Eyes {
-    watcher: Option<RecommendedWatcher>,
-    /// The directories that are watched, with their inodes.
-    open: BTreeMap<PathBuf, (u64, u64)>,
-}
-
-impl Eyes {
-    fn new(bell: &Arc<Notify>) -> Self {
-        let bell = Arc::clone(bell);
-        let watcher = notify::recommended_watcher(move |event: notify::Result<notify::Event>| {
-            if event.map_or(true, |event| is_change(event.kind)) {
-                bell.notify_one();
-            }
-        });
-        Self {
-            watcher: watcher.ok(),
-            open: BTreeMap::new(),
-        }
-    }
-
-    /// Watches each directory that is there; says whether all are watched.
-    fn open(&mut self, dirs: &[PathBuf]) -> bool {
-        let Some(watcher) = &mut self.watcher else {
-            return false;
-        };
-        let mut is_complete = true;
-        for dir in dirs {
-            let inode = fs::metadata(dir)
-                .ok()
-                .map(|found| (found.dev(), found.ino()));
-            if inode.is_some() && self.open.get(dir) == inode.as_ref() {
-                continue;
-            }
-            if self.open.remove(dir).is_some() {
-                // The directory that was watched is gone, and its watch with it.
-                drop(watcher.unwatch(dir));
-            }
-            match inode {
-                Some(inode) if watcher.watch(dir, RecursiveMode::NonRecursive).is_ok() => {
-                    self.open.insert(dir.clone(), inode);
-                }
-                _ => is_complete = false,
-            }
-        }
-        is_complete
-    }
-}
-
-/// Returns whether an event says that something changed; our own reading does not.
-fn is_change(kind: EventKind) -> bool {
-    match kind {
-        EventKind::Access(access) => access == AccessKind::Close(AccessMode::Write),
-        _ => true,
     }
 }
 
@@ -229,10 +172,17 @@ struct Pair {
 struct Looks {
     last: BTreeMap<PathBuf, Pair>,
     told: BTreeMap<PathBuf, Pair>,
-    has_link: bool,
+    /// The components and manifests that are symbolic links. Their targets need watches too.
+    links: BTreeSet<PathBuf>,
+    watches: Vec<Watch>,
 }
 
 impl Looks {
+    fn renew_watches(&mut self, dirs: &[PathBuf], watcher: &Watcher) {
+        let watch = |path: &PathBuf| watcher.path((), path, Depth::Contents);
+        self.watches = dirs.iter().chain(&self.links).map(watch).collect();
+    }
+
     /// Lets files that have not changed lately count at the first look, which speeds up the start.
     fn accept_old_files(&mut self, dirs: &[PathBuf], now: Duration) {
         let cutoff = now.saturating_sub(Duration::from_millis(limits::DEBOUNCE_MS));
@@ -249,12 +199,12 @@ impl Looks {
 
     /// Looks at the directories; returns what is to be told and whether everything is at rest.
     fn look(&mut self, dirs: &[PathBuf]) -> (Vec<Sighting>, bool) {
-        self.has_link = false;
+        let watched_links = std::mem::take(&mut self.links);
         let mut now = BTreeMap::new();
         for (rank, dir) in dirs.iter().enumerate() {
             self.look_at(dir, rank, &mut now);
         }
-        let mut is_at_rest = now == self.last;
+        let mut is_at_rest = now == self.last && self.links == watched_links;
         let mut sightings = Vec::new();
         for (path, pair) in &now {
             if self.last.get(path) != Some(pair) || self.told.get(path) == Some(pair) {
@@ -297,8 +247,10 @@ impl Looks {
 
     fn pair(&mut self, path: &Path, rank: usize) -> Pair {
         let manifest = path.with_extension("toml");
-        let is_link = |path| fs::symlink_metadata(path).is_ok_and(|found| found.is_symlink());
-        self.has_link |= is_link(path) || is_link(&manifest);
+        let links = [path, &manifest]
+            .into_iter()
+            .filter(|path| path.is_symlink());
+        self.links.extend(links.map(Path::to_owned));
         Pair {
             rank,
             component: Stamp::of(path),
@@ -485,7 +437,7 @@ mod tests {
             };
             assert!(found.contents.unwrap_err().contains("cannot be read"));
         }
-        assert!(looks.has_link);
+        assert_eq!(looks.links.len(), 1);
     }
 
     #[tokio::test]

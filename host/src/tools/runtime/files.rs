@@ -6,7 +6,6 @@
 //!    reload is lost when the leading UI dies.
 //! 3. A path that the kernel cannot watch is polled.
 
-mod notifier;
 mod probe;
 #[cfg(test)]
 mod tests;
@@ -18,10 +17,9 @@ use apex_core::ids::{BufferId, Version};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 use apex_core::model::state::State;
-use rustix::io::Errno;
+use apex_sys::watch::{Depth, Watch, Watcher};
 use tokio::time::{Instant, sleep_until};
 
-use self::notifier::{Notifier, Watches};
 use self::probe::{OnDisk, listing_digest};
 use crate::storage::disk::Digest;
 use crate::storage::files::known::KnownFiles;
@@ -41,7 +39,7 @@ const LIMIT_WARNING: &str = "the inotify limit is exhausted, so some files are p
 /// The open files of a session, for one tool.
 #[derive(Debug, Default)]
 pub(super) struct Files {
-    notifier: Notifier,
+    watcher: Watcher<BufferId>,
     watched: BTreeMap<BufferId, Watched>,
     due: BTreeMap<BufferId, Due>,
     /// The last report for each buffer that differs from its file.
@@ -75,6 +73,7 @@ struct Watched {
     on_disk: OnDisk,
     /// Distinguishes a new file from one that is still loading.
     was_missing: bool,
+    watch: Watch,
 }
 
 /// A scheduled check.
@@ -97,10 +96,7 @@ struct Report {
 impl Files {
     /// Watches the files that are open in a state, and checks each once.
     pub(super) fn new(state: &State) -> Self {
-        let mut files = Self {
-            notifier: Notifier::new(),
-            ..Self::default()
-        };
+        let mut files = Self::default();
         files.follow(state);
         files
     }
@@ -131,7 +127,6 @@ impl Files {
             self.watched.insert(id, watched);
         }
         for id in before.into_keys() {
-            self.notifier.assign(id, Watches::default());
             self.reports.remove(&id);
         }
     }
@@ -153,7 +148,7 @@ impl Files {
             let affected: BTreeSet<BufferId> = tokio::select! {
                 biased;
                 () = sleep_until(next.unwrap_or_else(Instant::now)), if next.is_some() => return,
-                affected = self.notifier.next() => affected,
+                affected = self.watcher.changed() => affected,
             };
             let now = Instant::now();
             for id in affected {
@@ -231,24 +226,24 @@ impl Files {
             .or(own)
             .filter(|_| due.first_event.is_none());
         let is_loading = !is_directory && watched.saved.is_none() && !watched.was_missing;
-        let watch = self.notifier.watcher();
+        let watcher = self.watcher.clone();
         let read = move || {
-            let watches = watch(&path);
+            let watch = watcher.path(id, &path, Depth::Entries);
             if is_loading && path.exists() {
-                return (watches, OnDisk::Unknown);
+                return (watch, OnDisk::Unknown);
             }
-            (watches, OnDisk::read(&path, is_directory, cached))
+            (watch, OnDisk::read(&path, is_directory, cached))
         };
-        let Ok((watches, on_disk)) = tokio::task::spawn_blocking(read).await else {
+        let Ok((watch, on_disk)) = tokio::task::spawn_blocking(read).await else {
             return;
         };
         watched.on_disk = on_disk;
         watched.was_missing |= on_disk == OnDisk::Missing;
-        if let Some(failure) = watches.failure {
-            self.is_limited |= [Errno::NOSPC, Errno::MFILE].contains(&failure);
+        self.is_limited |= watch.is_limited();
+        watched.watch = watch;
+        if watched.watch.check().is_err() {
             self.schedule(id, Instant::now() + POLL);
         }
-        self.notifier.assign(id, watches);
     }
 
     /// Returns the status to report for a buffer whose path has just been read, if any.

@@ -19,7 +19,7 @@ struct Open {
 }
 
 impl Open {
-    async fn new(notifier: Notifier) -> Self {
+    async fn new(watcher: Watcher<BufferId>) -> Self {
         let dir = TempDir::new();
         let path = dir.path().join("a");
         fs::write(&path, "old").unwrap();
@@ -34,7 +34,7 @@ impl Open {
         };
         script.buffer_op(BUFFER.raw(), BufferOp::Saved(saved));
         let mut files = Files {
-            notifier,
+            watcher,
             ..Files::default()
         };
         files.follow(&script.state);
@@ -59,7 +59,7 @@ impl Open {
 
 #[tokio::test]
 async fn a_write_by_apex_is_not_reported_before_it_reaches_the_log() {
-    let mut open = Open::new(Notifier::new()).await;
+    let mut open = Open::new(Watcher::default()).await;
     open.known.begin_write(BUFFER);
     fs::write(&open.path, "new").unwrap();
     assert_eq!(open.next_check().await, None);
@@ -77,7 +77,7 @@ async fn a_write_by_apex_is_not_reported_before_it_reaches_the_log() {
 
 #[tokio::test]
 async fn a_report_is_repeated_until_the_file_is_reloaded_or_restored() {
-    let mut open = Open::new(Notifier::new()).await;
+    let mut open = Open::new(Watcher::default()).await;
     fs::write(&open.path, "new").unwrap();
     assert_eq!(open.next_check().await, Some(Status::Differs));
     assert_eq!(open.next_check().await, Some(Status::Differs));
@@ -91,7 +91,7 @@ async fn a_report_is_repeated_until_the_file_is_reloaded_or_restored() {
 
 #[tokio::test]
 async fn a_change_is_found_after_the_event_queue_overflows() {
-    let mut open = Open::new(Notifier::new()).await;
+    let mut open = Open::new(Watcher::default()).await;
     let limit = fs::read_to_string("/proc/sys/fs/inotify/max_queued_events").unwrap();
     let [one, other] = ["x", "y"].map(|name| open.dir.path().join(name));
     fs::write(&one, "").unwrap();
@@ -105,7 +105,7 @@ async fn a_change_is_found_after_the_event_queue_overflows() {
 
 #[tokio::test]
 async fn without_inotify_files_are_polled_and_the_user_is_warned_once() {
-    let mut open = Open::new(Notifier::default()).await;
+    let mut open = Open::new(Watcher::exhausted()).await;
     assert_eq!(open.files.take_warning(), Some(LIMIT_WARNING));
     fs::write(&open.path, "longer").unwrap();
     assert_eq!(open.next_check().await, Some(Status::Differs));

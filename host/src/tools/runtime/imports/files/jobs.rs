@@ -133,7 +133,7 @@ impl Job {
     }
 
     async fn watch(self: &Arc<Self>) -> Result<Summary, Error> {
-        let mut watcher = Watcher::new(self.directory.clone()).map_err(watch_error)?;
+        let mut watcher = Watcher::new(self.directory.clone());
         let mut is_first = true;
         loop {
             let changes;
@@ -157,13 +157,13 @@ impl Job {
                     .collect();
                 drop(self.callbacks.send(Callback::Changed(self.id, batch)).await);
             }
-            watcher.wait().await.map_err(watch_error)?;
+            watcher.wait().await;
         }
     }
 }
 
-fn watch_error(why: impl Into<WatchError>) -> Error {
-    match why.into() {
+fn watch_error(why: WatchError) -> Error {
+    match why {
         why @ WatchError::TooLarge => error(code::LIMIT, why.to_string()),
         why @ WatchError::System(_) => error(code::FAILED, why.to_string()),
     }

@@ -1,0 +1,10 @@
+//! The operating system interface of `apex` and `apexd`. Every Linux-only call is in this crate.
+//!
+//! A module imports only modules above it.
+
+mod sync;
+
+#[cfg(test)]
+mod testing;
+
+pub mod watch;
