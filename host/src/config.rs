@@ -9,6 +9,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use apex_core::limits;
+use apex_sys::xdg::{self, Base};
 
 /// How long a new connection may take to introduce itself, in milliseconds.
 pub const HANDSHAKE_TIMEOUT_MS: u64 = 5_000;
@@ -54,7 +55,7 @@ pub const HASH_ALWAYS_LEN_MAX: u64 = 16 << 20;
 /// Largest settings file, in bytes.
 pub const SETTINGS_LEN_MAX: u64 = 1 << 20;
 /// Longest socket path that Linux takes, in bytes, less the final zero.
-pub const SOCKET_PATH_LEN_MAX: usize = 107;
+pub const SOCKET_PATH_LEN_MAX: usize = apex_sys::socket::PATH_LEN_MAX;
 
 const _: () = assert!(OUTPUT_PIECE_LEN_MAX * 3 <= limits::PIECE_LEN_MAX);
 const _: () = assert!(OUTLET_LEN_MAX >= limits::APPEND_LEN_MAX);
@@ -132,28 +133,15 @@ impl Paths {
         environment: impl Fn(&str) -> Option<OsString>,
         uid: u32,
     ) -> Result<Self, ConfigError> {
-        // Relative paths in these variables are to be ignored (XDG base directory rules).
-        let absolute = |name: &str| {
-            environment(name)
-                .map(PathBuf::from)
-                .filter(|path| path.is_absolute())
-        };
-        let home_dir = absolute("HOME");
-        let base = |name: &str, below_home: &str| match (absolute(name), &home_dir) {
-            (Some(dir), _) => Ok(dir),
-            (None, Some(home)) => Ok(home.join(below_home)),
-            (None, None) => Err(ConfigError::NoHome),
-        };
-        let runtime_dir = absolute("APEX_RUNTIME_DIR")
-            .or_else(|| Some(absolute("XDG_RUNTIME_DIR")?.join("apex")))
-            .unwrap_or_else(|| PathBuf::from(format!("/tmp/apex-{uid}")));
+        let base = |base: Base| base.apex(&environment).ok_or(ConfigError::NoHome);
+        let [apex, runtime] = ["APEX_RUNTIME_DIR", "XDG_RUNTIME_DIR"].map(&environment);
         let paths = Self {
-            runtime_dir,
-            config_dir: base("XDG_CONFIG_HOME", ".config")?.join("apex"),
-            data_dir: base("XDG_DATA_HOME", ".local/share")?.join("apex"),
-            state_dir: base("XDG_STATE_HOME", ".local/state")?.join("apex"),
-            cache_dir: base("XDG_CACHE_HOME", ".cache")?.join("apex"),
-            home_dir: home_dir.unwrap_or_else(|| PathBuf::from("/")),
+            runtime_dir: xdg::runtime_dir(apex, runtime, uid),
+            config_dir: base(Base::Config)?,
+            data_dir: base(Base::Data)?,
+            state_dir: base(Base::State)?,
+            cache_dir: base(Base::Cache)?,
+            home_dir: xdg::home(&environment).unwrap_or_else(|| PathBuf::from("/")),
         };
         if paths.socket().as_os_str().len() > SOCKET_PATH_LEN_MAX {
             return Err(ConfigError::SocketPathTooLong(paths.socket()));

@@ -16,7 +16,6 @@ use std::time::Duration;
 
 use apex_sys::watch::{Watch, Watcher};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
-use rustix::fs::FlockOperation;
 use rustix::net::sockopt::socket_acceptconn;
 use rustix::process::{Pid, umask};
 use tokio::net::{UnixListener, UnixStream};
@@ -352,7 +351,7 @@ fn take_lock(paths: &Paths) -> Result<File, LinkError> {
             .truncate(false)
             .mode(0o600);
         let mut file = options.open(&path).map_err(fail)?;
-        if rustix::fs::flock(&file, FlockOperation::NonBlockingLockExclusive).is_err() {
+        if file.try_lock().is_err() {
             let mut said = String::new();
             drop(file.read_to_string(&mut said));
             let (pid, is_managed) = match said.strip_suffix(MANAGED) {

@@ -328,8 +328,8 @@ impl Running {
 impl Stream {
     /// Returns a stream and the end that a command writes to.
     fn open(way: Way) -> Result<(Self, OwnedFd), ProcessError> {
-        let (reader, writer) =
-            rustix::pipe::pipe_with(rustix::pipe::PipeFlags::CLOEXEC).map_err(system)?;
+        let (reader, writer) = io::pipe().map_err(ProcessError::System)?;
+        let (reader, writer) = (OwnedFd::from(reader), OwnedFd::from(writer));
         rustix::io::ioctl_fionbio(&reader, true).map_err(system)?;
         let pipe = pipe::Receiver::from_owned_fd(reader).map_err(ProcessError::System)?;
         let mut stream = Self::closed(way);

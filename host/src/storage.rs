@@ -2,8 +2,6 @@
 
 pub mod disk;
 
-pub(crate) mod private_file;
-
 pub mod files;
 
 pub mod journal;

@@ -2,9 +2,7 @@
 
 use std::ffi::OsStr;
 use std::io;
-use std::os::linux::net::SocketAddrExt as _;
-use std::os::unix::ffi::OsStrExt as _;
-use std::os::unix::net::{SocketAddr, UnixDatagram, UnixListener};
+use std::os::unix::net::{UnixDatagram, UnixListener};
 
 use listenfd::ListenFd;
 
@@ -31,10 +29,7 @@ pub fn handed_over() -> io::Result<Option<UnixListener>> {
 /// # Errors
 /// Nobody hears it.
 pub fn tell_ready(socket: &OsStr) -> io::Result<()> {
-    let address = match socket.as_bytes().strip_prefix(b"@") {
-        Some(name) => SocketAddr::from_abstract_name(name)?,
-        None => SocketAddr::from_pathname(socket)?,
-    };
+    let address = apex_sys::socket::address(socket)?;
     let said = UnixDatagram::unbound()?.send_to_addr(b"READY=1", &address);
     said.map(drop)
 }

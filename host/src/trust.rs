@@ -18,7 +18,6 @@ use tokio::sync::watch;
 use crate::lock::lock;
 use crate::project::{self, ProjectError};
 use crate::storage::files::{name_of, path_of, paths};
-use crate::storage::private_file::replace_private;
 
 const HEADER: &str = "# Projects whose code tools may or may not run. See `apex trust --help`.\n\n";
 
@@ -181,7 +180,9 @@ impl TrustStore {
         };
         toml::to_string_pretty(&decisions)
             .map_err(io::Error::other)
-            .and_then(|text| replace_private(&self.path, &[HEADER.as_bytes(), text.as_bytes()]))
+            .and_then(|text| {
+                apex_sys::private::replace(&self.path, &[HEADER.as_bytes(), text.as_bytes()])
+            })
             .map_err(|error| TrustError::Write(self.path.clone(), error))?;
         self.changes.send_replace(());
         Ok(format!("{verb} {}", one_line(&root)))

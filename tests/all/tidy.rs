@@ -48,11 +48,55 @@ const CORE_BANNED: [&str; 6] = [
     "async",
 ];
 
+/// Parts of the names and paths that only Linux has.
+const LINUX_ONLY: [&str; 26] = [
+    "\"/proc",
+    "\"/sys",
+    "/dev/pts",
+    "/dev/shm",
+    "os::linux",
+    "abstract_name",
+    "inotify::",
+    "fanotify",
+    "memfd",
+    "TMPFILE",
+    "O_PATH",
+    "OFlags::PATH",
+    "pidfd",
+    "prctl",
+    "subreaper",
+    "renameat_with",
+    "xattr",
+    "statx",
+    "eventfd",
+    "timerfd",
+    "epoll",
+    "openat2",
+    "ioctl_getflags",
+    "peercred",
+    "ScmRights",
+    "libc::",
+];
+
 /// One text file of the checkout.
 struct Source {
     /// Its path from the root.
     path: String,
     text: String,
+}
+
+impl Source {
+    /// Returns whether the file has only tests for the crate that it is in.
+    fn is_test(&self) -> bool {
+        let inside = self.path.split_once("/src/");
+        inside.is_some_and(|(_, inside)| inside.ends_with("tests.rs") || inside.contains("tests/"))
+    }
+}
+
+/// Returns the code before the inline test module.
+fn without_tests(text: &str) -> &str {
+    let parts = text.split_once("#[cfg(test)]\nmod tests {");
+    parts.map_or(text, |(code, _)| code)
 }
 
 fn root() -> PathBuf {
@@ -226,6 +270,20 @@ fn only_the_registry_spells_the_keys_of_records() {
         let found = spellings.iter().filter(|key| product.contains(*key));
         found
             .map(|key| format!("{path}: use model::records instead of {key}"))
+            .collect()
+    });
+}
+
+#[test]
+fn only_the_sys_crate_makes_linux_calls() {
+    let mut code: Vec<Source> = ["host", "ui"].into_iter().flat_map(code).collect();
+    code.retain(|source| !source.path.starts_with("host/sys/") && !source.is_test());
+    hold(&code, |path, text| {
+        let lines = without_tests(text).lines().zip(1..);
+        lines
+            .filter(|(line, _)| !line.trim_start().starts_with("//"))
+            .filter(|(line, _)| LINUX_ONLY.iter().any(|name| line.contains(name)))
+            .map(|(_, number)| format!("{path}:{number}: move this call to host/sys"))
             .collect()
     });
 }

@@ -1,20 +1,16 @@
 //! Reads the user's configuration files, with errors that name the file, line and cause.
 
 use std::fmt::Display;
-use std::path::PathBuf;
+use std::path::{self, PathBuf};
 use std::{env, fs, io};
 
+use apex_sys::xdg::Base;
 use serde::de::DeserializeOwned;
 
 /// Returns `$XDG_CONFIG_HOME/apex`.
 pub(crate) fn directory() -> Option<PathBuf> {
-    let variable = |name| {
-        env::var_os(name)
-            .filter(|value| !value.is_empty())
-            .map(PathBuf::from)
-    };
-    let base = variable("XDG_CONFIG_HOME").or_else(|| Some(variable("HOME")?.join(".config")))?;
-    Some(base.join("apex"))
+    // Unlike the daemon, the UI accepts a path relative to its working directory.
+    Base::Config.apex(|name| Some(path::absolute(env::var_os(name)?).ok()?.into()))
 }
 
 /// Reads a file in the configuration directory. A missing file gives the default.

@@ -1,13 +1,14 @@
 //! Saves, in the state directory, text and damaged files that no session holds.
 
-use std::fs::{DirBuilder, File, OpenOptions};
+use std::fs::File;
 use std::io::{self, Write as _};
-use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 
 use apex_core::model::buffer::Buffer;
+use apex_sys::errors::in_directory;
+use apex_sys::private;
 
-use crate::keep::{in_directory, state_dir};
+use crate::keep::state_dir;
 
 /// The most characters of a buffer's name in the name of its file.
 const NAME_COUNT_MAX: usize = 50;
@@ -55,10 +56,9 @@ fn write_buffers(dir: PathBuf, buffers: &[Buffer]) -> io::Result<PathBuf> {
 }
 
 fn write(dir: &Path, name: &str, pieces: impl IntoIterator<Item: AsRef<[u8]>>) -> io::Result<()> {
-    let created = DirBuilder::new().recursive(true).mode(0o700).create(dir);
-    created.map_err(in_directory(dir))?;
-    let mut options = OpenOptions::new();
-    options.write(true).create(true).truncate(true).mode(0o600);
+    private::create_dir(dir).map_err(in_directory(dir))?;
+    let mut options = private::options();
+    options.write(true).create(true).truncate(true);
     let mut file = options.open(dir.join(name)).map_err(in_directory(dir))?;
     for piece in pieces {
         file.write_all(piece.as_ref())?;

@@ -11,9 +11,9 @@
 mod frame;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs::{self, DirBuilder, File, OpenOptions};
+use std::fs::{self, File};
 use std::io::{self, Read as _, Write as _};
-use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, OpenOptionsExt as _};
+use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use apex_core::ids::{BufferId, Epoch, GroupId, Seq, SessionId, Shard};
@@ -25,10 +25,10 @@ use apex_core::replica::client::Client;
 use apex_core::text::Text;
 use apex_core::text::edit::apart::Apart;
 use apex_core::text::edit::{Composition, difference};
-use rustix::fs::{FlockOperation, flock};
+use apex_sys::errors::in_directory;
+use apex_sys::private;
 
 use self::frame::Frame;
-use crate::keep::in_directory;
 use crate::rescue::quarantine_spool;
 
 /// Bytes that are gathered for one write, and a frame.
@@ -236,13 +236,14 @@ impl Spool {
 
 /// Makes a file that nobody finds before it is locked.
 fn create(dir: &Path) -> io::Result<(PathBuf, File)> {
-    DirBuilder::new().recursive(true).mode(0o700).create(dir)?;
+    private::create_dir(dir)?;
     let name = uuid::Uuid::new_v4().to_string();
     let (hidden, path) = (dir.join(format!(".{name}")), dir.join(name));
-    let mut options = OpenOptions::new();
-    options.append(true).create_new(true).mode(0o600);
-    let file = options.open(&hidden)?;
-    flock(&file, FlockOperation::NonBlockingLockExclusive)?;
+    let file = private::options()
+        .append(true)
+        .create_new(true)
+        .open(&hidden)?;
+    file.try_lock()?;
     fs::rename(hidden, &path)?;
     Ok((path, file))
 }
@@ -292,7 +293,7 @@ impl Orphan {
     /// Returns none while the file's program lives, or another screen has it.
     fn open(path: &Path, warnings: &mut Vec<String>) -> io::Result<Option<Self>> {
         let mut file = File::open(path)?;
-        if flock(&file, FlockOperation::NonBlockingLockExclusive).is_err() {
+        if file.try_lock().is_err() {
             return Ok(None);
         }
         let mut bytes = Vec::new();

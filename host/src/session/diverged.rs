@@ -1,8 +1,6 @@
 //! What a leader and the daemon computed differently, kept for whoever looks for the fault.
 
-use std::fs::{DirBuilder, OpenOptions};
-use std::io::{self, Write as _};
-use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
+use std::io;
 use std::path::{Path, PathBuf};
 
 use apex_core::replica::node::marks::Divergence;
@@ -41,22 +39,9 @@ impl Session {
 /// # Errors
 /// The directory holds as many as it may, or the system refuses.
 fn write(dir: &Path, divergence: &Divergence) -> io::Result<PathBuf> {
-    DirBuilder::new().recursive(true).mode(0o700).create(dir)?;
-    if std::fs::read_dir(dir)?.count() >= DIVERGED_FILE_COUNT_MAX {
-        return Err(io::Error::other(
-            "the maximum number of dumps has been reached",
-        ));
-    }
     let shard = divergence.ours.shard.to_string().replace('/', "-");
-    let path = dir.join(format!("{}-apexd-{shard}", clock::unix_seconds()));
-    let mut options = OpenOptions::new();
-    let mut file = options
-        .write(true)
-        .create_new(true)
-        .mode(0o600)
-        .open(&path)?;
-    file.write_all(&divergence.to_file())?;
-    Ok(path)
+    let name = format!("{}-apexd-{shard}", clock::unix_seconds());
+    apex_sys::private::write_dump(dir, &name, &divergence.to_file(), DIVERGED_FILE_COUNT_MAX)
 }
 
 #[cfg(test)]

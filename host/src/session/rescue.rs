@@ -1,8 +1,8 @@
 //! Texts that were not put when a session ends without being asked to: written where they are
 //! found again, because nothing that was typed may be lost.
 
-use std::fs::{DirBuilder, Permissions, set_permissions};
-use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _};
+use std::fs::{Permissions, set_permissions};
+use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
 use apex_core::model::state::State;
@@ -72,7 +72,7 @@ pub(super) fn write(dirs: &[PathBuf], texts: &[(String, Text)]) -> Vec<PathBuf> 
 
 fn is_written(path: &Path, text: &Text) -> bool {
     let dir = path.parent().unwrap_or(path);
-    let made = DirBuilder::new().recursive(true).mode(0o700).create(dir);
+    let made = apex_sys::private::create_dir(dir);
     let written = made.map_err(|error| error.to_string()).and_then(|()| {
         let written = disk::write(path, text.byte_pieces());
         written.map_err(|error| error.to_string())

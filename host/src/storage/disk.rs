@@ -1,7 +1,5 @@
 //! Reads and writes files. A failed write leaves the old contents in the file or in a backup.
 
-mod ancestors;
-mod attributes;
 pub(crate) mod backup;
 pub(crate) mod save;
 pub(crate) mod temporary;
@@ -186,7 +184,7 @@ pub(crate) fn system<'a>(
     move |source| DiskError::System {
         doing,
         path: path.to_owned(),
-        source: match ancestors::fault(path, &source) {
+        source: match apex_sys::errors::fault(path, &source) {
             Some(fault) => io::Error::new(source.kind(), format!("{} ({fault})", words(&source))),
             None => source,
         },

@@ -29,7 +29,6 @@ use apex_core::ids::{Place, SessionId};
 pub use apex_core::journal::Found;
 use apex_core::journal::{Checkpoint, Item, JournalError, Marks, Source as _, Writer};
 use apex_core::log::SharedRecord;
-use rustix::fs::{FlockOperation, flock};
 use tokio::sync::{mpsc, oneshot};
 
 use self::directory::{Directory, DirectoryError, Held};
@@ -570,19 +569,19 @@ pub async fn lock(dir: &Path) -> std::io::Result<File> {
         .mode(0o600)
         .open(dir.join(LOCK))
         .map_err(unusable)?;
-    if flock(&file, FlockOperation::NonBlockingLockExclusive).is_ok() {
+    if file.try_lock().is_ok() {
         return Ok(file);
     }
     let (reply, locked) = oneshot::channel();
     // A thread of its own: it may wait for longer than this process lives.
     thread::Builder::new().name("lock".into()).spawn(move || {
-        let locked = flock(&file, FlockOperation::LockExclusive);
+        let locked = file.lock();
         // Nobody waits any more.
         drop(reply.send(locked.map(|()| file)));
     })?;
     let wait = Duration::from_millis(LOCK_WAIT_MS);
     match tokio::time::timeout(wait, locked).await {
-        Ok(Ok(locked)) => Ok(locked?),
+        Ok(Ok(locked)) => locked,
         Ok(Err(_)) | Err(_) => Err(std::io::Error::other(format!(
             "another apexd has the sessions in {}; stop it, or set XDG_STATE_HOME",
             dir.display()

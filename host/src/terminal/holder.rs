@@ -8,18 +8,14 @@
 //! 3. When it receives a byte, it terminates the program if necessary, and exits.
 
 use std::convert::Infallible;
-use std::fs::{self, DirBuilder, File};
-use std::io::{self, IoSlice, IoSliceMut, Read as _};
-use std::mem::MaybeUninit;
-use std::os::fd::{AsFd, AsRawFd as _};
+use std::fs::{self, DirBuilder};
+use std::io::{self, Read as _};
+use std::os::fd::AsFd;
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use rustix::net::{
-    RecvAncillaryBuffer, RecvAncillaryMessage, RecvFlags, SendAncillaryBuffer,
-    SendAncillaryMessage, SendFlags, recvmsg, sendmsg,
-};
+use apex_sys::socket::{receive_descriptors, send_descriptors, with_short_path};
 use rustix::process::Pid;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{UnixListener, UnixStream};
@@ -53,7 +49,7 @@ pub fn run_holder() -> io::Result<Infallible> {
         .zip(paths.next())
         .ok_or(io::ErrorKind::InvalidInput)?;
     rustix::process::setsid()?;
-    drop(fs::write("/proc/self/comm", HOLDER_NAME));
+    apex_sys::process::set_name(HOLDER_NAME);
     let mut bytes = Vec::new();
     io::stdin().read_to_end(&mut bytes)?;
     let launch: Launch = postcard::from_bytes(&bytes).map_err(|_| io::ErrorKind::InvalidData)?;
@@ -150,52 +146,22 @@ fn listen(socket: &Path) -> io::Result<UnixListener> {
     with_short_path(socket, UnixListener::bind)
 }
 
-/// Calls `open` with an alias of `socket` that fits a socket address, however long the path is.
-pub(super) fn with_short_path<T>(
-    socket: &Path,
-    open: impl FnOnce(PathBuf) -> io::Result<T>,
-) -> io::Result<T> {
-    let parts = socket.parent().zip(socket.file_name());
-    let (directory, name) = parts.ok_or(io::ErrorKind::InvalidInput)?;
-    let directory = File::open(directory)?;
-    open(Path::new(&format!("/proc/self/fd/{}", directory.as_raw_fd())).join(name))
-}
-
 fn send_handles(socket: impl AsFd, handles: &Handles) -> io::Result<()> {
     let fds = [
         handles.master.as_fd(),
         handles.input.as_fd(),
         handles.screen.as_fd(),
     ];
-    let mut space = [MaybeUninit::uninit(); rustix::cmsg_space!(ScmRights(3))];
-    let mut control = SendAncillaryBuffer::new(&mut space);
-    control.push(SendAncillaryMessage::ScmRights(&fds));
-    let pid = handles.pid.as_raw_nonzero().get().to_le_bytes();
-    sendmsg(
-        socket,
-        &[IoSlice::new(&pid)],
-        &mut control,
-        SendFlags::NOSIGNAL,
-    )?;
-    Ok(())
+    send_descriptors(socket, &handles.pid.as_raw_pid().to_le_bytes(), &fds)
 }
 
 pub(super) fn receive_handles(socket: impl AsFd) -> io::Result<Handles> {
-    let mut space = [MaybeUninit::uninit(); rustix::cmsg_space!(ScmRights(3))];
-    let mut control = RecvAncillaryBuffer::new(&mut space);
     let mut pid = [0; 4];
-    rustix::io::retry_on_intr(|| {
-        let data = &mut [IoSliceMut::new(&mut pid)];
-        recvmsg(&socket, data, &mut control, RecvFlags::CMSG_CLOEXEC)
-    })?;
-    let Some(RecvAncillaryMessage::ScmRights(mut fds)) = control.drain().next() else {
-        return Err(io::ErrorKind::UnexpectedEof.into());
-    };
-    let mut next = || fds.next().ok_or(io::ErrorKind::InvalidData);
+    let [master, input, screen] = receive_descriptors(socket, &mut pid)?;
     Ok(Handles {
         pid: Pid::from_raw(i32::from_le_bytes(pid).max(0)).ok_or(io::ErrorKind::InvalidData)?,
-        master: next()?,
-        input: next()?.into(),
-        screen: next()?.into(),
+        master,
+        input: input.into(),
+        screen: screen.into(),
     })
 }

@@ -11,11 +11,13 @@ use std::time::Duration;
 use std::{fs, io};
 
 use apex_core::ids::{SessionId, TermId};
+use apex_sys::process::Process;
+use apex_sys::socket::with_short_path;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::process::Command;
 use tokio::task::{JoinSet, spawn_blocking};
 
-use super::holder::{HOLDER_NAME, receive_handles, with_short_path};
+use super::holder::{HOLDER_NAME, receive_handles};
 use super::spawn::{Handles, Launch, memory_file};
 
 /// How long a holder may take to answer.
@@ -72,8 +74,7 @@ impl Holders {
         let input = memory_file()?;
         let bytes = postcard::to_allocvec(launch).map_err(|_| io::ErrorKind::InvalidInput)?;
         input.write_all_at(&bytes, 0)?;
-        // This path works even after an upgrade has replaced the executable.
-        let spawned = Command::new("/proc/self/exe")
+        let spawned = Command::new(Process::current().executable())
             .arg0(HOLDER_NAME)
             .arg(self.directory().join(format!("{session}.{term}")))
             .arg(self.journals.join(session.to_string()))

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
-use std::{fs, io};
 
+use apex_sys::process::{Process, Status};
 use rustix::process::{Pid, Signal, kill_process, kill_process_group};
 use tokio::time::{Instant, sleep};
 
@@ -18,33 +18,19 @@ const SHELLS: &str = "ash bash csh dash elvish es fish ksh mksh nu pwsh rc sh tc
 /// Shells that have `disown`. Only they know which of their jobs should get SIGHUP.
 const DISOWNING_SHELLS: &str = "bash fish ksh osh xonsh yash zsh";
 
-/// A running process of a session.
-struct Member {
-    pid: Pid,
-    /// The program's name.
-    name: String,
-    parent: Option<Pid>,
-    group: Pid,
-    ignores_hang_up: bool,
-}
-
 /// Returns whether a terminal's first process is anything but a shell without jobs. Those that were
 /// started with `nohup` or `setsid` do not count.
 pub(super) fn is_busy(session: Pid) -> bool {
-    let pid = session.as_raw_nonzero();
-    let children = fs::read_to_string(format!("/proc/{pid}/task/{pid}/children"));
-    let children = children.unwrap_or_default();
-    let mut jobs = children
-        .split_whitespace()
-        .filter_map(|child| Member::read(parse_pid(child)?, session));
-    jobs.any(|job| !job.ignores_hang_up || job.uses_terminal())
-        || Member::read(session, session)
+    let children = Process::from(session).children();
+    let mut jobs = children.iter().filter_map(|child| member(child, session));
+    jobs.any(|job| !job.ignores_hang_up || uses_terminal(&job))
+        || member(&session.into(), session)
             .is_some_and(|first| SHELLS.split(' ').all(|shell| shell != first.name))
 }
 
 /// Waits for the exit of a session's first process, which need not be a child.
 pub(super) async fn wait(pid: Pid) {
-    while Member::read(pid, pid).is_some() {
+    while member(&pid.into(), pid).is_some() {
         sleep(POLL * 10).await;
     }
 }
@@ -58,12 +44,12 @@ pub(super) async fn terminate(session: Pid) {
 /// are left to that shell, unless they ignore SIGHUP. Other processes are spared if they no longer
 /// use the terminal.
 pub(super) async fn hang_up(session: Pid, foreground: Option<Pid>) {
-    let is_spared = |member: &Member| member.pid != session && !member.uses_terminal();
-    let before: Vec<Member> = members(session).collect();
+    let is_spared = |member: &Status| member.pid != session && !uses_terminal(member);
+    let before: Vec<Status> = members(session).collect();
     // The shell's SIGHUP cannot end these, and `nohup` would have redirected their streams.
     let stubborn = before
         .iter()
-        .filter(|member| member.ignores_hang_up && member.uses_terminal());
+        .filter(|member| member.ignores_hang_up && uses_terminal(member));
     let roots = stubborn.map(|member| member.group).chain([session]);
     let groups = attached_groups(&before, roots.chain(foreground));
     let spared = before.iter().filter(|member| is_spared(member));
@@ -83,14 +69,14 @@ pub(super) async fn hang_up(session: Pid, foreground: Option<Pid>) {
 }
 
 /// Returns the groups `roots` and their descendants, except the jobs of shells that have `disown`.
-fn attached_groups(members: &[Member], roots: impl Iterator<Item = Pid>) -> BTreeSet<i32> {
-    let by_pid: BTreeMap<i32, &Member> =
+fn attached_groups(members: &[Status], roots: impl Iterator<Item = Pid>) -> BTreeSet<i32> {
+    let by_pid: BTreeMap<i32, &Status> =
         members.iter().map(|it| (it.pid.as_raw_pid(), it)).collect();
     let mut groups: BTreeSet<i32> = roots.map(Pid::as_raw_pid).collect();
     while let Some(child) = members.iter().find(|child| {
         let parent = child.parent.and_then(|pid| by_pid.get(&pid.as_raw_pid()));
         !groups.contains(&child.group.as_raw_pid())
-            && parent.is_some_and(|it| groups.contains(&it.group.as_raw_pid()) && !it.can_disown())
+            && parent.is_some_and(|it| groups.contains(&it.group.as_raw_pid()) && !can_disown(it))
     }) {
         groups.insert(child.group.as_raw_pid());
     }
@@ -115,7 +101,7 @@ async fn escalate(session: Pid, send: impl Fn(Signal) -> usize) {
 }
 
 /// Signals whole process groups, so that forking is no escape. Returns their number.
-fn signal_groups(members: impl IntoIterator<Item = Member>, signal: Signal) -> usize {
+fn signal_groups(members: impl IntoIterator<Item = Status>, signal: Signal) -> usize {
     let groups = members.into_iter().map(|member| member.group.as_raw_pid());
     let groups: BTreeSet<i32> = groups.collect();
     for group in groups.iter().copied().filter_map(Pid::from_raw) {
@@ -125,54 +111,23 @@ fn signal_groups(members: impl IntoIterator<Item = Member>, signal: Signal) -> u
     groups.len()
 }
 
-fn members(session: Pid) -> impl Iterator<Item = Member> {
-    let entries = fs::read_dir("/proc").into_iter().flatten().flatten();
-    entries.filter_map(move |entry| Member::read(parse_pid(entry.file_name().to_str()?)?, session))
+fn members(session: Pid) -> impl Iterator<Item = Status> {
+    Process::all().filter_map(move |process| member(&process, session))
 }
 
-fn parse_pid(text: &str) -> Option<Pid> {
-    Pid::from_raw(text.parse().ok().filter(|pid| *pid > 0)?)
+fn member(process: &Process, session: Pid) -> Option<Status> {
+    process.status().filter(|status| status.session == session)
 }
 
-impl Member {
-    /// Returns a process if it is running and belongs to `session`. See `proc_pid_stat(5)`.
-    fn read(pid: Pid, session: Pid) -> Option<Self> {
-        let stat = fs::read(format!("/proc/{}/stat", pid.as_raw_pid())).ok()?;
-        let stat = String::from_utf8_lossy(&stat);
-        // The name, in parentheses, may contain anything.
-        let (name, fields) = stat.split_once('(')?.1.rsplit_once(')')?;
-        let fields: Vec<&str> = fields.split_whitespace().take(31).collect();
-        let [state, parent, group, of, .., ignored_signals] = fields[..] else {
-            return None;
-        };
-        if state == "Z" || parse_pid(of) != Some(session) {
-            return None;
-        }
-        Some(Self {
-            pid,
-            name: name.into(),
-            parent: parse_pid(parent),
-            group: parse_pid(group)?,
-            // SIGHUP is the lowest bit.
-            ignores_hang_up: ignored_signals.parse::<u64>().ok()? & 1 != 0,
-        })
-    }
+/// `nohup` redirects all three standard streams.
+fn uses_terminal(member: &Status) -> bool {
+    Process::from(member.pid).uses_terminal()
+}
 
-    /// Returns whether a standard stream is a terminal, or may be one. `nohup` redirects all three.
-    fn uses_terminal(&self) -> bool {
-        let target = |fd| fs::read_link(format!("/proc/{}/fd/{fd}", self.pid.as_raw_pid()));
-        (0..3).map(target).any(|target| match target {
-            Ok(path) => path.starts_with("/dev/pts") || path.as_os_str() == "/dev/tty",
-            Err(error) => error.kind() == io::ErrorKind::PermissionDenied,
-        })
-    }
-
-    fn can_disown(&self) -> bool {
-        // `sh` may be a link to one of them, and a file name may end in a version.
-        let program = fs::read_link(format!("/proc/{}/exe", self.pid.as_raw_pid()));
-        let program = program.unwrap_or_default();
-        let file = program.file_name().unwrap_or_default().to_string_lossy();
-        let mut shells = DISOWNING_SHELLS.split(' ');
-        shells.any(|shell| self.name == shell || file.starts_with(shell))
-    }
+fn can_disown(member: &Status) -> bool {
+    // `sh` may be a link to one of them, and a file name may end in a version.
+    let program = Process::from(member.pid).program().unwrap_or_default();
+    let file = program.file_name().unwrap_or_default().to_string_lossy();
+    let mut shells = DISOWNING_SHELLS.split(' ');
+    shells.any(|shell| member.name == shell || file.starts_with(shell))
 }

@@ -2,7 +2,6 @@
 
 use std::fs::File;
 use std::os::fd::OwnedFd;
-use std::os::unix::fs::MetadataExt as _;
 use std::sync::Arc;
 use std::time::Duration;
 use std::{fmt, io};
@@ -197,16 +196,8 @@ impl Program {
 
     /// Returns where the program is now, if the system tells.
     pub(super) fn directory(&self) -> Option<String> {
-        let link = format!("/proc/{}/cwd", self.pid.as_raw_nonzero());
-        let name = files::name_of(&std::fs::read_link(&link).ok()?);
-        let identity = |path| std::fs::metadata(path).map(|it| (it.dev(), it.ino())).ok();
-        // The kernel marks a removed directory with a suffix, which a real name may also have.
-        match name.strip_suffix(" (deleted)") {
-            Some(removed) if identity(files::path_of(&name)) != identity(link.into()) => {
-                Some(removed.into())
-            }
-            _ => Some(name),
-        }
+        let path = apex_sys::process::Process::from(self.pid).working_directory()?;
+        Some(files::name_of(&path))
     }
 
     /// Ends the job that has the terminal; all that runs in it when that is the first program.

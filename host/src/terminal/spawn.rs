@@ -10,7 +10,6 @@ use std::process::Child;
 
 use apex_core::protocol::v2::Run;
 use portable_pty::{CommandBuilder, PtySize, native_pty_system};
-use rustix::fs::{MemfdFlags, memfd_create};
 use rustix::process::Pid;
 use serde::{Deserialize, Serialize};
 use tokio::signal::unix::{Signal, SignalKind, signal};
@@ -154,5 +153,5 @@ impl Process {
 }
 
 pub(super) fn memory_file() -> io::Result<File> {
-    Ok(memfd_create("apex-terminal", MemfdFlags::CLOEXEC)?.into())
+    apex_sys::file::anonymous("apex-terminal")
 }

@@ -7,4 +7,18 @@ mod sync;
 #[cfg(test)]
 mod testing;
 
+pub mod xdg;
+
+pub mod errors;
+
+pub mod attributes;
+
+pub mod file;
+
+pub mod private;
+
+pub mod process;
+
+pub mod socket;
+
 pub mod watch;

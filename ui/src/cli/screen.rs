@@ -1,12 +1,12 @@
 //! `apex` without a command: a session in the terminal.
 
-use std::fs;
 use std::io::{self, IsTerminal};
 
 use apex_core::ids::{BufferId, Seq, SessionId, Shard};
 use apex_core::model::entry::AttachmentKind;
 use apex_core::protocol::v2::{Answer, ErrorCode, Hello, Query, SessionName, Takeover};
 use apex_core::protocol::wire::decode_entry;
+use apex_sys::process::{self, Process};
 
 use crate::app::{FileArgument, Opening};
 use crate::cli::ask::{Asker, Context, Missing};
@@ -212,8 +212,8 @@ async fn forget_arrived(
 /// Returns what other parties see of this screen: the program, the machine and the terminal, as
 /// far as the system tells them.
 fn name() -> String {
-    let host = fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
-    let terminal = fs::read_link("/proc/self/fd/0").unwrap_or_default();
+    let host = process::hostname();
+    let terminal = Process::current().input().unwrap_or_default();
     let terminal = terminal.strip_prefix("/dev").unwrap_or(&terminal).display();
-    format!("apex@{}:{terminal}", host.trim())
+    format!("apex@{host}:{terminal}")
 }

@@ -5,15 +5,14 @@
 //! instead of repaired, since whatever is in it already may not be ours.
 
 use std::ffi::OsString;
-use std::fs::{DirBuilder, Metadata};
+use std::fs::Metadata;
 use std::io;
 use std::os::unix::ffi::OsStrExt;
-use std::os::unix::fs::{DirBuilderExt, MetadataExt, PermissionsExt};
+use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 use std::{env, fmt, fs};
 
-/// Longest socket path that Linux takes, in bytes, less the final zero.
-const SOCKET_PATH_LEN_MAX: usize = 107;
+use apex_sys::socket::PATH_LEN_MAX as SOCKET_PATH_LEN_MAX;
 
 /// What the directory is found by.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -54,23 +53,16 @@ impl RuntimeDir {
     /// [`RuntimeDirError::TooLong`] when no socket could have such a path, and
     /// [`RuntimeDirError::Io`] when a relative path finds no working directory.
     pub fn find(surroundings: &Surroundings) -> Result<Self, RuntimeDirError> {
-        let given = |value: &Option<OsString>| {
-            value
-                .as_ref()
-                .filter(|value| !value.is_empty())
-                .map(PathBuf::from)
-        };
-        let path = given(&surroundings.apex_runtime_dir)
-            .or_else(|| {
-                given(&surroundings.xdg_runtime_dir)
-                    .filter(|path| path.is_absolute())
-                    .map(|path| path.join("apex"))
+        let apex = surroundings.apex_runtime_dir.as_ref();
+        let apex = apex.filter(|path| !path.is_empty()).map(|path| {
+            std::path::absolute(path).map_err(|source| RuntimeDirError::Io {
+                path: path.into(),
+                source,
             })
-            .unwrap_or_else(|| PathBuf::from(format!("/tmp/apex-{}", surroundings.uid)));
-        let path = std::path::absolute(&path).map_err(|source| RuntimeDirError::Io {
-            path: path.clone(),
-            source,
-        })?;
+        });
+        let apex = apex.transpose()?.map(OsString::from);
+        let xdg = surroundings.xdg_runtime_dir.clone();
+        let path = apex_sys::xdg::runtime_dir(apex, xdg, surroundings.uid);
         let dir = Self {
             path,
             uid: surroundings.uid,
@@ -143,10 +135,7 @@ impl RuntimeDir {
     /// # Errors
     /// [`RuntimeDirError`]: why it cannot be made, or what is wrong with what stands there.
     pub fn make(&self) -> Result<(), RuntimeDirError> {
-        let made = DirBuilder::new()
-            .recursive(true)
-            .mode(0o700)
-            .create(&self.path);
+        let made = apex_sys::private::create_dir(&self.path);
         match (self.check(), made) {
             (Ok(true), _) => Ok(()),
             (Err(error), _) => Err(error),

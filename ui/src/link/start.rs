@@ -16,7 +16,6 @@ use std::process::{ExitStatus, Output, Stdio};
 use std::time::Duration;
 use std::{env, fmt};
 
-use rustix::fs::{FlockOperation, flock};
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::{Child, Command};
 use tokio::time::{sleep, timeout};
@@ -233,7 +232,7 @@ fn is_locked(path: &Path) -> bool {
     let Ok(file) = File::open(path) else {
         return false;
     };
-    flock(&file, FlockOperation::NonBlockingLockShared).is_err()
+    file.try_lock_shared().is_err()
 }
 
 /// Why the daemon could not be started.
@@ -415,7 +414,7 @@ mod tests {
         std::fs::write(dir.lock(), "").unwrap();
         assert!(!is_locked(&dir.lock()));
         let holder = File::open(dir.lock()).unwrap();
-        flock(&holder, FlockOperation::NonBlockingLockExclusive).unwrap();
+        holder.try_lock().unwrap();
         assert!(is_locked(&dir.lock()));
         drop(holder);
         assert!(connect_to_winner(&dir).await.unwrap().is_none());

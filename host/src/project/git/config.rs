@@ -3,6 +3,8 @@
 use std::env;
 use std::path::{Path, PathBuf};
 
+use apex_sys::xdg::{self, Base};
+
 use crate::project::read_config;
 
 /// The most files that one configuration file includes, directly or not.
@@ -23,7 +25,7 @@ impl Config {
     /// Returns the settings of the system and the user.
     pub(in crate::project) fn of_user() -> Self {
         let variable = |name| env::var_os(name).map(PathBuf::from);
-        let directory = variable("XDG_CONFIG_HOME").filter(|path| path.is_absolute());
+        let directory = Base::Config.root(xdg::environment);
         let directory = directory.unwrap_or_else(|| expand_home("~/.config"));
         let mut config = Self {
             excludes_file: directory.join("git/ignore"),

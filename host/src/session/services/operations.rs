@@ -12,8 +12,6 @@ use apex_core::model::proposal::{Change, Landed};
 use apex_core::model::state::State;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use apex_core::replica::authority::Asker;
-use rustix::fs::{CWD, RenameFlags, renameat_with};
-use rustix::io::Errno;
 
 use crate::project::buffers::Buffers;
 use crate::project::is_vcs_metadata;
@@ -178,11 +176,7 @@ fn rename(
     });
     let names = names.collect();
     prepare_target(state, to)?;
-    match renameat_with(CWD, from, CWD, to, RenameFlags::NOREPLACE) {
-        // Some network file systems lack the flag.
-        Err(Errno::INVAL | Errno::NOSYS) if to.symlink_metadata().is_err() => fs::rename(from, to)?,
-        result => result.map_err(io::Error::from)?,
-    }
+    apex_sys::file::rename_new(from, to)?;
     crate::storage::disk::sync_dir(to);
     Ok(names)
 }

@@ -1,11 +1,8 @@
 //! A copy of a file's previous contents, which exists while the file is overwritten in place.
 
-use std::fs::{self, DirBuilder, File};
+use std::fs::{self, File};
 use std::io::{self, Seek as _};
-use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
-
-use rustix::fs::{MemfdFlags, memfd_create};
 
 use super::sync_dir;
 use super::temporary::{self, Temporary};
@@ -25,14 +22,11 @@ impl Backup {
     pub(super) fn create(target: &Path, directory: Option<&Path>) -> io::Result<Self> {
         let mut original = File::open(target)?;
         let Some(directory) = directory else {
-            let mut file = File::from(memfd_create("apex-backup", MemfdFlags::CLOEXEC)?);
+            let mut file = apex_sys::file::anonymous("apex-backup")?;
             io::copy(&mut original, &mut file)?;
             return Ok(Self { file, path: None });
         };
-        DirBuilder::new()
-            .recursive(true)
-            .mode(0o700)
-            .create(directory)?;
+        apex_sys::private::create_dir(directory)?;
         sync_dir(directory);
         let copy = Temporary::beside(&directory.join(INCOMPLETE), 0o600)?;
         let mut file = copy.file.try_clone()?;

@@ -8,7 +8,8 @@ use std::io::{self, ErrorKind, Seek as _, Write as _};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
-use super::attributes::Attributes;
+use apex_sys::attributes::Attributes;
+
 use super::backup::{Backup, copy_all};
 use super::temporary::{self, Temporary};
 use super::{

@@ -7,6 +7,8 @@ use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use apex_sys::process::Process;
+
 const PREFIX: &str = ".apex-";
 
 /// A file that is locked while in use, and removed when dropped unless it was renamed.
@@ -59,7 +61,7 @@ pub(crate) fn remove_abandoned(targets: &[PathBuf]) {
             if let Some((pid, name)) = entry.file_name().to_str().and_then(parse)
                 && names.contains(name)
                 && entry.file_type().is_ok_and(|kind| kind.is_file())
-                && !is_running(pid)
+                && !Process::from(pid).is_running()
                 && !is_locked(&entry.path())
             {
                 drop(fs::remove_file(entry.path()));
@@ -72,12 +74,6 @@ pub(crate) fn remove_abandoned(targets: &[PathBuf]) {
 pub(super) fn is_locked(path: &Path) -> bool {
     File::open(path)
         .is_ok_and(|file| matches!(file.try_lock_shared(), Err(TryLockError::WouldBlock)))
-}
-
-fn is_running(pid: u32) -> bool {
-    // Unlike a signal, this also fails for a zombie.
-    let program = fs::read_link(format!("/proc/{pid}/exe"));
-    !program.is_err_and(|error| error.kind() == io::ErrorKind::NotFound)
 }
 
 /// Returns the process id and the target's short name.

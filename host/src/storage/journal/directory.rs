@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 use std::fmt;
-use std::fs::{DirBuilder, File, OpenOptions};
+use std::fs::{File, OpenOptions};
 use std::io::{self, Write as _};
-use std::os::unix::fs::{DirBuilderExt as _, FileExt as _, OpenOptionsExt as _};
+use std::os::unix::fs::{FileExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 
 use apex_core::journal::{Folder, Source};
@@ -45,7 +45,7 @@ impl Directory {
     /// It cannot be made.
     pub fn open(path: &Path) -> Result<Self, DirectoryError> {
         let directory = Self::at(path);
-        let made = DirBuilder::new().recursive(true).mode(0o700).create(path);
+        let made = apex_sys::private::create_dir(path);
         made.map_err(|source| directory.error("", source))?;
         Ok(directory)
     }

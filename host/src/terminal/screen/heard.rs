@@ -111,8 +111,8 @@ fn directory(address: &[u8]) -> Option<String> {
     let rest = address.strip_prefix(b"file://")?;
     let slash = rest.iter().position(|byte| *byte == b'/')?;
     let (host, path) = rest.split_at(slash);
-    let own = std::fs::read("/proc/sys/kernel/hostname").unwrap_or_default();
-    let is_here = matches!(host, b"" | b"localhost") || host == own.trim_ascii_end();
+    let own = apex_sys::process::hostname();
+    let is_here = matches!(host, b"" | b"localhost") || host == own.as_bytes();
     let mut bytes = Vec::with_capacity(path.len());
     let mut rest = path;
     while let Some((first, behind)) = rest.split_first() {

@@ -15,7 +15,6 @@ use std::path::{Path, PathBuf};
 use wasmtime::component::Component;
 use wasmtime::{Engine, Module};
 
-use crate::storage::private_file::replace_private;
 use crate::tools::limits;
 
 /// Bytes of the MAC and of its key.
@@ -112,7 +111,7 @@ impl Cache {
         if let (Some(key), Ok(image)) = (&self.key, compiled.serialize()) {
             let mac = mac(key, sha256, &image);
             // A full disk costs time at the next start, nothing else.
-            drop(replace_private(&path, &[&mac, &image]));
+            drop(apex_sys::private::replace(&path, &[&mac, &image]));
             self.trim();
         }
         Ok(compiled)
@@ -218,7 +217,7 @@ fn read_or_make_key(path: &Path) -> io::Result<[u8; MAC_LEN]> {
     // 122 random bits each, from the operating system.
     front.copy_from_slice(uuid::Uuid::new_v4().as_bytes());
     back.copy_from_slice(uuid::Uuid::new_v4().as_bytes());
-    replace_private(path, &[&key])?;
+    apex_sys::private::replace(path, &[&key])?;
     Ok(key)
 }
 
@@ -268,14 +267,14 @@ mod tests {
         for at in [0, MAC_LEN, good.len() / 2, good.len() - 1] {
             let mut bad = good.clone();
             bad[at] ^= 1;
-            replace_private(&image, &[&bad]).unwrap();
+            apex_sys::private::replace(&image, &[&bad]).unwrap();
             assert!(
                 cache.load::<Component>(engine.engine(), &image).is_none(),
                 "byte {at}"
             );
             assert!(!image.exists(), "a bad image is deleted");
         }
-        replace_private(&image, &[&good[..good.len() - 1]]).unwrap();
+        apex_sys::private::replace(&image, &[&good[..good.len() - 1]]).unwrap();
         assert!(
             cache.load::<Component>(engine.engine(), &image).is_none(),
             "a truncated image"
@@ -297,7 +296,7 @@ mod tests {
         let image = dir.image();
         let bytes = fs::read(&image).unwrap();
         let other = image.with_file_name("bb-0000000000000000.image");
-        replace_private(&other, &[&bytes]).unwrap();
+        apex_sys::private::replace(&other, &[&bytes]).unwrap();
         assert!(cache.load::<Component>(engine.engine(), &other).is_none());
         fs::remove_file(dir.0.join("components/key")).unwrap();
         assert!(

@@ -7,14 +7,13 @@
 use std::fmt;
 use std::fs;
 use std::io;
-use std::os::unix::fs::{DirBuilderExt as _, symlink};
+use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 
 use super::manifest::Manifest;
 use super::watch;
-use crate::storage::private_file::replace_private;
 
 /// The file that names what was installed, in the directory of the tools.
 const LOCK: &str = "plugins.lock";
@@ -128,10 +127,7 @@ impl Installed {
     /// Makes other downloads into the directory wait until the returned file is closed.
     pub(crate) fn lock_directory(dir: &Path) -> Result<fs::File, InstallError> {
         let path = dir.to_owned();
-        fs::DirBuilder::new()
-            .recursive(true)
-            .mode(0o700)
-            .create(dir)
+        apex_sys::private::create_dir(dir)
             .and_then(|()| fs::File::open(dir))
             .and_then(|file| file.lock().map(|()| file))
             .map_err(|source| InstallError::Io { path, source })
@@ -346,7 +342,7 @@ fn remove_file(path: PathBuf) -> Result<(), InstallError> {
 }
 
 fn write(path: &Path, bytes: &[u8]) -> Result<(), InstallError> {
-    replace_private(path, &[bytes]).map_err(|source| InstallError::Io {
+    apex_sys::private::replace(path, &[bytes]).map_err(|source| InstallError::Io {
         path: path.to_owned(),
         source,
     })

@@ -17,7 +17,6 @@ use super::install::{Installed, Pin, component_in, pins_in};
 use super::manifest::{Manifest, Want};
 use super::watch;
 use crate::config::Paths;
-use crate::storage::private_file::replace_private;
 use crate::tools::limits;
 use crate::tools::log::visible;
 use crate::tools::permissions::grants::Grants;
@@ -89,7 +88,7 @@ fn pack(paths: &Paths, place: &Path, out: Option<&Path>) -> Result {
         return Err(format!("{} must end in .wasm", out.display()).into());
     }
     let permissions = file.metadata()?.permissions();
-    replace_private(&out, &[&package.bytes])
+    apex_sys::private::replace(&out, &[&package.bytes])
         .and_then(|()| std::fs::set_permissions(&out, permissions))
         .map_err(|error| format!("{}: {error}", out.display()))?;
     say(&format!(

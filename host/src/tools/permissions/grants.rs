@@ -16,7 +16,6 @@ use serde::{Deserialize, Serialize};
 
 use super::programs::Program;
 use crate::lock::lock;
-use crate::storage::private_file::replace_private;
 use crate::tools::packages::bundled;
 use crate::tools::packages::manifest::{Cap, Manifest, Want};
 
@@ -314,7 +313,7 @@ fn write(path: &Path, file: &File) -> Result<(), GrantsError> {
         message: error.to_string(),
     })?;
     let head = "# What the user granted to tools. Written by apex; see `apex tool grant`.\n\n";
-    replace_private(path, &[head.as_bytes(), text.as_bytes()]).map_err(io)
+    apex_sys::private::replace(path, &[head.as_bytes(), text.as_bytes()]).map_err(io)
 }
 
 /// The rights of a running tool: looked at by each import, changed while it runs.

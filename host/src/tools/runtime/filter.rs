@@ -7,7 +7,7 @@
 
 use std::fs;
 use std::io;
-use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _};
+use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
 use apex_wasi::program::{run_component, run_module};
@@ -60,12 +60,7 @@ impl Scripts {
     pub fn new(dir: &Path) -> Self {
         // What cannot be made or removed is told when a script is written.
         drop(fs::remove_dir_all(dir));
-        drop(
-            fs::DirBuilder::new()
-                .recursive(true)
-                .mode(0o700)
-                .create(dir),
-        );
+        drop(apex_sys::private::create_dir(dir));
         Self { dir: dir.into() }
     }
 

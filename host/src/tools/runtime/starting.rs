@@ -9,7 +9,6 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::io;
-use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -40,12 +39,7 @@ impl Starts {
         let held = held.map(|line| line.trim_end_matches(AGAIN).into());
         // Where it cannot be made nothing is held back.
         drop(fs::remove_dir_all(dir));
-        drop(
-            fs::DirBuilder::new()
-                .recursive(true)
-                .mode(0o700)
-                .create(dir),
-        );
+        drop(apex_sys::private::create_dir(dir));
         Self {
             dir: dir.into(),
             held: held.collect(),

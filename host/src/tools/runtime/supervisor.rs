@@ -9,8 +9,6 @@ mod orders;
 mod versions;
 
 use std::collections::BTreeMap;
-use std::fs::DirBuilder;
-use std::os::unix::fs::DirBuilderExt as _;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
@@ -293,7 +291,7 @@ fn make_user_dirs(config: &ToolConfig) {
     };
     for dir in config.plugin_dirs.iter().filter(|dir| dir.starts_with(own)) {
         // Where it cannot be made there is nothing to watch either, and tools lie elsewhere.
-        drop(DirBuilder::new().recursive(true).mode(0o700).create(dir));
+        drop(apex_sys::private::create_dir(dir));
     }
 }
 

@@ -5,6 +5,7 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
 use apex_core::protocol::v2::{Answer, Query, ToolInfo};
+use apex_sys::process::Process;
 
 use super::report::Finding;
 use crate::cli::ask::{Asker, Context, Missing};
@@ -52,7 +53,10 @@ impl Daemon {
             }
         };
         let identity = |path: &Path| fs::metadata(path).ok().map(|file| (file.dev(), file.ino()));
-        let running = identity(Path::new(&format!("/proc/{process}/exe")));
+        let running = process
+            .parse::<u32>()
+            .ok()
+            .and_then(|pid| identity(&Process::from(pid).executable()));
         if running.is_some() && running != identity(&installed) {
             let installed = installed.display();
             let text = format!("process {process} is not running the current {installed}");

@@ -1,12 +1,21 @@
-//! Finds the directory that is at fault when an operation on a path fails.
+//! Names the directory that is at fault when an operation on a path fails.
 
 use std::io::{self, ErrorKind};
 use std::path::Path;
 
 use rustix::fs::{Access, access};
 
+/// Returns a function that adds a directory's name to an error from the system.
+pub fn in_directory(dir: &Path) -> impl Fn(io::Error) -> io::Error {
+    move |error| match error.raw_os_error() {
+        Some(_) => io::Error::new(error.kind(), format!("{}: {error}", dir.display())),
+        None => error,
+    }
+}
+
 /// Says which directory above `path` explains the error, if one does. Reads the file system.
-pub(super) fn fault(path: &Path, error: &io::Error) -> Option<String> {
+#[must_use]
+pub fn fault(path: &Path, error: &io::Error) -> Option<String> {
     let kind = error.kind();
     if !matches!(
         kind,

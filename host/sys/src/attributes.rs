@@ -14,7 +14,8 @@ const XATTR_LEN_MAX: usize = 64 << 10;
 const COMPUTED: [&[u8]; 2] = [b"security.ima", b"security.evm"];
 
 /// A file's metadata at one moment.
-pub(super) struct Attributes {
+#[derive(Debug)]
+pub struct Attributes {
     metadata: Metadata,
     /// Includes the ACL and the security label.
     extended: BTreeMap<Vec<u8>, Vec<u8>>,
@@ -22,7 +23,11 @@ pub(super) struct Attributes {
 }
 
 impl Attributes {
-    pub(super) fn of(file: &File) -> io::Result<Self> {
+    /// Reads a file's attributes.
+    ///
+    /// # Errors
+    /// An extended attribute cannot be read.
+    pub fn of(file: &File) -> io::Result<Self> {
         let settable =
             IFlags::NODUMP | IFlags::NOATIME | IFlags::SYNC | IFlags::NOCOW | IFlags::COMPRESSED;
         Ok(Self {
@@ -32,8 +37,11 @@ impl Attributes {
         })
     }
 
-    /// Gives a file exactly these attributes, or fails.
-    pub(super) fn apply(&self, file: &File) -> io::Result<()> {
+    /// Gives a file exactly these attributes.
+    ///
+    /// # Errors
+    /// One of them cannot be set. Others may have been changed.
+    pub fn apply(&self, file: &File) -> io::Result<()> {
         let current = Self::of(file)?;
         let (uid, gid) = (self.metadata.uid(), self.metadata.gid());
         if (current.metadata.uid(), current.metadata.gid()) != (uid, gid) {
