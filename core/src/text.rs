@@ -13,6 +13,7 @@ pub mod digest;
 pub mod edit;
 pub mod lines;
 pub mod name;
+pub mod wildcard;
 
 use alloc::string::String;
 use alloc::vec::Vec;

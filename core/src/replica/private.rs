@@ -6,8 +6,6 @@
 //!    again from its own replica.
 //! 3. Output that may quote private text goes to a scratch buffer that is private by its name.
 
-mod pattern;
-
 use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
@@ -19,6 +17,7 @@ use crate::model::entry::Op;
 use crate::model::state::State;
 use crate::protocol::v2::extension::UPGRADE_COMMAND;
 use crate::protocol::v2::{ErrorCode, ErrorMessage};
+use crate::text::wildcard;
 
 /// The session setting with the patterns of private files, separated by colons.
 pub const PATTERNS_SETTING: &str = "private.patterns";
@@ -73,7 +72,7 @@ pub fn is_private_name(state: &State, name: &str) -> bool {
         || state
             .buffer_named(file)
             .is_some_and(|id| state.is_private(id))
-        || patterns.any(|glob| pattern::matches(glob.trim(), file))
+        || patterns.any(|glob| wildcard::matches_file(glob.trim(), file))
 }
 
 /// Returns whether a command's `winid` variable names the window of a private buffer.

@@ -5,12 +5,12 @@
 
 use std::fmt;
 
+use apex_core::text::wildcard;
 use apex_wasi::network::{self, Endpoint};
 use serde::Deserialize;
 use sha2::{Digest, Sha256};
 
 use crate::tools::limits;
-use crate::tools::permissions::follow::glob;
 use crate::tools::permissions::programs::{self, Program};
 
 /// What a tool says about itself and asks for.
@@ -164,7 +164,7 @@ impl Want {
     /// Returns whether this right covers a subject: `buffer:NAME`, `meta`, a path, or nothing.
     #[must_use]
     pub fn covers(&self, cap: Cap, subject: &str) -> bool {
-        self.cap == cap && (self.cap == Cap::Notify || glob(&self.scope, subject))
+        self.cap == cap && (self.cap == Cap::Notify || wildcard::matches(&self.scope, subject))
     }
 
     /// Returns whether this right covers running a program.

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use apex_core::ids::Shard;
 use apex_core::model::entry::BufferKind;
 use apex_core::model::state::State;
+use apex_core::text::wildcard;
 
 use crate::tools::limits;
 
@@ -52,7 +53,7 @@ impl Patterns {
         self.0.iter().any(|pattern| match (pattern, shard) {
             (Pattern::Meta, Shard::Meta) | (Pattern::Layout, Shard::Layout) => true,
             (Pattern::Buffer(pattern), Shard::Buffer(_))
-            | (Pattern::Term(pattern), Shard::Term(_)) => glob(pattern, name),
+            | (Pattern::Term(pattern), Shard::Term(_)) => wildcard::matches(pattern, name),
             (_, Shard::Meta | Shard::Layout | Shard::Buffer(_) | Shard::Window(_))
             | (_, Shard::Term(_)) => false,
         })
@@ -107,75 +108,15 @@ impl Pattern {
     }
 }
 
-/// Returns whether a pattern matches the whole of a name: `*` stands for any run of characters,
-/// `/` among them, `?` for one. Takes time proportional to both lengths multiplied at most.
-#[must_use]
-pub fn glob(pattern: &str, name: &str) -> bool {
-    let (mut pattern, mut name) = (pattern.chars(), name.chars());
-    // Behind the last star, and where in the name its run ended when the rest was tried last.
-    let mut star = None;
-    loop {
-        let (mut pattern_rest, mut name_rest) = (pattern.clone(), name.clone());
-        let Some(c) = name_rest.next() else {
-            return pattern.all(|c| c == '*');
-        };
-        match pattern_rest.next() {
-            Some('*') => {
-                star = Some((pattern_rest.clone(), name.clone()));
-                pattern = pattern_rest;
-            }
-            Some(wanted) if wanted == '?' || wanted == c => {
-                (pattern, name) = (pattern_rest, name_rest);
-            }
-            _ => {
-                let Some((behind, end)) = &mut star else {
-                    return false;
-                };
-                end.next();
-                (pattern, name) = (behind.clone(), end.clone());
-            }
-        }
-    }
-}
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::follow::*;
 
 #[cfg(test)]
 mod tests {
     use apex_core::ids::BufferId;
 
     use super::*;
-
-    #[test]
-    fn a_glob_matches_the_whole_name() {
-        for (pattern, name) in [
-            ("*", ""),
-            ("*", "/a/b"),
-            ("/a/*.rs", "/a/b/c.rs"),
-            ("/a/*", "/a/b/c.rs"),
-            ("/a/*", "/a/"),
-            ("?b*", "éb"),
-            ("a*b*c", "axxbyybc"),
-        ] {
-            assert!(glob(pattern, name), "{pattern} {name}");
-        }
-        for (pattern, name) in [
-            ("", "a"),
-            ("?", ""),
-            ("/a", "/ab"),
-            ("*.rs", "a.rst"),
-            ("/a/*", "/b/a/"),
-            ("/a?b*", "/a/c"),
-            ("a*b", "ba"),
-        ] {
-            assert!(!glob(pattern, name), "{pattern} {name}");
-        }
-    }
-
-    #[test]
-    fn a_glob_of_many_stars_ends() {
-        let pattern = "*a".repeat(200);
-        assert!(!glob(&pattern, &"a".repeat(199)));
-        assert!(!glob(&pattern, &format!("{}b", "a".repeat(3000))));
-    }
 
     #[test]
     fn a_pattern_matches_its_kind_of_shard_only() {

@@ -3,7 +3,8 @@
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
-use super::follow::glob;
+use apex_core::text::wildcard;
+
 use crate::storage::files::{name_of, path_of};
 
 /// What a scope must be.
@@ -66,11 +67,11 @@ impl<'a> Pattern<'a> {
             // Otherwise a file named `--plugin=x.js` would pass where the user allowed a file name.
             let is_option =
                 word.starts_with('-') && word != "-" && options_end.is_none_or(|end| index < end);
-            glob(pattern, word) && (!is_option || pattern.starts_with('-'))
+            wildcard::matches(pattern, word) && (!is_option || pattern.starts_with('-'))
         };
         let is_set = |(name, value): &(String, String)| {
             let mut known = self.environment.iter();
-            known.any(|(of, pattern)| of == name && glob(pattern, value))
+            known.any(|(of, pattern)| of == name && wildcard::matches(pattern, value))
         };
         is_long && (0..known.len()).all(matches) && program.environment.iter().all(is_set)
     }
@@ -101,7 +102,7 @@ impl Program {
     pub fn is_covered(&self, scope: &str, directories: &str) -> bool {
         // The program's directory has no `.` and no extra slashes.
         let directories: PathBuf = Path::new(directories).components().collect();
-        let is_there = glob(&name_of(&directories), &name_of(&self.directory));
+        let is_there = wildcard::matches(&name_of(&directories), &name_of(&self.directory));
         is_there && Pattern::parse(scope).is_some_and(|pattern| pattern.covers(self))
     }
 

@@ -3,12 +3,13 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use apex_core::text::wildcard;
+
 use crate::environment::Environment;
 use crate::project;
 use crate::storage::files;
 use crate::tools::limits;
 use crate::tools::packages::manifest::Cap;
-use crate::tools::permissions::follow::glob;
 use crate::tools::permissions::programs::{self, Program};
 use crate::tools::runtime::bindings::wit;
 use crate::tools::runtime::bindings::wit::types::Error;
@@ -28,7 +29,10 @@ impl Guest {
             .flat_map(|want| programs::inherited(&want.scope))
             .collect();
         let is_inherited = |name: &str| {
-            programs::is_passed_on(name) || patterns.iter().any(|pattern| glob(pattern, name))
+            programs::is_passed_on(name)
+                || patterns
+                    .iter()
+                    .any(|pattern| wildcard::matches(pattern, name))
         };
         let mut environment = self.identity.environments.lookup(&program.directory);
         environment
