@@ -13,8 +13,6 @@
     reason = "a test that cannot go on fails where it stands; everything here panics for that alone"
 )]
 
-use std::time::Duration;
-
 pub mod agent;
 
 pub mod home;
@@ -40,14 +38,11 @@ pub mod sshd;
 mod editor;
 
 pub use editor::Editor;
-pub use home::{Ended, Home};
+pub use home::{Ended, Home, PATIENCE};
 pub use peer::{Peer, Raw};
 pub use proxy::{Proxy, Way};
 pub use pty::Pty;
 pub use skipped::skip;
-
-/// How long nothing may happen before a test has failed.
-pub const PATIENCE: Duration = Duration::from_secs(60);
 
 /// Returns the first of a pair, or in a long run (`APEX_LONG`) the second.
 #[must_use]

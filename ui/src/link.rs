@@ -11,22 +11,23 @@
 use std::collections::VecDeque;
 use std::fmt;
 use std::io;
-use std::path::PathBuf;
 use std::time::Duration;
 
 use apex_core::ids::RequestId;
 use apex_core::protocol::v2::extension::{self, ClientFrame, Request};
-use apex_core::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage};
+use apex_core::protocol::v2::{ClientMessage, ServerMessage};
 use apex_core::protocol::wire::{self, Frames, Preamble, PreambleReader, WireError};
 use tokio::io::Interest;
 use tokio::net::UnixStream;
 use tokio::time::{sleep, timeout};
 
-use remote::RemoteError;
-use runtime::{RuntimeDir, RuntimeDirError};
-use start::StartError;
+pub use error::{CONNECT_MS, LinkError};
+use runtime::RuntimeDir;
 
 pub mod runtime;
+
+mod destination;
+mod error;
 
 pub mod start;
 
@@ -40,8 +41,6 @@ pub mod line;
 #[cfg(test)]
 pub(crate) mod scratch;
 
-/// How long connecting and the exchange of preambles may take together, in milliseconds.
-pub const CONNECT_MS: u64 = 5_000;
 /// Messages that may wait for the daemon to read them.
 pub const OUT_COUNT_MAX: usize = 1 << 16;
 /// Bytes that are encoded ahead, and a message.
@@ -341,189 +340,6 @@ pub async fn connect_bare(dir: &RuntimeDir) -> Result<UnixStream, LinkError> {
                 }
             },
         }
-    }
-}
-
-/// Why there is no connection, or none any more.
-#[derive(Debug)]
-pub enum LinkError {
-    /// The runtime directory cannot be used.
-    RuntimeDir(RuntimeDirError),
-    /// No daemon listens.
-    NoDaemon {
-        /// Where.
-        socket: PathBuf,
-    },
-    /// No daemon runs, and none could be started.
-    Start(StartError),
-    /// The daemon of another machine cannot be reached.
-    Remote(RemoteError),
-    /// The system refused the connection.
-    Connect {
-        /// To where.
-        socket: PathBuf,
-        /// Why.
-        source: io::Error,
-    },
-    /// Something listens but does not say who it is.
-    Silent {
-        /// Where.
-        socket: PathBuf,
-    },
-    /// Something listens that is no `apexd`.
-    NotApexd {
-        /// Where.
-        socket: PathBuf,
-    },
-    /// The daemon is of another version.
-    Mismatch {
-        /// What this program speaks.
-        ours: Preamble,
-        /// What the daemon speaks.
-        theirs: Preamble,
-    },
-    /// The connection ended; with the error of a write that failed before, if any.
-    Closed(Option<io::Error>),
-    /// The system ended the connection.
-    Io(io::Error),
-    /// The daemon sent bytes that are no message.
-    Wire(WireError),
-    /// The daemon did not go on with a session for now; says why.
-    Refused(ErrorMessage),
-    /// The daemon does not read.
-    Stalled {
-        /// How many messages wait for it.
-        count: usize,
-    },
-}
-
-impl LinkError {
-    /// Returns whether no later try can do better.
-    #[must_use]
-    pub const fn is_final(&self) -> bool {
-        matches!(
-            self,
-            Self::Mismatch { .. } | Self::Remote(RemoteError::Mismatch { .. })
-        )
-    }
-
-    /// Returns what the user can do about it, where there is something.
-    #[must_use]
-    pub fn hint(&self) -> Option<String> {
-        match self {
-            Self::RuntimeDir(error) => Some(error.hint()),
-            Self::Start(error) => Some(error.hint()),
-            Self::Remote(error) => error.hint(),
-            Self::NoDaemon { .. } => {
-                Some("start it with `apex`, or with `apex new NAME` if you do not need a UI".into())
-            }
-            Self::Mismatch { .. } => Some(
-                "use the apex that matches the running daemon to save your changes and stop it, \
-                 then try again"
-                    .into(),
-            ),
-            Self::Silent { .. } | Self::Stalled { .. } => Some(
-                "apexd may be suspended or stuck; see apexd.log in the directory of its socket"
-                    .into(),
-            ),
-            Self::NotApexd { socket } => Some(format!(
-                "stop the program that is listening there, then remove {}",
-                socket.display()
-            )),
-            Self::Closed(_) | Self::Wire(_) => {
-                Some("for the cause, see apexd.log in the directory of the daemon's socket".into())
-            }
-            Self::Connect { .. } | Self::Io(_) | Self::Refused(_) => None,
-        }
-    }
-}
-
-impl fmt::Display for LinkError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::RuntimeDir(error) => fmt::Display::fmt(error, f),
-            Self::Start(error) => fmt::Display::fmt(error, f),
-            Self::Remote(error) => fmt::Display::fmt(error, f),
-            Self::NoDaemon { socket } => {
-                write!(
-                    f,
-                    "no daemon is running (nothing is listening at {})",
-                    socket.display()
-                )
-            }
-            Self::Connect { socket, .. } => write!(f, "cannot connect to {}", socket.display()),
-            Self::Silent { socket } => write!(
-                f,
-                "the daemon at {} did not respond within {CONNECT_MS} ms",
-                socket.display()
-            ),
-            Self::NotApexd { socket } => {
-                write!(
-                    f,
-                    "the program listening at {} is not apexd",
-                    socket.display()
-                )
-            }
-            Self::Mismatch { ours, theirs } => {
-                write!(
-                    f,
-                    "versions differ: the running daemon is {theirs}, this program is {ours}"
-                )
-            }
-            Self::Closed(_) => f.write_str("the connection to the daemon was closed"),
-            Self::Io(_) => f.write_str("the connection to the daemon failed"),
-            Self::Wire(_) => f.write_str("the daemon sent an invalid message"),
-            Self::Refused(error) => fmt::Display::fmt(error, f),
-            Self::Stalled { count } => {
-                write!(
-                    f,
-                    "the daemon has stopped reading; {count} messages are waiting to be sent"
-                )
-            }
-        }
-    }
-}
-
-impl std::error::Error for LinkError {
-    fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
-        match self {
-            Self::RuntimeDir(error) => error.source(),
-            Self::Start(error) => error.source(),
-            Self::Remote(error) => error.source(),
-            Self::Connect { source, .. } | Self::Io(source) => Some(source),
-            Self::Closed(source) => source.as_ref().map(|source| source as _),
-            Self::Wire(source) => Some(source),
-            Self::NoDaemon { .. }
-            | Self::Silent { .. }
-            | Self::NotApexd { .. }
-            | Self::Mismatch { .. }
-            | Self::Refused(_)
-            | Self::Stalled { .. } => None,
-        }
-    }
-}
-
-impl From<RuntimeDirError> for LinkError {
-    fn from(error: RuntimeDirError) -> Self {
-        Self::RuntimeDir(error)
-    }
-}
-
-impl From<StartError> for LinkError {
-    fn from(error: StartError) -> Self {
-        Self::Start(error)
-    }
-}
-
-impl From<RemoteError> for LinkError {
-    fn from(error: RemoteError) -> Self {
-        Self::Remote(error)
-    }
-}
-
-impl From<WireError> for LinkError {
-    fn from(error: WireError) -> Self {
-        Self::Wire(error)
     }
 }
 

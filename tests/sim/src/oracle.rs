@@ -5,6 +5,7 @@
 
 pub(crate) mod desk;
 pub(crate) mod ends;
+mod failure;
 pub(crate) mod kept;
 pub(crate) mod logs;
 pub(crate) mod named;
@@ -13,29 +14,14 @@ pub(crate) mod told;
 pub(crate) mod typed;
 pub(crate) mod views;
 
-use std::fmt;
-
 use self::desk::Desk;
+pub use self::failure::Failure;
+pub(crate) use self::failure::hold;
 use self::kept::Disk;
 use self::logs::Logs;
 use self::named::Named;
 use self::told::Told;
 use self::typed::Typed;
-
-/// What an oracle found.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Failure {
-    /// Which oracle, with the invariant that it watches.
-    pub oracle: &'static str,
-    /// What it saw.
-    pub words: String,
-}
-
-impl fmt::Display for Failure {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.oracle, self.words)
-    }
-}
 
 /// All oracles of a world, and what the first of them found.
 #[derive(Debug, Default)]
@@ -58,17 +44,4 @@ impl Oracles {
             self.failure = Some(failure);
         }
     }
-}
-
-/// Fails if a claim does not hold.
-pub(crate) fn hold(
-    claim: bool,
-    oracle: &'static str,
-    words: impl FnOnce() -> String,
-) -> Result<(), Failure> {
-    if claim {
-        return Ok(());
-    }
-    let words = words();
-    Err(Failure { oracle, words })
 }

@@ -10,10 +10,10 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
-use super::PATIENCE;
-
+/// How long nothing may happen before a test has failed.
+pub const PATIENCE: Duration = Duration::from_secs(60);
 const COMPONENT_CACHE: &str = "cache/apex/components";
 
 /// The directories; gone when dropped, and the daemon with them.

@@ -33,7 +33,7 @@ pub fn is_ordinary(test: &str) -> bool {
         .output();
     let ended = match ended {
         Err(error) if error.kind() == std::io::ErrorKind::PermissionDenied => {
-            super::skip("the user nobody cannot run the tests from this directory");
+            super::skipped::skip("the user nobody cannot run the tests from this directory");
             return false;
         }
         ended => ended.unwrap(),

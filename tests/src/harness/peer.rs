@@ -21,8 +21,7 @@ use apex_core::replica::client::{Client, ClientEvent};
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 
-use super::PATIENCE;
-use super::home::{Home, text};
+use super::home::{Home, PATIENCE, text};
 
 /// A connection without manners.
 #[derive(Debug)]

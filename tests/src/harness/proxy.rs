@@ -13,8 +13,7 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard};
 use apex_core::protocol::v2::{ClientMessage, ServerMessage};
 use apex_core::protocol::wire::{Frames, Preamble, PreambleReader};
 
-use super::PATIENCE;
-use super::home::Home;
+use super::home::{Home, PATIENCE};
 
 /// Which way something passes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -7,8 +7,7 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard};
 use portable_pty::{Child, CommandBuilder, MasterPty, PtySize, native_pty_system};
 use rustix::process::{Pid, Signal, kill_process};
 
-use super::PATIENCE;
-use super::home::{Home, program};
+use super::home::{Home, PATIENCE, program};
 use super::screen::Screen;
 
 /// Cells across.

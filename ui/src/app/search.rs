@@ -18,8 +18,8 @@ use super::overlay::{Overlay, Response};
 use super::scroll::{Reveal, reveal};
 use super::workspace::{NO_FOCUS, Workspace};
 use crate::input::Action;
+use crate::input::event::Named;
 use crate::input::key::UserInput;
-use crate::input::named::Named;
 use crate::view::Entry;
 
 /// The longest selection, in characters, that is offered as a query.

@@ -3,7 +3,6 @@
 use std::fmt;
 
 use apex_core::ids::SERVER;
-use apex_core::model::entry::AttachmentKind;
 use apex_core::model::registry::RegistryOp;
 use apex_core::protocol::v2::{BufferInfo, SessionInfo};
 use serde::Serialize;
@@ -11,7 +10,7 @@ use serde::Serialize;
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
 use crate::cli::output::{Output, table};
-use crate::cli::status::warn_of_damage;
+use crate::cli::status::{kind_name, warn_of_damage};
 
 /// Lists the sessions with their clients and modified buffers, and warns about damaged state.
 #[derive(Debug, clap::Args)]
@@ -180,13 +179,6 @@ impl<'a> BufferJson<'a> {
     }
 }
 
-pub(super) const fn kind_name(kind: AttachmentKind) -> &'static str {
-    match kind {
-        AttachmentKind::Ui => "ui",
-        AttachmentKind::Tool => "tool",
-    }
-}
-
 fn sessions_text(sessions: &[SessionInfo]) -> String {
     let mut text = String::new();
     for session in sessions {
@@ -252,6 +244,7 @@ fn count(number: u64, noun: &str) -> String {
 mod tests {
     use super::*;
     use apex_core::ids::{AttachmentId, BufferId, SessionId, Version};
+    use apex_core::model::entry::AttachmentKind;
 
     fn sessions() -> Vec<SessionInfo> {
         let id = SessionId("00000000-0000-0000-0000-000000000007".parse().unwrap());

@@ -1,5 +1,6 @@
 //! `apex status`: how the daemon, its sessions and its tools do.
 
+use apex_core::model::entry::AttachmentKind;
 use apex_core::protocol::v2::{
     Answer, AttachmentFigures, Figures, Latencies, Query, SessionFigures, ToolInfo,
 };
@@ -7,7 +8,6 @@ use serde::Serialize;
 
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
-use crate::cli::ls::kind_name;
 use crate::cli::output::{Output, complain, table};
 use crate::cli::tools::ToolJson;
 
@@ -202,11 +202,17 @@ fn tools_text(tools: &[ToolInfo]) -> String {
     table(&rows)
 }
 
+pub(super) const fn kind_name(kind: AttachmentKind) -> &'static str {
+    match kind {
+        AttachmentKind::Ui => "ui",
+        AttachmentKind::Tool => "tool",
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use apex_core::ids::{AttachmentId, SessionId};
-    use apex_core::model::entry::AttachmentKind;
     use apex_core::protocol::v2::QueueFigures;
 
     fn figures() -> Figures {

@@ -3,7 +3,7 @@
 use apex_core::model::term::mode;
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
-use super::{Button, MouseKind};
+use super::event::{Button, MouseKind};
 
 /// Returns the bytes of a key for a program with these modes; none for a key that has none.
 #[must_use]

@@ -5,9 +5,9 @@ use std::fmt;
 
 use crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
 
-use super::keymap::Keymap;
-use super::named::Named;
-use super::{Action, Input, Mouse, action, encode, key_name, prefix};
+use super::defaults::{action, key_name, prefix};
+use super::encode;
+use super::event::{Action, Input, Mouse, Named};
 
 /// A key without its modifiers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -200,14 +200,6 @@ impl UserInput {
             Input::Paste(text) => Some(Self::Paste(text)),
             Input::Resize(_) | Input::Keyboard(_) => None,
         }
-    }
-
-    /// Replaces a key with its binding. An unbound key gives `None`.
-    pub(crate) fn resolve(self, keymap: &Keymap) -> Option<Self> {
-        let Self::Key(key) = self else {
-            return Some(self);
-        };
-        keymap.resolve(key, |_| None)
     }
 
     /// Returns the command line that the input runs.

@@ -7,9 +7,10 @@ use crossterm::event::KeyEvent;
 use serde::Deserialize;
 use toml::Spanned;
 
+use super::defaults::BINDINGS;
+use super::event::Input;
 use super::key::{Code, Key, UserInput};
 use super::named::{self, ACTIONS, Definition};
-use super::{BINDINGS, Input};
 use crate::config;
 
 static DEFAULTS: LazyLock<Vec<Entry>> = LazyLock::new(|| {
@@ -155,6 +156,16 @@ impl Keymap {
             }
         }
         text
+    }
+}
+
+impl UserInput {
+    /// Replaces a key with its binding. An unbound key gives `None`.
+    pub(crate) fn resolve(self, keymap: &Keymap) -> Option<Self> {
+        let Self::Key(key) = self else {
+            return Some(self);
+        };
+        keymap.resolve(key, |_| None)
     }
 }
 

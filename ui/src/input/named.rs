@@ -1,33 +1,7 @@
 //! Every action that a key can be bound to, by name.
 
+use super::event::{Action, Button, Direction, Erase, Motion, Named};
 use super::key::UserInput;
-use super::{Action, Button, Direction, Erase, Motion};
-
-/// An action of the UI beyond those in [`Action`], which is public and so cannot grow.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Named {
-    NextMatch,
-    PreviousMatch,
-    Replace,
-    ToggleRegex,
-    SelectNext,
-    GoToLine,
-    MatchingBracket,
-    JumpBack,
-    JumpForward,
-    Indent,
-    Outdent,
-    ToggleComment,
-    MoveLineUp,
-    MoveLineDown,
-    DuplicateLine,
-    ScrollPageUp,
-    ScrollPageDown,
-    PreviousPrompt,
-    NextPrompt,
-    SendNextKey,
-    CopyMode,
-}
 
 #[derive(Debug)]
 pub(crate) struct Definition {

@@ -9,23 +9,22 @@
 
 use std::env;
 use std::ffi::OsString;
-use std::fmt;
 use std::io::{self, Write as _};
 use std::os::fd::OwnedFd;
 use std::process::{ExitStatus, Stdio};
-use std::str::FromStr;
 use std::time::Duration;
 
-use apex_core::protocol::wire::{Preamble, WireError};
+use apex_core::protocol::wire::WireError;
 use tokio::io::AsyncReadExt as _;
 use tokio::net::UnixStream;
 use tokio::process::{Child, ChildStderr, Command};
 use tokio::time::timeout;
 
+pub use super::destination::Destination;
+pub use super::error::RemoteError;
+use super::error::SSH_CONNECT_MS;
 use super::{Link, LinkError};
 
-/// How long ssh may take behind a screen until apexd has said who it is, in milliseconds.
-const CONNECT_MS: u64 = 60_000;
 /// How long ssh may take to end once it is of no use, in milliseconds.
 const END_MS: u64 = 1_000;
 /// Most lines that an error shows of what was printed in place of a first frame.
@@ -59,28 +58,6 @@ const OVERRIDES: [(&str, &str); 7] = [
         "-oForkAfterAuthentication=no",
     ),
 ];
-
-/// `[USER@]HOST`, or whatever else ssh takes for one.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Destination(String);
-
-impl FromStr for Destination {
-    type Err = &'static str;
-
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        // ssh would take it for an option, and there are options that run programs.
-        if text.is_empty() || text.starts_with('-') {
-            return Err("expected [USER@]HOST, which cannot start with `-`");
-        }
-        Ok(Self(text.to_owned()))
-    }
-}
-
-impl fmt::Display for Destination {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
-    }
-}
 
 /// The way to the daemon of another machine.
 #[derive(Clone, Debug)]
@@ -194,7 +171,7 @@ impl Remote {
         if self.is_attended {
             return opening.await;
         }
-        let opened = timeout(Duration::from_millis(CONNECT_MS), opening).await;
+        let opened = timeout(Duration::from_millis(SSH_CONNECT_MS), opening).await;
         opened.unwrap_or_else(|_| {
             Err(LinkError::Remote(RemoteError::Silent {
                 destination: self.destination.clone(),
@@ -279,128 +256,6 @@ fn lines(bytes: &[u8]) -> Vec<String> {
     let mut lines: Vec<String> = lines.filter(|line: &String| !line.is_empty()).collect();
     let skipped = lines.len().saturating_sub(LINE_COUNT_MAX);
     lines.split_off(skipped)
-}
-
-/// Why there is no connection to the daemon of another machine.
-#[derive(Debug)]
-pub enum RemoteError {
-    /// The system did not start ssh.
-    Spawn {
-        /// The program.
-        program: OsString,
-        /// Why.
-        source: io::Error,
-    },
-    /// There is no `apex` there.
-    NoApex {
-        /// Where.
-        destination: Destination,
-    },
-    /// ssh ended, or printed something else, before apexd said who it is.
-    Ended {
-        /// To where.
-        destination: Destination,
-        /// How it ended; none when it had to be ended.
-        status: Option<ExitStatus>,
-        /// The reason that it gave, unless the user has seen it.
-        reason: Option<String>,
-        /// What was printed in place of a first frame: its last lines.
-        printed: Vec<String>,
-    },
-    /// apexd did not say who it is in time.
-    Silent {
-        /// Where.
-        destination: Destination,
-    },
-    /// The daemon there is of another version.
-    Mismatch {
-        /// Where.
-        destination: Destination,
-        /// What this program speaks.
-        ours: Preamble,
-        /// What the daemon speaks.
-        theirs: Preamble,
-    },
-}
-
-impl RemoteError {
-    /// Returns what the user can do about it, where there is something.
-    #[must_use]
-    pub fn hint(&self) -> Option<String> {
-        match self {
-            Self::Spawn { .. } => {
-                Some("install OpenSSH, or set APEX_SSH to the path of ssh".into())
-            }
-            Self::NoApex { destination } => Some(format!(
-                "install apex and apexd there, so that `ssh {destination} apex --version` works"
-            )),
-            Self::Mismatch { destination, .. } => Some(format!(
-                "install the same version here and on {destination}, and stop any older apexd \
-                 running there"
-            )),
-            Self::Ended { .. } | Self::Silent { .. } => None,
-        }
-    }
-}
-
-impl fmt::Display for RemoteError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Spawn { program, .. } => write!(f, "cannot start {}", program.display()),
-            Self::NoApex { destination } => write!(f, "apex was not found on {destination}"),
-            Self::Ended {
-                destination,
-                status,
-                reason,
-                printed,
-            } => {
-                match (reason, status) {
-                    (Some(reason), _) => f.write_str(reason)?,
-                    (None, Some(status)) => write!(
-                        f,
-                        "cannot connect to apexd on {destination}: ssh exited ({status})"
-                    )?,
-                    (None, None) => write!(
-                        f,
-                        "the program that responded on {destination} is not apexd"
-                    )?,
-                }
-                if !printed.is_empty() {
-                    f.write_str("; it printed:")?;
-                }
-                printed
-                    .iter()
-                    .try_for_each(|line| write!(f, "\n    {line}"))
-            }
-            Self::Silent { destination } => {
-                let seconds = CONNECT_MS / 1_000;
-                write!(
-                    f,
-                    "apexd on {destination} did not respond within {seconds} s"
-                )
-            }
-            Self::Mismatch {
-                destination,
-                ours,
-                theirs,
-            } => write!(
-                f,
-                "versions differ: the daemon on {destination} is {theirs}, this program is {ours}"
-            ),
-        }
-    }
-}
-
-impl std::error::Error for RemoteError {
-    fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
-        match self {
-            Self::Spawn { source, .. } => Some(source),
-            Self::NoApex { .. }
-            | Self::Ended { .. }
-            | Self::Silent { .. }
-            | Self::Mismatch { .. } => None,
-        }
-    }
 }
 
 #[cfg(test)]

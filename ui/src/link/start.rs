@@ -8,18 +8,19 @@
 //! 3. It says `ready SOCKET` on standard output when the socket listens, so that nobody polls for
 //!    that; only the loser of the race does, since the winner reports to somebody else.
 
+use std::env;
 use std::fs::{File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::process::{ExitStatus, Output, Stdio};
 use std::time::Duration;
-use std::{env, fmt};
 
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::{Child, Command};
 use tokio::time::{sleep, timeout};
 
+pub use crate::link::error::StartError;
 use crate::link::runtime::RuntimeDir;
 use crate::link::{Link, LinkError};
 
@@ -233,112 +234,6 @@ fn is_locked(path: &Path) -> bool {
         return false;
     };
     file.try_lock_shared().is_err()
-}
-
-/// Why the daemon could not be started.
-#[derive(Debug)]
-pub enum StartError {
-    /// The program is not where it should be.
-    NoProgram {
-        /// Where it was looked for.
-        program: PathBuf,
-    },
-    /// The system does not say which program this is, or from where it runs.
-    Surroundings(io::Error),
-    /// Its log cannot be written.
-    Log {
-        /// The log.
-        path: PathBuf,
-        /// Why.
-        source: io::Error,
-    },
-    /// The system did not start it.
-    Spawn {
-        /// The program.
-        program: PathBuf,
-        /// Why.
-        source: io::Error,
-    },
-    /// It ended, and no other one runs.
-    Ended {
-        /// How.
-        status: ExitStatus,
-        /// Its last words.
-        lines: Vec<String>,
-        /// The file that has all of them.
-        log: PathBuf,
-    },
-    /// It runs but does not listen in time.
-    NotReady {
-        /// Where it should.
-        socket: PathBuf,
-        /// Its last words.
-        lines: Vec<String>,
-        /// The file that has all of them.
-        log: PathBuf,
-    },
-}
-
-impl StartError {
-    /// Returns what the user can do about it.
-    #[must_use]
-    pub fn hint(&self) -> String {
-        match self {
-            Self::NoProgram { .. } | Self::Spawn { .. } => {
-                "install apexd in the same directory as apex, or set APEXD to its path".into()
-            }
-            Self::Surroundings(_) => "set APEXD to the path of apexd".into(),
-            Self::Log { .. } => {
-                "check the free space and permissions there, or set APEX_RUNTIME_DIR".into()
-            }
-            Self::Ended { log, .. } | Self::NotReady { log, .. } => {
-                format!("full log: {}", log.display())
-            }
-        }
-    }
-}
-
-impl fmt::Display for StartError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (lines, what) = match self {
-            Self::NoProgram { program } => {
-                return write!(
-                    f,
-                    "cannot start the daemon: {} does not exist",
-                    program.display()
-                );
-            }
-            Self::Surroundings(_) => return f.write_str("cannot find the apexd executable"),
-            Self::Log { path, .. } => {
-                return write!(f, "cannot write the daemon's log {}", path.display());
-            }
-            Self::Spawn { program, .. } => {
-                return write!(f, "cannot start the daemon {}", program.display());
-            }
-            Self::Ended { status, lines, .. } => (lines, format!("the daemon exited ({status})")),
-            Self::NotReady { socket, lines, .. } => (
-                lines,
-                format!("the daemon is not listening at {}", socket.display()),
-            ),
-        };
-        f.write_str(&what)?;
-        if lines.is_empty() {
-            return f.write_str(" and logged nothing");
-        }
-        f.write_str("; it logged:")?;
-        lines.iter().try_for_each(|line| write!(f, "\n    {line}"))
-    }
-}
-
-impl std::error::Error for StartError {
-    fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
-        match self {
-            Self::Surroundings(source) | Self::Log { source, .. } | Self::Spawn { source, .. } => {
-                Some(source)
-            }
-            Self::NoProgram { .. } | Self::Ended { .. } | Self::NotReady { .. } => None,
-        }
-    }
 }
 
 #[cfg(test)]

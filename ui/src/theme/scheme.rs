@@ -5,8 +5,9 @@ use std::rc::Rc;
 
 use apex_core::model::term::{Colour, Style, attribute};
 
+use super::depth::Depth;
 use super::rgb::{self, Rgb};
-use super::{Depth, Mark, Role, Surface, Tone};
+use super::role::{Mark, Role, Surface, Tone};
 
 /// The part of a cell's style that one theme entry sets.
 #[derive(Clone, Copy, Debug, Default)]

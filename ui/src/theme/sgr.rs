@@ -2,7 +2,7 @@
 
 use apex_core::model::term::{Colour, Style, attribute};
 
-use super::Depth;
+use super::depth::Depth;
 use super::rgb::nearest;
 
 const UNDERLINES: u16 =

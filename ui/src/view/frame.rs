@@ -11,8 +11,8 @@ use apex_core::text::Span;
 use super::grid::Grid;
 use super::metrics::Options;
 use super::painter::Painter;
+use super::scene::{Entry, Extras, Scene, Status};
 use super::text::Painted;
-use super::{Entry, Extras, Scene, Status};
 use crate::layout::Screen;
 
 /// A grid, and what it was painted from.

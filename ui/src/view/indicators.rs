@@ -7,7 +7,8 @@ use apex_core::text::Span;
 use unicode_width::UnicodeWidthStr as _;
 
 use super::grid::Grid;
-use super::{Extras, Scene, margins, metrics, view_of};
+use super::scene::{Extras, Scene, view_of};
+use super::{margins, metrics};
 use crate::layout::{ColumnArea, Rect};
 use crate::theme::{Role, Surface};
 

@@ -1,6 +1,6 @@
 //! Where each view's text starts and how it wraps. Painting and the mouse share these rules.
 
-use apex_core::ids::ViewId;
+use apex_core::ids::{BufferId, ViewId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 use apex_core::model::preset;
@@ -10,8 +10,10 @@ use apex_core::text::Span;
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
 use crate::layout::Rect;
-use crate::layout::wrap::Flow;
+use crate::layout::wrap::{Flow, Shape};
 
+/// Cells between tab stops where no setting says otherwise; acme's.
+pub const TAB_DEFAULT: u16 = 4;
 /// The most rows that a tag may take.
 const TAG_ROWS_MAX: u16 = 5;
 /// How much of a tag is searched for the name, in code points.
@@ -70,7 +72,7 @@ impl Options {
     pub(crate) fn flow(self, state: &State, view: ViewId, area: Rect) -> Option<Flow<'_>> {
         let id = state.buffer_of(view)?;
         let buffer = state.buffer(id)?;
-        let shape = super::shape(state, (id, buffer), area);
+        let shape = shape(state, (id, buffer), area);
         let elided = match view {
             ViewId::Tag(window) if self.has_trim && self.expanded != Some(view) => {
                 let is_file = file(state, ViewId::Body(window)).is_some();
@@ -104,6 +106,25 @@ impl Options {
         let has_position = self.has_trim && file(state, ViewId::Body(view.window()?)).is_some();
         let count = u16::try_from(rows.len()).ok()? + u16::from(has_position && is_crowded);
         Some(count.min(TAG_ROWS_MAX))
+    }
+}
+
+/// Returns how a text is laid out: that of a terminal as its program thinks it is, whatever room
+/// there is.
+#[must_use]
+pub fn shape(state: &State, (id, buffer): (BufferId, &Buffer), area: Rect) -> Shape {
+    if let Some(term) = state.term(id.term()) {
+        return Shape {
+            width: term.columns,
+            tab: TAB_DEFAULT,
+            is_of_cells: true,
+        };
+    }
+    let tab = apex_core::editing::indent::tab_width(buffer);
+    Shape {
+        width: area.width.max(1),
+        tab: tab.clamp(1, 64),
+        is_of_cells: false,
     }
 }
 

@@ -2,8 +2,8 @@
 
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
-use super::Entry;
 use super::grid::Grid;
+use super::scene::Entry;
 use crate::layout::Rect;
 use crate::layout::wrap::spelled;
 use crate::theme::{Role, Surface};

@@ -4,9 +4,11 @@ use apex_core::ids::ViewId;
 use apex_core::model::entry::BufferKind;
 use unicode_width::UnicodeWidthStr as _;
 
+use super::expected::Expected;
 use super::grid::Grid;
+use super::scene::{Extras, Scene, is_dirty, spans_of, view_of};
 use super::text::{Key, Painted, TextView};
-use super::{Expected, Extras, Scene, indicators, is_dirty, overlays, spans_of, view_of};
+use super::{indicators, overlays};
 use crate::layout::{ColumnArea, Rect, WindowArea};
 use crate::theme::{Role, Surface};
 

@@ -10,8 +10,8 @@ use apex_core::model::decoration::{Kind, Layer, Severity};
 use apex_core::model::term::Styles;
 use apex_core::text::{Span, Text};
 
-use super::Sweep;
 use super::grid::Looks;
+use super::scene::Sweep;
 use crate::layout::wrap::{Glyph, Shown};
 use crate::theme::{Mark, Role, Surface, Tone};
 

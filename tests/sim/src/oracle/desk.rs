@@ -8,8 +8,8 @@ use apex_core::model::entry::{MetaOp, Op};
 use apex_core::model::state::State;
 use apex_core::protocol::wire;
 
+use super::failure::{Failure, hold};
 use super::logs::Logs;
-use super::{Failure, hold};
 
 const TOLD: &str = "what is answered is in the metalog";
 const SAME: &str = "the metalog says what is set and whose it is (3, 4)";

@@ -7,8 +7,8 @@ use apex_core::model::entry::Body;
 use apex_core::model::state::State;
 use apex_core::protocol::v2::ShardHash;
 
+use super::failure::{Failure, hold};
 use super::logs::Logs;
-use super::{Failure, hold};
 
 const SAME: &str = "replicas are the same (3)";
 const LED: &str = "every shard has a leader who is there";

@@ -10,7 +10,7 @@ use apex_core::log::Record;
 use apex_core::model::entry::{MetaOp, Op};
 use apex_core::protocol::v2::ServerMessage;
 
-use super::{Failure, hold};
+use super::failure::{Failure, hold};
 
 const PROMISED: &str = "what is promised is on the disk (6)";
 const RESERVED: &str = "a number is reserved before its use";

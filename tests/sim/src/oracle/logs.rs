@@ -9,8 +9,8 @@ use apex_core::model::entry::{AttachmentKind, ChainHash, MetaOp, Op};
 use apex_core::protocol::v2::{AckMark, Mark, ServerMessage};
 use apex_core::protocol::wire;
 
+use super::failure::{Failure, hold};
 use super::kept::Heads;
-use super::{Failure, hold};
 
 const ORDER: &str = "logs have no gaps";
 const FENCE: &str = "one attachment appends under an epoch (5)";

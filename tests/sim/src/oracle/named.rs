@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use apex_core::ids::BufferId;
 use apex_core::model::state::State;
 
-use super::{Failure, hold};
+use super::failure::{Failure, hold};
 
 const KEPT: &str = "a name that was given is not lost (8)";
 

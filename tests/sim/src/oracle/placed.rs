@@ -7,9 +7,9 @@ use apex_core::model::entry::{BufferKind, BufferOp, LayoutOp, Op};
 use apex_core::model::state::State;
 use apex_core::protocol::wire;
 
+use super::failure::{Failure, hold};
 use super::logs::Logs;
 use super::typed::Typed;
-use super::{Failure, hold};
 
 const PLACED: &str = "windows stand where the log says (3, 4)";
 const SEEN: &str = "what was typed is in sight (8)";

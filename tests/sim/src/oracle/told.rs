@@ -9,7 +9,7 @@ use apex_core::model::entry::{BufferOp, MetaOp, Op};
 use apex_core::model::proposal::{Change, Outcome, Proposal, Refusal};
 use apex_core::protocol::wire;
 
-use super::{Failure, hold};
+use super::failure::{Failure, hold};
 
 const TRUE: &str = "what an author is told is true";
 const ONCE: &str = "a proposal is applied at most once";

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use apex_core::ids::{AttachmentId, GroupId, ProposalId, WindowId};
 
-use super::{Failure, hold};
+use super::failure::{Failure, hold};
 use crate::random::Random;
 
 const KEPT: &str = "nothing typed is lost (8)";

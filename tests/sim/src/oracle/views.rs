@@ -5,7 +5,7 @@ use apex_core::model::buffer::View;
 use apex_core::model::proposal::{Change, Proposal};
 use apex_core::replica::node::Node;
 
-use super::{Failure, hold};
+use super::failure::{Failure, hold};
 
 const MOVED: &str = "edits move views (3)";
 

@@ -1,8 +1,6 @@
 //! What only the host can do, on files in memory. It decides nothing about the session.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use apex_core::ids::{AttachmentId, BufferId, Epoch, ProposalId, Shard, Version};
+use apex_core::ids::{AttachmentId, BufferId, ProposalId, Shard, Version};
 use apex_core::model::entry::{BufferKind, BufferOp, SaveCause, Saved};
 use apex_core::model::proposal::{Change, Outcome};
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, PipeInput};
@@ -10,6 +8,7 @@ use apex_core::replica::authority::{Asker, HostRequest};
 use apex_core::text::edit::{self, Splice};
 use apex_core::text::{Span, Text};
 
+use super::jobs::{Job, Opener, Purpose, Put};
 use super::{Event, World};
 use crate::oracle::hold;
 use crate::plan::Kind;
@@ -20,91 +19,6 @@ const PUT_TRIES_MAX: u32 = 60;
 const FENCED: &str = "a file is written under a current fence (16)";
 /// Bytes of a file that are read at a time.
 const PIECE_LEN: usize = 900;
-
-/// A file that is to be written.
-#[derive(Clone, Debug)]
-struct Put {
-    asker: Asker,
-    buffer: BufferId,
-    version: Version,
-    epoch: Epoch,
-    cause: SaveCause,
-    tries: u32,
-}
-
-/// Something that the host is about to do.
-#[derive(Clone, Debug)]
-enum Job {
-    Put(Put),
-    Get(Asker, BufferId),
-    /// A file was looked for.
-    Found(Vec<Opener>, String),
-    /// The next piece of a file.
-    Load(BufferId, String),
-    /// A command has said something.
-    Output(String),
-    /// A command has read a part of a text, and says this.
-    Piped(Asker, String),
-}
-
-/// Who wants a file to be opened.
-#[derive(Clone, Copy, Debug)]
-enum Opener {
-    Asker(Asker),
-    Show,
-}
-
-/// What a proposal of the daemon was for.
-#[derive(Clone, Debug)]
-enum Purpose {
-    /// Reading a file again.
-    Got(Asker, BufferId, String),
-    Other,
-}
-
-/// The host's own books.
-#[derive(Debug)]
-pub(super) struct Host {
-    files: BTreeMap<String, String>,
-    jobs: BTreeMap<u64, Job>,
-    last_job: u64,
-    loading: BTreeMap<BufferId, Vec<Opener>>,
-    purposes: BTreeMap<ProposalId, Purpose>,
-    random: Random,
-}
-
-impl Host {
-    pub(super) fn new(random: &mut Random) -> Self {
-        let mut files = BTreeMap::new();
-        for i in 0..6 {
-            let lines = random.below([3, 40, 200][i % 3]);
-            let text: String = (0..lines)
-                .map(|line| format!("file {i} line {line}\n"))
-                .collect();
-            files.insert(format!("/w/f{i}"), text);
-        }
-        Self {
-            files,
-            jobs: BTreeMap::new(),
-            last_job: 0,
-            loading: BTreeMap::new(),
-            purposes: BTreeMap::new(),
-            random: Random::new(random.next()),
-        }
-    }
-
-    /// Returns all characters that are in files.
-    pub(super) fn chars(&self) -> BTreeSet<char> {
-        self.files.values().flat_map(|text| text.chars()).collect()
-    }
-
-    /// The daemon ends: its files stay, and nothing that it was about to do is done.
-    pub(super) fn end(&mut self) {
-        self.jobs.clear();
-        self.loading.clear();
-        self.purposes.clear();
-    }
-}
 
 impl World {
     fn begin_job(&mut self, job: Job) {

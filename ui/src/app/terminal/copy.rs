@@ -5,8 +5,8 @@ use apex_core::text::Span;
 
 use crate::app::clipboard::Clipboard;
 use crate::app::workspace::Workspace;
+use crate::input::event::Named;
 use crate::input::key::UserInput;
-use crate::input::named::Named;
 use crate::input::{Action, Motion};
 
 pub(crate) const HINT: &str = "copy mode: / search, v select, y copy, q quit";

@@ -4,7 +4,8 @@ use apex_core::model::term::Term;
 use apex_core::text::Text;
 use unicode_segmentation::UnicodeSegmentation as _;
 
-use super::{Glyph, Row, Shape, Shown, layout, screen, segment_start};
+use super::rows::{Glyph, Row, Shape, Shown, layout, segment_start};
+use super::screen;
 
 /// A word is cut instead of moved to the next row if this many of its characters fit.
 const WORD_COUNT_MAX: usize = 24;

@@ -10,7 +10,7 @@ use apex_core::model::entry::TermLine;
 use apex_core::model::term::Term;
 use apex_core::text::cluster;
 
-use super::{Glyph, Row, Shown};
+use super::rows::{Glyph, Row, Shown};
 
 /// Visits the rows from the one that holds `from`, until `visit` returns false. Returns the last.
 pub(super) fn walk(term: &Term, from: u64, visit: &mut dyn FnMut(&Row) -> bool) -> Row {

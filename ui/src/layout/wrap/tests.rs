@@ -1,5 +1,7 @@
 //! Rows, widths and positions, on texts that have hurt other editors.
 
+use apex_core::text::cluster;
+
 use super::*;
 
 const SHAPE: Shape = Shape {

@@ -1,0 +1,423 @@
+//! Glyphs, rows, and the loop that breaks a text into them.
+
+use std::rc::Rc;
+
+use apex_core::text::lines::BOM;
+use apex_core::text::{Text, cluster, escaped_byte};
+use unicode_segmentation::UnicodeSegmentation;
+use unicode_width::UnicodeWidthChar;
+
+/// Code points after which a line is broken whatever its width.
+pub const SEGMENT_COUNT: u64 = 1 << 14;
+
+/// How a text is laid out.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Shape {
+    /// Cells in a row; at least 1.
+    pub width: u16,
+    /// Cells between tab stops; at least 1.
+    pub tab: u16,
+    /// Whether the text is a terminal's, where characters without a width take no cells.
+    pub is_of_cells: bool,
+}
+
+/// How a cluster is shown.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Shown {
+    /// One character, as it is.
+    Char(char),
+    /// Several code points that make one character.
+    Cluster(Rc<str>),
+    /// Blanks up to the next tab stop.
+    Tab,
+    /// The end of the line: no cell.
+    Newline,
+    /// Something the terminal must not see, spelled out.
+    Spelled(Rc<str>),
+    /// A byte that is not UTF-8, spelled out.
+    Byte(u8),
+}
+
+/// One cluster in a row.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Glyph {
+    /// Where it is in the text.
+    pub q: u64,
+    /// How many code points it has.
+    pub count: u32,
+    /// Its first cell in the row.
+    pub column: u16,
+    /// Its cells; 0 for a newline.
+    pub width: u16,
+    /// How it is shown.
+    pub shown: Shown,
+}
+
+/// One visual row.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Row {
+    /// Where it begins in the text.
+    pub start: u64,
+    /// Where the next row begins; the end of the text for the last.
+    pub end: u64,
+    /// Its clusters, left to right.
+    pub glyphs: Vec<Glyph>,
+    /// Whether no row follows.
+    pub is_last: bool,
+}
+
+impl Row {
+    /// Returns whether the position is shown in this row; a row break belongs to the next row.
+    #[must_use]
+    pub const fn holds(&self, q: u64) -> bool {
+        q >= self.start && (q < self.end || self.is_last && q == self.end)
+    }
+
+    /// Returns the cell of a position in this row; the cell after its text for the end.
+    #[must_use]
+    pub fn column_of(&self, q: u64) -> u16 {
+        let index = self
+            .glyphs
+            .partition_point(|glyph| glyph.q + u64::from(glyph.count) <= q);
+        match self.glyphs.get(index) {
+            Some(glyph) => glyph.column,
+            None => self
+                .glyphs
+                .last()
+                .map_or(0, |glyph| glyph.column + glyph.width),
+        }
+    }
+
+    /// Returns the position nearest to a cell of this row.
+    #[must_use]
+    pub fn position_at(&self, column: u16) -> u64 {
+        for glyph in &self.glyphs {
+            if column < glyph.column + glyph.width || glyph.shown == Shown::Newline {
+                return glyph.q;
+            }
+        }
+        // Past the text of a wrapped row: its last cluster, because its end is in the next row.
+        match self.glyphs.last() {
+            Some(last) if !self.is_last => last.q,
+            _ => self.end,
+        }
+    }
+}
+
+impl Shape {
+    /// Returns after how many code points a line is broken whatever its width. A terminal knows no
+    /// such break: there it is where a row of narrow characters ends anyway.
+    fn segment_count(self) -> u64 {
+        let width = u64::from(self.width.max(1));
+        if self.is_of_cells {
+            (SEGMENT_COUNT / width).max(1) * width
+        } else {
+            SEGMENT_COUNT
+        }
+    }
+}
+
+/// Returns the latest position at or before `q` at which layout may start.
+pub(super) fn segment_start(text: &Text, q: u64, shape: Shape) -> u64 {
+    let (line, count) = (text.line_start(text.line_of(q)), shape.segment_count());
+    let start = line + (q - line) / count * count;
+    if start > line && text.is_inside_crlf(start) {
+        start - count
+    } else {
+        start
+    }
+}
+
+/// Code points one after another, read from the pieces of a text: a printable ASCII character
+/// costs a look at two bytes.
+struct Source<'t, I: Iterator<Item = &'t str>> {
+    piece: &'t str,
+    at: usize,
+    rest: I,
+}
+
+impl<'t, I: Iterator<Item = &'t str>> Source<'t, I> {
+    /// Returns the next byte, with the piece that it is in at hand.
+    fn byte(&mut self) -> Option<u8> {
+        loop {
+            if let Some(byte) = self.piece.as_bytes().get(self.at) {
+                return Some(*byte);
+            }
+            self.piece = self.rest.next()?;
+            self.at = 0;
+        }
+    }
+
+    fn peek(&mut self) -> Option<char> {
+        let byte = self.byte()?;
+        if byte.is_ascii() {
+            return Some(char::from(byte));
+        }
+        self.piece[self.at..].chars().next()
+    }
+
+    /// Returns whether a line ending comes next. A CRLF is never split between pieces.
+    fn is_at_newline(&mut self) -> bool {
+        self.byte() == Some(b'\n') || self.piece[self.at..].starts_with("\r\n")
+    }
+
+    fn next(&mut self) -> Option<char> {
+        let c = self.peek()?;
+        self.at += c.len_utf8();
+        Some(c)
+    }
+}
+
+/// Lays out row after row.
+pub(super) struct Rows<'t, I: Iterator<Item = &'t str>> {
+    source: Source<'t, I>,
+    /// Position of the next code point of `source`.
+    q: u64,
+    /// A cluster that did not fit into the row before.
+    pub(super) held: Option<Glyph>,
+    /// Where the next forced break is.
+    break_at: u64,
+    /// A position that no row extends past.
+    pub(super) stop_at: u64,
+    shape: Shape,
+    pub(super) keeps_glyphs: bool,
+}
+
+/// Starts to lay out at a row start.
+pub(super) fn layout(text: &Text, from: u64, shape: Shape) -> Rows<'_, impl Iterator<Item = &str>> {
+    let from = from.min(text.len());
+    let break_at = segment_start(text, from, shape) + shape.segment_count();
+    let shape = Shape {
+        width: shape.width.max(1),
+        tab: shape.tab.max(1),
+        ..shape
+    };
+    let rest = text.chunks_from(from);
+    let source = Source {
+        piece: "",
+        at: 0,
+        rest,
+    };
+    Rows {
+        source,
+        q: from,
+        held: None,
+        break_at,
+        stop_at: u64::MAX,
+        shape,
+        keeps_glyphs: true,
+    }
+}
+
+impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
+    /// Returns where the next cluster is.
+    pub(super) fn at(&self) -> u64 {
+        self.held.as_ref().map_or(self.q, |glyph| glyph.q)
+    }
+
+    /// Lays out the next row. Returns whether it ended because the next cluster did not fit.
+    pub(super) fn fill_row(&mut self, row: &mut Row) -> bool {
+        let start = self.at();
+        if start == self.break_at {
+            self.break_at += self.shape.segment_count();
+        }
+        self.break_at = self.break_at.min(self.stop_at);
+        row.start = start;
+        row.is_last = false;
+        row.glyphs.clear();
+        if self.q == 0 && self.source.peek() == Some(BOM) {
+            self.source.next();
+            self.q = 1;
+        }
+        let (mut column, mut has_overflowed) = (0, false);
+        while self.at() != self.break_at {
+            if self.held.is_none() && self.take_ascii(row, &mut column) {
+                continue;
+            }
+            let is_full = column >= self.shape.width;
+            if self.held.is_none() {
+                if self.source.byte().is_none() {
+                    // A full last row has a row after it, where typing goes on.
+                    row.is_last = !is_full;
+                    break;
+                }
+                if is_full && !self.source.is_at_newline() {
+                    has_overflowed = true;
+                    break;
+                }
+            }
+            let room = self.shape.width - column;
+            let Some(mut glyph) = self.held.take().or_else(|| self.next_glyph(column)) else {
+                break;
+            };
+            if glyph.width > room && column > 0 {
+                self.held = Some(glyph);
+                break;
+            }
+            glyph.column = column;
+            glyph.width = glyph.width.min(room);
+            column += glyph.width;
+            let is_newline = glyph.shown == Shown::Newline;
+            if self.keeps_glyphs {
+                row.glyphs.push(glyph);
+            }
+            if is_newline {
+                break;
+            }
+        }
+        row.end = self.at();
+        has_overflowed || self.held.is_some()
+    }
+
+    /// Takes printable ASCII characters that stand alone, up to the end of the row, of the segment
+    /// or of the piece. Returns whether there were any.
+    fn take_ascii(&mut self, row: &mut Row, column: &mut u16) -> bool {
+        if self.source.byte().is_none() {
+            return false;
+        }
+        let room = usize::from(self.shape.width - *column);
+        let room = room.min(usize::try_from(self.break_at - self.q).unwrap_or(usize::MAX));
+        let bytes = &self.source.piece.as_bytes()[self.source.at..];
+        let is_plain = |byte: &u8| matches!(byte, b' '..=b'~');
+        let run = bytes
+            .iter()
+            .take(room)
+            .take_while(|byte| is_plain(byte))
+            .count();
+        // What follows the last one may join it.
+        let is_certain = bytes.get(run).is_some_and(u8::is_ascii);
+        let count = if is_certain {
+            run
+        } else {
+            run.saturating_sub(1)
+        };
+        if self.keeps_glyphs {
+            let places = (self.q..).zip(*column..);
+            row.glyphs.extend(
+                bytes[..count]
+                    .iter()
+                    .zip(places)
+                    .map(|(byte, (q, column))| Glyph {
+                        q,
+                        count: 1,
+                        column,
+                        width: 1,
+                        shown: Shown::Char(char::from(*byte)),
+                    }),
+            );
+        }
+        *column += u16::try_from(count).unwrap_or(0);
+        self.q += count as u64;
+        self.source.at += count;
+        count > 0
+    }
+
+    /// Takes the next cluster, as if it stood at a column.
+    fn next_glyph(&mut self, column: u16) -> Option<Glyph> {
+        let q = self.q;
+        let (mut first, mut count) = (self.source.next()?, 1);
+        if first == '\r' && self.source.byte() == Some(b'\n') {
+            (first, count) = (self.source.next()?, 2);
+        }
+        self.q += u64::from(count);
+        let (width, shown) = match first {
+            ' '..='~' if self.source.peek().is_none_or(|next| next.is_ascii()) => {
+                (1, Shown::Char(first))
+            }
+            '\n' => {
+                self.break_at = self.q + self.shape.segment_count();
+                (0, Shown::Newline)
+            }
+            '\t' => {
+                let tab = self.shape.tab;
+                (
+                    (tab - column % tab).min(self.shape.width - column),
+                    Shown::Tab,
+                )
+            }
+            // A terminal has no raw bytes, so there this is a character.
+            _ if self.shape.is_of_cells && escaped_byte(first).is_some() => {
+                return Some(self.gather(first, q));
+            }
+            _ => match spell(first) {
+                Some(spelled) => spelled,
+                None => return Some(self.gather(first, q)),
+            },
+        };
+        Some(Glyph {
+            q,
+            count,
+            column,
+            width,
+            shown,
+        })
+    }
+
+    /// Gathers the code points that join `first`, which was taken already.
+    fn gather(&mut self, first: char, q: u64) -> Glyph {
+        let extends = if self.shape.is_of_cells {
+            cluster::extends_cell
+        } else {
+            cluster::extends
+        };
+        let mut cluster = String::from(first);
+        let mut count = 1;
+        while let Some(next) = self.source.peek() {
+            if self.q >= self.break_at || escaped_byte(next).is_some() || !extends(&cluster, next) {
+                break;
+            }
+            cluster.push(next);
+            let _next = self.source.next();
+            self.q += 1;
+            count += 1;
+        }
+        let width = cluster::width(&cluster);
+        let shown = if count == 1 {
+            Shown::Char(first)
+        } else {
+            Shown::Cluster(Rc::from(cluster))
+        };
+        Glyph {
+            q,
+            count,
+            column: 0,
+            width,
+            shown,
+        }
+    }
+}
+
+/// Returns a line with its control characters and raw bytes spelled out as in a body.
+pub(crate) fn spelled(line: &str) -> String {
+    let cluster = |cluster: &str| {
+        if cluster.starts_with(|c| spell(c).is_none()) {
+            return cluster.to_owned();
+        }
+        let forms = cluster.chars().map(|c| match spell(c) {
+            Some((_, Shown::Byte(byte))) => format!("\\x{byte:02X}"),
+            Some((_, Shown::Spelled(form))) => form.to_string(),
+            _ => c.to_string(),
+        });
+        forms.collect()
+    };
+    line.graphemes(true).map(cluster).collect()
+}
+
+/// Returns the form of a code point that a terminal must not or cannot show as it is.
+fn spell(c: char) -> Option<(u16, Shown)> {
+    if let Some(byte) = escaped_byte(c) {
+        return Some((4, Shown::Byte(byte)));
+    }
+    let spelled = match c {
+        '\0'..='\u{1f}' => format!("^{}", char::from_u32(u32::from(c) ^ 0x40).unwrap_or('?')),
+        '\u{7f}' => String::from("^?"),
+        _ => match c.width() {
+            None | Some(0) => format!("\\u{:04x}", u32::from(c)),
+            Some(_) => return None,
+        },
+    };
+    Some((
+        u16::try_from(spelled.len()).unwrap_or(2),
+        Shown::Spelled(Rc::from(spelled)),
+    ))
+}

@@ -1,0 +1,110 @@
+//! The inputs of a frame.
+
+use std::collections::BTreeMap;
+
+use apex_core::ids::{Version, ViewId};
+use apex_core::model::buffer::{Buffer, View};
+use apex_core::model::state::State;
+use apex_core::replica::node::decorations::Store;
+use apex_core::text::Span;
+
+use super::expected::Expected;
+use super::grid::Looks;
+use super::metrics::Options;
+use crate::layout::Screen;
+use crate::theme::Mark;
+
+/// A sweep of the second or third button, as far as it has come.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Sweep {
+    /// Over which text.
+    pub view: ViewId,
+    /// What it covers.
+    pub at: Span,
+    /// [`Mark::Executing`] or [`Mark::Looking`].
+    pub mark: Mark,
+}
+
+/// What the top row says at its right end.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Status {
+    /// The words.
+    pub text: String,
+    /// Whether something is wrong.
+    pub is_alarm: bool,
+}
+
+/// What the user types in the top row.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Entry {
+    /// The words.
+    pub text: String,
+    /// How many bytes of them are before the cursor.
+    pub at: usize,
+    /// What is said behind them.
+    pub hint: String,
+}
+
+/// All that the view shows.
+#[derive(Debug)]
+pub struct Scene<'a> {
+    /// The session.
+    pub state: &'a State,
+    /// Where things are.
+    pub screen: &'a Screen,
+    /// The selections and origins that are this user's own while somebody else leads.
+    pub local: &'a BTreeMap<ViewId, View>,
+    /// Which view has the keyboard.
+    pub focus: Option<ViewId>,
+    /// A sweep in progress.
+    pub sweep: Option<Sweep>,
+    /// What the top row says.
+    pub status: &'a Status,
+    /// What is typed there, while something is.
+    pub entry: Option<&'a Entry>,
+    /// The looks of all grids so far.
+    pub looks: &'a Looks,
+    /// What was typed into a program that did not show it yet.
+    pub expected: Option<Expected<'a>>,
+    /// The version of each text whose end was in sight last.
+    pub seen: &'a BTreeMap<ViewId, Version>,
+    /// Several selections of one view's text, in order; the last is also the view's own.
+    pub selections: Option<(ViewId, &'a [Span])>,
+}
+
+/// The inputs of a frame besides its [`Scene`].
+#[derive(Debug, Default)]
+pub(crate) struct Extras<'a> {
+    pub(crate) options: Options,
+    pub(crate) decorations: Option<&'a Store>,
+    /// The terminal view that shows the editor's cursor instead of its program's.
+    pub(crate) copying: Option<ViewId>,
+    /// The search matches in one view, sorted and disjoint.
+    pub(crate) matches: Option<(ViewId, &'a [Span])>,
+}
+
+/// Returns whether a window on this buffer shows that it is modified.
+#[must_use]
+pub fn is_dirty(buffer: &Buffer) -> bool {
+    buffer.is_unsaved()
+}
+
+/// Returns a view's selection and origin: the user's own ones while watching.
+#[must_use]
+pub fn view_of(scene: &Scene<'_>, buffer: &Buffer, id: ViewId) -> View {
+    let len = buffer.text().len();
+    match scene.local.get(&id) {
+        Some(local) => View {
+            dot: local.dot.clamped(len),
+            origin: local.origin.min(len),
+        },
+        None => buffer.view(id).unwrap_or_default(),
+    }
+}
+
+/// Returns the spans if they belong to this view.
+pub(super) fn spans_of(spans: Option<(ViewId, &[Span])>, id: ViewId) -> &[Span] {
+    spans
+        .filter(|(view, _)| *view == id)
+        .map_or(&[], |(_, spans)| spans)
+}
