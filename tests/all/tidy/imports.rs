@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Source, code};
+use super::{Source, code, without_tests};
 
 /// Expands a use tree such as `a::{b, c::{d, e}}` into paths.
 fn expand(tree: &str) -> Vec<String> {
@@ -24,12 +24,35 @@ fn expand(tree: &str) -> Vec<String> {
     paths
 }
 
+/// Returns the paths in `use` items, and those elsewhere that start with `crate` or `super`.
+fn imports(text: &str) -> Vec<String> {
+    let mut paths = Vec::new();
+    let mut lines = without_tests(text).lines().map(str::trim);
+    while let Some(line) = lines.next() {
+        let is_use = line.starts_with("use ") || line.starts_with("pub") && line.contains(" use ");
+        if is_use && let Some((_, start)) = line.split_once("use ") {
+            let mut tree = start.to_owned();
+            while !tree.contains(';') {
+                tree += lines.next().unwrap_or(";");
+            }
+            paths.extend(expand(tree.split(';').next().unwrap_or_default()));
+        } else if !line.starts_with("//") {
+            // A visibility names a module without depending on it.
+            let line = line.replace("pub(in ", "_");
+            let words = line.split(|c: char| !c.is_alphanumeric() && !"_:".contains(c));
+            let is_path = |word: &&str| word.starts_with("crate::") || word.starts_with("super::");
+            paths.extend(words.filter(is_path).map(str::to_owned));
+        }
+    }
+    paths
+}
+
 /// Returns the file, without `.rs`, that an import in `module` refers to.
 fn resolve(module: &str, import: &str, modules: &BTreeSet<&str>) -> Option<String> {
     let mut path: Vec<&str> = module.split('/').collect();
     for segment in import.split("::") {
         match segment {
-            "crate" => path.truncate(2),
+            "crate" => path.truncate(path.iter().rposition(|name| *name == "src")? + 1),
             "super" => path.truncate(path.len() - 1),
             "self" => {}
             name => path.push(name),
@@ -50,19 +73,9 @@ fn cyclic_modules(sources: &[Source]) -> Vec<&str> {
     let mut graph = BTreeMap::new();
     for source in sources {
         let module = source.path.trim_end_matches(".rs");
-        let starts = ["\nuse ", "\npub use ", ") use "];
-        let trees = starts
-            .into_iter()
-            .flat_map(|start| source.text.split(start).skip(1));
-        let imports = trees
-            .filter_map(|rest| rest.split(';').next())
-            .flat_map(expand);
-        graph.insert(
-            module,
-            imports
-                .filter_map(|import| resolve(module, &import, &modules))
-                .collect::<Vec<_>>(),
-        );
+        let imports = imports(&source.text).into_iter();
+        let used = imports.filter_map(|import| resolve(module, &import, &modules));
+        graph.insert(module, used.collect::<Vec<_>>());
     }
     let is_cyclic = |start: &&str| {
         let (mut seen, mut open) = (BTreeSet::new(), vec![*start]);
@@ -81,35 +94,30 @@ fn cyclic_modules(sources: &[Source]) -> Vec<&str> {
 
 fn product_code(prefix: &str) -> Vec<Source> {
     let mut sources = code("");
-    sources.retain(|source| source.path.starts_with(prefix) && !source.path.contains("/tests"));
+    sources.retain(|source| source.path.starts_with(prefix) && !source.is_test());
     assert!(!sources.is_empty(), "no files start with {prefix}");
     sources
 }
 
 #[test]
-fn a_cycle_through_grouped_imports_is_found() {
+fn a_cycle_through_grouped_imports_and_inline_paths_is_found() {
     let files = [
-        ("a", "super::{b::{X, Y}, d}"),
-        ("b", "crate::c::Z"),
-        ("c", "super::a"),
-        ("d", "std::fmt"),
+        ("a", "use super::{\n    b::{X, Y},\n    d,\n};"),
+        ("b", "pub(crate) use crate::c::Z;"),
+        ("c", "fn f() { super::a::g() }"),
+        ("d", "/// [`crate::a`]\npub(in crate::a) struct S;"),
     ];
-    let sources = files.map(|(name, import)| Source {
+    let sources = files.map(|(name, text)| Source {
         path: format!("x/src/{name}.rs"),
-        text: format!("\nuse {import};"),
+        text: text.to_owned(),
     });
     assert_eq!(cyclic_modules(&sources), ["x/src/a", "x/src/b", "x/src/c"]);
 }
 
 #[test]
-fn the_ui_model_has_no_import_cycles() {
-    assert_eq!(cyclic_modules(&product_code("ui/src/app")), [""; 0]);
-}
-
-#[test]
-fn the_modules_of_the_node_have_no_import_cycles() {
-    let mut sources = product_code("core/src/replica/node/");
-    sources.retain(|source| source.path.matches('/').count() == 3);
+fn no_crate_has_an_import_cycle() {
+    let mut sources = product_code("");
+    sources.retain(|source| source.path.contains("/src/") && !source.path.contains("/compat"));
     assert_eq!(cyclic_modules(&sources), [""; 0]);
 }
 
