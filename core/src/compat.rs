@@ -10,5 +10,6 @@ pub use crate::replica::private;
 pub use crate::sam::{address, command, regexp};
 pub use crate::text::{charset, edit, name};
 
+pub(crate) mod client;
 pub mod node;
 pub(crate) mod records;

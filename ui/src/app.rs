@@ -215,7 +215,7 @@ impl App {
                     .call_engine(&mut self.ws, |engine, env| engine.probed(env, probe, found));
             }
             Event::Rest => {
-                for event in ws.session.client.rest(&mut ws.session.outbox) {
+                for event in ws.session.client.do_idle_work(&mut ws.session.outbox) {
                     self.route_client_event(&event);
                 }
             }
@@ -595,7 +595,7 @@ impl App {
     /// Returns whether there is idle work for [`Event::Rest`].
     #[must_use]
     pub fn can_rest(&self) -> bool {
-        !self.ws.session.is_offline() && self.client().is_reading()
+        !self.ws.session.is_offline() && self.client().has_idle_work()
     }
 
     /// Returns when the front end should send [`Event::Due`].

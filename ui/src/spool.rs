@@ -75,7 +75,7 @@ impl Spool {
     /// # Errors
     /// The system refuses. That is told once, until the daemon keeps everything again.
     pub fn follow(&mut self, client: &Client, held: &HeldTexts) -> io::Result<()> {
-        if client.unkept_count() > 0 || !held.is_empty() {
+        if client.unsynced_count() > 0 || !held.is_empty() {
             if self.is_failed {
                 return Ok(());
             }

@@ -97,7 +97,7 @@ impl<'a> Env<'a> {
     }
 
     pub(super) fn is_offline(&self) -> bool {
-        matches!(&self.driver, Driver::Client(client) if client.is_away())
+        matches!(&self.driver, Driver::Client(client) if client.is_disconnected())
     }
 
     /// Returns whether the UI was started only to watch.

@@ -1,167 +1,111 @@
-//! One attachment's side of the protocol, sans-io: a node over a mirror, and what it says.
+//! The client's side of the protocol, without I/O. [`Client`] coordinates the types in the
+//! submodules, each of which owns one part of its state.
 //!
-//! 1. The node leads ahead of the daemon; [`Client::flush`] ships what it appended.
-//! 2. A lease that is asked for is given back behind the last entry: nothing is lost.
-//! 3. A lease that was reclaimed leaves a tail that did not arrive. The state cannot go back, so
-//!    the client asks for a fresh snapshot, and the tail is proposed to the new leader; what
-//!    conflicts goes to `+Recovered`. Nothing typed is dropped.
-//! 4. A connection that ended is followed by another one, on which the client comes back.
+//! A client leads ahead of the daemon: it applies its entries first and sends them later. If the
+//! daemon rejects them, it cannot roll back. It resyncs instead, which replaces its node with one
+//! built from a snapshot.
+//!
+//! # Typed text is never lost
+//!
+//! 1. An entry stays in the log until the daemon has synced it (`outbox`).
+//! 2. A requested lease is released only after the shard's last entry was sent (`leases`).
+//! 3. After a reconnection, everything unconfirmed is sent again (`connection`).
+//! 4. Before a snapshot replaces the node, the entries that it lacks are appended again or become
+//!    tails (`reconcile`).
+//! 5. A tail is proposed until it is in its buffer or in `+Recovered` (`tails`).
+//!
+//! # A proposal is applied at most once
+//!
+//! The daemon accepts a proposal's entries only from the leader that it is waiting for, and only
+//! once. The client adds these rules:
+//!
+//! 1. As the author, it resends a proposal under the same id, and reports `Retry` only when its own
+//!    replica is free of the proposal's entries (`proposals`).
+//! 2. As the leader, it repeats its outcome for a proposal that it has decided (`decisions`). After
+//!    a snapshot, the buffers recognize the proposal instead ([`Node::decide`]).
+//! 3. It sends a proposal's entries alone in one append, which is accepted or rejected whole.
+//! 4. It never recovers a proposal's rejected entries, because the next leader decides on that
+//!    proposal again (`reconcile`, `typed`).
 
-mod deciding;
+mod connection;
+mod continuity;
+mod decisions;
+mod event;
+mod leases;
 mod missed;
-mod rejoining;
+mod outbox;
+mod proposals;
+mod reconcile;
+mod shards;
 mod tails;
-mod undo;
-mod welcoming;
+mod typed;
 
-use alloc::boxed::Box;
-use alloc::collections::{BTreeMap, BTreeSet};
-use alloc::string::String;
+use alloc::collections::BTreeSet;
+use alloc::string::{String, ToString};
+use alloc::vec;
 use alloc::vec::Vec;
+use core::mem;
 
-use self::deciding::Deciding;
+use self::connection::{Connection, Progress};
+use self::continuity::{Continuity, Link};
+use self::decisions::{Decision, Decisions};
+pub use self::event::ClientEvent;
+use self::leases::{LeaseState, Leases, Reclaim};
 use self::missed::Missed;
-use self::rejoining::Unconfirmed;
-use self::tails::{Tail, has_own, own_after};
+use self::outbox::{Outbox, has_own, own_after, retain_unsynced};
+use self::proposals::Proposals;
+use self::reconcile::Reconciler;
+use self::shards::ShardChanges;
+use self::tails::{Resolution, Tails};
 pub use self::tails::{private_recovery, recovery};
-use super::node::Node;
-use super::node::decide::FollowUp;
-use super::node::marks::{Checker, Divergence, Pace, Verdict};
+use self::typed::Typed;
+use super::node::marks::{Checker, Verdict};
+use super::node::undoing::{Direction, Undone};
+use super::node::{Node, NodeError};
 use crate::bytes::Bytes;
-use crate::canary::{self, Canary};
-use crate::ids::{AttachmentId, BufferId, Incarnation, ProposalId, RequestId, SERVER, Seq, Shard};
-use crate::limits;
-use crate::log::{MirrorNotice, SharedRecord};
-use crate::model::entry::{AttachmentKind, ChainHash, MetaOp, Op};
-use crate::model::mru::MruMap;
-use crate::model::proposal::{Atomicity, Change, Outcome, Proposal};
-use crate::model::state::snapshot::SnapshotReader;
+use crate::ids::{AttachmentId, BufferId, ProposalId, RequestId, SERVER, Seq, Shard, ViewId};
+use crate::model::entry::{AttachmentKind, MetaOp, Op, Origin};
+use crate::model::proposal::{self, Atomicity, Change, Outcome, Proposal, Refusal};
+use crate::model::state::State;
 use crate::protocol::v2::{
-    AckMark, Answer, ClientMessage, ErrorCode, ErrorMessage, Hello, Query, ServerMessage,
-    SessionName, ShardHash, Welcome,
+    ClientMessage, ErrorCode, ErrorMessage, Hello, Resumed, ServerMessage, SessionName, ShardHash,
+    Takeover, Welcome,
 };
-use crate::text::edit::Splice;
 
-/// What happened that the owner of a client acts on.
-#[derive(Clone, Debug)]
-pub enum ClientEvent {
-    /// The node is there, or was replaced by a fresh one.
-    Welcome,
-    /// Entries of others were applied, or are in the snapshot that came in place of them.
-    Entries(Vec<SharedRecord>),
-    /// A request was answered.
-    Reply {
-        /// Which.
-        request: RequestId,
-        /// How.
-        answer: Result<Answer, ErrorMessage>,
-    },
-    /// A proposal of this client ended.
-    Decided {
-        /// Which.
-        id: ProposalId,
-        /// How.
-        outcome: Outcome,
-    },
-    /// What was typed into a buffer is not in the fresh state, and on its way to the new leader:
-    /// positions of the old text go back over this edit, by [`crate::text::edit::map_back`]. What the
-    /// new leader did since comes as entries behind this, then [`Self::Welcome`].
-    Overtaken {
-        /// Which buffer.
-        buffer: BufferId,
-        /// What was typed, in positions of the text before it.
-        splices: Vec<Splice>,
-    },
-    /// Leases came or went.
-    LeadershipChanged,
-    /// Typed text that was overtaken by another leader was found again: in the buffer or in
-    /// `+Recovered`, as the words say.
-    Recovered(String),
-    /// A proposal that this client accepted asks for something outside the logs.
-    FollowUp(FollowUp),
-    /// The daemon complains.
-    Error(ErrorMessage),
-    /// The client came back on a new connection and goes on with its replica. Requests that were
-    /// not answered before are not answered any more; proposals are. When the replica is a fresh
-    /// one, this is a [`Self::Welcome`] instead.
-    Resumed,
-    /// The replica differs from the daemon's: keep this. A fresh snapshot was asked for; told once
-    /// for each shard.
-    Diverged(Box<Divergence>),
-}
-
-/// One attachment's side of the protocol.
+/// One attachment's side of the protocol. Methods that take `out` append the messages to send.
 #[derive(Debug)]
-#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub struct Client {
-    hello: Hello,
     node: Option<Node>,
-    /// A snapshot on its way in, and how many of its bytes are to come.
-    incoming: Option<(Welcome, SnapshotReader, u64)>,
-    shipped: MruMap<Shard, Seq>,
-    acked: MruMap<Shard, Seq>,
-    /// Whether the daemon has a journal, as far as it is known.
-    has_journal: bool,
-    last_request: RequestId,
-    is_resyncing: bool,
-    /// Whether nothing is shipped, because there is no connection, or no answer on it yet.
-    is_away: bool,
-    /// Shards of which the daemon has other entries than it acknowledged; it said so when this
-    /// client came back, and a snapshot follows.
-    lost: Option<BTreeSet<Shard>>,
-    /// The shards of which it cannot tell: its log begins behind where this client stood.
-    unsure: BTreeSet<Shard>,
-    /// Where the logs of texts stood when this client came back: before its own entries, and before
-    /// those that others had appended behind them. Of these the daemon was not told.
-    untold: BTreeMap<BufferId, (Seq, Seq)>,
-    /// The run of the daemon before this one, when the last snapshot was the first of a run.
-    former_run: Option<Incarnation>,
-    unconfirmed: Unconfirmed,
-    deciding: Deciding,
-    /// The last entries before those that a reclaim left behind, until the fresh snapshot is there.
-    overtaken: BTreeMap<Shard, Seq>,
-    /// Tails that wait for the fresh snapshot, or for another try.
-    tails: Vec<Tail>,
-    /// Tails that were proposed.
-    proposed: BTreeMap<ProposalId, Tail>,
-    welcome: Option<Welcome>,
-    /// What others appended while a fresh snapshot was on its way.
-    missed: Missed,
-    /// The buffer that no tool gets.
-    kept: Option<BufferId>,
-    pace: Pace,
+    connection: Connection,
+    outbox: Outbox,
+    shards: ShardChanges,
+    leases: Leases,
+    proposals: Proposals,
+    decisions: Decisions,
+    tails: Tails,
     checker: Checker,
+    /// The events that the current call will return.
+    events: Vec<ClientEvent>,
+    last_request: RequestId,
     has_old_daemon: bool,
 }
 
 impl Client {
-    /// Returns a client that will say this hello.
+    /// Returns a client that will join a session with this hello.
     #[must_use]
     pub fn new(hello: Hello) -> Self {
         Self {
-            hello,
             node: None,
-            incoming: None,
-            shipped: MruMap::new(),
-            acked: MruMap::new(),
-            has_journal: false,
+            connection: Connection::new(hello),
+            outbox: Outbox::default(),
+            shards: ShardChanges::default(),
+            leases: Leases::default(),
+            proposals: Proposals::default(),
+            decisions: Decisions::default(),
+            tails: Tails::default(),
+            checker: Checker::default(),
+            events: Vec::new(),
             last_request: RequestId::new(0),
-            is_resyncing: false,
-            is_away: false,
-            lost: None,
-            unsure: BTreeSet::new(),
-            untold: BTreeMap::new(),
-            former_run: None,
-            unconfirmed: Unconfirmed::new(),
-            deciding: Deciding::new(),
-            overtaken: BTreeMap::new(),
-            tails: Vec::new(),
-            proposed: BTreeMap::new(),
-            welcome: None,
-            missed: Missed::new(),
-            kept: None,
-            pace: Pace::new(),
-            checker: Checker::new(),
             has_old_daemon: false,
         }
     }
@@ -169,28 +113,28 @@ impl Client {
     /// Returns the message that joins the session.
     #[must_use]
     pub fn hello(&self) -> ClientMessage {
-        ClientMessage::Hello(self.hello.clone())
+        ClientMessage::Hello(self.connection.hello())
     }
 
-    /// Returns what the daemon said at the last snapshot.
+    /// Returns the header of the last snapshot.
     #[must_use]
     pub const fn welcome(&self) -> Option<&Welcome> {
-        self.welcome.as_ref()
+        self.connection.welcome()
     }
 
-    /// Returns the node, once the snapshot is there.
+    /// Returns the node, once the first snapshot has arrived.
     #[must_use]
     pub const fn node(&self) -> Option<&Node> {
         self.node.as_ref()
     }
 
-    /// Returns the node, to lead with it. Ship what was appended with [`Self::flush`].
+    /// Returns the node for appending. Call [`Self::flush`] afterwards.
     pub const fn node_mut(&mut self) -> Option<&mut Node> {
         self.node.as_mut()
     }
 
     /// Gives a client that will never connect a state to paint. It leads nothing.
-    pub fn show_excerpt(&mut self, state: crate::model::state::State) {
+    pub fn show_excerpt(&mut self, state: State) {
         self.node = Some(Node::mirror(AttachmentId::new(u64::MAX), state, &[], 1));
     }
 
@@ -205,394 +149,421 @@ impl Client {
     /// Returns whether this client leads the layout, and so the session's windows.
     #[must_use]
     pub fn is_leading(&self) -> bool {
-        !self.is_resyncing
-            && self
-                .node
-                .as_ref()
-                .is_some_and(|node| node.leads(Shard::Layout))
+        self.valid_node().is_some_and(|n| n.leads(Shard::Layout))
     }
 
-    /// Returns who leads the layout.
+    /// Returns the layout's leader.
     #[must_use]
     pub fn leader(&self) -> AttachmentId {
-        let lease = self
-            .node
-            .as_ref()
-            .and_then(|node| node.log().lease(Shard::Layout));
+        let lease = self.node().and_then(|node| node.log.lease(Shard::Layout));
         lease.map_or(SERVER, |lease| lease.holder)
     }
 
-    /// Says which buffer the user is in: tools that ask for it do not get it.
-    pub const fn keep(&mut self, buffer: Option<BufferId>) {
-        self.kept = buffer;
+    /// Sets the buffer that the user is in. Its lease is not released to tools.
+    pub const fn reserve_buffer(&mut self, buffer: Option<BufferId>) {
+        self.leases.reserved = buffer;
     }
 
-    /// Returns a fresh request id.
+    /// Returns a new request id.
     pub const fn next_request(&mut self) -> RequestId {
         self.last_request = self.last_request.next();
         self.last_request
     }
 
-    /// Returns the message that asks for all shards; at once if `steal`.
+    /// Returns the message that requests all leases. With `steal`, they are reclaimed immediately.
     #[must_use]
     pub const fn take_over(steal: bool) -> ClientMessage {
-        ClientMessage::LeaseRequest {
-            shards: Vec::new(),
-            steal,
-        }
+        let shards = Vec::new();
+        ClientMessage::LeaseRequest { shards, steal }
     }
 
-    /// Returns the message that proposes changes, all or nothing, and the proposal's id.
+    /// Returns the id and message of a proposal whose changes are applied together or not at all.
     pub fn propose(&mut self, changes: Vec<Change>) -> Option<(ProposalId, ClientMessage)> {
-        self.propose_as(Atomicity::All, changes)
-    }
-
-    /// Returns the message that proposes changes for each buffer apart, and the proposal's id.
-    pub fn propose_each(&mut self, changes: Vec<Change>) -> Option<(ProposalId, ClientMessage)> {
-        self.propose_as(Atomicity::Each, changes)
-    }
-
-    fn propose_as(
-        &mut self,
-        atomicity: Atomicity,
-        changes: Vec<Change>,
-    ) -> Option<(ProposalId, ClientMessage)> {
         let node = self.node.as_mut()?;
-        let (author, id) = (node.attachment(), node.new_proposal());
-        let proposal = Proposal {
-            author,
-            id,
-            atomicity,
-            changes,
+        Some(self.proposals.submit(node, Atomicity::All, changes))
+    }
+
+    /// Like [`Self::propose`], but each buffer's changes are decided separately.
+    pub fn propose_each(&mut self, changes: Vec<Change>) -> Option<(ProposalId, ClientMessage)> {
+        let node = self.node.as_mut()?;
+        Some(self.proposals.submit(node, Atomicity::Each, changes))
+    }
+
+    /// Forgets a proposal whose message was never sent.
+    pub fn cancel_proposal(&mut self, id: ProposalId) {
+        self.proposals.remove(id);
+    }
+
+    /// Undoes or redoes a group like `Node::step`. For each of the group's buffers that has another
+    /// leader, it sends a separate proposal, so that one refusal does not block the others.
+    ///
+    /// # Errors
+    /// As [`Node::append`], or the client has not joined the session yet.
+    pub fn step(
+        &mut self,
+        view: ViewId,
+        direction: Direction,
+        out: &mut Vec<ClientMessage>,
+    ) -> Result<Undone, NodeError> {
+        let node = self.node_mut().ok_or(NodeError::Missing("the session"))?;
+        let mut undone = node.step(view, direction)?;
+        let Some(group) = undone.group else {
+            return Ok(undone);
         };
-        self.unconfirmed.ask(proposal.clone());
-        Some((id, ClientMessage::Propose(proposal)))
+        self.flush(out);
+        for &buffer in &undone.elsewhere {
+            let change = match direction {
+                Direction::Back => Change::Undo { buffer, group },
+                Direction::Forth => Change::Redo { buffer, group },
+            };
+            if let Some((id, message)) = self.propose(vec![change]) {
+                undone.proposed.push((id, buffer));
+                out.push(message);
+            }
+        }
+        Ok(undone)
     }
 
-    /// Forgets a proposal whose message is not said after all.
-    pub fn unpropose(&mut self, id: ProposalId) {
-        self.unconfirmed.answer(id);
-    }
-
-    /// Returns how many of its entries may still be lost, also of shards that it has given back
-    /// since: who leaves before there are none takes them along.
+    /// Returns the number of own entries that could still be lost if the client exited now,
+    /// including those of shards that it has released.
     #[must_use]
-    pub fn unkept_count(&self) -> usize {
+    pub fn unsynced_count(&self) -> usize {
         let Some(node) = &self.node else { return 0 };
         let count = |shard| own_after(node, shard, Seq::default()).count();
-        node.log().occupied_shards().map(count).sum()
+        node.log.occupied_shards().map(count).sum()
     }
 
-    /// Returns the last acknowledged entry of a shard, or the one before its first own.
-    fn acked_of(&self, shard: Shard) -> Seq {
-        let acked = self.acked.get(&shard).copied();
-        let first = || Some(first_of(self.node.as_ref()?, shard));
-        acked.or_else(first).unwrap_or_default()
+    /// Returns whether typed text may still have to reach a new leader. Until it has, the state
+    /// either lacks that text or has a version that nobody else has.
+    #[must_use]
+    pub fn is_recovering(&self) -> bool {
+        self.connection.is_resyncing()
+            || !self.tails.is_empty()
+            || self.node().is_some_and(Node::has_overtaken_names)
     }
 
-    /// Ships what the node made and appended since the last call.
+    /// Returns whether a proposal restores text that was typed here before a takeover.
+    #[must_use]
+    pub fn is_recovery(&self, origin: Origin) -> bool {
+        self.node().map(Node::attachment) == Some(origin.author)
+            && self.tails.is_proposed(origin.id)
+    }
+
+    /// Records that the connection is lost. The node keeps leading, but nothing is sent.
+    pub const fn lose_connection(&mut self) {
+        self.connection.disconnect();
+    }
+
+    /// Returns whether the connection is lost, or the daemon has not answered on the new one yet.
+    #[must_use]
+    pub const fn is_disconnected(&self) -> bool {
+        self.connection.is_disconnected()
+    }
+
+    /// Returns the hello for a new connection, which replaces the old one. [`ClientEvent::Resumed`]
+    /// or [`ClientEvent::Welcome`] follows. If the attachment has expired, the client joins as a new
+    /// one and recovers its unaccepted typing.
+    pub fn rejoin(&mut self) -> ClientMessage {
+        self.outbox.reconnect();
+        self.leases.forget_reclaims();
+        self.proposals.interrupt();
+        self.decisions.reconnect();
+        ClientMessage::Hello(self.connection.reconnect(self.node.as_ref()))
+    }
+
+    /// Returns whether a long buffer has to be hashed. If so, call [`Self::do_idle_work`] whenever
+    /// there is nothing else to do.
+    #[must_use]
+    pub fn has_idle_work(&self) -> bool {
+        let node = self.valid_node();
+        node.is_some_and(|node| self.checker.unread(node).is_some())
+    }
+
+    /// Hashes the next piece of a long buffer. After the last, compares the hash with the daemon's.
+    pub fn do_idle_work(&mut self, out: &mut Vec<ClientMessage>) -> Vec<ClientEvent> {
+        if let Some(mark) = self.node.as_mut().and_then(|node| self.checker.read(node)) {
+            self.check_hash(mark, out);
+        }
+        mem::take(&mut self.events)
+    }
+
+    /// Sends the node's new shards, entries and deletions, in that order.
     pub fn flush(&mut self, out: &mut Vec<ClientMessage>) {
-        if self.is_resyncing || self.is_away {
+        let Some(node) = self.node.as_mut().filter(|_| self.connection.is_ready()) else {
             return;
+        };
+        let (created, deleted) = self.shards.take_unsent(node);
+        out.extend(created.into_iter().map(ClientMessage::CreateShard));
+        self.outbox.send(node, &mut self.checker, out);
+        for shard in deleted {
+            self.outbox.remove(shard);
+            out.push(ClientMessage::DeleteShard(shard));
         }
-        let Some(node) = &mut self.node else { return };
-        let unshipped = core::mem::take(&mut node.unshipped);
-        let notices = node.log.take_notices();
-        for notice in &notices {
-            self.unconfirmed.say(*notice);
-            if let MirrorNotice::Created(shard) = notice {
-                out.push(ClientMessage::CreateShard(*shard));
-            }
-        }
-        let mut appends = Vec::new();
-        let mut len = 0;
-        for shard in unshipped {
-            let shipped = self.shipped.get(&shard).copied();
-            let after = shipped.unwrap_or_else(|| first_of(node, shard));
-            let mut entries = Vec::new();
-            for record in node.log.after(shard, after) {
-                if len + record.bytes.len() > limits::APPEND_LEN_MAX && len > 0 {
-                    if !entries.is_empty() {
-                        appends.push((shard, core::mem::take(&mut entries)));
-                    }
-                    out.push(ClientMessage::Append(core::mem::take(&mut appends)));
-                    len = 0;
-                }
-                len += record.bytes.len();
-                self.pace.note(shard, record.bytes.len());
-                self.shipped.insert(shard, record.entry.seq);
-                entries.push(record.bytes.clone());
-            }
-            if !entries.is_empty() {
-                appends.push((shard, entries));
-            }
-        }
-        if !appends.is_empty() {
-            let shards: Vec<Shard> = appends.iter().map(|(shard, _)| *shard).collect();
-            out.push(ClientMessage::Append(appends));
-            let marks = self.pace.due(node, shards);
-            if !marks.is_empty() {
-                self.checker.tell(&marks);
-                out.push(ClientMessage::HashMarks(marks));
-            }
-        }
-        for notice in notices {
-            if let MirrorNotice::Deleted(shard) = notice {
-                self.shipped.remove(&shard);
-                self.acked.remove(&shard);
-                self.pace.clear(shard);
-                out.push(ClientMessage::DeleteShard(shard));
-            }
-        }
-        if self.node.as_ref().is_some_and(Node::has_overtaken_names) {
-            self.retry(out);
+        if node.has_overtaken_names() {
+            self.propose_tails(out);
         }
     }
 
-    /// Takes a message of the daemon; appends what is to be said in return.
+    /// Handles a message from the daemon.
     pub fn receive(
         &mut self,
         message: ServerMessage,
         out: &mut Vec<ClientMessage>,
     ) -> Vec<ClientEvent> {
-        let mut events = Vec::new();
         match message {
-            ServerMessage::Welcome(welcome) => self.begin_snapshot(welcome, out, &mut events),
-            ServerMessage::Snapshot(piece) => self.take_piece(&piece, out, &mut events),
-            ServerMessage::Entries(entries) => self.take_entries(&entries, out, &mut events),
+            ServerMessage::Welcome(welcome) => {
+                let progress = self.connection.begin_snapshot(welcome);
+                self.on_snapshot(progress, out);
+            }
+            ServerMessage::Snapshot(piece) => {
+                let progress = self.connection.continue_snapshot(&piece);
+                self.on_snapshot(progress, out);
+            }
+            ServerMessage::Anew => self.connection.accept_resync(),
+            ServerMessage::Resumed(resumed) => self.on_resumed(&resumed, out),
+            ServerMessage::Entries(entries) => self.on_entries(&entries, out),
             ServerMessage::Acked(marks) => {
                 for mark in marks {
-                    self.take_ack(mark);
+                    self.outbox.acknowledge(self.node.as_mut(), mark);
                 }
             }
-            ServerMessage::Propose(proposal) => self.take_proposal(proposal, out, &mut events),
-            ServerMessage::ProposeResult { id, outcome } => {
-                self.take_result((id, outcome), out, &mut events);
+            ServerMessage::Propose(proposal) => {
+                self.decisions.enqueue(proposal);
+                self.decide_queued(out);
             }
+            ServerMessage::ProposeResult { id, outcome } => self.on_outcome(id, outcome, out),
             ServerMessage::Reply { request, answer } => {
-                events.push(ClientEvent::Reply { request, answer });
+                self.events.push(ClientEvent::Reply { request, answer });
             }
             ServerMessage::HashQuery(request) => {
-                let hashes = self.node.as_ref().map_or_else(Vec::new, hashes_of);
+                let hashes = self.node().map(hashes_of).unwrap_or_default();
                 out.push(ClientMessage::HashMark { request, hashes });
             }
-            ServerMessage::Error { error, shards } => {
-                self.take_error(error, &shards, out, &mut events);
-            }
-            ServerMessage::Pong(_) => {}
-            ServerMessage::Resumed(resumed) => self.take_resumed(resumed, out, &mut events),
-            ServerMessage::Anew => self.missed.is_heard = true,
-            // It is about no log; who has a clipboard takes it before.
-            ServerMessage::Copied { .. } => {}
             ServerMessage::HashMarks(marks) => {
                 for mark in marks {
-                    self.pace.clear(mark.shard);
-                    self.check(mark, out, &mut events);
+                    self.outbox.pace.clear(mark.shard);
+                    self.check_hash(mark, out);
                 }
             }
+            ServerMessage::Error { error, shards } => self.on_error(error, &shards, out),
+            // An owner that has a clipboard handles `Copied` itself.
+            ServerMessage::Pong(_) | ServerMessage::Copied { .. } => {}
         }
-        events
+        mem::take(&mut self.events)
     }
 
-    /// Gives back what this client was asked for while it could not answer.
-    fn answer_requests(&mut self, out: &mut Vec<ClientMessage>) {
-        let Some(node) = &self.node else { return };
-        let me = node.attachment();
-        let asked = node.log().held_by(me).filter_map(|(shard, _)| {
-            let by = node.log().lease(shard)?.pending.filter(|by| *by != me)?;
-            Some((shard, by))
-        });
-        for (shard, by) in asked.collect::<Vec<_>>() {
-            self.give(shard, by, out);
-        }
+    /// Returns the node, unless a resync is about to replace it.
+    fn valid_node(&self) -> Option<&Node> {
+        self.node().filter(|_| !self.connection.is_resyncing())
     }
 
-    /// Gives a shard back that a party asked for, behind its last entry. Returns whether it did.
-    fn give(&mut self, shard: Shard, by: AttachmentId, out: &mut Vec<ClientMessage>) -> bool {
-        if self.keeps(shard, by) || self.is_resyncing || self.is_away {
-            return false;
+    fn valid_node_mut(&mut self) -> Option<&mut Node> {
+        let is_valid = !self.connection.is_resyncing();
+        self.node.as_mut().filter(|_| is_valid)
+    }
+
+    fn on_snapshot(&mut self, progress: Progress, out: &mut Vec<ClientMessage>) {
+        let snapshot = match progress {
+            None => return,
+            Some(Err(error)) => return self.events.push(ClientEvent::Error(error)),
+            Some(Ok(snapshot)) => snapshot,
+        };
+        let welcome = &snapshot.welcome;
+        let counter = self.node().map_or(1, Node::counter);
+        let counter = counter.max(welcome.counter_floor);
+        let mut fresh = Node::mirror(welcome.attachment, snapshot.state, &welcome.marks, counter);
+        fresh.salt.mix(welcome.secret);
+        fresh.has_old_daemon = self.has_old_daemon;
+        if let Some(old) = self.node.take() {
+            self.carry_over(old, &mut fresh, snapshot.missed, &snapshot.continuity);
+            // This tells the daemon that later proposals are based on the snapshot.
+            let meta = welcome.marks.iter().filter(|m| m.shard == Shard::Meta);
+            out.push(ClientMessage::Ack(meta.map(|m| (m.shard, m.seq)).collect()));
         }
+        fresh.touched = fresh.state.buffers().map(|(id, _)| id).collect();
+        self.node = Some(fresh);
+        self.begin_leading();
+        self.events.push(ClientEvent::Welcome);
         self.flush(out);
-        let released = self
-            .node
-            .as_mut()
-            .and_then(|node| node.release_lease(shard));
-        if let Some(seq) = released {
-            out.push(ClientMessage::LeaseRelease { shard, seq });
+        self.proposals.resend(out);
+        self.propose_tails(out);
+        self.release_requested(out);
+        self.decide_queued(out);
+        for (id, outcome) in self.proposals.take_withheld() {
+            self.report_outcome(id, outcome, out);
         }
-        released.is_some()
     }
 
-    fn take_entries(
+    /// Saves everything from the old node that the snapshot lacks.
+    fn carry_over(
         &mut self,
-        entries: &[(Shard, Bytes)],
-        out: &mut Vec<ClientMessage>,
-        events: &mut Vec<ClientEvent>,
+        mut old: Node,
+        fresh: &mut Node,
+        missed: Missed,
+        continuity: &Continuity,
     ) {
-        let mut records = Vec::with_capacity(entries.len());
-        // The shards whose leases changed.
-        let mut moved = BTreeSet::new();
-        for (shard, bytes) in entries {
-            self.confirm(*shard, bytes);
-            let Some(node) = &mut self.node else { return };
-            if self.is_resyncing && *shard != Shard::Meta {
-                self.missed.push(*shard, bytes);
-                continue;
-            }
-            let was_leading = node.leads(*shard);
-            match node.follow(*shard, bytes) {
-                Ok(None) => {}
-                Ok(Some(record)) => {
-                    if let Op::Meta(op) = &record.entry.op {
-                        moved.extend(self.take_meta(op, out));
-                    } else {
-                        let seq = record.entry.seq;
-                        // The last entry before a grant that was heard of already.
-                        moved.extend((!was_leading && node.leads(*shard)).then_some(*shard));
-                        node.log.drop_others(*shard, node.attachment);
-                        // What the daemon appended before it granted the shard may come behind.
-                        if let Some(acked) = self.acked.get_mut(shard) {
-                            *acked = (*acked).max(seq);
-                        }
-                    }
-                    if let Some(mark) = self.checker.follow(&record) {
-                        self.check(mark, out, events);
-                    }
-                    records.push(record);
-                }
-                Err(error) => {
-                    let error = ErrorMessage::new(ErrorCode::Protocol, alloc::format!("{error}"));
-                    events.push(ClientEvent::Error(error));
-                    self.resync(out);
-                }
-            }
+        let retained = retain_unsynced(&old, fresh);
+        let missed = missed.into_records(&old, fresh);
+        fresh.learn(&missed);
+        self.shards.restart(&mut old, fresh, continuity);
+        let reconciler = Reconciler {
+            old: &old,
+            fresh,
+            continuity,
+            outbox: &self.outbox,
+            leases: &self.leases,
+            tails: &mut self.tails,
+        };
+        let forks = reconciler.run();
+        if continuity.link != Link::Connected {
+            self.proposals.clear_forked_bases(&forks);
         }
-        if let Some(node) = &mut self.node {
-            let head = node.log.mark(Shard::Meta).map(|mark| mark.seq);
-            node.log.compact(Shard::Meta, head.unwrap_or_default());
+        if old.attachment != fresh.attachment {
+            self.abandon_proposals();
         }
-        if !records.is_empty() {
-            events.push(ClientEvent::Entries(records));
+        // The owner maps its positions back over the tails, then forward over the missed entries.
+        self.tails.announce(&mut self.events);
+        if !missed.is_empty() {
+            self.events.push(ClientEvent::Entries(missed));
         }
-        if !moved.is_empty() {
-            let node = self.node.as_mut().filter(|_| !self.is_resyncing);
-            if !node.is_some_and(|node| node.adopt_new_shards(&moved)) {
-                self.begin_leading();
-                self.answer_requests(out);
-            }
-            events.push(ClientEvent::LeadershipChanged);
-        }
-        if self.mend_layout() || !moved.is_empty() {
-            self.flush(out);
-        }
-        self.retry(out);
+        self.outbox
+            .restart(&old, fresh, continuity.is_final, &retained);
+        self.shards.settle(fresh, continuity.is_final);
+        self.leases.forget_reclaims();
+        self.decisions.restart();
+        self.checker.restart(&fresh.state);
     }
 
-    /// Compares what the daemon computed of a shard with what this client did.
-    fn check(
-        &mut self,
-        mark: ShardHash,
-        out: &mut Vec<ClientMessage>,
-        events: &mut Vec<ClientEvent>,
-    ) {
-        let acked = self.acked_of(mark.shard);
-        let Some(node) = self.node.as_mut().filter(|_| !self.is_resyncing) else {
+    fn abandon_proposals(&mut self) {
+        self.tails.abandon(&mut self.proposals);
+        let why = "the connection was down for too long; check whether the request was carried out";
+        for id in self.proposals.abandon() {
+            let outcome = Err(Refusal::Refused(why.into()));
+            self.events.push(ClientEvent::Decided { id, outcome });
+        }
+    }
+
+    fn on_resumed(&mut self, resumed: &Resumed, out: &mut Vec<ClientMessage>) {
+        if !resumed.apart.is_empty() {
+            return self.connection.expect_snapshot(&resumed.apart);
+        }
+        let is_awaited = self.is_disconnected();
+        let Some(node) = self.node.as_mut().filter(|_| is_awaited) else {
             return;
         };
-        let is_settled = !has_own(node, mark.shard, acked);
-        if let Some(Verdict(divergence)) = self.checker.check(node, mark, is_settled) {
-            events.extend(divergence.map(ClientEvent::Diverged));
-            self.resync(out);
+        node.log.forget_releases(node.state.meta());
+        let deleted = self.shards.resume(node, &resumed.marks);
+        let different = self.outbox.resume(node, &resumed.marks);
+        let do_logs_match = different.iter().all(|shard| deleted.contains(shard));
+        self.connection.resume(do_logs_match, out);
+        if self.connection.is_ready() {
+            self.flush(out);
+            self.proposals.resend(out);
+            self.decide_queued(out);
+            self.propose_tails(out);
+            self.release_requested(out);
         }
+        self.events.push(ClientEvent::Resumed);
     }
 
-    /// Returns whether a mark waits for a long text to be read: [`Self::rest`] is to be called
-    /// while nothing else is to be done.
-    #[must_use]
-    pub fn is_reading(&self) -> bool {
-        let node = self.node.as_ref().filter(|_| !self.is_resyncing);
-        node.is_some_and(|node| self.checker.unread(node).is_some())
-    }
-
-    /// Reads what one moment allows of a text for which a mark waits, and compares it at the end.
-    pub fn rest(&mut self, out: &mut Vec<ClientMessage>) -> Vec<ClientEvent> {
-        let mut events = Vec::new();
-        let node = self.node.as_mut();
-        if let Some(mark) = node.and_then(|node| self.checker.read(node)) {
-            self.check(mark, out, &mut events);
-        }
-        events
-    }
-
-    /// Does what falls to a leader, when leases have come in entries or in a snapshot: views for
-    /// windows, and an end to what attachments owned that left.
-    fn begin_leading(&mut self) {
-        if let Some(node) = self.node.as_mut().filter(|_| !self.is_resyncing) {
-            let shards: Vec<Shard> = node.log.held_by(node.attachment).map(|(s, _)| s).collect();
-            for shard in shards {
-                if let Shard::Buffer(id) = shard {
-                    // It is led, so this does not fail.
-                    let _ = node.forget_gone(id).is_ok();
-                }
+    fn on_entries(&mut self, entries: &[(Shard, Bytes)], out: &mut Vec<ClientMessage>) {
+        let mut records = Vec::with_capacity(entries.len());
+        let mut moved_leases = BTreeSet::new();
+        for &(shard, ref bytes) in entries {
+            let Some(node) = &mut self.node else { return };
+            if self.connection.is_disconnected() {
+                self.outbox.acknowledge_echo(node, shard, bytes);
             }
-            // Only buffers that this node leads are mended, so a refusal cannot be.
-            let _ = node.mend_views().is_ok();
-            node.is_unmended = true;
+            if self.connection.is_resyncing() && shard != Shard::Meta {
+                self.connection.miss(shard, bytes);
+                continue;
+            }
+            let was_leading = node.leads(shard);
+            let record = match node.follow(shard, bytes) {
+                Ok(Some(record)) => record,
+                Ok(None) => continue,
+                Err(error) => {
+                    let error = ErrorMessage::new(ErrorCode::Protocol, error.to_string());
+                    self.events.push(ClientEvent::Error(error));
+                    self.connection.request_resync(out);
+                    continue;
+                }
+            };
+            if let Op::Meta(op) = &record.entry.op {
+                moved_leases.extend(self.on_meta(op, out));
+            } else {
+                // A grant takes effect only when the entries before it have arrived.
+                moved_leases.extend((!was_leading && node.leads(shard)).then_some(shard));
+                node.log.drop_others(shard, node.attachment);
+                self.outbox.skip(shard, record.entry.seq);
+            }
+            if let Some(mark) = self.checker.follow(&record) {
+                self.check_hash(mark, out);
+            }
+            records.push(record);
         }
-        self.mend_layout();
+        if let Some(node) = &mut self.node
+            && let Some(head) = node.log.mark(Shard::Meta)
+        {
+            node.log.compact(Shard::Meta, head.seq);
+        }
+        if !records.is_empty() {
+            self.events.push(ClientEvent::Entries(records));
+        }
+        if !moved_leases.is_empty() {
+            let node = self.valid_node_mut();
+            if !node.is_some_and(|node| node.adopt_new_shards(&moved_leases)) {
+                self.begin_leading();
+                self.release_requested(out);
+            }
+            self.events.push(ClientEvent::LeadershipChanged);
+        }
+        if self.repair_layout() || !moved_leases.is_empty() {
+            self.flush(out);
+        }
+        self.propose_tails(out);
     }
 
-    /// Returns whether there was anything to mend.
-    fn mend_layout(&mut self) -> bool {
-        let node = self.node.as_mut().filter(|_| !self.is_resyncing);
-        // Only with a layout that this node leads, so a refusal cannot be.
-        node.is_some_and(|node| node.mend_layout() == Ok(true))
-    }
-
-    /// Acts on a metalog entry. Returns the shard whose lease came or went.
-    fn take_meta(&mut self, op: &MetaOp, out: &mut Vec<ClientMessage>) -> Option<Shard> {
+    /// Reacts to a metalog entry that has been applied. Returns the shard whose lease has moved.
+    fn on_meta(&mut self, op: &MetaOp, out: &mut Vec<ClientMessage>) -> Option<Shard> {
         let node = self.node.as_mut()?;
-        let me = node.attachment();
-        if let Some(shard) = self.unconfirmed.hear(op) {
-            node.log.forget_end(shard);
-        }
-        match op {
-            MetaOp::LeaseGrant { shard, to, .. } => {
-                if *to == me
-                    && let Shard::Buffer(id) = shard
-                {
-                    node.touched.insert(*id);
+        self.shards.confirm(node, op);
+        match *op {
+            MetaOp::LeaseGrant {
+                shard, to, epoch, ..
+            } if to == node.attachment => {
+                if let Shard::Buffer(id) = shard {
+                    node.touched.insert(id);
                 }
-                let head = node
-                    .log
-                    .mark(*shard)
-                    .map_or_else(Seq::default, |mark| mark.seq);
-                // Entries that were overtaken are no place to go on from.
-                if *to == me
-                    && !self.is_resyncing
-                    && node
-                        .state
-                        .meta()
-                        .lease(*shard)
-                        .is_some_and(|l| l.epoch.raw() > 1)
-                {
-                    self.shipped.insert(*shard, head);
-                    self.acked.insert(*shard, head);
+                // After the first grant, or during a resync, the log may end in unaccepted entries.
+                if epoch.raw() > 1 && !self.connection.is_resyncing() {
+                    let head = node.log.mark(shard).map(|mark| mark.seq);
+                    self.outbox.continue_after(shard, head.unwrap_or_default());
                 }
-                Some(*shard)
+                Some(shard)
             }
-            MetaOp::LeaseRequest { shard, by } if *by != me && node.leads(*shard) => {
-                self.give(*shard, *by, out).then_some(*shard)
+            MetaOp::LeaseGrant { shard, .. } => Some(shard),
+            MetaOp::LeaseRequest { shard, .. } => {
+                let is_requested = self.leases.state(node, shard) == LeaseState::Requested;
+                (is_requested && self.release(shard, out)).then_some(shard)
             }
             MetaOp::LeaseReclaim {
                 shard, head, chain, ..
             } => {
-                self.take_reclaim(*shard, (*head, *chain), out);
-                Some(*shard)
+                let reclaim = self.leases.reclaim(node, shard, head, chain);
+                // The new leader may close the buffer before the snapshot is taken.
+                if let (Reclaim::Overtaken(accepted), Shard::Buffer(id)) = (reclaim, shard) {
+                    let typed = Typed::after(node, id, accepted, false);
+                    self.tails.collect(node, id, typed);
+                }
+                if reclaim != Reclaim::Clean {
+                    self.connection.request_resync(out);
+                }
+                Some(shard)
             }
             MetaOp::Detach(id) => {
-                // A refusal means that another party leads the buffer and forgets in it.
-                let _ = node.forget(*id).is_ok();
+                // If this fails, another attachment leads the buffer and cleans it up.
+                node.forget(id).ok();
                 self.flush(out);
                 None
             }
@@ -600,138 +571,163 @@ impl Client {
         }
     }
 
-    /// Returns whether a request is left unanswered: a tool does not get the text that the user is
-    /// in. The deadline refuses it.
-    fn keeps(&self, shard: Shard, by: AttachmentId) -> bool {
-        let party = |node: &Node| node.state().meta().attachments.get(&by).map(|by| by.kind);
-        let kind = self.node.as_ref().and_then(party);
-        kind == Some(AttachmentKind::Tool) && self.kept.map(Shard::Buffer) == Some(shard)
-    }
-
-    /// A shard went to the daemon at `head`: entries of ours behind it were not accepted. Where the
-    /// entry at `head` is somebody else's, it went before, at a place that is known by then.
-    fn take_reclaim(
-        &mut self,
-        shard: Shard,
-        (head, chain): (Seq, ChainHash),
-        out: &mut Vec<ClientMessage>,
-    ) {
-        let Some(node) = &self.node else { return };
-        let is_other = node
-            .log
-            .chain_at(shard, head)
-            .is_some_and(|own| own != chain);
-        let is_lost = has_own(node, shard, head);
-        if is_lost && !is_other {
-            self.overtaken.entry(shard).or_insert(head);
+    fn on_error(&mut self, error: ErrorMessage, shards: &[Shard], out: &mut Vec<ClientMessage>) {
+        if shards.is_empty() {
+            return self.events.push(ClientEvent::Error(error));
         }
-        if let Some(from) = self.overtaken.get(&shard) {
-            self.gather_tail(shard, *from);
-        }
-        if is_lost || is_other {
-            self.resync(out);
-        }
-    }
-
-    fn resync(&mut self, out: &mut Vec<ClientMessage>) {
-        if !self.is_resyncing {
-            self.is_resyncing = true;
-            self.missed.is_heard = false;
-            self.incoming = None;
-            out.push(ClientMessage::Resync);
-        }
-    }
-
-    /// Keeps its own entries until they survive a loss of power, where the daemon has a journal.
-    fn take_ack(&mut self, mark: AckMark) {
-        // No client appends to the metalog: it hears of that where there is a journal.
-        self.has_journal |= mark.shard == Shard::Meta || mark.written > Seq::default();
-        let Some(node) = &mut self.node else { return };
-        let acked = self.acked.get_or_insert_with(mark.shard, Seq::default);
-        *acked = (*acked).max(mark.received);
-        let safe = if self.has_journal && !canary::is_on(Canary::CompactedUnsynced) {
-            mark.synced
-        } else {
-            *acked
-        };
-        node.log.compact(mark.shard, safe);
-        node.log.drop_others(mark.shard, node.attachment);
-    }
-
-    fn take_error(
-        &mut self,
-        error: ErrorMessage,
-        shards: &[Shard],
-        out: &mut Vec<ClientMessage>,
-        events: &mut Vec<ClientEvent>,
-    ) {
-        let is_append = !shards.is_empty();
-        if self.unconfirmed.refuse(error.code, shards) {
-            self.resync(out);
+        if self.shards.reject(error.code, shards) {
+            self.connection.request_resync(out);
         }
         match error.code {
-            ErrorCode::Fenced | ErrorCode::NotLeader if is_append => {
-                self.ship_again(shards, out);
+            ErrorCode::Fenced | ErrorCode::NotLeader => {
+                let node = self.node.as_mut();
+                if node.is_some_and(|node| self.outbox.rewind(node, shards)) {
+                    self.flush(out);
+                } else {
+                    self.connection.request_resync(out);
+                }
             }
-            ErrorCode::WrongSeq | ErrorCode::BadOp | ErrorCode::NotFound | ErrorCode::Withdrawn
-                if is_append =>
-            {
-                self.resync(out);
+            ErrorCode::WrongSeq | ErrorCode::NotFound | ErrorCode::Withdrawn => {
+                self.connection.request_resync(out);
+            }
+            ErrorCode::BadOp => {
+                self.connection.request_resync(out);
+                self.events.push(ClientEvent::Error(error));
             }
             _ => {}
         }
-        if !is_append || error.code == ErrorCode::BadOp {
-            events.push(ClientEvent::Error(error));
+    }
+
+    fn on_outcome(&mut self, id: ProposalId, outcome: Outcome, out: &mut Vec<ClientMessage>) {
+        let is_applied_here = |node| self.outbox.has_unacked(node, id);
+        if proposal::is_put_off(&outcome) && self.node().is_some_and(is_applied_here) {
+            self.proposals.withhold(id, outcome);
+            self.connection.request_resync(out);
+        } else {
+            self.proposals.remove(id);
+            self.report_outcome(id, outcome, out);
         }
     }
 
-    /// Entries of several shards were refused together, for one that this client does not lead any
-    /// more: the others go again. If it leads all of them, it has not heard of the reclaim.
-    fn ship_again(&mut self, shards: &[Shard], out: &mut Vec<ClientMessage>) {
-        let leads = |shard: &&Shard| self.node.as_ref().is_some_and(|node| node.leads(**shard));
-        let led_count = shards.iter().filter(leads).count();
-        if led_count == 0 || led_count == shards.len() {
-            return self.resync(out);
+    fn report_outcome(&mut self, id: ProposalId, outcome: Outcome, out: &mut Vec<ClientMessage>) {
+        match self.tails.resolve(id, &outcome) {
+            None => self.events.push(ClientEvent::Decided { id, outcome }),
+            Some(Resolution::Restored(text)) => self.events.push(ClientEvent::Recovered(text)),
+            Some(Resolution::ProposeNow) => self.propose_tails(out),
+            Some(Resolution::ProposeLater) => {}
         }
-        for shard in shards {
-            let acked = self.acked_of(*shard);
-            let Some(node) = &mut self.node else { return };
-            if node.leads(*shard) {
-                node.unshipped.insert(*shard);
-                self.shipped.insert(*shard, acked);
+    }
+
+    pub(crate) fn propose_tails(&mut self, out: &mut Vec<ClientMessage>) {
+        let is_valid = !self.connection.is_resyncing();
+        if let Some(node) = self.node.as_mut().filter(|_| is_valid) {
+            let names = node.take_overtaken_names();
+            self.tails.add_names(node, names);
+            self.tails.propose(node, &mut self.proposals, out);
+        }
+    }
+
+    fn decide_queued(&mut self, out: &mut Vec<ClientMessage>) {
+        if self.connection.is_ready() && self.node.is_some() {
+            for proposal in self.decisions.take_queued() {
+                self.decide(&proposal, out);
             }
         }
+    }
+
+    fn decide(&mut self, proposal: &Proposal, out: &mut Vec<ClientMessage>) {
+        // Flushing before and after gives the proposal's entries an append of their own.
         self.flush(out);
+        let Some(node) = &mut self.node else { return };
+        let outcome = match self.decisions.decide(node, proposal) {
+            Decision::Repeated(outcome) => outcome,
+            Decision::New(outcome, follow_ups) => {
+                self.flush(out);
+                if self.repair_layout() {
+                    self.flush(out);
+                }
+                let follow_ups = follow_ups.into_iter().map(ClientEvent::FollowUp);
+                self.events.extend(follow_ups);
+                outcome
+            }
+        };
+        out.push(ClientMessage::Decided {
+            author: proposal.author,
+            id: proposal.id,
+            outcome,
+        });
+    }
+
+    /// Releases the leases that were requested while the client was not ready.
+    fn release_requested(&mut self, out: &mut Vec<ClientMessage>) {
+        let requested = self.node().map(|node| self.leases.requested(node));
+        for shard in requested.unwrap_or_default() {
+            self.release(shard, out);
+        }
+    }
+
+    /// Sends a shard's last entries and releases its lease. Returns whether it could.
+    fn release(&mut self, shard: Shard, out: &mut Vec<ClientMessage>) -> bool {
+        if !self.connection.is_ready() {
+            return false;
+        }
+        self.flush(out);
+        let last = self.node_mut().and_then(|node| node.release_lease(shard));
+        out.extend(last.map(|seq| ClientMessage::LeaseRelease { shard, seq }));
+        last.is_some()
+    }
+
+    /// Finishes what the previous leader left undone: removing the data of departed attachments,
+    /// adding views for windows and repairing the layout.
+    fn begin_leading(&mut self) {
+        if let Some(node) = self.valid_node_mut() {
+            // These append only to shards that the node leads, so they cannot fail.
+            for (shard, _) in node.log.held_by(node.attachment).collect::<Vec<_>>() {
+                if let Shard::Buffer(id) = shard {
+                    node.forget_gone(id).ok();
+                }
+            }
+            node.mend_views().ok();
+            node.is_unmended = true;
+        }
+        self.repair_layout();
+    }
+
+    /// Returns whether anything was repaired.
+    fn repair_layout(&mut self) -> bool {
+        let node = self.valid_node_mut();
+        node.is_some_and(|node| node.mend_layout() == Ok(true))
+    }
+
+    /// Compares the daemon's hash of a shard with the replica's, and resyncs if they differ.
+    fn check_hash(&mut self, mark: ShardHash, out: &mut Vec<ClientMessage>) {
+        let is_valid = !self.connection.is_resyncing();
+        let Some(node) = self.node.as_mut().filter(|_| is_valid) else {
+            return;
+        };
+        let is_settled = !has_own(node, mark.shard, self.outbox.acked(node, mark.shard));
+        if let Some(Verdict(divergence)) = self.checker.check(node, mark, is_settled) {
+            self.events.extend(divergence.map(ClientEvent::Diverged));
+            self.connection.request_resync(out);
+        }
     }
 }
 
-/// Returns the seq before the first own entry of a shard: a shard that the node made begins at 0.
-fn first_of(node: &Node, shard: Shard) -> Seq {
-    Seq::new(node.log.floor(shard).map_or(0, |floor| floor.raw() - 1))
-}
-
-/// Returns a node's own figures, per shard.
+/// Returns the hashes of all of a node's shards.
 #[must_use]
 pub fn hashes_of(node: &Node) -> Vec<ShardHash> {
-    node.log()
-        .marks()
-        .into_iter()
-        .map(|mark| ShardHash {
-            shard: mark.shard,
-            seq: mark.seq,
-            chain: mark.chain,
-            state: node.state().shard_hash(mark.shard),
-        })
-        .collect()
+    let hashes = node.log.marks().into_iter().map(|mark| ShardHash {
+        shard: mark.shard,
+        seq: mark.seq,
+        chain: mark.chain,
+        state: node.state.shard_hash(mark.shard),
+    });
+    hashes.collect()
 }
 
 /// Returns the hello of a UI.
 #[must_use]
-pub const fn ui_hello(
-    session: SessionName,
-    name: String,
-    takeover: crate::protocol::v2::Takeover,
-) -> Hello {
+pub const fn ui_hello(session: SessionName, name: String, takeover: Takeover) -> Hello {
     Hello {
         session,
         kind: AttachmentKind::Ui,
@@ -742,12 +738,6 @@ pub const fn ui_hello(
     }
 }
 
-/// Returns the query of a party's hashes.
-#[must_use]
-pub const fn hash_query(request: RequestId, of: Option<AttachmentId>) -> ClientMessage {
-    ClientMessage::Query {
-        request,
-        session: None,
-        query: Query::Hash(of),
-    }
-}
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::client::*;

@@ -496,7 +496,7 @@ impl Node {
         self.append_all(fresh)
     }
 
-    fn is_here(&self, shard: Shard, seq: Seq, bytes: &Bytes) -> bool {
+    pub(super) fn is_here(&self, shard: Shard, seq: Seq, bytes: &Bytes) -> bool {
         let before = Seq::new(seq.raw().saturating_sub(1));
         let record = self.log.after(shard, before).next();
         record.is_some_and(|record| record.entry.seq == seq && record.bytes == *bytes)

@@ -271,7 +271,7 @@ impl World {
         let mut out = Vec::new();
         let events = match peer.to_client.pop_front() {
             Some(message) => peer.client.receive(message, &mut out),
-            None if peer.client.is_reading() => peer.client.rest(&mut out),
+            None if peer.client.has_idle_work() => peer.client.do_idle_work(&mut out),
             None => return false,
         };
         peer.events.extend(events);

@@ -143,7 +143,7 @@ impl Process {
         self.waiting.is_empty()
             && self.sent.is_none()
             && !self.client.is_recovering()
-            && self.client.unkept_count() == 0
+            && self.client.unsynced_count() == 0
             && self.requests.is_empty()
             && self.asked.is_empty()
     }

@@ -307,7 +307,7 @@ impl World {
                     process.waiting.len(),
                     process.sent,
                     process.client.is_recovering(),
-                    process.client.unkept_count(),
+                    process.client.unsynced_count(),
                     process.requests.len() + process.asked.len(),
                 )
             })?;

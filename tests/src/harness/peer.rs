@@ -190,13 +190,13 @@ impl Peer {
         self.raw = Raw::greet(home);
         let hello = self.client.rejoin();
         self.raw.say(&hello);
-        self.wait(|peer| (!peer.client.is_away()).then_some(()));
+        self.wait(|peer| (!peer.client.is_disconnected()).then_some(()));
     }
 
     /// Returns how many of its entries may still be lost.
     #[must_use]
     pub fn unkept_count(&self) -> usize {
-        self.client.unkept_count()
+        self.client.unsynced_count()
     }
 
     /// Takes one message of the daemon, and answers it if it must be.

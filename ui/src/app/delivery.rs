@@ -114,7 +114,7 @@ impl Delivery {
 
     /// Sends queued input, and asks for confirmation when that is due.
     pub(super) fn flush(&mut self, out: &mut Outgoing<'_>, now: Millis) {
-        let Some(node) = out.client.node().filter(|_| !out.client.is_away()) else {
+        let Some(node) = out.client.node().filter(|_| !out.client.is_disconnected()) else {
             return;
         };
         let is_running = |term: &TermId| node.state().term(*term).is_some_and(Term::is_running);

@@ -48,7 +48,7 @@ impl Session {
     }
 
     pub(super) fn is_offline(&self) -> bool {
-        self.client.is_away()
+        self.client.is_disconnected()
     }
 
     pub(super) const fn node(&self) -> &Node {

@@ -210,16 +210,6 @@ pub(in crate::replica) struct Checker {
 }
 
 impl Checker {
-    pub(in crate::replica) const fn new() -> Self {
-        Self {
-            waiting: BTreeMap::new(),
-            told: BTreeMap::new(),
-            diverged: BTreeMap::new(),
-            tail: VecDeque::new(),
-            tail_len: 0,
-        }
-    }
-
     /// Remembers what this client told of shards that it leads.
     pub(in crate::replica) fn tell(&mut self, marks: &[ShardHash]) {
         for mark in marks {

@@ -40,7 +40,7 @@ fn a_ui_types_without_waiting_and_followers_end_equal() {
     world.peer(ui).is_held = false;
     world.run();
     assert_eq!(world.text(buffer), "héllo");
-    assert_eq!(world.peer(ui).client.unkept_count(), 0);
+    assert_eq!(world.peer(ui).client.unsynced_count(), 0);
     let _ = tool;
     world.check();
 }
@@ -463,7 +463,7 @@ fn a_snapshot_made_before_the_daemon_heard_of_a_window_does_not_take_it_away() {
     world.peer(first).is_held = false;
     world.run();
     assert_eq!(world.text(buffer), "on its way, and more");
-    assert_eq!(world.peer(first).client.unkept_count(), 0);
+    assert_eq!(world.peer(first).client.unsynced_count(), 0);
     let errors = &world.peer(first).events;
     let is_error = |event: &ClientEvent| matches!(event, ClientEvent::Error(_));
     assert!(!errors.iter().any(is_error), "{errors:?}");

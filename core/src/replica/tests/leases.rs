@@ -544,10 +544,10 @@ fn what_is_under_way_is_owed_also_when_its_text_was_given_back() {
     let second = world.ui();
     let peer = world.peer(first);
     assert!(!peer.node().leads(Shard::Buffer(buffer)), "given back");
-    assert!(peer.client.unkept_count() >= 3);
+    assert!(peer.client.unsynced_count() >= 3);
     world.peer(first).is_held = false;
     world.run();
-    assert_eq!(world.peer(first).client.unkept_count(), 0);
+    assert_eq!(world.peer(first).client.unsynced_count(), 0);
     assert_eq!(world.text(buffer), "abc");
     assert!(world.is_leading(second));
     world.check();

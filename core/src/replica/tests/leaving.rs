@@ -101,7 +101,7 @@ fn nobody_waits_for_a_lease_who_left() {
         let tool = world.join(AttachmentKind::Tool, Takeover::Watch);
         let (now, id) = (world.now, world.peer(tool).node().attachment());
         world.authority.allow_leases(now, id, Some(10_000));
-        world.peer(ui).client.keep(Some(buffer));
+        world.peer(ui).client.reserve_buffer(Some(buffer));
         world.peer(tool).say(ClientMessage::LeaseRequest {
             shards: Vec::from([Shard::Buffer(buffer)]),
             steal: false,

@@ -486,7 +486,7 @@ fn a_proposal_that_is_not_said_after_all_is_not_said_on_another_connection_eithe
     let (mut world, _, tool, buffer, _) = started();
     let client = &mut world.peer(tool).client;
     let (id, _) = client.propose(vec![edit(buffer, 6, (0, 0), "x")]).unwrap();
-    client.unpropose(id);
+    client.cancel_proposal(id);
     world.cut(tool, true);
     world.rejoin(tool);
     assert_eq!(outcomes(&mut world, tool, id), []);

@@ -51,7 +51,7 @@ fn what_was_typed_before_and_while_away_lands_once_without_a_snapshot() {
         world.rejoin(ui);
         assert_eq!(world.text(buffer), "abc1234");
         assert_eq!(welcomes(&mut world, ui), 1, "it goes on with its replica");
-        assert_eq!(world.peer(ui).client.unkept_count(), 0);
+        assert_eq!(world.peer(ui).client.unsynced_count(), 0);
         assert!(world.is_leading(ui) && world.peers.contains_key(&tool));
         world.check();
         world.type_text(ui, view, "5");

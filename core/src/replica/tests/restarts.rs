@@ -66,10 +66,10 @@ fn what_arrived_two_runs_ago_is_no_tail() {
 fn who_gave_a_text_back_keeps_what_it_typed_until_it_is_synced() {
     let mut scene = Scene::new();
     scene.type_text("cd");
-    assert_eq!(scene.world.peer(scene.ui).client.unkept_count(), 2);
+    assert_eq!(scene.world.peer(scene.ui).client.unsynced_count(), 2);
     let second = scene.world.join(Ui, Takeover::Transfer);
     assert!(scene.world.is_leading(second));
-    let unkept = scene.world.peer(scene.ui).client.unkept_count();
+    let unkept = scene.world.peer(scene.ui).client.unsynced_count();
     assert_eq!(unkept, 2, "also of what it does not lead any more");
     let view = scene.view;
     scene.world.type_text(second, view, "X");

@@ -124,7 +124,7 @@ fn a_wish_is_refused_at_the_deadline_and_never_taken_from_a_ui() {
     let (buffer, view) = world.open(ui, "/tmp/x");
     let tool = tool(&mut world);
     let (user, me) = (id(&mut world, ui), id(&mut world, tool));
-    world.peer(ui).client.keep(Some(buffer));
+    world.peer(ui).client.reserve_buffer(Some(buffer));
     ask(&mut world, tool, buffer);
     world.type_text(ui, view, "typed meanwhile");
     world.run();
@@ -156,7 +156,7 @@ fn proposals_reach_the_leader_while_a_tool_waits_for_its_answer() {
     let ui = world.ui();
     let (buffer, _) = world.open(ui, "/tmp/x");
     let tool = tool(&mut world);
-    world.peer(ui).client.keep(Some(buffer));
+    world.peer(ui).client.reserve_buffer(Some(buffer));
     ask(&mut world, tool, buffer);
     let change = crate::model::proposal::Change::Edit {
         buffer,

@@ -404,7 +404,7 @@ fn a_follower_that_does_not_read_gets_a_fresh_snapshot_and_delays_nobody() {
         for _ in 0..count {
             type_at(&mut ui, view, 0, &piece);
             ui.send(ClientMessage::Ping(1)).await;
-            ui.until(|ui| ui.client.unkept_count() == 0).await;
+            ui.until(|ui| ui.client.unsynced_count() == 0).await;
         }
         let len = ui.text_of(buffer).len();
         let mut welcomes = 0;

@@ -164,7 +164,7 @@ fn what_was_not_put_is_there_when_the_next_daemon_begins() {
             .replace(ViewId::Body(window), splice, Span::at(0), group)
             .unwrap();
         ui.send(ClientMessage::Ping(1)).await;
-        ui.until(|ui| ui.client.unkept_count() == 0).await;
+        ui.until(|ui| ui.client.unsynced_count() == 0).await;
         let state = ui.node().state().shard_hash(Shard::Buffer(buffer));
         let rescued = daemon.paths.rescued();
         let dir = daemon.end().await;

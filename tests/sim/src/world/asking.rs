@@ -22,7 +22,7 @@ impl World {
         };
         let mut is_done = false;
         self.with(id, |world, process| {
-            let is_there = process.frozen_us <= world.now_us && !process.client.is_away();
+            let is_there = process.frozen_us <= world.now_us && !process.client.is_disconnected();
             let word = world.oracles.desk.next_word();
             let node = process.client.node().filter(|_| is_there);
             let Some(op) = node.and_then(|node| op_of(node, step.kind, word, random)) else {

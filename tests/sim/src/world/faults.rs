@@ -125,7 +125,7 @@ impl World {
         // Who leaves by a command has left the tag in which he typed a name.
         self.with(id, Self::leave_tag);
         let process = self.processes.get(&id);
-        let owes = process.is_none_or(|p| !p.owes_nothing() || p.client.is_away());
+        let owes = process.is_none_or(|p| !p.owes_nothing() || p.client.is_disconnected());
         if owes {
             return false;
         }

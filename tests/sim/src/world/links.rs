@@ -186,7 +186,7 @@ impl World {
         }
         let here = process.focus.zip(process.client.node());
         let here = here.and_then(|(view, node)| node.state().buffer_of(view));
-        process.client.keep(here);
+        process.client.reserve_buffer(here);
         if let ServerMessage::ProposeResult { id, outcome } = &message
             && let Some(node) = process.client.node()
         {

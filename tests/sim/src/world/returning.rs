@@ -83,7 +83,7 @@ impl World {
 
     /// A party whose hello was put off comes again on another connection.
     pub(super) fn come_again(&mut self, process: &mut Process) {
-        let is_put_off = process.client.node().is_none() || process.client.is_away();
+        let is_put_off = process.client.node().is_none() || process.client.is_disconnected();
         let id = process.link;
         let Some(link) = self.links.get_mut(&id).filter(|_| is_put_off) else {
             return;

@@ -157,7 +157,7 @@ impl World {
                     out.push(ClientMessage::Propose(proposal));
                 }
                 _ => {
-                    process.client.unpropose(id);
+                    process.client.cancel_proposal(id);
                     self.oracles.typed.hear(key, |_| false);
                 }
             }

@@ -111,7 +111,7 @@ impl World {
 
     /// Gives a text another name, as `Edit f` does: by asking where another party leads it.
     pub(super) fn rename(&mut self, process: &mut Process, buffer: BufferId) -> bool {
-        let is_away = process.client.is_away() || process.is_watcher;
+        let is_away = process.client.is_disconnected() || process.is_watcher;
         let Some(node) = process.client.node().filter(|node| is_file(node, buffer)) else {
             return false;
         };

@@ -288,7 +288,7 @@ impl World {
     }
 
     pub(super) fn ask_again(&mut self, process: &mut Process) {
-        if process.client.is_away() {
+        if process.client.is_disconnected() {
             return self.push_later(process, 150_000, Event::Again(process.id));
         }
         let mut due = Vec::new();

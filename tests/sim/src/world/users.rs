@@ -58,7 +58,7 @@ impl World {
                 | Kind::Get
                 | Kind::Pipe
         );
-        if is_asking && process.client.is_away() {
+        if is_asking && process.client.is_disconnected() {
             return false;
         }
         match kind {

@@ -86,7 +86,7 @@ pub(crate) fn has_unconfirmed(ws: &Workspace, engine: &Engine, pending: &Pending
     let client = &ws.session.client;
     !pending.is_empty()
         || client.is_recovering()
-        || client.unkept_count() > 0
+        || client.unsynced_count() > 0
         || engine.saving().next().is_some()
 }
 

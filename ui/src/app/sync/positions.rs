@@ -34,7 +34,7 @@ impl Positions {
         let led = ws.focus.filter(|view| ws.leads_text(*view));
         let before = led.and_then(|view| Some((view, ws.text(view)?.2)));
         let focused = ws.focus.and_then(|view| ws.state().buffer_of(view));
-        ws.session.client.keep(focused);
+        ws.session.client.reserve_buffer(focused);
         let (shown, sent) = (shown_buffers(&message), ws.session.outbox.len());
         let mut heads = local_heads(ws);
         let events = ws.session.client.receive(message, &mut ws.session.outbox);

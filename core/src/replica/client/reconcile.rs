@@ -1,0 +1,156 @@
+//! Carries the entries that a new snapshot lacks over from the old node.
+//!
+//! If a log is unchanged and the client still leads it, the entries are appended again. Otherwise
+//! the typing in them becomes a tail.
+
+use super::continuity::Continuity;
+use super::leases::Leases;
+use super::outbox::{Outbox, base_of, has_mark, has_own};
+use super::proposals::Forks;
+use super::tails::Tails;
+use super::typed::{Typed, name_after};
+use crate::ids::{BufferId, Seq, Shard, Version};
+use crate::protocol::v2::Mark;
+use crate::replica::node::Node;
+
+/// The comparison of an old node with the fresh one that replaces it.
+pub(super) struct Reconciler<'a> {
+    pub(super) old: &'a Node,
+    pub(super) fresh: &'a mut Node,
+    pub(super) continuity: &'a Continuity,
+    /// The old node's acknowledgements and reclaims.
+    pub(super) outbox: &'a Outbox,
+    pub(super) leases: &'a Leases,
+    pub(super) tails: &'a mut Tails,
+}
+
+impl Reconciler<'_> {
+    /// Reconciles every shard. Returns where the buffers' histories have forked.
+    pub(super) fn run(mut self) -> Forks {
+        let old = self.old;
+        // A closed buffer is back if the daemon lost its deletion. No shared version is known.
+        let buffers = self.fresh.state.buffers().map(|(id, _)| id);
+        let reopened = buffers.filter(|id| old.state.buffer(*id).is_none());
+        let mut forks: Forks = reopened.map(|id| (id, Version::default())).collect();
+        forks.extend(old.log.shards().filter_map(|shard| self.reconcile(shard)));
+        let names = self.fresh.take_renaming(old);
+        self.tails.add_names(self.fresh, names);
+        if self.continuity.has_restarted {
+            for (&id, &(base, last_own)) in &self.continuity.interleaved {
+                let acked = self.outbox.last_acked(Shard::Buffer(id));
+                let fork = self.version_at(id, acked.unwrap_or_default().clamp(base, last_own));
+                let earliest = forks.entry(id).or_insert(fork);
+                *earliest = fork.min(*earliest);
+            }
+        }
+        forks
+    }
+
+    /// Reconciles one shard. Returns its fork, if it is a buffer and has one.
+    fn reconcile(&mut self, shard: Shard) -> Option<(BufferId, Version)> {
+        let (old, continuity) = (self.old, self.continuity);
+        let mark = self.fresh.log.mark(shard);
+        if continuity.has_restarted && mark.is_none() && old.state.is_private_shard(shard) {
+            // Private buffers do not survive a restart. The UI restores their whole contents.
+            return None;
+        }
+        let shared_mark = mark.filter(|mark| has_mark(old, mark));
+        let mut kept = shared_mark.map_or_else(|| self.last_accepted(shard), |mark| mark.seq);
+        let has_unaccepted = has_own(old, shard, kept);
+        if has_unaccepted {
+            if shared_mark.is_some() && self.fresh.leads(shard) {
+                kept = self.append_again(shard, kept);
+            }
+            self.delete_if_empty(shard);
+        }
+        let Shard::Buffer(id) = shard else {
+            return None;
+        };
+        let (has_tail, may_have_lost) =
+            (has_own(old, shard, kept), continuity.may_have_lost(shard));
+        if has_tail {
+            let is_intact = continuity.are_losses_known && !may_have_lost;
+            let has_base = shared_mark.is_some() || (mark.is_some() && is_intact);
+            self.collect_tail(id, kept, has_base);
+        } else if has_unaccepted {
+            self.tails.collect(old, id, None);
+        }
+        // After a loss, even other leaders' versions may now stand for different text.
+        (has_tail || may_have_lost).then(|| (id, self.fork(id, kept, mark)))
+    }
+
+    /// Returns the last own entry that the daemon accepted in a shard that another leader has
+    /// continued, or that is gone. Every acknowledgement precedes the snapshot, so none is missing.
+    fn last_accepted(&self, shard: Shard) -> Seq {
+        let reclaimed = self.leases.last_accepted(shard).unwrap_or_default();
+        let acked = self.outbox.acked(self.old, shard);
+        acked.max(reclaimed).max(base_of(self.old, shard))
+    }
+
+    /// Appends the old node's entries after `kept` to the fresh node. Returns the last one appended.
+    fn append_again(&mut self, shard: Shard, mut kept: Seq) -> Seq {
+        let (old, fresh) = (self.old, &mut *self.fresh);
+        let epoch = fresh.log.epoch(shard);
+        let is_in_transit = !self.continuity.is_final && old.log.epoch(shard) == epoch;
+        for record in old.log.after(shard, kept) {
+            let entry = &record.entry;
+            // The daemon has a proposal decided again, unless its entries can still arrive.
+            if entry.attachment != old.attachment || (entry.origin.is_some() && !is_in_transit) {
+                break;
+            }
+            // In the same epoch the bytes must be the same, so that the daemon can skip duplicates.
+            let is_appended = if entry.epoch == epoch {
+                matches!(fresh.follow(shard, &record.bytes), Ok(Some(_)))
+            } else {
+                fresh.append(shard, entry.op.clone()).is_ok()
+            };
+            if !is_appended {
+                break;
+            }
+            fresh.unshipped.insert(shard);
+            kept = entry.seq;
+        }
+        kept
+    }
+
+    /// Deletes a shard that was created for entries that were not appended again.
+    fn delete_if_empty(&mut self, shard: Shard) {
+        let is_empty = self.fresh.state.applied(shard) == Some(Seq::default());
+        if is_empty && !shard.is_pinned() && self.fresh.leads(shard) {
+            // The node leads the shard, so this cannot fail.
+            self.fresh.delete_shard(shard).ok();
+        }
+    }
+
+    /// Collects the typing after `kept`. `has_base` says that the daemon has the version before it.
+    fn collect_tail(&mut self, id: BufferId, kept: Seq, has_base: bool) {
+        // The entry that made the buffer private may be among the unaccepted ones.
+        let would_leak = self.old.state.is_private(id) && !self.fresh.state.is_private(id);
+        let typed = Typed::after(self.old, id, kept, self.continuity.has_restarted);
+        let typed = typed.map(|Typed { edit, text }| Typed {
+            edit: edit.filter(|_| has_base && !would_leak),
+            text,
+        });
+        self.tails.collect(self.old, id, typed);
+        let name = name_after(self.old, id, kept).map(|name| (id, name));
+        self.tails.add_names(self.fresh, name);
+    }
+
+    /// Returns a buffer's last version that the old node shares with the daemon, whose log ends at
+    /// `mark`. It is the first version if the daemon has lost more than the old node remembers.
+    fn fork(&self, id: BufferId, kept: Seq, mark: Option<Mark>) -> Version {
+        let shard = Shard::Buffer(id);
+        let is_intact = !self.continuity.may_have_lost(shard) || kept > base_of(self.old, shard);
+        match mark {
+            _ if is_intact => self.version_at(id, kept),
+            Some(mark) if has_mark(self.old, &mark) => self.version_at(id, kept),
+            Some(mark) if self.old.log.has_passed(&mark) => self.version_at(id, mark.seq),
+            _ => Version::default(),
+        }
+    }
+
+    fn version_at(&self, id: BufferId, seq: Seq) -> Version {
+        let changes = self.old.changes_after(id, seq);
+        changes.map(|(version, _)| version).unwrap_or_default()
+    }
+}
