@@ -261,8 +261,8 @@ impl Client {
     }
 
     /// Returns the hello for a new connection, which replaces the old one. [`ClientEvent::Resumed`]
-    /// or [`ClientEvent::Welcome`] follows. If the attachment has expired, the client joins as a new
-    /// one and recovers its unaccepted typing.
+    /// or [`ClientEvent::Welcome`] follows. If the attachment has expired, the client joins as a
+    /// new one and recovers its unaccepted typing.
     pub fn rejoin(&mut self) -> ClientMessage {
         self.outbox.reconnect();
         self.leases.forget_reclaims();

@@ -93,12 +93,8 @@ pub struct Node {
     renaming: Option<WindowId>,
     /// Names that were typed in tags which another party leads by now.
     overtaken_names: Vec<(BufferId, String)>,
-    /// The proposal whose entries are being appended.
-    origin: Option<Origin>,
-    /// What was done for the proposal being decided on, for taking it back.
-    done: Option<Vec<Done>>,
-    /// Bytes of the entries that were appended for it.
-    done_len: usize,
+    /// Open while a proposal is being applied.
+    transaction: Option<Transaction>,
     /// Whether the layout and the windows may not be of one piece.
     pub(super) is_unmended: bool,
     /// The last hash of each shard that was asked for one, and what the next one builds on.
@@ -112,13 +108,15 @@ pub struct Node {
 /// The last hash of a shard, and the entry at which it was.
 pub(super) type Hashed = (Seq, [u8; 32]);
 
-/// One thing done for a proposal.
-#[derive(Clone, Copy, Debug)]
-enum Done {
-    /// An entry was appended.
-    Appended(Shard),
-    /// A shard was made.
-    Created(Shard),
+/// The entries of one proposal. Nothing is sent while it is open, so it can be rolled back.
+#[derive(Clone, Debug)]
+struct Transaction {
+    origin: Origin,
+    /// The shard of each appended entry, in order.
+    appended: Vec<Shard>,
+    created: Vec<Shard>,
+    /// The bytes of these entries, and of the proposal's parts that were accepted before.
+    len: usize,
 }
 
 impl Node {
@@ -148,9 +146,7 @@ impl Node {
             unshipped: BTreeSet::new(),
             renaming: None,
             overtaken_names: Vec::new(),
-            origin: None,
-            done: None,
-            done_len: 0,
+            transaction: None,
             is_unmended: true,
             hashes: BTreeMap::new(),
             buffer_hashes: BTreeMap::new(),
@@ -244,11 +240,12 @@ impl Node {
     /// The node does not lead the shard, or the operation does not apply; nothing was changed.
     pub fn append(&mut self, shard: Shard, op: Op) -> Result<&SharedRecord, NodeError> {
         check_text(&op)?;
-        let record = self.log.next(shard, self.attachment, self.origin, op)?;
+        let origin = self.transaction.as_ref().map(|open| open.origin);
+        let record = self.log.next(shard, self.attachment, origin, op)?;
         check_len(&record.bytes)?;
-        if self.done.is_some() {
-            self.done_len += record.bytes.len();
-            if self.done_len > limits::PROPOSAL_LEN_MAX {
+        if let Some(open) = &mut self.transaction {
+            open.len += record.bytes.len();
+            if open.len > limits::PROPOSAL_LEN_MAX {
                 return Err(NodeError::TooLong);
             }
         }
@@ -256,7 +253,9 @@ impl Node {
         if !self.unshipped.contains(&shard) {
             self.unshipped.insert(shard);
         }
-        self.log_done(Done::Appended(shard));
+        if let Some(open) = &mut self.transaction {
+            open.appended.push(shard);
+        }
         Ok(self.log.push(record))
     }
 
@@ -331,7 +330,9 @@ impl Node {
                 self.state.assume_shard(shard);
             }
         }
-        self.log_done(Done::Created(shard));
+        if let Some(open) = &mut self.transaction {
+            open.created.push(shard);
+        }
         Ok(())
     }
 
@@ -342,28 +343,6 @@ impl Node {
             return Ok(());
         }
         Err(NodeError::Limit("buffers and windows", most))
-    }
-
-    fn log_done(&mut self, done: Done) {
-        if let Some(list) = &mut self.done {
-            list.push(done);
-        }
-    }
-
-    /// Takes back what was done for a proposal; none of it was shipped or published yet.
-    fn take_back(&mut self, before: State, done: &[Done]) {
-        for done in done.iter().rev() {
-            match done {
-                Done::Appended(shard) => {
-                    let record = self.log.take_back(*shard);
-                    if let (Shard::Buffer(id), Some(record)) = (*shard, record) {
-                        self.forget_change(id, record.entry.seq);
-                    }
-                }
-                Done::Created(shard) => self.log.uncreate_shard(*shard),
-            }
-        }
-        self.state = before;
     }
 
     /// Ends a shard that this node leads.

@@ -32,7 +32,7 @@ impl Missed {
         }
     }
 
-    /// Returns the entries that continue the old node's logs and are part of the fresh node's state.
+    /// Returns the entries that continue the old node's logs and that the fresh node has.
     pub(super) fn into_records(self, old: &Node, fresh: &Node) -> Vec<SharedRecord> {
         let mut chains: BTreeMap<Shard, (Seq, ChainHash)> = BTreeMap::new();
         let to_record = |(shard, bytes): (Shard, Bytes)| {

@@ -87,7 +87,7 @@ impl Reconciler<'_> {
         acked.max(reclaimed).max(base_of(self.old, shard))
     }
 
-    /// Appends the old node's entries after `kept` to the fresh node. Returns the last one appended.
+    /// Appends the old node's entries after `kept` to the fresh node. Returns the last that fits.
     fn append_again(&mut self, shard: Shard, mut kept: Seq) -> Seq {
         let (old, fresh) = (self.old, &mut *self.fresh);
         let epoch = fresh.log.epoch(shard);

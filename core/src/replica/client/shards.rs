@@ -126,7 +126,7 @@ fn create_again(
         if shard.issuer() != old.attachment || fresh.log.mark(shard).is_some() {
             continue;
         }
-        // A shard that the metalog announced was deleted by someone else, unless the metalog is lost.
+        // If an intact metalog announced the shard, someone else has deleted it.
         let was_deleted = !is_meta_lost && old.state.meta().lease(shard).is_some();
         let is_unsent = unsent.contains(&Created(shard));
         let was_rejected = continuity.is_final && !is_meta_lost && !is_unsent;

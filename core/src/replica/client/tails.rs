@@ -163,8 +163,8 @@ impl Tails {
         })
     }
 
-    /// Gives up on the proposals of an expired attachment. They may have been applied, so their text
-    /// goes to `+Recovered` and not into the buffer a second time.
+    /// Gives up on the proposals of an expired attachment. They may have been applied, so their
+    /// text goes to `+Recovered` and not into the buffer a second time.
     pub(super) fn abandon(&mut self, proposals: &mut Proposals) {
         for tail in &mut self.0 {
             if let Stage::Proposed(id) = tail.stage {

@@ -25,8 +25,8 @@ pub(super) struct Typed {
 }
 
 impl Typed {
-    /// Returns the typing in the entries after `accepted`. The daemon's own proposals do not survive
-    /// its restart, so after one they count as typing.
+    /// Returns the typing in the entries after `accepted`. The daemon's own proposals do not
+    /// survive its restart, so after one they count as typing.
     pub(super) fn after(
         node: &Node,
         id: BufferId,

@@ -1,4 +1,7 @@
-//! Deciding on proposals: a leader accepts a proposal whole or refuses it whole.
+//! A leader's decision on a proposal, which it applies whole or not at all.
+//!
+//! Every entry carries the id of its proposal, and each buffer remembers every author's highest id.
+//! That is part of the replicated state, so any later leader recognizes a repeated proposal.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString};
@@ -8,7 +11,7 @@ use alloc::vec::Vec;
 use super::recent::CarryError;
 use super::undoing::Direction;
 use super::windows::Placement;
-use super::{Node, NodeError};
+use super::{Node, NodeError, Transaction};
 use crate::canary::{self, Canary};
 use crate::ids::{
     AttachmentId, BufferId, GroupId, ProposalId, SERVER, Shard, Version, ViewId, WindowId,
@@ -20,18 +23,19 @@ use crate::model::entry::{Annotation, BufferKind, BufferOp, SaveCause};
 use crate::model::proposal::{Atomicity, Change, Landed, Outcome, Parts, Proposal, Refusal};
 use crate::model::records;
 use crate::model::role::Role;
+use crate::model::state::State;
 use crate::protocol::v2::change::Operation;
 use crate::text::Span;
 use crate::text::edit::{self, Composition, Splice};
 
-/// What a leader does after a proposal's edits landed, outside the logs.
+/// Work outside the logs that a leader does after it has applied a proposal.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FollowUp {
-    /// Put a buffer's version, as the proposal of a tool.
+    /// Save a buffer.
     Put {
-        /// Which buffer.
+        /// The buffer to save.
         buffer: BufferId,
-        /// Which version.
+        /// Its version after the proposal's edits.
         version: Version,
         /// Whether it counts as the user's Put or as a tool's.
         cause: SaveCause,
@@ -45,89 +49,147 @@ pub enum FollowUp {
         /// A line number, `#n` or nothing.
         address: String,
     },
-    /// Look a text up in a window.
+    /// Run Look in a window.
     Look {
-        /// Where.
+        /// The window to start in.
         window: WindowId,
-        /// What.
+        /// The text to look for.
         text: String,
     },
 }
 
-/// The edits of one buffer in a proposal, composed and carried to the newest version.
-pub(in crate::replica) struct Planned {
-    pub(in crate::replica) base: Version,
-    pub(in crate::replica) splices: Vec<Splice>,
+/// What the buffers remember of a proposal.
+#[derive(Clone, Copy, Debug)]
+enum Precedent {
+    Unseen,
+    /// A buffer has its id. Proposals are applied whole, so all of it was applied.
+    Applied,
+    /// A buffer has a later id of its author. Either it was never applied and is now out of order,
+    /// or it was applied and its author already has the outcome.
+    Superseded,
+}
+
+/// The results that accumulate over the parts of one proposal.
+#[derive(Default)]
+struct Accepted {
+    /// The bytes of the entries, which must fit into one append.
+    len: usize,
+    follow_ups: Vec<FollowUp>,
 }
 
 impl Node {
-    /// Decides on a proposal for shards that this node leads: all its edits land as one undo
-    /// group, or nothing does. Returns the outcome and what to do afterwards.
-    ///
-    /// A proposal that was accepted before is not applied again.
+    /// Decides on a proposal for shards that this node leads. Its edits are applied as one undo
+    /// group, unless it is refused or was applied before. Returns the outcome and the work that
+    /// remains outside the logs.
     pub fn decide(&mut self, proposal: &Proposal) -> (Outcome, Vec<FollowUp>) {
         if !self.is_attached(proposal.author) {
-            // What it owns has gone with it; nobody would forget what comes later.
+            // Its data was removed when it detached, and nobody would remove new data.
             let refusal = Refusal::Refused(String::from("the proposal's author has disconnected"));
             return (Err(refusal), Vec::new());
         }
-        self.done_len = 0;
         let parts = match proposal.atomicity {
             Atomicity::All => BTreeMap::new(),
             Atomicity::Each => self.parts_of(proposal),
         };
-        if parts.len() > 1 {
-            return self.decide_on_each(proposal, parts);
+        let mut accepted = Accepted::default();
+        if parts.len() <= 1 {
+            let outcome = self.repeated_outcome(proposal);
+            let outcome = outcome.unwrap_or_else(|| self.transact(proposal, &mut accepted));
+            return (outcome, accepted.follow_ups);
         }
-        match self.decided_before(proposal) {
-            Some(outcome) => (outcome, Vec::new()),
-            None => self.decide_whole(proposal),
-        }
-    }
-
-    /// Decides on a proposal buffer by buffer. What is about no buffer comes last: it may show
-    /// what the edits made.
-    fn decide_on_each(
-        &mut self,
-        proposal: &Proposal,
-        parts: BTreeMap<Shard, Vec<usize>>,
-    ) -> (Outcome, Vec<FollowUp>) {
+        // The layout's part comes last, because it may show the result of the edits. All parts are
+        // looked up first: applying one can leave the shared id in a tag that another one edits.
+        let parts = parts.into_values().rev().map(|indexes| {
+            let part = proposal.part(&indexes);
+            (self.repeated_outcome(&part), indexes, part)
+        });
         let mut outcomes = Parts::new(proposal.changes.len());
-        let mut after = Vec::new();
-        // All are asked before any is carried out: one part can leave the proposal's id in a tag
-        // that another part is about.
-        let asked: Vec<(Vec<usize>, Proposal, Option<Outcome>)> = parts
-            .into_values()
-            .rev()
-            .map(|at| {
-                let part = proposal.part(&at);
-                let known = self.decided_before(&part);
-                (at, part, known)
-            })
-            .collect();
-        for (at, part, known) in asked {
-            let outcome = match known {
-                Some(outcome) => outcome,
-                None => {
-                    let (outcome, more) = self.decide_whole(&part);
-                    after.extend(more);
-                    outcome
-                }
-            };
-            outcomes.note(&at, self.places_of(&part), outcome);
+        for (outcome, indexes, part) in parts.collect::<Vec<_>>() {
+            let outcome = outcome.unwrap_or_else(|| self.transact(&part, &mut accepted));
+            outcomes.note(&indexes, self.places_of(&part), outcome);
         }
-        (outcomes.outcome(), after)
+        (outcomes.outcome(), accepted.follow_ups)
     }
 
-    /// Returns what is decided on apart when a proposal says so: the places of the changes of each
-    /// buffer, and of those that are the layout's leader's.
+    /// Returns the outcome of a proposal that must not be applied now.
+    fn repeated_outcome(&self, proposal: &Proposal) -> Option<Outcome> {
+        let why = "a later proposal from the same author arrived first; propose this one again";
+        match self.precedent(proposal) {
+            Precedent::Unseen => None,
+            Precedent::Applied => Some(Ok(self.places_of(proposal))),
+            Precedent::Superseded => Some(Err(Refusal::Refused(why.into()))),
+        }
+    }
+
+    fn precedent(&self, proposal: &Proposal) -> Precedent {
+        if canary::is_on(Canary::DedupeSkipped) {
+            return Precedent::Unseen;
+        }
+        let highest = |id: BufferId| self.state.buffer(id)?.accepted(proposal.author);
+        let buffers = proposal.changes.iter().filter_map(|c| self.marked_by(c));
+        let ids: Vec<ProposalId> = buffers.filter_map(highest).collect();
+        if ids.contains(&proposal.id) {
+            Precedent::Applied
+        } else if ids.iter().any(|id| *id > proposal.id) {
+            Precedent::Superseded
+        } else {
+            Precedent::Unseen
+        }
+    }
+
+    /// Applies all of a proposal's changes, or rolls them back.
+    fn transact(&mut self, proposal: &Proposal, accepted: &mut Accepted) -> Outcome {
+        // While a clone of the state exists, an edit copies everything that it touches. A single
+        // edit needs no clone, because it is validated before it is applied.
+        let is_single_edit = matches!(proposal.changes.as_slice(), [Change::Edit { .. }]);
+        let before = (!is_single_edit).then(|| self.state.clone());
+        self.transaction = Some(Transaction {
+            origin: proposal.origin(),
+            appended: Vec::new(),
+            created: Vec::new(),
+            len: accepted.len,
+        });
+        let applied = self.apply_changes(proposal);
+        if applied.is_ok() {
+            // An outdated tag is not a reason to refuse.
+            self.refresh_tags().ok();
+        }
+        let transaction = self.transaction.take().expect("it was opened above");
+        match applied {
+            Ok((landed, follow_ups)) => {
+                accepted.len = transaction.len;
+                accepted.follow_ups.extend(follow_ups);
+                Ok(landed)
+            }
+            Err(refusal) => {
+                if let Some(before) = before {
+                    self.roll_back(&transaction, before);
+                }
+                Err(refusal)
+            }
+        }
+    }
+
+    fn roll_back(&mut self, transaction: &Transaction, before: State) {
+        for &shard in transaction.appended.iter().rev() {
+            if let (Some(record), Shard::Buffer(id)) = (self.log.take_back(shard), shard) {
+                self.forget_change(id, record.entry.seq);
+            }
+        }
+        for &shard in &transaction.created {
+            self.log.uncreate_shard(shard);
+        }
+        self.state = before;
+    }
+
+    /// Splits an `Each` proposal: returns the indexes of each shard's changes.
     #[must_use]
     pub fn parts_of(&self, proposal: &Proposal) -> BTreeMap<Shard, Vec<usize>> {
         let named: BTreeSet<BufferId> =
             proposal.changes.iter().filter_map(Change::buffer).collect();
         let mut parts: BTreeMap<Shard, Vec<usize>> = BTreeMap::new();
         for (i, change) in proposal.changes.iter().enumerate() {
-            // A text that is meant by its name and by its id is one text.
+            // A buffer that is given once by name and once by id forms one part.
             let marked = self.marked_by(change).filter(|id| named.contains(id));
             let shard = marked.map_or_else(|| self.shard_of(change), Shard::Buffer);
             parts.entry(shard).or_default().push(i);
@@ -135,8 +197,8 @@ impl Node {
         parts
     }
 
-    /// Returns the shard whose leader decides on a change: the one that it is appended to, as far
-    /// as it is there.
+    /// Returns the shard whose leader decides on a change: the one that it changes, or the layout
+    /// if that does not exist yet.
     #[must_use]
     pub fn shard_of(&self, change: &Change) -> Shard {
         let shown = |name: &str| {
@@ -154,7 +216,7 @@ impl Node {
         buffer.map_or(Shard::Layout, Shard::Buffer)
     }
 
-    /// Returns the shards that one party must lead to carry out a change.
+    /// Returns the shards that one attachment must lead to apply a change.
     #[must_use]
     pub fn shards_of(&self, change: &Change) -> Vec<Shard> {
         let mut shards = vec![self.shard_of(change)];
@@ -168,56 +230,11 @@ impl Node {
         shards
     }
 
-    /// Returns what the changes of a proposal are about, as it is now.
+    /// Returns the buffer of each change, with its current version.
     #[must_use]
     pub fn places_of(&self, proposal: &Proposal) -> Vec<Landed> {
         let place = |change: &Change| self.landed(change.buffer(), None);
         proposal.changes.iter().map(place).collect()
-    }
-
-    fn decide_whole(&mut self, proposal: &Proposal) -> (Outcome, Vec<FollowUp>) {
-        // The way back. A lone edit needs none, as it is checked before it is applied and nothing
-        // comes after it; while a clone of the state lives, an edit copies all that it touches.
-        let is_lone_edit = matches!(proposal.changes.as_slice(), [Change::Edit { .. }]);
-        let before = (!is_lone_edit).then(|| self.state.clone());
-        let len_before = self.done_len;
-        self.origin = Some(proposal.origin());
-        self.done = Some(Vec::new());
-        let decided = self.carry_out(proposal);
-        if decided.is_ok() {
-            // A tag that stays as it was is no reason to refuse.
-            let _ = self.refresh_tags().is_ok();
-        }
-        self.origin = None;
-        let done = self.done.take().unwrap_or_default();
-        match decided {
-            Ok((landed, after)) => (Ok(landed), after),
-            Err(refusal) => {
-                if let Some(before) = before {
-                    self.take_back(before, &done);
-                }
-                self.done_len = len_before;
-                (Err(refusal), Vec::new())
-            }
-        }
-    }
-
-    /// Returns how a proposal ended, as the buffers know: one that left its id left all of it,
-    /// because a leader accepts whole. One that is older than what a buffer accepted of its author
-    /// since was not accepted, or it was and its author was told.
-    fn decided_before(&self, proposal: &Proposal) -> Option<Outcome> {
-        if canary::is_on(Canary::DedupeSkipped) {
-            return None;
-        }
-        let accepted = |id: BufferId| self.state.buffer(id)?.accepted(proposal.author);
-        let marked = proposal.changes.iter().filter_map(|c| self.marked_by(c));
-        let known: Vec<ProposalId> = marked.filter_map(accepted).collect();
-        if known.contains(&proposal.id) {
-            return Some(Ok(self.places_of(proposal)));
-        }
-        let words = "a later proposal from the same author arrived first; propose this one again";
-        let is_late = known.iter().any(|known| *known > proposal.id);
-        is_late.then(|| Err(Refusal::Refused(String::from(words))))
     }
 
     /// Returns the buffer in which a change leaves its proposal's id.
@@ -243,17 +260,20 @@ impl Node {
         }
     }
 
-    fn carry_out(&mut self, proposal: &Proposal) -> Result<(Vec<Landed>, Vec<FollowUp>), Refusal> {
+    fn apply_changes(
+        &mut self,
+        proposal: &Proposal,
+    ) -> Result<(Vec<Landed>, Vec<FollowUp>), Refusal> {
         if proposal.changes.len() > limits::CHANGE_COUNT_MAX {
             let most = limits::CHANGE_COUNT_MAX;
             return Err(Refusal::Refused(alloc::format!("more than {most} changes")));
         }
         let versions = self.versions_before(proposal);
         let group = self.group_of(proposal);
-        self.land_edits(proposal, group)?;
+        self.apply_edits(proposal, group)?;
         let mut landed = Vec::new();
-        let mut after = Vec::new();
-        // What closes a window cannot be taken back, so it comes last.
+        let mut follow_ups = Vec::new();
+        // Closing a window cannot be rolled back, so it is checked first and done last.
         let (closing, staying): (Vec<_>, Vec<_>) =
             (0..proposal.changes.len()).partition(|i| is_closing(&proposal.changes[*i]));
         landed.resize(proposal.changes.len(), Landed::default());
@@ -272,11 +292,11 @@ impl Node {
                     Landed::default()
                 }
                 Operation::Plain(change) => {
-                    self.land((proposal.author, group), change, &versions, &mut after)?
+                    self.apply_change((proposal.author, group), change, &versions, &mut follow_ups)?
                 }
             };
         }
-        Ok((landed, after))
+        Ok((landed, follow_ups))
     }
 
     fn versions_before(&self, proposal: &Proposal) -> BTreeMap<BufferId, Version> {
@@ -286,19 +306,19 @@ impl Node {
             .collect()
     }
 
-    /// Returns the step of undo of a proposal: the same whoever decides on which part of it.
+    /// Returns a proposal's undo group, which is the same for all its parts and leaders.
     fn group_of(&mut self, proposal: &Proposal) -> GroupId {
         let id = proposal.id.raw();
         if AttachmentId::issuer_of(id) == proposal.author {
-            // Ids of one attachment are of one counter, so no other group is called so.
+            // All ids of an attachment come from one counter, so no other group has this one.
             GroupId::new(id)
         } else {
             self.new_group()
         }
     }
 
-    /// Composes the edits of each buffer, carries them forward and appends them as one group.
-    fn land_edits(&mut self, proposal: &Proposal, group: GroupId) -> Result<(), Refusal> {
+    /// Composes the edits of each buffer, rebases them and appends them as one group.
+    fn apply_edits(&mut self, proposal: &Proposal, group: GroupId) -> Result<(), Refusal> {
         let mut planned: BTreeMap<BufferId, (Version, Composition)> = BTreeMap::new();
         for change in &proposal.changes {
             let Change::Edit {
@@ -318,19 +338,19 @@ impl Node {
             }
             edits.push(splices.clone());
         }
-        let mut carried = Vec::new();
+        let mut rebased = Vec::new();
         let mut refusals = Vec::new();
         for (id, (base, edits)) in planned {
             let splices = edits.finish();
-            match self.carried(id, Planned { base, splices }) {
-                Ok(splices) => carried.push((id, splices)),
+            match self.rebase(id, base, splices) {
+                Ok(splices) => rebased.push((id, splices)),
                 Err(refusal) => refusals.push(refusal),
             }
         }
         if let Some(refusal) = Refusal::of_all(refusals) {
             return Err(refusal);
         }
-        for (id, splices) in carried {
+        for (id, splices) in rebased {
             if splices.is_empty() {
                 continue;
             }
@@ -346,28 +366,28 @@ impl Node {
         Ok(())
     }
 
-    pub(in crate::replica) fn carried(
+    pub(in crate::replica) fn rebase(
         &self,
         id: BufferId,
-        plan: Planned,
+        base: Version,
+        splices: Vec<Splice>,
     ) -> Result<Vec<Splice>, Refusal> {
         let buffer = self.state.buffer(id).ok_or_else(|| missing_buffer(id))?;
         if canary::is_on(Canary::StaleApplied) {
-            return Ok(plan.splices);
+            return Ok(splices);
         }
-        self.carry(id, plan.base, plan.splices)
-            .map_err(|error| match error {
-                CarryError::Stale => self.stale(id),
-                CarryError::Unfit(error) => Refusal::OutOfRange(error.to_string()),
-                CarryError::Conflict(overlap) => Refusal::Conflict {
-                    buffer: id,
-                    version: buffer.version(),
-                    at: overlap.at,
-                },
-            })
+        self.carry(id, base, splices).map_err(|error| match error {
+            CarryError::Stale => self.stale(id),
+            CarryError::Unfit(error) => Refusal::OutOfRange(error.to_string()),
+            CarryError::Conflict(overlap) => Refusal::Conflict {
+                buffer: id,
+                version: buffer.version(),
+                at: overlap.at,
+            },
+        })
     }
 
-    /// Returns what is said to a change whose base is not a version of the text.
+    /// Returns the refusal for a base that is not a known version of the buffer.
     pub(in crate::replica) fn stale(&self, id: BufferId) -> Refusal {
         let version = self
             .state
@@ -380,13 +400,13 @@ impl Node {
         }
     }
 
-    /// Carries out one change; edits have landed before.
-    fn land(
+    /// Applies one change. The proposal's edits have been applied already.
+    fn apply_change(
         &mut self,
         (author, group): (AttachmentId, GroupId),
         change: &Change,
         versions: &BTreeMap<BufferId, Version>,
-        after: &mut Vec<FollowUp>,
+        follow_ups: &mut Vec<FollowUp>,
     ) -> Result<Landed, Refusal> {
         match change {
             Change::Edit { buffer, .. } => Ok(self.landed(Some(*buffer), None)),
@@ -435,11 +455,11 @@ impl Node {
             Change::Put { .. }
             | Change::GetIfClean(_)
             | Change::Open { .. }
-            | Change::Look { .. } => self.follow_up(author, change, versions, after),
+            | Change::Look { .. } => self.follow_up(author, change, versions, follow_ups),
         }
     }
 
-    /// Steps over a group in one buffer: others of the group follow by proposals of their own.
+    /// Undoes or redoes a group in one buffer. Its other buffers get separate proposals.
     fn step_alone(
         &mut self,
         id: BufferId,
@@ -458,13 +478,13 @@ impl Node {
         Ok(self.landed(Some(id), None))
     }
 
-    /// Notes what the host is asked for; it does not undo the edits when it cannot be done.
+    /// Queues work for the daemon. Refusing it does not roll back the edits.
     fn follow_up(
         &self,
         author: AttachmentId,
         change: &Change,
         versions: &BTreeMap<BufferId, Version>,
-        after: &mut Vec<FollowUp>,
+        follow_ups: &mut Vec<FollowUp>,
     ) -> Result<Landed, Refusal> {
         let mut landed = self.landed(change.buffer(), None);
         match change {
@@ -476,7 +496,7 @@ impl Node {
                 if versions.get(buffer) == Some(version) {
                     let (buffer, version, cause) =
                         (*buffer, target.version(), self.cause_of(author));
-                    after.push(FollowUp::Put {
+                    follow_ups.push(FollowUp::Put {
                         buffer,
                         version,
                         cause,
@@ -493,15 +513,15 @@ impl Node {
                 if target.is_modified() {
                     landed.refusal = Some(Refusal::Refused(String::from("the buffer is modified")));
                 } else {
-                    after.push(FollowUp::Get(*buffer));
+                    follow_ups.push(FollowUp::Get(*buffer));
                 }
             }
             Change::Open { path, address } => {
                 let (path, address) = (path.clone(), address.clone());
-                after.push(FollowUp::Open { path, address });
+                follow_ups.push(FollowUp::Open { path, address });
             }
             Change::Look { window, text } => {
-                after.push(FollowUp::Look {
+                follow_ups.push(FollowUp::Look {
                     window: *window,
                     text: text.clone(),
                 });
@@ -518,7 +538,7 @@ impl Node {
         party.is_some_and(|party| Role::of(party.kind, &party.name) == Role::Command)
     }
 
-    /// Returns why a put of an author is: of a tool, or of the user's own command.
+    /// Returns whether an author's save counts as the user's or as a tool's.
     fn cause_of(&self, author: AttachmentId) -> SaveCause {
         if self.is_command(author) {
             SaveCause::Put
@@ -565,7 +585,7 @@ impl Node {
         spans: &[Annotation],
     ) -> Result<Landed, Refusal> {
         let changes = self.changes_since(id, base).ok_or_else(|| self.stale(id))?;
-        let mut carried = spans.to_vec();
+        let mut rebased = spans.to_vec();
         if !changes.is_empty() {
             // No text since the base was longer than this.
             let removed = changes.iter().flat_map(|splices| splices.iter());
@@ -581,14 +601,14 @@ impl Node {
             }
             let mut layer = Layer::new(spans);
             changes.iter().for_each(|splices| layer.apply(splices));
-            for (annotation, (at, _)) in carried.iter_mut().zip(layer.iter()) {
+            for (annotation, (at, _)) in rebased.iter_mut().zip(layer.iter()) {
                 annotation.at = at;
             }
         }
         let op = BufferOp::Annotate {
             owner: author,
             layer: layer.into(),
-            spans: carried,
+            spans: rebased,
         };
         self.append_buffer(id, op).map_err(refused)?;
         Ok(self.landed(Some(id), None))
@@ -612,7 +632,7 @@ impl Node {
         Ok(self.landed(Some(id), Some(window)))
     }
 
-    /// Checks that a window can be closed without taking anything back.
+    /// Checks that a window can be closed without discarding changes.
     fn check_close(&self, change: &Change) -> Result<(), Refusal> {
         let Change::Close(window) = change else {
             return Ok(());
@@ -634,7 +654,7 @@ impl Node {
         Ok(self.landed(body, None))
     }
 
-    /// Drops what an attachment that left owned in the buffers and tags that this node leads.
+    /// Removes a departed attachment's data from the buffers and tags that this node leads.
     ///
     /// # Errors
     /// As [`Node::append`].
@@ -652,8 +672,7 @@ impl Node {
         self.forget_segments(attachment)
     }
 
-    /// Drops from a buffer what attachments owned that left while another party led it, or led it
-    /// and had not heard of that.
+    /// Removes from a buffer the data of departed attachments that its previous leader left behind.
     ///
     /// # Errors
     /// As [`Node::append`].
@@ -686,7 +705,7 @@ fn missing_buffer(id: BufferId) -> Refusal {
     Refusal::NotFound(alloc::format!("buffer {id}"))
 }
 
-/// Turns what a node refused into what the author is told.
+/// Converts a node's error into the refusal for the proposal's author.
 pub(in crate::replica) fn refused(error: NodeError) -> Refusal {
     match error {
         NodeError::Missing(what) => Refusal::NotFound(what.into()),

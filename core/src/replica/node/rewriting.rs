@@ -3,7 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::decide::{Planned, refused};
+use super::decide::refused;
 use super::{Node, NodeError};
 use crate::ids::{BufferId, GroupId, Shard, Version};
 use crate::model::entry::{BufferKind, BufferOp, Dot};
@@ -97,7 +97,7 @@ impl Node {
             return Err(Refusal::Retry(String::from("the leader is changing")));
         }
         let (base, splices) = (part.base, part.splices);
-        let splices = self.carried(id, Planned { base, splices })?;
+        let splices = self.rebase(id, base, splices)?;
         let buffer = self.state.buffer(id);
         let is_newest = buffer.is_some_and(|buffer| buffer.version() == base);
         let is_shown = |dot: &Dot| buffer.is_some_and(|buffer| buffer.view(dot.view).is_some());
