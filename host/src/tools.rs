@@ -9,6 +9,8 @@ pub mod limits;
 
 pub mod log;
 
+pub(crate) mod hash;
+
 pub mod permissions;
 
 pub mod packages;

@@ -50,6 +50,8 @@ pub mod find;
 
 pub mod idle;
 
+pub mod memory;
+
 pub mod beside;
 
 use std::io::Write;
@@ -60,7 +62,7 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 19] = [
+pub const NAMES: [&str; 20] = [
     "edit",
     "scale",
     "snapshot",
@@ -79,6 +81,7 @@ pub const NAMES: [&str; 19] = [
     "open",
     "find",
     "idle",
+    "memory",
     "recovery",
 ];
 
@@ -121,6 +124,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
         "open" => open::run(9, &[100_000_000, 1_000_000_000])?,
         "find" => find::run(9, 100_000, 100_000_000)?,
         "idle" => idle::run(&[1, 100], Duration::from_secs(20))?,
+        "memory" => memory::run()?,
         "recovery" => recovery::run(10_000_000)?,
         _ => {
             let words = format!("there is no bench `{name}`; there are {}", NAMES.join(", "));

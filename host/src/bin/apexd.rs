@@ -17,7 +17,7 @@ use apex_host::systemd;
 use apex_host::terminal;
 use apex_host::tools::ToolHost;
 use apex_host::tools::packages::share;
-use apex_host::tools::runtime::{check, filter, rehearsal};
+use apex_host::tools::runtime::{check, dry_run, filter};
 use clap::{Parser, Subcommand};
 use mimalloc::MiMalloc;
 use rustix::process::Signal;
@@ -131,10 +131,10 @@ fn carry_out(paths: Result<Paths, ConfigError>, order: &Order) -> std::io::Resul
             .map(|lines| lines.into_iter().map(|line| line + "\n").collect()),
         Order::Share(arguments) => paths
             .map_err(|error| error.to_string())
-            .and_then(|paths| share::run(&paths, arguments))
+            .and_then(|paths| check::share(&paths, arguments))
             .map(|()| String::new()),
         Order::Rehearse { file, session } => {
-            cache_dir(paths).and_then(|cache| rehearsal::rehearse(&cache, file, session))
+            cache_dir(paths).and_then(|cache| dry_run::run(&cache, file, session))
         }
     };
     match done {

@@ -6,14 +6,20 @@ pub(super) mod keys;
 
 pub mod manifest;
 
-pub(super) mod bundled;
+mod bundled;
 
-pub(super) mod sections;
-
-pub mod cache;
+mod sections;
 
 pub mod watch;
 
+pub(crate) mod package;
+
+pub mod filters;
+
 pub mod install;
 
+pub(super) mod manager;
+
 pub mod share;
+
+pub mod cache;

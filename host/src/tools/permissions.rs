@@ -6,6 +6,12 @@ pub mod follow;
 
 pub mod programs;
 
+pub mod capability;
+
 pub mod prompt;
 
 pub mod grants;
+
+pub mod live;
+
+pub(super) mod trust_gate;

@@ -5,8 +5,6 @@
 #[cfg(test)]
 mod testing;
 
-mod system;
-
 pub mod clock;
 
 pub mod engine;
@@ -35,8 +33,6 @@ mod decorator;
 
 pub mod guest;
 
-mod trust_gate;
-
 mod imports;
 
 pub mod loader;
@@ -57,13 +53,13 @@ mod starting;
 
 mod actor;
 
-mod slot;
+mod allocator;
 
 mod supervisor;
 
 pub mod check;
 
-pub mod rehearsal;
+pub mod dry_run;
 
 #[cfg(test)]
 mod tests;

@@ -7,16 +7,18 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use sha2::{Digest as _, Sha256};
-
-use super::manifest::{Manifest, TRUSTED_PROJECT, Want, hex};
+use super::manifest::Manifest;
+use crate::tools::hash;
+use crate::tools::permissions::capability::{Permission, TRUSTED_PROJECT};
 
 /// Every set of permissions that a bundled tool has requested, as manifests separated by empty
 /// lines. The grants file stores only a digest, and this list gives the permissions behind it.
 const HISTORY: &str = include_str!("bundled/permissions.txt");
+/// These tools run no programs and have no network access.
+const GRANTED_BY_DEFAULT: [&str; 2] = ["org.apex.syntax", "org.apex.find"];
 
 /// Returns whether a component, given by its manifest and hash, ships with this daemon.
-pub(crate) fn is_bundled(manifest: &Manifest, sha256: &str) -> bool {
+pub(super) fn is_bundled(manifest: &Manifest, sha256: &str) -> bool {
     let name = manifest.id.strip_prefix("org.apex.");
     let (Some(name), Ok(daemon)) = (name, std::env::current_exe()) else {
         return false;
@@ -25,22 +27,20 @@ pub(crate) fn is_bundled(manifest: &Manifest, sha256: &str) -> bool {
         let text = fs::read_to_string(directory.join(format!("{name}.toml")));
         text.is_ok_and(|text| Manifest::parse(&text).as_ref() == Ok(manifest))
             && fs::read(directory.join(format!("{name}.wasm")))
-                .is_ok_and(|bytes| hex(&Sha256::digest(bytes)) == sha256)
+                .is_ok_and(|bytes| hash::sha256(bytes) == sha256)
     };
     history().any(|known| known.id == manifest.id) && directories(&daemon).iter().any(has_copy)
 }
 
-/// Returns whether a component may run before the user has answered. These tools run no programs
-/// and have no network access.
-pub(crate) fn is_granted_by_default(manifest: &Manifest, sha256: &str) -> bool {
-    matches!(manifest.id.as_str(), "org.apex.syntax" | "org.apex.find")
-        && is_bundled(manifest, sha256)
+/// Returns whether a component may run before the user has answered.
+pub(super) fn is_granted_by_default(manifest: &Manifest, sha256: &str) -> bool {
+    GRANTED_BY_DEFAULT.contains(&manifest.id.as_str()) && is_bundled(manifest, sha256)
 }
 
 /// Returns whether a manifest requests nothing beyond the earlier version with this digest.
 /// With `is_partial` the user granted only required permissions, so none may have become required.
-pub(crate) fn asks_no_more(manifest: &Manifest, earlier_digest: &str, is_partial: bool) -> bool {
-    let covers = |old: &Want, new: &Want| {
+pub(super) fn asks_no_more(manifest: &Manifest, earlier_digest: &str, is_partial: bool) -> bool {
+    let covers = |old: &Permission, new: &Permission| {
         let is_narrowed = old.directory == "*" && new.directory == TRUSTED_PROJECT;
         old.cap == new.cap
             && (old.scope == new.scope

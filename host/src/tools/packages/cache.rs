@@ -2,13 +2,14 @@
 //!
 //! 1. An image is native code: whoever can write one can run code in apexd. So each file begins
 //!    with a keyed MAC over the rest, and the key is a file that only the user may read.
-//! 2. Files are written aside, synced, renamed and never rewritten, and are read into memory, not
-//!    mapped: what changes on disk later cannot change running code.
+//! 2. Files are written aside, synced, renamed and never rewritten. The daemon maps an unlinked
+//!    copy of the verified bytes: unused code takes no memory, and changes to the cache cannot
+//!    reach running code.
 //! 3. Any failure is a miss. An image that does not serve is deleted and compiled again.
 
 use std::fs;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
-use std::io::{self, Read as _};
+use std::io::{self, Read as _, Write as _};
 use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 
@@ -19,6 +20,8 @@ use crate::tools::limits;
 
 /// Bytes of the MAC and of its key.
 const MAC_LEN: usize = 32;
+/// Smaller images are not worth a file.
+const MAPPED_LEN_MIN: usize = 256 << 10;
 
 /// What is compiled: a component, or a module by itself.
 pub trait Image: Sized {
@@ -46,6 +49,19 @@ pub trait Image: Sized {
         reason = "wasmtime cannot check that an image is its own; the MAC does"
     )]
     unsafe fn deserialize(engine: &Engine, image: &[u8]) -> wasmtime::Result<Self>;
+
+    /// Like [`Self::deserialize`], but may map the file instead of reading it.
+    ///
+    /// # Safety
+    /// The file holds the result of [`Self::serialize`], and never changes.
+    ///
+    /// # Errors
+    /// When it is from another engine, or cannot be mapped.
+    #[expect(unsafe_code, reason = "as for `deserialize`")]
+    unsafe fn deserialize_file(engine: &Engine, path: &Path) -> wasmtime::Result<Self> {
+        // SAFETY: the caller guarantees the contents.
+        unsafe { Self::deserialize(engine, &fs::read(path)?) }
+    }
 }
 
 macro_rules! image {
@@ -66,6 +82,12 @@ macro_rules! image {
             unsafe fn deserialize(engine: &Engine, image: &[u8]) -> wasmtime::Result<Self> {
                 // SAFETY: as the trait says.
                 unsafe { <$kind>::deserialize(engine, image) }
+            }
+
+            #[expect(unsafe_code, reason = "as for `deserialize`")]
+            unsafe fn deserialize_file(engine: &Engine, path: &Path) -> wasmtime::Result<Self> {
+                // SAFETY: as the trait says.
+                unsafe { <$kind>::deserialize_file(engine, path) }
             }
         }
     };
@@ -113,6 +135,7 @@ impl Cache {
             // A full disk costs time at the next start, nothing else.
             drop(apex_sys::private::replace(&path, &[&mac, &image]));
             self.trim();
+            return Ok(self.deserialize(engine, &image).unwrap_or(compiled));
         }
         Ok(compiled)
     }
@@ -121,12 +144,43 @@ impl Cache {
         let key = self.key.as_ref()?;
         let file = read_own(path, limits::CACHE_LEN_MAX).ok()?;
         let sha256 = path.file_name()?.to_str()?.split_once('-')?.0;
-        let compiled = verified(key, sha256, &file).and_then(|image| deserialize(engine, image));
+        let compiled =
+            verified(key, sha256, &file).and_then(|image| self.deserialize(engine, image));
         if compiled.is_none() {
             // It will be compiled again; if it cannot be deleted it misses again.
             drop(fs::remove_file(path));
         }
         compiled
+    }
+
+    /// Loads a trusted image. A large one is mapped, unless the disk is full or forbids execution.
+    #[expect(
+        unsafe_code,
+        reason = "wasmtime cannot check that an image is its own; the MAC does"
+    )]
+    fn deserialize<T: Image>(&self, engine: &Engine, image: &[u8]) -> Option<T> {
+        if image.len() >= MAPPED_LEN_MIN {
+            // If the daemon crashes before removing the copy, `trim` does.
+            let path = self.dir.join(format!("{}.image", uuid::Uuid::new_v4()));
+            let file = apex_sys::private::options()
+                .write(true)
+                .create_new(true)
+                .open(&path);
+            let mapped = file
+                .and_then(|mut file| file.write_all(image))
+                .ok()
+                .and_then(|()| {
+                    // SAFETY: the file holds the trusted bytes. Only this user, who can also read
+                    // the key, could replace it, and only until it is unlinked below.
+                    unsafe { T::deserialize_file(engine, &path) }.ok()
+                });
+            if fs::remove_file(path).is_ok() && mapped.is_some() {
+                return mapped;
+            }
+        }
+        // SAFETY: this user's apexd serialized the bytes: just now, or earlier with a MAC whose key
+        // only this user can read. wasmtime itself refuses images of other versions and settings.
+        unsafe { T::deserialize(engine, image) }.ok()
     }
 
     /// Deletes the oldest images beyond the limit.
@@ -178,17 +232,6 @@ fn verified<'a>(key: &[u8; MAC_LEN], sha256: &str, file: &'a [u8]) -> Option<&'a
     right.then_some(image)
 }
 
-#[expect(
-    unsafe_code,
-    reason = "wasmtime cannot check that an image is its own; the MAC does"
-)]
-fn deserialize<T: Image>(engine: &Engine, image: &[u8]) -> Option<T> {
-    // SAFETY: the bytes were made by `Image::serialize` of this user's apexd: `verified` has
-    // checked them against a MAC whose key only this user can read. They are in memory that nobody
-    // else writes to. Images of other versions and settings are refused by wasmtime itself.
-    unsafe { T::deserialize(engine, image) }.ok()
-}
-
 /// Reads a file that belongs to this user and that nobody else may write to.
 fn read_own(path: &Path, len_max: u64) -> io::Result<Vec<u8>> {
     let no_follow = rustix::fs::OFlags::NOFOLLOW.bits().cast_signed();
@@ -224,44 +267,31 @@ fn read_or_make_key(path: &Path) -> io::Result<[u8; MAC_LEN]> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::storage::disk::testing::TempDir;
     use crate::tools::runtime::engine::ToolEngine;
 
     /// The smallest component: its header.
     const EMPTY: &[u8] = b"\0asm\x0d\0\x01\0";
 
-    struct Dir(PathBuf);
-
-    impl Dir {
-        fn new() -> Self {
-            let dir = std::env::temp_dir().join(format!("apex-cache-{}", uuid::Uuid::new_v4()));
-            fs::create_dir(&dir).unwrap();
-            Self(dir)
-        }
-
-        fn image(&self) -> PathBuf {
-            let images = fs::read_dir(self.0.join("components")).unwrap().flatten();
-            let mut images = images.map(|entry| entry.path());
-            images
-                .find(|path| path.extension().is_some_and(|end| end == "image"))
-                .unwrap()
-        }
-    }
-
-    impl Drop for Dir {
-        fn drop(&mut self) {
-            drop(fs::remove_dir_all(&self.0));
-        }
+    fn image_in(dir: &TempDir) -> PathBuf {
+        let images = fs::read_dir(dir.path().join("components"))
+            .unwrap()
+            .flatten();
+        let mut images = images.map(|entry| entry.path());
+        images
+            .find(|path| path.extension().is_some_and(|end| end == "image"))
+            .unwrap()
     }
 
     #[test]
     fn a_second_start_takes_the_image_and_any_changed_byte_is_a_miss() {
-        let dir = Dir::new();
+        let dir = TempDir::new();
         let engine = ToolEngine::new().unwrap();
-        Cache::open(&dir.0)
+        Cache::open(dir.path())
             .image::<Component>(engine.engine(), EMPTY, "aa")
             .unwrap();
-        let image = dir.image();
-        let cache = Cache::open(&dir.0);
+        let image = image_in(&dir);
+        let cache = Cache::open(dir.path());
         assert!(cache.load::<Component>(engine.engine(), &image).is_some());
         let good = fs::read(&image).unwrap();
         for at in [0, MAC_LEN, good.len() / 2, good.len() - 1] {
@@ -287,20 +317,20 @@ mod tests {
 
     #[test]
     fn an_image_of_another_component_or_key_is_a_miss() {
-        let dir = Dir::new();
+        let dir = TempDir::new();
         let engine = ToolEngine::new().unwrap();
-        let cache = Cache::open(&dir.0);
+        let cache = Cache::open(dir.path());
         cache
             .image::<Component>(engine.engine(), EMPTY, "aa")
             .unwrap();
-        let image = dir.image();
+        let image = image_in(&dir);
         let bytes = fs::read(&image).unwrap();
         let other = image.with_file_name("bb-0000000000000000.image");
         apex_sys::private::replace(&other, &[&bytes]).unwrap();
         assert!(cache.load::<Component>(engine.engine(), &other).is_none());
-        fs::remove_file(dir.0.join("components/key")).unwrap();
+        fs::remove_file(dir.path().join("components/key")).unwrap();
         assert!(
-            Cache::open(&dir.0)
+            Cache::open(dir.path())
                 .load::<Component>(engine.engine(), &image)
                 .is_none()
         );

@@ -4,7 +4,6 @@
 //! A copy does not change when its author builds again, and what stands in the lock says where it
 //! came from. Rights are another matter: they are granted as to any tool.
 
-use std::fmt;
 use std::fs;
 use std::io;
 use std::os::unix::fs::symlink;
@@ -12,7 +11,9 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 
+use super::filters::is_filter;
 use super::manifest::Manifest;
+use super::package::Package;
 use super::watch;
 
 /// The file that names what was installed, in the directory of the tools.
@@ -58,16 +59,22 @@ impl Pin {
 }
 
 /// Why a tool was not installed or removed.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum InstallError {
-    /// The component or its manifest is no good, or is not there; says why.
+    /// A component, manifest or lock file is missing or invalid.
+    #[error("{}: {why}", path.display())]
     NoTool {
-        /// Where.
+        /// The component or lock file.
         path: PathBuf,
-        /// Why.
+        /// The problem.
         why: String,
     },
     /// No tool of this name was installed.
+    #[error(
+        "{name} was not installed by `apex tool install`; if you copied it into {}, delete it \
+         there",
+        dir.display()
+    )]
     Unknown {
         /// The name.
         name: String,
@@ -75,36 +82,13 @@ pub enum InstallError {
         dir: PathBuf,
     },
     /// A file cannot be written or removed.
+    #[error("{}: {source}", path.display())]
     Io {
         /// The file.
         path: PathBuf,
         /// Why.
         source: io::Error,
     },
-}
-
-impl fmt::Display for InstallError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::NoTool { path, why } => write!(f, "{}: {why}", path.display()),
-            Self::Unknown { name, dir } => write!(
-                f,
-                "{name} was not installed by `apex tool install`; if you copied it into {}, \
-                 delete it there",
-                dir.display()
-            ),
-            Self::Io { path, source } => write!(f, "{}: {source}", path.display()),
-        }
-    }
-}
-
-impl std::error::Error for InstallError {
-    fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
-        match self {
-            Self::Io { source, .. } => Some(source),
-            Self::NoTool { .. } | Self::Unknown { .. } => None,
-        }
-    }
 }
 
 impl Installed {
@@ -146,7 +130,7 @@ impl Installed {
     ///
     /// # Errors
     /// [`InstallError`]; the tool that was there stays.
-    pub fn install(&mut self, from: &Path) -> Result<(Pin, Option<Manifest>), InstallError> {
+    pub(crate) fn copy(&mut self, from: &Path) -> Result<(Pin, Option<Package>), InstallError> {
         let from = component_in(from)?;
         let no_tool = |why: String| InstallError::NoTool {
             path: from.clone(),
@@ -158,22 +142,20 @@ impl Installed {
             return Err(no_tool("it is already in the plugin directory".into()));
         }
         let contents = watch::read(&from).map_err(no_tool)?;
-        let is_filter = crate::tools::runtime::filter::is_filter(&contents.bytes);
-        let manifest = match &contents.manifest {
-            Ok(text) => {
-                let manifest = Manifest::parse(text);
-                Some(manifest.map_err(|error| no_tool(format!("invalid manifest: {error}")))?)
-            }
-            Err(_) if is_filter && !from.with_extension("toml").exists() => None,
-            Err(why) => return Err(no_tool(why.clone())),
+        let package = if is_filter(&contents.bytes) {
+            Package::of_filter(&from, &contents)
+        } else {
+            Package::of(&contents).map(Some)
         };
+        let package = package.map_err(no_tool)?;
+        let manifest = package.as_ref().map(|package| &package.manifest);
         if !contents.bytes.starts_with(b"\0asm") {
             return Err(no_tool("not a WebAssembly file".into()));
         }
         let pin = Pin {
             name: name.to_owned(),
-            id: manifest.as_ref().map(|manifest| manifest.id.clone()),
-            version: manifest.as_ref().map(|manifest| manifest.version.clone()),
+            id: manifest.map(|manifest| manifest.id.clone()),
+            version: manifest.map(|manifest| manifest.version.clone()),
             sha256: contents.sha256,
             from: from.clone(),
         };
@@ -182,7 +164,7 @@ impl Installed {
             .ok()
             .filter(|_| from.with_extension("toml").exists());
         self.store(pin.clone(), &contents.bytes, beside.as_deref())?;
-        Ok((pin, manifest))
+        Ok((pin, package))
     }
 
     /// Writes a component and its separate manifest. An old manifest would hide an embedded one.
@@ -360,7 +342,7 @@ mod tests {
         let home = TempDir::new();
         let (from, dir) = (home.path().join("made"), home.path().join("plugins"));
         fs::create_dir(&from).unwrap();
-        let install = || Installed::read(&dir).unwrap().install(&from);
+        let install = || Installed::read(&dir).unwrap().copy(&from);
         let why = |error: InstallError| error.to_string();
         assert!(why(install().unwrap_err()).ends_with("build it first"));
         fs::write(from.join("x.wasm"), b"\0asm 1").unwrap();
@@ -369,8 +351,8 @@ mod tests {
         assert!(why(install().unwrap_err()).contains("invalid manifest: "));
         assert!(!dir.exists(), "nothing is copied of what is no tool");
         fs::write(from.join("x.toml"), MANIFEST).unwrap();
-        let (first, manifest) = install().unwrap();
-        assert_eq!(manifest.unwrap().id, "a.b");
+        let (first, package) = install().unwrap();
+        assert_eq!(package.unwrap().manifest.id, "a.b");
         fs::write(from.join("x.wasm"), b"\0asm 2").unwrap();
         let (second, _) = install().unwrap();
         assert_ne!(first.sha256, second.sha256);
@@ -400,7 +382,7 @@ mod tests {
         let alone = installed.link(&from.join("y.wasm")).unwrap_err();
         assert!(why(alone).contains("no manifest"));
         assert!(why(install().unwrap_err()).contains("several components"));
-        let text = Installed::read(&dir).unwrap().install(&from.join("y.wasm"));
+        let text = Installed::read(&dir).unwrap().copy(&from.join("y.wasm"));
         assert!(why(text.unwrap_err()).contains("y.wasm: "));
     }
 }

@@ -1,253 +1,72 @@
-//! The manifest of a tool: `NAME.toml` beside `NAME.wasm`, written by its author.
+//! A tool's manifest: `NAME.toml` beside `NAME.wasm`, or embedded in it.
 //!
-//! It asks; the user grants. Keys and rights that are not known are errors, so that a typing
-//! mistake never passes for a smaller wish.
+//! Unknown keys and capabilities are errors, so that a typo cannot silently drop a permission.
 
-use std::fmt;
-
-use apex_core::text::wildcard;
-use apex_wasi::network::{self, Endpoint};
 use serde::Deserialize;
-use sha2::{Digest, Sha256};
 
 use crate::tools::limits;
-use crate::tools::permissions::programs::{self, Program};
+use crate::tools::permissions::capability::{self, Cap, Permission, is_variable};
 
-/// What a tool says about itself and asks for.
+/// A tool's description of itself, with the permissions that it requests.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Manifest {
-    /// Who it is, as a reverse domain name: `org.apex.tidy`.
+    /// A reverse domain name, such as `org.apex.tidy`.
     pub id: String,
-    /// Its version, for people.
+    /// Shown to users, and never compared.
     pub version: String,
-    /// What it does, in one line.
+    /// What the tool does, in one line.
     pub summary: String,
-    /// The rights it asks for.
-    pub wants: Vec<Want>,
-    /// Most bytes of memory, clamped to the ceiling.
+    /// The requested permissions.
+    pub wants: Vec<Permission>,
+    /// The memory limit in bytes.
     pub memory_len: u64,
-    /// CPU time of one call in milliseconds, clamped to the ceiling.
+    /// The CPU time limit of one call in milliseconds.
     pub call_ms: u64,
-    /// What was clamped, one line each.
+    /// A warning for each limit that was lowered to its maximum.
     pub clamped: Vec<String>,
 }
 
-/// One right that a tool asks for.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Want {
-    /// Which.
-    pub cap: Cap,
-    /// On what: `buffer:GLOB` for most, a path glob for `file.open`, a command line for
-    /// `process.run`, a name for `env`, a host and a port for `net.connect`, empty for `notify`.
-    pub scope: String,
-    /// Where programs run: a glob of directories or `trusted-project`; empty for other rights.
-    pub directory: String,
-    /// Why, for the user.
-    pub reason: String,
-    /// Whether the tool works without it.
-    pub is_optional: bool,
-}
-
-/// A kind of right. Each import checks one of these.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Cap {
-    /// Hears of shards and reads them.
-    Follow,
-    /// Proposes edits, annotations, selections and boards.
-    Propose,
-    /// Writes buffers to their files.
-    Put,
-    /// Reads the files of clean buffers again.
-    Get,
-    /// Opens files, and looks texts up as B3 does.
-    Open,
-    /// Tells the user things.
-    Notify,
-    /// Runs programs.
-    Run,
-    /// Reads what is in a directory.
-    ReadDir,
-    /// Reads and writes what is in a directory.
-    WriteDir,
-    /// Reads a variable of the environment.
-    Variable,
-    /// Connects to a host.
-    Connect,
-    /// Types into terminals: as strong as running any program.
-    Type,
-}
-
-/// All rights with their names in a manifest, and what their scope is.
-const CAPS: [(Cap, &str, Scope); 12] = [
-    (Cap::Follow, "shard.follow", Scope::Shard),
-    (Cap::Propose, "shard.propose", Scope::Buffer),
-    (Cap::Put, "file.put", Scope::Buffer),
-    (Cap::Get, "file.get", Scope::Buffer),
-    (Cap::Open, "file.open", Scope::Path),
-    (Cap::Notify, "notify", Scope::None),
-    (Cap::Run, "process.run", Scope::Command),
-    (Cap::ReadDir, "dir.read", Scope::Directory),
-    (Cap::WriteDir, "dir.write", Scope::Directory),
-    (Cap::Variable, "env", Scope::Variable),
-    (Cap::Connect, "net.connect", Scope::Endpoint),
-    (Cap::Type, "terminal.input", Scope::Terminal),
-];
-
-/// The directory in which a filter runs.
-pub const HERE: &str = ".";
-
-/// The `directory` of a program that runs project code, and so starts only in trusted projects.
-pub(crate) const TRUSTED_PROJECT: &str = "trusted-project";
-
-/// The scope of a `dir.read` permission for each project that has a window.
-pub(crate) const OPEN_PROJECT: &str = "open-project";
-
-/// What the scope of a right may be.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Scope {
-    Shard,
-    Buffer,
-    Path,
-    Command,
-    Directory,
-    Variable,
-    Endpoint,
-    Terminal,
-    None,
-}
-
-impl Cap {
-    /// Returns its name in a manifest.
-    #[must_use]
-    pub fn name(self) -> &'static str {
-        CAPS.iter()
-            .find(|(cap, ..)| *cap == self)
-            .map_or("", |(_, name, _)| name)
-    }
-
-    fn scope(self) -> Scope {
-        CAPS.iter()
-            .find(|(cap, ..)| *cap == self)
-            .map_or(Scope::None, |(.., scope)| *scope)
-    }
-
-    fn parse(name: &str) -> Result<Self, ManifestError> {
-        let found = CAPS
-            .iter()
-            .find(|(_, known, _)| *known == name)
-            .map(|(cap, ..)| *cap);
-        found.ok_or_else(|| ManifestError::UnknownCap(name.to_owned()))
-    }
-}
-
-impl fmt::Display for Want {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.cap.name())?;
-        if !self.scope.is_empty() {
-            write!(f, " {}", self.scope)?;
-        }
-        if !self.directory.is_empty() {
-            write!(f, " in {}", self.directory)?;
-        }
-        if self.is_optional {
-            f.write_str(" (optional)")?;
-        }
-        if self.reason.is_empty() {
-            Ok(())
-        } else {
-            write!(f, ": {}", self.reason)
-        }
-    }
-}
-
-impl Want {
-    /// Returns whether this right covers a subject: `buffer:NAME`, `meta`, a path, or nothing.
-    #[must_use]
-    pub fn covers(&self, cap: Cap, subject: &str) -> bool {
-        self.cap == cap && (self.cap == Cap::Notify || wildcard::matches(&self.scope, subject))
-    }
-
-    /// Returns whether this right covers running a program.
-    #[must_use]
-    pub fn covers_run(&self, program: &Program) -> bool {
-        self.cap == Cap::Run && program.is_covered(&self.scope, &self.directory)
-    }
-
-    /// Returns whether this permission covers running a program if its project is trusted.
-    pub(crate) fn covers_project_run(&self, program: &Program) -> bool {
-        self.cap == Cap::Run
-            && self.directory == TRUSTED_PROJECT
-            && program.is_covered(&self.scope, "*")
-    }
-}
-
-/// Why a manifest is not taken.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// An invalid manifest.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ManifestError {
-    /// It is no TOML of the right shape.
+    /// Invalid TOML, or a key with an invalid name or value.
+    #[error("{0}")]
     Toml(String),
     /// The id is not a reverse domain name.
+    #[error(
+        "id {0:?} is not a reverse domain name: use lower-case letters, digits and `-`, with at \
+         least one dot, such as \"org.example.sort\""
+    )]
     Id(String),
-    /// It asks for a right that does not exist.
+    /// A capability does not exist.
+    #[error("unknown permission {0:?}; use one of {names}", names = Cap::names().join(", "))]
     UnknownCap(String),
-    /// The scope does not fit the right.
+    /// A scope does not suit its capability.
+    #[error("scope {scope:?} is not valid for {cap}: use {expected}")]
     Scope {
-        /// The right.
+        /// The capability's name.
         cap: &'static str,
-        /// The scope it came with.
+        /// The invalid scope.
         scope: String,
-        /// What it takes.
+        /// A description of the valid scopes.
         expected: &'static str,
     },
-    /// A right to run programs does not say where, or another right does.
+    /// `process.run` lacks a directory, or another capability has one.
+    #[error(
+        "`directory` is required for process.run and not allowed elsewhere: use a glob of \
+         absolute paths such as \"/home/*\", \"*\", or \"trusted-project\""
+    )]
     Directory,
-    /// A string is too long or has control characters in it.
+    /// A string is too long or contains control characters.
+    #[error("{0} must be one line of at most {max} bytes", max = limits::MANIFEST_STRING_LEN_MAX)]
     Text(&'static str),
-    /// More rights than one manifest may ask for.
+    /// Too many permissions are requested.
+    #[error("more than {max} [[want]] items", max = limits::WANT_COUNT_MAX)]
     TooMany,
-    /// A limit of zero.
+    /// A limit is zero.
+    #[error("{0} must be at least 1")]
     Zero(&'static str),
 }
-
-impl fmt::Display for ManifestError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Toml(error) => f.write_str(error),
-            Self::Id(id) => write!(
-                f,
-                "id {id:?} is not a reverse domain name: use lower-case letters, digits and `-`, \
-                 with at least one dot, such as \"org.example.sort\""
-            ),
-            Self::UnknownCap(cap) => {
-                write!(f, "unknown permission {cap:?}; use one of ")?;
-                for (i, (_, name, _)) in CAPS.iter().enumerate() {
-                    write!(f, "{}{name}", if i == 0 { "" } else { ", " })?;
-                }
-                Ok(())
-            }
-            Self::Scope {
-                cap,
-                scope,
-                expected,
-            } => {
-                write!(f, "scope {scope:?} is not valid for {cap}: use {expected}")
-            }
-            Self::Directory => f.write_str(
-                "`directory` is required for process.run and not allowed elsewhere: use a glob \
-                 of absolute paths such as \"/home/*\", \"*\", or \"trusted-project\"",
-            ),
-            Self::Text(what) => write!(
-                f,
-                "{what} must be one line of at most {} bytes",
-                limits::MANIFEST_STRING_LEN_MAX
-            ),
-            Self::TooMany => write!(f, "more than {} [[want]] items", limits::WANT_COUNT_MAX),
-            Self::Zero(what) => write!(f, "{what} must be at least 1"),
-        }
-    }
-}
-
-impl std::error::Error for ManifestError {}
 
 /// The file as it is written.
 #[derive(Deserialize)]
@@ -257,7 +76,7 @@ struct File {
     version: String,
     summary: String,
     #[serde(default)]
-    want: Vec<FileWant>,
+    want: Vec<FilePermission>,
     #[serde(default)]
     limits: FileLimits,
     #[serde(default)]
@@ -266,7 +85,7 @@ struct File {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct FileWant {
+struct FilePermission {
     cap: String,
     #[serde(default)]
     inherit: Vec<String>,
@@ -302,7 +121,11 @@ impl Manifest {
         if file.want.len() > limits::WANT_COUNT_MAX {
             return Err(ManifestError::TooMany);
         }
-        let wants = file.want.into_iter().map(want).collect::<Result<_, _>>()?;
+        let wants = file
+            .want
+            .into_iter()
+            .map(permission)
+            .collect::<Result<_, _>>()?;
         let mut clamped = Vec::new();
         let memory_mib = clamp(
             ("memory-mib", file.limits.memory_mib),
@@ -325,7 +148,7 @@ impl Manifest {
         })
     }
 
-    /// Returns the kinds of rights it asks for, each once.
+    /// Returns the requested capabilities, each once.
     #[must_use]
     pub fn wants_caps(&self) -> Vec<Cap> {
         let mut caps: Vec<Cap> = self.wants.iter().map(|want| want.cap).collect();
@@ -334,45 +157,16 @@ impl Manifest {
         caps
     }
 
-    /// Returns the sha256 of what it asks for, whatever its order and its reasons.
+    /// Returns the hash of the requested permissions, which ignores their order and reasons.
     #[must_use]
     pub fn wants_digest(&self) -> String {
-        let mut lines: Vec<String> = self
-            .wants
-            .iter()
-            .map(|want| match want.directory.as_str() {
-                "" => format!("{} {}\n", want.cap.name(), want.scope),
-                directory => format!("{} {} in {directory}\n", want.cap.name(), want.scope),
-            })
-            .collect();
-        lines.sort();
-        lines.dedup();
-        hex(&Sha256::digest(lines.concat()))
+        capability::digest(&self.wants)
     }
-}
 
-/// Returns bytes in lower-case hex.
-#[must_use]
-pub fn hex(bytes: &[u8]) -> String {
-    use std::fmt::Write as _;
-    bytes
-        .iter()
-        .fold(String::with_capacity(bytes.len() * 2), |mut text, byte| {
-            // Writing to a String cannot fail.
-            let _ = write!(text, "{byte:02x}");
-            text
-        })
-}
-
-/// Returns the 32 bytes that are written in hex; zeros for what is no such digest.
-#[must_use]
-pub fn digest(hex: &str) -> [u8; 32] {
-    let mut bytes = [0; 32];
-    for (index, byte) in bytes.iter_mut().enumerate() {
-        let digits = hex.get(2 * index..2 * index + 2);
-        *byte = digits.map_or(0, |digits| u8::from_str_radix(digits, 16).unwrap_or(0));
+    /// Returns the id, version and summary as one line.
+    pub(crate) fn title(&self) -> String {
+        format!("{} {}: {}", self.id, self.version, self.summary)
     }
-    bytes
 }
 
 /// Returns `inherit` as a prefix of the scope, where grants show it and pin it.
@@ -388,65 +182,32 @@ fn inherit_prefix(cap: Cap, globs: &[String]) -> Result<String, ManifestError> {
     globs.iter().map(word).collect()
 }
 
-fn want(mut file: FileWant) -> Result<Want, ManifestError> {
-    let cap = Cap::parse(&file.cap)?;
+fn permission(mut file: FilePermission) -> Result<Permission, ManifestError> {
+    let cap = Cap::parse(&file.cap).ok_or(ManifestError::UnknownCap(file.cap))?;
     file.scope
         .insert_str(0, &inherit_prefix(cap, &file.inherit)?);
     check_text("scope", &file.scope)?;
     check_text("directory", &file.directory)?;
     check_text("reason", &file.reason)?;
-    let (fits, expected) = match cap.scope() {
-        Scope::Shard => (
-            matches!(file.scope.as_str(), "meta" | "layout")
-                || file.scope.starts_with("buffer:")
-                || file.scope.starts_with("term:"),
-            "\"meta\", \"layout\", \"buffer:GLOB\" or \"term:GLOB\"",
-        ),
-        Scope::Buffer => (file.scope.starts_with("buffer:"), "\"buffer:GLOB\""),
-        Scope::Path => (
-            file.scope.starts_with('/') || file.scope.starts_with('*'),
-            "a glob of absolute paths such as \"/home/*\", or \"*\"",
-        ),
-        Scope::Command => (programs::is_scope(&file.scope), programs::EXPECTED),
-        Scope::Directory => (
-            file.scope.starts_with('/')
-                || file.scope == HERE
-                || file.scope == TRUSTED_PROJECT
-                || (file.scope == OPEN_PROJECT && cap == Cap::ReadDir),
-            "an absolute path such as \"/usr/share/dict\", \".\" (where a filter runs), \
-             \"trusted-project\" or, for reading, \"open-project\"",
-        ),
-        Scope::Variable => (
-            is_variable(&file.scope),
-            "the name of a variable such as \"LANG\"",
-        ),
-        Scope::Endpoint => (Endpoint::parse(&file.scope).is_some(), network::EXPECTED),
-        Scope::Terminal => (file.scope.starts_with("term:"), "\"term:GLOB\""),
-        Scope::None => (file.scope.is_empty(), "no scope"),
-    };
-    let is_place = file.directory.starts_with(['/', '*']) || file.directory == TRUSTED_PROJECT;
+    let is_place =
+        file.directory.starts_with(['/', '*']) || file.directory == capability::TRUSTED_PROJECT;
     if is_place != (cap == Cap::Run) || (!is_place && !file.directory.is_empty()) {
         return Err(ManifestError::Directory);
     }
-    if !fits {
+    if let Err(expected) = cap.check_scope(&file.scope) {
         return Err(ManifestError::Scope {
             cap: cap.name(),
             scope: file.scope,
             expected,
         });
     }
-    Ok(Want {
+    Ok(Permission {
         cap,
         scope: file.scope,
         directory: file.directory,
         reason: file.reason,
         is_optional: file.optional,
     })
-}
-
-fn is_variable(name: &str) -> bool {
-    let is_letter = |c: char| c.is_ascii_alphanumeric() || c == '_';
-    !name.is_empty() && name.chars().all(is_letter)
 }
 
 /// Returns the limit that applies, and notes when it is less than what was asked for.
@@ -515,7 +276,7 @@ mod tests {
         let error = error("[[want]]\ncap = \"fs.write\"\n");
         assert!(error.contains("\"fs.write\""), "{error}");
         assert!(
-            CAPS.iter().all(|(_, name, _)| error.contains(name)),
+            Cap::names().iter().all(|name| error.contains(name)),
             "{error}"
         );
     }
@@ -618,7 +379,7 @@ mod tests {
 
     #[test]
     fn a_right_covers_what_its_glob_matches_and_nothing_of_another_kind() {
-        let want = Want {
+        let want = Permission {
             cap: Cap::Put,
             scope: "buffer:/src/*.rs".to_owned(),
             directory: String::new(),

@@ -2,15 +2,15 @@
 
 const HEADER_LEN: usize = 8;
 const CUSTOM: u8 = 0;
-pub(crate) const MODULE_EXPORTS: u8 = 7;
+pub(super) const MODULE_EXPORTS: u8 = 7;
 const COMPONENT_IMPORTS: u8 = 10;
-pub(crate) const COMPONENT_EXPORTS: u8 = 11;
+pub(super) const COMPONENT_EXPORTS: u8 = 11;
 /// The name of the manifest's custom section, preceded by its length.
 const MANIFEST: &[u8] = b"\x0dapex-manifest";
 
-pub(crate) struct Section<'a> {
-    pub(crate) id: u8,
-    pub(crate) body: &'a [u8],
+pub(super) struct Section<'a> {
+    pub(super) id: u8,
+    pub(super) body: &'a [u8],
     /// The whole section, including its id and length.
     encoded: &'a [u8],
 }
@@ -23,7 +23,7 @@ impl<'a> Section<'a> {
 }
 
 /// Returns the sections up to the first malformed one.
-pub(crate) fn of(file: &[u8]) -> impl Iterator<Item = Section<'_>> {
+pub(super) fn of(file: &[u8]) -> impl Iterator<Item = Section<'_>> {
     let mut rest = file.get(HEADER_LEN..).unwrap_or_default();
     std::iter::from_fn(move || {
         let (&id, after) = rest.split_first()?;
@@ -47,17 +47,17 @@ fn leb128(bytes: &[u8]) -> Option<(usize, &[u8])> {
 }
 
 /// Returns whether a file is WebAssembly and does not end inside a section.
-pub(crate) fn is_complete(file: &[u8]) -> bool {
+pub(super) fn is_complete(file: &[u8]) -> bool {
     let len: usize = of(file).map(|section| section.encoded.len()).sum();
     file.starts_with(b"\0asm") && HEADER_LEN + len == file.len()
 }
 
-pub(crate) fn manifest(file: &[u8]) -> Option<&[u8]> {
+pub(super) fn manifest(file: &[u8]) -> Option<&[u8]> {
     of(file).find_map(|section| section.manifest())
 }
 
 /// Returns a complete file with `manifest` in place of any earlier one.
-pub(crate) fn with_manifest(file: &[u8], manifest: &str) -> Vec<u8> {
+pub(super) fn with_manifest(file: &[u8], manifest: &str) -> Vec<u8> {
     let mut packed = file[..HEADER_LEN].to_vec();
     for section in of(file).filter(|section| section.manifest().is_none()) {
         packed.extend(section.encoded);
@@ -74,7 +74,7 @@ pub(crate) fn with_manifest(file: &[u8], manifest: &str) -> Vec<u8> {
 }
 
 /// Returns the highest major and minor version of `apex:tool` that a component imports or exports.
-pub(crate) fn interface_version(file: &[u8]) -> Option<(u32, u32)> {
+pub(super) fn interface_version(file: &[u8]) -> Option<(u32, u32)> {
     let version = |name: &[u8]| {
         let version = name.split(|byte| *byte == b'@').nth(1)?;
         let mut parts = version.split(|byte| *byte == b'.');

@@ -3,7 +3,7 @@
 //! Nothing is written until a download is complete, verified and loadable, so a failure leaves the
 //! installed version alone. The daemon notices the new file like any other.
 
-mod package;
+mod packed;
 mod progress;
 
 use std::io::{self, Write as _};
@@ -11,20 +11,27 @@ use std::path::{Path, PathBuf};
 
 use apex_oci::{Source, Transfer};
 
-use self::package::Package;
+use self::packed::{LoadCheck, Packed};
 use self::progress::Progress;
 use super::install::{Installed, Pin, component_in, pins_in};
-use super::manifest::{Manifest, Want};
+use super::package::Package;
 use super::watch;
 use crate::config::Paths;
 use crate::tools::limits;
 use crate::tools::log::visible;
+use crate::tools::permissions::capability::Permission;
 use crate::tools::permissions::grants::Grants;
+use crate::tools::permissions::prompt;
 
 const NAME_LEN_MAX: usize = 64;
 
 /// Each failure is only printed, so none needs a type of its own.
 type Result<T = ()> = std::result::Result<T, Box<dyn std::error::Error>>;
+
+struct Context<'a> {
+    paths: &'a Paths,
+    check: LoadCheck<'a>,
+}
 
 /// The arguments of `apexd share`, which `apex tool` documents.
 #[derive(Debug, clap::Args)]
@@ -59,36 +66,39 @@ enum Command {
 }
 
 /// Runs a command, printing its results as they happen.
-///
-/// # Errors
-/// A message that is safe to print on a terminal.
-pub fn run(paths: &Paths, arguments: &Arguments) -> std::result::Result<(), String> {
+/// An error message is safe to print on a terminal.
+pub(crate) fn execute(
+    paths: &Paths,
+    arguments: &Arguments,
+    check: LoadCheck<'_>,
+) -> std::result::Result<(), String> {
+    let cx = &Context { paths, check };
     let (verb, result) = match &arguments.command {
-        Command::Pack { place, out } => ("pack the tool", pack(paths, place, out.as_deref())),
-        Command::Publish { address, place } => ("publish the tool", publish(paths, address, place)),
+        Command::Pack { place, out } => ("pack the tool", pack(cx, place, out.as_deref())),
+        Command::Publish { address, place } => ("publish the tool", publish(cx, address, place)),
         Command::Install {
             address,
             name,
             sha256,
         } => {
-            let result = install(paths, address, name.as_deref(), sha256.as_deref());
+            let result = install(cx, address, name.as_deref(), sha256.as_deref());
             ("install the tool", result)
         }
-        Command::Update { names } => ("update", update(paths, names)),
-        Command::Sync { lock } => ("sync", sync(paths, lock.as_deref())),
+        Command::Update { names } => ("update", update(cx, names)),
+        Command::Sync { lock } => ("sync", sync(cx, lock.as_deref())),
     };
     result.map_err(|error| printable(&format!("apex: cannot {verb}: {error}")))
 }
 
-fn pack(paths: &Paths, place: &Path, out: Option<&Path>) -> Result {
+fn pack(cx: &Context<'_>, place: &Path, out: Option<&Path>) -> Result {
     let file = component_in(place)?;
-    let package = Package::pack(&file, &paths.cache_dir)?;
+    let Packed { bytes, package } = Packed::pack(&file, cx.check)?;
     let out = std::path::absolute(out.unwrap_or(&file))?;
     if out.extension().is_none_or(|extension| extension != "wasm") {
         return Err(format!("{} must end in .wasm", out.display()).into());
     }
     let permissions = file.metadata()?.permissions();
-    apex_sys::private::replace(&out, &[&package.bytes])
+    apex_sys::private::replace(&out, &[&bytes])
         .and_then(|()| std::fs::set_permissions(&out, permissions))
         .map_err(|error| format!("{}: {error}", out.display()))?;
     say(&format!(
@@ -98,21 +108,21 @@ fn pack(paths: &Paths, place: &Path, out: Option<&Path>) -> Result {
     ))
 }
 
-fn publish(paths: &Paths, address: &str, place: &Path) -> Result {
+fn publish(cx: &Context<'_>, address: &str, place: &Path) -> Result {
     let destination: Source = address.parse()?;
-    let package = Package::pack(&component_in(place)?, &paths.cache_dir)?;
-    let published = apex_oci::publish(&destination, package.bytes);
+    let packed = Packed::pack(&component_in(place)?, cx.check)?;
+    let published = apex_oci::publish(&destination, packed.bytes);
     let published = published.map_err(|error| format!("{destination}: {error}"))?;
     say(&format!("published {published}"))
 }
 
-fn install(paths: &Paths, address: &str, name: Option<&str>, sha256: Option<&str>) -> Result {
+fn install(cx: &Context<'_>, address: &str, name: Option<&str>, sha256: Option<&str>) -> Result {
     let source: Source = address.parse()?;
-    fetch(paths, name.unwrap_or(source.name()), &source, sha256)
+    fetch(cx, name.unwrap_or(source.name()), &source, sha256)
 }
 
-fn update(paths: &Paths, names: &[String]) -> Result {
-    let mut pins = Installed::read(&paths.plugins())?.pins().to_vec();
+fn update(cx: &Context<'_>, names: &[String]) -> Result {
+    let mut pins = Installed::read(&cx.paths.plugins())?.pins().to_vec();
     pins.retain(|pin| pin.address().is_some() && (names.is_empty() || names.contains(&pin.name)));
     let is_unknown = |name: &&String| pins.iter().all(|pin| pin.name != **name);
     if let Some(name) = names.iter().find(is_unknown) {
@@ -123,12 +133,12 @@ fn update(paths: &Paths, names: &[String]) -> Result {
     }
     for_each(&pins, |pin| {
         let source: Source = pin.address().unwrap_or_default().parse()?;
-        fetch(paths, &pin.name, &source.unpinned(), None)
+        fetch(cx, &pin.name, &source.unpinned(), None)
     })
 }
 
-fn sync(paths: &Paths, lock: Option<&Path>) -> Result {
-    let installed = Installed::read(&paths.plugins())?;
+fn sync(cx: &Context<'_>, lock: Option<&Path>) -> Result {
+    let installed = Installed::read(&cx.paths.plugins())?;
     let pins = match lock {
         Some(lock) => pins_in(lock)?,
         None => installed.pins().to_vec(),
@@ -143,7 +153,7 @@ fn sync(paths: &Paths, lock: Option<&Path>) -> Result {
             return say(&format!("{name} is up to date"));
         }
         match pin.address() {
-            Some(address) => install(paths, address, Some(name), Some(&pin.sha256)),
+            Some(address) => install(cx, address, Some(name), Some(&pin.sha256)),
             None if pin.sha256.is_empty() => say(&format!("skipped {name}, a link to {from}")),
             None => Err(format!(
                 "it came from the file {from}; install it with `apex tool install`"
@@ -169,7 +179,7 @@ fn for_each(pins: &[Pin], action: impl Fn(&Pin) -> Result) -> Result {
     Err(format!("left unchanged: {}", failed.join(", ")).into())
 }
 
-fn fetch(paths: &Paths, name: &str, source: &Source, sha256: Option<&str>) -> Result {
+fn fetch(cx: &Context<'_>, name: &str, source: &Source, sha256: Option<&str>) -> Result {
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
     let starts_well = name.starts_with(|c: char| c.is_ascii_alphanumeric());
     if !starts_well || name.len() > NAME_LEN_MAX || !name.chars().all(is_allowed) {
@@ -184,7 +194,7 @@ fn fetch(paths: &Paths, name: &str, source: &Source, sha256: Option<&str>) -> Re
     let download = apex_oci::download(source, transfer);
     drop(progress);
     let download = download.map_err(|error| format!("{source}: {error}"))?;
-    let package = Package::verify(download.bytes, sha256, &paths.cache_dir)?;
+    let Packed { bytes, package } = Packed::verify(download.bytes, sha256, cx.check)?;
     let pin = Pin {
         name: name.into(),
         id: Some(package.manifest.id.clone()),
@@ -192,10 +202,10 @@ fn fetch(paths: &Paths, name: &str, source: &Source, sha256: Option<&str>) -> Re
         sha256: package.sha256.clone(),
         from: download.source.to_string().into(),
     };
-    store(paths, pin, &package)
+    store(cx.paths, pin, &package, &bytes)
 }
 
-fn store(paths: &Paths, pin: Pin, package: &Package) -> Result {
+fn store(paths: &Paths, pin: Pin, package: &Package, bytes: &[u8]) -> Result {
     let (name, new) = (pin.name.clone(), &package.manifest);
     let _lock = Installed::lock_directory(&paths.plugins())?;
     let mut installed = Installed::read(&paths.plugins())?;
@@ -212,40 +222,37 @@ fn store(paths: &Paths, pin: Pin, package: &Package) -> Result {
     }
     let mut grants = Grants::read(&paths.grants())?;
     grants.revoke_dev(&path)?;
-    installed.store(pin, &package.bytes, None)?;
+    installed.store(pin, bytes, None)?;
     let (version, sha256) = (&new.version, &package.sha256);
-    let lines = match old.and_then(|old| Manifest::parse(&old.manifest.ok()?).ok()) {
-        Some(old) => {
+    let lines = match old.and_then(|old| Package::of(&old).ok()) {
+        Some(Package { manifest: old, .. }) => {
             say(&format!(
                 "updated {name} {} to {version}, sha256 {sha256}",
                 old.version
             ))?;
             permission_changes(&old.wants, &new.wants)
         }
-        None => {
-            say(&format!("installed {name} {version}, sha256 {sha256}"))?;
-            new.wants
-                .iter()
-                .map(crate::tools::permissions::prompt::item)
-                .collect()
-        }
+        None => prompt::list(
+            format!("installed {name} {version}, sha256 {sha256}"),
+            &new.wants,
+        ),
     };
     lines.iter().try_for_each(|line| say(line))?;
-    if grants.standing(&path, new, sha256).is_granted() {
+    if grants.status(&path, package).is_granted() {
         return say("granted before");
     }
     say(&format!("`apex tool grant {name}` lets this version run"))
 }
 
-fn permission_changes(old: &[Want], new: &[Want]) -> Vec<String> {
-    let without_reason = |want: &Want| Want {
+fn permission_changes(old: &[Permission], new: &[Permission]) -> Vec<String> {
+    let without_reason = |want: &Permission| Permission {
         reason: String::new(),
         ..want.clone()
     };
     let mut lines = Vec::new();
     for (sign, these, others) in [('+', new, old), ('-', old, new)] {
-        let others: Vec<Want> = others.iter().map(without_reason).collect();
-        let differs = |want: &&Want| !others.contains(&without_reason(want));
+        let others: Vec<Permission> = others.iter().map(without_reason).collect();
+        let differs = |want: &&Permission| !others.contains(&without_reason(want));
         lines.extend(
             these
                 .iter()

@@ -15,12 +15,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use apex_sys::watch::{Depth, Watch, Watcher};
-use sha2::{Digest as _, Sha256};
 use tokio::sync::{mpsc, watch};
 
-use super::manifest::hex;
 use super::sections;
-use crate::tools::limits;
+use crate::tools::{hash, limits};
 
 /// What the watch tells.
 #[derive(Clone, Debug)]
@@ -274,7 +272,7 @@ fn is_component(path: &Path) -> bool {
 pub fn read(path: &Path) -> Result<Contents, String> {
     let bytes = read_regular(path, limits::COMPONENT_LEN_MAX)
         .map_err(|error| format!("it cannot be read: {error}"))?;
-    let sha256 = hex(&Sha256::digest(&bytes));
+    let sha256 = hash::sha256(&bytes);
     let manifest_path = path.with_extension("toml");
     let manifest = match read_regular(&manifest_path, limits::MANIFEST_LEN_MAX) {
         Ok(text) => manifest_text(&text),

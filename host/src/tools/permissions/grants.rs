@@ -1,28 +1,41 @@
-//! What the user has granted, in `grants.toml`, and the live rights that each import checks.
+//! The user's answers to permission requests, stored in `grants.toml`.
 //!
-//! A grant belongs to an id, the sha256 of the component's bytes and the sha256 of what was asked
-//! for: a replaced file inherits nothing. A development grant belongs to a path instead, so that a
-//! tool may be rebuilt without asking again. A new version of a bundled tool inherits the latest
-//! answer for its id, unless it requests more.
+//! A grant applies to one id, component hash and set of permissions, so a replaced file inherits
+//! nothing. A development grant applies to a path instead, so that a tool can be rebuilt without
+//! asking again. A new version of a bundled tool inherits the latest answer for its id, unless it
+//! requests more.
 
-use std::fmt;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex};
 
-use apex_core::ids::BufferId;
 use serde::{Deserialize, Serialize};
-
-use super::programs::Program;
-use crate::lock::lock;
-use crate::tools::packages::bundled;
-use crate::tools::packages::manifest::{Cap, Manifest, Want};
 
 /// Longest grants file that is read, in bytes.
 const FILE_LEN_MAX: u64 = 4 << 20;
 
-/// The user's grants.
+/// One version of a tool that requests permissions.
+pub(crate) trait Applicant {
+    fn key(&self) -> GrantKey;
+
+    /// Returns whether an answer for an earlier version, with this hash of its permissions, still
+    /// applies. With `is_partial` that answer granted only the required permissions.
+    fn inherits(&self, earlier_permissions: &str, is_partial: bool) -> bool;
+
+    /// Returns whether it may run before the user has answered.
+    fn is_granted_by_default(&self) -> bool;
+}
+
+/// What an answer applies to.
+pub(crate) struct GrantKey {
+    pub(crate) id: String,
+    /// The hash of the component.
+    pub(crate) sha256: String,
+    /// The hash of the requested permissions.
+    pub(crate) wants: String,
+}
+
+/// The contents of `grants.toml`.
 #[derive(Debug)]
 pub struct Grants {
     path: PathBuf,
@@ -42,27 +55,30 @@ struct File {
 #[serde(deny_unknown_fields)]
 struct Grant {
     id: String,
-    /// Of the component, in hex.
     sha256: String,
-    /// Of what was asked for, in hex.
     wants: String,
-    /// How much of it.
     #[serde(default, skip_serializing_if = "Extent::is_all")]
     extent: Extent,
 }
 
-/// How much of what a tool asks for the user gave.
+impl Grant {
+    fn matches(&self, key: &GrantKey) -> bool {
+        self.id == key.id && self.sha256 == key.sha256 && self.wants == key.wants
+    }
+}
+
+/// Which of the requested permissions the user granted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Extent {
-    /// All of it.
+    /// All of them.
     #[default]
     All,
-    /// What it cannot work without; the user has not answered the rest.
+    /// The required ones. The optional ones are unanswered.
     Needed,
-    /// What it cannot work without, and nothing else.
+    /// The required ones. The optional ones are denied.
     Least,
-    /// Nothing.
+    /// The tool is denied.
     None,
 }
 
@@ -79,20 +95,20 @@ struct Dev {
     path: PathBuf,
 }
 
-/// How a component stands with the user.
+/// Whether the user has granted a version of a tool.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
+pub enum GrantStatus {
     /// Answered by hash.
     Answered(Extent),
     /// Granted by path.
     GrantedDev,
-    /// Other bytes, or other wishes, of this id were granted.
+    /// Only another component or set of permissions with this id was granted.
     Changed,
     /// Nothing was granted.
     Unknown,
 }
 
-impl Standing {
+impl GrantStatus {
     /// Returns whether the component may run.
     #[must_use]
     pub const fn is_granted(self) -> bool {
@@ -103,7 +119,7 @@ impl Standing {
         }
     }
 
-    /// Returns whether the user still has to say something.
+    /// Returns whether the user still has to answer.
     #[must_use]
     pub const fn is_open(self) -> bool {
         matches!(
@@ -113,53 +129,35 @@ impl Standing {
     }
 }
 
-/// Why grants were not read or written.
-#[derive(Debug)]
+/// A failure to read or write the grants.
+#[derive(Debug, thiserror::Error)]
 pub enum GrantsError {
     /// The file cannot be read or written.
+    #[error("{}: {source}", path.display())]
     Io {
-        /// The file.
+        /// The grants file.
         path: PathBuf,
-        /// Why.
+        /// The system's error.
         source: io::Error,
     },
-    /// It is no file of grants.
+    /// The file is invalid.
+    #[error(
+        "invalid grants file {}: {message}; all grants are disabled until you fix or remove it",
+        path.display()
+    )]
     Toml {
-        /// The file.
+        /// The grants file.
         path: PathBuf,
-        /// Where and why.
+        /// The parser's error.
         message: String,
     },
-}
-
-impl fmt::Display for GrantsError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Io { path, source } => write!(f, "{}: {source}", path.display()),
-            Self::Toml { path, message } => write!(
-                f,
-                "invalid grants file {}: {message}; all grants are disabled until you fix or \
-                 remove it",
-                path.display()
-            ),
-        }
-    }
-}
-
-impl std::error::Error for GrantsError {
-    fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
-        match self {
-            Self::Io { source, .. } => Some(source),
-            Self::Toml { .. } => None,
-        }
-    }
 }
 
 impl Grants {
     /// Returns the grants in a file; none when it does not exist.
     ///
     /// # Errors
-    /// When it cannot be read or is no file of grants.
+    /// When it cannot be read or is invalid.
     pub fn read(path: &Path) -> Result<Self, GrantsError> {
         Ok(Self {
             path: path.to_owned(),
@@ -167,7 +165,7 @@ impl Grants {
         })
     }
 
-    /// Returns grants of nothing, which would be written to this file.
+    /// Returns empty grants, without reading the file.
     #[must_use]
     pub fn none(path: &Path) -> Self {
         Self {
@@ -176,63 +174,50 @@ impl Grants {
         }
     }
 
-    /// Returns how a component at a path stands.
-    #[must_use]
-    pub fn standing(&self, path: &Path, manifest: &Manifest, sha256: &str) -> Standing {
-        let wants = manifest.wants_digest();
-        let of_id = || {
-            self.file
-                .grants
-                .iter()
-                .filter(|grant| grant.id == manifest.id)
-        };
-        let is_dev = self.file.devs.iter().any(|dev| is_same(&dev.path, path));
-        let is_this = |grant: &&Grant| grant.sha256 == sha256 && grant.wants == wants;
-        let answer = of_id().find(is_this).map(|grant| grant.extent);
-        let answer = answer.or_else(|| {
+    pub(crate) fn status(&self, path: &Path, tool: &impl Applicant) -> GrantStatus {
+        let key = tool.key();
+        let of_id = || self.file.grants.iter().filter(|grant| grant.id == key.id);
+        let is_dev = self.is_dev(path);
+        let answer = of_id().find(|grant| grant.matches(&key)).or_else(|| {
             let latest = of_id().next_back().filter(|_| !is_dev)?;
             let is_partial = matches!(latest.extent, Extent::Needed | Extent::Least);
-            let inherits = bundled::is_bundled(manifest, sha256)
-                && bundled::asks_no_more(manifest, &latest.wants, is_partial);
-            inherits.then_some(latest.extent)
+            tool.inherits(&latest.wants, is_partial).then_some(latest)
         });
-        if is_dev && answer.is_none_or(|extent| extent == Extent::None) {
-            Standing::GrantedDev
-        } else if let Some(extent) = answer {
-            Standing::Answered(extent)
-        } else if of_id().any(|grant| grant.extent != Extent::None) {
-            Standing::Changed
-        } else if of_id().next().is_none() && bundled::is_granted_by_default(manifest, sha256) {
-            Standing::Answered(Extent::All)
-        } else {
-            Standing::Unknown
+        match answer.map(|grant| grant.extent) {
+            None | Some(Extent::None) if is_dev => GrantStatus::GrantedDev,
+            Some(extent) => GrantStatus::Answered(extent),
+            None if of_id().any(|grant| grant.extent != Extent::None) => GrantStatus::Changed,
+            None if of_id().next().is_none() && tool.is_granted_by_default() => {
+                GrantStatus::Answered(Extent::All)
+            }
+            None => GrantStatus::Unknown,
         }
     }
 
-    /// Writes down how much of what a manifest asks for these bytes get.
-    ///
-    /// # Errors
-    /// When the file cannot be read or written; what was said before stands then.
-    pub fn answer(
+    fn is_dev(&self, path: &Path) -> bool {
+        self.file.devs.iter().any(|dev| is_same(&dev.path, path))
+    }
+
+    /// Stores the user's answer in place of an earlier one for the same version.
+    pub(crate) fn record(
         &mut self,
-        (manifest, sha256): (&Manifest, &str),
+        tool: &impl Applicant,
         extent: Extent,
     ) -> Result<(), GrantsError> {
-        let grant = Grant {
-            id: manifest.id.clone(),
-            sha256: sha256.to_owned(),
-            wants: manifest.wants_digest(),
-            extent,
-        };
+        let key = tool.key();
         self.change(|file| {
-            file.grants.retain(|old| {
-                (&old.id, &old.sha256, &old.wants) != (&grant.id, &grant.sha256, &grant.wants)
+            file.grants.retain(|old| !old.matches(&key));
+            let GrantKey { id, sha256, wants } = key;
+            file.grants.push(Grant {
+                id,
+                sha256,
+                wants,
+                extent,
             });
-            file.grants.push(grant);
         })
     }
 
-    /// Grants whatever stands at a path.
+    /// Grants any component at a path.
     ///
     /// # Errors
     /// When the file cannot be read or written; nothing is granted then.
@@ -247,10 +232,10 @@ impl Grants {
         })
     }
 
-    /// Takes back all grants of an id and those of a path.
+    /// Removes all grants of an id and those of a path.
     ///
     /// # Errors
-    /// When the file cannot be read or written; the grants stand then.
+    /// When the file cannot be read or written; nothing changes then.
     pub fn revoke(&mut self, id: &str, path: &Path) -> Result<(), GrantsError> {
         self.change(|file| {
             file.grants.retain(|grant| grant.id != id);
@@ -260,13 +245,13 @@ impl Grants {
 
     /// Withdraws a path's development grant, so another tool installed there cannot inherit it.
     pub(crate) fn revoke_dev(&mut self, path: &Path) -> Result<(), GrantsError> {
-        if !self.file.devs.iter().any(|dev| is_same(&dev.path, path)) {
+        if !self.is_dev(path) {
             return Ok(());
         }
         self.change(|file| file.devs.retain(|dev| !is_same(&dev.path, path)))
     }
 
-    /// Changes the file as it is now, so that what was written by hand meanwhile stays.
+    /// Reads the file again before changing it, to preserve edits made by hand.
     fn change(&mut self, change: impl FnOnce(&mut File)) -> Result<(), GrantsError> {
         let mut file = read(&self.path)?;
         change(&mut file);
@@ -276,7 +261,7 @@ impl Grants {
     }
 }
 
-/// Returns whether two paths lead to one file, by their letters or through links.
+/// Returns whether two paths lead to one file, literally or through links.
 pub(crate) fn is_same(a: &Path, b: &Path) -> bool {
     let real = |path: &Path| fs::canonicalize(path).ok();
     a == b || real(a).is_some_and(|real_a| real(b) == Some(real_a))
@@ -316,229 +301,40 @@ fn write(path: &Path, file: &File) -> Result<(), GrantsError> {
     apex_sys::private::replace(path, &[head.as_bytes(), text.as_bytes()]).map_err(io)
 }
 
-/// The rights of a running tool: looked at by each import, changed while it runs.
-#[derive(Clone, Debug)]
-pub struct Rights {
-    live: Arc<Mutex<Held>>,
-}
-
-/// What a tool may do, and what the user has not answered.
-#[derive(Debug)]
-enum Held {
-    Rights {
-        granted: Vec<Want>,
-        open: Vec<Want>,
-        denied: Vec<Want>,
-    },
-    Revoked,
-}
-
-impl Held {
-    fn new(manifest: &Manifest, standing: Standing) -> Self {
-        let wants = manifest.wants.iter().cloned();
-        let (optional, needed) = wants.partition(|want| want.is_optional);
-        let mut granted: Vec<Want> = needed;
-        let (mut open, mut denied) = (Vec::new(), Vec::new());
-        match standing {
-            Standing::Answered(Extent::All) | Standing::GrantedDev => granted.extend(optional),
-            Standing::Answered(Extent::Needed) => open = optional,
-            Standing::Answered(Extent::Least) => denied = optional,
-            Standing::Answered(Extent::None) | Standing::Changed | Standing::Unknown => {
-                return Self::Revoked;
-            }
-        }
-        Self::Rights {
-            granted,
-            open,
-            denied,
-        }
-    }
-}
-
-/// Why a tool may not do something.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Denial {
-    /// Whether the user may still allow it.
-    pub is_pending: bool,
-    /// Why, in words.
-    pub why: String,
-}
-
-impl Rights {
-    /// Returns the rights of a tool that stands so with the user.
-    #[must_use]
-    pub fn new(manifest: &Manifest, standing: Standing) -> Self {
-        Self {
-            live: Arc::new(Mutex::new(Held::new(manifest, standing))),
-        }
-    }
-
-    /// Returns no rights.
-    #[must_use]
-    pub fn none() -> Self {
-        Self {
-            live: Arc::new(Mutex::new(Held::Revoked)),
-        }
-    }
-
-    /// Changes the rights, for everybody who holds them.
-    pub fn change(&self, manifest: &Manifest, standing: Standing) {
-        *lock(&self.live) = Held::new(manifest, standing);
-    }
-
-    /// Takes all rights back, for everybody who holds them.
-    pub fn revoke(&self) {
-        *lock(&self.live) = Held::Revoked;
-    }
-
-    /// Returns whether they were taken back.
-    #[must_use]
-    pub fn is_revoked(&self) -> bool {
-        matches!(*lock(&self.live), Held::Revoked)
-    }
-
-    /// Returns the rights of a kind that it has now.
-    #[must_use]
-    pub fn granted(&self, cap: Cap) -> Vec<Want> {
-        match &*lock(&self.live) {
-            Held::Rights { granted, .. } => {
-                let of_kind = granted.iter().filter(|want| want.cap == cap);
-                of_kind.cloned().collect()
-            }
-            Held::Revoked => Vec::new(),
-        }
-    }
-
-    /// Checks one right on a subject: `buffer:NAME`, `meta`, `layout`, a path, or nothing.
-    ///
-    /// # Errors
-    /// [`Denial`].
-    pub fn check(&self, cap: Cap, subject: &str) -> Result<(), Denial> {
-        self.check_as(cap, subject, subject)
-    }
-
-    /// Checks a permission for a buffer that the tool identified by id. A denial has the buffer's
-    /// name only if the tool may read it.
-    pub(crate) fn check_buffer(&self, cap: Cap, id: BufferId, name: &str) -> Result<(), Denial> {
-        let subject = format!("buffer:{name}");
-        self.check(cap, &subject).or_else(|denial| {
-            if self.check(Cap::Follow, &subject).is_ok() {
-                return Err(denial);
-            }
-            self.check_as(cap, &subject, &format!("buffer {id}"))
-        })
-    }
-
-    /// Like [`Self::check`], but a denial says `label` instead of the subject.
-    pub(crate) fn check_as(&self, cap: Cap, subject: &str, label: &str) -> Result<(), Denial> {
-        self.check_by(cap, label, |want| want.covers(cap, subject))
-    }
-
-    /// Checks the right to run a program.
-    ///
-    /// # Errors
-    /// [`Denial`].
-    pub fn check_run(&self, program: &Program) -> Result<(), Denial> {
-        let subject = program.to_string();
-        self.check_by(Cap::Run, &subject, |want| want.covers_run(program))
-    }
-
-    /// Checks the permission to run a program, and returns whether the manifest marks it as running
-    /// project code. A marked permission takes precedence over an unmarked one. A denial says
-    /// `label` for the program.
-    pub(crate) fn needs_trust(&self, program: &Program, label: &str) -> Result<bool, Denial> {
-        let is_marked = |want: &Want| want.covers_project_run(program);
-        let is_covered = |want: &Want| is_marked(want) || want.covers_run(program);
-        self.check_by(Cap::Run, label, is_covered)?;
-        Ok(self.granted(Cap::Run).iter().any(is_marked))
-    }
-
-    fn check_by(
-        &self,
-        cap: Cap,
-        subject: &str,
-        is_covered: impl Fn(&Want) -> bool,
-    ) -> Result<(), Denial> {
-        let held = lock(&self.live);
-        let Held::Rights {
-            granted,
-            open,
-            denied,
-        } = &*held
-        else {
-            return Err(Denial {
-                is_pending: false,
-                why: "the user revoked the grant".to_owned(),
-            });
-        };
-        if granted.iter().any(&is_covered) {
-            return Ok(());
-        }
-        let on = match subject {
-            "" => String::new(),
-            subject => format!(" on {subject}"),
-        };
-        let cap = cap.name();
-        let is_pending = open.iter().any(&is_covered);
-        let why = if is_pending {
-            format!("the user has not yet granted the permission {cap}{on}")
-        } else if denied.iter().any(is_covered) {
-            format!("the user denied the permission {cap}{on}")
-        } else {
-            format!("the manifest asks for no right {cap}{on}")
-        };
-        Err(Denial { is_pending, why })
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use std::os::unix::fs::PermissionsExt as _;
 
     use super::*;
+    use crate::storage::disk::testing::TempDir;
+    use crate::tools::packages::package::Package;
 
-    fn manifest(scope: &str) -> Manifest {
-        Manifest::parse(&format!(
-            "id = \"org.apex.t\"\nversion = \"1\"\nsummary = \"s\"\n\
-             [[want]]\ncap = \"shard.propose\"\nscope = \"{scope}\"\n"
-        ))
-        .unwrap()
-    }
-
-    struct Dir(PathBuf);
-
-    impl Dir {
-        fn new() -> Self {
-            let dir = std::env::temp_dir().join(format!("apex-grants-{}", uuid::Uuid::new_v4()));
-            fs::create_dir(&dir).unwrap();
-            Self(dir)
-        }
-    }
-
-    impl Drop for Dir {
-        fn drop(&mut self) {
-            drop(fs::remove_dir_all(&self.0));
-        }
+    fn package(scope: &str, sha256: &str) -> Package {
+        let manifest = format!(
+            "id = 'org.apex.t'\nversion = '1'\nsummary = 's'\n\
+             [[want]]\ncap = 'shard.propose'\nscope = '{scope}'\n"
+        );
+        Package::new(sha256.into(), manifest).unwrap()
     }
 
     #[test]
-    fn a_grant_is_bound_to_bytes_and_wishes_and_survives_a_restart() {
-        let dir = Dir::new();
-        let file = dir.0.join("config/grants.toml");
+    fn a_grant_is_bound_to_bytes_and_permissions_and_survives_a_restart() {
+        let dir = TempDir::new();
+        let file = dir.path().join("config/grants.toml");
         let tool = Path::new("/plugins/t.wasm");
-        let asked = manifest("buffer:/a/*");
+        let asked = |sha256| package("buffer:/a/*", sha256);
         let mut grants = Grants::read(&file).unwrap();
-        assert_eq!(grants.standing(tool, &asked, "aa"), Standing::Unknown);
-        grants.answer((&asked, "aa"), Extent::All).unwrap();
+        assert_eq!(grants.status(tool, &asked("aa")), GrantStatus::Unknown);
+        grants.record(&asked("aa"), Extent::All).unwrap();
         let grants = Grants::read(&file).unwrap();
         assert_eq!(
-            grants.standing(tool, &asked, "aa"),
-            Standing::Answered(Extent::All)
+            grants.status(tool, &asked("aa")),
+            GrantStatus::Answered(Extent::All)
         );
-        assert_eq!(grants.standing(tool, &asked, "bb"), Standing::Changed);
+        assert_eq!(grants.status(tool, &asked("bb")), GrantStatus::Changed);
         assert_eq!(
-            grants.standing(tool, &manifest("buffer:*"), "aa"),
-            Standing::Changed
+            grants.status(tool, &package("buffer:*", "aa")),
+            GrantStatus::Changed
         );
         assert_eq!(
             fs::metadata(&file).unwrap().permissions().mode() & 0o777,
@@ -548,88 +344,46 @@ mod tests {
 
     #[test]
     fn a_development_grant_is_bound_to_a_path() {
-        let dir = Dir::new();
-        let mut grants = Grants::read(&dir.0.join("grants.toml")).unwrap();
+        let dir = TempDir::new();
+        let mut grants = Grants::read(&dir.path().join("grants.toml")).unwrap();
         let tool = Path::new("/work/t.wasm");
         grants.grant_dev(tool).unwrap();
-        let asked = manifest("buffer:*");
-        assert_eq!(grants.standing(tool, &asked, "any"), Standing::GrantedDev);
+        let asked = |sha256| package("buffer:*", sha256);
+        assert_eq!(grants.status(tool, &asked("any")), GrantStatus::GrantedDev);
         assert_eq!(
-            grants.standing(Path::new("/x/t.wasm"), &asked, "any"),
-            Standing::Unknown
+            grants.status(Path::new("/x/t.wasm"), &asked("any")),
+            GrantStatus::Unknown
         );
         grants.revoke("org.apex.t", tool).unwrap();
-        assert_eq!(grants.standing(tool, &asked, "any"), Standing::Unknown);
+        assert_eq!(grants.status(tool, &asked("any")), GrantStatus::Unknown);
     }
 
     #[test]
     fn a_broken_file_grants_nothing_and_is_not_overwritten() {
-        let dir = Dir::new();
-        let file = dir.0.join("grants.toml");
+        let dir = TempDir::new();
+        let file = dir.path().join("grants.toml");
         let mut grants = Grants::none(&file);
         fs::write(&file, "not = [toml").unwrap();
         assert!(matches!(Grants::read(&file), Err(GrantsError::Toml { .. })));
-        let asked = manifest("buffer:*");
-        assert!(grants.answer((&asked, "aa"), Extent::All).is_err());
+        let asked = |sha256| package("buffer:*", sha256);
+        assert!(grants.record(&asked("aa"), Extent::All).is_err());
         assert_eq!(fs::read_to_string(&file).unwrap(), "not = [toml");
         assert_eq!(
-            grants.standing(Path::new("/t.wasm"), &manifest("buffer:*"), "aa"),
-            Standing::Unknown
+            grants.status(Path::new("/t.wasm"), &package("buffer:*", "aa")),
+            GrantStatus::Unknown
         );
     }
 
     #[test]
     fn a_denied_tool_is_asked_about_again_when_it_is_another() {
-        let dir = Dir::new();
-        let mut grants = Grants::read(&dir.0.join("grants.toml")).unwrap();
-        let (tool, asked) = (Path::new("/t.wasm"), manifest("buffer:*"));
-        grants.answer((&asked, "aa"), Extent::All).unwrap();
-        grants.answer((&asked, "aa"), Extent::None).unwrap();
-        let denied = grants.standing(tool, &asked, "aa");
+        let dir = TempDir::new();
+        let mut grants = Grants::read(&dir.path().join("grants.toml")).unwrap();
+        let tool = Path::new("/t.wasm");
+        let asked = |sha256| package("buffer:*", sha256);
+        grants.record(&asked("aa"), Extent::All).unwrap();
+        grants.record(&asked("aa"), Extent::None).unwrap();
+        let denied = grants.status(tool, &asked("aa"));
         assert!(!denied.is_granted() && !denied.is_open());
-        assert_eq!(grants.standing(tool, &asked, "bb"), Standing::Unknown);
-    }
-
-    #[test]
-    fn a_right_that_was_not_answered_is_told_from_a_denied_one() {
-        let text = "id = \"a.b\"\nversion = \"1\"\nsummary = \"\"\n\
-                    [[want]]\ncap = \"notify\"\noptional = true\n\
-                    [[want]]\ncap = \"shard.follow\"\nscope = \"meta\"\n";
-        let manifest = Manifest::parse(text).unwrap();
-        let rights = Rights::new(&manifest, Standing::Answered(Extent::Needed));
-        let held = rights.clone();
-        let pending = || {
-            held.check(Cap::Notify, "")
-                .map_err(|denial| denial.is_pending)
-        };
-        assert_eq!(held.check(Cap::Follow, "meta"), Ok(()));
-        assert_eq!(pending(), Err(true));
-        rights.change(&manifest, Standing::Answered(Extent::Least));
-        assert_eq!(pending(), Err(false));
-        rights.change(&manifest, Standing::Answered(Extent::All));
-        assert_eq!(pending(), Ok(()));
-        let other = held.check(Cap::Propose, "buffer:x").unwrap_err();
-        assert!(!other.is_pending);
-    }
-
-    #[test]
-    fn a_revoked_right_ends_for_everybody_who_holds_it() {
-        let rights = Rights::new(&manifest("buffer:/a/*"), Standing::GrantedDev);
-        let held = rights.clone();
-        assert_eq!(held.check(Cap::Propose, "buffer:/a/x"), Ok(()));
-        assert!(
-            held.check(Cap::Propose, "buffer:/b/x")
-                .unwrap_err()
-                .why
-                .contains("shard.propose")
-        );
-        assert!(held.check(Cap::Put, "buffer:/a/x").is_err());
-        rights.revoke();
-        assert!(
-            held.check(Cap::Propose, "buffer:/a/x")
-                .unwrap_err()
-                .why
-                .contains("revoked")
-        );
+        assert_eq!(grants.status(tool, &asked("bb")), GrantStatus::Unknown);
     }
 }

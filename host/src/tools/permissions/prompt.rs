@@ -1,10 +1,12 @@
 //! Describes requested permissions to the user who has to grant them.
 
-use crate::tools::packages::manifest::{Cap, HERE, OPEN_PROJECT, TRUSTED_PROJECT, Want};
+use std::borrow::Borrow;
+
+use super::capability::{Cap, HERE, OPEN_PROJECT, Permission, TRUSTED_PROJECT};
 
 /// Returns one line that says what a permission allows, followed by the author's reason.
 #[must_use]
-pub fn describe(want: &Want) -> String {
+pub fn describe(want: &Permission) -> String {
     let mut line = action(want);
     if want.is_optional {
         // UIs look for this marker to offer `Grant NAME needed`.
@@ -17,12 +19,18 @@ pub fn describe(want: &Want) -> String {
     line
 }
 
-/// Returns the description as an indented list item.
-pub(crate) fn item(want: &Want) -> String {
-    format!("  {}", describe(want))
+/// Returns a heading followed by an indented description of each permission.
+pub(crate) fn list(
+    heading: String,
+    permissions: impl IntoIterator<Item = impl Borrow<Permission>>,
+) -> Vec<String> {
+    let items = permissions
+        .into_iter()
+        .map(|it| format!("  {}", describe(it.borrow())));
+    std::iter::once(heading).chain(items).collect()
 }
 
-fn action(want: &Want) -> String {
+fn action(want: &Permission) -> String {
     let scope = want.scope.as_str();
     let directory = match scope {
         HERE => "the current directory",
@@ -49,7 +57,7 @@ fn action(want: &Want) -> String {
     }
 }
 
-fn program(want: &Want) -> String {
+fn program(want: &Permission) -> String {
     let line = match super::programs::command_line(&want.scope) {
         "@configured" => "the programs that you configure for it".into(),
         line => format!("`{line}`"),

@@ -18,7 +18,7 @@ pub(super) use generated::FullTool;
 pub(super) use generated::apex::tool as wit;
 pub(super) use generated::exports::apex::tool as exports;
 
-use crate::tools::permissions::grants::Denial;
+use crate::tools::permissions::live::Denial;
 use wit::types::{Error, Event};
 
 /// The interface's `entry`, as it is only ever told: the name of its shard is written once and

@@ -14,8 +14,8 @@ use super::bindings::wit::{proposals, types};
 use super::bindings::{code, error};
 use crate::diff::differences;
 use crate::tools::limits;
-use crate::tools::packages::manifest::Cap;
-use crate::tools::permissions::grants::Rights;
+use crate::tools::permissions::capability::Cap;
+use crate::tools::permissions::live::Permissions;
 
 /// Turns the changes of one proposal into the core's, checking rights, places and sizes.
 #[derive(Debug)]
@@ -23,7 +23,7 @@ pub(super) struct Drafter<'a> {
     /// What the tool sees.
     pub(super) state: &'a State,
     /// What it may do.
-    pub(super) rights: &'a Rights,
+    pub(super) permissions: &'a Permissions,
 }
 
 type Drafted = Result<Change, types::Error>;
@@ -123,7 +123,7 @@ impl Drafter<'_> {
     }
 
     fn check(&self, cap: Cap, subject: &str) -> Result<(), types::Error> {
-        Ok(self.rights.check(cap, subject)?)
+        Ok(self.permissions.check(cap, subject)?)
     }
 
     /// Returns a buffer that exists and that the tool may change in this way. Tags are apex's own.
@@ -132,7 +132,7 @@ impl Drafter<'_> {
         let buffer = buffer.filter(|buffer| buffer.kind() != BufferKind::Tag);
         let buffer = buffer.ok_or_else(|| error(code::NOT_FOUND, format!("no buffer {id}")))?;
         let id = BufferId::new(id);
-        self.rights.check_buffer(cap, id, buffer.name())?;
+        self.permissions.check_buffer(cap, id, buffer.name())?;
         Ok(id)
     }
 

@@ -6,8 +6,10 @@ use wasmtime::component::Component;
 use wasmtime::component::types::ComponentItem;
 
 use super::loader::Loader;
-use crate::tools::packages::manifest::{Cap, Manifest};
-use crate::tools::packages::watch as files;
+use crate::config::Paths;
+use crate::tools::packages::package::Package;
+use crate::tools::packages::share::{self, Arguments};
+use crate::tools::permissions::capability::Cap;
 use crate::tools::permissions::prompt;
 
 /// Which rights each function of the interface needs: one of them is enough.
@@ -45,25 +47,27 @@ const NEEDS: [(&str, &str, &[Cap]); 22] = [
 /// # Errors
 /// Why apex would not take it, in words.
 pub fn check(cache_dir: &Path, component: &Path) -> Result<Vec<String>, String> {
-    let told = |why: &dyn std::fmt::Display| format!("{}: {why}", component.display());
-    let contents = files::read(component).map_err(|why| told(&why))?;
-    let text = contents.manifest.map_err(|why| told(&why))?;
-    let manifest =
-        Manifest::parse(&text).map_err(|why| told(&format!("invalid manifest: {why}")))?;
-    let loader = Loader::new(cache_dir).map_err(|why| told(&why))?;
-    let loaded = loader.load(&contents.bytes, &contents.sha256, manifest);
-    let loaded = loaded.map_err(|why| told(&why))?;
+    let (_, loaded) = Loader::load_file(cache_dir, component)?;
     let calls = calls(loaded.pre.component());
     let manifest = &loaded.manifest;
-    let mut lines = vec![format!(
-        "{} {}: {}",
-        manifest.id, manifest.version, manifest.summary
-    )];
-    lines.extend(manifest.wants.iter().map(prompt::item));
+    let mut lines = prompt::list(manifest.title(), &manifest.wants);
     lines.extend(manifest.clamped.iter().cloned());
     let is_follower = loaded.exports.apply.is_some();
     lines.extend(compare(&manifest.wants_caps(), &calls, is_follower));
     Ok(lines)
+}
+
+/// Runs a command of `apexd share`, checking that each tool loads in this version of apex.
+///
+/// # Errors
+/// A message that is safe to print on a terminal.
+pub fn share(paths: &Paths, arguments: &Arguments) -> Result<(), String> {
+    let check = |bytes: &[u8], package: &Package| {
+        let loader = Loader::new(&paths.cache_dir);
+        let loaded = loader.and_then(|loader| loader.load_package(bytes, package));
+        loaded.map(drop).map_err(|error| error.to_string())
+    };
+    share::execute(paths, arguments, &check)
 }
 
 /// Returns the functions of the interface that a component imports.

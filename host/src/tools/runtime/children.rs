@@ -94,7 +94,7 @@ impl Input {
 
 /// What a program does.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Deed {
+pub(super) enum ChildEvent {
     /// It printed: on channel 1, its standard output, or 2, its errors.
     Output(u32, Vec<u8>),
     /// It takes input again.
@@ -111,8 +111,8 @@ pub(super) enum Deed {
 /// The programs of one instance. They end with it.
 pub(super) struct Children {
     groups: Arc<Mutex<BTreeMap<u64, Group>>>,
-    sender: mpsc::Sender<(u64, Deed)>,
-    deeds: mpsc::Receiver<(u64, Deed)>,
+    sender: mpsc::Sender<(u64, ChildEvent)>,
+    deeds: mpsc::Receiver<(u64, ChildEvent)>,
 }
 
 impl fmt::Debug for Children {
@@ -159,9 +159,9 @@ impl Children {
                 let words = format!("cannot run {program}: {error}\n");
                 tokio::spawn(async move {
                     let deeds = Deeds { id, sender };
-                    deeds.tell(Deed::Output(2, words.into_bytes())).await;
+                    deeds.tell(ChildEvent::Output(2, words.into_bytes())).await;
                     let (code, signal) = (NOT_STARTED, 0);
-                    deeds.tell(Deed::Exited { code, signal }).await;
+                    deeds.tell(ChildEvent::Exited { code, signal }).await;
                 });
             }
         }
@@ -175,7 +175,7 @@ impl Children {
     }
 
     /// Waits for what one of them does next.
-    pub(super) async fn next(&mut self) -> (u64, Deed) {
+    pub(super) async fn next(&mut self) -> (u64, ChildEvent) {
         match self.deeds.recv().await {
             Some(deed) => deed,
             // It holds a sender itself.
@@ -194,12 +194,12 @@ impl Drop for Children {
 #[derive(Debug)]
 struct Deeds {
     id: u64,
-    sender: mpsc::Sender<(u64, Deed)>,
+    sender: mpsc::Sender<(u64, ChildEvent)>,
 }
 
 impl Deeds {
     /// Waits until the tool has room for it; one that has ended hears of nothing.
-    async fn tell(&self, deed: Deed) {
+    async fn tell(&self, deed: ChildEvent) {
         drop(self.sender.send((self.id, deed)).await);
     }
 }
@@ -286,7 +286,7 @@ async fn tell_rest(outputs: &[pipe::Receiver; 2], deeds: &Deeds) {
 async fn tell_output(index: usize, (mut bytes, count): (Vec<u8>, usize), deeds: &Deeds) {
     bytes.truncate(count);
     let channel = if index == 0 { 1 } else { 2 };
-    deeds.tell(Deed::Output(channel, bytes)).await;
+    deeds.tell(ChildEvent::Output(channel, bytes)).await;
 }
 
 /// Writes what it is to read. That it reads no more is no error.
@@ -296,14 +296,14 @@ async fn feed(mut stdin: ChildStdin, input: &Input, deeds: &Deeds) {
             return input.close();
         }
         if input.has_room_again() {
-            deeds.tell(Deed::Writable).await;
+            deeds.tell(ChildEvent::Writable).await;
         }
     }
 }
 
-fn exit_of(status: &io::Result<ExitStatus>) -> Deed {
+fn exit_of(status: &io::Result<ExitStatus>) -> ChildEvent {
     let status = status.as_ref().ok();
-    Deed::Exited {
+    ChildEvent::Exited {
         code: status.and_then(ExitStatus::code).unwrap_or(-1),
         signal: status.and_then(ExitStatusExt::signal).unwrap_or(0),
     }
@@ -322,14 +322,14 @@ mod tests {
     }
 
     /// Returns what a program prints on both channels, and its end.
-    async fn ended(children: &mut Children) -> (String, String, Deed) {
+    async fn ended(children: &mut Children) -> (String, String, ChildEvent) {
         let mut printed = [Vec::new(), Vec::new()];
         loop {
             match children.next().await.1 {
-                Deed::Output(1, bytes) => printed[0].extend(bytes),
-                Deed::Output(_, bytes) => printed[1].extend(bytes),
-                Deed::Writable => {}
-                end @ Deed::Exited { .. } => {
+                ChildEvent::Output(1, bytes) => printed[0].extend(bytes),
+                ChildEvent::Output(_, bytes) => printed[1].extend(bytes),
+                ChildEvent::Writable => {}
+                end @ ChildEvent::Exited { .. } => {
                     let [out, errors] = printed.map(|bytes| String::from_utf8(bytes).unwrap());
                     return (out, errors, end);
                 }
@@ -357,7 +357,7 @@ mod tests {
             input.close();
             let (out, errors, end) = ended(&mut children).await;
             assert_eq!((out.as_str(), errors.as_str()), ("read /\n", "it\n"));
-            assert_eq!(end, Deed::Exited { code: 3, signal: 0 });
+            assert_eq!(end, ChildEvent::Exited { code: 3, signal: 0 });
         });
     }
 
@@ -374,7 +374,7 @@ mod tests {
             );
             let (out, _, end) = ended(&mut children).await;
             assert!(out.starts_with("first\n"));
-            assert_eq!(end, Deed::Exited { code: 0, signal: 0 });
+            assert_eq!(end, ChildEvent::Exited { code: 0, signal: 0 });
         });
     }
 
@@ -395,7 +395,7 @@ mod tests {
             );
             assert_eq!(
                 end,
-                Deed::Exited {
+                ChildEvent::Exited {
                     code: 127,
                     signal: 0
                 }
@@ -416,13 +416,13 @@ mod tests {
                 &Environment::of_daemon(),
                 Arc::clone(&input),
             );
-            assert_eq!(children.next().await, (1, Deed::Writable));
+            assert_eq!(children.next().await, (1, ChildEvent::Writable));
             assert_eq!(input.offer(b"x"), 1);
             input.close();
             assert_eq!(input.offer(b"x"), 0);
             let (out, _, end) = ended(&mut children).await;
             assert_eq!(out.trim(), (most + 1).to_string());
-            assert_eq!(end, Deed::Exited { code: 0, signal: 0 });
+            assert_eq!(end, ChildEvent::Exited { code: 0, signal: 0 });
         });
     }
 
@@ -437,7 +437,7 @@ mod tests {
                 &Environment::of_daemon(),
                 held,
             );
-            let Deed::Output(1, line) = children.next().await.1 else {
+            let ChildEvent::Output(1, line) = children.next().await.1 else {
                 panic!("it prints first");
             };
             let sleeper: i32 = String::from_utf8(line).unwrap().trim().parse().unwrap();
@@ -447,7 +447,7 @@ mod tests {
             let (_, _, end) = ended(&mut children).await;
             assert_eq!(
                 end,
-                Deed::Exited {
+                ChildEvent::Exited {
                     code: -1,
                     signal: 9
                 }

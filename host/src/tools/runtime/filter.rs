@@ -1,14 +1,7 @@
-//! Filters: WebAssembly programs that read their input and print, as `sort` does.
-//!
-//! Each run is a process of its own, `apexd filter FILE`, so that a filter is killed like any other
-//! command and hurts nobody. The tool host keeps a script of its name for each in a directory that
-//! commands find behind the user's `$PATH`: so `|name`, pipes of several commands and scripts know
-//! it without knowing of WebAssembly.
+//! Runs a filter. Each run is a separate process, `apexd filter FILE`, so it can be killed like any
+//! other command.
 
-use std::fs;
-use std::io;
-use std::os::unix::fs::PermissionsExt as _;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use apex_wasi::program::{run_component, run_module};
 use wasmtime::component::Component;
@@ -19,93 +12,12 @@ use super::engine;
 use crate::config::Paths;
 use crate::tools::limits;
 use crate::tools::packages::cache::Cache;
-use crate::tools::packages::manifest::Manifest;
-use crate::tools::packages::sections::{self, COMPONENT_EXPORTS, MODULE_EXPORTS};
+use crate::tools::packages::filters::is_filter;
+use crate::tools::packages::package::Package;
 use crate::tools::packages::watch;
-use crate::tools::permissions::grants::{Grants, Rights};
-use crate::tools::permissions::programs;
+use crate::tools::permissions::grants::Grants;
+use crate::tools::permissions::live::Permissions;
 use crate::tools::permissions::prompt;
-
-/// What a component that is a program exports, up to its version.
-const RUN: &[u8] = b"wasi:cli/run@0.2.";
-/// What a module that is a program exports.
-const START: &[u8] = b"\x06_start";
-
-/// Returns whether bytes are a program: a component that can be run, or a module of WASI's first
-/// preview. What follows sessions is a tool, whatever else it can do.
-#[must_use]
-pub fn is_filter(bytes: &[u8]) -> bool {
-    let has = |id: u8, name: &[u8]| {
-        sections::of(bytes)
-            .any(|section| section.id == id && memchr::memmem::find(section.body, name).is_some())
-    };
-    match bytes {
-        [0, b'a', b's', b'm', _, _, 1, 0, ..] => {
-            has(COMPONENT_EXPORTS, RUN) && !has(COMPONENT_EXPORTS, b"apex:tool/lifecycle@")
-        }
-        [0, b'a', b's', b'm', 1, 0, 0, 0, ..] => has(MODULE_EXPORTS, START),
-        _ => false,
-    }
-}
-
-/// The scripts by which commands find filters.
-#[derive(Debug)]
-pub struct Scripts {
-    dir: PathBuf,
-}
-
-impl Scripts {
-    /// Returns none yet, in a directory that is made anew.
-    #[must_use]
-    pub fn new(dir: &Path) -> Self {
-        // What cannot be made or removed is told when a script is written.
-        drop(fs::remove_dir_all(dir));
-        drop(apex_sys::private::create_dir(dir));
-        Self { dir: dir.into() }
-    }
-
-    /// Lets commands find a filter by a name.
-    ///
-    /// # Errors
-    /// The script cannot be written.
-    pub fn add(&self, name: &str, file: &Path) -> io::Result<()> {
-        let apexd = std::env::current_exe()?;
-        let [apexd, file] = [&apexd, file].map(quoted);
-        let script = format!("#!/bin/sh\nexec {apexd} filter -- {file} \"$@\"\n");
-        // Aside first: at no moment is there none, or one that cannot run.
-        let new = self.dir.join(format!(".{name}"));
-        fs::write(&new, script)?;
-        fs::set_permissions(&new, fs::Permissions::from_mode(0o700))?;
-        fs::rename(new, self.dir.join(name))
-    }
-
-    /// Lets no command find it any more.
-    pub fn remove(&self, name: &str) {
-        // There need not be one.
-        drop(fs::remove_file(self.dir.join(name)));
-    }
-}
-
-/// Returns how commands run the filter of a name, or what keeps them from it.
-#[must_use]
-pub fn usage(name: &str) -> String {
-    let path = std::env::var_os("PATH").unwrap_or_default();
-    if let Some(other) = programs::find(name, &path) {
-        let other = other.display();
-        return format!("{other} comes first in PATH; rename the filter");
-    }
-    let is_plain = |c: char| c.is_alphanumeric() || "._+-".contains(c);
-    let word = match name.chars().all(is_plain) {
-        true => name.to_owned(),
-        false => quoted(Path::new(name)),
-    };
-    format!("runs as |{word}, <{word} and >{word}")
-}
-
-/// Returns a path as one word of a shell.
-fn quoted(path: &Path) -> String {
-    format!("'{}'", path.to_string_lossy().replace('\'', r"'\''"))
-}
 
 /// Runs a filter in this process, on its standard input and output; returns its exit code.
 ///
@@ -116,33 +28,24 @@ pub fn run(paths: &Paths, file: &Path, arguments: &[&str]) -> Result<i32, String
     if !is_filter(&contents.bytes) {
         return Err("not a filter: it exports neither wasi:cli/run nor _start".into());
     }
-    let manifest = match &contents.manifest {
-        Ok(text) => Some(Manifest::parse(text).map_err(|why| format!("invalid manifest: {why}"))?),
-        Err(_) if !file.with_extension("toml").exists() => None,
-        Err(why) => return Err(why.clone()),
-    };
-    let rights = Rights::none();
+    let package = Package::of_filter(file, &contents)?;
+    let permissions = Permissions::none();
     let mut wasi = WasiCtxBuilder::new();
     let name = file.file_stem().unwrap_or_default().to_string_lossy();
     wasi.inherit_stdio().arg(&name).args(arguments);
-    if let Some(manifest) = manifest
-        .as_ref()
-        .filter(|manifest| !manifest.wants.is_empty())
-    {
+    if let Some(package) = package.filter(|package| !package.manifest.wants.is_empty()) {
+        let requested = &package.manifest.wants;
         let grants = Grants::read(&paths.grants()).map_err(|error| error.to_string())?;
-        let standing = grants.standing(file, manifest, &contents.sha256);
-        if standing.is_granted() {
-            rights.change(manifest, standing);
-            rights.admit(&mut wasi, true)?;
-        } else if manifest.wants.iter().any(|want| !want.is_optional) {
-            let wants = manifest
-                .wants
-                .iter()
-                .map(|want| format!("\n{}", prompt::item(want)));
-            let wants: String = wants.collect();
-            return Err(format!(
-                "`apex tool grant {name}` lets it run; it asks for{wants}"
-            ));
+        let status = grants.status(file, &package);
+        if status.is_granted() {
+            permissions.set(requested, status);
+            permissions.admit(&mut wasi, true)?;
+        } else if requested.iter().any(|it| !it.is_optional) {
+            let list = prompt::list(
+                format!("`apex tool grant {name}` lets it run; it asks for"),
+                requested,
+            );
+            return Err(list.join("\n"));
         }
     }
     let limits = StoreLimitsBuilder::new()
@@ -153,7 +56,7 @@ pub fn run(paths: &Paths, file: &Path, arguments: &[&str]) -> Result<i32, String
     let is_component = contents.bytes.get(6) == Some(&1);
     let ended = if is_component {
         let component = cache.image::<Component>(&engine, &contents.bytes, &contents.sha256);
-        let endpoints = rights.live_endpoints();
+        let endpoints = permissions.live_endpoints();
         component
             .and_then(|component| run_component(&engine, &component, (wasi, endpoints, limits)))
     } else {
@@ -166,64 +69,5 @@ pub fn run(paths: &Paths, file: &Path, arguments: &[&str]) -> Result<i32, String
             Some(exit) => Ok(exit.0),
             None => Err(format!("{error:#}")),
         },
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::storage::disk::testing::TempDir;
-
-    #[test]
-    fn programs_are_told_from_tools_and_from_what_is_none() {
-        let component = |exports: &[u8]| {
-            let len = u8::try_from(exports.len()).unwrap();
-            [b"\0asm\x0d\0\x01\0\x00\x01x\x0b", &[len][..], exports].concat()
-        };
-        assert!(is_filter(&component(b"..wasi:cli/run@0.2.3..")));
-        let both = b"wasi:cli/run@0.2.3 apex:tool/lifecycle@1.0.0";
-        assert!(!is_filter(&component(both)));
-        assert!(!is_filter(&component(b"wasi:cli/stdin@0.2.3")));
-        assert!(is_filter(b"\0asm\x01\0\0\0\x07\x09..\x06_start"));
-        for bad in [
-            &b""[..],
-            b"#!/bin/sh",
-            b"\0asm\x01\0\0\0",
-            b"\0asm\x01\0\0\0\x07\xff\xff\xff\xff\xff_start",
-            b"\0asm\x01\0\0\0\x07\x7f\x06_start",
-            b"\0asm\x01\0\0\0\x0a\x07\x06_start",
-        ] {
-            assert!(!is_filter(bad), "{bad:?}");
-        }
-    }
-
-    #[test]
-    fn a_name_is_told_as_a_shell_takes_it_and_one_that_is_hidden_is_said_to_be() {
-        assert_eq!(
-            usage("to-upper"),
-            "runs as |to-upper, <to-upper and >to-upper"
-        );
-        assert!(usage("a b").starts_with("runs as |'a b', "));
-        assert!(usage("sh").ends_with("/sh comes first in PATH; rename the filter"));
-    }
-
-    #[test]
-    fn a_script_names_its_file_whatever_is_in_the_path() {
-        let dir = TempDir::new();
-        let scripts = Scripts::new(&dir.path().join("a b"));
-        scripts.add("x", Path::new("/it's/x.wasm")).unwrap();
-        let script = dir.path().join("a b/x");
-        let text = fs::read_to_string(&script).unwrap();
-        assert!(
-            text.ends_with(" filter -- '/it'\\''s/x.wasm' \"$@\"\n"),
-            "{text}"
-        );
-        assert_eq!(
-            script.metadata().unwrap().permissions().mode() & 0o777,
-            0o700
-        );
-        scripts.remove("x");
-        scripts.remove("x");
-        assert!(!script.exists());
     }
 }

@@ -1,11 +1,10 @@
-//! What the store of one instance holds: the call's own view of the session, and its wishes.
+//! The state in one instance's store: its view of the session, and the effects of the current call.
 //!
-//! Nothing leaves during a call. Wishes are collected and carried out when the call has returned,
-//! so that a call that traps has asked for nothing.
+//! Effects are performed only after the call returns, so a call that traps has none.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -18,6 +17,7 @@ use apex_wasi::data::Data;
 use wasmtime_wasi::WasiCtxBuilder;
 
 use super::bindings::wit::types::Error;
+use super::bindings::{code, error};
 use super::children::Input;
 use super::decorator::Decorator;
 use super::deferred::Action;
@@ -28,88 +28,62 @@ use crate::environment::{Environment, Environments};
 use crate::seam::tools::ToolPort;
 use crate::tools::log::{Printed, ToolLog};
 use crate::tools::permissions::follow::Patterns;
-use crate::tools::permissions::grants::Rights;
+use crate::tools::permissions::live::Permissions;
 use crate::tools::permissions::programs::Program;
+use crate::tools::permissions::trust_gate::{self, TrustError};
 use crate::trust::TrustStore;
 
-/// What a tool asked for in a call.
+/// A request that is performed after the call returns. Notices and rules have numbers of the
+/// tool's own, because the session assigns their ids later.
 #[derive(Debug)]
-pub(super) enum Wish {
-    /// A proposal.
+pub(super) enum Effect {
     Propose {
-        /// Its number.
         id: ProposalId,
-        /// What.
         changes: Vec<Change>,
     },
-    /// A notice.
+    /// Shows a notice, with a level from 0 (debug) to 3 (error).
     Notify {
-        /// Its number, given here.
         number: u64,
-        /// 0 debug to 3 error.
         level: u8,
-        /// What.
         text: String,
     },
-    /// Takes a notice back, by the number given here.
+    /// Removes a notice.
     Clear(u64),
-    /// Adds a plumb rule.
     AddRule {
-        /// Its number, given here.
         number: u64,
-        /// What it says.
         rule: Rule,
     },
-    /// Takes a plumb rule back, by the number given here.
     RemoveRule(u64),
-    /// Sets one of its own settings, or takes it back.
     Set(Setting),
-    /// Ends a command.
+    /// Finishes a command.
     Done {
-        /// Which execution.
         call: u64,
-        /// How it ended.
         outcome: Result<(), Error>,
     },
-    /// Follows other patterns.
     Follow(Patterns),
-    /// Sets a timer anew.
     Timer {
-        /// Its tag.
         tag: u64,
-        /// After how many milliseconds.
         after_ms: u64,
     },
-    /// Stops a timer.
+    /// Cancels a timer.
     Cancel(u64),
-    /// Types into a terminal.
     Type {
-        /// Which.
         term: TermId,
-        /// What.
         bytes: Vec<u8>,
     },
-    /// Starts a program.
     Start {
-        /// Its number.
         id: u64,
-        /// Which, and where.
         program: Program,
-        /// The variables that it inherits, and its umask.
         environment: Environment,
-        /// What it reads.
         input: Arc<Input>,
         /// The project that must stay trusted while it runs.
         trusted_root: Option<PathBuf>,
     },
-    /// Asks the user whether to trust a project.
+    /// Asks the user whether a program may run a project's code.
     AskTrust {
-        /// The project root.
         root: PathBuf,
-        /// The program that would run its code.
         program: String,
     },
-    /// Ends a program.
     Kill(u64),
     /// Runs an action. The import that queues it must limit how many there are.
     Run(Action),
@@ -121,7 +95,7 @@ pub(super) enum Wish {
     Warn(u64, String),
 }
 
-impl Wish {
+impl Effect {
     /// Returns whether it counts towards the limit of requests in one call.
     pub(super) const fn is_request(&self) -> bool {
         !self.is_end()
@@ -178,34 +152,57 @@ impl Counters {
 /// Who a tool is in a session; the same for all of its instances there.
 #[derive(Clone, Debug)]
 pub(super) struct Identity {
-    /// The tool's name.
     pub(super) tool: Arc<str>,
     /// Its attachment.
     pub(super) me: AttachmentId,
-    /// What it may do.
-    pub(super) rights: Rights,
-    /// Its log.
+    pub(super) permissions: Permissions,
     pub(super) log: Arc<ToolLog>,
-    /// Its numbers.
     pub(super) counters: Arc<Counters>,
     /// The trust decisions; `None` in a replay.
     pub(super) trust: Option<TrustStore>,
-    /// The environments of its session.
     pub(super) environments: Environments,
     /// Sends requests to its session.
     pub(super) port: ToolPort,
+}
+
+impl Identity {
+    /// Like [`trust_gate::check`]. If the user has not decided, adds a question to `effects`.
+    pub(super) fn require_trust(
+        &self,
+        directory: &Path,
+        given: &Path,
+        program: &str,
+        effects: &mut Vec<Effect>,
+    ) -> Result<PathBuf, Error> {
+        trust_gate::check(self.trust.as_ref(), directory, given, program).map_err(|why| {
+            let message = why.to_string();
+            match why {
+                TrustError::InvalidFile => error(code::FAILED, message),
+                TrustError::Untrusted {
+                    undecided: Some(root),
+                    program,
+                    ..
+                } => {
+                    effects.push(Effect::AskTrust { root, program });
+                    Error {
+                        retry: true,
+                        ..error(code::PENDING_GRANT, message)
+                    }
+                }
+                TrustError::Untrusted { .. } => error(code::NOT_GRANTED, message),
+            }
+        })
+    }
 }
 
 /// What is kept of one instance in its store.
 pub struct Guest {
     budget: Budget,
     meter: Meter,
-    /// Who it is.
     pub(super) identity: Identity,
     /// What the call sees.
     pub(super) state: Arc<State>,
-    /// What it asked for in this call.
-    pub(super) wishes: Vec<Wish>,
+    pub(super) effects: Vec<Effect>,
     /// The last warning that it logged in this call, for the command that the call finishes next.
     pub(super) warning: Option<String>,
     /// Proposals not decided yet, those of this call among them.
@@ -247,8 +244,8 @@ impl Guest {
         let printed = Printed::new(Arc::clone(&identity.log));
         let mut wasi = WasiCtxBuilder::new();
         wasi.stdout(printed.clone()).stderr(printed);
-        identity.rights.admit(&mut wasi, false)?;
-        let endpoints = identity.rights.live_endpoints();
+        identity.permissions.admit(&mut wasi, false)?;
+        let endpoints = identity.permissions.live_endpoints();
         let guest = Self {
             budget: Budget::of_ms(0),
             meter,
@@ -258,7 +255,7 @@ impl Guest {
             overlays: Overlays::default(),
             identity,
             state,
-            wishes: Vec::new(),
+            effects: Vec::new(),
             warning: None,
             undecided: 0,
             timers: BTreeSet::new(),
@@ -271,7 +268,7 @@ impl Guest {
     /// Begins a call that may use this much.
     pub(super) fn begin_call(&mut self, budget: Budget) {
         self.budget = budget;
-        self.wishes.clear();
+        self.effects.clear();
         self.warning = None;
         self.identity.log.begin_call();
     }

@@ -26,10 +26,10 @@ use super::bindings::wit::{self, types};
 use super::bindings::{code, error};
 use super::changes::{Drafter, check_name};
 use super::events;
-use super::guest::{Guest, Wish};
+use super::guest::{Effect, Guest};
 use crate::tools::limits;
 use crate::tools::log::visible;
-use crate::tools::packages::manifest::Cap;
+use crate::tools::permissions::capability::Cap;
 use crate::tools::permissions::follow::Patterns;
 
 /// The longest regular expression, address or list of patterns, in bytes.
@@ -51,7 +51,7 @@ const FEATURES: &[&str] = &[
 
 impl Guest {
     fn check(&self, cap: Cap, subject: &str) -> Result<(), Error> {
-        Ok(self.identity.rights.check(cap, subject)?)
+        Ok(self.identity.permissions.check(cap, subject)?)
     }
 
     /// Returns a buffer that exists and may be read.
@@ -62,8 +62,8 @@ impl Guest {
         let is_buffer = self.state.term(id.term()).is_none();
         let buffer = self.state.buffer(id).filter(|_| is_buffer);
         let buffer = buffer.ok_or_else(missing)?;
-        let rights = &self.identity.rights;
-        rights.check_buffer(Cap::Follow, id, buffer.name())?;
+        let permissions = &self.identity.permissions;
+        permissions.check_buffer(Cap::Follow, id, buffer.name())?;
         Ok(buffer)
     }
 
@@ -110,23 +110,23 @@ impl Guest {
         self.state.layout()?.focus?.window()
     }
 
-    /// Takes a wish that ends something. There is no answer that could refuse it, so that there may
-    /// be as many as there can be things to end.
-    fn end(&mut self, wish: Wish) {
+    /// Queues a cancellation. It cannot return an error, so its limit covers everything that a
+    /// tool can have open.
+    fn end(&mut self, effect: Effect) {
         let most = limits::ENDS_PER_CALL_MAX;
-        if self.wishes.iter().filter(|wish| wish.is_end()).count() < most {
-            self.wishes.push(wish);
+        if self.effects.iter().filter(|effect| effect.is_end()).count() < most {
+            self.effects.push(effect);
         } else {
-            let words = format!("more than {most} cancellations in one call: {wish:?}");
+            let words = format!("more than {most} cancellations in one call: {effect:?}");
             self.identity.log.push_host(&visible(&words, 200));
         }
     }
 
-    /// Counts the wishes of this call other than proposals and ends.
+    /// Counts the effects of this call other than proposals and ends.
     fn check_request(&self) -> Result<(), Error> {
         let most = limits::REQUESTS_PER_CALL_MAX;
-        let is_request = |wish: &&Wish| wish.is_request();
-        if self.wishes.iter().filter(is_request).count() < most {
+        let is_request = |effect: &&Effect| effect.is_request();
+        if self.effects.iter().filter(is_request).count() < most {
             return Ok(());
         }
         Err(error(
@@ -345,15 +345,14 @@ impl wit::session::Host for Guest {
 
     fn file_digest(&mut self, id: u64) -> Result<String, Error> {
         let saved = self.readable(id)?.saved();
-        Ok(saved.map_or_else(String::new, |saved| {
-            crate::tools::packages::manifest::hex(&saved.digest)
-        }))
+        Ok(saved.map_or_else(String::new, |saved| crate::tools::hash::hex(&saved.digest)))
     }
 
     fn follow(&mut self, patterns: Vec<String>) -> Result<(), Error> {
         let patterns = followable(&patterns, self)?;
-        self.wishes.retain(|wish| !matches!(wish, Wish::Follow(_)));
-        self.wishes.push(Wish::Follow(patterns));
+        self.effects
+            .retain(|effect| !matches!(effect, Effect::Follow(_)));
+        self.effects.push(Effect::Follow(patterns));
         Ok(())
     }
 
@@ -456,9 +455,9 @@ fn width(unit: u32) -> Result<fn(char) -> u64, Error> {
 impl wit::proposals::Host for Guest {
     fn propose(&mut self, changes: Vec<wit::proposals::Change>) -> Result<u64, Error> {
         let in_call = self
-            .wishes
+            .effects
             .iter()
-            .filter(|wish| matches!(wish, Wish::Propose { .. }));
+            .filter(|effect| matches!(effect, Effect::Propose { .. }));
         if in_call.count() >= limits::PROPOSALS_PER_CALL_MAX {
             let most = limits::PROPOSALS_PER_CALL_MAX;
             return Err(error(
@@ -476,12 +475,12 @@ impl wit::proposals::Host for Guest {
         }
         let drafter = Drafter {
             state: &self.state,
-            rights: &self.identity.rights,
+            permissions: &self.identity.permissions,
         };
         let changes = drafter.draft(changes)?;
         let id = self.identity.counters.next_proposal();
         self.undecided += 1;
-        self.wishes.push(Wish::Propose { id, changes });
+        self.effects.push(Effect::Propose { id, changes });
         Ok(id.raw())
     }
 }
@@ -502,7 +501,7 @@ impl wit::desk::Host for Guest {
         // The tool's five levels are the core's four: trace and debug are one.
         let level = u8::try_from(level.saturating_sub(1).min(3)).unwrap_or(3);
         let text = visible(&text, apex_core::limits::MESSAGE_LEN_MAX / 2);
-        self.wishes.push(Wish::Notify {
+        self.effects.push(Effect::Notify {
             number,
             level,
             text,
@@ -511,7 +510,7 @@ impl wit::desk::Host for Guest {
     }
 
     fn clear(&mut self, notice: u64) {
-        self.end(Wish::Clear(notice));
+        self.end(Effect::Clear(notice));
     }
 
     fn setting(&mut self, key: String) -> Option<String> {
@@ -529,7 +528,8 @@ impl wit::desk::Host for Guest {
             return Err(error(code::LIMIT, "the value is too long"));
         }
         self.check_request()?;
-        self.wishes.push(Wish::Set(Setting::new(key, Some(value))));
+        self.effects
+            .push(Effect::Set(Setting::new(key, Some(value))));
         Ok(())
     }
 
@@ -548,9 +548,9 @@ impl wit::desk::Host for Guest {
         let owner = self.identity.me;
         let rules = self.state.meta().rules.values();
         let own = rules.filter(|rule| rule.owner == owner).count();
-        let is_rule = |wish: &&Wish| matches!(wish, Wish::AddRule { .. });
+        let is_rule = |effect: &&Effect| matches!(effect, Effect::AddRule { .. });
         let most = limits::RULE_COUNT_MAX;
-        if own + self.wishes.iter().filter(is_rule).count() >= most {
+        if own + self.effects.iter().filter(is_rule).count() >= most {
             return Err(error(
                 code::LIMIT,
                 format!("a tool may have at most {most} rules"),
@@ -564,12 +564,12 @@ impl wit::desk::Host for Guest {
             pattern,
             port,
         };
-        self.wishes.push(Wish::AddRule { number, rule });
+        self.effects.push(Effect::AddRule { number, rule });
         Ok(number)
     }
 
     fn remove_rule(&mut self, rule: u64) {
-        self.end(Wish::RemoveRule(rule));
+        self.end(Effect::RemoveRule(rule));
     }
 
     fn take_commands(&mut self, window: u64, port: String) -> Result<(), Error> {
@@ -578,23 +578,23 @@ impl wit::desk::Host for Guest {
         let body = self.state.buffer_of(ViewId::Body(id)).ok_or_else(missing)?;
         let name = self.state.buffer(body).map_or("", Buffer::name);
         self.identity
-            .rights
+            .permissions
             .check_buffer(Cap::Propose, body, name)?;
         if !port.is_empty() {
             check_name("a port's name", &port)?;
         }
         self.check_request()?;
         let taker = (!port.is_empty()).then_some((&*self.identity.tool, &*port));
-        self.wishes
-            .push(Wish::Set(records::CLAIM.at(id).replace(taker)));
+        self.effects
+            .push(Effect::Set(records::CLAIM.at(id).replace(taker)));
         Ok(())
     }
 
     fn done(&mut self, call: u64, outcome: Result<(), Error>) {
         if self.requests.output_lens.remove(&call).is_some() {
             let warning = self.warning.take();
-            self.wishes
-                .extend(warning.map(|text| Wish::Warn(call, text)));
+            self.effects
+                .extend(warning.map(|text| Effect::Warn(call, text)));
         }
         let outcome = outcome.map_err(|why| {
             error(
@@ -603,7 +603,7 @@ impl wit::desk::Host for Guest {
             )
         });
         self.overlays.end_command(call);
-        self.end(Wish::Done { call, outcome });
+        self.end(Effect::Done { call, outcome });
     }
 }
 
@@ -614,13 +614,13 @@ impl wit::timers::Host for Guest {
             return Err(error(code::LIMIT, format!("at most {most} timers at once")));
         }
         self.timers.insert(tag);
-        self.wishes.push(Wish::Timer { tag, after_ms });
+        self.effects.push(Effect::Timer { tag, after_ms });
         Ok(())
     }
 
     fn cancel(&mut self, tag: u64) {
         if self.timers.remove(&tag) {
-            self.wishes.push(Wish::Cancel(tag));
+            self.effects.push(Effect::Cancel(tag));
         }
     }
 }
@@ -631,7 +631,7 @@ impl Guest {
         let missing = || error(code::NOT_FOUND, format!("no terminal {id}"));
         let term = self.state.term(TermId::new(id)).ok_or_else(missing)?;
         let (subject, label) = (format!("term:{}", term.program()), format!("terminal {id}"));
-        self.identity.rights.check_as(cap, &subject, &label)?;
+        self.identity.permissions.check_as(cap, &subject, &label)?;
         Ok(term)
     }
 }
@@ -654,7 +654,7 @@ impl wit::terminal::Host for Guest {
         }
         self.check_request()?;
         let term = TermId::new(id);
-        self.wishes.push(Wish::Type { term, bytes });
+        self.effects.push(Effect::Type { term, bytes });
         Ok(())
     }
 }

@@ -17,10 +17,10 @@ use super::bindings::exports;
 use super::bindings::wit::types::{Error, Executed};
 use super::call_timer::{Overrun, within};
 use super::callbacks::{Callback, CallbackExports};
-use super::children::Deed;
+use super::children::ChildEvent;
 use super::clock::{Clock, Running};
 use super::engine::{Budget, limit_store};
-use super::guest::{Guest, Wish};
+use super::guest::{Effect, Guest};
 use super::loader::Loaded;
 use crate::tools::limits;
 use crate::tools::log::visible;
@@ -139,8 +139,8 @@ impl Instance {
     }
 
     /// Takes what the tool asked for in the call that has returned.
-    pub(super) fn take_wishes(&mut self) -> impl Iterator<Item = Wish> {
-        self.guest().wishes.drain(..)
+    pub(super) fn take_effects(&mut self) -> impl Iterator<Item = Effect> {
+        self.guest().effects.drain(..)
     }
 
     /// Returns whether it follows anything.
@@ -247,17 +247,17 @@ impl Instance {
     }
 
     /// Tells what a program did, by a function of `children`.
-    pub(super) async fn child(&mut self, id: u64, deed: &Deed) -> Result<(), Stop> {
+    pub(super) async fn child(&mut self, id: u64, deed: &ChildEvent) -> Result<(), Stop> {
         let Some(children) = &self.exports.children else {
             return Ok(());
         };
         let wall_ms = self.wall_ms();
         match deed {
-            Deed::Output(channel, bytes) => {
+            ChildEvent::Output(channel, bytes) => {
                 call!(self, wall_ms, children, call_output(id, *channel, bytes))
             }
-            Deed::Writable => call!(self, wall_ms, children, call_writable(id)),
-            Deed::Exited { code, signal } => {
+            ChildEvent::Writable => call!(self, wall_ms, children, call_writable(id)),
+            ChildEvent::Exited { code, signal } => {
                 call!(self, wall_ms, children, call_exited(id, *code, *signal))
             }
         }

@@ -15,6 +15,8 @@ use super::engine::ToolEngine;
 use super::guest::Guest;
 use crate::tools::packages::cache::Cache;
 use crate::tools::packages::manifest::Manifest;
+use crate::tools::packages::package::Package;
+use crate::tools::packages::watch;
 
 /// The version of the interface whose exports are looked for; later 1.x ones match too.
 const INTERFACE: &str = "apex:tool";
@@ -69,62 +71,46 @@ pub(super) struct Exports {
     pub(super) transfer: Option<exports::transfer::GuestIndices>,
 }
 
-/// Why bytes are no tool.
-#[derive(Debug)]
+/// Why a file cannot be loaded as a tool.
+#[derive(Debug, thiserror::Error)]
 pub enum LoadError {
-    /// They are native code made by wasmtime.
+    /// It is native code made by wasmtime.
+    #[error(
+        "it is native code precompiled by wasmtime, which apex never runs; give the WebAssembly \
+         component itself"
+    )]
     Precompiled,
-    /// They are a core module.
+    /// It is a core module.
+    #[error(
+        "it is a core WebAssembly module, not a component; build it for wasm32-wasip2, or wrap it \
+         with `wasm-tools component new`"
+    )]
     CoreModule,
-    /// They do not begin as WebAssembly does.
+    /// It has no WebAssembly header.
+    #[error("not a WebAssembly component")]
     NotWasm,
-    /// They do not compile.
+    /// It is invalid WebAssembly.
+    #[error("it does not compile: {0:#}")]
     Compile(wasmtime::Error),
-    /// It imports what apex does not have, or has it in another shape.
+    /// An import is unknown or has the wrong type.
+    #[error(
+        "it asks for an import that this apex does not have: {0:#}; build it against this apex's \
+         wit/"
+    )]
     Link(wasmtime::Error),
-    /// It exports no `lifecycle`.
+    /// It does not export `lifecycle`.
+    #[error(
+        "it does not export the required {INTERFACE}/lifecycle@{INTERFACE_VERSION}; see \
+         wit/lifecycle.wit"
+    )]
     NoLifecycle,
-    /// An export has another shape than the interface says.
+    /// An export has the wrong type.
+    #[error("its export {INTERFACE}/{0} does not match wit/: {1:#}")]
     Export(&'static str, wasmtime::Error),
-    /// This machine runs no WebAssembly.
+    /// The engine cannot start.
+    #[error("this machine cannot run WebAssembly: {0}")]
     Engine(String),
 }
-
-impl fmt::Display for LoadError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Precompiled => f.write_str(
-                "it is native code precompiled by wasmtime, which apex never runs; give the \
-                 WebAssembly component itself",
-            ),
-            Self::CoreModule => f.write_str(
-                "it is a core WebAssembly module, not a component; build it for wasm32-wasip2, or \
-                 wrap it with `wasm-tools component new`",
-            ),
-            Self::NotWasm => f.write_str("not a WebAssembly component"),
-            Self::Compile(error) => write!(f, "it does not compile: {error:#}"),
-            Self::Link(error) => write!(
-                f,
-                "it asks for an import that this apex does not have: {error:#}; build it against \
-                 this apex's wit/"
-            ),
-            Self::NoLifecycle => write!(
-                f,
-                "it does not export the required {INTERFACE}/lifecycle@{INTERFACE_VERSION}; see \
-                 wit/lifecycle.wit"
-            ),
-            Self::Export(name, error) => {
-                write!(
-                    f,
-                    "its export {INTERFACE}/{name} does not match wit/: {error:#}"
-                )
-            }
-            Self::Engine(why) => write!(f, "this machine cannot run WebAssembly: {why}"),
-        }
-    }
-}
-
-impl std::error::Error for LoadError {}
 
 impl Loader {
     /// Returns a loader with a cache in this directory.
@@ -181,6 +167,26 @@ impl Loader {
             exports,
             clock: self.engine.clock().clone(),
         })
+    }
+
+    pub(super) fn load_package(
+        &self,
+        bytes: &[u8],
+        package: &Package,
+    ) -> Result<Loaded, LoadError> {
+        self.load(bytes, &package.sha256, package.manifest.clone())
+    }
+
+    /// Loads one tool outside the daemon. The loader must live for as long as the tool runs.
+    pub(super) fn load_file(cache_dir: &Path, file: &Path) -> Result<(Self, Loaded), String> {
+        let load = || -> Result<_, Box<dyn std::error::Error>> {
+            let contents = watch::read(file)?;
+            let package = Package::of(&contents)?;
+            let loader = Self::new(cache_dir)?;
+            let loaded = loader.load_package(&contents.bytes, &package)?;
+            Ok((loader, loaded))
+        };
+        load().map_err(|error| format!("{}: {error}", file.display()))
     }
 }
 

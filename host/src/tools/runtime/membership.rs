@@ -8,25 +8,25 @@ use apex_core::model::state::State;
 
 use super::bindings::{Entry, wit::types::Event};
 use super::events::Told;
-use crate::tools::packages::manifest::Cap;
+use crate::tools::permissions::capability::Cap;
 use crate::tools::permissions::follow::{Patterns, followed_name};
-use crate::tools::permissions::grants::Rights;
+use crate::tools::permissions::live::Permissions;
 
 /// The shards that a tool follows.
 #[derive(Debug)]
 pub(super) struct Membership {
     patterns: Patterns,
-    rights: Rights,
+    permissions: Permissions,
     /// With their names as tools read them.
     shards: BTreeMap<Shard, Arc<str>>,
 }
 
 impl Membership {
     /// Returns what these patterns and rights lead to in a state.
-    pub(super) fn new(patterns: Patterns, rights: Rights, state: &State) -> Self {
+    pub(super) fn new(patterns: Patterns, permissions: Permissions, state: &State) -> Self {
         let mut membership = Self {
             patterns,
-            rights,
+            permissions,
             shards: BTreeMap::new(),
         };
         membership.renew(state);
@@ -98,7 +98,7 @@ impl Membership {
             Shard::Buffer(_) => format!("buffer:{name}"),
             Shard::Term(_) => format!("term:{name}"),
         };
-        self.rights.check(Cap::Follow, &subject).is_ok()
+        self.permissions.check(Cap::Follow, &subject).is_ok()
     }
 }
 
@@ -129,7 +129,7 @@ mod tests {
 
     use super::*;
     use crate::tools::packages::manifest::Manifest;
-    use crate::tools::permissions::grants::Standing;
+    use crate::tools::permissions::grants::GrantStatus;
     use crate::tools::runtime::replica::Replica;
     use crate::tools::runtime::testing::Script;
 
@@ -174,9 +174,12 @@ mod tests {
             "id = \"a.b\"\nversion = \"1\"\nsummary = \"\"\n\
              [[want]]\ncap = \"shard.follow\"\nscope = \"{granted}\"\n"
         );
-        let rights = Rights::new(&Manifest::parse(&manifest).unwrap(), Standing::GrantedDev);
+        let permissions = Permissions::new(
+            &Manifest::parse(&manifest).unwrap(),
+            GrantStatus::GrantedDev,
+        );
         let patterns = Patterns::parse(&[pattern.to_owned()]).unwrap();
-        Membership::new(patterns, rights, state)
+        Membership::new(patterns, permissions, state)
     }
 
     #[test]

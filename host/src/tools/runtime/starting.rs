@@ -10,7 +10,10 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
+
+use crate::lock::lock;
 
 /// What is starting, and what was when apexd died.
 #[derive(Debug)]
@@ -19,7 +22,7 @@ pub(super) struct Starts {
     /// What was starting when the last apexd died: the sha256 of components, in hex.
     suspects: BTreeSet<String>,
     /// Those that were when the one before it died, too.
-    held: BTreeSet<String>,
+    held: Mutex<BTreeSet<String>>,
     count: AtomicU64,
 }
 
@@ -42,7 +45,7 @@ impl Starts {
         drop(apex_sys::private::create_dir(dir));
         Self {
             dir: dir.into(),
-            held: held.collect(),
+            held: Mutex::new(held.collect()),
             suspects: left,
             count: AtomicU64::new(0),
         }
@@ -61,12 +64,12 @@ impl Starts {
 
     /// Returns whether a component is held back.
     pub(super) fn is_held(&self, sha256: &str) -> bool {
-        self.held.contains(sha256)
+        lock(&self.held).contains(sha256)
     }
 
     /// Lets a component start again. Returns whether it was held back.
-    pub(super) fn release(&mut self, sha256: &str) -> bool {
-        self.held.remove(sha256)
+    pub(super) fn release(&self, sha256: &str) -> bool {
+        lock(&self.held).remove(sha256)
     }
 
     /// Takes note that apexd ends, and does not die.
@@ -102,7 +105,7 @@ mod tests {
         assert!(!next.is_held("dying") && !next.is_held("done"));
         std::mem::forget(next.begin("dying"));
         std::mem::forget(next.begin("done"));
-        let mut next = Starts::new(&dir);
+        let next = Starts::new(&dir);
         assert!(next.is_held("dying") && !next.is_held("done"));
         assert!(next.release("dying") && !next.is_held("dying"));
         std::mem::forget(next.begin("ending"));

@@ -9,7 +9,7 @@ use crate::lock::lock;
 
 /// What a tool is doing in a session. Later ones are more worth telling.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Doing {
+pub(super) enum Phase {
     /// It serves.
     Running,
     /// It joins the session, or its first call runs.
@@ -20,9 +20,9 @@ pub(super) enum Doing {
     Failed,
 }
 
-impl Doing {
+impl Phase {
     /// Returns its word in a list of tools.
-    pub(super) const fn word(self) -> &'static str {
+    pub(super) const fn name(self) -> &'static str {
         match self {
             Self::Running => "running",
             Self::Starting => "starting",
@@ -35,7 +35,7 @@ impl Doing {
 /// The figures of a tool in a session, written by its actor.
 #[derive(Debug)]
 pub(super) struct Status {
-    words: Mutex<(Doing, String)>,
+    phase: Mutex<(Phase, String)>,
     /// Its attachment; 0 before it has one.
     attachment: AtomicU64,
     /// Starts after a failure.
@@ -55,7 +55,7 @@ pub(super) struct Status {
 impl Status {
     pub(super) fn new() -> Self {
         Self {
-            words: Mutex::new((Doing::Starting, String::new())),
+            phase: Mutex::new((Phase::Starting, String::new())),
             attachment: AtomicU64::new(0),
             restarts: AtomicU64::new(0),
             calls: AtomicU64::new(0),
@@ -67,12 +67,12 @@ impl Status {
     }
 
     /// Says what it is doing and what comes next.
-    pub(super) fn say(&self, doing: Doing, note: impl Into<String>) {
-        *lock(&self.words) = (doing, note.into());
+    pub(super) fn set(&self, phase: Phase, note: impl Into<String>) {
+        *lock(&self.phase) = (phase, note.into());
     }
 
-    pub(super) fn words(&self) -> (Doing, String) {
-        lock(&self.words).clone()
+    pub(super) fn phase(&self) -> (Phase, String) {
+        lock(&self.phase).clone()
     }
 
     pub(super) fn attach(&self, id: AttachmentId) {

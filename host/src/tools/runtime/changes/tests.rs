@@ -2,7 +2,7 @@ use apex_core::model::proposal::Landed as CoreLanded;
 
 use super::*;
 use crate::tools::packages::manifest::Manifest;
-use crate::tools::permissions::grants::Standing;
+use crate::tools::permissions::grants::GrantStatus;
 use crate::tools::runtime::testing::Script;
 
 fn applied(old: &str, new: &str) -> Vec<Splice> {
@@ -17,17 +17,17 @@ fn applied(old: &str, new: &str) -> Vec<Splice> {
     splices
 }
 
-fn rights(wants: &str) -> Rights {
+fn permissions(wants: &str) -> Permissions {
     let head = "id = \"a.b\"\nversion = \"1\"\nsummary = \"\"\n";
-    Rights::new(
+    Permissions::new(
         &Manifest::parse(&format!("{head}{wants}")).unwrap(),
-        Standing::GrantedDev,
+        GrantStatus::GrantedDev,
     )
 }
 
-fn all_rights() -> Rights {
+fn all_rights() -> Permissions {
     let want = |cap: &str, scope: &str| format!("[[want]]\ncap = \"{cap}\"\nscope = \"{scope}\"\n");
-    rights(&format!(
+    permissions(&format!(
         "{}{}{}",
         want("shard.propose", "buffer:*"),
         want("file.put", "buffer:*"),
@@ -96,10 +96,10 @@ fn differences_of_any_shape_lead_to_the_new_text() {
 #[test]
 fn an_edit_needs_the_right_a_buffer_and_a_place_in_it() {
     let state = session();
-    let rights = all_rights();
+    let permissions = all_rights();
     let drafter = Drafter {
         state: &state,
-        rights: &rights,
+        permissions: &permissions,
     };
     let version = state.buffer(BufferId::new(7)).unwrap().version().raw();
     assert!(drafter.draft(vec![edit_of(0, 8, version)]).is_ok());
@@ -112,7 +112,7 @@ fn an_edit_needs_the_right_a_buffer_and_a_place_in_it() {
     edit.buffer = 8;
     assert_eq!(code(proposals::Change::Edit(edit)), code::NOT_FOUND);
     assert_eq!(drafter.draft(Vec::new()).unwrap_err().code, code::LIMIT);
-    rights.revoke();
+    permissions.revoke();
     assert_eq!(code(edit_of(0, 1, version)), code::NOT_GRANTED);
 }
 
@@ -120,10 +120,10 @@ fn an_edit_needs_the_right_a_buffer_and_a_place_in_it() {
 fn a_second_edit_of_a_buffer_is_checked_by_the_leader() {
     // Its positions are those after the first edit, which only the leader computes.
     let state = session();
-    let rights = all_rights();
+    let permissions = all_rights();
     let drafter = Drafter {
         state: &state,
-        rights: &rights,
+        permissions: &permissions,
     };
     let version = state.buffer(BufferId::new(7)).unwrap().version().raw();
     let twice = vec![edit_of(8, 8, version), edit_of(9, 9, version)];
@@ -133,10 +133,10 @@ fn a_second_edit_of_a_buffer_is_checked_by_the_leader() {
 #[test]
 fn a_put_and_an_open_need_their_own_rights() {
     let state = session();
-    let rights = rights("[[want]]\ncap = \"shard.propose\"\nscope = \"buffer:*\"\n");
+    let permissions = permissions("[[want]]\ncap = \"shard.propose\"\nscope = \"buffer:*\"\n");
     let drafter = Drafter {
         state: &state,
-        rights: &rights,
+        permissions: &permissions,
     };
     for wish in [
         proposals::Change::Put((7, 1)),
@@ -155,10 +155,10 @@ fn a_put_and_an_open_need_their_own_rights() {
 #[test]
 fn a_path_to_open_is_absolute_plain_and_granted() {
     let state = session();
-    let rights = all_rights();
+    let permissions = all_rights();
     let drafter = Drafter {
         state: &state,
-        rights: &rights,
+        permissions: &permissions,
     };
     let open = |place: &str| drafter.draft(vec![proposals::Change::Open(place.to_owned())]);
     assert_eq!(
@@ -179,10 +179,10 @@ fn a_path_to_open_is_absolute_plain_and_granted() {
 #[test]
 fn a_replacement_of_an_older_text_is_stale() {
     let state = session();
-    let rights = all_rights();
+    let permissions = all_rights();
     let drafter = Drafter {
         state: &state,
-        rights: &rights,
+        permissions: &permissions,
     };
     let wish = |base| {
         let text = "one\n".to_owned();
@@ -205,10 +205,10 @@ fn a_replacement_of_an_older_text_is_stale() {
 #[test]
 fn a_proposal_has_a_size() {
     let state = session();
-    let rights = all_rights();
+    let permissions = all_rights();
     let drafter = Drafter {
         state: &state,
-        rights: &rights,
+        permissions: &permissions,
     };
     let text = "x".repeat(limits::PROPOSAL_LEN_MAX + 1);
     let board = proposals::Board {
@@ -249,7 +249,7 @@ fn a_refusal_names_a_buffer_only_to_a_tool_that_may_read_it() {
         let want = format!("[[want]]\ncap = 'shard.follow'\nscope = 'buffer:{scope}'");
         let drafter = Drafter {
             state: &state,
-            rights: &rights(&want),
+            permissions: &permissions(&want),
         };
         let show = Show((7, String::new()));
         for change in [

@@ -43,7 +43,7 @@ pub(super) fn permission_subject(identity: &Identity, program: &Program) -> Prog
         words: vec![CONFIGURED.into()],
         ..program.clone()
     };
-    let is_granted = |program: &Program| identity.rights.needs_trust(program, "").is_ok();
+    let is_granted = |program: &Program| identity.permissions.needs_trust(program, "").is_ok();
     if !is_granted(program)
         && is_granted(&configured)
         && let Ok(file) = read(identity)

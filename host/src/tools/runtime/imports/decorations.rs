@@ -10,7 +10,7 @@ use crate::tools::runtime::bindings::wit::types::{self, Error};
 use crate::tools::runtime::bindings::wit::viewports::{self, Viewport};
 use crate::tools::runtime::bindings::{code, error};
 use crate::tools::runtime::decorator::check_limit;
-use crate::tools::runtime::guest::{Guest, Wish};
+use crate::tools::runtime::guest::{Effect, Guest};
 
 const NAME_LEN_MAX: usize = 64;
 const TEXT_LEN_MAX: usize = 4096;
@@ -111,7 +111,7 @@ fn layer_id(guest: &Guest, buffer: u64, name: String) -> Result<LayerId, Error> 
 
 fn submit(guest: &mut Guest, change: Change) -> Result<(), Error> {
     let action = guest.decorator.admit(&guest.state, change)?;
-    guest.wishes.push(Wish::Run(action));
+    guest.effects.push(Effect::Run(action));
     Ok(())
 }
 

@@ -5,12 +5,12 @@ use apex_core::model::entry::{AttachmentKind, BufferKind};
 use apex_core::protocol::v2::extension::exec::{Mode, Submission};
 
 use crate::seam::tools::ToolRequest;
-use crate::tools::packages::manifest::Cap;
+use crate::tools::permissions::capability::Cap;
 use crate::tools::runtime::bindings::wit::editor::Host;
 use crate::tools::runtime::bindings::wit::types::Error;
 use crate::tools::runtime::bindings::{code, error};
 use crate::tools::runtime::deferred::Action;
-use crate::tools::runtime::guest::{Guest, Wish};
+use crate::tools::runtime::guest::{Effect, Guest};
 use crate::tools::runtime::requests::{Pending, REQUEST_COUNT_MAX};
 
 const OUTPUT_LEN_MAX: usize = 2 << 20;
@@ -39,14 +39,14 @@ impl Host for Guest {
         };
         check_limit(*len + text.len(), OUTPUT_LEN_MAX, "bytes of output")?;
         *len += text.len();
-        let earlier = self.wishes.iter_mut().find_map(|wish| match wish {
-            Wish::Print(other, earlier) if *other == call => Some(earlier),
+        let earlier = self.effects.iter_mut().find_map(|effect| match effect {
+            Effect::Print(other, earlier) if *other == call => Some(earlier),
             _ => None,
         });
         match earlier {
             Some(earlier) => earlier.push_str(&text),
             None if text.is_empty() => {}
-            None => self.wishes.push(Wish::Print(call, text)),
+            None => self.effects.push(Effect::Print(call, text)),
         }
         Ok(())
     }
@@ -167,7 +167,7 @@ impl Host for Guest {
     }
 
     fn hook_put(&mut self, order: u32, deadline_ms: u32) -> Result<(), Error> {
-        if self.identity.rights.granted(Cap::Propose).is_empty() {
+        if self.identity.permissions.granted(Cap::Propose).is_empty() {
             return Err(error(
                 code::NOT_GRANTED,
                 "this call requires a shard.propose permission",
@@ -176,7 +176,7 @@ impl Host for Guest {
         let deadline_ms = duration(deadline_ms, HOOK_MS_MAX)?;
         let (id, port) = (begin(self, Pending::Hook)?, self.identity.port.clone());
         let register = move || port.ask(id, ToolRequest::HookPut { order, deadline_ms });
-        self.wishes.push(Wish::Run(Action::new(register)));
+        self.effects.push(Effect::Run(Action::new(register)));
         Ok(())
     }
 
@@ -223,9 +223,9 @@ pub(super) fn check_limit(count: usize, most: usize, what: &str) -> Result<(), E
 /// Registers a request and returns its id.
 pub(super) fn begin(guest: &mut Guest, pending: Pending) -> Result<u64, Error> {
     let earlier = guest
-        .wishes
+        .effects
         .iter()
-        .filter(|wish| matches!(wish, Wish::Run(_) | Wish::Defer(_)));
+        .filter(|effect| matches!(effect, Effect::Run(_) | Effect::Defer(_)));
     check_limit(
         earlier.count() + 1,
         REQUEST_COUNT_MAX,
@@ -238,8 +238,8 @@ pub(super) fn begin(guest: &mut Guest, pending: Pending) -> Result<u64, Error> {
 pub(super) fn ask(guest: &mut Guest, pending: Pending, request: ToolRequest) -> Result<u64, Error> {
     let (id, port) = (begin(guest, pending)?, guest.identity.port.clone());
     guest
-        .wishes
-        .push(Wish::Defer(Action::new(move || port.ask(id, request))));
+        .effects
+        .push(Effect::Defer(Action::new(move || port.ask(id, request))));
     Ok(id)
 }
 
@@ -247,6 +247,6 @@ pub(super) fn ask(guest: &mut Guest, pending: Pending, request: ToolRequest) -> 
 pub(super) fn notify(guest: &mut Guest, request: ToolRequest) {
     let port = guest.identity.port.clone();
     guest
-        .wishes
-        .push(Wish::Defer(Action::new(move || port.notify(request))));
+        .effects
+        .push(Effect::Defer(Action::new(move || port.notify(request))));
 }

@@ -15,12 +15,12 @@ use crate::project::{self, search};
 use crate::seam::tools::{FileOperation, ToolRequest};
 use crate::storage::files::decoding::TextFile;
 use crate::storage::files::{self, Found, name_of};
-use crate::tools::packages::manifest::Cap;
+use crate::tools::permissions::capability::Cap;
 use crate::tools::runtime::bindings::wit::files::{Host, Query};
 use crate::tools::runtime::bindings::wit::types::Error;
 use crate::tools::runtime::bindings::{code, error};
 use crate::tools::runtime::deferred::Action;
-use crate::tools::runtime::guest::{Guest, Identity, Wish};
+use crate::tools::runtime::guest::{Effect, Guest, Identity};
 use crate::tools::runtime::requests::{Pending, Scan};
 
 const READ_LEN_MAX: usize = 8 << 20;
@@ -173,7 +173,7 @@ fn start(guest: &mut Guest, name: String, work: Work) -> Result<u64, Error> {
         walks: Arc::clone(&guest.requests.walks),
         callbacks: guest.requests.callbacks(),
     };
-    guest.wishes.push(Wish::Run(Action::new(move || {
+    guest.effects.push(Effect::Run(Action::new(move || {
         drop(tokio::spawn(job.run(work)));
     })));
     Ok(id)

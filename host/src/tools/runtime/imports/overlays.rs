@@ -9,11 +9,11 @@ use apex_core::text::edit::Splice;
 
 use super::editor::check_limit;
 use super::span;
-use crate::tools::packages::manifest::Cap;
+use crate::tools::permissions::capability::Cap;
 use crate::tools::runtime::bindings::wit::overlays::{Completion, Host, Item, Picker, Popup};
 use crate::tools::runtime::bindings::wit::types::{self, Error};
 use crate::tools::runtime::bindings::{code, error};
-use crate::tools::runtime::guest::{Guest, Wish};
+use crate::tools::runtime::guest::{Effect, Guest};
 use crate::tools::runtime::overlays::{TOTAL_LEN_MAX, next_id};
 
 const LINE_LEN_MAX: usize = 1024;
@@ -231,7 +231,7 @@ fn check_editable(guest: &Guest, id: BufferId) -> Result<(), Error> {
 
 fn set(guest: &mut Guest, setting: Setting) -> Result<(), Error> {
     guest.check_request()?;
-    guest.wishes.push(Wish::Set(setting));
+    guest.effects.push(Effect::Set(setting));
     Ok(())
 }
 

@@ -9,19 +9,18 @@ use crate::environment::Environment;
 use crate::project;
 use crate::storage::files;
 use crate::tools::limits;
-use crate::tools::packages::manifest::Cap;
+use crate::tools::permissions::capability::Cap;
 use crate::tools::permissions::programs::{self, Program};
 use crate::tools::runtime::bindings::wit;
 use crate::tools::runtime::bindings::wit::types::Error;
 use crate::tools::runtime::bindings::{code, error};
 use crate::tools::runtime::children::Input;
-use crate::tools::runtime::guest::{Guest, Wish};
-use crate::tools::runtime::trust_gate;
+use crate::tools::runtime::guest::{Effect, Guest};
 
 impl Guest {
     /// Returns the part of the project's environment that the tool's permissions give a program.
     fn inherited(&self, program: &Program) -> Environment {
-        let granted = self.identity.rights.granted(Cap::Run);
+        let granted = self.identity.permissions.granted(Cap::Run);
         let covering = granted
             .iter()
             .filter(|want| want.covers_run(program) || want.covers_project_run(program));
@@ -123,20 +122,18 @@ pub(super) fn authorize(
     let name = program.words[0].clone();
     if guest
         .identity
-        .rights
+        .permissions
         .needs_trust(&subject, &given.to_string())?
     {
-        let store = guest.identity.trust.as_ref();
         let directory = program.directory.clone();
         program.prefer_project_copy(project::root(&directory).unwrap_or(&directory));
         // There is no point in asking about a program that is not installed.
         check_installed(&program, &name, &environment)?;
-        trusted_root = Some(trust_gate::check(
-            store,
+        trusted_root = Some(guest.identity.require_trust(
             &directory,
             &given.directory,
             &name,
-            &mut guest.wishes,
+            &mut guest.effects,
         )?);
     } else {
         check_installed(&program, &name, &environment)?;
@@ -170,7 +167,7 @@ impl wit::process::Host for Guest {
         } = authorize(self, argv, &directory, environment)?;
         let (id, input) = (self.identity.counters.next_program(), Arc::default());
         self.inputs.insert(id, Arc::clone(&input));
-        self.wishes.push(Wish::Start {
+        self.effects.push(Effect::Start {
             id,
             program,
             environment,
@@ -191,6 +188,6 @@ impl wit::process::Host for Guest {
     }
 
     fn kill(&mut self, id: u64) {
-        self.end(Wish::Kill(id));
+        self.end(Effect::Kill(id));
     }
 }

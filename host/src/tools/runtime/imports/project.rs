@@ -9,12 +9,11 @@ use apex_core::model::records;
 
 use crate::project;
 use crate::storage::files::{name_of, path_of};
-use crate::tools::packages::manifest::Cap;
+use crate::tools::permissions::capability::Cap;
 use crate::tools::runtime::bindings::wit::project::{ConfigFile, Host};
 use crate::tools::runtime::bindings::wit::types::Error;
 use crate::tools::runtime::bindings::{code, error};
 use crate::tools::runtime::guest::Guest;
-use crate::tools::runtime::trust_gate;
 
 /// The files that a tool may read without `dir.read`. None of these formats is for credentials.
 const CONFIG_NAMES: &[&str] = &[
@@ -91,15 +90,16 @@ impl Host for Guest {
     fn require_trust(&mut self, buffer: u64, program: String) -> Result<(), Error> {
         let directory = program_directory(self, buffer)?;
         self.check_request()?;
-        let store = self.identity.trust.as_ref();
-        trust_gate::check(store, &directory, &directory, &program, &mut self.wishes).map(drop)
+        self.identity
+            .require_trust(&directory, &directory, &program, &mut self.effects)
+            .map(drop)
     }
 }
 
 /// Returns the canonical directory of a buffer's file, if the tool may read it and run programs.
 fn program_directory(guest: &Guest, id: u64) -> Result<PathBuf, Error> {
     let buffer = guest.readable(id)?;
-    if guest.identity.rights.granted(Cap::Run).is_empty() {
+    if guest.identity.permissions.granted(Cap::Run).is_empty() {
         return Err(error(
             code::NOT_GRANTED,
             "this call requires a process.run permission",

@@ -1,42 +1,34 @@
 use std::path::Path;
 
+use super::catalog::FileState;
 use super::*;
+use crate::storage::disk::testing::TempDir;
 use crate::tools::packages::watch::{Contents, Found};
-use crate::tools::runtime::slot::FileState;
 
 const MANIFEST: &str = "id = \"a.b\"\nversion = \"1\"\nsummary = \"\"\n";
 
-/// Returns a supervisor without sessions, and where compilations report.
-fn supervisor(dir: &Path) -> (Supervisor, mpsc::UnboundedReceiver<LoadEnd>) {
-    let (loads, load_ends) = mpsc::unbounded_channel();
-    let config = ToolConfig {
-        plugin_dirs: Vec::new(),
-        grants_path: dir.join("grants.toml"),
-        cache_dir: dir.join("cache"),
-        filters_dir: dir.join("filters"),
-        starts_dir: dir.join("starting"),
-        data_dir: dir.join("data"),
-        restart_wait_ms: 1,
+/// Returns a catalog with its loader, its compile queue and the results.
+fn catalog(
+    dir: &Path,
+) -> (
+    Catalog,
+    Arc<Loader>,
+    Queue,
+    mpsc::UnboundedReceiver<Compiled>,
+) {
+    let (results, receiver) = mpsc::unbounded_channel();
+    let loader = Arc::new(Loader::new(Path::new("/dev/null")).unwrap());
+    let grants = dir.join("grants.toml");
+    let queue = Queue::new(&grants);
+    let compiler = Compiler {
+        loader: Ok(Arc::clone(&loader)),
+        queue: queue.clone(),
+        workers: Handle::current(),
+        results,
     };
-    let supervisor = Supervisor {
-        keys: watch::Sender::default(),
-        trust: TrustStore::beside(&config.grants_path, watch::Sender::new(())),
-        loader: Ok(Arc::new(Loader::new(Path::new("/dev/null")).unwrap())),
-        config,
-        workers: Workers::start().unwrap(),
-        loads,
-        ends: mpsc::unbounded_channel().0,
-        slots: BTreeMap::new(),
-        sessions: BTreeMap::new(),
-        registry: Registry::default(),
-        scripts: Scripts::new(&dir.join("filters")),
-        compiles: compile_queue::CompileQueue::default(),
-        starts: Starts::new(&dir.join("starting")),
-        grants: watch::Sender::new(None),
-        asked: watch::channel(0).0,
-        waiting: Vec::new(),
-    };
-    (supervisor, load_ends)
+    let starts = Arc::new(Starts::new(&dir.join("starting")));
+    let catalog = Catalog::new(compiler, Scripts::new(&dir.join("filters")), starts, grants);
+    (catalog, loader, queue, receiver)
 }
 
 fn found(path: &Path, bytes: &[u8], sha256: &str) -> Found {
@@ -53,23 +45,20 @@ fn found(path: &Path, bytes: &[u8], sha256: &str) -> Found {
 
 #[tokio::test]
 async fn a_file_that_is_replaced_while_it_compiles_counts_as_it_lies_there_last() {
-    let dir = std::env::temp_dir().join(format!("apex-supervisor-{}", uuid::Uuid::new_v4()));
-    let path = dir.join("x.wasm");
-    let (mut supervisor, mut load_ends) = supervisor(&dir);
+    let temp = TempDir::new();
+    let path = temp.path().join("x.wasm");
+    let (mut catalog, loader, _, mut load_ends) = catalog(temp.path());
     // Nothing compiles until both are there.
-    let permits = supervisor.loader.as_ref().unwrap().permits();
+    let permits = loader.permits();
     let count = u32::try_from(permits.available_permits()).unwrap();
     let held = Arc::clone(&permits)
         .acquire_many_owned(count)
         .await
         .unwrap();
     // A core module, then an empty component: the reasons tell them apart.
-    supervisor.found(found(&path, b"\0asm\x01\0\0\0", "old"));
-    assert!(matches!(
-        supervisor.slots[&path].file,
-        FileState::Compiling(_)
-    ));
-    supervisor.found(found(&path, b"\0asm\x0d\0\x01\0", "new"));
+    drop(catalog.found(found(&path, b"\0asm\x01\0\0\0", "old"), None));
+    assert!(matches!(catalog.slots()[0].file, FileState::Compiling(_)));
+    drop(catalog.found(found(&path, b"\0asm\x0d\0\x01\0", "new"), None));
     drop(held);
     let mut ends = vec![
         load_ends.recv().await.unwrap(),
@@ -79,34 +68,38 @@ async fn a_file_that_is_replaced_while_it_compiles_counts_as_it_lies_there_last(
     ends.sort_by_key(|end| std::cmp::Reverse(end.generation));
     assert_ne!(ends[0].generation, ends[1].generation);
     for end in ends {
-        supervisor.loaded(end);
-        let info = supervisor.slots[&path].info();
+        drop(catalog.compiled(end));
+        let info = Report {
+            slot: catalog.slots()[0],
+            running: None,
+        }
+        .info();
         assert_eq!(
             (info.state.as_str(), info.sha256.as_str()),
             ("invalid", "new")
         );
         assert!(info.note.contains("lifecycle"), "{}", info.note);
     }
-    let log = supervisor.slots[&path].log.newest();
+    let log = catalog.slots()[0].log.newest();
     let refusals = log.iter().filter(|line| line.contains("cannot load"));
     assert_eq!(refusals.count(), 1, "{log:?}");
 }
 
 #[tokio::test]
 async fn granted_tools_compile_first_and_then_small_ones() {
-    let temp = crate::storage::disk::testing::TempDir::new();
-    let (mut supervisor, _) = supervisor(temp.path());
-    let permits = supervisor.loader.as_ref().unwrap().permits();
+    let temp = TempDir::new();
+    let (mut catalog, loader, queue, _) = catalog(temp.path());
+    let permits = loader.permits();
     permits.forget_permits(usize::MAX);
     for (name, len) in [("large", 200), ("small", 100), ("granted", 300)] {
-        supervisor.found(found(&temp.path().join(name), &vec![0; len], name));
+        drop(catalog.found(found(&temp.path().join(name), &vec![0; len], name), None));
     }
-    let grants = &supervisor.config.grants_path;
+    let grants = &temp.path().join("grants.toml");
     crate::tools::permissions::grants::Grants::none(grants)
         .grant_dev(&temp.path().join("granted"))
         .unwrap();
-    let order: Vec<_> = std::iter::from_fn(|| supervisor.compiles.pop(grants))
-        .map(|job| job.offer.sha256)
+    let order: Vec<_> = std::iter::from_fn(|| queue.pop())
+        .map(|job| job.package.sha256.clone())
         .collect();
     assert_eq!(order, ["granted", "small", "large"]);
 }

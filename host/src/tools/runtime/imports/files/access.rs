@@ -10,12 +10,11 @@ use apex_core::model::state::State;
 
 use crate::project;
 use crate::storage::files::{path_of, paths};
-use crate::tools::packages::manifest::{Cap, OPEN_PROJECT, TRUSTED_PROJECT};
+use crate::tools::permissions::capability::{Cap, OPEN_PROJECT, TRUSTED_PROJECT};
 use crate::tools::runtime::bindings::wit::types::Error;
 use crate::tools::runtime::bindings::{code, error};
 use crate::tools::runtime::guest::Guest;
 use crate::tools::runtime::imports::directory;
-use crate::tools::runtime::trust_gate;
 
 /// Resolves the links in a name, and checks that the tool has access to the result.
 pub(super) fn resolve(guest: &mut Guest, name: &str, cap: Cap) -> Result<PathBuf, Error> {
@@ -90,9 +89,9 @@ fn check(guest: &mut Guest, name: &str, path: &Path, cap: Cap) -> Result<(), Err
             "files are not available in a replay",
         ));
     }
-    let mut wants = guest.identity.rights.granted(Cap::WriteDir);
+    let mut wants = guest.identity.permissions.granted(Cap::WriteDir);
     if cap == Cap::ReadDir {
-        wants.extend(guest.identity.rights.granted(Cap::ReadDir));
+        wants.extend(guest.identity.permissions.granted(Cap::ReadDir));
     }
     let covers = |scope: &str| match scope {
         OPEN_PROJECT => is_in_open_project(&guest.state, path),
@@ -103,9 +102,8 @@ fn check(guest: &mut Guest, name: &str, path: &Path, cap: Cap) -> Result<(), Err
     }
     if wants.iter().any(|want| want.scope == TRUSTED_PROJECT) {
         // Only the projects that the user works in are worth a question.
-        let (store, mut questions) = (guest.identity.trust.as_ref(), Vec::new());
-        let result = trust_gate::check(
-            store,
+        let mut questions = Vec::new();
+        let result = guest.identity.require_trust(
             enclosing_directory(path),
             enclosing_directory(&path_of(name)),
             &guest.identity.tool,
@@ -113,7 +111,7 @@ fn check(guest: &mut Guest, name: &str, path: &Path, cap: Cap) -> Result<(), Err
         );
         if result.is_ok() || is_in_open_project(&guest.state, path) {
             if guest.check_request().is_ok() {
-                guest.wishes.append(&mut questions);
+                guest.effects.append(&mut questions);
             }
             return result.map(drop);
         }

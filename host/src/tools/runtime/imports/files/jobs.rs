@@ -11,7 +11,7 @@ use crate::project::search::{self, Query, Search};
 use crate::project::walk::{self, Summary};
 use crate::project::watch::{WatchError, Watcher};
 use crate::storage::files::name_of;
-use crate::tools::packages::manifest::Cap;
+use crate::tools::permissions::capability::Cap;
 use crate::tools::runtime::bindings::exports::responses::{FileChange, LineMatch, Response};
 use crate::tools::runtime::bindings::wit::types::Error;
 use crate::tools::runtime::bindings::{code, error};
@@ -111,7 +111,7 @@ impl Job {
             Search::new(query).map_err(|why| error(code::OUT_OF_RANGE, why.to_string()))?;
         let may_read = |name: &str| {
             self.identity
-                .rights
+                .permissions
                 .check(Cap::Follow, &format!("buffer:{name}"))
                 .is_ok()
         };

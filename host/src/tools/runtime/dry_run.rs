@@ -24,16 +24,16 @@ use apex_core::text::edit::Splice;
 use tokio::sync::{mpsc, watch};
 use tokio::time::sleep;
 
-use super::actor::{self, Mail, Part, Registry};
+use super::actor::{self, Config, Mail, Registry};
 use super::loader::Loader;
 use super::replica::{Backlog, Replica};
-use super::status::{Doing, Status};
+use super::status::{Phase, Status};
 use crate::seam::{ConnectionIds, RESTART_WAIT_MS, SessionInput, SessionLink};
 use crate::storage::journal::directory::Directory;
 use crate::tools::log::ToolLog;
-use crate::tools::packages::manifest::{Cap, Manifest};
-use crate::tools::packages::watch as files;
-use crate::tools::permissions::grants::{Rights, Standing};
+use crate::tools::permissions::capability::Cap;
+use crate::tools::permissions::grants::GrantStatus;
+use crate::tools::permissions::live::Permissions;
 
 /// How long each step of the session takes.
 const STEP: Duration = Duration::from_millis(100);
@@ -46,21 +46,16 @@ const STRANGER: AttachmentId = AttachmentId::new(1 << 40);
 ///
 /// # Errors
 /// Why it cannot be done, or how the tool ended, in words.
-pub fn rehearse(cache_dir: &Path, component: &Path, session: &Path) -> Result<String, String> {
-    let contents = files::read(component)?;
-    let mut manifest = Manifest::parse(&contents.manifest?)
-        .map_err(|error| format!("{}: invalid manifest: {error}", component.display()))?;
-    // What runs depends on the machine.
-    manifest.wants.retain(|want| want.cap != Cap::Run);
-    let loader = Loader::new(cache_dir).map_err(|error| error.to_string())?;
-    let loaded = loader.load(&contents.bytes, &contents.sha256, manifest);
-    let loaded = loaded.map_err(|error| format!("{}: {error}", component.display()))?;
+pub fn run(cache_dir: &Path, component: &Path, session: &Path) -> Result<String, String> {
+    let (_loader, mut loaded) = Loader::load_file(cache_dir, component)?;
+    // The output of programs depends on the machine.
+    loaded.manifest.wants.retain(|want| want.cap != Cap::Run);
     let name = component.file_stem().unwrap_or_default().to_string_lossy();
     let (link, inputs, back) = link();
-    let (leave, leave_receiver) = watch::channel(false);
-    let part = Part {
+    let (stop, stop_receiver) = watch::channel(false);
+    let config = Config {
         name: name.as_ref().into(),
-        rights: Rights::new(&loaded.manifest, Standing::GrantedDev),
+        permissions: Permissions::of(&loaded.manifest.wants, GrantStatus::GrantedDev),
         loaded: Arc::new(loaded),
         log: Arc::new(ToolLog::new()),
         session: SessionId(uuid::Uuid::nil()),
@@ -69,17 +64,15 @@ pub fn rehearse(cache_dir: &Path, component: &Path, session: &Path) -> Result<St
         status: Arc::new(Status::new()),
         registry: Registry::default(),
         restart_wait_ms: RESTART_WAIT_MS,
-        inherited: None,
         trust: None,
         trial_end: None,
-        start: None,
-        is_rehearsal: true,
-        leave: leave_receiver,
+        is_dry_run: true,
+        stop: stop_receiver,
     };
     let stage = Stage {
-        registry: part.registry.clone(),
-        backlog: Arc::clone(&part.backlog),
-        status: Arc::clone(&part.status),
+        registry: config.registry.clone(),
+        backlog: Arc::clone(&config.backlog),
+        status: Arc::clone(&config.status),
         tool: name.into_owned(),
         me: STRANGER,
         state: State::new(),
@@ -93,9 +86,9 @@ pub fn rehearse(cache_dir: &Path, component: &Path, session: &Path) -> Result<St
         .start_paused(true)
         .build()
         .map_err(|error| error.to_string())?;
-    let played = runtime.block_on(stage.play(part, session));
+    let played = runtime.block_on(stage.play(config, session));
     // They are the tool's side of what it is told, and end with it.
-    drop((leave, back));
+    drop((stop, back));
     played
 }
 
@@ -126,13 +119,13 @@ struct Stage {
 }
 
 impl Stage {
-    async fn play(mut self, part: Part, session: &Path) -> Result<String, String> {
+    async fn play(mut self, config: Config, session: &Path) -> Result<String, String> {
         let failed = |error: &dyn std::fmt::Display| format!("{}: {error}", session.display());
         let dir = session.parent().unwrap_or(Path::new("."));
         let name = session.file_name().and_then(|name| name.to_str());
         let name = name.ok_or_else(|| failed(&"not a file"))?;
         let exported = Exported::open(Directory::at(dir), name).map_err(|error| failed(&error))?;
-        let mut part = Some(part);
+        let mut config = Some(config);
         let (mut number, mut count) = (Some(0), 0);
         while let Some(first) = number
             && let Some(stretch) = read_from(&exported, first).map_err(|error| failed(&error))?
@@ -143,9 +136,9 @@ impl Stage {
             replica.count_from(count);
             self.state = replica.state().clone();
             self.backlog.begin(&replica);
-            if let Some(part) = part.take() {
+            if let Some(config) = config.take() {
                 self.me = self.own_attachment();
-                tokio::spawn(actor::run(part));
+                tokio::spawn(async move { actor::run(&config, None, None).await });
             }
             self.listen(STEP).await;
             for (_, item) in stretch.kept.items {
@@ -163,8 +156,8 @@ impl Stage {
             count = replica.count();
         }
         self.listen(REST).await;
-        match self.status.words() {
-            (Doing::Failed, why) => Err(format!("{}{}: {why}", self.lines, self.tool)),
+        match self.status.phase() {
+            (Phase::Failed, why) => Err(format!("{}{}: {why}", self.lines, self.tool)),
             _ => Ok(self.lines),
         }
     }

@@ -2,32 +2,31 @@
 
 use std::path::Path;
 
-use sha2::{Digest as _, Sha256};
-
-use crate::tools::packages::manifest::{Manifest, hex};
-use crate::tools::packages::{sections, watch};
-use crate::tools::runtime::filter;
-use crate::tools::runtime::loader::Loader;
+use crate::tools::hash;
+use crate::tools::packages::package::Package;
+use crate::tools::packages::{filters, sections, watch};
 
 /// The newest major and minor version of `apex:tool` that the daemon implements.
 const INTERFACE: (u32, u32) = (1, 1);
 const INCOMPLETE: &str = "it is not a WebAssembly file, or it is incomplete";
 
-pub(super) struct Package {
+/// Compiles and links a component without running it. The runtime provides this.
+pub(crate) type LoadCheck<'a> = &'a dyn Fn(&[u8], &Package) -> Result<(), String>;
+
+pub(super) struct Packed {
     pub(super) bytes: Vec<u8>,
-    pub(super) sha256: String,
-    pub(super) manifest: Manifest,
+    pub(super) package: Package,
 }
 
-impl Package {
+impl Packed {
     /// Embeds the manifest of a built component.
-    pub(super) fn pack(file: &Path, cache: &Path) -> Result<Self, String> {
+    pub(super) fn pack(file: &Path, check: LoadCheck<'_>) -> Result<Self, String> {
         let packed = watch::read(file).and_then(|contents| {
             if !sections::is_complete(&contents.bytes) {
                 return Err(INCOMPLETE.into());
             }
             let bytes = sections::with_manifest(&contents.bytes, &contents.manifest?);
-            Self::verify(bytes, None, cache)
+            Self::verify(bytes, None, check)
         });
         packed.map_err(|why| format!("{}: {why}", file.display()))
     }
@@ -36,9 +35,9 @@ impl Package {
     pub(super) fn verify(
         bytes: Vec<u8>,
         expected: Option<&str>,
-        cache: &Path,
+        check: LoadCheck<'_>,
     ) -> Result<Self, String> {
-        let sha256 = hex(&Sha256::digest(&bytes));
+        let sha256 = hash::sha256(&bytes);
         let expected = expected.map(|hash| hash.trim_start_matches("sha256:"));
         if let Some(expected) = expected.filter(|hash| !hash.eq_ignore_ascii_case(&sha256)) {
             let detail = format!("expected {expected}, got {sha256}");
@@ -57,16 +56,10 @@ impl Package {
         }
         let text = watch::embedded_manifest(&bytes)
             .ok_or("it has no embedded manifest; its author must run `apex tool pack`")??;
-        let manifest = Manifest::parse(&text).map_err(|why| format!("invalid manifest: {why}"))?;
-        if !filter::is_filter(&bytes) {
-            Loader::new(cache)
-                .and_then(|loader| loader.load(&bytes, &sha256, manifest.clone()))
-                .map_err(|error| error.to_string())?;
+        let package = Package::new(sha256, text)?;
+        if !filters::is_filter(&bytes) {
+            check(&bytes, &package)?;
         }
-        Ok(Self {
-            bytes,
-            sha256,
-            manifest,
-        })
+        Ok(Self { bytes, package })
     }
 }

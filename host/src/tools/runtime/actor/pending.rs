@@ -1,33 +1,41 @@
-//! What a tool has under way with its session: proposals, requests, notices, settings, commands.
+//! A tool's pending proposals, notices, rules, settings and commands, which outlive an instance.
 //!
-//! It makes the messages; the actor sends them.
+//! This turns effects into messages, and the connection sends them.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Duration;
 
-use apex_core::ids::{AttachmentId, ExecId, NoticeId, ProposalId, RequestId, RuleId, ViewId};
+use apex_core::ids::{
+    AttachmentId, ExecId, NoticeId, ProposalId, RequestId, RuleId, SERVER, ViewId,
+};
 use apex_core::model::buffer::{Buffer, errors_name};
 use apex_core::model::entry::{AttachmentKind, Exec, MetaOp};
 use apex_core::model::meta::Rule;
 use apex_core::model::plumb;
 use apex_core::model::proposal::{Atomicity, Change, Proposal};
-use apex_core::model::records::{self, Setting};
+use apex_core::model::records::{self, PathDigest, Question, Setting};
 use apex_core::model::state::State;
-use apex_core::protocol::v2::ClientMessage;
+use apex_core::protocol::v2::{ClientMessage, ServerMessage};
 use tokio::time::Instant;
 
+use super::config::End;
+use super::registry::Mail;
 use crate::seam::tools::{CommandEvent, ToolRequest};
+use crate::storage::files::name_of;
 use crate::tools::log::visible;
 use crate::tools::permissions::follow::Patterns;
+use crate::tools::permissions::trust_gate::TrustGate;
+use crate::tools::runtime::bindings::Entry;
 use crate::tools::runtime::bindings::exports::commands::Command;
-use crate::tools::runtime::bindings::wit::types::Error;
+use crate::tools::runtime::bindings::wit::types::{Error, Event, Other};
 use crate::tools::runtime::changes::deeds;
 use crate::tools::runtime::children::Children;
 use crate::tools::runtime::deferred::{Action, Deferred};
 use crate::tools::runtime::events::Told;
-use crate::tools::runtime::guest::{Identity, Wish};
+use crate::tools::runtime::guest::{Effect, Identity};
 use crate::tools::runtime::imports::directory;
-use crate::tools::runtime::trust_gate::TrustGate;
 
 /// Level of a notice that something went wrong, as the core counts.
 const WARNING: u8 = 2;
@@ -40,12 +48,11 @@ const SUMMARY_LEN_MAX: usize = 200;
 /// The clock ends somewhere; a year is as good as never.
 const YEAR_MS: u64 = 365 * 24 * 3600 * 1000;
 
-/// What is under way.
-#[derive(Debug, Default)]
-pub(super) struct Desk {
+pub(super) struct PendingRequests {
+    pub(super) identity: Identity,
     outgoing: Vec<ClientMessage>,
     last_request: RequestId,
-    /// Undecided proposals with the deeds in them.
+    /// Undecided proposals with the kinds of their changes.
     undecided: BTreeMap<ProposalId, Vec<&'static str>>,
     notices: Numbered<NoticeId>,
     /// Plumb rules.
@@ -55,7 +62,7 @@ pub(super) struct Desk {
     /// Commands still at work.
     running: BTreeMap<u64, RunningCommand>,
     deferred: Deferred,
-    pub(super) trust: TrustGate,
+    pub(super) trust: TrustGate<Withdrawal>,
 }
 
 #[derive(Debug)]
@@ -138,57 +145,67 @@ impl<Id> Numbered<Id> {
     }
 }
 
-impl Desk {
-    pub(super) fn new(identity: &Identity) -> Self {
+/// Removes a question about trust: its setting, and the number of its notice.
+type Withdrawal = (Setting, u64);
+
+impl PendingRequests {
+    pub(super) fn new(identity: Identity) -> Self {
         Self {
-            trust: TrustGate::new(identity.trust.as_ref()),
-            ..Self::default()
+            trust: TrustGate::new(identity.trust.clone()),
+            identity,
+            outgoing: Vec::new(),
+            last_request: RequestId::default(),
+            undecided: BTreeMap::new(),
+            notices: Numbered::default(),
+            rules: Numbered::default(),
+            settings: BTreeSet::new(),
+            running: BTreeMap::new(),
+            deferred: Deferred::default(),
         }
     }
 
-    /// Takes the wishes of a call; returns the patterns that it wants to follow from now on.
+    /// Performs a call's effects. Returns the patterns to follow, if it changed them.
     pub(super) fn take(
         &mut self,
-        wishes: impl Iterator<Item = Wish>,
-        identity: &Identity,
+        effects: impl Iterator<Item = Effect>,
         timers: &mut BTreeMap<u64, Instant>,
         children: &Children,
     ) -> Option<Patterns> {
         let mut patterns = None;
-        for wish in wishes {
-            match wish {
-                Wish::Propose { id, changes } => self.propose(id, changes, identity),
-                Wish::Notify {
+        for effect in effects {
+            match effect {
+                Effect::Propose { id, changes } => self.propose(id, changes),
+                Effect::Notify {
                     number,
                     level,
                     text,
-                } => self.notify(identity, number, level, text),
-                Wish::Clear(number) => {
+                } => self.notify(number, level, text),
+                Effect::Clear(number) => {
                     self.notices.clear(number);
                     self.settle();
                 }
-                Wish::AddRule { number, rule } => self.add_rule(number, rule),
-                Wish::RemoveRule(number) => {
+                Effect::AddRule { number, rule } => self.add_rule(number, rule),
+                Effect::RemoveRule(number) => {
                     self.rules.clear(number);
                     self.settle();
                 }
-                Wish::Set(setting) => self.set(setting),
-                Wish::Warn(call, text) => self.warn(call, text),
-                Wish::Done { call, outcome } => self.done(identity, call, outcome),
-                Wish::Follow(wanted) => patterns = Some(wanted),
-                Wish::Timer { tag, after_ms } => {
+                Effect::Set(setting) => self.set(setting),
+                Effect::Warn(call, text) => self.warn(call, text),
+                Effect::Done { call, outcome } => self.done(call, outcome),
+                Effect::Follow(wanted) => patterns = Some(wanted),
+                Effect::Timer { tag, after_ms } => {
                     let after = Duration::from_millis(after_ms.min(YEAR_MS));
                     timers.insert(tag, Instant::now() + after);
                 }
-                Wish::Cancel(tag) => drop(timers.remove(&tag)),
-                Wish::Type { .. } if identity.rights.is_revoked() => {}
-                Wish::Type { term, bytes } => {
+                Effect::Cancel(tag) => drop(timers.remove(&tag)),
+                Effect::Type { .. } if self.identity.permissions.is_revoked() => {}
+                Effect::Type { term, bytes } => {
                     let bytes = bytes.into();
                     self.outgoing.push(ClientMessage::TermInput { term, bytes });
                 }
-                // The grant may have been taken back since the call: it is looked at again.
-                Wish::Start { .. } if identity.rights.is_revoked() => {}
-                Wish::Start {
+                // The grant may have been revoked since the call.
+                Effect::Start { .. } if self.identity.permissions.is_revoked() => {}
+                Effect::Start {
                     id,
                     environment,
                     program,
@@ -196,21 +213,93 @@ impl Desk {
                     trusted_root,
                 } => {
                     self.trust.started(id, trusted_root);
-                    identity.log.push_host(&format!("runs {program}"));
+                    self.identity.log.push_host(&format!("runs {program}"));
                     children.start(id, &program, &environment, input);
                 }
-                Wish::AskTrust { root, program } => {
-                    let requests = self.trust.ask(root, &program, identity);
-                    self.take(requests.into_iter(), identity, timers, children);
-                }
-                Wish::Kill(id) => children.kill(id),
-                Wish::Run(_) | Wish::Defer(_) if identity.rights.is_revoked() => {}
-                Wish::Run(action) => action.run(),
-                Wish::Defer(action) => self.defer(action),
-                Wish::Print(call, text) => self.print(identity, call, text),
+                Effect::AskTrust { root, program } => self.ask_trust(root, &program),
+                Effect::Kill(id) => children.kill(id),
+                Effect::Run(_) | Effect::Defer(_) if self.identity.permissions.is_revoked() => {}
+                Effect::Run(action) => action.run(),
+                Effect::Defer(action) => self.defer(action),
+                Effect::Print(call, text) => self.print(call, text),
             }
         }
         patterns
+    }
+
+    /// Handles mail that needs no call, or that arrives while no instance runs.
+    pub(super) fn receive(&mut self, mail: Mail) -> Result<(), End> {
+        match mail {
+            Mail::Closed(why) => {
+                return Err(End::Failed(format!(
+                    "the session closed its connection: {why}"
+                )));
+            }
+            Mail::Message(ServerMessage::ProposeResult { id, .. }) => drop(self.decided(id)),
+            Mail::Message(ServerMessage::Reply { request, answer }) => {
+                self.replied(request, answer.is_ok())
+            }
+            Mail::Message(_) => {}
+        }
+        Ok(())
+    }
+
+    /// Publishes a new question. The notice reaches clients without a `+Trust` window.
+    fn ask_trust(&mut self, root: PathBuf, program: &str) {
+        if self.trust.is_asking(&root) {
+            return;
+        }
+        let (name, tool) = (name_of(&root), Arc::clone(&self.identity.tool));
+        let reason = format!("{tool} wants to run {program}");
+        let record = records::TRUST_QUESTION.at((PathDigest::of(&name), &tool));
+        self.set(record.set(Question {
+            root: &name,
+            reason: &reason,
+        }));
+        let notice = self.identity.counters.next_notice();
+        let detail = visible(
+            &format!("{reason} in {name}"),
+            apex_core::limits::MESSAGE_LEN_MAX / 2,
+        );
+        // The top row of an 80-column screen shows 36 characters of the first line.
+        self.notify(
+            notice,
+            WARNING,
+            format!("untrusted project: run `apex trust`\n{detail}"),
+        );
+        if let Some(oldest) = self.trust.asked(root, (record.clear(), notice)) {
+            self.withdraw(oldest);
+        }
+    }
+
+    fn withdraw(&mut self, (removal, notice): Withdrawal) {
+        self.set(removal);
+        self.notices.clear(notice);
+        self.settle();
+    }
+
+    /// Kills programs that lost their trust, and returns an event for each answered question.
+    pub(super) fn review_trust(&mut self, children: &Children) -> Vec<Arc<Entry>> {
+        for id in self.trust.take_untrusted() {
+            children.kill(id);
+        }
+        let mut events = Vec::new();
+        for (root, is_trusted, question) in self.trust.take_answered() {
+            self.withdraw(question);
+            let body = serde_json::json!({ "root": name_of(&root), "trusted": is_trusted });
+            let event = Event::Other(Other {
+                kind: "trust".into(),
+                schema: 1,
+                body: body.to_string(),
+            });
+            events.push(Arc::new(Entry {
+                shard: "meta".into(),
+                seq: 0,
+                author: SERVER.raw(),
+                event,
+            }));
+        }
+        events
     }
 
     /// Queues an action until the proposals made so far are decided.
@@ -224,7 +313,7 @@ impl Desk {
             .run_ready(self.undecided.keys().next().copied());
     }
 
-    fn print(&mut self, identity: &Identity, call: u64, text: String) {
+    fn print(&mut self, call: u64, text: String) {
         let Some(command) = self.running.get_mut(&call) else {
             return;
         };
@@ -232,8 +321,8 @@ impl Desk {
             return output.push_str(&text);
         }
         let name = errors_name(&command.directory);
-        let id = identity.counters.next_proposal();
-        self.send_proposal(id, vec![Change::Append { name, text }], identity);
+        let id = self.identity.counters.next_proposal();
+        self.send_proposal(id, vec![Change::Append { name, text }]);
     }
 
     fn warn(&mut self, call: u64, text: String) {
@@ -243,21 +332,22 @@ impl Desk {
     }
 
     /// Finishes a command and reports its result.
-    pub(super) fn done(&mut self, identity: &Identity, call: u64, outcome: Result<(), Error>) {
+    pub(super) fn done(&mut self, call: u64, outcome: Result<(), Error>) {
         let Some(command) = self.running.remove(&call) else {
             return;
         };
         if let Err(error) = &outcome {
-            self.report(identity, &command.directory, error);
+            self.report(&command.directory, error);
         }
         if let Some(output) = command.script_output {
             let error = outcome.err().map(|error| {
                 let message = visible(&error.message, apex_core::limits::MESSAGE_LEN_MAX / 2);
-                format!("{}: {message}", identity.tool)
+                format!("{}: {message}", self.identity.tool)
             });
-            let warning = command.warning.map(|it| format!("{}: {it}", identity.tool));
+            let warning = command
+                .warning
+                .map(|it| format!("{}: {it}", self.identity.tool));
             self.notify_script(
-                identity,
                 ExecId::new(call),
                 CommandEvent::Finished {
                     output,
@@ -268,24 +358,24 @@ impl Desk {
         }
     }
 
-    pub(super) fn notify_script(&mut self, identity: &Identity, id: ExecId, event: CommandEvent) {
-        let port = identity.port.clone();
+    pub(super) fn notify_script(&mut self, id: ExecId, event: CommandEvent) {
+        let port = self.identity.port.clone();
         self.defer(Action::new(move || {
             port.notify(ToolRequest::Command(id, event));
         }));
     }
 
     /// Stops scripts from waiting for the commands in `state`, which the tool may have missed.
-    pub(super) fn interrupt_commands(&mut self, identity: &Identity, state: &State) {
+    pub(super) fn interrupt_commands(&mut self, state: &State) {
         if let Some(last) = state.meta().execs.back() {
-            self.notify_script(identity, last.id, CommandEvent::Interrupted);
+            self.notify_script(last.id, CommandEvent::Interrupted);
         }
     }
 
     /// Forgets the commands of an instance that has crashed.
-    pub(super) fn abandon_commands(&mut self, identity: &Identity, state: &State) {
+    pub(super) fn abandon_commands(&mut self, state: &State) {
         self.running.clear();
-        self.interrupt_commands(identity, state);
+        self.interrupt_commands(state);
     }
 
     fn add_rule(&mut self, number: u64, wanted: Rule) {
@@ -308,18 +398,22 @@ impl Desk {
     }
 
     /// Offers the tool's commands to the user. They go when the tool goes.
-    pub(super) fn offer(&mut self, commands: &[Command], identity: &Identity) {
+    pub(super) fn offer(&mut self, commands: &[Command]) {
         for Command { name, summary } in commands {
             let is_word = name.len() <= COMMAND_LEN_MAX
                 && !name.is_empty()
                 && !name.contains(|c: char| c.is_whitespace() || c.is_control());
             if !is_word {
                 let words = format!("ignored command {name:?}: the name must be one short word");
-                identity.log.push_host(&words);
+                self.identity.log.push_host(&words);
                 continue;
             }
             let summary = visible(summary, SUMMARY_LEN_MAX);
-            self.set(records::COMMAND.at(name).set((&identity.tool, &summary)));
+            self.set(
+                records::COMMAND
+                    .at(name)
+                    .set((&self.identity.tool, &summary)),
+            );
         }
     }
 
@@ -334,7 +428,7 @@ impl Desk {
     }
 
     /// Returns the messages that take back what the tool set.
-    pub(super) fn farewell(&mut self) -> Vec<ClientMessage> {
+    pub(super) fn remove_settings(&mut self) -> Vec<ClientMessage> {
         for key in std::mem::take(&mut self.settings) {
             self.request(MetaOp::Setting { key, value: None });
         }
@@ -351,21 +445,21 @@ impl Desk {
         !self.running.is_empty()
     }
 
-    /// Takes note that a proposal was decided; returns the deeds in it, or none if it is unknown.
+    /// Forgets a decided proposal, and returns the kinds of its changes.
     pub(super) fn decided(&mut self, id: ProposalId) -> Option<Vec<&'static str>> {
         self.undecided.remove(&id)
     }
 
     /// Takes note of an entry, the first time that it is told.
-    pub(super) fn note(&mut self, told: &Told, identity: &Identity) {
+    pub(super) fn note(&mut self, told: &Told) {
         if let Some((owner, notice)) = told.notice()
-            && owner == identity.me
+            && owner == self.identity.me
         {
             self.notices.entered.push_back(notice);
             self.settle();
         }
         if let Some((owner, rule)) = told.rule()
-            && owner == identity.me
+            && owner == self.identity.me
         {
             self.rules.entered.push_back(rule);
             self.settle();
@@ -373,7 +467,7 @@ impl Desk {
     }
 
     /// Takes note of the answer to a request.
-    pub(super) fn replied(&mut self, request: RequestId, is_accepted: bool) {
+    fn replied(&mut self, request: RequestId, is_accepted: bool) {
         self.notices.replied(request, is_accepted);
         self.rules.replied(request, is_accepted);
         self.settle();
@@ -392,13 +486,12 @@ impl Desk {
     }
 
     /// Tells the user that the tool could not do its work.
-    pub(super) fn tell_user(&mut self, identity: &Identity, message: &str) {
-        let number = identity.counters.next_notice();
+    pub(super) fn notify_user(&mut self, message: &str) {
+        let number = self.identity.counters.next_notice();
         self.notify(
-            identity,
             number,
             WARNING,
-            format!("{}: {message}", identity.tool),
+            format!("{}: {message}", self.identity.tool),
         );
     }
 
@@ -420,36 +513,30 @@ impl Desk {
     }
 
     /// Tells of a command that failed where it was executed.
-    pub(super) fn command_failed(
-        &mut self,
-        identity: &Identity,
-        exec: &Exec,
-        state: &State,
-        error: &Error,
-    ) {
-        self.report(identity, &working_directory(exec, state), error);
+    pub(super) fn command_failed(&mut self, exec: &Exec, state: &State, error: &Error) {
+        self.report(&working_directory(exec, state), error);
     }
 
-    fn report(&mut self, identity: &Identity, directory: &str, error: &Error) {
+    fn report(&mut self, directory: &str, error: &Error) {
         let message = visible(&error.message, apex_core::limits::MESSAGE_LEN_MAX / 2);
         let name = errors_name(directory);
-        let text = format!("{}: {message}\n", identity.tool);
-        // Not the tool's own wish, so that no right of the tool is needed.
-        let id = identity.counters.next_proposal();
-        self.send_proposal(id, vec![Change::Append { name, text }], identity);
+        let text = format!("{}: {message}\n", self.identity.tool);
+        // The host makes this proposal, so it needs no permission.
+        let id = self.identity.counters.next_proposal();
+        self.send_proposal(id, vec![Change::Append { name, text }]);
     }
 
-    fn propose(&mut self, id: ProposalId, changes: Vec<Change>, identity: &Identity) {
-        // The grant may have been taken back since the call: it is looked at again.
-        if identity.rights.is_revoked() {
+    fn propose(&mut self, id: ProposalId, changes: Vec<Change>) {
+        // The grant may have been revoked since the call.
+        if self.identity.permissions.is_revoked() {
             return;
         }
         self.undecided.insert(id, deeds(&changes));
-        self.send_proposal(id, changes, identity);
+        self.send_proposal(id, changes);
     }
 
-    fn send_proposal(&mut self, id: ProposalId, changes: Vec<Change>, identity: &Identity) {
-        let author = identity.me;
+    fn send_proposal(&mut self, id: ProposalId, changes: Vec<Change>) {
+        let author = self.identity.me;
         let atomicity = Atomicity::All;
         self.outgoing.push(ClientMessage::Propose(Proposal {
             author,
@@ -459,12 +546,12 @@ impl Desk {
         }));
     }
 
-    fn notify(&mut self, identity: &Identity, number: u64, level: u8, text: String) {
+    fn notify(&mut self, number: u64, level: u8, text: String) {
         // The session gives its own number.
         let notice = NoticeId::default();
         let request = self.request(MetaOp::Notify {
             notice,
-            owner: identity.me,
+            owner: self.identity.me,
             level,
             text,
         });
@@ -500,23 +587,44 @@ fn working_directory(exec: &Exec, state: &State) -> String {
 
 #[cfg(test)]
 mod tests {
+    use tokio::sync::mpsc;
+
     use super::*;
+    use crate::seam::tools::ToolPort;
+    use crate::seam::{ConnectionIds, SessionLink};
+    use crate::tools::log::ToolLog;
+    use crate::tools::permissions::live::Permissions;
 
     #[test]
     fn proposals_are_decided_once_and_in_any_order() {
-        let mut desk = Desk::default();
+        let (link, _) = SessionLink::new(
+            mpsc::channel(1).0,
+            mpsc::unbounded_channel().0,
+            ConnectionIds::default(),
+        );
+        let mut pending = PendingRequests::new(Identity {
+            tool: "t".into(),
+            me: SERVER,
+            permissions: Permissions::none(),
+            log: Arc::new(ToolLog::new()),
+            counters: Arc::default(),
+            trust: None,
+            environments: link.environments.clone(),
+            port: ToolPort::new(&link, apex_core::ids::ConnectionId::new(1)),
+        });
         for number in 1..=3 {
             let deeds = vec!["put"; usize::try_from(number).unwrap()];
-            desk.undecided.insert(ProposalId::new(number), deeds);
+            pending.undecided.insert(ProposalId::new(number), deeds);
         }
         let mut decided = |number| {
-            desk.decided(ProposalId::new(number))
+            pending
+                .decided(ProposalId::new(number))
                 .map(|deeds| deeds.len())
         };
         assert_eq!(
             [2, 2, 1, 3, 3].map(&mut decided),
             [Some(2), None, Some(1), Some(3), None]
         );
-        assert_eq!(desk.undecided(), 0);
+        assert_eq!(pending.undecided(), 0);
     }
 }

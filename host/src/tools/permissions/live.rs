@@ -1,0 +1,293 @@
+//! The current permissions of a running tool, which every import checks.
+
+use std::path::Path;
+use std::sync::{Arc, Mutex};
+
+use apex_core::ids::BufferId;
+use apex_wasi::network::{self, Endpoint, Endpoints};
+use wasmtime_wasi::{FsPerms, WasiCtxBuilder};
+
+use super::capability::{Cap, HERE, OPEN_PROJECT, Permission, TRUSTED_PROJECT};
+use super::grants::{Extent, GrantStatus};
+use super::programs::Program;
+use crate::lock::lock;
+
+/// What a tool may do now. Clones share their state, so a change applies from the next check.
+#[derive(Clone, Debug)]
+pub struct Permissions {
+    /// `None` once the grant is revoked.
+    answers: Arc<Mutex<Option<Answers>>>,
+}
+
+/// The requested permissions, by the user's answer.
+#[derive(Debug)]
+struct Answers {
+    granted: Vec<Permission>,
+    pending: Vec<Permission>,
+    denied: Vec<Permission>,
+}
+
+impl Answers {
+    fn new(requested: &[Permission], status: GrantStatus) -> Option<Self> {
+        let (optional, mut granted): (Vec<_>, Vec<_>) =
+            requested.iter().cloned().partition(|it| it.is_optional);
+        let (mut pending, mut denied) = (Vec::new(), Vec::new());
+        match status {
+            GrantStatus::Answered(Extent::All) | GrantStatus::GrantedDev => {
+                granted.extend(optional)
+            }
+            GrantStatus::Answered(Extent::Needed) => pending = optional,
+            GrantStatus::Answered(Extent::Least) => denied = optional,
+            GrantStatus::Answered(Extent::None) | GrantStatus::Changed | GrantStatus::Unknown => {
+                return None;
+            }
+        }
+        Some(Self {
+            granted,
+            pending,
+            denied,
+        })
+    }
+}
+
+/// A failed permission check.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Denial {
+    /// Whether the user may still grant the permission.
+    pub is_pending: bool,
+    /// The message for the tool.
+    pub why: String,
+}
+
+impl Permissions {
+    pub(crate) fn of(requested: &[Permission], status: GrantStatus) -> Self {
+        let answers = Arc::new(Mutex::new(Answers::new(requested, status)));
+        Self { answers }
+    }
+
+    /// Returns permissions that allow nothing.
+    #[must_use]
+    pub fn none() -> Self {
+        Self::of(&[], GrantStatus::Unknown)
+    }
+
+    pub(crate) fn set(&self, requested: &[Permission], status: GrantStatus) {
+        *lock(&self.answers) = Answers::new(requested, status);
+    }
+
+    /// Makes every later check fail.
+    pub fn revoke(&self) {
+        *lock(&self.answers) = None;
+    }
+
+    /// Returns whether every check fails.
+    #[must_use]
+    pub fn is_revoked(&self) -> bool {
+        lock(&self.answers).is_none()
+    }
+
+    /// Returns the granted permissions with this capability.
+    #[must_use]
+    pub fn granted(&self, cap: Cap) -> Vec<Permission> {
+        let answers = lock(&self.answers);
+        let granted = answers.iter().flat_map(|answers| &answers.granted);
+        granted.filter(|it| it.cap == cap).cloned().collect()
+    }
+
+    /// Checks a capability on a subject: `buffer:NAME`, `meta`, `layout`, a path, or nothing.
+    ///
+    /// # Errors
+    /// No granted permission covers it.
+    pub fn check(&self, cap: Cap, subject: &str) -> Result<(), Denial> {
+        self.check_as(cap, subject, subject)
+    }
+
+    /// Checks a permission for a buffer that the tool identified by id. A denial has the buffer's
+    /// name only if the tool may read it.
+    pub(crate) fn check_buffer(&self, cap: Cap, id: BufferId, name: &str) -> Result<(), Denial> {
+        let subject = format!("buffer:{name}");
+        self.check(cap, &subject).or_else(|denial| {
+            if self.check(Cap::Follow, &subject).is_ok() {
+                return Err(denial);
+            }
+            self.check_as(cap, &subject, &format!("buffer {id}"))
+        })
+    }
+
+    /// Like [`Self::check`], but a denial says `label` instead of the subject.
+    pub(crate) fn check_as(&self, cap: Cap, subject: &str, label: &str) -> Result<(), Denial> {
+        self.check_by(cap, label, |want| want.covers(cap, subject))
+    }
+
+    /// Checks the permission to run a program.
+    ///
+    /// # Errors
+    /// No granted permission covers it.
+    pub fn check_run(&self, program: &Program) -> Result<(), Denial> {
+        let subject = program.to_string();
+        self.check_by(Cap::Run, &subject, |want| want.covers_run(program))
+    }
+
+    /// Checks the permission to run a program, and returns whether the manifest marks it as running
+    /// project code. A marked permission takes precedence over an unmarked one. A denial says
+    /// `label` for the program.
+    pub(crate) fn needs_trust(&self, program: &Program, label: &str) -> Result<bool, Denial> {
+        let is_marked = |want: &Permission| want.covers_project_run(program);
+        let is_covered = |want: &Permission| is_marked(want) || want.covers_run(program);
+        self.check_by(Cap::Run, label, is_covered)?;
+        Ok(self.granted(Cap::Run).iter().any(is_marked))
+    }
+
+    fn check_by(
+        &self,
+        cap: Cap,
+        subject: &str,
+        is_covered: impl Fn(&Permission) -> bool,
+    ) -> Result<(), Denial> {
+        let answers = lock(&self.answers);
+        let Some(Answers {
+            granted,
+            pending,
+            denied,
+        }) = &*answers
+        else {
+            return Err(Denial {
+                is_pending: false,
+                why: "the user revoked the grant".to_owned(),
+            });
+        };
+        if granted.iter().any(&is_covered) {
+            return Ok(());
+        }
+        let on = match subject {
+            "" => String::new(),
+            subject => format!(" on {subject}"),
+        };
+        let cap = cap.name();
+        let is_pending = pending.iter().any(&is_covered);
+        let why = if is_pending {
+            format!("the user has not yet granted the permission {cap}{on}")
+        } else if denied.iter().any(is_covered) {
+            format!("the user denied the permission {cap}{on}")
+        } else {
+            format!("the manifest asks for no right {cap}{on}")
+        };
+        Err(Denial { is_pending, why })
+    }
+
+    /// Returns the hosts and ports that may be reached now.
+    #[must_use]
+    pub fn endpoints(&self) -> Vec<Endpoint> {
+        let wants = self.granted(Cap::Connect);
+        let scopes = wants.iter().map(|want| want.scope.as_str());
+        scopes.filter_map(Endpoint::parse).collect()
+    }
+
+    /// Returns a function that reads the current endpoints for each connection.
+    #[must_use]
+    pub fn live_endpoints(&self) -> Endpoints {
+        let permissions = self.clone();
+        Arc::new(move || permissions.endpoints())
+    }
+
+    /// Gives a component its directories under their own names, its variables and its hosts. Only a
+    /// filter has a directory in which it runs.
+    ///
+    /// # Errors
+    /// A required directory cannot be opened.
+    pub fn admit(&self, wasi: &mut WasiCtxBuilder, is_filter: bool) -> Result<(), String> {
+        let writable = self.granted(Cap::WriteDir);
+        for (cap, permissions) in [
+            (Cap::ReadDir, FsPerms::ReadOnly),
+            (Cap::WriteDir, FsPerms::ReadWrite),
+        ] {
+            for want in self.granted(cap) {
+                if want.scope == HERE && !is_filter {
+                    let cap = cap.name();
+                    return Err(format!(
+                        "{cap} needs an absolute path; only filters can use `.`"
+                    ));
+                }
+                // A guest uses one directory per path, so a read-only one must not hide another.
+                let is_redundant = cap == Cap::ReadDir
+                    && writable
+                        .iter()
+                        .any(|other| Path::new(&want.scope).starts_with(&other.scope));
+                if is_redundant || [OPEN_PROJECT, TRUSTED_PROJECT].contains(&want.scope.as_str()) {
+                    continue;
+                }
+                if let Err(error) = wasi.preopened_dir(&want.scope, &want.scope, permissions)
+                    && !want.is_optional
+                {
+                    return Err(format!("cannot open directory {}: {error:#}", want.scope));
+                }
+            }
+        }
+        for want in self.granted(Cap::Variable) {
+            // One that is not set is not set there either.
+            if let Ok(value) = std::env::var(&want.scope) {
+                wasi.env(&want.scope, value);
+            }
+        }
+        if !self.endpoints().is_empty() {
+            network::admit(wasi, self.live_endpoints());
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tools::packages::manifest::Manifest;
+
+    fn requested(items: &str) -> Vec<Permission> {
+        let text = format!("id = 'a.b'\nversion = '1'\nsummary = ''\nwant = [{items}]");
+        Manifest::parse(&text).unwrap().wants
+    }
+
+    #[test]
+    fn an_unanswered_permission_differs_from_a_denied_one() {
+        let requested = requested(
+            "{ cap = 'notify', optional = true }, { cap = 'shard.follow', scope = 'meta' }",
+        );
+        let permissions = Permissions::of(&requested, GrantStatus::Answered(Extent::Needed));
+        let held = permissions.clone();
+        let pending = || {
+            held.check(Cap::Notify, "")
+                .map_err(|denial| denial.is_pending)
+        };
+        assert_eq!(held.check(Cap::Follow, "meta"), Ok(()));
+        assert_eq!(pending(), Err(true));
+        permissions.set(&requested, GrantStatus::Answered(Extent::Least));
+        assert_eq!(pending(), Err(false));
+        permissions.set(&requested, GrantStatus::Answered(Extent::All));
+        assert_eq!(pending(), Ok(()));
+        let other = held.check(Cap::Propose, "buffer:x").unwrap_err();
+        assert!(!other.is_pending);
+    }
+
+    #[test]
+    fn a_revocation_reaches_every_clone() {
+        let permissions = Permissions::of(
+            &requested("{ cap = 'shard.propose', scope = 'buffer:/a/*' }"),
+            GrantStatus::GrantedDev,
+        );
+        let held = permissions.clone();
+        assert_eq!(held.check(Cap::Propose, "buffer:/a/x"), Ok(()));
+        assert!(
+            held.check(Cap::Propose, "buffer:/b/x")
+                .unwrap_err()
+                .why
+                .contains("shard.propose")
+        );
+        assert!(held.check(Cap::Put, "buffer:/a/x").is_err());
+        permissions.revoke();
+        assert!(
+            held.check(Cap::Propose, "buffer:/a/x")
+                .unwrap_err()
+                .why
+                .contains("revoked")
+        );
+    }
+}

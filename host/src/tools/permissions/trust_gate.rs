@@ -1,0 +1,130 @@
+//! Enforces project trust for one tool in one session, and tracks the questions that it caused.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use tokio::sync::watch;
+
+use crate::project;
+use crate::tools::log::visible;
+use crate::trust::{TrustStatus, TrustStore};
+
+/// The most open questions of one tool. Another one replaces the oldest.
+const QUESTION_COUNT_MAX: usize = 16;
+
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum TrustError {
+    /// The cause is omitted: it may quote the file, which lists the user's other projects.
+    #[error("invalid trust file; run `apex trust --list` to see why")]
+    InvalidFile,
+    #[error(
+        "project is not trusted; run `apex trust` in {} to let {program} run its code",
+        shown.display()
+    )]
+    Untrusted {
+        shown: PathBuf,
+        program: String,
+        /// The project to ask about, if the user has not decided.
+        undecided: Option<PathBuf>,
+    },
+}
+
+/// Returns the trusted root of a canonical directory. `given` is the directory before links were
+/// resolved; an error shows no other path.
+pub(crate) fn check(
+    store: Option<&TrustStore>,
+    directory: &Path,
+    given: &Path,
+    program: &str,
+) -> Result<PathBuf, TrustError> {
+    let project = project::root(directory);
+    let root = project.unwrap_or(directory);
+    let status = store.map_or(Ok(TrustStatus::Denied), |store| store.status(root));
+    let status = status.map_err(|_| TrustError::InvalidFile)?;
+    if status == TrustStatus::Trusted {
+        return Ok(root.into());
+    }
+    Err(TrustError::Untrusted {
+        shown: if given.starts_with(root) { root } else { given }.into(),
+        program: visible(program, 100),
+        undecided: project
+            .filter(|_| status == TrustStatus::Undecided)
+            .map(Path::to_owned),
+    })
+}
+
+/// The programs and open questions, of type `Q`, that a change of trust affects.
+pub(crate) struct TrustGate<Q> {
+    store: Option<TrustStore>,
+    changes: Option<watch::Receiver<()>>,
+    questions: Vec<(PathBuf, Q)>,
+    /// The roots of running programs that required trust, by process id.
+    programs: BTreeMap<u64, PathBuf>,
+}
+
+impl<Q> TrustGate<Q> {
+    pub(crate) fn new(store: Option<TrustStore>) -> Self {
+        Self {
+            changes: store.as_ref().map(TrustStore::subscribe),
+            store,
+            questions: Vec::new(),
+            programs: BTreeMap::new(),
+        }
+    }
+
+    /// Waits until the user changes a decision.
+    pub(crate) async fn changed(&mut self) {
+        if let Some(changes) = &mut self.changes
+            && changes.changed().await.is_ok()
+        {
+            return;
+        }
+        std::future::pending::<()>().await;
+    }
+
+    pub(crate) fn is_asking(&self, root: &Path) -> bool {
+        self.questions.iter().any(|(open, _)| open == root)
+    }
+
+    /// Records a new question, and returns the one that it displaces.
+    pub(crate) fn asked(&mut self, root: PathBuf, question: Q) -> Option<Q> {
+        self.questions.push((root, question));
+        (self.questions.len() > QUESTION_COUNT_MAX).then(|| self.questions.remove(0).1)
+    }
+
+    /// Records a new program, and the root that must stay trusted while it runs, if any.
+    pub(crate) fn started(&mut self, id: u64, root: Option<PathBuf>) {
+        self.programs.extend(root.map(|root| (id, root)));
+    }
+
+    pub(crate) fn exited(&mut self, id: u64) {
+        self.programs.remove(&id);
+    }
+
+    /// Removes and returns the programs whose projects are no longer trusted.
+    pub(crate) fn take_untrusted(&mut self) -> Vec<u64> {
+        let store = self.store.as_ref();
+        let untrusted = self
+            .programs
+            .extract_if(.., |_, root| status(store, root) != TrustStatus::Trusted);
+        untrusted.map(|(id, _)| id).collect()
+    }
+
+    /// Removes and returns the answered questions, each with its root and whether that is trusted.
+    pub(crate) fn take_answered(&mut self) -> Vec<(PathBuf, bool, Q)> {
+        let mut answered = Vec::new();
+        for (root, question) in std::mem::take(&mut self.questions) {
+            match status(self.store.as_ref(), &root) {
+                TrustStatus::Undecided => self.questions.push((root, question)),
+                status => answered.push((root, status == TrustStatus::Trusted, question)),
+            }
+        }
+        answered
+    }
+}
+
+fn status(store: Option<&TrustStore>, root: &Path) -> TrustStatus {
+    store
+        .and_then(|store| store.status(root).ok())
+        .unwrap_or(TrustStatus::Undecided)
+}
