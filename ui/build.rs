@@ -11,7 +11,8 @@ use std::{env, fs};
 const TOOLS: &[&str] = &["find", "fmt", "git", "lsp", "syntax", "tidy", "watch"];
 
 fn main() -> io::Result<()> {
-    let mut pending = vec![PathBuf::from("wit")];
+    let shared = ["wit", "plugins/Cargo.toml", "plugins/Cargo.lock"];
+    let mut pending = Vec::from(shared.map(PathBuf::from));
     for script in ["packages.sh", "rust.sh"] {
         pending.push(Path::new("xtask/toolchains").join(script));
     }
@@ -19,7 +20,7 @@ fn main() -> io::Result<()> {
         pending.push(Path::new("plugins/sdk").join(file));
     }
     for tool in TOOLS {
-        for file in ["Cargo.toml", "Cargo.lock", "src", &format!("{tool}.toml")] {
+        for file in ["Cargo.toml", "src", &format!("{tool}.toml")] {
             pending.push(Path::new("plugins").join(tool).join(file));
         }
     }

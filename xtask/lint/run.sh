@@ -40,7 +40,7 @@ clippy)
   sh "$scripts/rust.sh" "$folder" clippy --quiet --release --message-format short --color never \
     --target-dir "${folder%/*}/guests-build" -- --cap-lints warn
   # A bundled tool's tests run natively.
-  if [ -d src ]; then
+  if [ -d sdk ]; then
     cargo clippy --quiet --all-targets --message-format short --color never \
       --target-dir "${folder%/*}/guests-native" -- --cap-lints warn
   fi

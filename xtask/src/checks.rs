@@ -102,9 +102,11 @@ fn check_documentation(is_long: bool) -> Result<(), ProcessError> {
 }
 
 fn check_format() -> Result<(), ChoreError> {
-    let mut folders = guests::folders()?;
-    folders.extend([files::root(), bench::peers_folder()]);
-    for folder in folders {
+    let tools = ["plugins", "tests/guests"].map(|folder| files::root().join(folder));
+    for folder in tools
+        .into_iter()
+        .chain([files::root(), bench::peers_folder()])
+    {
         cargo("fmt --all --check").folder(&folder).run()?;
     }
     Ok(())
@@ -113,11 +115,9 @@ fn check_format() -> Result<(), ChoreError> {
 /// Runs the tests of the tools that need no apex.
 fn test_tools() -> Result<(), ChoreError> {
     let target = files::target().join("guests-native");
-    for folder in guests::folders()? {
-        if folder.join("src").is_dir() {
-            let tests = cargo("test --target-dir").arg(&target);
-            tests.folder(&folder).run()?;
-        }
+    for folder in guests::packages()? {
+        let tests = cargo("test --target-dir").arg(&target);
+        tests.folder(&folder).run()?;
     }
     Ok(guests::test_foreign()?)
 }

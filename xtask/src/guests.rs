@@ -1,9 +1,10 @@
 //! Building the tools of this checkout: the bundled ones in `plugins/`, and those that tests use.
 //!
 //! A bundled tool is a folder `plugins/NAME` with a `Cargo.toml` and a manifest `NAME.toml`; its
-//! component and manifest land beside that folder. The test tools share one workspace, and land in
-//! `target/guests`. All builds share one target folder, so that what they have in common is built
-//! once. A folder with a `Makefile` in place of the `Cargo.toml` holds a tool in another language.
+//! component and manifest land beside that folder. The test tools have their own workspace, and
+//! land in `target/guests`. All builds share one target folder, so that what they have in common is
+//! built once. A folder with a `Makefile` in place of the `Cargo.toml` holds a tool in another
+//! language.
 
 use std::ffi::OsString;
 use std::fmt;
@@ -18,9 +19,9 @@ use crate::toolchain::{self, TARGET};
 /// The library that Rust tools are built on. It is not a tool itself.
 const SDK: &str = "plugins/sdk";
 
-/// One cargo workspace with one or more tools.
+/// One run of cargo, which builds one or more tools.
 #[derive(Debug)]
-struct Workspace {
+struct Build {
     /// A word for its stamp.
     name: String,
     folder: PathBuf,
@@ -75,8 +76,8 @@ pub(crate) fn build() -> Result<(), GuestError> {
 pub(crate) fn build_named(names: &[OsString]) -> Result<(), GuestError> {
     let (in_rust, foreign) = (bundled()?, makefiles()?);
     for name in names.iter().map(|name| name.to_string_lossy()) {
-        if let Some(workspace) = in_rust.iter().find(|tool| tool.name == name) {
-            make(workspace)?;
+        if let Some(build) = in_rust.iter().find(|tool| tool.name == name) {
+            make(build)?;
         } else if let Some(tool) = foreign.iter().find(|tool| tool.name == name) {
             tool.makefile.set_up()?;
             make_foreign(tool)?;
@@ -100,13 +101,10 @@ pub(crate) fn test_foreign() -> Result<(), GuestError> {
 /// of their own, which nobody wants to wait for who tries apex.
 pub(crate) fn build_bundled() -> Result<Vec<String>, GuestError> {
     let bundled = bundled()?;
-    for workspace in &bundled {
-        make(workspace)?;
+    for build in &bundled {
+        make(build)?;
     }
-    Ok(bundled
-        .into_iter()
-        .map(|workspace| workspace.name)
-        .collect())
+    Ok(bundled.into_iter().map(|build| build.name).collect())
 }
 
 /// Returns the names of the bundled Rust tools.
@@ -114,34 +112,30 @@ pub(crate) fn bundled_names() -> Result<Vec<String>, GuestError> {
     Ok(bundled()?.into_iter().map(|tool| tool.name).collect())
 }
 
-/// The folders of the Rust packages of tools, for formatting and native tests.
-pub(crate) fn folders() -> Result<Vec<PathBuf>, GuestError> {
-    let mut folders: Vec<_> = bundled()?
-        .into_iter()
-        .map(|workspace| workspace.folder)
-        .collect();
-    folders.extend([files::root().join(SDK), for_tests()?.folder]);
-    Ok(folders)
+/// Returns the folders of the bundled Rust tools and of the SDK.
+pub(crate) fn packages() -> Result<Vec<PathBuf>, GuestError> {
+    let tools = bundled()?.into_iter().map(|tool| tool.folder);
+    Ok(tools.chain([files::root().join(SDK)]).collect())
 }
 
-/// The bundled tools: one workspace each.
-fn bundled() -> Result<Vec<Workspace>, GuestError> {
+/// The bundled tools. Each is built alone, so that it gets only the features that it asks for.
+fn bundled() -> Result<Vec<Build>, GuestError> {
     let out = files::root().join("plugins");
     let tools = tools_in(&out)?.into_iter();
-    let workspace = |(name, folder): (String, PathBuf)| Workspace {
+    let build = |(name, folder): (String, PathBuf)| Build {
         name: name.clone(),
         tools: vec![(name, folder.clone())],
         folder,
         out: out.clone(),
     };
-    Ok(tools.map(workspace).collect())
+    Ok(tools.map(build).collect())
 }
 
 /// The tools that tests use: one workspace for all.
-fn for_tests() -> Result<Workspace, GuestError> {
+fn for_tests() -> Result<Build, GuestError> {
     let folder = files::root().join("tests/guests");
     let out = files::target().join("guests");
-    Ok(Workspace {
+    Ok(Build {
         name: "for-tests".to_owned(),
         tools: tools_in(&folder)?,
         folder,
@@ -223,12 +217,11 @@ fn tools_in(folder: &Path) -> Result<Vec<(String, PathBuf)>, GuestError> {
     Ok(tools)
 }
 
-/// Builds a workspace if its files have changed since, and lets its components land.
-fn make(workspace: &Workspace) -> Result<(), GuestError> {
+/// Runs a build if its sources have changed, and copies its components into place.
+fn make(build: &Build) -> Result<(), GuestError> {
     let builds = files::target().join("guests-build");
-    let stamp = builds.join(format!("{}.stamp", workspace.name));
-    let wit = files::root().join("wit");
-    let components: Vec<PathBuf> = workspace
+    let stamp = builds.join(format!("{}.stamp", build.name));
+    let components: Vec<PathBuf> = build
         .tools
         .iter()
         .map(|(name, _)| {
@@ -236,20 +229,20 @@ fn make(workspace: &Workspace) -> Result<(), GuestError> {
             builds.join(TARGET).join("release").join(file)
         })
         .collect();
-    let now = files::fingerprint(&[&workspace.folder, &wit, &files::root().join(SDK)])?;
+    let shared = ["wit", SDK, "plugins/Cargo.toml", "plugins/Cargo.lock"];
+    let shared = shared.map(|path| files::root().join(path));
+    let sources = shared.iter().chain([&build.folder]).map(PathBuf::as_path);
+    let now = files::fingerprint(&sources.collect::<Vec<_>>())?;
     let is_built = components.iter().all(|component| component.is_file());
     if !is_built || files::read_or_empty(&stamp)? != now {
-        say(&format!(
-            "building {} for {TARGET}",
-            workspace.folder.display()
-        ));
+        say(&format!("building {} for {TARGET}", build.folder.display()));
         let cargo = toolchain::of("rust").words("build --release --target-dir");
-        cargo.arg(&builds).folder(&workspace.folder).run_quietly()?;
+        cargo.arg(&builds).folder(&build.folder).run_quietly()?;
         // The state from before the build: what was saved while it ran is built next time.
         files::write_if_changed(&stamp, now.as_bytes())?;
     }
-    for ((name, folder), component) in workspace.tools.iter().zip(&components) {
-        land(name, folder, component, &workspace.out)?;
+    for ((name, folder), component) in build.tools.iter().zip(&components) {
+        land(name, folder, component, &build.out)?;
     }
     Ok(())
 }

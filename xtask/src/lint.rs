@@ -115,8 +115,8 @@ fn is_test(path: &Path) -> bool {
 /// Returns where a checker runs for a file. Files that share the directory are checked together.
 fn working_directory(checker: &str, path: &Path) -> PathBuf {
     match checker {
-        // The cargo workspace: plugins/NAME or tests/guests.
-        "clippy" => path.iter().take(2).collect(),
+        "clippy" if path.starts_with(TEST_TOOLS) => TEST_TOOLS.into(),
+        "clippy" => "plugins".into(),
         "mypy" | "tsc" | "vet" => path.parent().unwrap_or(path).to_owned(),
         _ => PathBuf::new(),
     }

@@ -85,7 +85,7 @@ esac
 command -v cargo >/dev/null || fail "cargo is not on PATH; install Rust from https://rustup.rs"
 own_is_ready || debian_is_ready || install_target ||
   fail "Cannot build tools without Rust's $target target. With rustup: rustup target add $target"
-if grep -qs '^name = "cc"$' Cargo.lock; then
+if grep -qs '^needs-clang = true$' Cargo.toml ./*/Cargo.toml; then
   find_clang || { sh "$here/packages.sh" --missing wasi-clang && find_clang; } ||
     fail "Cannot build ${PWD##*/} without clang and wasi-libc. For wasi-sdk, set WASI_SDK_PATH."
 fi

@@ -235,7 +235,7 @@ fn the_rust_template_builds_and_runs_outside_the_checkout() {
     let project = home.files().join("freq");
     // The same versions and build directory as the bundled tools save compiling the dependencies.
     fs::copy(
-        root().join("plugins/sdk/Cargo.lock"),
+        root().join("plugins/Cargo.lock"),
         project.join("Cargo.lock"),
     )
     .unwrap();
