@@ -5,7 +5,7 @@
 pub(crate) mod buffers;
 mod editorconfig;
 mod filter;
-mod git;
+pub(crate) mod git;
 pub(crate) mod search;
 pub(crate) mod walk;
 pub(crate) mod watch;

@@ -7,6 +7,8 @@
 
 pub mod limits;
 
+mod interface;
+
 pub mod log;
 
 pub(crate) mod hash;

@@ -53,6 +53,34 @@ impl Repository {
     }
 }
 
+/// Returns the paths that determine the staged version, attributes and settings of the files in a
+/// canonical directory. Most of them need not exist.
+pub(crate) fn state_files(directory: &Path) -> Vec<PathBuf> {
+    let (user_config, mut paths) = (Config::of_user(), Vec::new());
+    for directory in directory.ancestors() {
+        paths.push(directory.join(".gitattributes"));
+        let marker = directory.join(".git");
+        // Git creates and deletes lock files in a `.git` directory even when nothing changes.
+        paths.push(if marker.is_dir() {
+            marker.join("config")
+        } else {
+            marker
+        });
+        if let Some(mut repository) = Repository::open(directory, &user_config) {
+            let own = &repository.git_directory;
+            repository.config.read(&own.join("config.worktree"));
+            paths.extend([
+                own.join("index"),
+                repository.common_directory.join("info/attributes"),
+                directory.join(&repository.config.attributes_file),
+            ]);
+            paths.append(&mut repository.config.files);
+            break;
+        }
+    }
+    paths
+}
+
 /// Returns the path that a file contains after a prefix.
 fn read_pointer(file: &Path, prefix: &[u8]) -> Option<PathBuf> {
     let bytes = read_bounded(file, CONFIG_LEN_MAX).ok()??;

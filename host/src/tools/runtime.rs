@@ -31,6 +31,8 @@ mod overlays;
 
 mod decorator;
 
+mod repositories;
+
 pub mod guest;
 
 mod imports;

@@ -60,6 +60,10 @@ pub enum Event {
     CompletionSelected { request: u64, index: u32 },
     /// An event that this crate has no variant for.
     Other(Other),
+    /// A file that was reported as changed has its old contents again.
+    FileRestored(BufferId),
+    /// The change that [`crate::repository::watch`] asked for has happened.
+    Repository(BufferId),
 }
 
 /// An event of a child process.
@@ -147,6 +151,12 @@ pub(crate) fn translate(entry: types::Entry, mut emit: impl FnMut(Event)) {
             ("viewports", _) => Event::Viewports,
             ("trust", _) => Event::Trust,
             ("buffer-setting", Some(buffer)) => Event::BufferSetting(buffer),
+            ("repository", Some(buffer)) => Event::Repository(buffer),
+            ("file-restored", Some(buffer)) => {
+                // Older tools look for this form, which lacks the buffer.
+                emit(Event::Other(other));
+                Event::FileRestored(buffer)
+            }
             _ => Event::Other(other),
         },
     };

@@ -75,6 +75,20 @@ fn a_tool_reads_only_its_own_configuration_and_checks_only_the_programs_in_it() 
     ]);
     assert!(!ws.path("ran").exists());
 
+    fs::write(
+        &own,
+        "a.command = ['true']\nb.command = ['no-such-program']",
+    )
+    .unwrap();
+    ws.check(&[
+        ("installed,@,true", "true"),
+        ("installed,@,no-such-program", "false"),
+        ("installed,@/missing,true", "error 3"),
+        ("installed,@,touch", "error 1"),
+        // None of its programs is git.
+        ("repository", "error 1"),
+    ]);
+
     fs::write(&own, text.to_owned() + &" ".repeat(1 << 20)).unwrap();
     ws.check(&[("config", "error 11"), ("check,@,touch,ran", "error 1")]);
 }

@@ -1,4 +1,4 @@
-//! The few git settings that decide which files belong to a project.
+//! The few git settings that decide which files belong to a project, and where they come from.
 
 use std::env;
 use std::path::{Path, PathBuf};
@@ -9,6 +9,8 @@ use crate::project::read_config;
 
 /// The most files that one configuration file includes, directly or not.
 const INCLUDE_COUNT_MAX: usize = 16;
+/// Conditional includes are listed only up to this total.
+const FILE_COUNT_MAX: usize = 64;
 const SHA1_LEN: usize = 20;
 const SHA256_LEN: usize = 32;
 
@@ -19,6 +21,10 @@ pub(in crate::project) struct Config {
     pub(in crate::project) ignores_case: bool,
     /// The length of an object id, in bytes.
     pub(super) hash_len: usize,
+    /// A relative path starts at the root of the work tree.
+    pub(super) attributes_file: PathBuf,
+    /// The files that git may read its settings from, including missing ones.
+    pub(super) files: Vec<PathBuf>,
 }
 
 impl Config {
@@ -31,6 +37,8 @@ impl Config {
             excludes_file: directory.join("git/ignore"),
             ignores_case: false,
             hash_len: SHA1_LEN,
+            attributes_file: directory.join("git/attributes"),
+            files: Vec::new(),
         };
         config.read(&variable("GIT_CONFIG_SYSTEM").unwrap_or_else(|| "/etc/gitconfig".into()));
         if let Some(path) = variable("GIT_CONFIG_GLOBAL") {
@@ -48,6 +56,7 @@ impl Config {
     }
 
     fn include(&mut self, path: &Path, include_count: &mut usize) {
+        self.files.push(path.to_owned());
         let text = read_config(path).ok().flatten().unwrap_or_default();
         let mut section = String::new();
         for mut line in text.lines().map(str::trim_start) {
@@ -56,8 +65,10 @@ impl Config {
             }
             let (key, value) = line.split_once('=').unwrap_or((line, "true"));
             let value = unquote(value);
+            let included = || path.with_file_name("").join(expand_home(&value));
             match (section.as_str(), key.trim().to_ascii_lowercase().as_str()) {
                 ("core", "excludesfile") => self.excludes_file = expand_home(&value),
+                ("core", "attributesfile") => self.attributes_file = expand_home(&value),
                 ("core", "ignorecase") => {
                     self.ignores_case =
                         ["true", "yes", "on", "1"].contains(&&*value.to_lowercase());
@@ -65,10 +76,12 @@ impl Config {
                 ("extensions", "objectformat") if value == "sha256" => self.hash_len = SHA256_LEN,
                 ("include", "path") if *include_count < INCLUDE_COUNT_MAX => {
                     *include_count += 1;
-                    self.include(
-                        &path.with_file_name("").join(expand_home(&value)),
-                        include_count,
-                    );
+                    self.include(&included(), include_count);
+                }
+                (_, "path")
+                    if section.starts_with("includeif") && self.files.len() < FILE_COUNT_MAX =>
+                {
+                    self.files.push(included());
                 }
                 _ => {}
             }

@@ -96,14 +96,24 @@ pub fn is_scope(scope: &str) -> bool {
     Pattern::parse(scope).is_some()
 }
 
+/// Returns whether a scope allows any command line of this program.
+pub(crate) fn allows_program(scope: &str, name: &str) -> bool {
+    Pattern::parse(scope).is_some_and(|pattern| pattern.words[0] == name)
+}
+
+/// Returns whether a glob of directories covers a canonical directory.
+pub(crate) fn covers_directory(directories: &str, directory: &Path) -> bool {
+    // A canonical path has no `.` and no extra slashes.
+    let directories: PathBuf = Path::new(directories).components().collect();
+    wildcard::matches(&name_of(&directories), &name_of(directory))
+}
+
 impl Program {
     /// Returns whether a right to these command lines in these directories, a glob, covers it.
     #[must_use]
     pub fn is_covered(&self, scope: &str, directories: &str) -> bool {
-        // The program's directory has no `.` and no extra slashes.
-        let directories: PathBuf = Path::new(directories).components().collect();
-        let is_there = wildcard::matches(&name_of(&directories), &name_of(&self.directory));
-        is_there && Pattern::parse(scope).is_some_and(|pattern| pattern.covers(self))
+        covers_directory(directories, &self.directory)
+            && Pattern::parse(scope).is_some_and(|pattern| pattern.covers(self))
     }
 
     /// Returns the file that is run: the program itself when it names a path, else the first of

@@ -6,8 +6,8 @@ use wasmtime::component::{ComponentType, Lower};
 
 mod generated {
     wasmtime::component::bindgen!({
-        // wasmtime matches compatible versions, so these bindings also serve 1.0 components.
-        path: "../wit/1.1",
+        // wasmtime matches compatible versions, so these bindings also serve older components.
+        path: "../wit/1.2",
         world: "full-tool",
         // No import waits for anything: what takes time leaves when the call has returned.
         exports: { default: async },

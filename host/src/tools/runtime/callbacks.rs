@@ -9,6 +9,7 @@ use super::bindings::exports::overlay_events::{self, Choice, CompletionRequest};
 use super::bindings::exports::responses::{self, FileChange, LineMatch, Response};
 use super::bindings::exports::save_hook;
 use super::bindings::wit::types::Error;
+use crate::tools::interface;
 
 /// How many callbacks can wait for one instance before their senders have to wait.
 pub(super) const QUEUE_COUNT_MAX: usize = 64;
@@ -40,7 +41,7 @@ impl CallbackExports {
     ) -> wasmtime::Result<Self> {
         macro_rules! optional {
             ($module:ident) => {{
-                let name = format!("apex:tool/{}@1.1.0", stringify!($module).replace('_', "-"));
+                let name = interface::export_name(&stringify!($module).replace('_', "-"));
                 match pre.component().get_export_index(None, name.as_str()) {
                     Some(_) => Some($module::GuestIndices::new(pre)?.load(&mut *store, instance)?),
                     None => None,

@@ -13,7 +13,7 @@ use crate::tools::permissions::capability::Cap;
 use crate::tools::permissions::prompt;
 
 /// Which rights each function of the interface needs: one of them is enough.
-const NEEDS: [(&str, &str, &[Cap]); 22] = [
+const NEEDS: [(&str, &str, &[Cap]); 24] = [
     ("session", "buffers", &[Cap::Follow]),
     ("session", "buffer", &[Cap::Follow]),
     ("session", "read", &[Cap::Follow]),
@@ -31,6 +31,8 @@ const NEEDS: [(&str, &str, &[Cap]); 22] = [
     ),
     ("desk", "notify", &[Cap::Notify]),
     ("process", "start", &[Cap::Run]),
+    ("programs", "is-installed", &[Cap::Run]),
+    ("repository", "watch", &[Cap::Run]),
     ("project", "buffer-settings", &[Cap::Follow]),
     ("project", "config-files", &[Cap::Run]),
     ("project", "require-trust", &[Cap::Run]),

@@ -23,9 +23,11 @@ use super::decorator::Decorator;
 use super::deferred::Action;
 use super::engine::{Budget, Meter, Metered};
 use super::overlays::Overlays;
+use super::repositories::RepositoryWatches;
 use super::requests::Requests;
 use crate::environment::{Environment, Environments};
 use crate::seam::tools::ToolPort;
+use crate::tools::interface;
 use crate::tools::log::{Printed, ToolLog};
 use crate::tools::permissions::follow::Patterns;
 use crate::tools::permissions::live::Permissions;
@@ -216,8 +218,9 @@ pub struct Guest {
     /// Its unfinished requests and commands, and its queue of callbacks.
     pub(super) requests: Requests,
     pub(super) decorator: Decorator,
-    /// Whether it was built for interface 1.0.
-    pub(super) is_legacy: bool,
+    /// The version of the interface that it was built for.
+    pub(super) interface: interface::Version,
+    pub(super) repositories: RepositoryWatches,
     /// Its prompts, pickers and completions.
     pub(super) overlays: Overlays,
 }
@@ -251,7 +254,8 @@ impl Guest {
             meter,
             decorator: Decorator::new(identity.me),
             requests: Requests::new(identity.port.clone()),
-            is_legacy: true,
+            interface: interface::FIRST,
+            repositories: RepositoryWatches::default(),
             overlays: Overlays::default(),
             identity,
             state,

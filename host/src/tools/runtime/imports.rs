@@ -7,6 +7,7 @@ mod files;
 pub(super) mod overlays;
 mod process;
 mod project;
+mod repository;
 
 use std::sync::Arc;
 
@@ -27,6 +28,7 @@ use super::bindings::{code, error};
 use super::changes::{Drafter, check_name};
 use super::events;
 use super::guest::{Effect, Guest};
+use crate::tools::interface;
 use crate::tools::limits;
 use crate::tools::log::visible;
 use crate::tools::permissions::capability::Cap;
@@ -34,20 +36,6 @@ use crate::tools::permissions::follow::Patterns;
 
 /// The longest regular expression, address or list of patterns, in bytes.
 const EXPRESSION_LEN_MAX: usize = 4 << 20;
-
-/// The interfaces added since version 1.0.
-const FEATURES: &[&str] = &[
-    "config",
-    "overlays",
-    "overlay-events",
-    "decorations",
-    "editor",
-    "files",
-    "project",
-    "responses",
-    "save-hook",
-    "viewports",
-];
 
 impl Guest {
     fn check(&self, cap: Cap, subject: &str) -> Result<(), Error> {
@@ -357,9 +345,9 @@ impl wit::session::Host for Guest {
     }
 
     fn features(&mut self) -> Vec<String> {
-        // Imports are static, so a 1.0 component cannot use any of them.
-        let usable = FEATURES.iter().filter(|_| !self.is_legacy);
-        usable.map(|name| (*name).to_owned()).collect()
+        interface::features(self.interface)
+            .map(String::from)
+            .collect()
     }
 }
 

@@ -22,6 +22,7 @@ use super::clock::{Clock, Running};
 use super::engine::{Budget, limit_store};
 use super::guest::{Effect, Guest};
 use super::loader::Loaded;
+use crate::tools::interface;
 use crate::tools::limits;
 use crate::tools::log::visible;
 
@@ -113,7 +114,7 @@ impl Instance {
     ) -> Result<Self, Stop> {
         let call_ms = loaded.manifest.call_ms;
         let mut store = Store::new(loaded.pre.engine(), data);
-        store.data_mut().own_mut::<Guest>().is_legacy = is_legacy(loaded);
+        store.data_mut().own_mut::<Guest>().interface = interface_version(loaded);
         limit_store(&mut store);
         let _running = begin(&loaded.clock, &mut store);
         let wall_ms = call_ms * limits::CALL_WALL_FACTOR;
@@ -273,11 +274,12 @@ impl Instance {
     }
 }
 
-/// Returns whether a component imports nothing newer than interface 1.0.
-fn is_legacy(loaded: &Loaded) -> bool {
+/// Returns the newest version of the interface that a component imports.
+fn interface_version(loaded: &Loaded) -> interface::Version {
     let component = loaded.pre.component().component_type();
-    let mut imports = component.imports(loaded.pre.engine());
-    imports.all(|(name, _)| !name.starts_with("apex:tool/") || name.ends_with("@1.0.0"))
+    let imports = component.imports(loaded.pre.engine());
+    let versions = imports.filter_map(|(name, _)| interface::version_of(name));
+    versions.max().unwrap_or(interface::FIRST)
 }
 
 /// Makes the guest yield at each tick while the result lives, so that [`within`] can stop it.

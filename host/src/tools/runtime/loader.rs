@@ -13,14 +13,11 @@ use super::bindings::{FullTool, exports};
 use super::clock::Clock;
 use super::engine::ToolEngine;
 use super::guest::Guest;
+use crate::tools::interface;
 use crate::tools::packages::cache::Cache;
 use crate::tools::packages::manifest::Manifest;
 use crate::tools::packages::package::Package;
 use crate::tools::packages::watch;
-
-/// The version of the interface whose exports are looked for; later 1.x ones match too.
-const INTERFACE: &str = "apex:tool";
-const INTERFACE_VERSION: &str = "1.0.0";
 
 /// Compiles and links tools, as many at once as leave one core for everybody else.
 pub struct Loader {
@@ -100,12 +97,12 @@ pub enum LoadError {
     Link(wasmtime::Error),
     /// It does not export `lifecycle`.
     #[error(
-        "it does not export the required {INTERFACE}/lifecycle@{INTERFACE_VERSION}; see \
+        "it does not export the required apex:tool/lifecycle@1.0.0; see \
          wit/lifecycle.wit"
     )]
     NoLifecycle,
     /// An export has the wrong type.
-    #[error("its export {INTERFACE}/{0} does not match wit/: {1:#}")]
+    #[error("its export apex:tool/{0} does not match wit/: {1:#}")]
     Export(&'static str, wasmtime::Error),
     /// The engine cannot start.
     #[error("this machine cannot run WebAssembly: {0}")]
@@ -210,11 +207,8 @@ fn linker(engine: &Engine) -> wasmtime::Result<Linker<Data>> {
 
 impl Exports {
     fn find(component: &Component, pre: &InstancePre<Data>) -> Result<Self, LoadError> {
-        let index = |name: &str| {
-            let name = format!("{INTERFACE}/{name}@{INTERFACE_VERSION}");
-            component.get_export_index(None, name.as_str())
-        };
-        let has = |name: &str| index(name).is_some();
+        let index = |name| component.get_export_index(None, interface::export_name(name).as_str());
+        let has = |name| index(name).is_some();
         let follower = index("follower");
         macro_rules! optional {
             ($name:ident) => {

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use apex_sdk::proposals::{self, Annotation, Change, Layer};
 use apex_sdk::{
     BufferId, Call, Event, Progress, RequestEvent, Result, Span, Tool, config, editor, files,
-    project, session,
+    programs, project, repository, session,
 };
 
 #[derive(Default)]
@@ -79,6 +79,7 @@ impl Caller {
                 let words: Vec<_> = words.iter().copied().map(expand).collect();
                 project::check_program(&words, directory)?;
             }
+            ["repository"] => repository::watch(body.id)?,
             ["churn", path] => files::cancel(files::list_files(path)?),
             _ => return self.query(call, words),
         }
@@ -126,6 +127,9 @@ impl Caller {
                 Reply::Proposal(proposals::propose(&[Change::Annotate(layer)])?)
             }
             ["get", key] => Reply::Text(body.settings()?.remove(key).unwrap_or_default()),
+            ["installed", directory, name] => {
+                Reply::Text(programs::is_installed(&[name.into()], directory)?.to_string())
+            }
             ["config"] => Reply::Text(config::read()?.text),
             ["features"] => Reply::Text(session::features().join(" ")),
             ["events"] => Reply::Text(self.events.clone()),

@@ -223,7 +223,7 @@ mod tests {
         let listed = |files: &[File]| files.iter().map(|(path, _)| (*path).to_owned()).collect();
         // Tools without an SDK start from version 1.0 of the interface.
         let mut wit = files_in(&root.join("../wit"));
-        wit.retain(|path| !path.starts_with("1.1/"));
+        wit.retain(|path| !path.contains('/'));
         assert_eq!(wit, listed(WIT));
         for language in Language::value_variants() {
             let name = language.to_possible_value().unwrap();

@@ -3,11 +3,10 @@
 use std::path::Path;
 
 use crate::tools::hash;
+use crate::tools::interface::NEWEST;
 use crate::tools::packages::package::Package;
 use crate::tools::packages::{filters, sections, watch};
 
-/// The newest major and minor version of `apex:tool` that the daemon implements.
-const INTERFACE: (u32, u32) = (1, 1);
 const INCOMPLETE: &str = "it is not a WebAssembly file, or it is incomplete";
 
 /// Compiles and links a component without running it. The runtime provides this.
@@ -47,11 +46,11 @@ impl Packed {
             return Err(INCOMPLETE.into());
         }
         let version = sections::interface_version(&bytes);
-        if let Some((major, minor)) = version.filter(|version| *version > INTERFACE) {
+        if let Some((major, minor)) = version.filter(|version| *version > NEWEST) {
             return Err(format!(
                 "it needs the newer interface apex:tool@{major}.{minor}, and this apex has {}.{}; \
                  upgrade apex",
-                INTERFACE.0, INTERFACE.1
+                NEWEST.0, NEWEST.1
             ));
         }
         let text = watch::embedded_manifest(&bytes)

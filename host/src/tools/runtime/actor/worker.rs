@@ -22,6 +22,7 @@ use super::renewal::Wear;
 use crate::channel::Port;
 use crate::seam::tools::{CommandEvent, ToolPort};
 use crate::storage::files::path_of;
+use crate::tools::interface;
 use crate::tools::limits;
 use crate::tools::log::visible;
 use crate::tools::permissions::capability::Cap;
@@ -51,7 +52,8 @@ enum Event {
     Child(u64, ChildEvent),
     Files,
     Trust,
-    Viewports(Arc<Entry>),
+    /// Events for the tool that are not log entries.
+    Unlogged(Vec<Arc<Entry>>),
     Callback(Callback),
     Ui(AttachmentId, ToTool),
 }
@@ -172,7 +174,7 @@ impl<'w, 'a> Worker<'w, 'a> {
                     }
                     self.flush_overlays();
                 }
-                Event::Viewports(event) => self.apply(vec![event]).await?,
+                Event::Unlogged(events) => self.apply(events).await?,
                 Event::Trust => {
                     let answers = self.pending.review_trust(&self.children);
                     self.apply(answers).await?;
@@ -209,7 +211,8 @@ impl<'w, 'a> Worker<'w, 'a> {
             received = self.connection.receive() => received.map(|()| Event::Mail)?,
             () = self.config.backlog.wait() => Event::Entries,
             (ui, message) = self.port.receive(&self.feed.state) => Event::Ui(ui, message),
-            event = guest.decorator.viewport_event() => Event::Viewports(event),
+            event = guest.decorator.viewport_event() => Event::Unlogged(vec![event]),
+            events = guest.repositories.events() => Event::Unlogged(events),
             Some(tag) = timer => Event::Timer(tag),
             (id, event) = self.children.next() => Event::Child(id, event),
             Some(()) = files => Event::Files,
@@ -510,7 +513,7 @@ impl<'w, 'a> Worker<'w, 'a> {
             self.pending.done(call, answer.map(drop));
             guest.overlays.end_command(call);
             self.flush_overlays();
-        } else if guest.is_legacy {
+        } else if guest.interface == interface::FIRST {
             self.pending.notify_script(exec.id, CommandEvent::Detached);
         }
         Ok(())

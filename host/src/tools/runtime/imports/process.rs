@@ -86,15 +86,6 @@ fn program(
     })
 }
 
-/// Tools recognize this error by the start of its message.
-fn check_installed(program: &Program, name: &str, environment: &Environment) -> Result<(), Error> {
-    let missing = || error(code::NOT_FOUND, format!("there is no program {name} here"));
-    program
-        .file(environment.path())
-        .map(drop)
-        .ok_or_else(missing)
-}
-
 /// A program that the tool may start.
 pub(super) struct Launch {
     program: Program,
@@ -102,47 +93,63 @@ pub(super) struct Launch {
     trusted_root: Option<PathBuf>,
 }
 
-/// Checks that a program is permitted and installed, and that its project is trusted if necessary.
+/// Like [`find`], but a missing program is an error.
 pub(super) fn authorize(
     guest: &mut Guest,
     argv: Vec<String>,
     directory: &str,
     environment: Vec<(String, String)>,
 ) -> Result<Launch, Error> {
+    let name = argv.first().cloned().unwrap_or_default();
+    // Tools built before interface 1.2 recognize this error by the start of its message.
+    let missing = || error(code::NOT_FOUND, format!("there is no program {name} here"));
+    find(guest, argv, directory, environment)?.ok_or_else(missing)
+}
+
+/// Checks that a program is permitted, and that its project is trusted if necessary. Returns none
+/// if it is not installed.
+fn find(
+    guest: &mut Guest,
+    argv: Vec<String>,
+    directory: &str,
+    environment: Vec<(String, String)>,
+) -> Result<Option<Launch>, Error> {
     guest.check_request()?;
     let mut program = program(argv, directory, environment)?;
     let subject = super::config::permission_subject(&guest.identity, &program);
     let environment = guest.inherited(&subject);
-    let mut trusted_root = None;
     // Errors repeat what the tool gave, because it may not be allowed to see where a link leads.
     let given = Program {
         directory: files::path_of(directory),
         ..subject.clone()
     };
     let name = program.words[0].clone();
-    if guest
-        .identity
-        .permissions
-        .needs_trust(&subject, &given.to_string())?
-    {
-        let directory = program.directory.clone();
+    let permissions = &guest.identity.permissions;
+    let needs_trust = permissions.needs_trust(&subject, &given.to_string())?;
+    let directory = program.directory.clone();
+    if needs_trust {
         program.prefer_project_copy(project::root(&directory).unwrap_or(&directory));
-        // There is no point in asking about a program that is not installed.
-        check_installed(&program, &name, &environment)?;
-        trusted_root = Some(guest.identity.require_trust(
-            &directory,
-            &given.directory,
-            &name,
-            &mut guest.effects,
-        )?);
-    } else {
-        check_installed(&program, &name, &environment)?;
     }
-    Ok(Launch {
+    // There is no point in asking about a program that is not installed.
+    if program.file(environment.path()).is_none() {
+        return Ok(None);
+    }
+    let check = || {
+        guest
+            .identity
+            .require_trust(&directory, &given.directory, &name, &mut guest.effects)
+    };
+    Ok(Some(Launch {
         program,
         environment,
-        trusted_root,
-    })
+        trusted_root: needs_trust.then(check).transpose()?,
+    }))
+}
+
+impl wit::programs::Host for Guest {
+    fn is_installed(&mut self, argv: Vec<String>, directory: String) -> Result<bool, Error> {
+        Ok(find(self, argv, &directory, Vec::new())?.is_some())
+    }
 }
 
 impl wit::process::Host for Guest {

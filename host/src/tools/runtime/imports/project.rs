@@ -97,7 +97,7 @@ impl Host for Guest {
 }
 
 /// Returns the canonical directory of a buffer's file, if the tool may read it and run programs.
-fn program_directory(guest: &Guest, id: u64) -> Result<PathBuf, Error> {
+pub(super) fn program_directory(guest: &Guest, id: u64) -> Result<PathBuf, Error> {
     let buffer = guest.readable(id)?;
     if guest.identity.permissions.granted(Cap::Run).is_empty() {
         return Err(error(

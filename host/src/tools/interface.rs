@@ -1,0 +1,62 @@
+//! The versions of the tool interface in `wit/`.
+//!
+//! A version only adds to the previous one, and wasmtime links compatible versions, so one set of
+//! bindings serves them all. A new version needs a row in [`ADDITIONS`] and its path in `bindings`.
+
+/// A major and a minor version.
+pub(crate) type Version = (u32, u32);
+
+pub(crate) const FIRST: Version = (1, 0);
+pub(crate) const NEWEST: Version = ADDITIONS[ADDITIONS.len() - 1].0;
+
+/// The interfaces that each version added.
+const ADDITIONS: &[(Version, &[&str])] = &[
+    (
+        (1, 1),
+        &[
+            "config",
+            "overlays",
+            "overlay-events",
+            "decorations",
+            "editor",
+            "files",
+            "project",
+            "responses",
+            "save-hook",
+            "viewports",
+        ],
+    ),
+    ((1, 2), &["programs", "repository"]),
+];
+
+/// Returns the additions that a component can use. Imports are static, so newer ones are left out.
+pub(crate) fn features(version: Version) -> impl Iterator<Item = &'static str> {
+    let usable = ADDITIONS.iter().filter(move |(since, _)| *since <= version);
+    usable.flat_map(|(_, names)| names.iter().copied())
+}
+
+/// Returns a name that finds an exported interface, whichever version the component was built for.
+pub(crate) fn export_name(interface: &str) -> String {
+    format!("apex:tool/{interface}@1.0.0")
+}
+
+/// Returns the version in a name such as `apex:tool/session@1.1.0`.
+pub(crate) fn version_of(name: &str) -> Option<Version> {
+    let (_, version) = name.strip_prefix("apex:tool/")?.split_once('@')?;
+    let mut numbers = version.split('.').map(|number| number.parse().ok());
+    Some((numbers.next()??, numbers.next()??))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_component_sees_the_features_of_its_version() {
+        let count = |name| version_of(name).map(|version| features(version).count());
+        assert_eq!(count("apex:tool/desk@1.0.0"), Some(0));
+        assert_eq!(count("apex:tool/desk@1.1.0"), Some(10));
+        assert_eq!(count("apex:tool/desk@1.2.0"), Some(12));
+        assert_eq!(count("wasi:cli/run@0.2.3"), None);
+    }
+}
