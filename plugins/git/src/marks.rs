@@ -1,12 +1,14 @@
 //! Keeps the gutter marks of visible files, and the colours of `+Diff`, up to date.
 //!
-//! Tools cannot watch `.git`, so the index is polled while a UI shows a file of a repository.
-//! A clean filter runs at the same pace, instead of at every pause in typing.
+//! A file's staged version is fetched when the file is shown or saved, and when apex reports a
+//! change to its repository. A clean filter is a program, so it does not run at every pause in
+//! typing, but after a delay.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use apex_sdk::{
-    BufferId, ErrorKind, Event, Layer, Level, Result, decorations, log, session, timers, viewports,
+    BufferId, ErrorKind, Event, Layer, Level, Result, decorations, log, repository, session,
+    timers, viewports,
 };
 
 use crate::comparison::Comparison;
@@ -16,18 +18,22 @@ use crate::index::{Baseline, Index};
 pub const DIFF_SUFFIX: &str = "/+Diff";
 const LAYER: &str = "git";
 const FETCH_COUNT_MAX: usize = 4;
+/// Every other timer starts fetches, and has its delay as its tag.
 const PAINT_TIMER: u64 = 0;
 const PAINT_DELAY_MS: u64 = 80;
-const POLL_TIMER: u64 = 1;
-const POLL_MS: u64 = 2000;
+/// Limits how often git runs while a rebase or the like keeps changing the repository.
+const CHANGE_DELAY_MS: u64 = 100;
+/// The delay before a filter runs again, and before another attempt after a limit was reached.
+const RETRY_DELAY_MS: u64 = 2000;
 
-#[derive(Default, PartialEq, Eq)]
+/// When a file's baseline is fetched next, from the earliest to the latest.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 enum Schedule {
     #[default]
     Now,
-    NextPoll,
-    /// Fetching failed, for example outside a repository.
-    NextSave,
+    /// Within this many milliseconds.
+    Within(u64),
+    OnChange,
 }
 
 #[derive(Default)]
@@ -43,7 +49,8 @@ pub struct Marks {
     index: Index<BufferId>,
     /// Buffers that are painted when typing pauses.
     edited: BTreeSet<BufferId>,
-    is_poll_set: bool,
+    /// The delays whose timer is running.
+    delays: BTreeSet<u64>,
 }
 
 impl Marks {
@@ -62,6 +69,7 @@ impl Marks {
             .shown
             .extract_if(.., |buffer, _| !visible.contains(buffer))
         {
+            repository::unwatch(buffer);
             // This fails for a closed buffer, which has no decorations anyway.
             decorations::clear(buffer, LAYER).ok();
         }
@@ -95,11 +103,16 @@ impl Marks {
                         .and_modify(|shown| shown.is_painted = false);
                 }
             }
-            Event::Timer(POLL_TIMER) | Event::Trust => {
-                self.is_poll_set = false;
-                for shown in self.shown.values_mut().filter(|shown| shown.is_polled()) {
+            Event::Timer(delay_ms) if self.delays.remove(delay_ms) => {
+                let is_due = |shown: &&mut Shown| shown.fetch == Schedule::Within(*delay_ms);
+                for shown in self.shown.values_mut().filter(is_due) {
                     shown.fetch = Schedule::Now;
                 }
+            }
+            Event::Repository(buffer) => {
+                self.shown
+                    .entry(*buffer)
+                    .and_modify(|shown| shown.fetch_within(CHANGE_DELAY_MS));
             }
             _ => {}
         }
@@ -113,20 +126,17 @@ impl Marks {
                 && self.index.running().count() < FETCH_COUNT_MAX
                 && self.index.running().all(|other| *other != buffer)
             {
-                shown.fetch = Schedule::NextPoll;
-                let known = shown.baseline.clone();
-                let info = session::buffer(buffer);
-                if let Err(error) = info.and_then(|info| self.index.fetch(&info, known, buffer)) {
-                    shown.receive(Err(error));
-                }
+                shown.start_fetch(buffer, &mut self.index);
             }
             if !std::mem::replace(&mut shown.is_painted, true) {
-                result = result.and(paint(buffer, shown.baseline.as_ref()));
+                result = result.and(shown.paint(buffer));
             }
-        }
-        if !self.is_poll_set && self.shown.values().any(Shown::is_polled) {
-            timers::set(POLL_MS, POLL_TIMER)?;
-            self.is_poll_set = true;
+            if let Schedule::Within(delay_ms) = shown.fetch
+                && !self.delays.contains(&delay_ms)
+            {
+                timers::set(delay_ms, delay_ms)?;
+                self.delays.insert(delay_ms);
+            }
         }
         result
     }
@@ -141,37 +151,51 @@ impl Marks {
 }
 
 impl Shown {
-    fn is_polled(&self) -> bool {
-        self.fetch == Schedule::NextPoll
+    fn start_fetch(&mut self, id: BufferId, index: &mut Index<BufferId>) {
+        // The watch comes first, so that no change is missed. If it fails for any reason but a
+        // limit, the fetch fails too.
+        self.fetch = match repository::watch(id) {
+            Err(error) if error.kind() == ErrorKind::Limit => Schedule::Within(RETRY_DELAY_MS),
+            _ => Schedule::OnChange,
+        };
+        let known = self.baseline.clone();
+        if let Err(error) = session::buffer(id).and_then(|info| index.fetch(&info, known, id)) {
+            self.receive(Err(error));
+        }
+    }
+
+    fn fetch_within(&mut self, delay_ms: u64) {
+        self.fetch = self.fetch.min(Schedule::Within(delay_ms));
     }
 
     fn receive(&mut self, result: Result<Baseline>) {
-        if let Err(error) = &result
-            && error.kind() == ErrorKind::Failed
-            && self.is_polled()
-        {
-            log(Level::Debug, &error.message);
-            self.fetch = Schedule::NextSave;
+        match &result {
+            Err(error) if error.kind() == ErrorKind::Limit => self.fetch_within(RETRY_DELAY_MS),
+            Err(error) if error.kind() == ErrorKind::Failed => log(Level::Debug, &error.message),
+            _ => {}
         }
         let baseline = result.ok();
         self.is_painted &= baseline == self.baseline;
         self.baseline = baseline;
     }
-}
 
-fn paint(id: BufferId, baseline: Option<&Baseline>) -> Result {
-    let buffer = session::buffer(id)?;
-    let layer = match baseline {
-        // The old marks move with the text until the filter has run again.
-        Some(baseline) if !baseline.is_current(&buffer) => return Ok(()),
-        Some(baseline) => match baseline.texts(&buffer, &file::read(&buffer)?) {
-            Ok(texts) => signs(&Comparison::new(&texts)),
-            Err(_) => Layer::default(),
-        },
-        None if buffer.name.ends_with(DIFF_SUFFIX) => diff_colours(&file::read(&buffer)?),
-        None => return decorations::clear(id, LAYER),
-    };
-    layer.show(id, buffer.version, LAYER)
+    fn paint(&mut self, id: BufferId) -> Result {
+        let buffer = session::buffer(id)?;
+        let layer = match &self.baseline {
+            // The old marks move with the text until the filter has run again.
+            Some(baseline) if !baseline.is_current(&buffer) => {
+                self.fetch_within(RETRY_DELAY_MS);
+                return Ok(());
+            }
+            Some(baseline) => match baseline.texts(&buffer, &file::read(&buffer)?) {
+                Ok(texts) => signs(&Comparison::new(&texts)),
+                Err(_) => Layer::default(),
+            },
+            None if buffer.name.ends_with(DIFF_SUFFIX) => diff_colours(&file::read(&buffer)?),
+            None => return decorations::clear(id, LAYER),
+        };
+        layer.show(id, buffer.version, LAYER)
+    }
 }
 
 fn signs(comparison: &Comparison) -> Layer {

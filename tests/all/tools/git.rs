@@ -1,5 +1,6 @@
 //! The `git` tool, on real repositories.
 
+mod changes;
 mod conversions;
 mod random;
 
