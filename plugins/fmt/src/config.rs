@@ -1,13 +1,6 @@
 //! The project configuration that applies to one file.
 
-/// A configuration file in the file's directory or one of its ancestors.
-#[derive(Clone, Debug)]
-pub struct ConfigFile {
-    /// The absolute path of its directory.
-    pub directory: String,
-    /// Its contents.
-    pub text: String,
-}
+pub use apex_sdk::project::ConfigFile;
 
 /// Returns the configuration files with a given name, nearest first, or an error message.
 pub type Lookup<'a> = &'a dyn Fn(&str) -> Result<Vec<ConfigFile>, String>;

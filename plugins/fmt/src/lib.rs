@@ -1,17 +1,17 @@
-//! fmt: when the user puts a file, the formatter of its language goes over it.
-//!
-//! Which one that is stands in [`formatters`], which knows nothing of apex and is tested on any
-//! machine; the `tool` module runs it and exists only in the component.
+//! Runs the formatter of a file's language when the user saves the file.
 
-pub mod formatters;
+mod formatters;
 
-pub mod config;
+mod config;
 
 mod ignore;
 
 mod rust;
 
-pub mod plan;
+mod plan;
 
-#[cfg(target_family = "wasm")]
+mod run;
+
 mod tool;
+
+apex_sdk::export_tool!(tool::Fmt);

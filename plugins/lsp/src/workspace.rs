@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use apex_sdk::types::{Edited, Saved};
 use apex_sdk::{
-    BufferId, Error, ErrorKind, Level, RequestEvent, Result, SaveCause, desk, files, project,
+    BufferId, Error, ErrorKind, Level, RequestEvent, Result, SaveCause, desk, files, programs,
     session,
 };
 
@@ -257,21 +257,17 @@ impl Workspace {
 
     fn find_or_start(&mut self, config: Rc<ServerConfig>, file: &SourceFile) -> Result<Rc<Server>> {
         // This comes first, so that the user is not asked to trust a program that is missing.
-        let check = |directory| project::check_program(&config.command, directory);
-        // Only the message tells a missing program from a missing directory.
-        let is_missing = |error: &Error| error.message.starts_with("there is no program");
-        let checked = check(&file.project).or_else(|error| {
-            match is_missing(&error).then(|| check(parent(&file.path))) {
-                Some(Err(other)) if other.kind() == ErrorKind::NotFound => Err(error),
-                other => other.unwrap_or(Err(error)),
-            }
-        });
-        if checked.as_ref().is_err_and(is_missing) {
+        let is_installed = |directory| programs::is_installed(&config.command, directory);
+        let is_beside_file = || match is_installed(parent(&file.path)) {
+            // The directory of a new file may not exist yet.
+            Err(error) if error.kind() == ErrorKind::NotFound => Ok(false),
+            result => result,
+        };
+        if !is_installed(&file.project)? && !is_beside_file()? {
             let message = format!("{} is not installed; {}", config.name, config.remedy());
             self.warn(&message);
             return Err(Error::failed(message));
         }
-        checked?;
         let root = root::find(&Disk, &config.roots, &file.project, parent(&file.path));
         let mut known = self.servers.iter();
         if let Some(server) = known.find(|server| server.config == config && server.root == root) {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use crate::proposals::{self, Board, Change, Edit};
-use crate::{BufferInfo, Result, Span, Splice, project, session};
+use crate::{BufferId, BufferInfo, Result, Span, Splice, project, session};
 
 /// The most code points that always fit in one read of 1 MiB.
 const READ_COUNT: u64 = 1 << 18;
@@ -56,26 +56,23 @@ impl BufferInfo {
 
     /// Reads a span of any length.
     pub fn read(&self, at: Span) -> Result<String> {
-        (at.q0..at.q1)
-            .step_by(READ_COUNT as usize)
-            .map(|q0| {
-                session::read(
-                    self.id,
-                    Span {
-                        q0,
-                        q1: at.q1.min(q0 + READ_COUNT),
-                    },
-                )
-            })
-            .collect()
+        read_chunks(self.id, at).collect()
     }
 
     /// Reads the whole text.
     pub fn text(&self) -> Result<String> {
-        self.read(Span {
-            q0: 0,
-            q1: self.length,
-        })
+        self.chunks().collect()
+    }
+
+    /// Reads the whole text in chunks of at most 1 MiB.
+    pub fn chunks(&self) -> impl Iterator<Item = Result<String>> {
+        read_chunks(
+            self.id,
+            Span {
+                q0: 0,
+                q1: self.length,
+            },
+        )
     }
 
     /// Proposes to replace a span of this version, and returns the proposal's id.
@@ -86,6 +83,13 @@ impl BufferInfo {
             splices: vec![Splice { at, text }],
         })])
     }
+}
+
+fn read_chunks(buffer: BufferId, at: Span) -> impl Iterator<Item = Result<String>> {
+    (at.q0..at.q1).step_by(READ_COUNT as usize).map(move |q0| {
+        let q1 = at.q1.min(q0 + READ_COUNT);
+        session::read(buffer, Span { q0, q1 })
+    })
 }
 
 /// Proposes to show text in the output window of this name, and returns the proposal's id.

@@ -143,6 +143,14 @@ impl<T> Jobs<T> {
         self.0.values().map(|job| &job.purpose)
     }
 
+    /// Kills the jobs whose purpose matches. They have no result.
+    pub fn cancel(&mut self, mut matches: impl FnMut(&T) -> bool) {
+        for (id, job) in self.0.extract_if(.., |_, job| matches(&job.purpose)) {
+            timers::cancel(JOB_TIMER | id);
+            job.child.kill();
+        }
+    }
+
     /// Takes any event, and returns the job that it ends, if any.
     pub fn handle(&mut self, event: &Event) -> Option<(T, Result<Output>)> {
         let (id, event) = match event {

@@ -67,6 +67,14 @@ impl Error {
             _ => ErrorKind::Failed,
         }
     }
+
+    /// Returns whether a proposal failed only because the text or its leader changed meanwhile.
+    pub fn is_outdated(&self) -> bool {
+        matches!(
+            self.kind(),
+            ErrorKind::Stale | ErrorKind::Conflict | ErrorKind::Retry
+        )
+    }
 }
 
 /// The importance of a log line or notice.

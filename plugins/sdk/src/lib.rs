@@ -43,6 +43,7 @@ mod layer;
 mod mirror;
 #[doc(hidden)]
 pub mod runtime;
+mod save;
 mod tool;
 
 pub use bindings::apex::tool::types::{BufferId, BufferInfo, Error, Span, Splice, WindowId};
@@ -58,4 +59,5 @@ pub use event::{ChildEvent, Event, ExitStatus, OverlayEvent, RequestEvent, SaveC
 pub use layer::{Layer, Severity};
 pub use mirror::Mirror;
 pub use ropey::{self, Rope};
+pub use save::{Save, SaveHook};
 pub use tool::{Progress, Tool};

@@ -1,12 +1,9 @@
-//! tidy: when the user puts a file, blanks at line ends go and a missing final newline comes.
-//!
-//! It acts on Put and Putall and on nothing else. What it does to which file is in [`rules`], which
-//! knows nothing of apex and is tested on any machine; the `tool` module carries it out and exists
-//! only in the component.
+//! Removes trailing whitespace and adds a missing final newline when the user saves a file.
 
-pub mod rules;
+mod rules;
 
-pub mod policy;
+mod policy;
 
-#[cfg(target_family = "wasm")]
 mod tool;
+
+apex_sdk::export_tool!(tool::Tidy);

@@ -1,169 +1,120 @@
-//! watch: a file that another program has changed is read again, unless that would lose text.
+//! Reloads a file that another program has changed, unless that would lose text.
 //!
-//! Where something was typed since the last Put, the tag says that the file is newer, or gone, with
-//! the command that ends it: `Get` takes the file, `Put` the text. Undo brings back what Get took.
-
-#![cfg(target_family = "wasm")]
+//! If the buffer has unsaved changes, or the file is gone, the tag says so and offers the commands
+//! that resolve it. Undo reverses a reload.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use apex::tool::proposals::{self, Change};
-use apex::tool::types::{Entry, Error, Event};
-use apex::tool::{desk, session};
-use exports::apex::tool::{follower, lifecycle, outcomes};
+use apex_sdk::proposals::{self, Change};
+use apex_sdk::{BufferId, ErrorKind, Event, Result, Tool, session};
 
-wit_bindgen::generate!({
-    path: "../../wit",
-    // Only what this tool uses: apex looks at what is there.
-    inline: "
-        package apex:watch;
-        world watch {
-            import apex:tool/session@1.0.0;
-            import apex:tool/proposals@1.0.0;
-            import apex:tool/desk@1.0.0;
-            export apex:tool/lifecycle@1.0.0;
-            export apex:tool/follower@1.0.0;
-            export apex:tool/outcomes@1.0.0;
-        }
-    ",
-    world: "apex:watch/watch",
-    generate_all,
-});
-export!(Watch);
+/// The name of the tool's segment of a tag.
+const SEGMENT: &str = "disk";
 
-/// What the tag says when the file is newer than the text, and when it has gone.
-const NEWER: &str = "newer-on-disk Get Merge";
-const GONE: &str = "gone-from-disk Put";
-/// The name of the tool's piece of a tag.
-const PIECE: &str = "disk";
-/// The mark of a buffer that was modified since its last Put.
-const MODIFIED: u64 = 1;
-/// The error code for a proposal whose leader is unavailable.
-const RETRY: u32 = 12;
-const INFO: u32 = 2;
-
-/// What the tags of a buffer's windows say.
-static SAID: Mutex<BTreeMap<u64, &str>> = Mutex::new(BTreeMap::new());
-/// Buffers whose tags may still have the words of an earlier instance.
-static INHERITED: Mutex<BTreeSet<u64>> = Mutex::new(BTreeSet::new());
-/// The buffer of each undecided proposal that changes tags.
-static TAG_CHANGES: Mutex<BTreeMap<u64, u64>> = Mutex::new(BTreeMap::new());
-/// The buffer of each undecided proposal that reloads a file.
-static GETS: Mutex<BTreeMap<u64, u64>> = Mutex::new(BTreeMap::new());
-
-struct Watch;
-
-impl lifecycle::Guest for Watch {
-    fn start(_settings: Vec<(String, String)>) -> Result<lifecycle::Interest, Error> {
-        lock(&INHERITED).extend(session::buffers().iter().map(|info| info.id));
-        Ok(lifecycle::Interest {
-            follow: vec!["buffer:*".to_owned()],
-            history: false,
-        })
-    }
-
-    fn stop() {}
+/// How a file differs from its buffer.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Flag {
+    Newer,
+    Gone,
 }
 
-impl follower::Guest for Watch {
-    fn apply(batch: Vec<Entry>) -> Result<(), Error> {
-        for entry in batch {
-            match entry.event {
-                Event::File(changed) => take(changed.buffer, changed.exists)?,
-                // Text and file are one again.
-                Event::Saved(saved) => say(saved.buffer, "")?,
-                Event::Opened(opened) if opened.is_open => repeat(opened.buffer)?,
-                Event::Other(other) if other.kind == "file-restored" => {
-                    let buffer = entry
-                        .shard
-                        .strip_prefix("buffer/")
-                        .and_then(|id| id.parse().ok());
-                    buffer.map_or(Ok(()), |buffer| say(buffer, ""))?;
-                }
-                _ => {}
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Proposal {
+    Reload(BufferId),
+    Tags(BufferId),
+}
+
+#[derive(Default)]
+struct Watch {
+    flags: BTreeMap<BufferId, Flag>,
+    /// Buffers whose tags may still show a flag from an earlier instance.
+    inherited: BTreeSet<BufferId>,
+    undecided: BTreeMap<u64, Proposal>,
+}
+
+apex_sdk::export_tool!(Watch);
+
+impl Tool for Watch {
+    const FOLLOW: &[&str] = &["buffer:*"];
+
+    fn start(&mut self) -> Result {
+        self.inherited = session::buffers().iter().map(|info| info.id).collect();
+        Ok(())
+    }
+
+    fn event(&mut self, event: Event) -> Result {
+        match event {
+            Event::FileChanged(file) if file.exists => self.reload(file.buffer),
+            Event::FileChanged(file) => self.set_flag(file.buffer, Some(Flag::Gone)),
+            Event::FileRestored(buffer) => self.set_flag(buffer, None),
+            Event::Saved(saved) => self.set_flag(saved.buffer, None),
+            Event::Window(window) if window.is_open && self.flags.contains_key(&window.buffer) => {
+                self.update_tags(window.buffer)
             }
+            Event::Decided(id, outcome) => match (self.undecided.remove(&id), outcome) {
+                // A reload that failed for another reason is retried when apex repeats its report.
+                (Some(proposal), Err(error)) if error.kind() == ErrorKind::Retry => {
+                    self.retry(proposal)
+                }
+                _ => Ok(()),
+            },
+            _ => Ok(()),
+        }
+    }
+}
+
+impl Watch {
+    /// Reloads a buffer, or flags it if it has unsaved changes.
+    fn reload(&mut self, buffer: BufferId) -> Result {
+        // It may have been closed since.
+        let Ok(info) = session::buffer(buffer) else {
+            return Ok(());
+        };
+        self.set_flag(buffer, info.is_modified().then_some(Flag::Newer))?;
+        let reload = Proposal::Reload(buffer);
+        if info.is_modified() || self.undecided.values().any(|other| *other == reload) {
+            return Ok(());
+        }
+        let id = proposals::propose(&[Change::GetIfClean((buffer, info.version))])?;
+        self.undecided.insert(id, reload);
+        Ok(())
+    }
+
+    fn retry(&mut self, proposal: Proposal) -> Result {
+        match proposal {
+            Proposal::Reload(buffer) if self.flags.get(&buffer) == Some(&Flag::Gone) => Ok(()),
+            Proposal::Reload(buffer) => self.reload(buffer),
+            Proposal::Tags(buffer) => self.update_tags(buffer),
+        }
+    }
+
+    fn set_flag(&mut self, buffer: BufferId, flag: Option<Flag>) -> Result {
+        let previous = match flag {
+            Some(flag) => self.flags.insert(buffer, flag),
+            None => self.flags.remove(&buffer),
+        };
+        if self.inherited.remove(&buffer) || previous != flag {
+            self.update_tags(buffer)?;
         }
         Ok(())
     }
-}
 
-impl outcomes::Guest for Watch {
-    fn decided(id: u64, outcome: Result<Vec<outcomes::Landed>, Error>) {
-        let get = lock(&GETS).remove(&id);
-        let tagged = lock(&TAG_CHANGES).remove(&id);
-        let Err(error) = outcome else { return };
-        desk::log(INFO, &error.message);
-        // Other failed reloads are retried when the host repeats its report.
-        let retried = match (error.code, get, tagged) {
-            (RETRY, Some(buffer), _) if lock(&SAID).get(&buffer) != Some(&GONE) => {
-                take(buffer, true)
-            }
-            (RETRY, _, Some(buffer)) => {
-                let words = lock(&SAID).get(&buffer).copied();
-                repeat_as(buffer, words.unwrap_or_default())
-            }
-            _ => Ok(()),
+    /// Shows a buffer's flag in the tags of all its windows.
+    fn update_tags(&mut self, buffer: BufferId) -> Result {
+        let text = match self.flags.get(&buffer) {
+            Some(Flag::Newer) => "newer-on-disk Get Merge",
+            Some(Flag::Gone) => "gone-from-disk Put",
+            None => "",
         };
-        if let Err(error) = retried {
-            desk::log(INFO, &error.message);
+        let changes: Vec<_> = session::windows()
+            .iter()
+            .filter(|window| window.body == buffer)
+            .map(|window| Change::TagSegment((window.id, SEGMENT.into(), text.into())))
+            .collect();
+        if !changes.is_empty() {
+            let id = proposals::propose(&changes)?;
+            self.undecided.insert(id, Proposal::Tags(buffer));
         }
+        Ok(())
     }
-}
-
-/// A file has changed: it is read again, or the tag says so.
-fn take(buffer: u64, exists: bool) -> Result<(), Error> {
-    // It may have been closed since.
-    let Ok(info) = session::buffer(buffer) else {
-        return Ok(());
-    };
-    if !exists {
-        return say(info.id, GONE);
-    }
-    if info.marks & MODIFIED != 0 {
-        return say(info.id, NEWER);
-    }
-    say(info.id, "")?;
-    if lock(&GETS).values().any(|waiting| *waiting == info.id) {
-        return Ok(());
-    }
-    let get = Change::GetIfClean((info.id, info.version));
-    let id = proposals::propose(&[get])?;
-    lock(&GETS).insert(id, info.id);
-    Ok(())
-}
-
-/// Lets the tags of a buffer's windows say something, or nothing.
-fn say(buffer: u64, words: &'static str) -> Result<(), Error> {
-    let before = match words {
-        "" => lock(&SAID).remove(&buffer),
-        words => lock(&SAID).insert(buffer, words),
-    };
-    let is_inherited = lock(&INHERITED).remove(&buffer);
-    if !is_inherited && before.unwrap_or_default() == words {
-        return Ok(());
-    }
-    repeat_as(buffer, words)
-}
-
-/// Says in a new window of a buffer what the others say.
-fn repeat(buffer: u64) -> Result<(), Error> {
-    let said = lock(&SAID).get(&buffer).copied();
-    said.map_or(Ok(()), |words| repeat_as(buffer, words))
-}
-
-fn repeat_as(buffer: u64, words: &str) -> Result<(), Error> {
-    let windows = session::windows().into_iter();
-    let windows = windows.filter(|window| window.body == buffer);
-    let piece = |id| Change::TagSegment((id, PIECE.to_owned(), words.to_owned()));
-    let changes: Vec<Change> = windows.map(|window| piece(window.id)).collect();
-    if !changes.is_empty() {
-        let id = proposals::propose(&changes)?;
-        lock(&TAG_CHANGES).insert(id, buffer);
-    }
-    Ok(())
-}
-
-fn lock<T>(value: &'static Mutex<T>) -> MutexGuard<'static, T> {
-    value.lock().unwrap_or_else(PoisonError::into_inner)
 }
