@@ -10,6 +10,7 @@ pub use crate::replica::private;
 pub use crate::sam::{address, command, regexp};
 pub use crate::text::{charset, edit, name};
 
+pub(crate) mod authority;
 pub(crate) mod client;
 pub mod node;
 pub(crate) mod records;

@@ -1,224 +1,83 @@
-//! The daemon's side of one session, sans-io: who is attached, who leads, whom to ask.
+//! The daemon's side of one session. It does no I/O: it takes messages and the time, and returns
+//! [`Output`]s.
 //!
-//! It holds SERVER's node over the authority log. It fences and publishes appends, moves leases
-//! with deadlines, routes proposals to whoever leads, and leads itself when nobody else does.
-//! What needs files, processes or tools it hands to the host as an [`Output::Host`].
+//! [`Authority`] owns the definitive logs, and leads every shard that no client holds. Each other
+//! concern is a type with its own state, which the authority coordinates:
+//!
+//! | Module | Question |
+//! |---|---|
+//! | `attachments` | Who is attached, and who is connected? |
+//! | `leases` | Who may append to each shard, and who is waiting to? |
+//! | `proposals` | Where is each proposal, and why is it applied at most once? |
+//! | `mirrors` | Which clients have entries that the log rejected or lost? |
+//! | `durability` | Which messages must wait for the journal? |
+//! | `reservations` | Which ids and epochs are safe to use? |
+//! | `marks` | Do the replicas agree? |
 
-mod attaching;
+mod attachments;
+mod catch_up;
 mod commands;
+mod connections;
+mod durability;
 mod hosting;
-mod journaling;
-mod landing;
 mod leases;
 mod marks;
-mod private;
+mod mirrors;
+mod output;
 mod proposals;
 mod queries;
 mod recovery;
+mod replay;
 mod requests;
-mod shards;
+mod reservations;
 mod tool_leases;
 
-use alloc::boxed::Box;
-use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
-use alloc::string::String;
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::string::{String, ToString};
+use alloc::vec;
 use alloc::vec::Vec;
 
-use self::journaling::Journaling;
-use self::landing::Landing;
-use self::leases::Transfer;
-use self::proposals::{Key, Routed, Waiting};
-pub use self::recovery::RecoverError;
-pub(super) use self::recovery::replay_one;
-use super::node::decide::FollowUp;
-use super::node::marks::{Divergence, Pace};
+use self::attachments::{Attachments, Role};
+use self::durability::Durability;
+use self::leases::{LeaseChange, Leases};
+use self::marks::HashMarks;
+use self::mirrors::Mirrors;
+pub use self::output::{Asker, HostRequest, Output};
+use self::proposals::{Blocked, Decision, Part, Proposals, Route, Router};
+pub use self::replay::RecoverError;
+pub(super) use self::replay::replay_one;
+use self::reservations::Reservations;
 use super::node::{Node, NodeError};
 use crate::bytes::Bytes;
 use crate::canary::{self, Canary};
 use crate::ids::{
-    AttachmentId, BufferId, ConnectionId, Epoch, Incarnation, Millis, Place, ProcessId, ProposalId,
-    RequestId, SERVER, Secret, SecretHash, Seq, SessionId, Shard, TermId, Version,
+    AttachmentId, BufferId, ConnectionId, Epoch, Incarnation, Millis, Place, ProposalId, RequestId,
+    SERVER, Secret, Seq, SessionId, Shard,
 };
 use crate::limits;
 use crate::log::{LogError, SharedRecord};
-use crate::model::entry::{ApplyLimits, AttachmentKind, MetaOp, SaveCause};
+use crate::model::entry::{ApplyLimits, MetaOp, Op, Origin};
 use crate::model::mru::MruMap;
-use crate::model::proposal::{Outcome, Parts};
-use crate::model::state::snapshot::Snapshot;
-use crate::protocol::v2::{
-    AckMark, Answer, ClientMessage, ErrorCode, ErrorMessage, Pipe, Query, Run, ServerMessage,
-    SessionName, ShardHash, ToolOrder, Welcome,
-};
-use crate::text::Span;
+use crate::model::proposal::{Atomicity, Change, Outcome, Proposal, Refusal};
+use crate::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
+use crate::protocol::wire;
 
 /// Format of the logs that this version writes.
 pub const FORMAT: u32 = 1;
-// What `apply` obeys in a session of this format.
+// These limits are part of the format, because `apply` enforces them.
 const _: () = assert!(limits::NOTICE_COUNT_MAX == 256 && limits::EXEC_COUNT_MAX == 64);
 
-/// What a session begins with.
+/// The parameters of a new session.
 #[derive(Clone, Debug)]
 pub struct Genesis {
-    /// Its identity, fresh and random.
+    /// A new random id.
     pub session: SessionId,
-    /// This run of the authority, fresh and random.
+    /// A new random id for this run of the authority.
     pub incarnation: Incarnation,
-    /// Its label.
+    /// The session's name for users.
     pub label: String,
-    /// What `apply` obeys.
+    /// The limits that `apply` enforces.
     pub limits: ApplyLimits,
-}
-
-/// What the host is to do.
-#[derive(Clone, Debug)]
-pub enum Output {
-    /// Send a message to one connection.
-    Send(ConnectionId, ServerMessage),
-    /// Send entries to every following connection but one; those of Meta come first.
-    Publish {
-        /// The connection that has them already.
-        except: Option<ConnectionId>,
-        /// The entries.
-        records: Vec<SharedRecord>,
-    },
-    /// Send a welcome and behind it, if the peer follows, the pieces of a snapshot of this moment;
-    /// they are made as they are taken.
-    Welcome(ConnectionId, Welcome, Option<Snapshot>),
-    /// Do something outside the logs, and answer with [`Authority::reply`].
-    Host(Asker, HostRequest),
-    /// Send what SERVER computed to every following connection but one, as a
-    /// [`ServerMessage::HashMarks`] that may be forgotten like entries.
-    Marks {
-        /// The connection that has computed the same.
-        except: Option<ConnectionId>,
-        /// What was computed.
-        marks: Vec<ShardHash>,
-    },
-    /// A leader computed something else of its own entries: keep this. The leader, told what
-    /// SERVER computed, asks for a fresh snapshot and tells its user.
-    Diverged(Box<Divergence>),
-    /// A proposal of SERVER ended.
-    Decided(ProposalId, Outcome),
-    /// Close a connection.
-    Close(ConnectionId),
-}
-
-/// Who asked the host for something.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Asker {
-    /// The connection that waits for the answer; none when SERVER leads and asks itself.
-    pub connection: Option<ConnectionId>,
-    /// Whose wish it is.
-    pub attachment: AttachmentId,
-    /// The request to answer.
-    pub request: RequestId,
-}
-
-/// What only the host can do.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum HostRequest {
-    /// Write a buffer's text to a file, once the version is there.
-    Put {
-        /// Which buffer.
-        buffer: BufferId,
-        /// Which version.
-        version: Version,
-        /// The fence of whoever asked; checked again with [`Authority::may_put`].
-        epoch: Epoch,
-        /// Another file than the buffer's own.
-        path: Option<String>,
-        /// Write although the file changed.
-        is_forced: bool,
-        /// Why.
-        cause: SaveCause,
-    },
-    /// Read a buffer's file again and propose the change.
-    Get(BufferId),
-    /// Make a buffer of a file, or find it; reply [`Answer::Opened`].
-    Open {
-        /// Directory that a relative path starts from.
-        directory: String,
-        /// The path.
-        path: String,
-    },
-    /// Open a file and show it: SERVER leads and decides where.
-    OpenAndShow {
-        /// An absolute path.
-        path: String,
-        /// Where in it.
-        address: String,
-    },
-    /// Run a command.
-    Run(Run),
-    /// Run a command for an edit.
-    Pipe(Pipe),
-    /// Read a file: [`Answer::Text`]s, then [`Answer::Done`].
-    Read {
-        /// Directory that a relative path starts from.
-        directory: String,
-        /// The path.
-        path: String,
-    },
-    /// Write a part of a buffer's text to another file, once the version is there.
-    Write {
-        /// Which buffer.
-        buffer: BufferId,
-        /// Which version.
-        version: Version,
-        /// The fence of whoever asked; checked again with [`Authority::may_put`].
-        epoch: Epoch,
-        /// Which part.
-        at: Span,
-        /// The file.
-        path: String,
-    },
-    /// Kill a process.
-    Kill(ProcessId),
-    /// Run a command in a terminal of so many columns and rows; reply [`Answer::Opened`].
-    TermNew(Run, (u16, u16)),
-    /// Type into a terminal.
-    TermInput(TermId, Bytes),
-    /// Give a terminal so many columns and rows.
-    TermResize(TermId, (u16, u16)),
-    /// Order something of tools.
-    Tool(ToolOrder),
-    /// Answer what the host knows: tools, their logs, status.
-    Query(Query),
-    /// Make, rename or end a session, or list them: a message for the registry.
-    Registry(ClientMessage),
-}
-
-/// A connection of an attachment.
-#[derive(Clone, Copy, Debug)]
-struct Peer {
-    attachment: AttachmentId,
-    /// What it shows to resume.
-    secret: Secret,
-    is_follower: bool,
-}
-
-/// An attachment, connected or in its grace.
-#[derive(Clone, Copy, Debug)]
-struct Party {
-    kind: AttachmentKind,
-    is_follower: bool,
-    is_watcher: bool,
-    secret_hash: SecretHash,
-    connection: Option<ConnectionId>,
-    grace_end: Option<Millis>,
-    /// How long it may lead a buffer, in milliseconds, if it is a tool that may.
-    lease_ms: Option<u64>,
-    /// The first counter that its process may use for ids.
-    counter_floor: u64,
-    /// The last item that says so.
-    kept_at: Place,
-}
-
-impl Party {
-    /// Returns whether its user may lead the session.
-    fn may_be_chief(&self) -> bool {
-        self.kind == AttachmentKind::Ui && !self.is_watcher
-    }
 }
 
 /// The daemon's side of one session.
@@ -226,42 +85,26 @@ impl Party {
 pub struct Authority {
     node: Node,
     genesis: Genesis,
-    peers: BTreeMap<ConnectionId, Peer>,
-    parties: BTreeMap<AttachmentId, Party>,
-    /// The UI that leads what can be leased.
-    chief: Option<AttachmentId>,
-    transfers: BTreeMap<Shard, Transfer>,
-    /// What tools lead, and until when.
-    tool_leases: BTreeMap<Shard, Millis>,
-    /// Shards into which the host loads files: SERVER keeps them meanwhile.
-    loading: BTreeSet<Shard>,
-    routed: BTreeMap<(Key, AttachmentId), Routed>,
-    waiting: VecDeque<Waiting>,
-    /// Proposals whose parts are decided on apart.
-    gathered: BTreeMap<Key, Parts>,
-    /// What each leader was asked about on its connection and has not answered.
-    unanswered: BTreeMap<AttachmentId, BTreeSet<Key>>,
-    landing: Landing,
-    /// Settings that go with the tool that made them: whose each is, and its value.
-    owned_settings: BTreeMap<String, (AttachmentId, String)>,
+    /// The earlier runs whose logs this one continues, oldest first.
+    former_runs: Vec<Incarnation>,
+    attachments: Attachments,
+    leases: Leases,
+    proposals: Proposals,
+    mirrors: Mirrors,
+    durability: Durability,
+    reservations: Reservations,
+    hash_marks: HashMarks,
+    /// The last entry of each shard that has gone to the journal and the followers.
     published: MruMap<Shard, Seq>,
+    /// How many entries and bytes of each shard stay in memory, for clients that resume.
+    retention: (usize, usize),
     /// Hash queries under way: who is asked, for whom.
     hash_queries: BTreeMap<RequestId, (AttachmentId, ConnectionId, RequestId)>,
     last_request: RequestId,
-    pace: Pace,
-    /// When the session has been quiet for long enough to mark what changed.
-    quiet_at: Option<Millis>,
-    /// Shards of which a divergence was told.
-    diverged: BTreeSet<Shard>,
-    journaling: Journaling,
-    /// Most entries of a shard that are in memory, and most bytes of them.
-    kept: (usize, usize),
-    /// Earlier runs whose log this one goes on with, oldest first.
-    former_runs: Vec<Incarnation>,
 }
 
 impl Authority {
-    /// Returns the authority of a new session: genesis, identity and label are in its log.
+    /// Returns the authority of a new session.
     ///
     /// # Panics
     /// Never: the first entries of an empty log apply.
@@ -287,48 +130,39 @@ impl Authority {
         Self {
             node,
             genesis,
-            peers: BTreeMap::new(),
-            parties: BTreeMap::new(),
-            chief: None,
-            transfers: BTreeMap::new(),
-            tool_leases: BTreeMap::new(),
-            loading: BTreeSet::new(),
-            routed: BTreeMap::new(),
-            waiting: VecDeque::new(),
-            gathered: BTreeMap::new(),
-            unanswered: BTreeMap::new(),
-            landing: Landing::new(),
-            owned_settings: BTreeMap::new(),
+            former_runs: Vec::new(),
+            attachments: Attachments::default(),
+            leases: Leases::default(),
+            proposals: Proposals::default(),
+            mirrors: Mirrors::default(),
+            durability: Durability::after(Place::default()),
+            reservations: Reservations::new(),
+            hash_marks: HashMarks::default(),
             published: MruMap::new(),
+            retention: (limits::KEPT_COUNT_MAX, limits::KEPT_LEN_MAX),
             hash_queries: BTreeMap::new(),
             last_request: RequestId::new(0),
-            pace: Pace::new(),
-            quiet_at: None,
-            diverged: BTreeSet::new(),
-            journaling: Journaling::off(),
-            kept: (limits::KEPT_COUNT_MAX, limits::KEPT_LEN_MAX),
-            former_runs: Vec::new(),
         }
     }
 
-    /// Returns SERVER's node.
+    /// Returns the daemon's node.
     #[must_use]
     pub const fn node(&self) -> &Node {
         &self.node
     }
 
-    /// Returns SERVER's node, to append where SERVER leads; then call [`Self::settle`].
+    /// Returns the daemon's node, to append where it leads. Call [`Self::settle`] afterwards.
     pub const fn node_mut(&mut self) -> &mut Node {
         &mut self.node
     }
 
-    /// Keeps at most so many entries of a shard in memory, of so many bytes, instead of
-    /// [`limits::KEPT_COUNT_MAX`] and [`limits::KEPT_LEN_MAX`]. A shard's newest one always stays.
-    pub const fn keep_entries(&mut self, count: usize, len: usize) {
-        self.kept = (count, len);
+    /// Limits each shard's entries in memory to `count` entries and `len` bytes, instead of
+    /// [`limits::KEPT_COUNT_MAX`] and [`limits::KEPT_LEN_MAX`]. The newest entry always stays.
+    pub const fn set_retention(&mut self, count: usize, len: usize) {
+        self.retention = (count, len);
     }
 
-    /// Returns the session's identity.
+    /// Returns the session's id.
     #[must_use]
     pub const fn session(&self) -> SessionId {
         self.genesis.session
@@ -337,32 +171,36 @@ impl Authority {
     /// Returns the attachment of a connection.
     #[must_use]
     pub fn attachment_of(&self, connection: ConnectionId) -> Option<AttachmentId> {
-        self.peers.get(&connection).map(|peer| peer.attachment)
+        self.attachments.id_of(connection)
     }
 
-    /// Returns the connections that follow the session.
+    /// Returns the connections that receive entries.
     pub fn followers(&self) -> impl Iterator<Item = ConnectionId> + '_ {
-        self.peers
-            .iter()
-            .filter(|(_, peer)| peer.is_follower)
-            .map(|(connection, _)| *connection)
+        self.attachments.followers()
     }
 
-    /// Returns the UI that leads what can be leased.
+    /// Returns the UI that leads the session, or that is taking it over.
     #[must_use]
-    pub const fn chief(&self) -> Option<AttachmentId> {
-        self.chief
+    pub const fn leading_ui(&self) -> Option<AttachmentId> {
+        self.leases.leading_ui()
     }
 
-    /// Returns whether an attachment is one of a watching, read-only UI.
+    /// Returns whether an attachment is a read-only UI.
     #[must_use]
     pub fn is_watcher(&self, attachment: AttachmentId) -> bool {
-        self.parties
-            .get(&attachment)
-            .is_some_and(|party| party.is_watcher)
+        self.attachments.role(attachment) == Some(Role::Watcher)
     }
 
-    /// Takes a message of a connection. `secret` is fresh and random; a hello uses it.
+    /// Returns whether an attachment is a tool or a script.
+    #[must_use]
+    pub fn is_tool(&self, id: AttachmentId) -> bool {
+        matches!(self.attachments.role(id), Some(Role::Tool { .. }))
+    }
+}
+
+/// Messages and time.
+impl Authority {
+    /// Handles a message. `secret` is a new random value, which a `Hello` uses.
     pub fn receive(
         &mut self,
         now: Millis,
@@ -370,18 +208,13 @@ impl Authority {
         message: ClientMessage,
         out: &mut Vec<Output>,
     ) {
-        match (message, self.peers.get(&connection).copied()) {
+        match (message, self.attachment_of(connection)) {
             (ClientMessage::Hello(hello), None) => {
-                self.node.salt.mix(secret);
-                self.attach(now, (connection, secret), &hello, out);
+                self.hello(now, (connection, secret), &hello, out);
             }
             (ClientMessage::Hello(_), Some(_)) => {
-                refuse(
-                    connection,
-                    ErrorCode::Protocol,
-                    "Hello was already sent on this connection",
-                    out,
-                );
+                let message = "Hello was already sent on this connection";
+                refuse(connection, ErrorCode::Protocol, message, out);
             }
             (ClientMessage::Query { request, query, .. }, _) => {
                 self.query(connection, request, query, out);
@@ -389,13 +222,11 @@ impl Authority {
             (ClientMessage::Ping(n), _) => {
                 out.push(Output::Send(connection, ServerMessage::Pong(n)));
             }
-            (message, Some(peer)) => self.receive_from(now, (connection, peer), message, out),
-            (_, None) => refuse(
-                connection,
-                ErrorCode::Protocol,
-                "the first message must be Hello",
-                out,
-            ),
+            (message, Some(from)) => self.receive_from(now, (connection, from), message, out),
+            (_, None) => {
+                let message = "the first message must be Hello";
+                refuse(connection, ErrorCode::Protocol, message, out);
+            }
         }
         self.settle(now, out);
     }
@@ -403,57 +234,68 @@ impl Authority {
     fn receive_from(
         &mut self,
         now: Millis,
-        (connection, peer): (ConnectionId, Peer),
+        sender @ (connection, from): (ConnectionId, AttachmentId),
         message: ClientMessage,
         out: &mut Vec<Output>,
     ) {
-        let from = peer.attachment;
+        let reject = |shards| move |error| Output::error(connection, error, shards);
         match message {
-            ClientMessage::Append(appends) => self.append(now, connection, &appends, out),
-            ClientMessage::Propose(proposal) => self.propose(now, from, proposal, out),
+            ClientMessage::Append(appends) => self.append(now, sender, &appends, out),
+            ClientMessage::Propose(proposal) => self.receive_proposal(now, from, proposal, out),
             ClientMessage::Decided {
                 author,
                 id,
                 outcome,
             } => {
-                self.decided(now, from, (author, id, outcome), out);
+                self.receive_decision(now, from, Origin { author, id }, outcome, out);
             }
-            ClientMessage::CreateShard(shard) => self.create_shard(now, connection, shard, out),
-            ClientMessage::DeleteShard(shard) => self.delete_shard(connection, shard, out),
+            ClientMessage::CreateShard(shard) => {
+                let result =
+                    self.change_leases(now, |leases| leases.create_shard(now, from, shard));
+                out.extend(result.err().map(reject(vec![shard])));
+            }
+            ClientMessage::DeleteShard(shard) => {
+                let has_forked = self.mirrors.has_forked(from);
+                let result = self.lease_change().delete_shard(from, shard, has_forked);
+                out.extend(result.err().map(reject(vec![shard])));
+            }
             ClientMessage::LeaseRequest { shards, steal } => {
-                self.request_leases(now, connection, (shards, steal), out);
+                let result = self.request_leases(now, from, &shards, steal);
+                out.extend(result.err().map(reject(shards)));
             }
-            ClientMessage::LeaseRelease { shard, seq } => self.release(now, from, shard, seq),
-            ClientMessage::HashMark { request, hashes } => {
-                self.hash_mark(from, request, hashes, out);
+            ClientMessage::LeaseRelease { shard, seq } => {
+                self.change_leases(now, |leases| leases.release(now, from, shard, seq));
             }
             ClientMessage::Resync => {
-                self.landing.begin(from);
+                self.mirrors.begin_resync(from);
                 out.push(Output::Send(connection, ServerMessage::Anew));
-                self.welcome(connection, from, out);
+                self.welcome(connection, out);
             }
+            ClientMessage::Ack(_) => self.mirrors.end_resync(from),
             ClientMessage::Detach => {
                 self.detach(now, from);
                 out.push(Output::Close(connection));
             }
+            ClientMessage::HashMarks(marks) => {
+                self.hash_marks.check(&mut self.node, sender, marks, out);
+            }
+            ClientMessage::HashMark { request, hashes } => {
+                self.hash_mark(from, request, hashes, out);
+            }
             ClientMessage::MetaRequest { request, op } => {
                 let answer = self.meta_request(from, op);
-                self.publish(out);
-                let mut said = Vec::new();
-                self.reply(connection, request, answer, &mut said);
-                self.promise(said, out);
+                let asker = Asker {
+                    connection: Some(connection),
+                    attachment: from,
+                    request,
+                };
+                self.reply_when_durable(asker, answer, out);
             }
-            ClientMessage::Ack(_) => {
-                // Also behind a snapshot that it did not ask for.
-                self.landing.begin(from);
-                self.landing.go_on(from);
-            }
-            ClientMessage::HashMarks(marks) => self.take_marks(connection, marks, out),
             other => self.host_request(connection, from, other, out),
         }
     }
 
-    /// Answers a request.
+    /// Answers a request, unless its id is 0, which asks for no answer.
     pub fn reply(
         &self,
         connection: ConnectionId,
@@ -469,232 +311,389 @@ impl Authority {
         }
     }
 
-    fn append(
-        &mut self,
-        now: Millis,
-        connection: ConnectionId,
-        appends: &[(Shard, Vec<Bytes>)],
-        out: &mut Vec<Output>,
-    ) {
-        let Some(from) = self.attachment_of(connection) else {
-            return;
-        };
-        self.settle(now, out);
-        if canary::is_on(Canary::AckedEarly) {
-            out.push(acked_early(connection, appends));
-        }
-        match self.take(from, appends) {
-            Ok(records) => {
-                for record in &records {
-                    self.published.insert(record.shard, record.entry.seq);
-                    self.pace.note(record.shard, record.bytes.len());
-                }
-                self.wait_for_quiet(now);
-                self.send_out(Some(connection), records, out);
-                let marks = appends
-                    .iter()
-                    .filter_map(|(shard, _)| self.ack(*shard))
-                    .collect();
-                self.acknowledge((connection, from), marks, out);
-            }
-            Err(error) => {
-                let shards = appends.iter().map(|(shard, _)| *shard).collect();
-                let error = ErrorMessage::new(code_of(&error), alloc::format!("{error}"));
-                out.push(Output::Send(
-                    connection,
-                    ServerMessage::Error { error, shards },
-                ));
-            }
-        }
-    }
-
-    fn ack(&self, shard: Shard) -> Option<AckMark> {
-        let received = self.node.log().mark(shard)?.seq;
-        Some(AckMark {
-            shard,
-            received,
-            written: Seq::default(),
-            synced: Seq::default(),
-        })
-    }
-
-    /// Publishes what SERVER appended since the last call, Meta first, then routes the proposals
-    /// that wait: who leads by now must know that before it hears of them.
+    /// Publishes the daemon's new entries and then routes the queued proposals, so that a new
+    /// leader learns of its leases before it is asked to decide anything.
     pub fn settle(&mut self, now: Millis, out: &mut Vec<Output>) {
         self.publish(out);
-        if !self.waiting.is_empty() {
-            self.route_waiting(now, out);
+        let queue = self.proposals.take_queue(now);
+        if !queue.is_empty() {
+            self.route(now, queue, out);
             self.publish(out);
         }
-        if self.quiet_at.is_none() {
-            self.wait_for_quiet(now);
+        if self.hash_marks.next_deadline().is_none() {
+            self.restart_idle_timer(now);
         }
     }
 
-    fn publish(&mut self, out: &mut Vec<Output>) {
-        // A refusal means that another party leads the tag and refreshes it.
-        let _ = self.node.refresh_tags().is_ok();
-        // Only while SERVER leads the layout, so a refusal cannot be.
-        let _ = self.node.mend_layout().is_ok();
-        let shards = core::mem::take(&mut self.node.unshipped);
-        let mut records = Vec::new();
-        for shard in shards {
-            if canary::is_on(Canary::CompactedPastReader) && shard == Shard::Layout {
-                self.node.log.compact(shard, Seq::new(u64::MAX));
-            }
-            let published = self.published.get(&shard).copied().unwrap_or_default();
-            records.extend(self.node.log().after(shard, published).cloned());
-            if let Some(mark) = self.node.log().mark(shard) {
-                self.published.insert(shard, mark.seq);
-            }
-        }
-        if canary::is_on(Canary::MetaLast) {
-            records.sort_by_key(|record| core::cmp::Reverse(record.shard));
-        }
-        for record in &records {
-            self.pace.note(record.shard, record.bytes.len());
-        }
-        self.send_out(None, records, out);
-        self.reserve();
-    }
-
-    /// Hands records to the journal and to the followers: neither waits for the other.
-    fn send_out(
-        &mut self,
-        except: Option<ConnectionId>,
-        records: Vec<SharedRecord>,
-        out: &mut Vec<Output>,
-    ) {
-        if !records.is_empty() {
-            for record in &records {
-                if let Some(origin) = record.entry.origin {
-                    self.landing.land((origin.author, origin.id), record.shard);
-                }
-            }
-            self.journaling.put_entries(&records);
-            // Whoever is here has them now, and the journal: they are kept for those who come back.
-            for record in &records {
-                self.node.log.bound(record.shard, self.kept);
-            }
-            out.push(Output::Publish { except, records });
-        }
-    }
-
-    /// Acts on deadlines that have passed.
+    /// Acts on the deadlines that have passed.
     pub fn tick(&mut self, now: Millis, out: &mut Vec<Output>) {
-        self.end_leases(now);
-        let ended: Vec<AttachmentId> = self
-            .parties
-            .iter()
-            .filter(|(_, party)| party.grace_end.is_some_and(|end| end <= now))
-            .map(|(id, _)| *id)
-            .collect();
-        for id in ended {
+        self.change_leases(now, |leases| leases.expire(now));
+        for id in self.attachments.expired(now) {
             self.detach(now, id);
         }
-        self.end_proposals(now, out);
+        for (part, outcome) in self.proposals.expire(now, &self.node) {
+            self.finish(&part, outcome, out);
+        }
         self.settle(now, out);
-        self.mark_quiet(now, out);
+        self.hash_marks.tick(now, &mut self.node, out);
     }
 
     /// Returns when [`Self::tick`] is needed next.
     #[must_use]
     pub fn next_deadline(&self) -> Option<Millis> {
-        let transfers = self.transfers.values().map(|transfer| transfer.deadline);
-        let graces = self.parties.values().filter_map(|party| party.grace_end);
-        let routed = self.routed.values().map(|routed| routed.deadline);
-        let ends = |waiting: &Waiting| [waiting.deadline, waiting.again_at];
-        let waiting = self.waiting.iter().flat_map(ends).flatten();
-        let tools = self.tool_leases.values().copied();
-        let leases = transfers.chain(tools);
-        let ends = leases.chain(graces).chain(routed).chain(waiting);
-        ends.chain(self.quiet_at).min()
+        let deadlines = [
+            self.leases.next_deadline(),
+            self.attachments.next_deadline(),
+            self.proposals.next_deadline(),
+            self.hash_marks.next_deadline(),
+        ];
+        deadlines.into_iter().flatten().min()
     }
 
-    /// Checks that an attachment may write a buffer's file: it leads it, under this fence.
+    fn restart_idle_timer(&mut self, now: Millis) {
+        let has_followers = self.followers().next().is_some();
+        self.hash_marks.restart_idle_timer(now, has_followers);
+    }
+
+    #[cfg(test)]
+    pub(super) fn mark_some(&mut self, out: &mut Vec<Output>) {
+        self.hash_marks.mark_some(&mut self.node, out);
+    }
+}
+
+/// Entries.
+impl Authority {
+    /// Accepts a leader's entries, or rejects them all.
+    fn append(
+        &mut self,
+        now: Millis,
+        sender @ (connection, from): (ConnectionId, AttachmentId),
+        appends: &[(Shard, Vec<Bytes>)],
+        out: &mut Vec<Output>,
+    ) {
+        self.settle(now, out);
+        if canary::is_on(Canary::AckedEarly) {
+            out.push(Output::Send(connection, acknowledge_unchecked(appends)));
+        }
+        let may_apply = |origin, shard| self.proposals.may_apply(from, origin, shard);
+        let shards = appends.iter().map(|(shard, _)| *shard);
+        let records = match self.node.accept_of(from, appends, may_apply) {
+            Ok(records) => records,
+            Err(error) => {
+                self.mirrors.note_rejected(from, appends);
+                let error = ErrorMessage::new(code_of(&error), error.to_string());
+                return out.push(Output::error(connection, error, shards.collect()));
+            }
+        };
+        self.mirrors.note_accepted(from, appends);
+        self.distribute(Some(connection), records, out);
+        self.restart_idle_timer(now);
+        let heads = shards.filter_map(|shard| Some((shard, self.node.log().mark(shard)?.seq)));
+        let is_written = self.durability.acknowledge(sender, heads.collect(), out);
+        if is_written {
+            self.note_journal_progress(self.durability.progress(), out);
+        }
+    }
+
+    /// Appends to the metalog for a client.
+    fn meta_request(&mut self, from: AttachmentId, mut op: MetaOp) -> Result<Answer, ErrorMessage> {
+        let is_tool = self.is_tool(from);
+        requests::admit(&mut self.node, from, is_tool, &mut op)?;
+        if let Err(error) = self.node.append_meta(op.clone()) {
+            return Err(ErrorMessage::new(ErrorCode::BadOp, error.to_string()));
+        }
+        if let MetaOp::Setting { key, value } = op {
+            // A tool's settings leave with it, but those of a UI or a script are the user's. The
+            // entry names no owner, so the attachment has to remember them.
+            let is_owned = is_tool && !self.node.is_command(from);
+            let owner = value.filter(|_| is_owned).map(|value| (from, value));
+            for changed in self.attachments.set_owner(key, owner) {
+                self.journal_attachment(changed);
+            }
+        }
+        Ok(Answer::Done)
+    }
+
+    /// Distributes the entries that the daemon has appended since the last call, Meta first.
+    fn publish(&mut self, out: &mut Vec<Output>) {
+        // A tag that the daemon cannot refresh is led, and refreshed, by a client.
+        let _ = self.node.refresh_tags().is_ok();
+        // This appends only while the daemon leads the layout, so it cannot fail.
+        let _ = self.node.mend_layout().is_ok();
+        let mut records = Vec::new();
+        for shard in core::mem::take(&mut self.node.unshipped) {
+            if canary::is_on(Canary::CompactedPastReader) && shard == Shard::Layout {
+                self.node.log.compact(shard, Seq::new(u64::MAX));
+            }
+            let published = self.published.get(&shard).copied().unwrap_or_default();
+            records.extend(self.node.log().after(shard, published).cloned());
+        }
+        if canary::is_on(Canary::MetaLast) {
+            records.sort_by_key(|record| core::cmp::Reverse(record.shard));
+        }
+        self.distribute(None, records, out);
+        self.reservations.renew(&self.node, &mut self.durability);
+    }
+
+    /// Passes new entries to the journal and to the followers; neither waits for the other. Every
+    /// entry of the log comes through here once.
+    fn distribute(
+        &mut self,
+        except: Option<ConnectionId>,
+        records: Vec<SharedRecord>,
+        out: &mut Vec<Output>,
+    ) {
+        if records.is_empty() {
+            return;
+        }
+        self.durability.push_entries(&records);
+        for record in &records {
+            self.proposals.note_entry(&self.node, record);
+            self.published.insert(record.shard, record.entry.seq);
+            self.hash_marks.pace.note(record.shard, record.bytes.len());
+            self.node.log.bound(record.shard, self.retention);
+            if let Op::Meta(MetaOp::ShardDel(shard)) = &record.entry.op {
+                self.published.remove(shard);
+                self.hash_marks.pace.clear(*shard);
+            }
+        }
+        out.push(Output::Publish { except, records });
+    }
+}
+
+/// Proposals.
+impl Authority {
+    /// Proposes changes in the daemon's name. They wait for a disconnected leader indefinitely.
+    pub fn propose_as_server(
+        &mut self,
+        now: Millis,
+        changes: Vec<Change>,
+        out: &mut Vec<Output>,
+    ) -> ProposalId {
+        let id = self.node.new_proposal();
+        let proposal = Proposal {
+            author: SERVER,
+            id,
+            atomicity: Atomicity::All,
+            changes,
+        };
+        self.proposals.enqueue(now, proposal);
+        self.settle(now, out);
+        id
+    }
+
+    fn receive_proposal(
+        &mut self,
+        now: Millis,
+        author: AttachmentId,
+        mut proposal: Proposal,
+        out: &mut Vec<Output>,
+    ) {
+        let (id, is_watcher) = (proposal.id, self.is_watcher(author));
+        self.mirrors
+            .clear_forked_bases(author, &mut proposal.changes);
+        if let Some(outcome) = self.proposals.submit(now, author, is_watcher, proposal) {
+            self.send_outcome(Origin { author, id }, outcome, out);
+        }
+    }
+
+    fn route(&mut self, now: Millis, queue: Vec<Part>, out: &mut Vec<Output>) {
+        let mut blocked = Blocked::default();
+        for part in queue {
+            let router = Router {
+                node: &self.node,
+                attachments: &self.attachments,
+                leases: &self.leases,
+                mirrors: &self.mirrors,
+                history: &self.proposals.history,
+                blocked: &blocked,
+            };
+            for (route, part) in router.route(part) {
+                match route {
+                    Route::Leader(leader, connection) => {
+                        let message = ServerMessage::Propose(part.proposal().clone());
+                        out.push(Output::Send(connection, message));
+                        self.mirrors.note_sent(leader, part.origin());
+                        self.proposals.assign(now, &self.node, part, leader);
+                    }
+                    Route::Server => self.decide(&part, out),
+                    Route::Wait => {
+                        blocked.add(&self.node, &part);
+                        self.proposals.keep_queued(part);
+                    }
+                    Route::Missing(shard) => {
+                        self.finish(&part, Err(Refusal::NotFound(shard.to_string())), out);
+                    }
+                    Route::SplitLeadership => {
+                        self.finish(&part, Err(Refusal::SplitLeadership), out)
+                    }
+                    Route::Applied => self.finish(&part, Ok(part.items_from_log(&self.node)), out),
+                }
+            }
+        }
+    }
+
+    /// Decides a part whose shards the daemon leads.
+    fn decide(&mut self, part: &Part, out: &mut Vec<Output>) {
+        let (outcome, follow_ups) = self.node.decide(part.proposal());
+        // The author must have the entries by the time that it gets the outcome.
+        self.publish(out);
+        self.finish(part, outcome, out);
+        let to_output = |follow_up| Output::follow_up(&self.node, follow_up);
+        out.extend(follow_ups.into_iter().filter_map(to_output));
+    }
+
+    fn receive_decision(
+        &mut self,
+        now: Millis,
+        leader: AttachmentId,
+        origin: Origin,
+        outcome: Outcome,
+        out: &mut Vec<Output>,
+    ) {
+        self.mirrors.note_decided(leader, origin);
+        let decision = Decision {
+            leader,
+            origin,
+            outcome,
+            were_entries_rejected: self.mirrors.was_rejected(leader, origin),
+        };
+        let decided = self.proposals.note_decision(now, &self.node, decision);
+        self.settle(now, out);
+        if let Some((part, outcome)) = decided
+            && !canary::is_on(Canary::AnswerForgotten)
+        {
+            self.finish(&part, outcome, out);
+        }
+    }
+
+    fn finish(&mut self, part: &Part, outcome: Outcome, out: &mut Vec<Output>) {
+        if let Some(outcome) = self.proposals.finish(&self.node, part, outcome) {
+            self.send_outcome(part.origin(), outcome, out);
+        }
+    }
+
+    /// Sends an outcome once the journal is synced. A disconnected author gets it when it resends.
+    fn send_outcome(&mut self, origin: Origin, outcome: Outcome, out: &mut Vec<Output>) {
+        let Origin { author, id } = origin;
+        let output = match self.attachments.connection_of(author) {
+            Some(to) => Output::Send(to, ServerMessage::ProposeResult { id, outcome }),
+            None if author == SERVER => Output::Decided(id, outcome),
+            None => return,
+        };
+        self.durability.send_when_synced([output], out);
+    }
+}
+
+/// Leases.
+impl Authority {
+    /// Keeps the lease of a shard that the daemon has created, while it loads a file into it.
+    pub fn begin_load(&mut self, shard: Shard) {
+        self.leases.begin_load(shard);
+    }
+
+    /// Grants a loaded shard to the leading UI, if there is one.
+    pub fn end_load(&mut self, shard: Shard) {
+        self.leases.end_load(shard);
+        self.grant_to_leading_ui(shard);
+    }
+
+    /// Grants a shard that the daemon has created to the leading UI, if there is one.
+    pub fn grant_to_leading_ui(&mut self, shard: Shard) {
+        self.lease_change().grant_to_leading_ui(shard);
+    }
+
+    /// Checks that an attachment may write a buffer's file: it holds the lease, in this epoch.
     ///
     /// # Errors
-    /// The fence is stale, or another party leads.
+    /// The buffer is closed, or its lease has moved.
     pub fn may_put(
         &self,
-        asker: AttachmentId,
+        writer: AttachmentId,
         buffer: BufferId,
         epoch: Epoch,
     ) -> Result<(), ErrorMessage> {
         let Some(lease) = self.node.log().lease(Shard::Buffer(buffer)) else {
-            let words = alloc::format!("no buffer {buffer}");
-            return Err(ErrorMessage::new(ErrorCode::NotFound, words));
+            let message = alloc::format!("no buffer {buffer}");
+            return Err(ErrorMessage::new(ErrorCode::NotFound, message));
         };
-        let is_current = lease.holder == asker && lease.epoch == epoch;
-        if is_current || canary::is_on(Canary::PutUnfenced) {
+        if (lease.holder, lease.epoch) == (writer, epoch) || canary::is_on(Canary::PutUnfenced) {
             return Ok(());
         }
-        let words = alloc::format!(
+        let message = alloc::format!(
             "not written: client {} now leads the buffer (epoch {}, but the Put has epoch {epoch})",
             lease.holder,
             lease.epoch
         );
-        Err(ErrorMessage::new(ErrorCode::Fenced, words))
+        Err(ErrorMessage::new(ErrorCode::Fenced, message))
     }
 
-    /// Returns what SERVER's own follow-ups ask of the host.
-    fn host_follow_up(&self, after: FollowUp) -> Option<Output> {
-        let request = match after {
-            FollowUp::Put {
-                buffer,
-                version,
-                cause,
-            } => {
-                let epoch = self.node.log().lease(Shard::Buffer(buffer))?.epoch;
-                let (path, is_forced) = (None, false);
-                HostRequest::Put {
-                    buffer,
-                    version,
-                    epoch,
-                    path,
-                    is_forced,
-                    cause,
-                }
-            }
-            FollowUp::Get(buffer) => HostRequest::Get(buffer),
-            FollowUp::Open { path, address } => HostRequest::OpenAndShow { path, address },
-            // A look is the user's; with no UI there is nobody to show it to.
-            FollowUp::Look { .. } => return None,
-        };
-        let asker = Asker {
-            connection: None,
-            attachment: SERVER,
-            request: RequestId::new(0),
-        };
-        Some(Output::Host(asker, request))
+    /// Handles a request for leases. A UI that lists no shards takes over the session.
+    fn request_leases(
+        &mut self,
+        now: Millis,
+        from: AttachmentId,
+        shards: &[Shard],
+        is_steal: bool,
+    ) -> Result<(), ErrorMessage> {
+        if self.is_tool(from) {
+            return self.change_leases(now, |leases| leases.request_for_tool(now, from, shards));
+        }
+        if let Some(watcher) = self.attachments.get_mut(from)
+            && watcher.role == Role::Watcher
+        {
+            watcher.role = Role::Ui;
+            self.journal_attachment(from);
+        }
+        self.change_leases(now, |leases| match shards {
+            [] => leases.take_over(now, from, is_steal),
+            _ => leases.request_for_ui(now, from, shards, is_steal),
+        });
+        Ok(())
+    }
+
+    /// Changes leases, then withdraws each proposal whose leader has lost one of its shards.
+    fn change_leases<T>(&mut self, now: Millis, f: impl FnOnce(&mut LeaseChange<'_>) -> T) -> T {
+        let mut change = self.lease_change();
+        let result = f(&mut change);
+        for leader in change.displaced {
+            let has_lost = |part: &Part| !part.is_led_by(&self.node, leader);
+            self.proposals.withdraw(now, leader, has_lost);
+        }
+        result
+    }
+
+    /// Starts a change that takes no lease from a client. Otherwise use [`Self::change_leases`].
+    fn lease_change(&mut self) -> LeaseChange<'_> {
+        LeaseChange {
+            leases: &mut self.leases,
+            node: &mut self.node,
+            attachments: &self.attachments,
+            reservations: &mut self.reservations,
+            displaced: BTreeSet::new(),
+        }
+    }
+
+    #[cfg(test)]
+    pub(super) fn grant(&mut self, shard: Shard, to: AttachmentId) {
+        self.lease_change().grant(shard, to);
     }
 }
 
-/// Returns the acknowledgement of entries that nobody has looked at.
-fn acked_early(connection: ConnectionId, appends: &[(Shard, Vec<Bytes>)]) -> Output {
+/// Acknowledges entries without looking at the log, for [`Canary::AckedEarly`].
+fn acknowledge_unchecked(appends: &[(Shard, Vec<Bytes>)]) -> ServerMessage {
     let mark = |(shard, entries): &(Shard, Vec<Bytes>)| {
-        let last = crate::protocol::wire::decode_entry(entries.last()?).ok()?;
-        Some(AckMark {
-            shard: *shard,
-            received: last.seq,
-            written: Seq::default(),
-            synced: Seq::default(),
-        })
+        let last = wire::decode_entry(entries.last()?).ok()?;
+        Some(durability::ack((*shard, last.seq), false, false))
     };
-    let marks = appends.iter().filter_map(mark).collect();
-    Output::Send(connection, ServerMessage::Acked(marks))
+    ServerMessage::Acked(appends.iter().filter_map(mark).collect())
 }
 
-fn refuse(connection: ConnectionId, code: ErrorCode, words: &str, out: &mut Vec<Output>) {
-    let error = ErrorMessage::new(code, words);
-    let shards = Vec::new();
-    out.push(Output::Send(
-        connection,
-        ServerMessage::Error { error, shards },
-    ));
+fn refuse(connection: ConnectionId, code: ErrorCode, message: &str, out: &mut Vec<Output>) {
+    let error = ErrorMessage::new(code, message);
+    out.push(Output::error(connection, error, Vec::new()));
 }
 
-/// Returns what a program is told of a node's error.
 const fn code_of(error: &NodeError) -> ErrorCode {
     match error {
         NodeError::Bytes => ErrorCode::Protocol,
@@ -709,22 +708,6 @@ const fn code_of(error: &NodeError) -> ErrorCode {
     }
 }
 
-/// Returns the largest char boundary of a text at or below `len`.
-fn floor_boundary(text: &str, len: usize) -> usize {
-    if text.len() <= len {
-        return text.len();
-    }
-    (0..=len)
-        .rev()
-        .find(|at| text.is_char_boundary(*at))
-        .unwrap_or(0)
-}
-
-/// Returns whether a session name means this session.
-#[must_use]
-pub fn is_named(authority: &Authority, name: &SessionName) -> bool {
-    match name {
-        SessionName::Id(id) => *id == authority.session(),
-        SessionName::Label(label) => authority.node.state().meta().label == *label,
-    }
-}
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::authority::*;

@@ -103,7 +103,7 @@ impl World {
         };
         let mut authority = Authority::new(genesis);
         // The whole log is replayed.
-        authority.keep_entries(usize::MAX, usize::MAX);
+        authority.set_retention(usize::MAX, usize::MAX);
         authority
             .node_mut()
             .init_session("/home/", "a\nb/\n")
@@ -139,7 +139,8 @@ impl World {
 
     pub(super) fn note_kept(&mut self) {
         let mut out = Vec::new();
-        self.authority.note_kept(self.disk.marks(), &mut out);
+        self.authority
+            .note_journal_progress(self.disk.marks(), &mut out);
         self.deliver(out);
     }
 
@@ -186,7 +187,8 @@ impl World {
         if !self.is_slow {
             self.disk.write(usize::MAX);
             self.disk.sync();
-            self.authority.note_kept(self.disk.marks(), &mut outputs);
+            self.authority
+                .note_journal_progress(self.disk.marks(), &mut outputs);
         }
         for output in outputs {
             match output {

@@ -277,7 +277,7 @@ impl Session {
     /// The journal has come further, or failed.
     pub(super) fn kept(&mut self, progress: &Progress) {
         let marks = progress.marks;
-        self.authority.note_kept(marks, &mut self.out);
+        self.authority.note_journal_progress(marks, &mut self.out);
         self.terminals.note_written(marks.written);
         self.keeping.timing.note(marks, self.config.clock.now_us());
         if progress.is_long {

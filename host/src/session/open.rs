@@ -225,7 +225,7 @@ impl Session {
                 return Ok(buffer);
             }
         }
-        self.authority.grant_to_chief(Shard::Buffer(buffer));
+        self.authority.grant_to_leading_ui(Shard::Buffer(buffer));
         self.settle();
         Ok(buffer)
     }

@@ -35,7 +35,7 @@ impl Relay {
         window: WindowId,
         sender: Asker,
     ) -> Result<Asker, ErrorMessage> {
-        if authority.chief() != Some(sender.attachment) {
+        if authority.leading_ui() != Some(sender.attachment) {
             let message = "input not sent: another UI leads the session; press F2 to take over";
             return Err(ErrorMessage::new(ErrorCode::NotLeader, message));
         }

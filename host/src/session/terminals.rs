@@ -243,7 +243,7 @@ impl Session {
 
     /// Returns the connection of the UI that leads.
     pub(super) fn leading_peer(&self) -> Option<ConnectionId> {
-        let chief = self.authority.chief()?;
+        let chief = self.authority.leading_ui()?;
         let mut followers = self.authority.followers();
         followers.find(|peer| self.authority.attachment_of(*peer) == Some(chief))
     }

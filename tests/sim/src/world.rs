@@ -152,7 +152,7 @@ impl World {
         // Whoever was away lacks more than that in some worlds, and nothing in others.
         let kept_count = random.pick(&[1, 8, 64, 4096]).unwrap_or(1);
         let mut authority = Authority::new(genesis);
-        authority.keep_entries(kept_count, 1 << 20);
+        authority.set_retention(kept_count, 1 << 20);
         Self {
             now_us: 0,
             heap: BinaryHeap::new(),

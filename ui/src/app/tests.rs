@@ -364,7 +364,7 @@ impl World {
             let buffer = node.new_buffer(BufferKind::Directory, &name).unwrap();
             let load = BufferOp::Load { text: listing };
             node.append_buffer(buffer, load).unwrap();
-            self.authority.grant_to_chief(Shard::Buffer(buffer));
+            self.authority.grant_to_leading_ui(Shard::Buffer(buffer));
             return Answer::Opened {
                 buffer,
                 is_new: false,
@@ -383,7 +383,7 @@ impl World {
             node.append_buffer(buffer, load(first)).unwrap();
         }
         if rest.is_empty() {
-            self.authority.grant_to_chief(Shard::Buffer(buffer));
+            self.authority.grant_to_leading_ui(Shard::Buffer(buffer));
         } else {
             self.authority.begin_load(Shard::Buffer(buffer));
             self.reading.push((buffer, rest.into()));

@@ -14,18 +14,18 @@ impl Authority {
     #[must_use]
     pub fn layout_leader(&self) -> Option<AttachmentId> {
         let lease = self.node.log().lease(Shard::Layout)?;
-        let is_moving = self.transfers.keys().any(|shard| self.is_moving(*shard));
-        (!is_moving && lease.released.is_none()).then_some(lease.holder)
+        let is_transferring = self.leases.transfers().next().is_some();
+        (!is_transferring && lease.released.is_none()).then_some(lease.holder)
     }
 
     /// Returns the connection of an attachment, unless it is disconnected.
     #[must_use]
     pub fn connection_of(&self, attachment: AttachmentId) -> Option<ConnectionId> {
-        self.parties.get(&attachment)?.connection
+        self.attachments.connection_of(attachment)
     }
 
     pub(crate) fn is_loading(&self, shard: Shard) -> bool {
-        self.loading.contains(&shard)
+        self.leases.is_loading(shard)
     }
 
     /// Handles a request of the daemon's own engine. Replies go to `connection`.
@@ -62,6 +62,6 @@ impl Authority {
         if let Some(connection) = asker.connection {
             self.reply(connection, asker.request, answer, &mut reply);
         }
-        self.promise(reply, out);
+        self.durability.send_when_synced(reply, out);
     }
 }

@@ -2,9 +2,8 @@
 
 use alloc::vec::Vec;
 
-use super::{Asker, Authority, HostRequest, Output, Party, refuse};
+use super::{Asker, Authority, HostRequest, Output, refuse};
 use crate::ids::{AttachmentId, ConnectionId, RequestId};
-use crate::model::entry::AttachmentKind;
 use crate::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage};
 
 impl Authority {
@@ -51,8 +50,7 @@ impl Authority {
 impl Authority {
     /// Returns whether an attachment is a UI that does not lead the session.
     fn is_displaced(&self, id: AttachmentId) -> bool {
-        let is_ui = |party: &Party| party.kind == AttachmentKind::Ui;
-        self.parties.get(&id).is_some_and(is_ui) && self.chief != Some(id)
+        self.attachments.is_ui(id) && self.leading_ui() != Some(id)
     }
 }
 

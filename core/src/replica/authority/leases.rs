@@ -1,464 +1,513 @@
-//! Leases on the authority's side: grant, request, release, reclaim.
+//! Leases: which attachment may append to each shard, and how that changes.
 //!
-//! 1. A user who takes over waits for the holder until one deadline, which nobody can put off.
-//! 2. A tool leads single buffers, for a limited time, when its grant allows it. It asks and never
-//!    takes: what the holder has not given at the deadline is refused.
+//! The metalog records holders and epochs, so that every replica knows them. [`Leases`] adds what
+//! only the authority needs, and [`LeaseChange`] has the transitions.
+//!
+//! 1. A UI that takes over waits for the holder until one deadline, which nobody can extend. Then
+//!    the lease is reclaimed.
+//! 2. A tool with permission leads single buffers for a limited time. It can only ask: at the
+//!    deadline, its request fails and the holder keeps the lease.
+//! 3. Every grant and reclaim starts a new epoch, which fences off the old holder's entries.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
-use super::{Authority, Output, Party};
+use super::attachments::{Attachments, Role};
+use super::reservations::Reservations;
 use crate::canary::{self, Canary};
-use crate::ids::{AttachmentId, ConnectionId, Epoch, Millis, SERVER, Seq, Shard};
+use crate::ids::{AttachmentId, Epoch, Millis, SERVER, Seq, Shard};
 use crate::limits;
-use crate::model::entry::{AttachmentKind, BufferKind, MetaOp};
-use crate::protocol::v2::{ErrorCode, ErrorMessage, ServerMessage};
+use crate::model::entry::{BufferKind, MetaOp};
+use crate::model::meta::Lease;
+use crate::model::state::State;
+use crate::protocol::v2::{ErrorCode, ErrorMessage, Mark};
+use crate::replica::node::Node;
 
-/// A lease that a holder was asked for.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Transfer {
-    /// Who gets it.
-    pub(super) to: AttachmentId,
-    /// When it is reclaimed, or refused.
-    pub(super) deadline: Millis,
-    /// Whether it is a wish of a tool, which is refused then.
-    pub(super) is_wish: bool,
+/// The state of a shard's lease. A grant returns it to `Held` from any other.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum LeaseState {
+    /// Nobody is waiting for it.
+    Held,
+    /// The daemon keeps it while it loads a file. Afterwards it goes to the leading UI.
+    Loading,
+    /// A UI is waiting for it, and gets it by the deadline. Proposals wait meanwhile.
+    Transferring { to: AttachmentId, deadline: Millis },
+    /// A tool has asked for it, and is refused at the deadline.
+    Requested { by: AttachmentId, deadline: Millis },
 }
 
-impl Authority {
-    /// Makes a UI the leader of everything that can be leased, but for what a tool leads: that
-    /// the user takes back text by text.
-    pub(super) fn lead_all(&mut self, now: Millis, to: AttachmentId, is_steal: bool) {
-        self.chief = Some(to);
-        let shards: Vec<Shard> = self
-            .node
-            .state()
-            .meta()
-            .leases()
-            .map(|(shard, _)| shard)
-            .collect();
-        let is_tools = |shard: &Shard| {
-            let lease = self.node.log().lease(*shard).unwrap_or_default();
-            self.tool_leases.contains_key(shard) && self.is_present(lease.holder)
-        };
-        let shards: Vec<Shard> = shards
-            .into_iter()
-            .filter(|shard| !shard.is_pinned() && !is_tools(shard))
-            .collect();
-        for shard in shards {
-            self.hand_over(now, shard, to, is_steal);
-        }
-    }
-
-    fn is_present(&self, id: AttachmentId) -> bool {
-        let party = self.parties.get(&id);
-        party.is_some_and(|party| party.connection.is_some())
-    }
-
-    /// Grants a shard that SERVER or nobody present holds; asks a present holder for it.
-    fn hand_over(&mut self, now: Millis, shard: Shard, to: AttachmentId, is_steal: bool) {
-        let Some(lease) = self.node.log().lease(shard) else {
-            return;
-        };
-        if self.loading.contains(&shard) {
-            // Whoever is the chief at its end gets it.
-            return;
-        }
-        if lease.holder == to && lease.released.is_none() {
-            return self.refuse_waiting(shard);
-        }
-        self.refuse_wish(shard);
-        if lease.holder == SERVER {
-            return self.grant(shard, to);
-        }
-        if is_steal || !self.is_present(lease.holder) {
-            self.reclaim(shard);
-            self.grant(shard, to);
-            return self.reroute(now, lease.holder);
-        }
-        self.ask_for(now, shard, to);
-    }
-
-    /// Asks the holder of a shard to give it to a UI. Asking again does not put off the deadline.
-    pub(super) fn ask_for(&mut self, now: Millis, shard: Shard, to: AttachmentId) {
-        let asked = self.transfers.get(&shard).copied();
-        if asked.is_some_and(|asked| asked.to == to) {
-            return;
-        }
-        let until = now.after(limits::TRANSFER_MS);
-        let deadline = asked.map_or(until, |asked| asked.deadline.min(until));
-        self.ask_until(shard, (to, deadline), false);
-    }
-
-    fn ask_until(&mut self, shard: Shard, (to, deadline): (AttachmentId, Millis), is_wish: bool) {
-        let transfer = Transfer {
-            to,
-            deadline,
-            is_wish,
-        };
-        let request = MetaOp::LeaseRequest { shard, by: to };
-        if self.node.append_meta(request).is_ok() {
-            self.transfers.insert(shard, transfer);
-        }
-    }
-
-    /// Refuses a shard to the tool that waits for it.
-    fn refuse_wish(&mut self, shard: Shard) {
-        let waiting = self.transfers.get(&shard);
-        if waiting.is_some_and(|waiting| waiting.is_wish) {
-            self.refuse_waiting(shard);
-        }
-    }
-
-    /// Refuses a shard to whoever waits for it. The log says so: all replicas know who waits.
-    pub(super) fn refuse_waiting(&mut self, shard: Shard) {
-        self.transfers.remove(&shard);
-        let lease = self.node.log().lease(shard).unwrap_or_default();
-        if let Some(by) = lease.pending {
-            let refused = self.node.append_meta(MetaOp::LeaseRefuse { shard, by });
-            debug_assert!(refused.is_ok(), "the shard is known, and so is who asked");
-        }
-    }
-
-    /// Returns the UI that was asked for the session by a UI that leaves, and has not given all of
-    /// it yet: it goes on leading.
-    pub(super) fn asked_by_chief(&self, id: AttachmentId) -> Option<AttachmentId> {
-        let asked = self.transfers.iter();
-        let asked = asked.filter(|(_, transfer)| transfer.to == id && !transfer.is_wish);
-        let mut holders =
-            asked.filter_map(|(shard, _)| Some(self.node.log().lease(*shard)?.holder));
-        holders.find(|holder| self.parties.get(holder).is_some_and(Party::may_be_chief))
-    }
-
-    /// Refuses a party that leaves all that it waits for.
-    pub(super) fn refuse_waits_of(&mut self, id: AttachmentId) {
-        let log = self.node.log();
-        let lease = |shard: &Shard| log.lease(*shard).unwrap_or_default();
-        let waits = log
-            .shards()
-            .filter(|shard| lease(shard).pending == Some(id));
-        for shard in waits.collect::<Vec<_>>() {
-            self.refuse_waiting(shard);
-        }
-    }
-
-    /// Returns whether a shard is about to go to another leader.
-    pub(super) fn is_moving(&self, shard: Shard) -> bool {
-        self.transfers
-            .get(&shard)
-            .is_some_and(|transfer| !transfer.is_wish)
-    }
-
-    /// Says whether a tool may lead buffers, and for how long at a time, in milliseconds. What it
-    /// leads when it may not any more goes at once.
-    pub fn allow_leases(&mut self, now: Millis, tool: AttachmentId, ms: Option<u64>) {
-        let Some(party) = self.parties.get_mut(&tool) else {
-            return;
-        };
-        if party.kind != AttachmentKind::Tool {
-            return;
-        }
-        party.lease_ms = ms.map(|ms| ms.min(limits::TOOL_LEASE_MS_MAX));
-        if ms.is_some() {
-            return;
-        }
-        let wished = |(_, transfer): &(&Shard, &Transfer)| transfer.is_wish && transfer.to == tool;
-        let wishes: Vec<Shard> = self
-            .transfers
-            .iter()
-            .filter(wished)
-            .map(|(shard, _)| *shard)
-            .collect();
-        for shard in wishes {
-            self.refuse_wish(shard);
-        }
-        for shard in self.shards_of(tool) {
-            self.pass_on(now, shard);
-        }
-        self.reroute(now, tool);
-    }
-
-    /// Takes a shard from its holder and gives it to whoever waits for it, else to the UI that
-    /// leads, else to nobody.
-    pub(super) fn pass_on(&mut self, now: Millis, shard: Shard) {
-        let waiting = self.transfers.get(&shard).map(|transfer| transfer.to);
-        self.reclaim(shard);
-        match waiting.filter(|to| self.parties.contains_key(to)) {
-            Some(to) => self.hand(now, shard, to),
-            None => self.grant_to_chief(shard),
-        }
-    }
-
-    /// Grants a shard; to a tool, for a limited time.
-    fn hand(&mut self, now: Millis, shard: Shard, to: AttachmentId) {
-        let Some(party) = self.parties.get(&to) else {
-            return;
-        };
-        match (party.kind, party.lease_ms.or_else(unasked)) {
-            (AttachmentKind::Ui, _) => self.grant(shard, to),
-            (AttachmentKind::Tool, Some(ms)) => {
-                self.grant(shard, to);
-                self.tool_leases.insert(shard, now.after(ms));
-            }
-            (AttachmentKind::Tool, None) => {
-                self.refuse_wish(shard);
-                self.grant_to_chief(shard);
+impl LeaseState {
+    /// Returns who is waiting for the lease, and until when.
+    const fn waiter(self) -> Option<(AttachmentId, Millis)> {
+        match self {
+            Self::Held | Self::Loading => None,
+            Self::Transferring { to: id, deadline } | Self::Requested { by: id, deadline } => {
+                Some((id, deadline))
             }
         }
     }
+}
 
-    /// Returns whether an attachment still holds leases that another UI was promised.
-    pub(super) fn is_giving_way(&self, id: AttachmentId) -> bool {
-        let holds = |shard: &Shard| self.node.log().is_held_by(*shard, id);
-        let mut shards = self.transfers.keys();
-        shards.any(|shard| self.is_moving(*shard) && holds(shard))
+#[derive(Debug, Default)]
+pub(super) struct Leases {
+    /// The UI that gets every lease that nobody else has asked for.
+    leading_ui: Option<AttachmentId>,
+    /// Omits the shards that are [`LeaseState::Held`].
+    states: BTreeMap<Shard, LeaseState>,
+    /// When each lease that a tool holds runs out.
+    tool_expiries: BTreeMap<Shard, Millis>,
+}
+
+impl Leases {
+    pub(super) fn with_leading_ui(leading_ui: Option<AttachmentId>) -> Self {
+        Self {
+            leading_ui,
+            ..Self::default()
+        }
     }
 
-    pub(in crate::replica) fn grant(&mut self, shard: Shard, to: AttachmentId) {
-        self.transfers.remove(&shard);
-        self.tool_leases.remove(&shard);
-        let Some((mark, epoch)) = self.next_fence(shard) else {
-            return;
-        };
-        let (head, chain) = (mark.seq, mark.chain);
-        let granted = self.node.append_meta(MetaOp::LeaseGrant {
-            shard,
-            to,
-            epoch,
-            head,
-            chain,
+    pub(super) const fn leading_ui(&self) -> Option<AttachmentId> {
+        self.leading_ui
+    }
+
+    pub(super) fn begin_load(&mut self, shard: Shard) {
+        self.states.insert(shard, LeaseState::Loading);
+    }
+
+    pub(super) fn end_load(&mut self, shard: Shard) {
+        if self.is_loading(shard) {
+            self.states.remove(&shard);
+        }
+    }
+
+    pub(super) fn is_loading(&self, shard: Shard) -> bool {
+        self.state(shard) == LeaseState::Loading
+    }
+
+    pub(super) fn is_transferring(&self, shard: Shard) -> bool {
+        matches!(self.state(shard), LeaseState::Transferring { .. })
+    }
+
+    /// Returns the shards that are being transferred, each with the UI that gets it.
+    pub(super) fn transfers(&self) -> impl Iterator<Item = (Shard, AttachmentId)> {
+        self.states.iter().filter_map(|(shard, state)| match state {
+            LeaseState::Transferring { to, .. } => Some((*shard, *to)),
+            _ => None,
+        })
+    }
+
+    pub(super) fn next_deadline(&self) -> Option<Millis> {
+        let waits = self.states.values().filter_map(|state| state.waiter());
+        let expiries = self.tool_expiries.values().copied();
+        waits.map(|(_, deadline)| deadline).chain(expiries).min()
+    }
+
+    fn state(&self, shard: Shard) -> LeaseState {
+        self.states.get(&shard).copied().unwrap_or(LeaseState::Held)
+    }
+
+    fn forget(&mut self, shard: Shard) {
+        self.states.remove(&shard);
+        self.tool_expiries.remove(&shard);
+    }
+}
+
+/// Changes leases, and appends each change to the metalog.
+pub(super) struct LeaseChange<'a> {
+    pub leases: &'a mut Leases,
+    pub node: &'a mut Node,
+    pub attachments: &'a Attachments,
+    pub reservations: &'a mut Reservations,
+    /// The holders that were fenced off. The caller must withdraw their proposals.
+    pub displaced: BTreeSet<AttachmentId>,
+}
+
+/// Requests from clients.
+impl LeaseChange<'_> {
+    /// Makes a UI the leading one. Connected tools keep their leases; the user takes those back one
+    /// buffer at a time.
+    pub(super) fn take_over(&mut self, now: Millis, ui: AttachmentId, is_steal: bool) {
+        self.leases.leading_ui = Some(ui);
+        let shards = self.shards_where(|shard, lease| {
+            !(self.leases.tool_expiries.contains_key(&shard) && self.is_connected(lease.holder))
         });
-        debug_assert!(
-            granted.is_ok(),
-            "a known shard is granted to a known attachment"
-        );
+        self.request_for_ui(now, ui, &shards, is_steal);
     }
 
-    /// Takes a shard back to SERVER, under a new fence. One without entries ends: what should fill
-    /// it is of the old fence.
-    pub(super) fn reclaim(&mut self, shard: Shard) {
-        self.tool_leases.remove(&shard);
-        let Some((mark, epoch)) = self.next_fence(shard) else {
-            return;
-        };
-        let (head, chain) = (mark.seq, mark.chain);
-        let op = MetaOp::LeaseReclaim {
-            shard,
-            epoch,
-            head,
-            chain,
-        };
-        let reclaimed = self.node.append_meta(op);
-        debug_assert!(reclaimed.is_ok(), "a known shard is reclaimed");
-        if head == Seq::default() {
-            self.end_shard(shard);
-        } else if let Shard::Buffer(id) = shard {
-            self.node.touched.insert(id);
-            let forgotten = self.node.forget_gone(id);
-            debug_assert!(forgotten.is_ok(), "SERVER leads it");
-        } else if shard == Shard::Layout {
-            self.node.is_unmended = true;
-        }
-    }
-
-    /// Returns where a shard stands and its next epoch; none for a shard that is not there, or
-    /// while that epoch is not reserved: nobody could know after a loss of power that it was used.
-    fn next_fence(&mut self, shard: Shard) -> Option<(crate::protocol::v2::Mark, Epoch)> {
-        let mark = self.node.log().mark(shard)?;
-        let epoch = self.node.log().lease(shard)?.epoch;
-        if canary::is_on(Canary::EpochKept) {
-            return Some((mark, epoch));
-        }
-        Some((mark, self.journaling.next_epoch(shard, epoch)?))
-    }
-
-    pub(super) fn shards_of(&self, id: AttachmentId) -> Vec<Shard> {
-        let is_held = |shard: &Shard| {
-            self.node
-                .log()
-                .lease(*shard)
-                .is_some_and(|lease| lease.holder == id)
-        };
-        self.node.log().shards().filter(is_held).collect()
-    }
-
-    /// Keeps a shard that SERVER made with SERVER while the host loads a file into it.
-    pub fn begin_load(&mut self, shard: Shard) {
-        self.loading.insert(shard);
-    }
-
-    /// Grants a shard that is loaded to the UI that leads, if there is one.
-    pub fn end_load(&mut self, shard: Shard) {
-        self.loading.remove(&shard);
-        self.grant_to_chief(shard);
-    }
-
-    /// Grants a shard that SERVER made to the UI that leads, if there is one.
-    pub fn grant_to_chief(&mut self, shard: Shard) {
-        if let Some(chief) = self.chief
-            && self.node.log().is_held_by(shard, SERVER)
-        {
-            self.grant(shard, chief);
-        }
-    }
-
-    pub(super) fn request_leases(
+    /// Gives shards to a UI. A connected holder is asked to release them, unless this is a steal.
+    pub(super) fn request_for_ui(
         &mut self,
         now: Millis,
-        connection: ConnectionId,
-        (shards, is_steal): (Vec<Shard>, bool),
-        out: &mut Vec<Output>,
+        ui: AttachmentId,
+        shards: &[Shard],
+        is_steal: bool,
     ) {
-        let Some(from) = self.attachment_of(connection) else {
-            return;
-        };
-        let Some(party) = self.parties.get_mut(&from) else {
-            return;
-        };
-        if party.kind == AttachmentKind::Tool {
-            if let Err(error) = self.request_as_tool(now, from, &shards) {
-                let error = ServerMessage::Error { error, shards };
-                out.push(Output::Send(connection, error));
+        for &shard in shards {
+            let Some(lease) = self.node.log().lease(shard) else {
+                continue;
+            };
+            if shard.is_pinned() || self.leases.is_loading(shard) {
+                continue;
             }
-            return;
-        }
-        if core::mem::take(&mut party.is_watcher) {
-            self.keep_party(from);
-        }
-        if shards.is_empty() {
-            return self.lead_all(now, from, is_steal);
-        }
-        for shard in shards.into_iter().filter(|shard| !shard.is_pinned()) {
-            self.hand_over(now, shard, from, is_steal);
+            if lease.holder == ui && lease.released.is_none() {
+                self.refuse_waiter(shard);
+                continue;
+            }
+            self.refuse_tool(shard);
+            if lease.holder == SERVER {
+                self.grant(shard, ui);
+            } else if is_steal || !self.is_connected(lease.holder) {
+                self.reclaim(shard);
+                self.grant(shard, ui);
+            } else {
+                self.begin_transfer(now, shard, ui);
+            }
         }
     }
 
-    /// A tool asks for buffers. What SERVER leads it gets at once; any other holder is asked, and
-    /// may keep it. A tool that asks for what it leads already goes on leading for its time.
-    ///
-    /// # Errors
-    /// The tool may not lead, or not these; nothing was done.
-    pub(super) fn request_as_tool(
+    /// Gives a tool the buffers that the daemon holds, renews those that the tool holds, and asks
+    /// the holders of the others. On an error, nothing changes.
+    pub(super) fn request_for_tool(
         &mut self,
         now: Millis,
-        from: AttachmentId,
+        tool: AttachmentId,
         shards: &[Shard],
     ) -> Result<(), ErrorMessage> {
-        let allowed = self.parties.get(&from).and_then(|party| party.lease_ms);
-        let allowed = allowed.or_else(unasked);
-        let Some(ms) = allowed else {
-            let words =
+        let Some(ms) = self.tool_lease_ms(tool) else {
+            let message =
                 "this tool does not have permission to lead buffers; use a proposal instead";
-            return Err(ErrorMessage::new(ErrorCode::Denied, words));
+            return Err(ErrorMessage::new(ErrorCode::Denied, message));
         };
-        let is_text = |shard: &Shard| match shard {
-            Shard::Buffer(id) => {
-                let buffer = self.node.state().buffer(*id);
-                buffer.is_some_and(|buffer| buffer.kind() != BufferKind::Tag)
-            }
-            Shard::Meta | Shard::Layout | Shard::Window(_) | Shard::Term(_) => false,
-        };
-        if shards.is_empty() || !shards.iter().all(is_text) {
-            let words = "a tool can only lead existing buffers, and must list each one";
-            return Err(ErrorMessage::new(ErrorCode::Denied, words));
+        if shards.is_empty()
+            || !shards
+                .iter()
+                .all(|shard| is_body(self.node.state(), *shard))
+        {
+            let message = "a tool can only lead existing buffers, and must list each one";
+            return Err(ErrorMessage::new(ErrorCode::Denied, message));
         }
-        let is_taken = |shard: &Shard| self.loading.contains(shard) || self.is_moving(*shard);
-        if shards.iter().any(is_taken) {
-            let words = "the buffer is loading or being handed to a UI; try again later";
-            return Err(ErrorMessage::new(ErrorCode::Retry, words));
+        let is_busy = |shard| self.leases.is_loading(shard) || self.leases.is_transferring(shard);
+        if shards.iter().copied().any(is_busy) {
+            let message = "the buffer is loading or being handed to a UI; try again later";
+            return Err(ErrorMessage::new(ErrorCode::Retry, message));
         }
-        for shard in shards {
-            let lease = self.node.log().lease(*shard).unwrap_or_default();
-            if lease.holder == from && lease.released.is_none() {
-                self.tool_leases.insert(*shard, now.after(ms));
+        for &shard in shards {
+            let lease = self.lease(shard);
+            if lease.holder == tool && lease.released.is_none() {
+                self.leases.tool_expiries.insert(shard, now.after(ms));
             } else if lease.holder == SERVER {
-                self.hand(now, *shard, from);
+                self.grant_to_waiter(now, shard, tool);
             } else {
-                self.refuse_wish(*shard);
+                self.refuse_tool(shard);
                 let deadline = now.after(limits::TRANSFER_MS);
-                self.ask_until(*shard, (from, deadline), true);
+                self.ask_holder(shard, tool, LeaseState::Requested { by: tool, deadline });
             }
         }
         Ok(())
     }
 
-    /// A holder gave a shard back behind its last entry.
+    /// Passes on a lease that its holder gives up after entry `seq`.
     pub(super) fn release(&mut self, now: Millis, from: AttachmentId, shard: Shard, seq: Seq) {
-        let head = self.node.log().mark(shard).map(|mark| mark.seq);
-        if !self.node.log().is_held_by(shard, from) || head != Some(seq) {
-            // Reclaimed meanwhile, or entries are missing: the deadline decides.
+        // If it was reclaimed meanwhile or entries are missing, the deadline settles it.
+        let log = self.node.log();
+        let is_valid = log.is_held_by(shard, from) && log.mark(shard).is_some_and(|m| m.seq == seq);
+        let release = MetaOp::LeaseRelease { shard, seq };
+        if !is_valid || self.node.append_meta(release).is_err() {
             return;
         }
-        if self
-            .node
-            .append_meta(MetaOp::LeaseRelease { shard, seq })
-            .is_err()
-        {
-            return;
-        }
-        match self
-            .transfers
-            .get(&shard)
-            .map(|transfer| transfer.to)
-            .or(self.chief)
-        {
-            Some(to) if to != from && self.parties.contains_key(&to) => self.hand(now, shard, to),
+        match self.waiter(shard).or(self.leases.leading_ui) {
+            Some(to) if to != from => self.grant_to_waiter(now, shard, to),
+            // For example, the tool that asked for it has already been refused.
             _ => {
-                // A wish that it answered too late.
                 self.reclaim(shard);
-                self.grant_to_chief(shard);
+                self.grant_to_leading_ui(shard);
             }
         }
-        self.reroute(now, from);
     }
 
-    /// Reclaims what was not given to a user in time, refuses what was not given to a tool, and
-    /// takes back what a tool has led long enough.
-    pub(super) fn end_leases(&mut self, now: Millis) {
-        let late = |(_, transfer): &(&Shard, &Transfer)| transfer.deadline <= now;
-        let asked: Vec<(Shard, Transfer)> = self
-            .transfers
-            .iter()
-            .filter(late)
-            .map(|(shard, transfer)| (*shard, *transfer))
-            .collect();
-        for (shard, transfer) in asked {
-            if transfer.is_wish {
-                self.refuse_wish(shard);
-            } else {
-                self.take_from_holder(now, shard);
+    /// Creates a shard for a client. A UI may still do this while it is being taken over; the shard
+    /// then joins the transfer.
+    pub(super) fn create_shard(
+        &mut self,
+        now: Millis,
+        from: AttachmentId,
+        shard: Shard,
+    ) -> Result<(), ErrorMessage> {
+        let leading_ui = self.leases.leading_ui;
+        let holds = |(shard, _)| self.node.log().is_held_by(shard, from);
+        let (code, message) = if shard.is_pinned() || shard == Shard::Layout {
+            (ErrorCode::Denied, "only the daemon can create this shard")
+        } else if leading_ui != Some(from) && !self.leases.transfers().any(holds) {
+            (ErrorCode::NotLeader, "another UI leads; take over first")
+        } else if shard.issuer() != from {
+            (ErrorCode::BadOp, "the id is outside this client's range")
+        } else if self.node.check_shard_count().is_err() {
+            let message = "the session has reached its limit of buffers and windows; close some";
+            (ErrorCode::Limit, message)
+        } else if self.node.append_meta(MetaOp::ShardNew(shard)).is_err() {
+            (ErrorCode::Exists, "the shard already exists")
+        } else {
+            self.grant(shard, from);
+            if let Some(ui) = leading_ui.filter(|ui| *ui != from) {
+                self.begin_transfer(now, shard, ui);
+            }
+            return Ok(());
+        };
+        Err(ErrorMessage::new(code, message))
+    }
+
+    /// Deletes a shard for its holder. A client whose mirror has forked would be closing text that
+    /// it has not seen.
+    pub(super) fn delete_shard(
+        &mut self,
+        from: AttachmentId,
+        shard: Shard,
+        has_forked: bool,
+    ) -> Result<(), ErrorMessage> {
+        let log = self.node.log();
+        let (code, message) = if log.lease(shard).is_none() {
+            (ErrorCode::NotFound, "no such shard")
+        } else if shard.is_pinned() || shard == Shard::Layout || !log.is_held_by(shard, from) {
+            (ErrorCode::NotLeader, "only a shard's leader can delete it")
+        } else if has_forked {
+            let message = "cannot delete the shard because earlier entries were refused";
+            (ErrorCode::Withdrawn, message)
+        } else {
+            self.delete(shard);
+            return Ok(());
+        };
+        Err(ErrorMessage::new(code, message))
+    }
+}
+
+/// Deadlines, departures and restarts.
+impl LeaseChange<'_> {
+    /// Completes overdue transfers, refuses overdue requests and ends expired tool leases.
+    pub(super) fn expire(&mut self, now: Millis) {
+        for (shard, state) in self.leases.states.clone() {
+            match state {
+                LeaseState::Transferring { deadline, .. } if deadline <= now => {
+                    self.pass_on(now, shard);
+                }
+                LeaseState::Requested { deadline, .. } if deadline <= now => {
+                    self.refuse_waiter(shard);
+                }
+                _ => {}
             }
         }
-        let over = |(_, end): &(&Shard, &Millis)| **end <= now;
-        let over: Vec<Shard> = self
-            .tool_leases
-            .iter()
-            .filter(over)
-            .map(|(shard, _)| *shard)
-            .collect();
-        for shard in over {
-            self.take_from_holder(now, shard);
-        }
-    }
-
-    fn take_from_holder(&mut self, now: Millis, shard: Shard) {
-        let holder = self.node.log().lease(shard).unwrap_or_default().holder;
-        self.pass_on(now, shard);
-        self.reroute(now, holder);
-    }
-
-    /// A party is gone: what users asked it for is reclaimed at once.
-    pub(super) fn give_up_waiting_for(&mut self, now: Millis, id: AttachmentId) {
-        let asked: Vec<Shard> = self.transfers.keys().copied().collect();
-        for shard in asked {
-            let holder = self.node.log().lease(shard).unwrap_or_default().holder;
-            if holder == id && self.is_moving(shard) {
+        for (shard, expiry) in self.leases.tool_expiries.clone() {
+            if expiry <= now {
                 self.pass_on(now, shard);
+            }
+        }
+    }
+
+    /// Completes the transfers that are waiting for a holder that has disconnected.
+    pub(super) fn complete_transfers_from(&mut self, now: Millis, holder: AttachmentId) {
+        for (shard, _) in self.leases.transfers().collect::<Vec<_>>() {
+            if self.lease(shard).holder == holder {
+                self.pass_on(now, shard);
+            }
+        }
+    }
+
+    /// Takes away the leases and requests of an attachment that has detached or lost permission.
+    pub(super) fn revoke_all(&mut self, now: Millis, id: AttachmentId) {
+        if self.leases.leading_ui == Some(id) {
+            // If its takeover is unfinished, the previous UI continues to lead.
+            let unfinished = self.leases.transfers().filter(|(_, to)| *to == id);
+            let holders = unfinished.map(|(shard, _)| self.lease(shard).holder);
+            let is_ui = |holder: &AttachmentId| self.attachments.role(*holder) == Some(Role::Ui);
+            let previous = holders.into_iter().find(is_ui);
+            self.leases.leading_ui = previous;
+        }
+        for shard in self.shards_where(|_, lease| lease.pending == Some(id)) {
+            self.refuse_waiter(shard);
+        }
+        if canary::is_on(Canary::HeldByGone) && self.attachments.get(id).is_none() {
+            return;
+        }
+        for shard in self.shards_where(|_, lease| lease.holder == id) {
+            self.pass_on(now, shard);
+        }
+    }
+
+    /// Moves every shard to `epoch` or later, after a restart. A UI keeps its leases, unless it was
+    /// giving them up. Tools lose theirs, because their expiry times were not journaled.
+    pub(super) fn fence_all(&mut self, epoch: Epoch) {
+        let is_stale = |shard: Shard, lease: Lease| !shard.is_pinned() && lease.epoch < epoch;
+        for shard in self.shards_where(is_stale) {
+            let lease = self.lease(shard);
+            let is_ui = |id| self.attachments.is_ui(id);
+            if is_ui(lease.holder) && lease.released.is_none() && !lease.pending.is_some_and(is_ui)
+            {
+                self.grant(shard, lease.holder);
+            } else if let Some(ui) = self.leases.leading_ui {
+                self.grant(shard, ui);
+            } else {
+                self.reclaim(shard);
+                self.refuse_waiter(shard);
             }
         }
     }
 }
 
-/// Returns how long a tool leads that has no right to.
-fn unasked() -> Option<u64> {
-    canary::is_on(Canary::ToolUnasked).then_some(1_000)
+/// The steps that the transitions are made of.
+impl LeaseChange<'_> {
+    /// Asks the holder to release a shard to a UI. A pending transfer keeps its deadline.
+    fn begin_transfer(&mut self, now: Millis, shard: Shard, to: AttachmentId) {
+        let mut deadline = now.after(limits::TRANSFER_MS);
+        match self.leases.state(shard).waiter() {
+            Some((waiter, _)) if waiter == to => return,
+            Some((_, earlier)) => deadline = deadline.min(earlier),
+            None => {}
+        }
+        self.ask_holder(shard, to, LeaseState::Transferring { to, deadline });
+    }
+
+    fn ask_holder(&mut self, shard: Shard, by: AttachmentId, state: LeaseState) {
+        let request = MetaOp::LeaseRequest { shard, by };
+        if self.node.append_meta(request).is_ok() {
+            self.leases.states.insert(shard, state);
+        }
+    }
+
+    fn refuse_tool(&mut self, shard: Shard) {
+        if let LeaseState::Requested { .. } = self.leases.state(shard) {
+            self.refuse_waiter(shard);
+        }
+    }
+
+    fn refuse_waiter(&mut self, shard: Shard) {
+        self.leases.states.remove(&shard);
+        if let Some(by) = self.lease(shard).pending {
+            self.append(MetaOp::LeaseRefuse { shard, by });
+        }
+    }
+
+    /// Reclaims a shard, and gives it to its waiter, or else to the leading UI.
+    fn pass_on(&mut self, now: Millis, shard: Shard) {
+        let waiter = self.waiter(shard);
+        self.reclaim(shard);
+        match waiter {
+            Some(to) => self.grant_to_waiter(now, shard, to),
+            None => self.grant_to_leading_ui(shard),
+        }
+    }
+
+    fn grant_to_waiter(&mut self, now: Millis, shard: Shard, to: AttachmentId) {
+        if self.attachments.is_ui(to) {
+            self.grant(shard, to);
+        } else if let Some(ms) = self.tool_lease_ms(to) {
+            self.grant(shard, to);
+            self.leases.tool_expiries.insert(shard, now.after(ms));
+        } else {
+            self.refuse_tool(shard);
+            self.grant_to_leading_ui(shard);
+        }
+    }
+
+    /// Grants a shard to the leading UI, if there is one and the daemon holds the shard.
+    pub(super) fn grant_to_leading_ui(&mut self, shard: Shard) {
+        if let Some(ui) = self.leases.leading_ui
+            && self.node.log().is_held_by(shard, SERVER)
+        {
+            self.grant(shard, ui);
+        }
+    }
+
+    pub(super) fn grant(&mut self, shard: Shard, to: AttachmentId) {
+        self.leases.forget(shard);
+        if let Some((mark, epoch)) = self.fence(shard) {
+            self.append(MetaOp::LeaseGrant {
+                shard,
+                to,
+                epoch,
+                head: mark.seq,
+                chain: mark.chain,
+            });
+        }
+    }
+
+    /// Returns a shard to the daemon. An empty one is deleted, because the entries that would have
+    /// filled it are now fenced off.
+    fn reclaim(&mut self, shard: Shard) {
+        self.leases.tool_expiries.remove(&shard);
+        let Some((mark, epoch)) = self.fence(shard) else {
+            return;
+        };
+        self.append(MetaOp::LeaseReclaim {
+            shard,
+            epoch,
+            head: mark.seq,
+            chain: mark.chain,
+        });
+        if mark.seq == Seq::default() {
+            self.delete(shard);
+        } else if let Shard::Buffer(id) = shard {
+            self.node.touched.insert(id);
+            let forgotten = self.node.forget_gone(id);
+            debug_assert!(forgotten.is_ok(), "the daemon leads the buffer");
+        } else if shard == Shard::Layout {
+            self.node.is_unmended = true;
+        }
+    }
+
+    pub(super) fn delete(&mut self, shard: Shard) {
+        if self.node.append_meta(MetaOp::ShardDel(shard)).is_ok() {
+            self.leases.forget(shard);
+        }
+    }
+
+    /// Displaces a shard's holder, and returns the shard's position and next epoch. Returns none if
+    /// the shard does not exist or no epoch is reserved.
+    fn fence(&mut self, shard: Shard) -> Option<(Mark, Epoch)> {
+        let (mark, lease) = (self.node.log().mark(shard)?, self.lease(shard));
+        self.displaced.insert(lease.holder);
+        if canary::is_on(Canary::EpochKept) {
+            return Some((mark, lease.epoch));
+        }
+        Some((mark, self.reservations.next_epoch(shard, lease.epoch)?))
+    }
+
+    fn append(&mut self, op: MetaOp) {
+        let appended = self.node.append_meta(op);
+        debug_assert!(appended.is_ok(), "the shard and the attachment exist");
+    }
+
+    fn lease(&self, shard: Shard) -> Lease {
+        self.node.log().lease(shard).unwrap_or_default()
+    }
+
+    fn shards_where(&self, condition: impl Fn(Shard, Lease) -> bool) -> Vec<Shard> {
+        let all = self.node.log().shards();
+        all.filter(|shard| condition(*shard, self.lease(*shard)))
+            .collect()
+    }
+
+    fn waiter(&self, shard: Shard) -> Option<AttachmentId> {
+        let (id, _) = self.leases.state(shard).waiter()?;
+        self.attachments.get(id).map(|_| id)
+    }
+
+    fn is_connected(&self, id: AttachmentId) -> bool {
+        self.attachments.connection_of(id).is_some()
+    }
+
+    fn tool_lease_ms(&self, id: AttachmentId) -> Option<u64> {
+        match self.attachments.role(id) {
+            Some(Role::Tool { lease_ms: Some(ms) }) => Some(ms),
+            _ => canary::is_on(Canary::ToolUnasked).then_some(1_000),
+        }
+    }
+}
+
+/// Returns whether a shard is an existing buffer other than a tag.
+fn is_body(state: &State, shard: Shard) -> bool {
+    let is_body = |id| {
+        state
+            .buffer(id)
+            .is_some_and(|b| b.kind() != BufferKind::Tag)
+    };
+    matches!(shard, Shard::Buffer(id) if is_body(id))
 }

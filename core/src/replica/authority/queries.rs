@@ -216,8 +216,7 @@ impl Authority {
         of: AttachmentId,
         out: &mut Vec<Output>,
     ) -> Result<(), ErrorMessage> {
-        let party = self.parties.get(&of).and_then(|party| party.connection);
-        let Some(asked) = party else {
+        let Some(asked) = self.connection_of(of) else {
             let words = alloc::format!("client {of} is not connected; `apex ls` lists the clients");
             return Err(ErrorMessage::new(ErrorCode::NotFound, words));
         };

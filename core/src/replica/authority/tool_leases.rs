@@ -1,21 +1,25 @@
-//! Leases for hosted tools, which have no node of their own.
+//! Leases for hosted tools. They have no node, so the authority plays the leader's part for them.
 
 use alloc::vec::Vec;
 
+use super::attachments::Role;
 use super::{Authority, Output};
 use crate::ids::{AttachmentId, BufferId, ConnectionId, Millis, Seq, Shard};
-use crate::model::entry::AttachmentKind;
+use crate::limits;
 use crate::model::proposal::{Change, Outcome, Proposal, Refusal};
 use crate::protocol::v2::ErrorMessage;
 use crate::replica::node::Node;
 
 impl Authority {
-    /// Returns whether an attachment is a tool or a script.
-    #[must_use]
-    pub fn is_tool(&self, id: AttachmentId) -> bool {
-        self.parties
-            .get(&id)
-            .is_some_and(|party| party.kind == AttachmentKind::Tool)
+    /// Sets how long a tool may lead a buffer at a time. `None` revokes its leases at once.
+    pub fn allow_leases(&mut self, now: Millis, tool: AttachmentId, ms: Option<u64>) {
+        let role = self.attachments.get_mut(tool).map(|tool| &mut tool.role);
+        if let Some(Role::Tool { lease_ms }) = role {
+            *lease_ms = ms.map(|ms| ms.min(limits::TOOL_LEASE_MS_MAX));
+            if ms.is_none() {
+                self.change_leases(now, |leases| leases.revoke_all(now, tool));
+            }
+        }
     }
 
     /// Requests a buffer's lease for a tool whose permission the caller has checked.
@@ -30,7 +34,8 @@ impl Authority {
         duration_ms: u64,
     ) -> Result<(), ErrorMessage> {
         self.allow_leases(now, tool, Some(duration_ms));
-        self.request_as_tool(now, tool, &[Shard::Buffer(buffer)])
+        let shards = [Shard::Buffer(buffer)];
+        self.change_leases(now, |leases| leases.request_for_tool(now, tool, &shards))
     }
 
     /// Gives back a tool's lease.
@@ -42,7 +47,9 @@ impl Authority {
         out: &mut Vec<Output>,
     ) {
         if let Some(mark) = self.node.log().mark(Shard::Buffer(buffer)) {
-            self.release(now, tool, mark.shard, mark.seq);
+            self.change_leases(now, |leases| {
+                leases.release(now, tool, mark.shard, mark.seq)
+            });
             self.settle(now, out);
         }
     }
@@ -69,7 +76,7 @@ impl Authority {
         } else {
             Err(Refusal::Retry("a tool holds the buffer's lease".into()))
         };
-        self.decided(now, tool, (proposal.author, proposal.id, outcome), out);
+        self.receive_decision(now, tool, proposal.origin(), outcome, out);
     }
 
     /// Applies a proposal to a temporary mirror, whose entries then pass the usual fence.
@@ -88,15 +95,15 @@ impl Authority {
                 mirror.recent.insert(id, recent.clone());
             }
         }
-        let landed = mirror.decide(proposal).0?;
+        let items = mirror.decide(proposal).0?;
         let entries = |shard: &Shard| {
             let records = mirror.log().after(*shard, Seq::default());
             (*shard, records.map(|record| record.bytes.clone()).collect())
         };
         let appends: Vec<_> = mirror.unshipped.iter().map(entries).collect();
         if !appends.is_empty() {
-            self.append(now, connection, &appends, out);
+            self.append(now, (connection, proposal.author), &appends, out);
         }
-        Ok(landed)
+        Ok(items)
     }
 }

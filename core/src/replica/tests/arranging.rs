@@ -143,7 +143,7 @@ fn what_is_changed_in_a_window_that_was_never_made_is_shown() {
     let node = world.authority.node_mut();
     let opened = node.new_buffer(BufferKind::File, "/tmp/opened").unwrap();
     let mut out = Vec::new();
-    world.authority.grant_to_chief(Shard::Buffer(opened));
+    world.authority.grant_to_leading_ui(Shard::Buffer(opened));
     world.authority.settle(world.now, &mut out);
     world.deliver(out);
     world.run();

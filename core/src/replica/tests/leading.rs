@@ -405,7 +405,7 @@ fn check_window_on_a_loading_buffer(is_forgotten: bool) {
     world.peer(ui).flush();
     world.run();
     world.peer(ui).is_asleep = is_forgotten;
-    world.authority.grant_to_chief(Shard::Buffer(buffer));
+    world.authority.grant_to_leading_ui(Shard::Buffer(buffer));
     world.pass(1);
     if is_forgotten {
         world.peer(ui).to_client.clear();

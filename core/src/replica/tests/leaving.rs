@@ -139,7 +139,7 @@ fn a_ui_that_leaves_before_it_got_the_session_leaves_it_to_the_one_that_has_it()
     world.peer(ui).is_asleep = false;
     world.run();
     let me = world.peer(ui).node().attachment();
-    assert_eq!(world.authority.chief(), Some(me));
+    assert_eq!(world.authority.leading_ui(), Some(me));
     // It makes what only a leader makes.
     let (buffer, view) = world.open(ui, "/tmp/x");
     world.type_text(ui, view, "abc");

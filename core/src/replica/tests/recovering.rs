@@ -459,7 +459,7 @@ fn who_does_not_come_back_leaves_after_its_grace_and_who_is_not_known_at_once() 
     scene.world.crash(None);
     assert_eq!(parties(&scene), 3);
     assert_eq!(
-        scene.world.authority.chief(),
+        scene.world.authority.leading_ui(),
         Some(scene.world.peer(scene.ui).node().attachment())
     );
     for gone in [scene.ui, scene.tool] {

@@ -81,7 +81,7 @@ fn what_others_did_meanwhile_comes_with_the_answer() {
 #[test]
 fn of_long_logs_the_newest_entries_are_kept_and_who_lacks_more_gets_a_snapshot() {
     let (mut world, ui, buffer, view) = started();
-    world.authority.keep_entries(20, 1 << 20);
+    world.authority.set_retention(20, 1 << 20);
     let floor = |world: &World| {
         let log = world.authority.node().log();
         let head = log.mark(Shard::Buffer(buffer)).unwrap().seq.raw();
@@ -105,7 +105,7 @@ fn of_long_logs_the_newest_entries_are_kept_and_who_lacks_more_gets_a_snapshot()
     assert_eq!(floor(&world), 20);
     let text = alloc::format!("abcoffline{}offline{}", "x".repeat(5), "x".repeat(100));
     assert_eq!(world.text(buffer), text);
-    world.authority.keep_entries(20, 1);
+    world.authority.set_retention(20, 1);
     world.type_text(ui, view, "!");
     world.run();
     assert_eq!(floor(&world), 1);
@@ -127,7 +127,7 @@ fn a_lease_that_was_granted_meanwhile_is_taken_up_behind_the_entries_before_it()
     let text = "one\n".into();
     let node = world.authority.node_mut();
     node.append_buffer(big, BufferOp::Load { text }).unwrap();
-    world.authority.grant_to_chief(Shard::Buffer(big));
+    world.authority.grant_to_leading_ui(Shard::Buffer(big));
     // Whoever leads the text forgets what the tool owned there; the metalog says so, and is first.
     world.disconnect(tool);
     world.pass(GRACE_TOOL_MS);

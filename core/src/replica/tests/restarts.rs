@@ -154,7 +154,7 @@ fn an_epoch_that_was_lost_is_not_given_again_for_a_text_of_the_daemon() {
     settle(&mut scene);
     let lease = |scene: &Scene| scene.world.authority.node().log().lease(shard).unwrap();
     assert_eq!(lease(&scene).holder, SERVER);
-    scene.world.authority.grant_to_chief(shard);
+    scene.world.authority.grant_to_leading_ui(shard);
     scene.world.authority.settle(now, &mut Vec::new());
     let lost = lease(&scene);
     scene.world.crash(None);
@@ -194,7 +194,10 @@ fn of_a_text_that_was_lost_whole_only_what_was_typed_is_recovered() {
     let buffer = node.new_buffer(BufferKind::File, "/tmp/z").unwrap();
     let text = String::from("of the file");
     node.append_buffer(buffer, BufferOp::Load { text }).unwrap();
-    scene.world.authority.grant_to_chief(Shard::Buffer(buffer));
+    scene
+        .world
+        .authority
+        .grant_to_leading_ui(Shard::Buffer(buffer));
     scene.world.pass(0);
     let node = scene.world.peer(scene.ui).node();
     let window = node.new_window(buffer, Placement::Active).unwrap();

@@ -111,7 +111,7 @@ impl World {
         let marks = self.storage.marks();
         self.oracles.kept.mark(marks);
         let mut out = Vec::new();
-        self.authority.note_kept(marks, &mut out);
+        self.authority.note_journal_progress(marks, &mut out);
         self.deliver(out);
         self.wind_disk();
     }

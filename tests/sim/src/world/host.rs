@@ -298,7 +298,7 @@ impl World {
                 self.begin_job(Job::Load(buffer, text));
             }
             None => {
-                self.authority.grant_to_chief(Shard::Buffer(buffer));
+                self.authority.grant_to_leading_ui(Shard::Buffer(buffer));
                 self.settle();
                 for opener in openers {
                     self.opened(opener, buffer);

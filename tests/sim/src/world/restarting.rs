@@ -181,7 +181,7 @@ impl World {
         match Authority::recover(kept, Incarnation(uuid::Uuid::from_u128(run)), now) {
             Ok(authority) => {
                 self.authority = authority;
-                self.authority.keep_entries(self.kept_count, 1 << 20);
+                self.authority.set_retention(self.kept_count, 1 << 20);
             }
             Err(error) => return self.oracles.take(hold(false, WHOLE, || error.to_string())),
         }
