@@ -108,12 +108,6 @@ pub(in crate::replica) struct Pace {
 }
 
 impl Pace {
-    pub(in crate::replica) const fn new() -> Self {
-        Self {
-            work: BTreeMap::new(),
-        }
-    }
-
     /// Counts an entry.
     pub(in crate::replica) fn note(&mut self, shard: Shard, len: usize) {
         let work = self.work.entry(shard).or_default();
