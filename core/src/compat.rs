@@ -12,5 +12,6 @@ pub use crate::text::{charset, edit, name};
 
 pub(crate) mod authority;
 pub(crate) mod client;
+pub(crate) mod features;
 pub mod node;
 pub(crate) mod records;

@@ -1,5 +1,7 @@
 //! The messages between clients and the daemon, and their encoding.
 
+pub mod features;
+
 pub mod v2;
 
 pub mod wire;

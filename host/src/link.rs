@@ -182,7 +182,9 @@ impl Listener {
             };
             let process = pid.parse().ok().filter(|_| pid != asked);
             if let Some(process) = process.and_then(Pid::from_raw) {
-                replace::stop(process).map_err(|error| LinkError::System(paths.socket(), error))?;
+                replace::stop(process, &paths.socket())
+                    .await
+                    .map_err(|error| LinkError::System(paths.socket(), error))?;
                 until = Instant::now() + Duration::from_millis(REPLACE_WAIT_MS);
                 asked = pid;
             }

@@ -12,6 +12,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use apex_core::limits;
 use apex_core::model::state::snapshot::Snapshot;
+use apex_core::protocol::features::Features;
 use apex_core::protocol::v2::{QueueFigures, ServerMessage};
 use apex_core::protocol::wire;
 use tokio::sync::Notify;
@@ -47,6 +48,8 @@ struct Queue {
     entries_len: usize,
     standing: Standing,
     ending: Ending,
+    /// Known once the peer has sent `Hello`.
+    peer_features: Features,
 }
 
 #[derive(Debug)]
@@ -130,6 +133,14 @@ pub enum Next {
 }
 
 impl Outlet {
+    pub(crate) fn set_peer_features(&self, features: Features) {
+        self.queue().peer_features = features;
+    }
+
+    pub(crate) fn peer_features(&self) -> Features {
+        self.queue().peer_features
+    }
+
     /// Returns an empty queue.
     #[must_use]
     pub fn new() -> Self {

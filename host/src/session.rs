@@ -634,6 +634,10 @@ impl Session {
     fn connect(&mut self, connection: ConnectionId, peer: Peer) {
         self.refresh_warnings();
         plumbing::refresh(self);
+        if let Peer::Socket(outlet) = &peer {
+            self.authority
+                .set_features(connection, outlet.peer_features());
+        }
         let asker = Asker {
             session: self.authority.session(),
             connection,

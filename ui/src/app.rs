@@ -47,6 +47,7 @@ use apex_core::exec::{self, Engine, Job, JobResult};
 use apex_core::ids::{Millis, RequestId, Shard, ViewId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::Op;
+use apex_core::protocol::features::{Feature, Features};
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage};
 use apex_core::replica::client::{Client, ClientEvent};
@@ -133,12 +134,12 @@ impl App {
         }
     }
 
-    pub(crate) const fn set_old_daemon(&mut self, is_old: bool) {
-        self.ws.session.client.set_old_daemon(is_old);
-        self.ws.session.delivery.transport = if is_old {
-            Transport::Plain
-        } else {
+    pub(crate) const fn set_daemon_features(&mut self, features: Features) {
+        self.ws.session.client.set_daemon_features(features);
+        self.ws.session.delivery.transport = if features.has(Feature::TerminalInput) {
             Transport::Numbered
+        } else {
+            Transport::Plain
         };
     }
 

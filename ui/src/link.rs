@@ -14,6 +14,7 @@ use std::io;
 use std::time::Duration;
 
 use apex_core::ids::RequestId;
+use apex_core::protocol::features::Features;
 use apex_core::protocol::v2::extension::{self, ClientFrame, Request};
 use apex_core::protocol::v2::{ClientMessage, ServerMessage};
 use apex_core::protocol::wire::{self, Frames, Preamble, PreambleReader, WireError};
@@ -58,13 +59,14 @@ const BACKLOG_POLL_MS: u64 = 10;
 pub struct Link {
     stream: UnixStream,
     peer: Preamble,
+    features: Features,
     frames: Frames,
     chunk: Box<[u8]>,
     /// Empty only if nothing waits at all.
     out: VecDeque<u8>,
     /// What comes behind that.
     waiting: VecDeque<ClientFrame>,
-    /// Extension requests that an older daemon would skip, and that are refused here instead.
+    /// Extension requests that the daemon lacks the feature for, which are refused here.
     unsupported: VecDeque<RequestId>,
     write_error: Option<io::Error>,
 }
@@ -112,6 +114,7 @@ impl Link {
         let mut link = Self {
             stream,
             peer: ours.clone(),
+            features: Features::NONE,
             frames: Frames::default(),
             chunk: vec![0; READ_LEN].into_boxed_slice(),
             out: VecDeque::new(),
@@ -139,10 +142,28 @@ impl Link {
                 theirs: link.peer,
             });
         }
+        link.features = match Features::of_daemon(&link.peer.build) {
+            Some(inferred) => inferred,
+            None => link.receive_features().await?,
+        };
         // Not before: what a shell starts on the way would read it.
         link.out.extend(ours.encode());
+        link.out.extend(wire::encode_features(Features::ALL));
         link.flush().await?;
         Ok(link)
+    }
+
+    async fn receive_features(&mut self) -> Result<Features, LinkError> {
+        loop {
+            if let Some(features) = self.frames.next_features()? {
+                return Ok(features);
+            }
+            match self.try_read()? {
+                Some(0) => return Err(LinkError::Closed(None)),
+                Some(len) => self.frames.push(&self.chunk[..len]),
+                None => self.wait().await?,
+            }
+        }
     }
 
     /// Returns what the daemon said of itself.
@@ -217,9 +238,9 @@ impl Link {
         Ok(())
     }
 
-    /// Returns whether the daemon lacks extensions.
-    pub(crate) fn has_old_daemon(&self) -> bool {
-        !self.peer.build.ends_with(extension::BUILD_SUFFIX)
+    /// Returns the daemon's features.
+    pub(crate) const fn features(&self) -> Features {
+        self.features
     }
 
     /// Sends an extension request. It gets a reply even if the daemon is too old to know it.
@@ -228,7 +249,7 @@ impl Link {
         id: RequestId,
         request: Request,
     ) -> Result<(), LinkError> {
-        if self.has_old_daemon() {
+        if !self.features.has(request.feature()) {
             self.unsupported.push_back(id);
             return Ok(());
         }

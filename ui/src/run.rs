@@ -136,7 +136,7 @@ pub(crate) async fn run_ui_with(
     // Until the theme is known, the terminal's own background avoids a flash.
     terminal.set_theme(Theme::Terminal);
     terminal.ask_background()?;
-    app.set_old_daemon(line.has_old_daemon());
+    app.set_daemon_features(line.features());
     if options.waits {
         app.exit_with_files();
     }
@@ -510,7 +510,7 @@ impl Running {
             }
             Heard::Message(message) => self.update(Event::Message(message), terminal),
             Heard::Connected => {
-                self.app.set_old_daemon(self.line.has_old_daemon());
+                self.app.set_daemon_features(self.line.features());
                 self.line.send(&self.app.rejoin());
                 Ok(())
             }

@@ -11,6 +11,7 @@ use crate::ids::{
 use crate::model::entry::{AttachmentKind, BufferOp, ChainHash, MetaOp, Op, SaveCause};
 use crate::model::proposal::{Atomicity, Refusal};
 use crate::model::registry::{Registry, RegistryEntry, RegistryOp};
+use crate::protocol::features::Features;
 use crate::protocol::v2::{
     AckMark, Answer, AttachmentFigures, BufferInfo, ClientMessage, ErrorCode, ErrorMessage,
     Figures, Hello, Latencies, Mark, Pipe, PipeInput, PipeOutput, Query, QueueFigures, Resume,
@@ -720,5 +721,23 @@ fn the_first_frame_keeps_its_golden_bytes() {
     for (what, preamble) in &cases {
         let read = PreambleReader::default().push(&file.bytes_of(what));
         assert_eq!(read, Ok(Some((preamble.clone(), vec![], vec![]))));
+    }
+}
+
+#[test]
+fn the_frame_of_features_keeps_its_golden_bytes() {
+    let cases = [
+        ("none", Features::NONE),
+        ("of the second release", Features::SECOND_RELEASE),
+        ("of the third release", Features::ALL),
+    ];
+    let file = golden!("features.txt");
+    check_lines(
+        file,
+        &cases.map(|(what, set)| line(what, &crate::protocol::wire::encode_features(set))),
+    );
+    for (what, features) in cases {
+        let mut frames = crate::protocol::wire::Frames::new(file.bytes_of(what));
+        assert_eq!(frames.next_features(), Ok(Some(features)));
     }
 }

@@ -20,18 +20,18 @@ macro_rules! registry {
     ($(
         $(#[$doc:meta])*
         $name:ident: $type:ty = $pattern:literal,
-            $scope:ident, $owner:ident, $lifetime:ident $(, $undoable:ident)?;
+            $scope:ident, $owner:ident, $lifetime:ident $(, $flag:ident)*;
     )*) => {
         $($(#[$doc])* pub const $name: $type = <$type>::new($pattern);)*
 
         /// Every record and family of records.
         pub const ALL: &[Spec] = &[$(
-            Spec::new($pattern, Scope::$scope, Owner::$owner, Lifetime::$lifetime)$(.$undoable())?
+            Spec::new($pattern, Scope::$scope, Owner::$owner, Lifetime::$lifetime)$(.$flag())*
         ),*];
     };
 }
 
-// Each row is `NAME: TYPE = KEY, SCOPE, OWNER, LIFETIME`. In a family's key, `*` is the parameter.
+// Each row is `NAME: TYPE = KEY, SCOPE, OWNER, LIFETIME, FLAGS`. `*` is a family's parameter.
 registry! {
     /// The last command that was given to `Build`, by project root.
     LAST_BUILD: Family<PathDigest, str> = "build.last.*", Session, Daemon, Permanent;
@@ -71,13 +71,13 @@ registry! {
     /// The name of the file's encoding. Absent for UTF-8.
     ENCODING: Record<str> = "encoding", Buffer, User, Permanent, undoable;
     /// `crlf` if most lines end that way. Absent for LF.
-    EOL: Record<str> = "eol", Buffer, User, Permanent, undoable;
+    EOL: Record<str> = "eol", Buffer, User, Permanent, undoable, optional;
     /// The version that was restored from a damaged journal.
     SALVAGED_VERSION: Record<Version> = "journal.salvaged", Buffer, Daemon, Permanent;
     /// The base version of the last merge that the text contains.
     MERGE: Record<Version> = "merge", Buffer, Daemon, Permanent, undoable;
     /// The base version of the last merge since the file was saved or reloaded, even if undone.
-    LATEST_MERGE: Record<Version> = "merge.latest", Buffer, Daemon, Permanent;
+    LATEST_MERGE: Record<Version> = "merge.latest", Buffer, Daemon, Permanent, optional;
     /// The canonical path at the time of opening, if the buffer's name differs from it.
     OPENED_PATH: Record<str> = "opened.path", Buffer, Daemon, Permanent;
     /// Exists if the contents must stay out of the state directory and away from tools.

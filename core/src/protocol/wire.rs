@@ -14,6 +14,7 @@ use serde::de::DeserializeOwned;
 use crate::bytes::Bytes;
 use crate::limits;
 use crate::model::entry::{APPLY_VERSION, Entry};
+use crate::protocol::features::Features;
 use crate::protocol::v2::extension::{ClientFrame, Request};
 use crate::protocol::v2::{ClientMessage, ServerMessage};
 
@@ -35,6 +36,8 @@ const KIND_CLIENT: u16 = MUST_UNDERSTAND | 1;
 const KIND_SERVER: u16 = MUST_UNDERSTAND | 2;
 /// Kind of a frame with a request id and a [`Request`]. Older daemons skip it.
 const KIND_EXTENSION: u16 = 3;
+/// Kind of a frame with the names of the sender's [`Features`]. Older peers skip it.
+const KIND_FEATURES: u16 = 4;
 /// Number of the variant [`ServerMessage::Snapshot`].
 const SNAPSHOT_VARIANT: u32 = 1;
 /// Bytes of a frame's length and kind.
@@ -227,6 +230,12 @@ pub fn encode_client_frame(sent: &ClientFrame) -> Vec<u8> {
     }
 }
 
+/// Returns the frame that announces features. Send it directly after the preamble.
+#[must_use]
+pub fn encode_features(features: Features) -> Vec<u8> {
+    frame(KIND_FEATURES, &features.encode())
+}
+
 /// Returns the whole frame of the daemon's message.
 #[must_use]
 pub fn encode_server(message: &ServerMessage) -> Vec<u8> {
@@ -277,13 +286,18 @@ fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, WireError> {
 pub struct Frames {
     bytes: Vec<u8>,
     start: usize,
+    announced: Option<Features>,
 }
 
 impl Frames {
     /// Returns a decoder that begins with these bytes.
     #[must_use]
     pub const fn new(bytes: Vec<u8>) -> Self {
-        Self { bytes, start: 0 }
+        Self {
+            bytes,
+            start: 0,
+            announced: None,
+        }
     }
 
     /// Takes bytes as they come.
@@ -331,6 +345,24 @@ impl Frames {
         self.next(|kind, payload| decode_kind(KIND_SERVER, kind, payload))
     }
 
+    /// Returns the features that the peer announced among the frames read so far.
+    #[must_use]
+    pub const fn announced(&self) -> Option<Features> {
+        self.announced
+    }
+
+    /// Returns the daemon's features, if their frame has arrived.
+    ///
+    /// # Errors
+    /// Another frame came first.
+    pub fn next_features(&mut self) -> Result<Option<Features>, WireError> {
+        self.next(|kind, _| match kind {
+            KIND_FEATURES => Ok(Some(())),
+            _ => Err(WireError::Kind(kind)),
+        })?;
+        Ok(self.announced)
+    }
+
     /// Returns the first complete frame that `decode` does not skip.
     fn next<T>(
         &mut self,
@@ -351,7 +383,12 @@ impl Frames {
             }
             let kind = u16::from_le_bytes([rest[4], rest[5]]);
             self.start += whole;
-            if let Some(message) = decode(kind, &rest[HEADER_LEN..whole])? {
+            let payload = &rest[HEADER_LEN..whole];
+            if kind == KIND_FEATURES {
+                let names = postcard::from_bytes(payload).unwrap_or_default();
+                self.announced = Some(Features::decode(names));
+            }
+            if let Some(message) = decode(kind, payload)? {
                 return Ok(Some(message));
             }
         }

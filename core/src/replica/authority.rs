@@ -59,6 +59,8 @@ use crate::log::{LogError, SharedRecord};
 use crate::model::entry::{ApplyLimits, MetaOp, Op, Origin};
 use crate::model::mru::MruMap;
 use crate::model::proposal::{Atomicity, Change, Outcome, Proposal, Refusal};
+use crate::protocol::features::Features;
+use crate::protocol::v2::change::check_support;
 use crate::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
 use crate::protocol::wire;
 
@@ -200,6 +202,11 @@ impl Authority {
 
 /// Messages and time.
 impl Authority {
+    /// Records a connection's features before its `Hello`. By default it has those of this build.
+    pub fn set_features(&mut self, connection: ConnectionId, features: Features) {
+        self.attachments.set_features(connection, features);
+    }
+
     /// Handles a message. `secret` is a new random value, which a `Hello` uses.
     pub fn receive(
         &mut self,
@@ -511,6 +518,11 @@ impl Authority {
             for (route, part) in router.route(part) {
                 match route {
                     Route::Leader(leader, connection) => {
+                        let features = self.attachments.features(connection);
+                        if let Err(refusal) = check_support(part.proposal(), features) {
+                            self.finish(&part, Err(refusal), out);
+                            continue;
+                        }
                         let message = ServerMessage::Propose(part.proposal().clone());
                         out.push(Output::Send(connection, message));
                         self.mirrors.note_sent(leader, part.origin());

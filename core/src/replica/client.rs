@@ -67,6 +67,7 @@ use crate::ids::{AttachmentId, BufferId, ProposalId, RequestId, SERVER, Seq, Sha
 use crate::model::entry::{AttachmentKind, MetaOp, Op, Origin};
 use crate::model::proposal::{self, Atomicity, Change, Outcome, Proposal, Refusal};
 use crate::model::state::State;
+use crate::protocol::features::Features;
 use crate::protocol::v2::{
     ClientMessage, ErrorCode, ErrorMessage, Hello, Resumed, ServerMessage, SessionName, ShardHash,
     Takeover, Welcome,
@@ -87,7 +88,7 @@ pub struct Client {
     /// The events that the current call will return.
     events: Vec<ClientEvent>,
     last_request: RequestId,
-    has_old_daemon: bool,
+    daemon_features: Features,
 }
 
 impl Client {
@@ -106,7 +107,7 @@ impl Client {
             checker: Checker::default(),
             events: Vec::new(),
             last_request: RequestId::new(0),
-            has_old_daemon: false,
+            daemon_features: Features::ALL,
         }
     }
 
@@ -138,11 +139,11 @@ impl Client {
         self.node = Some(Node::mirror(AttachmentId::new(u64::MAX), state, &[], 1));
     }
 
-    /// Records whether the daemon lacks extensions, and with them private buffers and encodings.
-    pub const fn set_old_daemon(&mut self, is_old: bool) {
-        self.has_old_daemon = is_old;
+    /// Records what the daemon can do. Until then, it is assumed to be of this build.
+    pub const fn set_daemon_features(&mut self, features: Features) {
+        self.daemon_features = features;
         if let Some(node) = &mut self.node {
-            node.has_old_daemon = is_old;
+            node.daemon_features = features;
         }
     }
 
@@ -373,7 +374,7 @@ impl Client {
         let counter = counter.max(welcome.counter_floor);
         let mut fresh = Node::mirror(welcome.attachment, snapshot.state, &welcome.marks, counter);
         fresh.salt.mix(welcome.secret);
-        fresh.has_old_daemon = self.has_old_daemon;
+        fresh.daemon_features = self.daemon_features;
         if let Some(old) = self.node.take() {
             self.carry_over(old, &mut fresh, snapshot.missed, &snapshot.continuity);
             // This tells the daemon that later proposals are based on the snapshot.

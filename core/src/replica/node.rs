@@ -37,6 +37,7 @@ use crate::model::buffer::hash::BufferHash;
 use crate::model::entry::{BufferKind, BufferOp, Entry, LayoutOp, MetaOp, Op, Origin, WindowOp};
 use crate::model::mru::MruMap;
 use crate::model::state::{ApplyError, State};
+use crate::protocol::features::Features;
 use crate::protocol::v2::Mark;
 use crate::protocol::wire;
 
@@ -101,8 +102,7 @@ pub struct Node {
     pub(super) hashes: BTreeMap<Shard, Hashed>,
     buffer_hashes: BTreeMap<BufferId, BufferHash>,
     pub(super) salt: private::Salt,
-    /// Whether the daemon predates private buffers and encodings.
-    pub(crate) has_old_daemon: bool,
+    pub(crate) daemon_features: Features,
 }
 
 /// The last hash of a shard, and the entry at which it was.
@@ -151,7 +151,7 @@ impl Node {
             hashes: BTreeMap::new(),
             buffer_hashes: BTreeMap::new(),
             salt: private::Salt::default(),
-            has_old_daemon: false,
+            daemon_features: Features::ALL,
         }
     }
 

@@ -6,6 +6,7 @@ use std::io::Write as _;
 use std::time::Duration;
 
 use apex_core::ids::{ConnectionId, RequestId, SessionId};
+use apex_core::protocol::features::{self, Features};
 use apex_core::protocol::v2::extension::shell::ShellRequest;
 use apex_core::protocol::v2::extension::{self, ClientFrame, Request};
 use apex_core::protocol::v2::{
@@ -71,7 +72,8 @@ pub fn refuse(stream: UnixStream, error: ErrorMessage) {
 pub async fn serve(stream: UnixStream, desk: Desk) {
     let id = desk.connections.next();
     let outlet = Outlet::new();
-    outlet.send_bytes(Preamble::new(&[BUILD, extension::BUILD_SUFFIX].concat()).encode());
+    outlet.send_bytes(Preamble::new(&[BUILD, features::BUILD_SUFFIX].concat()).encode());
+    outlet.send_bytes(wire::encode_features(Features::ALL));
     let (reader, writer) = stream.into_split();
     let asked = Notify::new();
     let mut connection = Connection {
@@ -80,7 +82,9 @@ pub async fn serve(stream: UnixStream, desk: Desk) {
         outlet: outlet.clone(),
         reader,
         frames: Frames::default(),
+        build: String::new(),
         has_spoken: false,
+        has_sent_extension: false,
         joined: None,
         origin: Origin::default(),
     };
@@ -134,8 +138,11 @@ struct Connection {
     outlet: Outlet,
     reader: OwnedReadHalf,
     frames: Frames,
+    /// The build string in the peer's preamble.
+    build: String,
     /// Whether a message of the peer came.
     has_spoken: bool,
+    has_sent_extension: bool,
     joined: Option<SessionDoor>,
     origin: Origin,
 }
@@ -187,6 +194,7 @@ impl Connection {
                     return Err(WireError::Magic(noise).into());
                 }
                 Preamble::new(BUILD).check(&preamble)?;
+                self.build = preamble.build;
                 self.frames = Frames::new(behind);
                 return Ok(());
             }
@@ -264,6 +272,7 @@ impl Connection {
 
     /// Answers the requests that need no session, and forwards the others.
     async fn take_extension(&mut self, id: RequestId, request: Request) {
+        self.has_sent_extension = true;
         let taken = match request {
             Request::Unknown => Err(extension::unsupported()),
             Request::Shell(ShellRequest::Login(login)) => {
@@ -397,6 +406,9 @@ impl Connection {
         if let Some(environments) = self.desk.environments.get(door.session) {
             environments.attach(connection, std::mem::take(&mut self.origin), &hello);
         }
+        let inferred = Features::of_client(&self.build, self.has_sent_extension);
+        self.outlet
+            .set_peer_features(self.frames.announced().unwrap_or(inferred));
         let peer = Peer::Socket(self.outlet.clone());
         for input in [
             SessionInput::Connect { connection, peer },

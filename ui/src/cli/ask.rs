@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use apex_core::ids::RequestId;
 use apex_core::model::registry::RegistryOp;
+use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::{
     Answer, BufferInfo, ClientMessage, Query, ServerMessage, SessionInfo, SessionName,
@@ -182,7 +183,7 @@ impl Asker {
 
     /// Fails if the daemon would journal a private buffer like any other.
     pub(super) fn require_private_support(&self) -> Result<(), CliError> {
-        if self.link.has_old_daemon() {
+        if !self.link.features().has(Feature::PrivateBuffers) {
             return Err(CliError::Answer(apex_core::replica::private::unsupported()));
         }
         Ok(())

@@ -10,6 +10,7 @@ use std::pin::Pin;
 use std::time::Duration;
 
 use apex_core::ids::RequestId;
+use apex_core::protocol::features::{Feature, Features};
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::shell::ShellRequest;
 use apex_core::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage};
@@ -79,7 +80,9 @@ impl Line {
     }
 
     fn announce(&mut self) {
-        if let Some(directory) = self.directory.clone().filter(|_| !self.has_old_daemon()) {
+        if self.features().has(Feature::Extensions)
+            && let Some(directory) = self.directory.clone()
+        {
             self.send_extension(
                 RequestId::default(),
                 Request::Shell(ShellRequest::Interactive(directory)),
@@ -133,9 +136,12 @@ impl Line {
         }
     }
 
-    /// Returns whether it is connected to a daemon that lacks extensions.
-    pub(crate) fn has_old_daemon(&self) -> bool {
-        matches!(&self.state, State::Up(link) if link.has_old_daemon())
+    /// Returns the daemon's features, or those of this build while disconnected.
+    pub(crate) const fn features(&self) -> Features {
+        match &self.state {
+            State::Up(link) => link.features(),
+            _ => Features::ALL,
+        }
     }
 
     /// Sends an extension request, or drops it while disconnected.

@@ -1,6 +1,7 @@
 //! The ways to a daemon: over the socket of this machine, or over ssh.
 
 use apex_core::ids::RequestId;
+use apex_core::protocol::features::Feature;
 
 use super::remote::Remote;
 use super::runtime::RuntimeDir;
@@ -58,7 +59,7 @@ impl Route {
 
 /// Sends this process's environment. Over ssh, `apex proxy` sends the remote one instead.
 fn with_login(mut link: Link) -> Result<Link, LinkError> {
-    if !link.has_old_daemon() {
+    if link.features().has(Feature::Extensions) {
         link.send_extension(RequestId::default(), login::request())?;
     }
     Ok(link)

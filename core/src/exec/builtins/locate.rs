@@ -10,6 +10,7 @@ use crate::exec::location::Location;
 use crate::exec::origin;
 use crate::exec::path::join;
 use crate::ids::ViewId;
+use crate::protocol::features::Feature;
 use crate::protocol::v2::Answer;
 use crate::protocol::v2::extension::Request;
 use crate::protocol::v2::extension::shell::{Mention, Origin, ShellRequest};
@@ -59,7 +60,9 @@ pub(super) fn first(
         return then(cx, None);
     }
     let directory = cx.env.directory(view);
-    if cx.env.is_offline() || cx.env.node().has_old_daemon || !cx.env.has_extensions {
+    let can_search =
+        cx.env.has_extensions && cx.env.node().daemon_features.has(Feature::Extensions);
+    if cx.env.is_offline() || !can_search {
         return probe(cx, &directory, references, then);
     }
     let mentions = references.iter();

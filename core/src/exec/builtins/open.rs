@@ -12,6 +12,7 @@ use crate::exec::error::{Error, Result};
 use crate::exec::path::join;
 use crate::ids::{BufferId, ViewId, WindowId};
 use crate::model::buffer::Buffer;
+use crate::protocol::features::Feature;
 use crate::protocol::v2::extension::Request;
 use crate::protocol::v2::{Answer, ClientMessage};
 use crate::replica::node::tags::split_tag;
@@ -41,7 +42,7 @@ pub(crate) struct Target {
 }
 
 pub(crate) fn open(cx: &mut Context<'_>, directory: &str, path: &str, target: Target) -> Result {
-    if cx.env.node().has_old_daemon
+    if !cx.env.node().daemon_features.has(Feature::PrivateBuffers)
         && (target.is_private || is_private_name(cx.env.state(), &join(directory, path)))
     {
         return Err(private::unsupported().into());

@@ -18,6 +18,7 @@ use crate::model::format::{Eol, EolCounts, Reformat, charset_of};
 use crate::model::preset;
 use crate::model::records::INCLUDE_DIRECTORIES;
 use crate::model::state::State;
+use crate::protocol::features::Feature;
 use crate::protocol::v2::ClientMessage;
 use crate::protocol::v2::extension;
 use crate::replica::node::Node;
@@ -210,7 +211,7 @@ pub(crate) fn encoding(cx: &mut Context<'_>, call: &Call) -> Result {
         cx.say(&format!("Encoding {}", charset_of(cx.env.buffer(body)?.1)));
         return Ok(());
     }
-    if cx.env.node().has_old_daemon {
+    if !cx.env.node().daemon_features.has(Feature::Encodings) {
         // It would write UTF-8 whatever the setting says.
         return Err(extension::unsupported().into());
     }

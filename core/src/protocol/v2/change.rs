@@ -8,8 +8,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::ids::{AttachmentId, BufferId, SERVER, Version};
-use crate::model::proposal::Change;
-use crate::model::records::Setting;
+use crate::model::proposal::{Change, Proposal, Refusal};
+use crate::model::records::{self, Scope, Setting};
+use crate::protocol::features::{Feature, Features};
 
 const SETTING_PREFIX: &str = "setting:";
 const UNLOAD: &str = "unload:";
@@ -42,6 +43,33 @@ impl<'a> Operation<'a> {
             None => Self::Plain(change),
         }
     }
+
+    /// Returns the feature without which a leader would report success and do nothing.
+    fn required_feature(&self) -> Option<Feature> {
+        match self {
+            Self::Set(_, setting) => {
+                let record = records::find(Scope::Buffer, &setting.key);
+                let is_optional = record.is_some_and(|record| record.is_optional);
+                (!is_optional).then_some(Feature::BufferSettings)
+            }
+            Self::Unload(_) => Some(Feature::Unload),
+            Self::Plain(_) => None,
+        }
+    }
+}
+
+/// Refuses a proposal that a leader with these features cannot carry out.
+pub(crate) fn check_support(proposal: &Proposal, leader: Features) -> Result<(), Refusal> {
+    let operations = proposal
+        .changes
+        .iter()
+        .map(|change| Operation::decode(proposal.author, change));
+    let mut required = operations.filter_map(|operation| operation.required_feature());
+    if required.all(|feature| leader.has(feature)) {
+        return Ok(());
+    }
+    let advice = "the UI that leads the session is too old for this; exit it and run `apex` again";
+    Err(Refusal::Refused(advice.into()))
 }
 
 impl Change {
@@ -68,5 +96,39 @@ const fn empty_layer(buffer: BufferId, base: Version, layer: String) -> Change {
         base,
         layer,
         spans: Vec::new(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use alloc::vec;
+
+    use super::*;
+    use crate::ids::ProposalId;
+    use crate::model::proposal::Atomicity;
+
+    #[test]
+    fn a_leader_needs_a_feature_for_all_but_optional_records() {
+        let (buffer, base) = (BufferId::new(1), Version::default());
+        for (change, is_required) in [
+            (
+                Change::set(buffer, base, records::ENCODING.set("latin1")),
+                true,
+            ),
+            (Change::set(buffer, base, records::EOL.clear()), false),
+            (Change::unload(buffer, base), true),
+        ] {
+            let proposal = Proposal {
+                author: SERVER,
+                id: ProposalId::new(1),
+                atomicity: Atomicity::All,
+                changes: vec![change],
+            };
+            assert_eq!(
+                check_support(&proposal, Features::NONE).is_err(),
+                is_required
+            );
+            assert_eq!(check_support(&proposal, Features::SECOND_RELEASE), Ok(()));
+        }
     }
 }

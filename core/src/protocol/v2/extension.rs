@@ -2,7 +2,7 @@
 //!
 //! They have their own frame kind, which older peers skip, so the released message enums never
 //! change. The daemon answers each request with an ordinary [`super::ServerMessage::Reply`].
-//! Variants are encoded by index: add new ones at the end only.
+//! Variants are encoded by index: add new ones at the end only, each with a new [`Feature`].
 
 pub mod agent;
 pub mod channel;
@@ -22,9 +22,8 @@ use serde::{Deserialize, Serialize};
 use super::{ClientMessage, ErrorCode, ErrorMessage};
 use crate::bytes::Bytes;
 use crate::ids::{BufferId, RequestId, SessionId, WindowId};
+use crate::protocol::features::Feature;
 
-/// Suffix of the build string in the preamble of a daemon that answers extension requests.
-pub const BUILD_SUFFIX: &str = "+ext";
 /// The shell command that replaces the running daemon with the installed one.
 pub const UPGRADE_COMMAND: &str = "apex daemon restart";
 
@@ -107,6 +106,21 @@ pub enum Request {
     Diagnostics,
 }
 
+impl Request {
+    /// Returns the feature that a daemon needs to answer it.
+    #[must_use]
+    pub const fn feature(&self) -> Feature {
+        use agent::AgentRequest::{Compare, Reload};
+        match self {
+            Self::OpenPrivate(_) | Self::UnsavedPrivate(_) => Feature::PrivateBuffers,
+            Self::TerminalInput(_) => Feature::TerminalInput,
+            Self::Shell(shell::ShellRequest::LocateFrom { .. }) => Feature::LocateFrom,
+            Self::Agent(_, Compare(_) | Reload(_)) => Feature::AgentDisk,
+            _ => Feature::Extensions,
+        }
+    }
+}
+
 /// One frame from a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ClientFrame {
@@ -124,3 +138,7 @@ pub fn unsupported() -> ErrorMessage {
         alloc::format!("apexd is too old for this; run `{UPGRADE_COMMAND}`"),
     )
 }
+
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::features::*;

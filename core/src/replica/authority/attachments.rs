@@ -11,6 +11,7 @@ use crate::ids::{AttachmentId, ConnectionId, Millis, Place, Secret, SecretHash};
 use crate::journal::KeptParty;
 use crate::limits;
 use crate::model::entry::AttachmentKind;
+use crate::protocol::features::Features;
 use crate::protocol::v2::{Hello, Resume};
 
 /// Whether an attachment can be reached. It is detached, in either state, by removing it.
@@ -96,6 +97,8 @@ pub(super) struct Attachments {
     all: BTreeMap<AttachmentId, Attachment>,
     /// An index of the connected ones.
     by_connection: BTreeMap<ConnectionId, AttachmentId>,
+    /// The features of the connections that may be of another build.
+    features: BTreeMap<ConnectionId, Features>,
 }
 
 impl Attachments {
@@ -150,6 +153,7 @@ impl Attachments {
 
     /// Starts the grace period of a connection's attachment, and returns the attachment.
     pub(super) fn disconnect(&mut self, now: Millis, from: ConnectionId) -> Option<AttachmentId> {
+        self.features.remove(&from);
         let id = self.by_connection.remove(&from)?;
         let attachment = self.all.get_mut(&id)?;
         attachment.presence = grace(now, attachment.kind());
@@ -207,6 +211,17 @@ impl Attachments {
 
     pub(super) fn is_ui(&self, id: AttachmentId) -> bool {
         matches!(self.role(id), Some(Role::Ui | Role::Watcher))
+    }
+
+    pub(super) fn set_features(&mut self, connection: ConnectionId, features: Features) {
+        self.features.insert(connection, features);
+    }
+
+    pub(super) fn features(&self, connection: ConnectionId) -> Features {
+        self.features
+            .get(&connection)
+            .copied()
+            .unwrap_or(Features::ALL)
     }
 
     pub(super) fn id_of(&self, connection: ConnectionId) -> Option<AttachmentId> {

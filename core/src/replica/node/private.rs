@@ -9,6 +9,7 @@ use crate::model::buffer::Buffer;
 use crate::model::buffer::private::marker;
 use crate::model::entry::{BufferKind, BufferOp, SaveCause, Saved};
 use crate::model::records;
+use crate::protocol::features::Feature;
 use crate::replica::private::is_private_name;
 use crate::text::Span;
 
@@ -31,7 +32,7 @@ impl Salt {
 impl Node {
     /// Fails if the daemon would journal a private buffer like any other.
     pub(crate) const fn require_private_support(&self) -> Result<(), NodeError> {
-        if self.has_old_daemon {
+        if !self.daemon_features.has(Feature::PrivateBuffers) {
             return Err(NodeError::Missing(DAEMON_SUPPORT));
         }
         Ok(())

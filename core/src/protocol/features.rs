@@ -1,0 +1,146 @@
+//! Named features, by which clients and the daemon tell each other what they can do.
+//!
+//! Each side announces its features in the frame after its preamble. The first two releases skip
+//! that frame and send none, so their features are inferred here.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+/// Ends the build string of a daemon that announces its features. A client cannot otherwise know
+/// whether to wait for them. It ends in the marker that clients of the second release look for.
+pub const BUILD_SUFFIX: &str = "+features+ext";
+/// Ends the build string of a daemon that answers extension requests.
+pub(crate) const EXTENSIONS_SUFFIX: &str = "+ext";
+/// The build string of the `apex` program in the first two releases.
+const RELEASED_CLIENT: &str = "apex 0.1.0";
+/// The most names that are read from an announcement.
+const NAME_COUNT_MAX: usize = 256;
+
+/// Something that a peer may be too old to do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Feature {
+    /// The daemon answers the extension requests that have no feature of their own.
+    Extensions,
+    /// The daemon keeps private buffers out of its journal.
+    PrivateBuffers,
+    /// The daemon saves a buffer in its encoding.
+    Encodings,
+    /// The daemon acknowledges numbered terminal input.
+    TerminalInput,
+    /// The daemon hands its terminals over on SIGUSR1, which kills one that cannot.
+    Handover,
+    /// The daemon uses the origin of a location to find its file.
+    LocateFrom,
+    /// The daemon compares and reloads buffers for agents.
+    AgentDisk,
+    /// As a leader, the peer applies proposed buffer settings.
+    BufferSettings,
+    /// As a leader, the peer deletes a buffer that is no longer needed when the daemon proposes it.
+    Unload,
+}
+
+/// The names on the wire, which never change. Add a row for each new feature.
+const NAMES: [(Feature, &str); 9] = [
+    (Feature::Extensions, "extensions"),
+    (Feature::PrivateBuffers, "private-buffers"),
+    (Feature::Encodings, "encodings"),
+    (Feature::TerminalInput, "terminal-input"),
+    (Feature::Handover, "handover"),
+    (Feature::LocateFrom, "locate-from"),
+    (Feature::AgentDisk, "agent-disk"),
+    (Feature::BufferSettings, "buffer-settings"),
+    (Feature::Unload, "unload"),
+];
+
+/// The features of a peer. The default is none, as in the first release.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Features(u64);
+
+impl Features {
+    /// The features of this build.
+    pub const ALL: Self = Self((1 << NAMES.len()) - 1);
+    /// The features of the first release.
+    pub const NONE: Self = Self(0);
+    /// The features of the second release, which has extensions but announces nothing.
+    pub const SECOND_RELEASE: Self = Self::NONE
+        .with(Feature::Extensions)
+        .with(Feature::PrivateBuffers)
+        .with(Feature::Encodings)
+        .with(Feature::TerminalInput)
+        .with(Feature::Handover)
+        .with(Feature::BufferSettings)
+        .with(Feature::Unload);
+
+    const fn with(self, feature: Feature) -> Self {
+        Self(self.0 | 1 << feature as u32)
+    }
+
+    /// Returns whether the peer has a feature.
+    #[must_use]
+    pub const fn has(self, feature: Feature) -> bool {
+        self.0 & 1 << feature as u32 != 0
+    }
+
+    /// Infers a daemon's features from its build string. Returns `None` if it will announce them.
+    #[must_use]
+    pub fn of_daemon(build: &str) -> Option<Self> {
+        if build.ends_with(BUILD_SUFFIX) {
+            None
+        } else if build.ends_with(EXTENSIONS_SUFFIX) {
+            Some(Self::SECOND_RELEASE)
+        } else {
+            Some(Self::NONE)
+        }
+    }
+
+    /// Infers the features of a client that reached `Hello` without announcing any.
+    ///
+    /// The first two releases have the same build string, but the second sends its environment in
+    /// an extension request. Other programs cannot be told apart, and get the benefit of the doubt.
+    #[must_use]
+    pub fn of_client(build: &str, has_sent_extension: bool) -> Self {
+        if build == RELEASED_CLIENT && !has_sent_extension {
+            Self::NONE
+        } else {
+            Self::SECOND_RELEASE
+        }
+    }
+
+    /// Returns the names, separated by spaces.
+    pub(super) fn encode(self) -> String {
+        let present = NAMES.iter().filter(|(feature, _)| self.has(*feature));
+        present.map(|(_, name)| *name).collect::<Vec<_>>().join(" ")
+    }
+
+    /// Ignores unknown names and those beyond the limit. None is stored, so any length is harmless.
+    pub(super) fn decode(text: &[u8]) -> Self {
+        let words = text.split(|byte| *byte == b' ').take(NAME_COUNT_MAX);
+        let known = words.filter_map(|word| NAMES.iter().find(|(_, name)| name.as_bytes() == word));
+        known.fold(Self::NONE, |features, (feature, _)| features.with(*feature))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn unknown_and_excess_names_are_ignored() {
+        let unload = Features::NONE.with(Feature::Unload);
+        assert_eq!(Features::decode(b"\xff  later unload unloading"), unload);
+        let excess = "x ".repeat(NAME_COUNT_MAX) + "unload";
+        assert_eq!(Features::decode(excess.as_bytes()), Features::NONE);
+    }
+
+    #[test]
+    fn the_features_of_released_peers_are_inferred() {
+        let (first, second) = (Features::NONE, Features::SECOND_RELEASE);
+        assert_eq!(Features::of_daemon("apexd 0.1.0"), Some(first));
+        assert_eq!(Features::of_daemon("apexd 0.1.0+ext"), Some(second));
+        assert_eq!(Features::of_daemon("apexd 0.1.0+features+ext"), None);
+        assert_eq!(Features::of_client("apex 0.1.0", false), first);
+        assert_eq!(Features::of_client("apex 0.1.0", true), second);
+        assert_eq!(Features::of_client("a script", false), second);
+    }
+}
