@@ -14,6 +14,7 @@ mod env;
 mod error;
 pub mod escapes;
 mod job;
+mod kind;
 mod location;
 mod origin;
 mod output;
@@ -24,7 +25,6 @@ mod table;
 #[cfg(test)]
 mod tests;
 
-pub use self::builtins::local::sets_variables;
 pub use self::builtins::permissions::TRUST_WINDOW;
 pub use self::builtins::settings::is_indented;
 pub use self::dispatch::{Invocation, commit_rename};
@@ -33,8 +33,12 @@ pub use self::engine::Engine;
 pub use self::env::{Env, directory};
 pub use self::error::OFFLINE;
 pub use self::job::{Job, JobResult};
+pub use self::kind::{Kind, ToolAccess};
 pub use self::location::pasted::PastedLocation;
-pub use self::table::{Command, Completion, commands, completions, find, help, is_tool_command};
+pub use self::table::{
+    Command, Completion, commands, completions, find, help, is_tool_command, kind_of,
+    sets_variables,
+};
 
 #[cfg(not(apex_without_compat))]
 #[doc(hidden)]

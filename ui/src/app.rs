@@ -43,6 +43,7 @@ mod workspace;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use apex_core::exec::Kind;
 use apex_core::exec::{self, Engine, Job, JobResult};
 use apex_core::ids::{Millis, RequestId, Shard, ViewId};
 use apex_core::model::buffer::Buffer;
@@ -315,7 +316,10 @@ impl App {
             self.router.themes.update(&mut self.ws);
             // Windows do not move under a pressed button.
             if self.router.pointer.is_idle() {
-                placement::update(&mut self.ws, self.router.commands.engine.is_running("Load"));
+                placement::update(
+                    &mut self.ws,
+                    self.router.commands.engine.is_busy_with(Kind::Layout),
+                );
             }
             self.auto_scroll.update(&mut self.ws);
             self.terminal_views.follow_output(&mut self.ws);
@@ -436,7 +440,7 @@ impl App {
             ClientEvent::Welcome | ClientEvent::Resumed => {
                 self.connection = Connection::Up;
                 self.router.pending.on_reconnect();
-                connection::clear_lease_message(ws);
+                ws.clear_lease_request();
                 if matches!(event, ClientEvent::Welcome) {
                     self.router.editor.end_undo_step();
                     self.router.notices.load(ws.state().meta());
@@ -469,7 +473,7 @@ impl App {
                     ws.error(refusal);
                 }
             }
-            ClientEvent::LeadershipChanged => connection::clear_lease_message(ws),
+            ClientEvent::LeadershipChanged => ws.clear_lease_request(),
             ClientEvent::Recovered(text) => ws.info(text),
             ClientEvent::Diverged(divergence) => recovery::dump_divergence(ws, divergence),
             ClientEvent::Error(error) if ws.session.is_attached() => ws.error(error),

@@ -16,6 +16,7 @@ use super::effect::{Effect, Ticket, UiCommand};
 use super::env::{Driver, Env};
 use super::error::{Error, OFFLINE, Result, Severity};
 use super::job::{Job, Value};
+use super::kind::Kind;
 use super::output::Output;
 use crate::ids::{
     BufferId, GroupId, Millis, ProcessId, ProposalId, RequestId, Shard, Version, ViewId, WindowId,
@@ -100,6 +101,7 @@ pub(crate) enum Applied {
 pub(crate) struct Task {
     /// The name in progress messages and for `Kill`.
     pub(crate) title: String,
+    pub(super) kind: Kind,
     /// The directory whose error window receives the output.
     pub(crate) directory: String,
     /// Whether errors may quote private text.
@@ -171,10 +173,7 @@ impl Runtime {
     /// Returns whether a task must wait for a save, or for a job on the same buffer.
     pub(super) fn is_blocked(&self, task: u64) -> bool {
         if self.tasks.get(&task).is_some_and(|task| task.follows_saves) {
-            return self
-                .tasks
-                .values()
-                .any(|task| matches!(&*task.title, "Put" | "Put!" | "Putall"));
+            return self.tasks.values().any(|task| task.kind.saves());
         }
         let buffer = |id| self.tasks.get(&id).and_then(|task| task.buffer);
         self.waits

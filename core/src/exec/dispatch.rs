@@ -231,7 +231,7 @@ fn offer(cx: &mut Context<'_>, line: Line) -> Result {
     if line.text.is_empty() {
         return Ok(());
     }
-    if super::sets_variables(&line.text) {
+    if table::sets_variables(&line.text) {
         return run(cx, line);
     }
     let exec = tools::entry(
@@ -253,6 +253,7 @@ pub(super) fn run(cx: &mut Context<'_>, line: Line) -> Result {
         return Ok(());
     }
     cx.task().title = word.into();
+    cx.task().kind = table::kind_of(word);
     cx.task().directory = cx.env.directory(view);
     let is_for_tool = table::is_tool_command(cx.env.state(), word);
     if let Some(address) = line.text.strip_prefix(':')

@@ -11,6 +11,7 @@ use super::effect::{Effect, Ticket};
 use super::env::Env;
 use super::error::{Error, Result};
 use super::job::JobResult;
+use super::kind::Kind;
 use super::remote::{self, Subscription};
 use crate::ids::{BufferId, Millis, Version};
 use crate::protocol::v2::extension::exec::Submission;
@@ -229,6 +230,12 @@ impl Engine {
     pub fn is_opening(&self) -> bool {
         self.requests().any(|(_, purpose)| purpose == Purpose::Open)
             || self.runtime.tasks.values().any(|task| task.moves_focus)
+    }
+
+    /// Returns whether a command of this kind is in progress.
+    #[must_use]
+    pub fn is_busy_with(&self, kind: Kind) -> bool {
+        self.runtime.tasks.values().any(|task| task.kind == kind)
     }
 
     /// Returns whether a command with this name is in progress.

@@ -13,6 +13,7 @@ use super::call::Call;
 use super::context::Context;
 use super::effect::UiCommand;
 use super::error::Result;
+use super::kind::{Kind, ToolAccess};
 use crate::model::records;
 use crate::model::state::State;
 use crate::text::name::last_word;
@@ -52,6 +53,9 @@ pub struct Command {
     pub help: &'static str,
     /// How its arguments are completed.
     pub completion: Completion,
+    /// What a tool needs to execute it.
+    pub tool_access: ToolAccess,
+    kind: Kind,
     /// Whether it runs without waiting for a long command in the same buffer.
     pub(super) is_immediate: bool,
     pub(super) run: Function,
@@ -65,6 +69,8 @@ impl Command {
             arguments: "",
             help,
             completion: Completion::None,
+            tool_access: ToolAccess::Denied,
+            kind: Kind::Other,
             is_immediate: false,
             run,
         }
@@ -80,6 +86,17 @@ impl Command {
 
     const fn also(self, aliases: &'static [&'static str]) -> Self {
         Self { aliases, ..self }
+    }
+
+    const fn kind(self, kind: Kind) -> Self {
+        Self { kind, ..self }
+    }
+
+    const fn for_tools(self, tool_access: ToolAccess) -> Self {
+        Self {
+            tool_access,
+            ..self
+        }
     }
 
     const fn immediate(self) -> Self {
@@ -117,7 +134,8 @@ const COMMANDS: &[Command] = &[
         "Cut",
         "delete the selection and copy it to the clipboard",
         clipboard::cut,
-    ),
+    )
+    .kind(Kind::Cut),
     Command::new(
         "Del",
         "close the window (warns once about unsaved changes)",
@@ -174,19 +192,22 @@ const COMMANDS: &[Command] = &[
             "gbk",
             "koi8-r",
         ]),
-    ),
+    )
+    .for_tools(ToolAccess::Propose),
     Command::new(
         "Eol",
         "show or convert the file's line endings",
         settings::eol,
     )
-    .taking("[lf|crlf]", Completion::Words(&["lf", "crlf"])),
+    .taking("[lf|crlf]", Completion::Words(&["lf", "crlf"]))
+    .for_tools(ToolAccess::Propose),
     Command::new(
         "Exit",
         "quit the UI and leave the session running",
         |cx, call| cx.in_ui(call.view, UiCommand::Exit),
     )
-    .immediate(),
+    .immediate()
+    .kind(Kind::Exit),
     Command::new(
         "Get",
         "reload the file, or load FILE into this window",
@@ -209,7 +230,8 @@ const COMMANDS: &[Command] = &[
         "ID",
         "print the window and buffer ids, for scripts",
         settings::id,
-    ),
+    )
+    .for_tools(ToolAccess::Read),
     Command::new(
         "Incl",
         "add or list directories searched for include files",
@@ -224,7 +246,8 @@ const COMMANDS: &[Command] = &[
     .taking(
         "[HOW]",
         Completion::Words(&["on", "off", "ON", "OFF", "tabs"]),
-    ),
+    )
+    .for_tools(ToolAccess::ProposeAll),
     Command::new(
         "Keys",
         "list keys and commands, or explain TOPIC",
@@ -242,7 +265,8 @@ const COMMANDS: &[Command] = &[
         shell::kill,
     )
     .taking("[NAME]", Completion::Processes)
-    .immediate(),
+    .immediate()
+    .kind(Kind::Interrupt),
     Command::new(
         "Language",
         "show or set the language of the buffer",
@@ -254,19 +278,22 @@ const COMMANDS: &[Command] = &[
         "restore a layout saved by Dump or by acme",
         dump::load,
     )
-    .taking("[FILE]", Completion::Files),
+    .taking("[FILE]", Completion::Files)
+    .kind(Kind::Layout),
     Command::new(
         "Local",
         "set a variable for the session's new programs",
         local::local,
     )
-    .taking("NAME=VALUE", Completion::Shell),
+    .taking("NAME=VALUE", Completion::Shell)
+    .kind(Kind::Variables),
     Command::new(
         "Look",
         "find the next occurrence of TEXT or of the selection",
         look::look,
     )
-    .taking("[TEXT]", Completion::None),
+    .taking("[TEXT]", Completion::None)
+    .for_tools(ToolAccess::Propose),
     Command::new(
         "Merge",
         "combine unsaved edits with the changed file on disk",
@@ -274,7 +301,7 @@ const COMMANDS: &[Command] = &[
     ),
     Command::new("New", "open files, or an empty window", windows::new)
         .taking("[FILE...]", Completion::Files),
-    Command::new("Newcol", "add a column", windows::newcol),
+    Command::new("Newcol", "add a column", windows::newcol).for_tools(ToolAccess::ProposeAll),
     Command::new(
         "NextError",
         "go to the next error, match or diagnostic",
@@ -289,12 +316,14 @@ const COMMANDS: &[Command] = &[
     Command::new("Palette", "search all commands and actions", |cx, call| {
         cx.in_ui(call.view, UiCommand::Palette)
     })
-    .immediate(),
+    .immediate()
+    .kind(Kind::Palette),
     Command::new(
         "Paste",
         "replace the selection with the clipboard",
         clipboard::paste,
-    ),
+    )
+    .kind(Kind::Paste),
     Command::new(
         "PrevError",
         "go to the previous error, match or diagnostic",
@@ -306,15 +335,21 @@ const COMMANDS: &[Command] = &[
         settings::private,
     ),
     Command::new("Put", "save the buffer, or write it to FILE", files::put)
-        .taking("[FILE]", Completion::Files),
+        .taking("[FILE]", Completion::Files)
+        .kind(Kind::Save)
+        .for_tools(ToolAccess::Put),
     Command::new(
         "Put!",
         "save even if the file changed on disk",
         files::force_put,
     )
-    .taking("[FILE]", Completion::Files),
-    Command::new("Putall", "save all modified files", files::put_all),
-    Command::new("Redo", "redo the last undone change", history::redo),
+    .taking("[FILE]", Completion::Files)
+    .kind(Kind::Overwrite),
+    Command::new("Putall", "save all modified files", files::put_all)
+        .kind(Kind::SaveAll)
+        .for_tools(ToolAccess::PutAll),
+    Command::new("Redo", "redo the last undone change", history::redo)
+        .for_tools(ToolAccess::ProposeAll),
     Command::new(
         "Revert",
         "take back one edit from Changes, keeping later ones",
@@ -331,25 +366,30 @@ const COMMANDS: &[Command] = &[
         cx.in_ui(call.view, UiCommand::Sessions(call.argument.clone()))
     })
     .taking("[NAME]", Completion::None)
-    .immediate(),
+    .immediate()
+    .kind(Kind::Switcher),
     Command::new(
         "Snarf",
         "copy the selection to the clipboard",
         clipboard::snarf,
-    ),
-    Command::new("Sort", "sort the column's windows by name", windows::sort),
+    )
+    .kind(Kind::Copy),
+    Command::new("Sort", "sort the column's windows by name", windows::sort)
+        .for_tools(ToolAccess::ProposeAll),
     Command::new(
         "Tab",
         "set or print the buffer's tab width (1 to 64)",
         settings::tab,
     )
-    .taking("[WIDTH]", Completion::None),
+    .taking("[WIDTH]", Completion::None)
+    .for_tools(ToolAccess::Propose),
     Command::new(
         "Term",
         "open a terminal that runs COMMAND or a shell",
         shell::term,
     )
-    .taking("[COMMAND]", Completion::Shell),
+    .taking("[COMMAND]", Completion::Shell)
+    .kind(Kind::Terminal),
     Command::new(
         "Theme",
         "choose the colours: auto, light, dark, acme or your own",
@@ -366,16 +406,18 @@ const COMMANDS: &[Command] = &[
         permissions::trust,
     )
     .taking("[DIR]", Completion::Directories),
-    Command::new("Undo", "undo the last change", history::undo),
+    Command::new("Undo", "undo the last change", history::undo).for_tools(ToolAccess::ProposeAll),
     Command::new("Windows", "pick an open window", |cx, call| {
         cx.in_ui(call.view, UiCommand::Windows)
     })
-    .immediate(),
+    .immediate()
+    .kind(Kind::Switcher),
     Command::new(
         "Zerox",
         "open a second window on the same buffer",
         windows::zerox,
-    ),
+    )
+    .for_tools(ToolAccess::Propose),
     Command::new(
         "win",
         "run COMMAND or a shell in an editable window",
@@ -396,6 +438,21 @@ pub fn find(name: &str) -> Option<&'static Command> {
     COMMANDS
         .iter()
         .find(|command| command.names().any(|known| known == name))
+}
+
+/// Returns the kind of the command with a name.
+#[must_use]
+pub fn kind_of(name: &str) -> Kind {
+    find(name).map_or(Kind::Other, |command| command.kind)
+}
+
+/// Returns whether a command line sets variables. Its text must then stay out of the journal.
+#[must_use]
+pub fn sets_variables(line: &str) -> bool {
+    let words = line.trim().split_once(char::is_whitespace);
+    words.is_some_and(|(name, rest)| {
+        kind_of(name) == Kind::Variables && local::changed_names(rest).is_some()
+    })
 }
 
 /// Returns whether a command line is for a tool.

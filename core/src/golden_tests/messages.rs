@@ -737,7 +737,7 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
         &cases.map(|(what, set)| line(what, &crate::protocol::wire::encode_features(set))),
     );
     for (what, features) in cases {
-        let mut frames = crate::protocol::wire::Frames::new(file.bytes_of(what));
+        let mut frames = Frames::new(file.bytes_of(what));
         assert_eq!(frames.next_features(), Ok(Some(features)));
     }
 }

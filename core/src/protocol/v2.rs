@@ -18,7 +18,7 @@ use crate::text::Span;
 pub(crate) mod change;
 pub mod extension;
 mod figures;
-mod stop;
+mod wording;
 
 pub use self::figures::{
     AttachmentFigures, Figures, Latencies, QueueFigures, SessionFigures, ToolInfo, ToolLoad,

@@ -11,8 +11,11 @@ use reqwest::header::{self, HeaderMap};
 use reqwest::{Method, RequestBuilder, Response, StatusCode, Url, redirect};
 use serde_json::Value;
 
+use tokio_rustls::rustls;
+
 use crate::credentials::{Credentials, text};
 use crate::error::Error;
+use crate::error::root_cause;
 use crate::http::{self, Transfer};
 use crate::source::is_loopback;
 
@@ -306,8 +309,14 @@ async fn scheme(host: &str) -> Result<&'static str, Error> {
         return Ok("https");
     }
     let probe = http::request(&url)?.timeout(TLS_PROBE_TIMEOUT).send().await;
-    match probe.map_err(Error::from) {
-        Err(error) if error.to_string().contains("certificate") => Err(error),
+    let is_certificate = |error: &reqwest::Error| {
+        matches!(
+            root_cause(error).downcast_ref(),
+            Some(rustls::Error::InvalidCertificate(_) | rustls::Error::NoCertificatesPresented)
+        )
+    };
+    match probe {
+        Err(error) if is_certificate(&error) => Err(error.into()),
         Err(_) => Ok("http"),
         Ok(_) => Ok("https"),
     }

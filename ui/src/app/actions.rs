@@ -1,6 +1,7 @@
 //! What each key action means for the focused view.
 
 use apex_core::exec::Invocation;
+use apex_core::exec::{Kind, kind_of};
 
 use super::events::Effect;
 use super::intent::{Edit, Intent};
@@ -42,14 +43,15 @@ pub(super) fn perform(ws: &mut Workspace, action: Action) -> Option<Intent> {
 /// acme preset, Cut and Snarf fall back on the command if nothing is selected there.
 fn command(ws: &mut Workspace, name: &str) -> Option<Intent> {
     let (view, is_acme) = (ws.command_view(), ws.session.is_acme());
-    let edit = match name {
-        "Cut" => Edit::Cut,
-        "Snarf" => Edit::Copy,
-        "Paste" => Edit::Paste { selects: is_acme },
+    let kind = kind_of(name);
+    let edit = match kind {
+        Kind::Cut => Edit::Cut,
+        Kind::Copy => Edit::Copy,
+        Kind::Paste => Edit::Paste { selects: is_acme },
         _ => return Some(Intent::command(view, name)),
     };
-    let lacks_selection = name != "Paste" && ws.dot(view).is_empty();
-    if is_acme && (lacks_selection || name == "Paste" && ws.focus.is_none()) {
+    let lacks_selection = kind != Kind::Paste && ws.dot(view).is_empty();
+    if is_acme && (lacks_selection || kind == Kind::Paste && ws.focus.is_none()) {
         return Some(Intent::command(view, name));
     }
     if lacks_selection {

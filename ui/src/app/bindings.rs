@@ -1,6 +1,7 @@
 //! Decides what a key does, given the focus, the user's bindings and the running tools.
 
 use apex_core::exec;
+use apex_core::exec::Kind;
 use apex_core::model::records;
 use apex_core::model::state::State;
 
@@ -44,10 +45,12 @@ impl Bindings {
         }
         let bound = self.lookup(ws, key)?;
         // A key that the user has bound to a clipboard command acts like the default key.
-        let clipboard = ["Cut", "Snarf", "Paste"]
-            .into_iter()
-            .find(|name| bound.command() == Some(name) && !ws.session.is_acme());
-        Some(clipboard.map_or(bound, |name| UserInput::Action(Action::Command(name))))
+        let is_clipboard = matches!(bound.command_kind(), Kind::Cut | Kind::Copy | Kind::Paste);
+        let clipboard = bound
+            .command()
+            .filter(|_| is_clipboard && !ws.session.is_acme())
+            .and_then(exec::find);
+        Some(clipboard.map_or(bound, |row| UserInput::Action(Action::Command(row.name))))
     }
 
     fn lookup(&self, ws: &Workspace, key: Key) -> Option<UserInput> {

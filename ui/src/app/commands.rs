@@ -1,5 +1,6 @@
 //! Drives the command engine, and implements `Keys`.
 
+use apex_core::exec::Kind;
 use apex_core::exec::{self, Effect, Engine, Env, Invocation, Job, JobResult};
 use apex_core::ids::{Millis, ViewId};
 use apex_core::text::Span;
@@ -47,7 +48,7 @@ impl Commands {
         ws: &mut Workspace,
         call: impl FnOnce(&mut Engine, Env<'_>) -> Vec<Effect>,
     ) -> Vec<Effect> {
-        ws.placement.is_paused |= self.engine.is_running("Load");
+        ws.placement.is_paused |= self.engine.is_busy_with(Kind::Layout);
         let mut env = Env::client(&mut ws.session.client, ws.now);
         env.focus = ws.focus;
         env.selected = ws.selected;

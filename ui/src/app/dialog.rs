@@ -13,6 +13,7 @@ mod unlisted;
 use std::collections::VecDeque;
 
 use apex_core::exec::{self, Invocation, UiCommand};
+use apex_core::exec::{Kind, kind_of};
 use apex_core::ids::{AttachmentId, Millis, RequestId, WindowId};
 use apex_core::protocol::v2::extension::overlay::{self, Choice, Event, Location, Update};
 use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage, Query};
@@ -233,7 +234,8 @@ impl Dialogs {
         };
         let areas = dialog.picker.areas(ws);
         let is_used = match bound {
-            Some(UserInput::Action(Action::Escape | Action::Command("Snarf"))) => true,
+            Some(UserInput::Action(Action::Escape)) => true,
+            Some(UserInput::Action(Action::Command(name))) if kind_of(name) == Kind::Copy => true,
             Some(&UserInput::Mouse(Mouse {
                 kind: MouseKind::Down(_),
                 x,
@@ -248,12 +250,12 @@ impl Dialogs {
                 }
                 return true;
             }
-            Some(UserInput::Action(
-                Action::TakeOver
-                | Action::Prompt
-                | Action::Help
-                | Action::Command("Exit" | "Palette" | "Windows" | "Sessions"),
-            )) => false,
+            Some(UserInput::Action(Action::TakeOver | Action::Prompt | Action::Help)) => false,
+            Some(UserInput::Action(Action::Command(name)))
+                if matches!(kind_of(name), Kind::Exit | Kind::Palette | Kind::Switcher) =>
+            {
+                false
+            }
             Some(UserInput::Action(Action::Redraw)) => return false,
             _ => {
                 dialog.handle(ws, input, bound, clipboard);

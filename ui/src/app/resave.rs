@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use apex_core::exec::Invocation;
+use apex_core::exec::{Kind, kind_of};
 use apex_core::ids::{AttachmentId, BufferId, Millis, Version, ViewId};
 use apex_core::model::entry::BufferKind;
 
@@ -66,9 +67,9 @@ impl Save {
         let Invocation::Command { view, text } = invocation else {
             return None;
         };
-        let only = match text.trim() {
-            "Put" => Some(ws.state().buffer_of(ViewId::Body(view.window()?))?),
-            "Putall" => None,
+        let only = match kind_of(text.trim()) {
+            Kind::Save => Some(ws.state().buffer_of(ViewId::Body(view.window()?))?),
+            Kind::SaveAll => None,
             _ => return None,
         };
         Some(Self {

@@ -1,6 +1,7 @@
 //! Routes the user's input, and the intents and command effects that follow from it, to the parts.
 
 use apex_core::exec::{self, Engine, Env, UiCommand};
+use apex_core::exec::{Kind, kind_of};
 use apex_core::ids::{Shard, ViewId};
 use apex_core::model::entry::MetaOp;
 use apex_core::protocol::v2::extension::channel::ToUi;
@@ -107,7 +108,7 @@ impl Router {
             }
             ws.message = Status::default();
             self.bindings.is_quoting = false;
-            if bound.command() == Some("Paste") && self.clipboard.is_stale(ws) {
+            if bound.command_kind() == Kind::Paste && self.clipboard.is_stale(ws) {
                 return self.clipboard.read_for(ws, Paste::Key(bound.clone()));
             }
             if matches!(bound, UserInput::Named(_) | UserInput::Action(Action::Find)) {
@@ -132,7 +133,7 @@ impl Router {
             return self.dialogs.on_unbound(ws, &raw);
         };
         let has_line = !self.overlays.is_empty() || self.search.is_open();
-        if has_line && input.command() == Some("Cut") && !ws.session.is_acme() {
+        if has_line && input.command_kind() == Kind::Cut && !ws.session.is_acme() {
             // The line has the keyboard, so the window's selection must stay.
             return;
         }
@@ -201,9 +202,10 @@ impl Router {
         if action == Action::Escape {
             self.search.clear_highlights();
         }
+        let is_copy = matches!(action, Action::Command(name) if kind_of(name) == Kind::Copy);
         let intent = match action {
             Action::Escape if self.find.is_active(ws) => return self.find.cancel(ws),
-            Action::Escape | Action::Command("Snarf") if self.commands.engine.is_cancellable() => {
+            _ if (is_copy || action == Action::Escape) && self.commands.engine.is_cancellable() => {
                 return self.call_engine(ws, Engine::cancel);
             }
             Action::Insert('\n') if self.find.is_active(ws) => self.find.accept(ws),

@@ -6,6 +6,7 @@ mod replace;
 mod syntax;
 
 use apex_core::exec::search::word_at;
+use apex_core::exec::{Kind, kind_of};
 use apex_core::ids::{Version, ViewId};
 use apex_core::model::buffer::View;
 use apex_core::sam::regexp::Dialect;
@@ -383,8 +384,10 @@ impl Search {
                 'q' => (None, Outcome::Close),
                 _ => return Ok(Outcome::Keep),
             },
-            UserInput::Action(Action::Erase(_) | Action::Command("Paste"))
-            | UserInput::Paste(_) => return Ok(Outcome::Keep),
+            UserInput::Action(Action::Erase(_)) | UserInput::Paste(_) => return Ok(Outcome::Keep),
+            UserInput::Action(Action::Command(name)) if kind_of(name) == Kind::Paste => {
+                return Ok(Outcome::Keep);
+            }
             UserInput::Action(Action::Escape) => (None, Outcome::Close),
             _ => (None, Outcome::Pass),
         };

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 
 use apex_core::exec;
-use apex_core::ids::{BufferId, Millis, Shard, TermId, ViewId, WindowId};
+use apex_core::ids::{AttachmentId, BufferId, Millis, Shard, TermId, ViewId, WindowId};
 use apex_core::model::buffer::{Buffer, View};
 use apex_core::model::state::State;
 use apex_core::model::term::Term;
@@ -50,6 +50,8 @@ pub(super) struct Workspace {
     pub(super) copying: Option<ViewId>,
     /// Shown in the top row until the next input.
     pub(super) message: Status,
+    /// The last message about a requested lease. It may have been replaced since.
+    lease_request: Option<Status>,
     pub(super) effects: Vec<Effect>,
 }
 
@@ -71,6 +73,7 @@ impl Workspace {
             copying: None,
             scrolled_back: BTreeSet::new(),
             message: Status::default(),
+            lease_request: None,
             effects: Vec::new(),
         }
     }
@@ -328,6 +331,20 @@ impl Workspace {
             text: text.into(),
             is_alarm: false,
         };
+    }
+
+    pub(super) fn show_lease_request(&mut self, leader: AttachmentId, what: &str) {
+        self.info(format!(
+            "asking {} for {what}",
+            self.session.name_of(leader)
+        ));
+        self.lease_request = Some(self.message.clone());
+    }
+
+    pub(super) fn clear_lease_request(&mut self) {
+        if self.lease_request.take().as_ref() == Some(&self.message) {
+            self.message = Status::default();
+        }
     }
 
     pub(super) fn last_error(&self) -> Option<String> {

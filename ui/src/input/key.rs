@@ -3,6 +3,7 @@
 
 use std::fmt;
 
+use apex_core::exec::{Kind, kind_of};
 use crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
 
 use super::defaults::{action, key_name, prefix};
@@ -209,6 +210,10 @@ impl UserInput {
             Self::Execute(line) => Some(line),
             _ => None,
         }
+    }
+
+    pub(crate) fn command_kind(&self) -> Kind {
+        self.command().map_or(Kind::Other, kind_of)
     }
 }
 

@@ -110,9 +110,7 @@ pub(crate) fn save(
         };
         report_beside(cx, buffer);
         if error.code == ErrorCode::ChangedOnDisk {
-            if !error.message.contains("Put!") {
-                error.message.push_str("; Put! in its window overwrites it");
-            }
+            error.advise_overwrite();
             if is_own {
                 cx.attempt(|cx| show_diff(cx, buffer));
             }

@@ -42,15 +42,8 @@ pub(crate) fn local(cx: &mut Context<'_>, call: &Call) -> Result {
     })
 }
 
-/// Returns whether a command line sets variables. Its text must then stay out of the journal.
-#[must_use]
-pub fn sets_variables(line: &str) -> bool {
-    let words = line.trim().split_once(char::is_whitespace);
-    words.is_some_and(|(name, rest)| name == "Local" && changed_names(rest).is_some())
-}
-
 /// Returns the variables that a command line sets or unsets, if it does nothing else.
-fn changed_names(line: &str) -> Option<Vec<String>> {
+pub(in crate::exec) fn changed_names(line: &str) -> Option<Vec<String>> {
     let words = words(line)?;
     let names: Vec<&str> = match &words[..] {
         ["unset", names @ ..] => names.to_vec(),

@@ -1,6 +1,7 @@
 //! Editing one line of input.
 
 use apex_core::editing::word;
+use apex_core::exec::Kind;
 use apex_core::text::{Span, Text};
 use unicode_segmentation::UnicodeSegmentation as _;
 
@@ -18,7 +19,9 @@ pub(crate) fn edit(entry: &mut Entry, input: &UserInput, clipboard: &str) -> boo
         UserInput::Action(action) => match *action {
             Action::Insert('\n' | '\t') | Action::Move(Motion::Up | Motion::Down) => return false,
             Action::Insert(c) => insert(entry, c.encode_utf8(&mut [0; 4])),
-            Action::Command("Paste") => insert(entry, clipboard.lines().next().unwrap_or_default()),
+            Action::Command(_) if input.command_kind() == Kind::Paste => {
+                insert(entry, clipboard.lines().next().unwrap_or_default());
+            }
             Action::Erase(what) => erase(entry, what),
             Action::Move(motion) => entry.at = target(entry, motion),
             _ => return false,

@@ -9,8 +9,6 @@ use crate::app::session::Session;
 use crate::app::workspace::Workspace;
 use crate::view::Status;
 
-/// Starts each message that is cleared when a requested lease arrives.
-pub(super) const LEASE_REQUEST_PREFIX: &str = "asking ";
 /// The most characters of queued text that the offline status shows.
 const QUEUED_COUNT_MAX: usize = 24;
 
@@ -143,13 +141,6 @@ pub(crate) fn take_over(ws: &mut Workspace) {
         ws.info("this UI already leads the session");
     } else if ws.require_connection() {
         ws.session.outbox.push(Client::take_over(false));
-        let leader = ws.session.name_of(ws.session.client.leader());
-        ws.info(format!("{LEASE_REQUEST_PREFIX}{leader} for the session"));
-    }
-}
-
-pub(crate) fn clear_lease_message(ws: &mut Workspace) {
-    if ws.message.text.starts_with(LEASE_REQUEST_PREFIX) {
-        ws.message = Status::default();
+        ws.show_lease_request(ws.session.client.leader(), "the session");
     }
 }

@@ -1,5 +1,6 @@
 //! Shows the visible text of a large session while its snapshot loads. Input is held meanwhile.
 
+use apex_core::exec::{Kind, kind_of};
 use apex_core::ids::RequestId;
 use apex_core::model::entry::BufferKind;
 use apex_core::model::state::State;
@@ -72,9 +73,9 @@ impl Excerpt {
                 Some(UserInput::Action(Action::Erase(Erase::Char))) => {
                     text.pop();
                 }
-                Some(UserInput::Action(
-                    Action::Erase(_) | Action::Move(_) | Action::Extend(_) | Action::Command("Put"),
-                )) => {}
+                Some(UserInput::Action(Action::Erase(_) | Action::Move(_) | Action::Extend(_))) => {
+                }
+                Some(UserInput::Action(Action::Command(name))) if kind_of(name) == Kind::Save => {}
                 _ => break,
             }
         }

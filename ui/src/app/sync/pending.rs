@@ -15,6 +15,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
+use apex_core::exec::Kind;
 use apex_core::exec::{Invocation, Ticket};
 use apex_core::ids::{BufferId, Millis, ProposalId, SERVER, Shard, Version, ViewId};
 use apex_core::model::buffer::View;
@@ -24,7 +25,6 @@ use apex_core::protocol::v2::ClientMessage;
 use apex_core::text::Span;
 use apex_core::text::edit::{self, Bias, Splice};
 
-use super::connection::LEASE_REQUEST_PREFIX;
 use super::step::{Sent, Step, Task, is_command, map_since, map_span, ordered_view, target};
 use super::unmoved::Unmoved;
 use crate::app::clipboard::Clipboard;
@@ -194,7 +194,7 @@ impl Pending {
         ws: &mut Workspace,
         mut invocation: Invocation,
     ) -> Option<Invocation> {
-        if is_command(ws, &invocation, "Exit") {
+        if is_command(ws, &invocation, Kind::Exit) {
             return self.admit_exit(ws, invocation);
         }
         let Some(source) = ordered_view(ws, &invocation) else {
@@ -219,10 +219,10 @@ impl Pending {
         None
     }
 
-    /// Returns whether a command with this name is queued.
-    pub(crate) fn has_command(&self, ws: &Workspace, name: &str) -> bool {
+    /// Returns whether a command of this kind is queued.
+    pub(crate) fn has_command(&self, ws: &Workspace, kind: Kind) -> bool {
         self.steps.iter().any(|step| match &step.task {
-            Task::Command { invocation, .. } => is_command(ws, invocation, name),
+            Task::Command { invocation, .. } => is_command(ws, invocation, kind),
             _ => false,
         })
     }
@@ -230,8 +230,9 @@ impl Pending {
     /// Queues Exit behind a waiting command, such as a Put of a file that is still loading. A
     /// second Exit does not wait.
     fn admit_exit(&mut self, ws: &mut Workspace, invocation: Invocation) -> Option<Invocation> {
-        let may_wait =
-            ws.session.is_leading() && !ws.session.is_offline() && !self.has_command(ws, "Exit");
+        let may_wait = ws.session.is_leading()
+            && !ws.session.is_offline()
+            && !self.has_command(ws, Kind::Exit);
         let last = self
             .steps
             .iter()
@@ -780,9 +781,6 @@ pub(crate) fn can_propose(ws: &Workspace, buffer: BufferId) -> bool {
 fn explain_wait(ws: &mut Workspace, buffer: BufferId) {
     match ws.session.leader_of(buffer) {
         SERVER => ws.info("this file is being read; your edits will be applied when it has loaded"),
-        leader => ws.info(format!(
-            "{LEASE_REQUEST_PREFIX}{} for this buffer",
-            ws.session.name_of(leader)
-        )),
+        leader => ws.show_lease_request(leader, "this buffer"),
     }
 }

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use apex_core::exec::Invocation;
+use apex_core::exec::{Kind, kind_of};
 use apex_core::ids::{
     AttachmentId, BufferId, Millis, ProposalId, RequestId, SERVER, Shard, ViewId, WindowId,
 };
@@ -81,10 +82,10 @@ impl Startup {
     /// Returns whether an input exits without waiting for start-up: Exit with nothing typed before
     /// it, or a second Exit.
     pub(crate) fn is_abandoned_by(&self, input: &UserInput, pending: &Pending) -> bool {
-        let exit = Some(UserInput::Action(Action::Command("Exit")));
         !self.is_finished
             && pending.inputs().back().is_none_or(|last| last == input)
-            && input.clone().resolve(&self.opening.keymap) == exit
+            && matches!(input.clone().resolve(&self.opening.keymap),
+                Some(UserInput::Action(Action::Command(name))) if kind_of(name) == Kind::Exit)
     }
 
     /// Takes the next step. Returns the files to open once their time has come.

@@ -2,6 +2,7 @@
 
 use apex_core::exec::search::word_at;
 use apex_core::exec::{Invocation, Ticket};
+use apex_core::exec::{Kind, kind_of};
 use apex_core::ids::{BufferId, ProposalId, Version, ViewId};
 use apex_core::model::proposal::Change;
 use apex_core::replica::client::{private_recovery, recovery};
@@ -130,12 +131,14 @@ impl Step {
     }
 }
 
-pub(crate) fn is_command(ws: &Workspace, invocation: &Invocation, name: &str) -> bool {
+pub(crate) fn is_command(ws: &Workspace, invocation: &Invocation, kind: Kind) -> bool {
     match invocation {
-        Invocation::Command { text, .. } => text.split_whitespace().next() == Some(name),
+        Invocation::Command { text, .. } => {
+            text.split_whitespace().next().map(kind_of) == Some(kind)
+        }
         Invocation::Execute { view, at, .. } => ws.text(*view).is_some_and(|(_, buffer, _)| {
             let text = buffer.text();
-            text.slice(word_at(text, at.q0.min(text.len()))) == name
+            kind_of(&text.slice(word_at(text, at.q0.min(text.len())))) == kind
         }),
         _ => false,
     }
@@ -144,7 +147,7 @@ pub(crate) fn is_command(ws: &Workspace, invocation: &Invocation, name: &str) ->
 /// Returns the view of an invocation that must stay in order with typing. Kill never waits.
 pub(super) fn ordered_view(ws: &Workspace, invocation: &Invocation) -> Option<ViewId> {
     match invocation {
-        _ if is_command(ws, invocation, "Kill") => None,
+        _ if is_command(ws, invocation, Kind::Interrupt) => None,
         Invocation::Command { view, .. }
         | Invocation::Execute { view, .. }
         | Invocation::Look { view, .. }

@@ -1,5 +1,6 @@
 //! Copy mode: keys move a cursor through a terminal's output instead of going to its program.
 
+use apex_core::exec::{Kind, kind_of};
 use apex_core::ids::ViewId;
 use apex_core::text::Span;
 
@@ -52,8 +53,9 @@ impl CopyMode {
             input => return Some(input),
         };
         let view = ws.command_view();
+        let is_copy = matches!(action, Action::Command(name) if kind_of(name) == Kind::Copy);
         let motion = match action {
-            Action::Insert('y' | '\n') | Action::Command("Snarf") => {
+            _ if is_copy || matches!(action, Action::Insert('y' | '\n')) => {
                 if !ws.dot(view).is_empty() {
                     clipboard.copy(ws.selection_text(view), &mut ws.effects);
                 }

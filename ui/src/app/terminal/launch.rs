@@ -1,6 +1,7 @@
 //! Keeps keys that are meant for a new terminal out of the window in which `Term` was run.
 
 use apex_core::exec::Invocation;
+use apex_core::exec::Kind;
 use apex_core::ids::Millis;
 
 use crate::app::commands::{Commands, Tally};
@@ -10,7 +11,6 @@ use crate::app::workspace::Workspace;
 use crate::input::Action;
 use crate::input::key::UserInput;
 
-const COMMAND: &str = "Term";
 /// How long input is held for the terminal.
 const WAIT_MS: u64 = 10_000;
 /// The pause in typing after which the user is assumed to have seen a failure.
@@ -36,7 +36,7 @@ impl Launch {
         invocation: &Invocation,
         before: Tally,
     ) {
-        if is_command(ws, invocation, COMMAND) {
+        if is_command(ws, invocation, Kind::Terminal) {
             let until = ws.now.after(WAIT_MS);
             *self = Self::Starting { before, until };
         }
@@ -44,7 +44,7 @@ impl Launch {
 
     /// Call this before a command is run, queued or refused.
     pub(in crate::app) fn on_request(&mut self, ws: &Workspace, invocation: &Invocation) {
-        if is_command(ws, invocation, COMMAND) {
+        if is_command(ws, invocation, Kind::Terminal) {
             *self = Self::Requested {
                 until: ws.now.after(WAIT_MS),
             };
@@ -66,10 +66,13 @@ impl Launch {
         commands: &Commands,
         held: &mut Pending,
     ) {
-        let (tally, is_running) = (commands.tally(), commands.engine.is_running(COMMAND));
+        let (tally, is_running) = (
+            commands.tally(),
+            commands.engine.is_busy_with(Kind::Terminal),
+        );
         let (has_failed, until) = match *self {
             Self::Idle | Self::Failed { .. } => return,
-            Self::Requested { until } => (!held.has_command(ws, COMMAND), until),
+            Self::Requested { until } => (!held.has_command(ws, Kind::Terminal), until),
             Self::Starting { before, .. } if !is_running && tally.focused > before.focused => {
                 *self = Self::Idle;
                 return;
@@ -97,7 +100,7 @@ impl Launch {
         let Self::Failed { message, until } = self else {
             return false;
         };
-        let is_deliberate = matches!(input.command(), Some("Exit" | "Palette"))
+        let is_deliberate = matches!(input.command_kind(), Kind::Exit | Kind::Palette)
             || matches!(
                 input,
                 UserInput::Mouse(_) | UserInput::Action(Action::Escape | Action::Prompt)

@@ -1,5 +1,6 @@
 //! The `editor` interface.
 
+use apex_core::exec::ToolAccess;
 use apex_core::ids::{AttachmentId, BufferId, ViewId, WindowId};
 use apex_core::model::entry::{AttachmentKind, BufferKind};
 use apex_core::protocol::v2::extension::exec::{Mode, Submission};
@@ -57,14 +58,14 @@ impl Host for Guest {
         let body = self.state.buffer_of(ViewId::Body(window));
         let body = body.ok_or_else(|| error(code::NOT_FOUND, format!("no window {window}")))?;
         let subject = format!("buffer:{}", self.readable(body.raw())?.name());
-        match text.split_once(' ').unwrap_or((&text, "")) {
-            ("ID", "") => {}
-            ("Look" | "Zerox" | "Tab" | "Eol" | "Encoding", _) => {
-                self.check(Cap::Propose, &subject)?;
-            }
-            ("Undo" | "Redo" | "Indent" | "Sort" | "Newcol", _) => check_all(self, Cap::Propose)?,
-            ("Put", "") => self.check(Cap::Put, &subject)?,
-            ("Putall", "") => check_all(self, Cap::Put)?,
+        let (name, arguments) = text.split_once(' ').unwrap_or((&text, ""));
+        let access = apex_core::exec::find(name).map_or(ToolAccess::Denied, |row| row.tool_access);
+        match (access, arguments) {
+            (ToolAccess::Read, "") => {}
+            (ToolAccess::Propose, _) => self.check(Cap::Propose, &subject)?,
+            (ToolAccess::ProposeAll, _) => check_all(self, Cap::Propose)?,
+            (ToolAccess::Put, "") => self.check(Cap::Put, &subject)?,
+            (ToolAccess::PutAll, "") => check_all(self, Cap::Put)?,
             _ => {
                 let message = format!("tools cannot execute {text:?}; see wit/1.1/editor.wit");
                 return Err(error(code::NOT_GRANTED, message));

@@ -1,12 +1,13 @@
-//! The error that tells a deliberate stop of the daemon from a temporary refusal.
+//! Distinctions between errors that protocol 2 has no code for.
 //!
-//! Both have [`ErrorCode::Retry`], and released clients cannot decode a new code. The start of the
-//! message is therefore part of the protocol, and only this module knows it.
+//! Released clients cannot decode a new [`ErrorCode`]. Parts of these messages therefore belong to
+//! the protocol, and only this module knows them.
 
 use alloc::format;
 
 use super::{ErrorCode, ErrorMessage};
 
+/// Tells a deliberate stop from a temporary refusal, which has the same code.
 const PREFIX: &str = "the daemon stopped;";
 /// The other ways in which released daemons announce a stop.
 const RELEASED_PREFIXES: [&str; 3] = [
@@ -16,6 +17,13 @@ const RELEASED_PREFIXES: [&str; 3] = [
 ];
 
 impl ErrorMessage {
+    /// Adds how to overwrite a file that changed on disk, unless the daemon has already said so.
+    pub(crate) fn advise_overwrite(&mut self) {
+        if !self.message.contains("Put!") {
+            self.message.push_str("; Put! in its window overwrites it");
+        }
+    }
+
     /// Returns the error with which a daemon that was asked to stop ends requests and connections.
     #[must_use]
     pub fn daemon_stop(advice: &str) -> Self {

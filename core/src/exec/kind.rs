@@ -1,0 +1,60 @@
+//! The properties of built-in commands on which the engine, UIs and the tool host depend.
+
+/// What a command does, as far as code other than the command needs to know.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Kind {
+    /// None of the following, or it is not a built-in command.
+    #[default]
+    Other,
+    /// Moves the selection to the clipboard.
+    Cut,
+    /// Copies the selection. Its key also cancels, as Ctrl-C does in a terminal.
+    Copy,
+    /// Inserts the clipboard.
+    Paste,
+    /// Saves one buffer.
+    Save,
+    /// Saves one buffer even if its file has changed.
+    Overwrite,
+    /// Saves every modified buffer.
+    SaveAll,
+    /// Ends the UI.
+    Exit,
+    /// Stops other commands, so it must never wait behind them.
+    Interrupt,
+    /// Opens a terminal, for which the keys that follow are meant.
+    Terminal,
+    /// Places windows itself.
+    Layout,
+    /// Opens the list of commands.
+    Palette,
+    /// Opens a list of windows or sessions.
+    Switcher,
+    /// May set variables, whose values must stay out of the journal.
+    Variables,
+}
+
+impl Kind {
+    pub(super) const fn saves(self) -> bool {
+        matches!(self, Self::Save | Self::Overwrite | Self::SaveAll)
+    }
+}
+
+/// The capability that a tool needs to execute a command in a window that it can read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ToolAccess {
+    /// No tool may execute it.
+    Denied,
+    /// Reading is enough. The tool cannot give arguments.
+    Read,
+    /// Proposing changes to the window's buffer.
+    Propose,
+    /// Proposing changes to every buffer.
+    ProposeAll,
+    /// Saving the window's buffer. The tool cannot give arguments.
+    Put,
+    /// Saving every buffer. The tool cannot give arguments.
+    PutAll,
+}
