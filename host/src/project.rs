@@ -16,10 +16,10 @@ use std::io::{self, Read as _};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
+use apex_core::model::records;
 use rustix::fs::{Mode, OFlags};
 
 use crate::storage::files::name_of;
-use apex_core::model::records;
 
 /// Size limit of a configuration file, in bytes.
 pub(crate) const CONFIG_LEN_MAX: u64 = 1 << 20;

@@ -2,6 +2,7 @@
 
 use apex_core::exec::Invocation;
 use apex_core::exec::{Kind, kind_of};
+use apex_core::ids::ViewId;
 
 use super::events::Effect;
 use super::intent::{Edit, Intent};
@@ -9,7 +10,6 @@ use super::sync::connection;
 use super::windows;
 use super::workspace::Workspace;
 use crate::input::Action;
-use apex_core::ids::ViewId;
 
 /// Carries out an action that needs only the workspace, or translates it to an intent.
 pub(super) fn perform(ws: &mut Workspace, action: Action) -> Option<Intent> {

@@ -94,8 +94,9 @@ pub enum Request {
     LoadFile(String),
     /// Types into a terminal. Of the UIs, only the leading one may.
     TerminalInput(terminal::Input),
-    /// Asks for [`crate::model::state::State::to_excerpt`], to paint while the snapshot loads. It needs
-    /// no `Hello`. The answer is one `Answer::Piece`, or `Answer::Done` for a small session.
+    /// Asks for [`crate::model::state::State::to_excerpt`], to paint while the snapshot loads.
+    /// It needs no `Hello`. The answer is one `Answer::Piece`, or `Answer::Done` for a small
+    /// session.
     Excerpt {
         /// The session.
         session: super::SessionName,

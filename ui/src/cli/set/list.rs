@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use apex_core::model::records::{self, Scope};
 use serde::Serialize;
 
 use super::{file, table};
@@ -10,7 +11,6 @@ use crate::cli::error::CliError;
 use crate::cli::follow::Following;
 use crate::cli::output::{self, Output};
 use crate::link::LinkError;
-use apex_core::model::records::{self, Scope};
 
 /// Lists every setting with its value, default and meaning.
 #[derive(Debug, clap::Args)]
