@@ -4,4 +4,8 @@ pub mod features;
 
 pub mod v2;
 
+pub mod event;
+
+pub mod request;
+
 pub mod wire;

@@ -80,6 +80,8 @@ registry! {
     LATEST_MERGE: Record<Version> = "merge.latest", Buffer, Daemon, Permanent, optional;
     /// The canonical path at the time of opening, if the buffer's name differs from it.
     OPENED_PATH: Record<str> = "opened.path", Buffer, Daemon, Permanent;
+    /// Exists if the buffer was loaded without a window, so that it is released after a crash.
+    WINDOWLESS: Record<str> = "opened.windowless", Buffer, Daemon, Permanent;
     /// Exists if the contents must stay out of the state directory and away from tools.
     PRIVATE: Record<str> = "private", Buffer, Leader, Permanent;
     /// Makes a private buffer's chain hash unpredictable. Lease entries in the metalog carry that

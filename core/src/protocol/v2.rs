@@ -15,6 +15,7 @@ use crate::model::proposal::{Outcome, Proposal};
 use crate::model::registry::{Registry, RegistryEntry};
 use crate::text::Span;
 
+pub mod adapter;
 pub(crate) mod change;
 pub mod extension;
 mod figures;

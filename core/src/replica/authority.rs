@@ -14,6 +14,7 @@
 //! | `reservations` | Which ids and epochs are safe to use? |
 //! | `marks` | Do the replicas agree? |
 
+mod admission;
 mod attachments;
 mod catch_up;
 mod commands;

@@ -4,6 +4,7 @@ use alloc::vec::Vec;
 
 use super::{Asker, Authority, HostRequest, Output, refuse};
 use crate::ids::{AttachmentId, ConnectionId, RequestId};
+use crate::protocol::request::{FileRequest, Save};
 use crate::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage};
 
 impl Authority {
@@ -51,6 +52,25 @@ impl Authority {
     /// Returns whether an attachment is a UI that does not lead the session.
     fn is_displaced(&self, id: AttachmentId) -> bool {
         self.attachments.is_ui(id) && self.leading_ui() != Some(id)
+    }
+}
+
+impl HostRequest {
+    /// Returns the request for what a proposal asked of the daemon, as the buffer's leader.
+    #[must_use]
+    pub fn into_file_request(self) -> Option<FileRequest> {
+        Some(match self {
+            Self::Put {
+                buffer,
+                version,
+                epoch,
+                cause,
+                ..
+            } => FileRequest::Save(Save::new(buffer, version, epoch, cause)),
+            Self::Get(buffer) => FileRequest::Reload(buffer),
+            Self::OpenAndShow { path, address } => FileRequest::Show(path, address),
+            _ => return None,
+        })
     }
 }
 

@@ -24,7 +24,7 @@ impl Authority {
         out: &mut Vec<Output>,
     ) {
         let answer = match query {
-            Query::Session => Ok(self.session_answer()),
+            Query::Session => Ok(self.summary()),
             Query::Text(name) => match self.text(connection, request, &name, out) {
                 Ok(()) => return,
                 Err(error) => Err(error),
@@ -54,6 +54,17 @@ impl Authority {
             }
         };
         self.reply(connection, request, answer, out);
+    }
+
+    /// Replies with an attachment's state hashes, once it has computed them.
+    pub fn request_hashes(
+        &mut self,
+        connection: ConnectionId,
+        request: RequestId,
+        of: AttachmentId,
+        out: &mut Vec<Output>,
+    ) {
+        self.query(connection, request, Query::Hash(Some(of)), out);
     }
 
     /// Returns the session, as listed.
@@ -86,7 +97,9 @@ impl Authority {
         }
     }
 
-    fn session_answer(&self) -> Answer {
+    /// Returns the attachments and buffers, as `apex ls` shows them.
+    #[must_use]
+    pub fn summary(&self) -> Answer {
         let buffers = self
             .node
             .state()
@@ -183,7 +196,11 @@ impl Authority {
         Ok(())
     }
 
-    fn entries(&self, shard: Shard, from: Seq) -> Result<Answer, ErrorMessage> {
+    /// Returns one frame of a shard's entries.
+    ///
+    /// # Errors
+    /// There is no such shard.
+    pub fn entries(&self, shard: Shard, from: Seq) -> Result<Answer, ErrorMessage> {
         let (Some(mark), Some(floor)) = (self.node.log().mark(shard), self.node.log().floor(shard))
         else {
             let words = alloc::format!("no shard {shard} in this session");

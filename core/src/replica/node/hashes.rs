@@ -21,8 +21,8 @@ const SLOT_LEN: u64 = 16;
 const TERM_LEN: u64 = limits::MARK_LEN_MAX;
 
 impl Node {
-    /// Returns the hash of a shard as [`crate::model::state::State::shard_hash`] does, at the cost of what
-    /// changed since this was asked last.
+    /// Returns the hash of a shard as [`crate::model::state::State::shard_hash`] does, at the
+    /// cost of what changed since this was asked last.
     pub fn shard_hash(&mut self, shard: Shard) -> [u8; 32] {
         let seq = self.state.applied(shard).unwrap_or_default();
         if let Some((_, hash)) = self.hashes.get(&shard).filter(|(known, _)| *known == seq) {
