@@ -3,4 +3,21 @@
 pub(crate) mod follow;
 pub(crate) mod tools;
 
+pub use crate::logging as diary;
+pub use crate::server::daemon;
 pub use crate::storage::{disk, files, journal};
+
+pub mod desk;
+pub mod link;
+pub mod registry;
+mod requests;
+pub mod seam;
+pub(crate) mod session;
+
+/// The released `outlet` module.
+pub mod outlet {
+    pub use crate::channels::send_queue::{Next, SendQueue as Outlet};
+}
+
+#[cfg(test)]
+mod tests;

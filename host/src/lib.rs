@@ -1,10 +1,9 @@
 //! The daemon of apex: sessions, files, commands and tools behind one socket.
 //!
 //! Read in this order; a module imports only modules above it.
-
 pub mod clock;
 
-pub mod diary;
+pub mod logging;
 
 pub mod durations;
 
@@ -13,6 +12,8 @@ pub mod systemd;
 pub mod config;
 
 mod lock;
+
+mod mailbox;
 
 mod diff;
 
@@ -30,27 +31,13 @@ pub mod process;
 
 pub mod terminal;
 
-pub mod outlet;
-
-mod decorations;
-
-mod channel;
-
-pub mod seam;
-
-pub mod registry;
-
-mod extensions;
-
-pub mod desk;
+pub mod channels;
 
 pub mod session;
 
-pub mod link;
-
 pub mod tools;
 
-pub mod daemon;
+pub mod server;
 
 #[cfg(not(apex_without_compat))]
 mod compat;

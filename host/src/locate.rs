@@ -9,8 +9,7 @@ use std::sync::atomic::AtomicBool;
 use std::sync::mpsc;
 
 use apex_core::exec::path::join;
-use apex_core::protocol::v2::extension::shell::{Convention, Mention, Origin, Reach, ShellRequest};
-use apex_core::protocol::v2::{Answer, ErrorMessage, extension};
+use apex_core::protocol::v2::extension::shell::{Convention, Mention, Origin, Reach};
 
 use crate::project::{self, walk};
 use crate::storage::files::{name_of, path_of};
@@ -20,29 +19,11 @@ const ENTRY_COUNT_MAX: usize = 200_000;
 /// The most files that are returned for an ambiguous name.
 const MATCH_COUNT_MAX: usize = 256;
 
-/// Answers `Project`, `Locate` and `LocateFrom`. Accesses the disk.
-pub(crate) fn answer(request: &ShellRequest) -> Result<Answer, ErrorMessage> {
-    Ok(Answer::Lines(match request {
-        ShellRequest::Project(directory) => {
-            let root = root(&path_of(directory));
-            vec![
-                join(&name_of(&root), ""),
-                session_name(&project::resolve(&root)),
-            ]
-        }
-        ShellRequest::Locate {
-            directory,
-            mentions,
-        } => {
-            let mentions = mentions.iter().map(|it| (it.clone(), Origin::default()));
-            locate(&path_of(directory), &mentions.collect::<Vec<_>>())
-        }
-        ShellRequest::LocateFrom {
-            directory,
-            mentions,
-        } => locate(&path_of(directory), mentions),
-        _ => return Err(extension::unsupported()),
-    }))
+/// Returns a directory's project root, then the label of that project's session. Blocks.
+pub(crate) fn project(directory: &str) -> Vec<String> {
+    let root = root(&path_of(directory));
+    let label = session_name(&project::resolve(&root));
+    vec![join(&name_of(&root), ""), label]
 }
 
 /// Returns the project root of a path, spelled with the same symbolic links if possible.
@@ -66,7 +47,9 @@ fn session_name(root: &Path) -> String {
     format!("{name:.40}-{}", &hash[..6])
 }
 
-fn locate(directory: &Path, mentions: &[(Mention, Origin)]) -> Vec<String> {
+/// Returns the index of the first mention that names a file, then the matching paths. Blocks.
+pub(crate) fn locate(directory: &str, mentions: &[(Mention, Origin)]) -> Vec<String> {
+    let directory = &path_of(directory);
     let names = mentions.iter().flat_map(|(mention, _)| searchable(mention));
     let mut search = Search {
         directory,

@@ -1,734 +1,707 @@
-//! A session: the one task that owns its authority and everything the daemon keeps for it.
+//! A session: one task that takes events from one ordered queue and hands each to a service.
 //!
-//! The task takes inputs one by one and never waits in between: files, commands and long answers
-//! are tasks of their own that report back. A panic is caught here: the session ends, its texts are
-//! rescued, and no other session notices.
+//! The task never waits while it handles an event. Slow work runs elsewhere and posts its result to
+//! the same queue. Services queue their effects in the [`Context`], and the loop carries them out
+//! in order, so a client always has the entries that a reply refers to. A panic stops only this
+//! session, and its unsaved text is rescued.
 
-mod agent;
-mod background;
-mod build;
-mod channel;
-mod decisions;
-mod decorations;
-mod delivery;
+mod batching;
+mod clients;
+mod config;
+mod context;
 mod diverged;
-mod exec;
-mod export;
-mod extension;
-mod feed;
-mod figures;
-mod file_errors;
-mod get;
-mod grants;
-mod history;
-mod hosting;
-mod keeping;
-mod listing;
-mod lookup;
-mod merge;
-mod merge_mark;
-mod open;
 mod plumbing;
-mod preview;
-mod private;
-mod put;
-mod query;
-mod read;
-mod relay;
 mod rescue;
-mod run;
 mod services;
-mod shell;
-mod shutdown;
-mod terminals;
+mod setup;
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::panic::AssertUnwindSafe;
-use std::path::{Path, PathBuf};
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::path::PathBuf;
 
-use apex_core::ids::{
-    BufferId, ConnectionId, Incarnation, Millis, ProposalId, RequestId, SERVER, Secret, SessionId,
+use apex_core::ids::{ConnectionId, Millis, Secret};
+use apex_core::log::SharedRecord;
+use apex_core::model::entry::MetaOp;
+use apex_core::protocol::event::Topic;
+use apex_core::protocol::request::{
+    Inspection, ProcessRequest, Request, TerminalRequest, ToolRequest,
 };
-use apex_core::limits;
-use apex_core::model::entry::{ApplyLimits, MetaOp};
-use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage};
-use apex_core::replica::authority::{self, Authority, Genesis, Output, RecoverError};
+use apex_core::protocol::v2::extension::{self, ClientFrame};
+use apex_core::protocol::v2::{
+    Answer, ClientMessage, ErrorCode, ErrorMessage, ServerMessage, SessionFigures, adapter,
+};
+use apex_core::replica::authority::{Authority, Output};
 use tokio::sync::{mpsc, oneshot};
-use tokio::task::JoinHandle;
+use tokio::task::{JoinHandle, yield_now};
 
-use self::decisions::OnDecided;
-use self::feed::Feed;
-use self::keeping::Keeping;
-use crate::clock::Clock;
-use crate::config;
-use crate::desk::{Desk, SessionDoor};
+pub(crate) use self::config::{Config, Source};
+use self::context::Context;
+use self::services::Launcher;
+use self::services::commands::{self, Commands};
+use self::services::files::{self, Files};
+use self::services::journal::{Change, Journal, Urgency};
+use self::services::processes::{self, Processes};
+use self::services::terminals::{self, StopCause, Terminals};
+use self::services::tools::{self, Tools};
+use crate::channels::daemon;
+use crate::channels::reply::{Peer, Reply};
+use crate::channels::session::{Input, Queued, SessionHandle, Status, Stop};
 use crate::environment::Environments;
-use crate::extensions::SessionRequest;
-use crate::seam::{
-    Asker, Peer, SESSION_QUEUE_COUNT_MAX, SessionInput, SessionLink, TaskReport, ToolHandle,
-};
+use crate::mailbox::Mailbox;
 use crate::storage::files::known::KnownFiles;
-use crate::storage::files::{self, Found};
-use crate::storage::journal;
-use crate::storage::journal::Progress;
 
-/// What a session is made with.
-#[derive(Clone, Debug)]
-pub struct SessionConfig {
-    /// Its label.
-    pub label: String,
-    /// The directory of its first window.
-    pub directory: String,
-    /// The user's settings file.
-    pub settings_path: PathBuf,
-    /// Where its texts go when it ends and is not kept: the first that has room.
-    pub rescue_dirs: [PathBuf; 2],
-    /// Where commands find filters.
-    pub filters_dir: PathBuf,
-    /// Where it is kept what a replica that went wrong computed.
-    pub diverged_dir: PathBuf,
-    /// Where the journals of sessions are.
-    pub journals_dir: PathBuf,
-    /// What it tells its user first.
-    pub notices: Vec<String>,
-    /// The daemon's clock.
-    pub clock: Clock,
-    /// The way to the daemon.
-    pub desk: Desk,
-    /// The way to the tool host.
-    pub tools: ToolHandle,
-}
+/// The number of messages after which a step ends, so that their effects reach the clients.
+const STEP_MESSAGE_COUNT_MAX: usize = 256;
 
-/// How a session ended.
-#[derive(Debug)]
-pub struct Ended {
-    /// Which.
-    pub session: SessionId,
-    /// What its panic said, if it had one, and where its texts are.
-    pub panic: Option<(String, Vec<PathBuf>)>,
-}
-
-/// A peer of the session.
-#[derive(Debug)]
-struct PeerState {
-    asker: Asker,
-    /// What its Hello asked for.
-    is_follower: bool,
-    /// Whether it has its snapshot, so that entries make sense to it.
-    is_welcomed: bool,
-}
-
-/// Why the task stops.
-struct Stop {
-    reason: ErrorMessage,
-    is_deleted: bool,
-    reply: Option<oneshot::Sender<Vec<PathBuf>>>,
-    panic: Option<String>,
-}
-
-/// What wakes the task.
-enum Wake {
-    Input(SessionInput),
-    Extension(SessionRequest),
-    Decorations(crate::decorations::Update),
-    Background(background::Continuation),
+/// An item in the session's queue.
+enum Event {
+    Input(Queued),
+    Files(files::Event),
+    Processes(processes::Event),
+    Terminals(terminals::Event),
+    Commands(commands::Event),
+    Tools(tools::Event),
+    /// The journal's thread has made progress, or has failed.
+    Journal,
     Deadline,
-    FeedRoom,
-    FeedWish,
-    Grants,
-    Kept(Progress),
 }
 
-/// The task's own data.
-pub(crate) struct Session {
-    authority: Authority,
-    keeping: Keeping,
-    config: SessionConfig,
-    /// For tasks that report back.
-    inputs: mpsc::Sender<SessionInput>,
-    extensions: mpsc::UnboundedReceiver<SessionRequest>,
-    background: background::Background,
-    peers: BTreeMap<ConnectionId, PeerState>,
-    questions: query::Questions,
-    decisions: BTreeMap<ProposalId, OnDecided>,
-    feed: Feed,
-    decorations: decorations::Decorations,
-    /// What is known of the file of each buffer, and of which file.
-    known: KnownFiles,
-    /// Buffers whose file could not be read to its end.
-    incomplete: BTreeSet<BufferId>,
-    opens: open::Opens,
-    puts: put::Puts,
-    file_errors: file_errors::FileErrors,
-    gets: get::Gets,
-    authors: history::Authors,
-    listings: listing::Listings,
-    commands: run::Commands,
+type Queue = mpsc::UnboundedReceiver<Event>;
+
+/// Why a session stopped by itself.
+#[derive(Debug)]
+pub(crate) struct Failure {
+    pub(crate) message: String,
+    /// The files that hold its unsaved text, if the journal does not.
+    pub(crate) rescued: Vec<PathBuf>,
+}
+
+struct Session {
+    ctx: Context,
+    config: Config,
     environments: Environments,
-    terminals: terminals::Terminals,
-    relay: relay::Relay,
-    services: services::Services,
-    executor: exec::Executor,
-    out: Vec<Output>,
-    /// When somebody last said something, or a task reported.
-    heard_at: Millis,
-    /// The last step took as much as one may.
-    is_full: bool,
-    /// Somebody was told something since the task last let others run.
-    has_told: bool,
+    files: Files,
+    processes: Processes,
+    terminals: Terminals,
+    commands: Commands,
+    tools: Tools,
+    journal: Journal,
+    /// The inputs of clients that wait until the journal has started.
+    held: Vec<Queued>,
+    active_at: Millis,
+    /// Whether other tasks have been sent something since the loop last let them run.
+    has_sent: bool,
 }
 
-impl SessionConfig {
-    /// Returns where the journal of a session is.
-    #[must_use]
-    pub fn journal_dir(&self, session: SessionId) -> PathBuf {
-        self.journals_dir.join(session.to_string())
-    }
-
-    fn runtime_dir(&self) -> &Path {
-        self.filters_dir.parent().unwrap_or(&self.filters_dir)
-    }
-}
-
-/// How a session begins.
-enum Begin {
-    /// Nothing is there yet.
-    New,
-    /// It was kept: the number of the next file of its journal.
-    Kept(u64),
-    /// It is a copy of one that was kept elsewhere, under the label that it is started with.
-    Copy,
-}
-
-/// Starts the task of a new session.
-#[must_use]
-pub fn start(config: SessionConfig) -> Started {
-    let genesis = Genesis {
-        session: SessionId(uuid::Uuid::new_v4()),
-        incarnation: Incarnation(uuid::Uuid::new_v4()),
-        label: config.label.clone(),
-        limits: ApplyLimits {
-            undo_len: limits::UNDO_LEN_DEFAULT,
-            annotation_count: limits::ANNOTATION_COUNT_MAX as u64,
-            scrollback_count: limits::SCROLLBACK_COUNT_DEFAULT,
-        },
+/// Starts a session's task.
+pub(crate) fn spawn(
+    source: Source,
+    config: Config,
+) -> (SessionHandle, JoinHandle<Option<Failure>>) {
+    let (authority, origin) = match source {
+        Source::New(label) => (setup::authority(label), Origin::New),
+        Source::Restored(authority, file) => (*authority, Origin::Restored(file)),
+        Source::Imported(authority, label) => (*authority, Origin::Imported(label)),
     };
-    Session::start(Authority::new(genesis), config, Begin::New)
+    let (events, queue) = Mailbox::channel();
+    let handle = SessionHandle::new(authority.session(), events.map(Event::Input));
+    let session = Session::new(authority, &origin, config, &events, handle.clone());
+    (handle, tokio::spawn(session.run(origin, queue)))
 }
 
-/// A session's way in, and its task.
-pub type Started = (SessionDoor, JoinHandle<Ended>);
-
-/// Starts the task of a session that was kept; returns its label too. Costs a replay of what its
-/// journal has behind its last checkpoint.
-///
-/// # Errors
-/// What was kept is no session.
-pub fn start_kept(
-    config: SessionConfig,
-    found: journal::Found,
-) -> Result<(String, Started), RecoverError> {
-    let incarnation = Incarnation(uuid::Uuid::new_v4());
-    let authority = Authority::recover(found.kept, incarnation, config.clock.now())?;
-    Ok(start_restored(authority, config, found.number))
-}
-
-/// Starts a restored session, whose journal continues with file `number`. Also returns its label.
-pub(crate) fn start_restored(
-    authority: Authority,
-    mut config: SessionConfig,
-    number: u64,
-) -> (String, Started) {
-    let label = authority.node().state().meta().label.clone();
-    config.label.clone_from(&label);
-    let rescued = rescue::found(&config.rescue_dirs, &label);
-    config.notices.extend(rescued);
-    let started = Session::start(authority, config, Begin::Kept(number));
-    (label, started)
-}
-
-/// Starts the task of a copy of a session, under the label in `config`.
-#[must_use]
-pub fn start_copy(authority: Authority, config: SessionConfig) -> Started {
-    Session::start(authority, config, Begin::Copy)
+/// A [`Source`] without its state.
+enum Origin {
+    New,
+    Restored(u64),
+    Imported(String),
 }
 
 impl Session {
-    fn start(authority: Authority, config: SessionConfig, begin: Begin) -> Started {
-        let (inputs, receiver) = mpsc::channel(SESSION_QUEUE_COUNT_MAX);
-        let session = authority.session();
-        let mut link = SessionLink::new(
-            inputs.clone(),
-            config.tools.sender(),
-            config.desk.connections.clone(),
-        );
-        let background = background::Background::new();
-        services::connect(&mut link.0, &background);
-        let known = link.0.known.clone();
-        let (registry, is_new) = (&config.desk.environments, matches!(begin, Begin::New));
-        let environments = registry.open(session, config.runtime_dir(), is_new);
-        link.0.environments = environments.clone();
-        let feed = Feed::new(session, config.tools.clone(), link);
-        let door = SessionDoor {
-            session,
-            inputs: inputs.clone(),
-        };
-        let state = Self {
-            authors: history::Authors::new(authority.node().state()),
-            authority,
-            keeping: Keeping::default(),
-            extensions: config.desk.extensions.open(session),
+    fn new(
+        authority: Authority,
+        origin: &Origin,
+        config: Config,
+        events: &Mailbox<Event>,
+        handle: SessionHandle,
+    ) -> Self {
+        let mut ctx = Context::new(authority, config.clock);
+        let (daemon, is_new) = (&config.daemon, matches!(origin, Origin::New));
+        let environments = daemon
+            .environments
+            .open(handle.id, config.runtime_dir(), is_new);
+        let launcher = Launcher::new(environments.clone(), config.filters_dir.clone());
+        let (known, journals) = (KnownFiles::default(), &config.journals_dir);
+        let commands = Commands::new(events.map(Event::Commands), daemon.connections.next());
+        ctx.clients.connect(commands.connection, commands.peer());
+        let mut link = config.tools.link(handle, daemon.connections.clone());
+        (link.known, link.environments) = (known.clone(), environments.clone());
+        let (holders, routes, tools) =
+            (daemon.holders.clone(), daemon.routes.clone(), &config.tools);
+        Self {
+            files: Files::new(&ctx, events.map(Event::Files), known, journals.clone()),
+            processes: Processes::new(
+                events.map(Event::Processes),
+                launcher.clone(),
+                tools.clone(),
+            ),
+            terminals: Terminals::new(events.map(Event::Terminals), launcher, holders, routes),
+            tools: Tools::new(events.map(Event::Tools), tools.clone(), link),
+            journal: Journal::new(events.map(|()| Event::Journal), journals.clone()),
+            commands,
+            ctx,
             config,
-            inputs,
-            background,
-            peers: BTreeMap::new(),
-            questions: query::Questions::default(),
-            decisions: BTreeMap::new(),
-            decorations: decorations::Decorations::new(feed.channel().clone()),
-            feed,
-            known,
-            incomplete: BTreeSet::new(),
-            opens: open::Opens::default(),
-            puts: put::Puts::default(),
-            file_errors: file_errors::FileErrors::default(),
-            gets: get::Gets::default(),
-            listings: listing::Listings::new(),
-            commands: run::Commands::default(),
             environments,
-            terminals: terminals::Terminals::default(),
-            relay: relay::Relay::default(),
-            services: services::Services::default(),
-            executor: exec::Executor::default(),
-            out: Vec::new(),
-            heard_at: Millis::default(),
-            is_full: false,
-            has_told: false,
-        };
-        (door, tokio::spawn(state.run(receiver, begin)))
+            held: Vec::new(),
+            active_at: Millis::default(),
+            has_sent: false,
+        }
     }
 
-    /// Prepares the state, starts the journal and announces the session to the tool host.
-    async fn begin(&mut self, begin: Begin) {
-        let is_new = matches!(begin, Begin::New);
-        let number = match begin {
-            Begin::New => {
-                self.lay_out().await;
-                1
-            }
-            Begin::Kept(number) => {
-                terminals::handover::adopt(self).await;
-                self.find_incomplete();
-                self.tell_found();
-                self.clean_up_puts();
-                number
-            }
-            Begin::Copy => {
-                self.append_meta(MetaOp::Label(self.config.label.clone()));
-                self.tell_found();
-                self.settle();
-                // Nobody follows yet.
-                self.out.clear();
-                self.find_incomplete();
-                1
-            }
-        };
-        self.begin_journal(number, is_new);
-        self.feed.announce();
-    }
-
-    async fn run(mut self, mut inputs: mpsc::Receiver<SessionInput>, begin: Begin) -> Ended {
-        self.begin(begin).await;
-        let far = self.config.clock.instant_of(Millis::new(u64::MAX));
-        let timer = tokio::time::sleep_until(far);
+    async fn run(mut self, origin: Origin, mut queue: Queue) -> Option<Failure> {
+        self.start(origin).await;
+        let clock = self.config.clock;
+        let never = clock.instant_of(Millis::new(u64::MAX));
+        let timer = tokio::time::sleep_until(never);
         tokio::pin!(timer);
         loop {
-            if inputs.is_empty() && std::mem::take(&mut self.has_told) {
-                // What was said and published goes out first.
-                tokio::task::yield_now().await;
+            if queue.is_empty() && std::mem::take(&mut self.has_sent) {
+                // Clients get their messages before the journal's thread is woken.
+                yield_now().await;
             }
-            self.keep_due();
-            if self.keeping.is_lingering() && inputs.is_empty() {
-                self.keeping.linger(&self.config.clock, &inputs);
+            if let Some(last) = self.journal.flush_if_due(&mut self.ctx) {
+                self.terminals.journal_flushed(last);
             }
-            let deadline = self.next_deadline();
-            let deadline = deadline.map(|at| self.config.clock.instant_of(at));
-            // A deadline that moves away with each key leaves the timer, which is early then: to
-            // set it wakes the thread that waits for the system.
+            self.journal.linger(clock, || queue.is_empty());
+            // Moving the timer is expensive, and some deadlines move with every key. So the timer
+            // only ever moves earlier, and may fire with nothing to do.
+            let deadline = self.next_deadline().map(|at| clock.instant_of(at));
             if let Some(deadline) = deadline.filter(|at| *at < timer.deadline()) {
                 timer.as_mut().reset(deadline);
             }
-            let wake = tokio::select! {
-                input = inputs.recv() => Wake::Input(
-                    input.expect("the session holds a sender of its own queue"),
-                ),
+            let event = tokio::select! {
+                Some(event) = queue.recv() => event,
                 () = &mut timer => {
-                    timer.as_mut().reset(far);
-                    Wake::Deadline
+                    timer.as_mut().reset(never);
+                    Event::Deadline
                 }
-                Some(request) = self.extensions.recv() => Wake::Extension(request),
-                Some(then) = self.background.next() => Wake::Background(then),
-                update = self.decorations.exchange.next() => Wake::Decorations(update),
-                wake = self.feed.wake() => wake,
-                progress = self.keeping.progress() => Wake::Kept(progress),
             };
-            let stepped =
-                std::panic::catch_unwind(AssertUnwindSafe(|| self.step(wake, &mut inputs)));
-            let stop = match stepped {
-                Ok(None) => {
-                    if std::mem::take(&mut self.is_full) {
-                        // What was said is written before more is taken.
-                        tokio::task::yield_now().await;
-                    }
-                    continue;
-                }
-                Ok(Some(stop)) => stop,
-                Err(panic) => self.stop_of(panic.as_ref()),
-            };
-            terminals::handover::stop(&mut self, &stop, &mut inputs).await;
-            return self.end(stop).await;
-        }
-    }
-
-    /// Makes the first layout and tells the tool host of the session.
-    async fn lay_out(&mut self) {
-        let directory = self.config.directory.clone();
-        let settings_path = self.config.settings_path.clone();
-        let path = files::path_of(&directory);
-        let reading = move || (files::find(&path), config::read_settings(&settings_path));
-        let read = tokio::task::spawn_blocking(reading).await;
-        let (found, settings) = read.expect("reading a directory and a file does not panic");
-        let mut notices = std::mem::take(&mut self.config.notices);
-        let listing = match found {
-            Ok(Found::Directory(listing)) => listing,
-            Ok(Found::File(_) | Found::New) => {
-                notices.push(format!("{directory} is not a directory"));
-                String::new()
-            }
-            Err(error) => {
-                notices.push(error.to_string());
-                String::new()
-            }
-        };
-        let slash = if directory.ends_with('/') { "" } else { "/" };
-        let first = open::cut(&listing, limits::PIECE_LEN_MAX);
-        let name = format!("{directory}{slash}");
-        let node = self.authority.node_mut();
-        let created = node.init_session(&name, first);
-        if let Err(error) = created.and_then(|_| node.set_user_directory(&name)) {
-            let session = &self.config.label;
-            tracing::error!(session, "cannot create the initial layout: {error}");
-        }
-        match settings {
-            Ok(settings) => {
-                for (key, value) in settings {
-                    self.append_meta(MetaOp::Setting {
-                        key,
-                        value: Some(value),
-                    });
+            match catch_unwind(AssertUnwindSafe(|| self.step(event, &mut queue))) {
+                Ok(Ok(count)) if count >= STEP_MESSAGE_COUNT_MAX => yield_now().await,
+                Ok(Ok(_)) => {}
+                Ok(Err(stop)) => return self.stop(stop, None, queue).await,
+                Err(panic) => {
+                    let message = rescue::panic_message(panic.as_ref());
+                    let reason = format!("the session failed ({message})");
+                    let stop = Stop {
+                        reason: ErrorMessage::new(ErrorCode::System, reason),
+                        is_deleted: false,
+                        stopped: oneshot::channel().0,
+                    };
+                    return self.stop(stop, Some(message), queue).await;
                 }
             }
-            Err(error) => notices.push(format!("ignoring the settings file: {error}")),
         }
-        for text in notices {
-            self.notify(2, text);
-        }
-        self.settle();
-        // Nobody follows yet: the first snapshot will hold all of it.
-        self.out.clear();
     }
 
-    /// Tells the user what was found beside the session, unless that is told already.
-    fn tell_found(&mut self) {
-        for text in std::mem::take(&mut self.config.notices) {
-            let mut told = self.authority.node().state().meta().notices.values();
-            if told.all(|notice| notice.text != text) {
-                self.notify(2, text);
+    /// Prepares the state, starts the journal and announces the session to the tool host.
+    async fn start(&mut self, origin: Origin) {
+        let (ctx, mut warnings) = (&mut self.ctx, std::mem::take(&mut self.config.notices));
+        match &origin {
+            Origin::New => warnings.extend(setup::lay_out(ctx, &self.config).await),
+            Origin::Restored(_) => {
+                warnings.extend(rescue::found(&self.config.rescue_dirs, ctx.label()));
+                self.terminals.adopt(ctx).await;
             }
+            Origin::Imported(label) => ctx.append_meta(MetaOp::Label(label.clone())),
         }
-    }
-
-    /// Tells the user something.
-    fn notify(&mut self, level: u8, text: String) {
-        let notice = self.authority.node_mut().new_notice();
-        self.append_meta(MetaOp::Notify {
-            notice,
-            owner: SERVER,
-            level,
-            text,
-        });
-    }
-
-    fn append_meta(&mut self, op: MetaOp) {
-        if let Err(error) = self.authority.node_mut().append_meta(op) {
-            let session = &self.config.label;
-            tracing::error!(session, "the metalog refused an entry: {error}");
+        ctx.warn(warnings);
+        ctx.settle();
+        // There are no followers yet, and their snapshots will include all of this.
+        ctx.out.clear();
+        match origin {
+            Origin::New => self.journal.open_early(),
+            Origin::Restored(file) => {
+                self.files.restore(ctx);
+                self.files.clean_up(ctx);
+                self.journal.continue_at(file);
+            }
+            Origin::Imported(_) => self.files.restore(ctx),
         }
-    }
-
-    fn now(&self) -> Millis {
-        self.config.clock.now()
+        if let Some(change) = self.journal.start(ctx) {
+            self.journal_changed(change);
+        }
+        self.tools.announce();
     }
 
     fn next_deadline(&self) -> Option<Millis> {
         let deadlines = [
-            self.authority.next_deadline(),
-            self.questions.next_deadline(),
-            self.puts.next_deadline(),
-            self.executor.next_deadline(self.now()),
-            self.keeping.next_deadline(),
+            self.ctx.authority.next_deadline(),
+            self.ctx.clients.next_deadline(),
+            self.files.next_deadline(),
+            self.commands.next_deadline(self.ctx.now()),
+            self.journal.next_deadline(),
         ];
         deadlines.into_iter().flatten().min()
     }
 
-    /// Takes what woke the task and what has come since, and carries out what follows from all of
-    /// it together: what waits anyway is published, sent and written in one go, and nothing waits.
-    fn step(&mut self, wake: Wake, inputs: &mut mpsc::Receiver<SessionInput>) -> Option<Stop> {
-        let mut next = self.handle_wake(wake);
-        let mut count = 0;
-        while let Some(input) = next.take() {
-            self.note_input(&input);
-            let may_go_on = if let SessionInput::Messages { messages, .. } = &input {
+    /// Handles an event and carries out its effects. Messages that are already queued behind other
+    /// messages join the same step, to be published and journaled together. Returns their number.
+    fn step(&mut self, first: Event, queue: &mut Queue) -> Result<usize, Stop> {
+        let (mut next, mut count) = (Some(first), 0);
+        while let Some(event) = next.take() {
+            self.journal.expect(urgency(&event), self.ctx.now());
+            if let Event::Input(Queued {
+                input: Input::Messages(_, messages),
+                ..
+            }) = &event
+            {
                 count += messages.len();
-                count < STEP_MESSAGE_COUNT_MAX
+                if count < STEP_MESSAGE_COUNT_MAX {
+                    next = queue.try_recv().ok();
+                }
             } else {
-                // What came before it is carried out before it; what comes behind it is a step of
-                // its own.
                 self.carry_out();
-                false
-            };
-            if let Some(stop) = self.take(input) {
-                return Some(stop);
             }
-            if may_go_on {
-                next = inputs.try_recv().ok();
-            }
+            self.handle(event)?;
         }
         self.carry_out();
-        self.is_full = count >= STEP_MESSAGE_COUNT_MAX;
-        None
+        Ok(count)
     }
 
-    /// Handles the event that woke the task, or returns it if it is an input.
-    fn handle_wake(&mut self, wake: Wake) -> Option<SessionInput> {
-        if !matches!(wake, Wake::Input(_)) {
-            self.keeping.hasten();
+    fn handle(&mut self, event: Event) -> Result<(), Stop> {
+        let (ctx, now) = (&mut self.ctx, self.config.clock.now());
+        if !matches!(
+            event,
+            Event::Input(_) | Event::Tools(_) | Event::Journal | Event::Deadline
+        ) {
+            self.active_at = now;
         }
-        if matches!(wake, Wake::FeedRoom | Wake::FeedWish) {
-            // An unpublished entry would reach the tool host twice: in its snapshot, and later.
-            self.settle();
-            self.deliver();
-        }
-        match wake {
-            Wake::Input(input) => return Some(input),
-            Wake::Extension(request) => {
-                self.take_extension(request);
+        match event {
+            Event::Input(queued) if !self.journal.is_open() && needs_journal(&queued.input) => {
+                self.held.push(queued);
             }
-            Wake::Decorations(update) => {
-                self.decorations.apply(self.authority.node(), update);
+            Event::Input(Queued { input, receipt }) => {
+                self.input(input)?;
+                drop(receipt);
             }
-            Wake::Background(then) => {
-                self.heard_at = self.now();
-                then(self);
+            Event::Files(event) => self.files.event(ctx, event),
+            Event::Processes(event) => self.processes.event(ctx, event),
+            Event::Terminals(event) => self.terminals.event(ctx, event),
+            Event::Commands(event) => self.commands.event(ctx, event),
+            Event::Tools(event) => {
+                self.publish_everything();
+                self.tools.event(&mut self.ctx, event);
             }
-            Wake::Deadline => {
-                let now = self.now();
-                self.authority.tick(now, &mut self.out);
-                self.questions.end_late(now);
-                self.end_late_puts(now);
-                self.retry_journal(now);
+            Event::Journal => {
+                let changes = self.journal.poll(ctx);
+                self.terminals.journal_written(self.journal.written());
+                changes.into_iter().for_each(|it| self.journal_changed(it));
             }
-            Wake::Kept(progress) => {
-                self.kept(&progress);
-            }
-            Wake::FeedRoom => {
-                self.feed.open(&self.authority);
-            }
-            Wake::FeedWish => {
-                self.feed.serve(&self.authority);
-            }
-            Wake::Grants => {
-                self.tell_grants();
+            Event::Deadline => {
+                ctx.authority.tick(now, &mut ctx.out);
+                ctx.clients.tick(now);
+                self.files.tick(ctx);
+                self.journal.tick(ctx);
             }
         }
-        None
+        Ok(())
     }
 
-    /// Carries out what the inputs up to now led to.
-    fn carry_out(&mut self) {
-        self.environments.set_leader(self.leading_peer());
-        self.end_unseen_terminals();
-        self.deliver();
-        exec::advance(self);
-        self.deliver();
-        self.start_puts();
-        services::advance(self);
-        self.deliver();
-        for (asker, error) in self.file_errors.take_replies() {
-            self.answer(asker, Err(error));
-            self.deliver();
-        }
-    }
-
-    fn take(&mut self, input: SessionInput) -> Option<Stop> {
-        let input = self.put_off(input)?;
-        let now = self.now();
+    fn input(&mut self, input: Input) -> Result<(), Stop> {
+        let (ctx, now) = (&mut self.ctx, self.config.clock.now());
         match input {
-            SessionInput::Connect { connection, peer } => self.connect(connection, peer),
-            SessionInput::Messages {
-                connection,
-                messages,
-            } => {
-                self.heard_at = now;
+            Input::Connect(connection, peer, features) => {
+                if let Some(features) = features {
+                    ctx.authority.set_features(connection, features);
+                }
+                self.journal.refresh_warnings(ctx);
+                plumbing::refresh(ctx, &self.config.settings_path);
+                ctx.clients.connect(connection, peer);
+            }
+            Input::Messages(connection, messages) => {
+                self.active_at = now;
                 for message in messages {
-                    self.take_message(connection, message);
+                    self.message(connection, message);
                 }
             }
-            SessionInput::Disconnect { connection } => {
-                self.authority.disconnect(now, connection, &mut self.out);
-                self.peers.remove(&connection);
-                self.file_errors.unsubscribe(connection);
+            Input::Request(reply, Request::Inspect(_, what)) => self.inspect(reply, what),
+            Input::Request(reply, request) => self.admit(reply, request),
+            Input::Drained(connection) => ctx.authority.resync(now, connection, &mut ctx.out),
+            Input::Disconnect(connection) => {
+                ctx.authority.disconnect(now, connection, &mut ctx.out);
+                ctx.clients.remove(connection);
                 self.environments.detach(connection);
+                self.unsubscribe(connection);
             }
-            SessionInput::Room { connection } => {
-                self.authority.resync(now, connection, &mut self.out);
+            Input::Follow(number) => {
+                self.publish_everything();
+                self.tools.follow(&self.ctx, number);
             }
-            SessionInput::Query {
-                asker,
-                request,
-                query,
-            } => self.query(asker, request, query),
-            // Who asked may have gone.
-            SessionInput::Info { reply } => drop(reply.send(self.authority.info())),
-            SessionInput::Kept { reply } => drop(reply.send(())),
-            SessionInput::Figures { reply } => drop(reply.send(self.figures())),
-            SessionInput::Quiet { reply } => {
-                let is_busy = self.commands.count() + self.terminals.count() > 0
-                    || !private::unsaved(self.authority.node().state()).is_empty();
-                let _ = reply.send(if is_busy { now } else { self.heard_at });
+            Input::State(reply) => drop(reply.try_send(ctx.state().clone())),
+            Input::Status(reply) => drop(reply.send(self.status())),
+            Input::VerifyJournal(reply) => {
+                self.journal.verify();
+                let _ = reply.send(());
             }
-            SessionInput::Rename { label } => {
-                self.config.label.clone_from(&label);
-                self.append_meta(MetaOp::Label(label));
-                self.authority.settle(now, &mut self.out);
+            Input::Rename(label) => {
+                ctx.append_meta(MetaOp::Label(label));
+                ctx.settle();
             }
-            SessionInput::End {
-                reason,
-                is_deleted,
-                reply,
-            } => {
-                return Some(Stop {
-                    reason,
-                    is_deleted,
-                    reply: Some(reply),
-                    panic: None,
-                });
-            }
-            SessionInput::Task(report) => {
-                self.heard_at = now;
-                self.take_report(report);
-            }
+            Input::Stop(stop) => return Err(stop),
         }
-        None
+        Ok(())
     }
 
-    fn connect(&mut self, connection: ConnectionId, peer: Peer) {
-        self.refresh_warnings();
-        plumbing::refresh(self);
-        if let Peer::Socket(outlet) = &peer {
-            self.authority
-                .set_features(connection, outlet.peer_features());
-        }
-        let asker = Asker {
-            session: self.authority.session(),
-            connection,
-            peer,
-        };
-        let state = PeerState {
-            asker,
-            is_follower: false,
-            is_welcomed: false,
-        };
-        self.peers.insert(connection, state);
-    }
-
-    fn take_message(&mut self, connection: ConnectionId, message: ClientMessage) {
-        // A put takes the text of a version while it is the newest one.
-        let is_batched = merge::is_batched(&message) && !self.puts.is_waiting();
+    fn message(&mut self, connection: ConnectionId, message: ClientMessage) {
+        // A waiting save needs the text of its version before the next edit replaces it.
+        let is_batched = batching::is_batched(&message) && !self.files.is_save_waiting();
         if !is_batched {
             self.carry_out();
         }
-        let before = self.out.len();
-        self.hear(connection, message);
-        if !is_batched || self.out[before..].iter().any(merge::is_wall) {
+        let before = self.ctx.out.len();
+        // The session may have closed the connection while this message was in the queue.
+        let Some(peer) = self.ctx.clients.peer(connection) else {
+            return;
+        };
+        match adapter::decode(ClientFrame::Message(message)) {
+            Ok((id, request)) => {
+                let reply = Reply::new(connection, peer.clone(), id);
+                self.admit(reply, request);
+            }
+            Err(message) => self.replicate(connection, message),
+        }
+        let mut outputs = self.ctx.out.iter().skip(before);
+        if !is_batched || outputs.any(batching::is_barrier) {
             self.carry_out();
         }
     }
 
-    fn hear(&mut self, connection: ConnectionId, message: ClientMessage) {
-        let Some(peer) = self.peers.get_mut(&connection) else {
-            // It was closed; what it said on the way is void.
+    /// Passes a replication message to the authority.
+    fn replicate(&mut self, connection: ConnectionId, message: ClientMessage) {
+        let (now, mut secret) = (self.ctx.now(), Secret(uuid::Uuid::nil()));
+        if let ClientMessage::Hello(hello) = &message
+            && self.ctx.clients.hello(connection, hello.is_follower)
+        {
+            secret = Secret(uuid::Uuid::new_v4());
+            if self.is_local(connection) {
+                // Hosted tools never resume, and an old attachment's words would linger in tags.
+                let ctx = &mut self.ctx;
+                self.commands.add_hosted_tool(&hello.name, connection);
+                ctx.authority
+                    .detach_former_tool(now, &hello.name, &mut ctx.out);
+                self.carry_out();
+            }
+        }
+        let ctx = &mut self.ctx;
+        if !self.commands.intercept(ctx, connection, &message) {
+            ctx.authority
+                .receive(now, (connection, secret), message, &mut ctx.out);
+        }
+    }
+
+    fn is_local(&self, connection: ConnectionId) -> bool {
+        matches!(self.ctx.clients.peer(connection), Some(Peer::Local(_)))
+    }
+
+    /// Serves a client's request, if its attachment may make it.
+    fn admit(&mut self, mut reply: Reply, request: Request) {
+        let authority = &self.ctx.authority;
+        let Some(from) = reply
+            .connection()
+            .and_then(|it| authority.attachment_of(it))
+        else {
             return;
         };
-        let mut secret = Secret(uuid::Uuid::nil());
-        match message {
-            ClientMessage::Hello(ref hello) if !peer.is_welcomed => {
-                peer.is_follower = hello.is_follower;
-                secret = Secret(uuid::Uuid::new_v4());
-                // Hosted tools never resume, and an old attachment's words would linger in tags.
-                if matches!(peer.asker.peer, Peer::Tool(_)) {
-                    let now = self.now();
-                    self.executor.add_hosted_tool(&hello.name, connection);
-                    self.authority
-                        .detach_former_tool(now, &hello.name, &mut self.out);
+        (reply.attachment, self.active_at) = (from, self.ctx.now());
+        match authority.check_request(from, &request) {
+            Ok(()) => self.request(reply, request),
+            Err(error) => self.ctx.answer(&reply, Err(error)),
+        }
+    }
+
+    fn request(&mut self, reply: Reply, request: Request) {
+        let ctx = &mut self.ctx;
+        match request {
+            Request::File(request) => self.files.request(ctx, reply, request),
+            Request::Process(ProcessRequest::Kill(id)) if self.terminals.kill(id) => {
+                ctx.answer(&reply, Ok(Answer::Done));
+            }
+            Request::Process(request) => {
+                if matches!(request, ProcessRequest::Run(_) | ProcessRequest::Pipe(_)) {
+                    // The command must see the files that were saved before it.
+                    self.files.flush_saves(ctx);
+                }
+                self.processes.request(ctx, reply, request);
+            }
+            Request::Terminal(request) => self.terminals.request(ctx, &reply, request),
+            Request::Command(request) => self.commands.request(ctx, reply, request),
+            Request::Tool(request) => {
+                if matches!(request, ToolRequest::Reset) {
+                    self.files.release(ctx, reply.attachment);
+                }
+                self.tools.request(ctx, reply, request);
+            }
+            Request::Subscribe(Topic::Commands) => ctx.subscriptions.add(Topic::Commands, reply),
+            Request::Subscribe(Topic::ToolChannel) => self.tools.subscribe(ctx, reply),
+            Request::Subscribe(Topic::WindowInput(id)) => terminals::subscribe(ctx, &reply, id),
+            Request::Subscribe(topic @ (Topic::FileError { .. } | Topic::Saves { .. })) => {
+                self.files.subscribe(ctx, reply, topic);
+            }
+            Request::Subscribe(Topic::Sessions) => {
+                let daemon = self.config.daemon.clone();
+                tokio::spawn(async move { daemon.send(daemon::Input::Subscribe(reply)).await });
+            }
+            Request::Daemon(request) => {
+                let daemon = self.config.daemon.clone();
+                tokio::spawn(async move { daemon.request(reply, request).await });
+            }
+            Request::Inspect(_, what) => self.inspect(reply, what),
+            _ => ctx.answer(&reply, Err(extension::unsupported())),
+        }
+    }
+
+    /// Answers directly, because the client need not be attached.
+    fn inspect(&mut self, reply: Reply, what: Inspection) {
+        let ctx = &mut self.ctx;
+        let answer = match what {
+            Inspection::Summary => Ok(ctx.authority.summary()),
+            Inspection::Entries(shard, from) => ctx.authority.entries(shard, from),
+            Inspection::UnsavedPrivate => Ok(Answer::Lines(rescue::unsaved_private(ctx.state()))),
+            Inspection::Excerpt(rows) => {
+                let excerpt = ctx.state().to_excerpt(rows).map(Into::into);
+                let is_last = true;
+                Ok(excerpt.map_or(Answer::Done, |bytes| Answer::Piece { bytes, is_last }))
+            }
+            Inspection::Text(name) => return self.files.send_text(ctx, reply, &name),
+            Inspection::Export => return self.journal.export(ctx, reply),
+            Inspection::Hashes(of) => {
+                if let Some(connection) = reply.connection() {
+                    ctx.authority
+                        .request_hashes(connection, reply.id, of, &mut ctx.out);
+                    ctx.clients.relay(connection, reply, ctx.clock.now());
+                }
+                return;
+            }
+            _ => Err(extension::unsupported()),
+        };
+        reply.send(answer);
+    }
+
+    fn status(&self) -> Status {
+        let info = self.ctx.authority.info();
+        let program_count = self.processes.count() + self.terminals.count();
+        let is_busy = program_count > 0 || !rescue::unsaved_private(self.ctx.state()).is_empty();
+        let [written, synced] = self.journal.latencies();
+        let statistics = SessionFigures {
+            id: info.id,
+            label: info.label.clone(),
+            attachments: self.ctx.clients.statistics(&self.ctx.authority, &info),
+            commands: program_count as u64,
+            journal_len: self.journal.len(),
+            written,
+            synced,
+        };
+        let active_at = if is_busy {
+            self.ctx.now()
+        } else {
+            self.active_at
+        };
+        Status {
+            info,
+            statistics,
+            active_at,
+        }
+    }
+
+    fn unsubscribe(&mut self, connection: ConnectionId) {
+        for (topic, subscriber) in self.ctx.subscriptions.disconnect(connection) {
+            if topic == Topic::ToolChannel {
+                self.tools.unsubscribed(subscriber.attachment);
+            }
+        }
+    }
+
+    fn journal_changed(&mut self, change: Change) {
+        let held = std::mem::take(&mut self.held);
+        match change {
+            Change::Started => {
+                for queued in held {
+                    let result = self.handle(Event::Input(queued));
+                    debug_assert!(result.is_ok(), "`Stop` is never held");
                     self.carry_out();
                 }
+                self.files.journal_started(&mut self.ctx);
             }
-            ClientMessage::Query { request, query, .. } => {
-                let asker = peer.asker.clone();
-                return self.query(asker, request, query);
+            // Clients reconnect, and are admitted once their edits can be journaled.
+            Change::CannotStart(error) => {
+                for queued in held {
+                    if let Input::Connect(connection, peer, _) = queued.input {
+                        self.ctx.clients.connect(connection, peer);
+                    }
+                }
+                let engine = Some(self.commands.connection);
+                self.ctx.clients.close_all(engine, &error);
             }
-            _ => {}
-        }
-        if exec::intercept(self, connection, &message) {
-            return;
-        }
-        let now = self.now();
-        self.authority
-            .receive(now, (connection, secret), message, &mut self.out);
-    }
-
-    fn take_report(&mut self, report: TaskReport) {
-        match report {
-            TaskReport::Load { buffer, step } => self.load(buffer, step),
-            // Nothing sends these: they remain for compatibility, and `background` does their job.
-            TaskReport::Found { .. } | TaskReport::Put { .. } | TaskReport::Get { .. } => {}
-            TaskReport::Process {
-                process,
-                event,
-                permit,
-            } => {
-                self.process_event(process, event, permit);
-            }
-            TaskReport::Terminal {
-                term,
-                event,
-                permit,
-            } => self.terminal_event(term, event, permit),
         }
     }
 
-    /// Answers whoever asked. What SERVER asked for itself and could not have is told in the
-    /// error window by whoever calls this.
-    fn answer(&mut self, asker: authority::Asker, answer: Result<Answer, ErrorMessage>) {
-        if let Some(connection) = asker.connection {
-            self.authority
-                .reply(connection, asker.request, answer, &mut self.out);
+    /// Lets each service act on the latest state, and delivers the effects.
+    fn carry_out(&mut self) {
+        self.environments.set_leader(self.ctx.leading_connection());
+        self.terminals.advance(&mut self.ctx);
+        self.deliver();
+        self.commands.advance(&mut self.ctx);
+        self.deliver();
+        self.files.advance(&mut self.ctx);
+        self.tools.advance(&mut self.ctx);
+        self.deliver();
+    }
+
+    /// Must precede a snapshot for the tool host, which would otherwise get some entries twice.
+    fn publish_everything(&mut self) {
+        self.ctx.settle();
+        self.deliver();
+    }
+
+    /// Carries out the queued effects, and those that follow from them.
+    fn deliver(&mut self) {
+        loop {
+            for output in batching::merged(std::mem::take(&mut self.ctx.out)) {
+                self.output(output);
+            }
+            for (reply, request) in self.commands.take_requests() {
+                self.request(reply, request);
+            }
+            if self.ctx.out.is_empty() {
+                return;
+            }
         }
+    }
+
+    fn output(&mut self, output: Output) {
+        self.has_sent |= !matches!(output, Output::Publish { .. });
+        let ctx = &mut self.ctx;
+        match output {
+            // A hosted tool leads a buffer only through the daemon, which decides for it.
+            Output::Send(to, ServerMessage::Propose(proposal))
+                if matches!(ctx.clients.peer(to), Some(Peer::Local(_)))
+                    && ctx
+                        .authority
+                        .attachment_of(to)
+                        .is_some_and(|it| ctx.authority.is_tool(it)) =>
+            {
+                ctx.authority
+                    .decide_for_tool(ctx.clock.now(), to, &proposal, &mut ctx.out);
+            }
+            Output::Send(to, message) => ctx.clients.send(to, message),
+            Output::Publish { except, records } => self.publish(except, records),
+            Output::Welcome(to, welcome, snapshot) => ctx.clients.welcome(to, welcome, snapshot),
+            Output::Marks { except, marks } => {
+                ctx.clients
+                    .broadcast(except, &ServerMessage::HashMarks(marks));
+            }
+            Output::Diverged(it) => diverged::dump(&self.config.diverged_dir, ctx.label(), it),
+            Output::Host(_, follow_up) => {
+                if let Some(request) = follow_up.into_file_request() {
+                    self.files.request(ctx, Reply::NOBODY, request);
+                }
+            }
+            Output::Decided(id, outcome) => {
+                ctx.decided(id, &outcome);
+                self.files.decided(ctx, id, &outcome);
+                self.commands.decided(ctx, id, outcome);
+            }
+            Output::Close(connection) => {
+                ctx.clients.close(connection);
+                self.unsubscribe(connection);
+            }
+        }
+    }
+
+    fn publish(&mut self, except: Option<ConnectionId>, records: Vec<SharedRecord>) {
+        self.has_sent |= self.ctx.clients.publish(except, &records) || self.tools.is_followed();
+        self.files.published(&self.ctx, &records);
+        self.tools.published(&self.ctx, records);
+    }
+
+    /// Stops the services in the order that loses nothing: terminals, saves, then the journal.
+    async fn stop(
+        mut self,
+        stop: Stop,
+        panic: Option<String>,
+        mut queue: Queue,
+    ) -> Option<Failure> {
+        let (ctx, mut reason) = (&mut self.ctx, stop.reason);
+        let cause = match (&panic, stop.is_deleted) {
+            (Some(_), _) => StopCause::Panic,
+            (None, true) => StopCause::Deleted,
+            (None, false) => StopCause::DaemonExit,
+        };
+        let select = |event| match event {
+            Event::Terminals(event) => Some(event),
+            _ => None,
+        };
+        self.terminals.stop(ctx, cause, &mut queue, select).await;
+        queue.close();
+        rescue::log_unsaved_private(ctx.state());
+        if panic.is_none() {
+            self.files.flush_saves(ctx);
+        }
+        self.processes.kill_all();
+        let rescued = if stop.is_deleted {
+            self.journal.delete(ctx).await;
+            None
+        } else if self.journal.close(ctx, panic.is_none()).await {
+            None
+        } else {
+            Some(rescue::save(ctx.state(), &self.config.rescue_dirs).await)
+        };
+        if panic.is_some() {
+            reason.message += &format!("; {}", rescue::whereabouts(rescued.as_deref()));
+        }
+        ctx.clients.close_all(None, &reason);
+        self.tools.close();
+        let rescued = rescued.unwrap_or_default();
+        drop(stop.stopped.send(rescued.clone()));
+        panic.map(|message| Failure { message, rescued })
     }
 }
 
-/// Messages after which a step takes no further input.
-const STEP_MESSAGE_COUNT_MAX: usize = 256;
+/// Returns how soon the journal needs the entries that an event may cause.
+fn urgency(event: &Event) -> Urgency {
+    match event {
+        Event::Terminals(event) if event.is_frame() => Urgency::Soon,
+        Event::Input(queued) => match &queued.input {
+            Input::Request(
+                _,
+                Request::Terminal(TerminalRequest::Input(_) | TerminalRequest::Type(..)),
+            ) => Urgency::None,
+            Input::Messages(_, all) if all.iter().all(|it| matches!(it, ClientMessage::Ack(_))) => {
+                Urgency::None
+            }
+            _ => Urgency::Now,
+        },
+        _ => Urgency::Now,
+    }
+}
 
-/// The request that wants no answer.
-const NO_REQUEST: RequestId = RequestId::new(0);
+/// Returns whether an input must wait for the journal, since an id that was given to a client must
+/// survive a crash.
+const fn needs_journal(input: &Input) -> bool {
+    match input {
+        Input::Request(_, request) => !matches!(request, Request::Inspect(..)),
+        Input::Connect(..)
+        | Input::Messages(..)
+        | Input::Drained(_)
+        | Input::Disconnect(_)
+        | Input::VerifyJournal(_) => true,
+        Input::Follow(_)
+        | Input::State(_)
+        | Input::Status(_)
+        | Input::Rename(_)
+        | Input::Stop(_) => false,
+    }
+}
+
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::session::*;

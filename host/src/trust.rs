@@ -9,8 +9,7 @@ use std::path::{Component, Path, PathBuf};
 use std::sync::Mutex;
 
 use apex_core::protocol::v2::extension::trust::Action;
-use apex_core::protocol::v2::extension::{self, Request};
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_core::text::name::one_line;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
@@ -107,28 +106,8 @@ impl TrustStore {
         })
     }
 
-    /// Handles a client's trust request on a blocking thread.
-    pub(crate) async fn answer(self, request: Request) -> Result<Answer, ErrorMessage> {
-        let task = tokio::task::spawn_blocking(move || {
-            let lines = match request {
-                Request::ListTrust => self.list(),
-                Request::SetTrust {
-                    action,
-                    directory,
-                    is_explicit,
-                } => self
-                    .update(action, &directory, is_explicit)
-                    .map(|line| vec![line]),
-                _ => return Err(extension::unsupported()),
-            };
-            Ok(Answer::Lines(lines?))
-        });
-        task.await
-            .map_err(|error| ErrorMessage::new(ErrorCode::System, error.to_string()))?
-    }
-
     /// Returns one line for each decision.
-    fn list(&self) -> Result<Vec<String>, TrustError> {
+    pub(crate) fn list(&self) -> Result<Vec<String>, TrustError> {
         let Decisions { trusted, denied } = self.read()?;
         let trusted = trusted.difference(&denied).map(|root| ("trusted", root));
         let all = trusted.chain(denied.iter().map(|root| ("denied", root)));
@@ -137,7 +116,7 @@ impl TrustStore {
 
     /// Records a decision for the project that contains a directory, and returns a confirmation.
     /// The home directory and `/` are accepted only if the user named them (`is_explicit`).
-    fn update(
+    pub(crate) fn update(
         &self,
         action: Action,
         directory: &str,

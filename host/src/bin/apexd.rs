@@ -7,11 +7,11 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
 
+use apex_host::channels::tool_host::{RESTART_WAIT_MS, ToolConfig, ToolHandle};
 use apex_host::config::{ConfigError, Paths};
-use apex_host::daemon::{self, DaemonConfig};
-use apex_host::diary::Diary;
-use apex_host::link::{LinkError, Listener};
-use apex_host::seam::{RESTART_WAIT_MS, ToolConfig, ToolHandle};
+use apex_host::logging::Diary;
+use apex_host::server::daemon::{self, DaemonConfig};
+use apex_host::server::socket::{LinkError, Listener};
 use apex_host::storage::journal;
 use apex_host::systemd;
 use apex_host::terminal;

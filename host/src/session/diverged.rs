@@ -1,43 +1,36 @@
-//! What a leader and the daemon computed differently, kept for whoever looks for the fault.
+//! Writes a diagnostic dump when a leader's state differs from the daemon's.
 
 use std::io;
 use std::path::{Path, PathBuf};
 
 use apex_core::replica::node::marks::Divergence;
 
-use super::Session;
 use crate::clock;
 use crate::config::DIVERGED_FILE_COUNT_MAX;
 
-impl Session {
-    /// Keeps a divergence, on a thread for it.
-    pub(super) fn keep_divergence(&self, divergence: Box<Divergence>) {
-        let dir = self.config.diverged_dir.clone();
-        let session = self.config.label.clone();
-        tokio::task::spawn_blocking(move || {
-            let shard = divergence.ours.shard;
-            match write(&dir, &divergence) {
-                Ok(path) => tracing::error!(
-                    session,
-                    "the state of {shard} differs between its leader and apexd; a diagnostic \
+/// Writes the dump on another thread, and logs where it is.
+pub(super) fn dump(dir: &Path, session: &str, divergence: Box<Divergence>) {
+    let (dir, session) = (dir.to_owned(), session.to_owned());
+    tokio::task::spawn_blocking(move || {
+        let shard = divergence.ours.shard;
+        match write(&dir, &divergence) {
+            Ok(path) => tracing::error!(
+                session,
+                "the state of {shard} differs between its leader and apexd; a diagnostic \
                      dump is in {}",
-                    path.display()
-                ),
-                Err(error) => tracing::error!(
-                    session,
-                    "the state of {shard} differs between its leader and apexd; cannot write a \
+                path.display()
+            ),
+            Err(error) => tracing::error!(
+                session,
+                "the state of {shard} differs between its leader and apexd; cannot write a \
                      diagnostic dump to {}: {error}",
-                    dir.display()
-                ),
-            }
-        });
-    }
+                dir.display()
+            ),
+        }
+    });
 }
 
-/// Writes a divergence into a directory, for its user alone.
-///
-/// # Errors
-/// The directory holds as many as it may, or the system refuses.
+/// Writes a file that only the user can read, unless the directory has too many.
 fn write(dir: &Path, divergence: &Divergence) -> io::Result<PathBuf> {
     let shard = divergence.ours.shard.to_string().replace('/', "-");
     let name = format!("{}-apexd-{shard}", clock::unix_seconds());

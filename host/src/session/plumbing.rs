@@ -3,14 +3,12 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use apex_core::ids::SERVER;
-use apex_core::model::entry::MetaOp;
 use apex_core::model::records::PLUMBING_RULE;
 use apex_core::model::rule::{Action, Rule};
 use serde::Deserialize;
 use toml::Spanned;
 
-use super::Session;
+use super::context::Context;
 use crate::project;
 
 const RULE_COUNT_MAX: usize = 100;
@@ -45,32 +43,18 @@ impl Entry {
 }
 
 /// Makes the session's rules equal to the file's. Rules in an imported session are thus dropped.
-pub(super) fn refresh(session: &mut Session) {
-    let read = read(&session.config.settings_path.with_file_name("plumbing.toml"));
-    let mut warning = read
-        .as_ref()
-        .err()
-        .map(|error| format!("{WARNING_PREFIX}{error:.1000}"));
-    let rules = read.unwrap_or_default();
-    let meta = session.authority.node().state().meta();
-    let changes = PLUMBING_RULE.mirror(meta, &rules);
-    let mut ops: Vec<MetaOp> = changes.into_iter().map(MetaOp::from).collect();
-    for (id, notice) in &meta.notices {
-        if notice.owner == SERVER
-            && notice.text.starts_with(WARNING_PREFIX)
-            && warning.take_if(|text| *text == notice.text).is_none()
-        {
-            ops.push(MetaOp::NotifyClear(*id));
-        }
+pub(super) fn refresh(ctx: &mut Context, settings_path: &Path) {
+    let (rules, warnings) = match read(&settings_path.with_file_name("plumbing.toml")) {
+        Ok(rules) => (rules, Vec::new()),
+        Err(error) => (
+            BTreeMap::new(),
+            vec![format!("{WARNING_PREFIX}{error:.1000}")],
+        ),
+    };
+    for change in PLUMBING_RULE.mirror(ctx.state().meta(), &rules) {
+        ctx.append_meta(change.into());
     }
-    if ops.is_empty() && warning.is_none() {
-        return;
-    }
-    ops.into_iter().for_each(|op| session.append_meta(op));
-    if let Some(text) = warning {
-        session.notify(2, text);
-    }
-    session.settle();
+    ctx.replace_warnings(|text| text.starts_with(WARNING_PREFIX), warnings);
 }
 
 fn read(path: &Path) -> Result<BTreeMap<String, String>, String> {

@@ -1,5 +1,4 @@
-//! Texts that were not put when a session ends without being asked to: written where they are
-//! found again, because nothing that was typed may be lost.
+//! Saves unsaved text to plain files when a session stops and its journal is incomplete.
 
 use std::fs::{Permissions, set_permissions};
 use std::os::unix::fs::PermissionsExt as _;
@@ -12,8 +11,54 @@ use crate::clock;
 use crate::storage::disk;
 use crate::storage::files;
 
-/// Returns the texts to rescue: modified files, and what was recovered and not looked at.
-pub(super) fn texts(state: &State) -> Vec<(String, Text)> {
+/// Rescues a session's unsaved text, and returns the files that hold it.
+pub(super) async fn save(state: &State, rescue_dirs: &[PathBuf; 2]) -> Vec<PathBuf> {
+    let dirs = rescue_dirs
+        .each_ref()
+        .map(|it| dir(it, &state.meta().label));
+    let texts = texts(state);
+    let writing = tokio::task::spawn_blocking(move || write(&dirs, &texts));
+    writing.await.unwrap_or_default()
+}
+
+/// Tells the user where the text of a failed session is, given the result of [`save`] if it ran.
+pub(super) fn whereabouts(rescued: Option<&[PathBuf]>) -> String {
+    match rescued.map(|files| files.first().and_then(|file| file.parent())) {
+        None => "it will be restored from its journal".into(),
+        Some(Some(dir)) => format!("its modified buffers are in {}", dir.display()),
+        Some(None) => "it has no modified buffers that could be saved".into(),
+    }
+}
+
+pub(super) fn panic_message(panic: &dyn std::any::Any) -> String {
+    let owned = panic.downcast_ref::<String>().map(String::as_str);
+    let message = owned.or(panic.downcast_ref::<&str>().copied());
+    message.unwrap_or("a panic with no message").into()
+}
+
+/// Returns the names of the private buffers that have unsaved changes, which are never rescued.
+pub(super) fn unsaved_private(state: &State) -> Vec<String> {
+    let buffers = state.private_buffers().map(|(_, buffer)| buffer);
+    let unsaved = buffers.filter(|buffer| buffer.is_unsaved());
+    let names = unsaved.map(|buffer| match buffer.name() {
+        "" => "an unnamed buffer",
+        name => name,
+    });
+    names.map(str::to_owned).collect()
+}
+
+pub(super) fn log_unsaved_private(state: &State) {
+    let session = &state.meta().label;
+    for name in unsaved_private(state) {
+        tracing::warn!(
+            session,
+            "unsaved private text in {name} is lost unless a running UI restores it"
+        );
+    }
+}
+
+/// Returns the names and contents of modified files, and of recovered text that has not been read.
+fn texts(state: &State) -> Vec<(String, Text)> {
     state
         .buffers()
         .filter(|(_, buffer)| buffer.is_unsaved() && !buffer.is_private())
@@ -22,12 +67,11 @@ pub(super) fn texts(state: &State) -> Vec<(String, Text)> {
         .collect()
 }
 
-/// Returns the directory for a session's texts at this moment.
-pub(super) fn dir(rescue_dir: &Path, label: &str) -> PathBuf {
+fn dir(rescue_dir: &Path, label: &str) -> PathBuf {
     rescue_dir.join(format!("{}-{}", clock::unix_seconds(), flat(label)))
 }
 
-/// Returns what the user of a session is told of texts that an earlier run of it left behind.
+/// Returns a warning for each directory of text that an earlier run of the session rescued.
 pub(super) fn found(rescue_dirs: &[PathBuf], label: &str) -> Vec<String> {
     let entries = rescue_dirs.iter().filter_map(|dir| dir.read_dir().ok());
     let dirs = entries
@@ -41,19 +85,18 @@ pub(super) fn found(rescue_dirs: &[PathBuf], label: &str) -> Vec<String> {
     };
     let mut dirs: Vec<PathBuf> = dirs.filter(of_session).collect();
     dirs.sort();
-    let words = |dir: &PathBuf| {
+    let warning = |dir: &PathBuf| {
         format!(
             "apexd could not journal some buffers and saved them in {}; delete it once you have \
              what you need",
             dir.display()
         )
     };
-    dirs.iter().map(words).collect()
+    dirs.iter().map(warning).collect()
 }
 
-/// Writes each text into the first of the directories that takes it, and returns the files. What
-/// fails is told in the diary.
-pub(super) fn write(dirs: &[PathBuf], texts: &[(String, Text)]) -> Vec<PathBuf> {
+/// Writes each text into the first directory that accepts it, and returns the files.
+fn write(dirs: &[PathBuf], texts: &[(String, Text)]) -> Vec<PathBuf> {
     let mut written = Vec::new();
     for (index, (name, text)) in texts.iter().enumerate() {
         // The number keeps windows without a name, and equal names, apart.

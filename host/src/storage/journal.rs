@@ -32,6 +32,7 @@ use apex_core::log::SharedRecord;
 use tokio::sync::{mpsc, oneshot};
 
 use self::directory::{Directory, DirectoryError, Held};
+use crate::mailbox::Mailbox;
 
 /// What the names of directories end with that are being removed.
 pub const GONE: &str = "gone";
@@ -120,6 +121,16 @@ impl Keeper {
     /// # Errors
     /// The system has no thread left.
     pub fn begin(dir: &Path, number: u64, checkpoint: Checkpoint) -> std::io::Result<Self> {
+        Self::begin_with(dir, number, checkpoint, Mailbox::new(|()| true))
+    }
+
+    /// Like [`Self::begin`], and signals a mailbox whenever [`Self::take_progress`] has news.
+    pub(crate) fn begin_with(
+        dir: &Path,
+        number: u64,
+        checkpoint: Checkpoint,
+        signal: Mailbox<()>,
+    ) -> std::io::Result<Self> {
         let (lines, received) = channel();
         let (progress, told) = mpsc::unbounded_channel();
         let mut work = Work {
@@ -134,6 +145,7 @@ impl Keeper {
             holders: Vec::new(),
             lines: lines.clone(),
             progress,
+            signal,
             told: Progress::default(),
         };
         let thread = thread::Builder::new().name("journal".into());
@@ -191,6 +203,12 @@ impl Keeper {
     #[must_use]
     pub fn has_progress(&self) -> bool {
         !self.progress.is_empty()
+    }
+
+    /// Returns the latest progress, if there has been any since the last call.
+    pub(crate) fn take_progress(&mut self) -> Option<Progress> {
+        self.last = std::iter::from_fn(|| self.progress.try_recv().ok()).last()?;
+        Some(self.last.clone())
     }
 
     /// Waits until the journal has come further, and returns how far.
@@ -254,8 +272,21 @@ struct Work {
     holders: Vec<oneshot::Sender<Holding>>,
     lines: Sender<Line>,
     progress: mpsc::UnboundedSender<Progress>,
+    signal: Mailbox<()>,
     /// What was told last.
     told: Progress,
+}
+
+impl Drop for Work {
+    fn drop(&mut self) {
+        if thread::panicking() {
+            let error = Some("the journal thread exited".into());
+            self.say(Progress {
+                error,
+                ..self.told.clone()
+            });
+        }
+    }
 }
 
 impl Work {
@@ -469,6 +500,7 @@ impl Work {
         self.told = progress.clone();
         // A session that has ended hears nothing more.
         drop(self.progress.send(progress));
+        self.signal.post(());
     }
 
     /// Nothing more is kept until a fresh checkpoint comes, which begins another file.
@@ -609,6 +641,7 @@ mod tests {
             holders: Vec::new(),
             lines,
             progress,
+            signal: Mailbox::new(|()| true),
             told: Progress::default(),
         };
         work.fail(&KeepError::Nothing);

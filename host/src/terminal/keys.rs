@@ -12,7 +12,7 @@ use rustix::io::Errno;
 use tokio::net::unix::pipe;
 use tokio::sync::Notify;
 
-use super::TerminalError;
+use super::error::TerminalError;
 use super::ledger::{InputError, Ledger};
 use crate::lock::lock;
 

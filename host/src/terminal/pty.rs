@@ -13,7 +13,8 @@ use rustix::termios::{LocalModes, Winsize, tcgetattr, tcgetpgrp, tcsetwinsize};
 use tokio::net::unix::pipe;
 use tokio::time::Instant;
 
-use super::{Keys, jobs};
+use super::jobs;
+use super::keys::Keys;
 use crate::config::KILL_WAIT_MS;
 use crate::storage::files;
 

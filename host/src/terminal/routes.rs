@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 
 use apex_core::ids::{ConnectionId, TermId};
 
-use super::Keys;
+use super::keys::Keys;
 use crate::lock::lock;
 
 type Table = BTreeMap<(ConnectionId, TermId), Arc<Keys>>;

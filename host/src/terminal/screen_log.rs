@@ -11,8 +11,6 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 
-use super::screen::Checkpoint;
-
 /// The space reserved for the header.
 const HEADER_LEN: usize = 64;
 /// The bytes of output after which a new checkpoint is due.
@@ -21,6 +19,16 @@ const OUTPUT_LEN: u64 = 256 << 10;
 const OUTPUT_LEN_MAX: u64 = 4 << 20;
 /// The time between checkpoints during a flood, which is not recorded.
 const FLOOD_INTERVAL: Duration = Duration::from_millis(100);
+
+/// Output that recreates a screen in an empty emulator of the given size.
+#[derive(Debug)]
+pub(super) struct Checkpoint {
+    /// The absolute number, in the session, of the first line that is drawn.
+    pub(super) first_line: u64,
+    pub(super) columns: u16,
+    pub(super) rows: u16,
+    pub(super) bytes: Vec<u8>,
+}
 
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 struct Header {

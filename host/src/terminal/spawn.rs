@@ -14,7 +14,7 @@ use rustix::process::Pid;
 use serde::{Deserialize, Serialize};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
-use super::TerminalError;
+use super::error::TerminalError;
 use crate::process::exit_code;
 use crate::storage::files;
 use crate::systemd;

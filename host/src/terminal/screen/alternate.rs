@@ -5,7 +5,7 @@ use alacritty_terminal::term::cell::Cell;
 use alacritty_terminal::term::{Term, TermMode};
 use vte::ansi::{Handler, KeyboardModes, KeyboardModesApplyBehavior};
 
-use super::Said;
+use super::events::Said;
 
 /// The state of the alternate screen that the emulator discards when it switches screens.
 pub(super) struct Alternate {

@@ -12,14 +12,16 @@ use alacritty_terminal::term::TermMode;
 use alacritty_terminal::term::cell::{Cell, Flags};
 use apex_core::model::entry::TermLine;
 
-use super::{HISTORY_COUNT, Screen, line_of, pen};
+use super::lines::line_of;
+use super::scrolled::Styled;
+use super::sequences::{ESCAPE, pieces};
+use super::{HISTORY_COUNT, Screen, pen};
 
 /// Bytes from which on it is worth a look.
 pub(super) const LEN_MIN: usize = 8 << 10;
 
 /// Lines that the emulator gets beside those that fill the screen.
 const TAIL_COUNT: usize = 100;
-const ESCAPE: u8 = 0x1b;
 /// What ends a line on a pty.
 const LINE_END: &[u8] = b"\r\n";
 
@@ -93,7 +95,10 @@ impl Screen {
         rows.for_each(|row| self.scrolled.push_row(&grid[Line(row)]));
         let look = &grid.cursor.template;
         let has_looks = parts.has_looks || *look != Cell::default();
-        let look = has_looks.then(|| look.clone());
+        let look = has_looks.then(|| Styled {
+            initial: look.clone(),
+            draw,
+        });
         self.scrolled.push_text(parts.middle, grid.columns(), look);
         self.top += (self.scrolled.len() - before) as u64;
     }
@@ -213,7 +218,7 @@ impl Screen {
 }
 
 /// Returns the rows that a text makes on a screen of so many columns, where `look` is set before.
-pub(super) fn draw(text: &[u8], columns: usize, look: &Cell, row_count: usize) -> Vec<TermLine> {
+fn draw(text: &[u8], columns: usize, look: &Cell, row_count: usize) -> Vec<TermLine> {
     let columns = u16::try_from(columns).unwrap_or(u16::MAX);
     let mut screen = Screen::new((columns, 2), row_count);
     screen.term.grid_mut().cursor.template = look.clone();
@@ -223,36 +228,6 @@ pub(super) fn draw(text: &[u8], columns: usize, look: &Cell, row_count: usize) -
     // The cursor is in the row below the last one.
     rows.push(line_of(&screen.term.grid()[Line(0)]));
     rows
-}
-
-/// Returns how many cells a line fills.
-pub(super) fn width_of(line: &[u8]) -> usize {
-    let line = line.strip_suffix(b"\r").unwrap_or(line);
-    if memchr::memchr(ESCAPE, line).is_none() {
-        return line.len();
-    }
-    pieces(line).map(|(shown, _)| shown.len()).sum()
-}
-
-/// Returns the pieces of a text between sequences, each with the sequence behind it.
-fn pieces(text: &[u8]) -> impl Iterator<Item = (&[u8], &[u8])> {
-    let mut rest = text;
-    std::iter::from_fn(move || {
-        if rest.is_empty() {
-            return None;
-        }
-        let (shown, behind) = rest.split_at(memchr::memchr(ESCAPE, rest).unwrap_or(rest.len()));
-        let sequence;
-        (sequence, rest) = behind.split_at(sequence_len(behind));
-        Some((shown, sequence))
-    })
-}
-
-/// Returns how long the sequence is that bytes begin with: all of them if its end is not there.
-fn sequence_len(bytes: &[u8]) -> usize {
-    let parameters = bytes.iter().skip(2);
-    let parameters = parameters.take_while(|byte| matches!(byte, b'0'..=b'9' | b';' | b':'));
-    bytes.len().min(3 + parameters.count())
 }
 
 /// Returns the sequences that set what is set behind a text.

@@ -10,7 +10,7 @@ use apex_core::text::cluster;
 use unicode_width::UnicodeWidthChar as _;
 use vte::ansi::Handler as _;
 
-use super::Said;
+use super::events::Said;
 
 /// A blank that takes two cells.
 pub(super) const WIDE_BLANK: char = '\u{3000}';

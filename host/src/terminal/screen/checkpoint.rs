@@ -6,16 +6,7 @@ use vte::ansi::CharsetIndex;
 
 use super::redraw::Redraw;
 use super::{KEPT_COUNT, Screen};
-
-/// Output that recreates a screen in an empty emulator of the given size.
-#[derive(Debug)]
-pub(crate) struct Checkpoint {
-    /// The absolute number, in the session, of the first line that is drawn.
-    pub(crate) first_line: u64,
-    pub(crate) columns: u16,
-    pub(crate) rows: u16,
-    pub(crate) bytes: Vec<u8>,
-}
+use crate::terminal::screen_log::Checkpoint;
 
 impl Screen {
     pub(in crate::terminal) fn checkpoint(&mut self) -> Checkpoint {

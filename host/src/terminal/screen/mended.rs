@@ -19,8 +19,9 @@ use vte::ansi::{
     PrivateMode, Rgb, StandardCharset, TabulationClearMode,
 };
 
+use super::cells;
+use super::events::Said;
 use super::pen::Pen;
-use super::{Said, cells};
 
 /// The other screen, which leaves the cursor where it is.
 const ALTERNATE: [u16; 2] = [47, 1047];

@@ -9,7 +9,8 @@ use alacritty_terminal::term::cell::{Cell, Flags};
 use alacritty_terminal::term::{Term, TermMode};
 use vte::ansi::{CharsetIndex, StandardCharset};
 
-use super::{Said, cells};
+use super::cells;
+use super::events::Said;
 
 /// Most characters that wait.
 const RUN_LEN: usize = 256;

@@ -12,9 +12,10 @@ use vte::ansi::{CursorShape, Handler as _, StandardCharset};
 
 use super::alternate::{Alternate, keyboard};
 use super::cells::{WIDE_BLANK, is_extended_by};
+use super::events::Said;
+use super::lines::{LOOKS, colour_of};
 use super::mended::Region;
 use super::pen::CHARSETS;
-use super::{LOOKS, Said, colour_of};
 
 const MODES: [(TermMode, &str); 13] = [
     (TermMode::INSERT, "4"),

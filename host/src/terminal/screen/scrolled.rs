@@ -10,8 +10,8 @@ use alacritty_terminal::term::cell::{Cell, Flags};
 use apex_core::model::entry::{TermLine, TermRun};
 use vte::ansi::{Color, NamedColor};
 
-use super::bulk::{draw, width_of};
-use super::{LOOKS, line_of};
+use super::lines::{LOOKS, line_of};
+use super::sequences::width_of;
 
 /// Bytes from which on a text is a piece of its own.
 const TEXT_LEN: usize = 64 << 10;
@@ -36,16 +36,25 @@ enum Piece {
 struct Text {
     bytes: Vec<u8>,
     /// What is set before them, if that or anything between them is not plain.
-    look: Option<Box<Cell>>,
+    look: Option<Box<Styled>>,
     columns: usize,
     /// Rows that it fills.
     row_count: usize,
 }
 
+/// How to render text that has colours or attributes, which takes an emulator.
+#[derive(Debug)]
+pub(super) struct Styled {
+    /// The attributes at the start of the text.
+    pub(super) initial: Cell,
+    /// Takes the text, the number of columns, the attributes and the number of rows.
+    pub(super) draw: fn(&[u8], usize, &Cell, usize) -> Vec<TermLine>,
+}
+
 impl Text {
     fn lines(&self) -> Vec<TermLine> {
         if let Some(look) = &self.look {
-            return draw(&self.bytes, self.columns, look, self.row_count);
+            return (look.draw)(&self.bytes, self.columns, &look.initial, self.row_count);
         }
         let rows = lines_of(&self.bytes).flat_map(|line| rows_of(line, self.columns));
         let cut = (!self.bytes.ends_with(b"\n")).then_some(self.row_count - 1);
@@ -109,7 +118,7 @@ impl Scrolled {
 
     /// Takes printable ASCII characters in whole rows, as a screen of a width wraps them; with what
     /// is set before them where that or anything between them is not plain.
-    pub(super) fn push_text(&mut self, text: &[u8], columns: usize, look: Option<Cell>) {
+    pub(super) fn push_text(&mut self, text: &[u8], columns: usize, look: Option<Styled>) {
         let rows = lines_of(text).map(|line| row_count(line, columns));
         let row_count = rows.sum();
         self.len += row_count;

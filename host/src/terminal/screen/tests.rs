@@ -1,7 +1,7 @@
 //! Screens by what a session makes of their frames.
 
 use apex_core::model::entry::ApplyLimits;
-use apex_core::model::term::Term as Shown;
+use apex_core::model::term::{Colour, Style, Term as Shown, attribute};
 
 use super::*;
 

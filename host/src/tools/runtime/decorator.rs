@@ -11,7 +11,9 @@ use tokio::sync::{Semaphore, watch};
 use super::bindings::wit::types::{Error, Event, Other};
 use super::bindings::{Entry, code, error};
 use super::deferred::Action;
-use crate::decorations::{Change, Exchange, LAYER_LEN_MAX, TOOL_LEN_MAX, Update, Viewports};
+use crate::channels::decorations::{
+    Change, Exchange, LAYER_LEN_MAX, TOOL_LEN_MAX, Update, Viewports,
+};
 
 const LAYER_COUNT_MAX: usize = 8;
 const STYLE_COUNT_MAX: usize = 256;

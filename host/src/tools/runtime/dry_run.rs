@@ -28,7 +28,9 @@ use super::actor::{self, Config, Mail, Registry};
 use super::loader::Loader;
 use super::replica::{Backlog, Replica};
 use super::status::{Phase, Status};
-use crate::seam::{ConnectionIds, RESTART_WAIT_MS, SessionInput, SessionLink};
+use crate::channels::session::Input;
+use crate::channels::session_link::SessionLink;
+use crate::channels::tool_host::RESTART_WAIT_MS;
 use crate::storage::journal::directory::Directory;
 use crate::tools::log::ToolLog;
 use crate::tools::permissions::capability::Cap;
@@ -51,7 +53,7 @@ pub fn run(cache_dir: &Path, component: &Path, session: &Path) -> Result<String,
     // The output of programs depends on the machine.
     loaded.manifest.wants.retain(|want| want.cap != Cap::Run);
     let name = component.file_stem().unwrap_or_default().to_string_lossy();
-    let (link, inputs, back) = link();
+    let (link, inputs) = SessionLink::detached();
     let (stop, stop_receiver) = watch::channel(false);
     let config = Config {
         name: name.as_ref().into(),
@@ -88,17 +90,8 @@ pub fn run(cache_dir: &Path, component: &Path, session: &Path) -> Result<String,
         .map_err(|error| error.to_string())?;
     let played = runtime.block_on(stage.play(config, session));
     // They are the tool's side of what it is told, and end with it.
-    drop((stop, back));
+    drop(stop);
     played
-}
-
-type Back = mpsc::UnboundedReceiver<crate::seam::ToolHostMessage>;
-
-fn link() -> (SessionLink, mpsc::Receiver<SessionInput>, Back) {
-    let (sender, inputs) = mpsc::channel(crate::seam::SESSION_QUEUE_COUNT_MAX);
-    let (back, heard) = mpsc::unbounded_channel();
-    let (link, _) = SessionLink::new(sender, back, ConnectionIds::default());
-    (link, inputs, heard)
 }
 
 /// The session as the tool meets it.
@@ -114,7 +107,7 @@ struct Stage {
     /// The newest entry that it was told of, and whether a line says so.
     place: Option<(Shard, Seq)>,
     is_placed: bool,
-    inputs: mpsc::Receiver<SessionInput>,
+    inputs: mpsc::UnboundedReceiver<Input>,
     lines: String,
 }
 
@@ -177,7 +170,7 @@ impl Stage {
             tokio::select! {
                 biased;
                 input = self.inputs.recv() => match input {
-                    Some(SessionInput::Messages { connection, messages }) => {
+                    Some(Input::Messages(connection, messages)) => {
                         messages.into_iter().for_each(|message| self.hear(connection, message));
                     }
                     Some(_) => {}

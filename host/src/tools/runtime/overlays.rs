@@ -10,7 +10,7 @@ use apex_core::protocol::v2::extension::overlay::{CompletionRequest, Event, Upda
 
 use super::bindings::wit::types::Error;
 use super::bindings::{code, error};
-use crate::channel::Channel;
+use crate::channels::tool_channel::Channel;
 
 /// How many commands, and how many completion requests, a tool can still respond to.
 const RECENT_COUNT_MAX: usize = 16;

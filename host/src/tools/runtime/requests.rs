@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use apex_core::ids::RequestId;
+use apex_core::protocol::request::{Request, ToolRequest};
 use apex_core::protocol::v2::extension::exec::Packet;
 use apex_core::protocol::v2::extension::payload;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
@@ -14,7 +15,7 @@ use super::bindings::exports::responses::Response;
 use super::bindings::wit::types::Error;
 use super::bindings::{code, error};
 use super::callbacks::{Callback, QUEUE_COUNT_MAX};
-use crate::seam::tools::{PendingPut, ToolPort, ToolRequest};
+use crate::channels::tool_port::ToolPort;
 
 /// The most unfinished requests, and the most that one call can make.
 pub(super) const REQUEST_COUNT_MAX: usize = 1024;
@@ -168,11 +169,7 @@ impl Requests {
         let id = ToolPort::number(request);
         match self.pending.get_mut(&id)? {
             Pending::Hook => {
-                let PendingPut {
-                    put,
-                    buffer,
-                    version,
-                } = payload::decode(&answer.ok()?).ok()?;
+                let (put, buffer, version) = payload::decode(&answer.ok()?).ok()?;
                 return Some(Callback::BeforePut {
                     put,
                     buffer,
@@ -228,7 +225,7 @@ impl Requests {
 
 impl Drop for Requests {
     fn drop(&mut self) {
-        self.port.notify(ToolRequest::Reset);
+        self.port.notify(Request::Tool(ToolRequest::Reset));
     }
 }
 

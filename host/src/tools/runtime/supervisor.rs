@@ -30,7 +30,7 @@ use super::actor::{Mail, Registry};
 use super::allocator;
 use super::loader::Loader;
 use super::starting::Starts;
-use crate::seam::{Grants, SessionRecords, ToolConfig, ToolHandle, ToolHostMessage};
+use crate::channels::tool_host::{Grants, SessionRecords, ToolConfig, ToolHandle, ToolHostMessage};
 use crate::tools::limits;
 use crate::tools::packages::filters::Scripts;
 use crate::tools::packages::watch::{Sighting, watch as watch_dirs};

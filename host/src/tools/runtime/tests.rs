@@ -14,12 +14,14 @@ use apex_core::protocol::v2::{
     Answer, ClientMessage, ErrorMessage, ServerMessage, ToolInfo, ToolOrder, Welcome,
 };
 use apex_core::text::Span;
-use tokio::sync::{Semaphore, mpsc, oneshot, watch};
+use tokio::sync::{Semaphore, mpsc, oneshot};
 
 use super::testing::{Script, UNKNOWN_IMPORT};
-use crate::seam::{
-    ConnectionIds, RESTART_WAIT_MS, SessionInput, SessionLink, SessionOpened, SessionRecords,
-    SessionSnapshot, ToolConfig, ToolHandle, ToolHostMessage, Wish,
+use crate::channels::session::Input;
+use crate::channels::session_link::SessionLink;
+use crate::channels::tool_host::{
+    RESTART_WAIT_MS, SessionOpened, SessionRecords, SessionSnapshot, ToolConfig, ToolHandle,
+    ToolHostMessage,
 };
 use crate::tools::ToolHost;
 
@@ -30,10 +32,9 @@ struct Bench {
     dir: PathBuf,
     handle: ToolHandle,
     script: Script,
-    inputs: mpsc::Receiver<SessionInput>,
-    wished: watch::Receiver<Wish>,
+    inputs: mpsc::UnboundedReceiver<Input>,
     /// The wish that is being served.
-    wish: Wish,
+    wish: Option<u64>,
     /// Attachments given so far.
     attached: Vec<(ConnectionId, String)>,
     /// Proposals that came and were not taken.
@@ -69,12 +70,11 @@ impl Bench {
             data_dir: dir.join("data/tool"),
             restart_wait_ms,
         });
-        let (sender, inputs) = mpsc::channel(64);
         let mut script = Script::new();
         script.buffer(7, "/src/x.rs", "fn a() {}  \nlast");
         script.window(9, 7);
         script.take();
-        let (link, wished) = SessionLink::new(sender, handle.sender(), ConnectionIds::default());
+        let (link, inputs) = SessionLink::detached();
         handle.send(ToolHostMessage::SessionOpened(SessionOpened {
             session: SESSION,
             link,
@@ -84,7 +84,6 @@ impl Bench {
             handle,
             script,
             inputs,
-            wished,
             wish: None,
             attached: Vec::new(),
             proposals: Vec::new(),
@@ -105,8 +104,8 @@ impl Bench {
     }
 
     /// Serves what the tool host wishes now.
-    fn serve(&mut self) {
-        self.wish = *self.wished.borrow_and_update();
+    fn serve(&mut self, wish: Option<u64>) {
+        self.wish = wish;
         if let Some(wish) = self.wish {
             self.handle.send(ToolHostMessage::Snapshot(SessionSnapshot {
                 session: SESSION,
@@ -118,20 +117,13 @@ impl Bench {
     }
 
     /// Waits until the tool host wishes so, and serves it.
-    async fn until_wished(&mut self, wish: Wish) {
+    async fn until_wished(&mut self, wish: Option<u64>) {
         while self.wish != wish {
-            tokio::select! {
-                changed = self.wished.changed() => {
-                    changed.unwrap();
-                    self.serve();
-                }
-                input = self.inputs.recv() => self.take(input.unwrap()),
-            }
+            self.step().await;
         }
     }
 
-    /// Waits until so many attachments have left; what a connection says and what is wished come
-    /// by two ways, in either order.
+    /// Waits until so many attachments have left.
     async fn until_left(&mut self, count: usize) {
         while self.detached.len() < count {
             self.step().await;
@@ -182,21 +174,14 @@ impl Bench {
 
     /// Plays the session for one message of a tool.
     async fn step(&mut self) {
-        tokio::select! {
-            input = self.inputs.recv() => self.take(input.expect("the tool host lives")),
-            changed = self.wished.changed() => {
-                changed.unwrap();
-                self.serve();
-            }
-        }
+        let input = self.inputs.recv().await;
+        self.take(input.expect("the tool host lives"));
     }
 
-    fn take(&mut self, input: SessionInput) {
-        if let SessionInput::Messages {
-            connection,
-            messages,
-        } = input
-        {
+    fn take(&mut self, input: Input) {
+        if let Input::Follow(wish) = input {
+            self.serve(wish);
+        } else if let Input::Messages(connection, messages) = input {
             for message in messages {
                 self.hear(connection, message);
             }
@@ -278,9 +263,6 @@ impl Bench {
             // What the tools say meanwhile is heard, so that none waits for the session.
             while let Ok(input) = self.inputs.try_recv() {
                 self.take(input);
-            }
-            if self.wished.has_changed().unwrap() {
-                self.serve();
             }
             tokio::task::yield_now().await;
         }

@@ -7,7 +7,8 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 use super::registry::Registry;
-use crate::seam::{SessionGone, SessionLink};
+use crate::channels::session::SessionGone;
+use crate::channels::session_link::SessionLink;
 use crate::tools::log::ToolLog;
 use crate::tools::permissions::live::Permissions;
 use crate::tools::runtime::instance::Stop;

@@ -13,7 +13,7 @@ use super::config::{Config, End};
 use super::pace::Pace;
 use super::pending::PendingRequests;
 use super::registry::Mail;
-use crate::seam::tools::ToolPort;
+use crate::channels::tool_port::ToolPort;
 use crate::tools::limits;
 use crate::tools::runtime::guest::Identity;
 

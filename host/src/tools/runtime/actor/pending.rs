@@ -17,12 +17,14 @@ use apex_core::model::plumb;
 use apex_core::model::proposal::{Atomicity, Change, Proposal};
 use apex_core::model::records::{self, PathDigest, Question, Setting};
 use apex_core::model::state::State;
+use apex_core::protocol::request::{CommandRequest, Request};
+use apex_core::protocol::v2::extension::exec::Report;
 use apex_core::protocol::v2::{ClientMessage, ServerMessage};
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use tokio::time::Instant;
 
 use super::config::End;
 use super::registry::Mail;
-use crate::seam::tools::{CommandEvent, ToolRequest};
 use crate::storage::files::name_of;
 use crate::tools::log::visible;
 use crate::tools::permissions::follow::Patterns;
@@ -347,28 +349,24 @@ impl PendingRequests {
             let warning = command
                 .warning
                 .map(|it| format!("{}: {it}", self.identity.tool));
-            self.notify_script(
-                ExecId::new(call),
-                CommandEvent::Finished {
-                    output,
-                    warning,
-                    error,
-                },
-            );
+            let mut report = Report::default();
+            (report.output, report.warnings) = (output, warning.into_iter().collect());
+            report.error = error.map(|message| ErrorMessage::new(ErrorCode::BadOp, message));
+            self.notify_script(CommandRequest::ToolFinished(ExecId::new(call), report));
         }
     }
 
-    pub(super) fn notify_script(&mut self, id: ExecId, event: CommandEvent) {
+    pub(super) fn notify_script(&mut self, request: CommandRequest) {
         let port = self.identity.port.clone();
         self.defer(Action::new(move || {
-            port.notify(ToolRequest::Command(id, event));
+            port.notify(Request::Command(request));
         }));
     }
 
     /// Stops scripts from waiting for the commands in `state`, which the tool may have missed.
     pub(super) fn interrupt_commands(&mut self, state: &State) {
         if let Some(last) = state.meta().execs.back() {
-            self.notify_script(last.id, CommandEvent::Interrupted);
+            self.notify_script(CommandRequest::ToolInterrupted(last.id));
         }
     }
 
@@ -590,8 +588,9 @@ mod tests {
     use tokio::sync::mpsc;
 
     use super::*;
-    use crate::seam::tools::ToolPort;
-    use crate::seam::{ConnectionIds, SessionLink};
+    use crate::channels::session::ConnectionIds;
+    use crate::channels::session_link::SessionLink;
+    use crate::channels::tool_port::ToolPort;
     use crate::tools::log::ToolLog;
     use crate::tools::permissions::live::Permissions;
 

@@ -8,6 +8,7 @@ use std::time::Duration;
 use apex_core::ids::{AttachmentId, BufferId, ProposalId, RequestId};
 use apex_core::model::entry::{BufferKind, Exec};
 use apex_core::model::proposal::Outcome;
+use apex_core::protocol::request::CommandRequest;
 use apex_core::protocol::v2::extension::channel::ToTool;
 use apex_core::protocol::v2::{Answer, ErrorMessage, ServerMessage};
 use tokio::time::{Instant, sleep_until};
@@ -19,8 +20,8 @@ use super::feed::{Attempt, Feed, Step};
 use super::pending::PendingRequests;
 use super::registry::Mail;
 use super::renewal::Wear;
-use crate::channel::Port;
-use crate::seam::tools::{CommandEvent, ToolPort};
+use crate::channels::tool_channel::Port;
+use crate::channels::tool_port::ToolPort;
 use crate::storage::files::path_of;
 use crate::tools::interface;
 use crate::tools::limits;
@@ -483,7 +484,7 @@ impl<'w, 'a> Worker<'w, 'a> {
             self.run_command(word, exec).await?;
         } else if is_own && owner.is_some() {
             self.pending
-                .notify_script(exec.id, CommandEvent::Interrupted);
+                .notify_script(CommandRequest::ToolInterrupted(exec.id));
         }
         Ok(())
     }
@@ -514,7 +515,8 @@ impl<'w, 'a> Worker<'w, 'a> {
             guest.overlays.end_command(call);
             self.flush_overlays();
         } else if guest.interface == interface::FIRST {
-            self.pending.notify_script(exec.id, CommandEvent::Detached);
+            self.pending
+                .notify_script(CommandRequest::ToolDetached(exec.id));
         }
         Ok(())
     }

@@ -4,7 +4,7 @@ use apex_core::ids::{BufferId, Version};
 use apex_core::model::decoration::{Item, Kind, Layer, LayerId, Severity};
 use apex_core::text::Span;
 
-use crate::decorations::{Change, ITEM_COUNT_MAX};
+use crate::channels::decorations::{Change, ITEM_COUNT_MAX};
 use crate::tools::runtime::bindings::wit::decorations::{self, Decoration};
 use crate::tools::runtime::bindings::wit::types::{self, Error};
 use crate::tools::runtime::bindings::wit::viewports::{self, Viewport};

@@ -3,9 +3,10 @@
 use apex_core::exec::ToolAccess;
 use apex_core::ids::{AttachmentId, BufferId, ViewId, WindowId};
 use apex_core::model::entry::{AttachmentKind, BufferKind};
+use apex_core::protocol::event::Topic;
+use apex_core::protocol::request::{CommandRequest, FileRequest, Request, ToolRequest};
 use apex_core::protocol::v2::extension::exec::{Mode, Submission};
 
-use crate::seam::tools::ToolRequest;
 use crate::tools::permissions::capability::Cap;
 use crate::tools::runtime::bindings::wit::editor::Host;
 use crate::tools::runtime::bindings::wit::types::Error;
@@ -76,7 +77,11 @@ impl Host for Guest {
             text,
             mode: Mode::Wait,
         };
-        ask(self, Pending::Command, ToolRequest::Execute(submission))
+        ask(
+            self,
+            Pending::Command,
+            Request::Command(CommandRequest::Run(submission)),
+        )
     }
 
     fn set_buffer_setting(
@@ -119,7 +124,7 @@ impl Host for Guest {
         ask(
             self,
             Pending::Setting,
-            ToolRequest::Set { buffer, key, value },
+            Request::Tool(ToolRequest::Set(buffer, key, value)),
         )
         .map(drop)
     }
@@ -142,10 +147,7 @@ impl Host for Guest {
         ask(
             self,
             lease,
-            ToolRequest::AcquireLease {
-                buffer,
-                duration_ms,
-            },
+            Request::Tool(ToolRequest::AcquireLease(buffer, duration_ms)),
         )
     }
 
@@ -163,7 +165,10 @@ impl Host for Guest {
                 _ => false,
             });
         if is_first {
-            notify(self, ToolRequest::ReleaseLease(BufferId::new(id)));
+            notify(
+                self,
+                Request::Tool(ToolRequest::ReleaseLease(BufferId::new(id))),
+            );
         }
     }
 
@@ -176,14 +181,15 @@ impl Host for Guest {
         }
         let deadline_ms = duration(deadline_ms, HOOK_MS_MAX)?;
         let (id, port) = (begin(self, Pending::Hook)?, self.identity.port.clone());
-        let register = move || port.ask(id, ToolRequest::HookPut { order, deadline_ms });
+        let register =
+            move || port.ask(id, Request::Subscribe(Topic::Saves { order, deadline_ms }));
         self.effects.push(Effect::Run(Action::new(register)));
         Ok(())
     }
 
     fn continue_put(&mut self, put: u64) {
         if self.requests.puts.remove(&put) {
-            notify(self, ToolRequest::ContinuePut(put));
+            notify(self, Request::File(FileRequest::ContinueSave(put)));
         }
     }
 }
@@ -236,7 +242,7 @@ pub(super) fn begin(guest: &mut Guest, pending: Pending) -> Result<u64, Error> {
 }
 
 /// Sends a request to the session once the tool's earlier proposals are decided.
-pub(super) fn ask(guest: &mut Guest, pending: Pending, request: ToolRequest) -> Result<u64, Error> {
+pub(super) fn ask(guest: &mut Guest, pending: Pending, request: Request) -> Result<u64, Error> {
     let (id, port) = (begin(guest, pending)?, guest.identity.port.clone());
     guest
         .effects
@@ -245,7 +251,7 @@ pub(super) fn ask(guest: &mut Guest, pending: Pending, request: ToolRequest) -> 
 }
 
 /// Like [`ask`], for a request without a reply.
-pub(super) fn notify(guest: &mut Guest, request: ToolRequest) {
+pub(super) fn notify(guest: &mut Guest, request: Request) {
     let port = guest.identity.port.clone();
     guest
         .effects

@@ -6,13 +6,12 @@ mod jobs;
 use std::sync::Arc;
 
 use apex_core::ids::BufferId;
-use apex_core::model::state::State;
+use apex_core::protocol::request::{FileRequest, Request};
 
 use self::jobs::{Job, Work};
 use super::editor::{ask, begin, check_limit, notify};
 use crate::project::buffers::Buffers;
 use crate::project::{self, search};
-use crate::seam::tools::{FileOperation, ToolRequest};
 use crate::storage::files::decoding::TextFile;
 use crate::storage::files::{self, Found, name_of};
 use crate::tools::permissions::capability::Cap;
@@ -60,7 +59,7 @@ impl Host for Guest {
 
     fn read(&mut self, name: String) -> Result<String, Error> {
         let path = access::readable(self, &name)?;
-        if Buffers::of(&daemon_state(&self.identity)?, |_| false).is_private(&path) {
+        if Buffers::of(&access::daemon_state(&self.identity)?, |_| false).is_private(&path) {
             return Err(error(code::REFUSED, format!("{name} is private")));
         }
         let failed = |why: crate::storage::disk::DiskError| error(code::FAILED, why.to_string());
@@ -119,19 +118,22 @@ impl Host for Guest {
     fn load(&mut self, path: String) -> Result<u64, Error> {
         let name = name_of(&access::readable(self, &path)?);
         self.check(Cap::Follow, &format!("buffer:{name}"))?;
-        ask(self, Pending::Load, ToolRequest::Load(name))
+        ask(self, Pending::Load, Request::File(FileRequest::Load(name)))
     }
 
     fn unload(&mut self, buffer: u64) {
         if self.requests.loaded.remove(&buffer) {
-            notify(self, ToolRequest::Unload(BufferId::new(buffer)));
+            notify(
+                self,
+                Request::File(FileRequest::Unload(BufferId::new(buffer))),
+            );
         }
     }
 
     fn create(&mut self, path: String, text: String) -> Result<u64, Error> {
         let path = access::writable(self, &path)?;
         check_limit(text.len(), CREATE_LEN_MAX, "bytes in a new file")?;
-        operate(self, FileOperation::Create { path, text })
+        operate(self, FileRequest::Create(name_of(&path), text))
     }
 
     fn rename(&mut self, old_path: String, new_path: String) -> Result<u64, Error> {
@@ -139,17 +141,17 @@ impl Host for Guest {
             access::writable(self, &old_path)?,
             access::writable(self, &new_path)?,
         );
-        operate(self, FileOperation::Rename { from, to })
+        operate(self, FileRequest::Rename(name_of(&from), name_of(&to)))
     }
 
     fn delete(&mut self, path: String) -> Result<u64, Error> {
         let path = access::writable(self, &path)?;
-        operate(self, FileOperation::Delete(path))
+        operate(self, FileRequest::Delete(name_of(&path)))
     }
 }
 
-fn operate(guest: &mut Guest, operation: FileOperation) -> Result<u64, Error> {
-    ask(guest, Pending::FileOperation, ToolRequest::File(operation))
+fn operate(guest: &mut Guest, operation: FileRequest) -> Result<u64, Error> {
+    ask(guest, Pending::FileOperation, Request::File(operation))
 }
 
 fn start(guest: &mut Guest, name: String, work: Work) -> Result<u64, Error> {
@@ -177,12 +179,4 @@ fn start(guest: &mut Guest, name: String, work: Work) -> Result<u64, Error> {
         drop(tokio::spawn(job.run(work)));
     })));
     Ok(id)
-}
-
-/// The tool's own replica lacks the private buffers.
-fn daemon_state(identity: &Identity) -> Result<State, Error> {
-    identity
-        .port
-        .state()
-        .ok_or_else(|| error(code::RETRY, "the session is busy; try again"))
 }

@@ -8,7 +8,7 @@ use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, ToolOrder};
 use super::catalog::{Catalog, FileState};
 use super::report::Report;
 use super::runner::Runner;
-use crate::seam::ToolConfig;
+use crate::channels::tool_host::ToolConfig;
 use crate::tools::packages::manager::PackageManager;
 use crate::tools::packages::package::Package;
 use crate::tools::permissions::grants::{Extent, GrantStatus, is_same};

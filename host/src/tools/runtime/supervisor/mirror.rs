@@ -6,7 +6,8 @@ use std::sync::Arc;
 use apex_core::ids::{ConnectionId, RequestId};
 use apex_core::protocol::v2::ClientMessage;
 
-use crate::seam::{SessionLink, SessionRecords, SessionSnapshot};
+use crate::channels::session_link::SessionLink;
+use crate::channels::tool_host::{SessionRecords, SessionSnapshot};
 use crate::tools::runtime::replica::{Backlog, Chunk, Replica};
 
 pub(super) struct Mirror {
@@ -43,14 +44,14 @@ impl Mirror {
             State::Unsubscribed => {
                 self.subscription += 1;
                 self.state = State::AwaitingSnapshot;
-                self.link.wish(Some(self.subscription));
+                self.link.follow(Some(self.subscription));
             }
         }
     }
 
     pub(super) fn unsubscribe(&mut self) {
         self.state = State::Unsubscribed;
-        self.link.wish(None);
+        self.link.follow(None);
     }
 
     /// Replaces the replica and returns it, unless the snapshot is outdated.

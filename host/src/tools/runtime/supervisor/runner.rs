@@ -12,7 +12,7 @@ use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep_until};
 
 use super::mirror::Mirror;
-use crate::seam::{SessionOpened, SessionRecords, SessionSnapshot};
+use crate::channels::tool_host::{SessionOpened, SessionRecords, SessionSnapshot};
 use crate::tools::limits;
 use crate::tools::log::ToolLog;
 use crate::tools::packages::package::Package;

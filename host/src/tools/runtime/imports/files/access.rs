@@ -13,7 +13,7 @@ use crate::storage::files::{path_of, paths};
 use crate::tools::permissions::capability::{Cap, OPEN_PROJECT, TRUSTED_PROJECT};
 use crate::tools::runtime::bindings::wit::types::Error;
 use crate::tools::runtime::bindings::{code, error};
-use crate::tools::runtime::guest::Guest;
+use crate::tools::runtime::guest::{Guest, Identity};
 use crate::tools::runtime::imports::directory;
 
 /// Resolves the links in a name, and checks that the tool has access to the result.
@@ -136,4 +136,12 @@ fn is_in_open_project(state: &State, path: &Path) -> bool {
     directories.into_iter().any(|name| {
         project::root(&paths::canonical(name)).is_some_and(|root| path.starts_with(root))
     })
+}
+
+/// The tool's own replica lacks the private buffers.
+pub(super) fn daemon_state(identity: &Identity) -> Result<State, Error> {
+    identity
+        .port
+        .state()
+        .ok_or_else(|| error(code::RETRY, "the session is busy; try again"))
 }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use tokio::sync::{Semaphore, mpsc};
 use tokio::task::spawn_blocking;
 
+use super::access::daemon_state;
 use crate::project::buffers::Buffers;
 use crate::project::search::{self, Query, Search};
 use crate::project::walk::{self, Summary};
@@ -115,7 +116,7 @@ impl Job {
                 .check(Cap::Follow, &format!("buffer:{name}"))
                 .is_ok()
         };
-        let buffers = Buffers::of(&super::daemon_state(&self.identity)?, may_read);
+        let buffers = Buffers::of(&daemon_state(&self.identity)?, may_read);
         let emit = |matches: Vec<search::LineMatch>| {
             let matches = matches.into_iter().map(|found| LineMatch {
                 path: found.path,

@@ -1,0 +1,112 @@
+//! The way to the daemon's own task, which knows the sessions and the tool host.
+
+use apex_core::protocol::request::DaemonRequest;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, SessionName, extension};
+use tokio::sync::{mpsc, oneshot};
+
+use super::reply::{Reply, Response};
+use super::session::{ConnectionIds, SessionHandle};
+use crate::storage::files::{self, paths};
+use crate::terminal::{Holders, Routes};
+use crate::trust::TrustStore;
+use crate::{environment, locate};
+
+/// The most inputs that wait for the daemon.
+pub(crate) const QUEUE_COUNT_MAX: usize = 256;
+
+#[derive(Debug)]
+pub(crate) enum Input {
+    Find(SessionName, IfMissing, oneshot::Sender<Found>),
+    Request(Reply, DaemonRequest),
+    /// Subscribes to the list of sessions.
+    Subscribe(Reply),
+}
+
+pub(crate) type Found = Result<SessionHandle, ErrorMessage>;
+
+/// What to do if no session has a label.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum IfMissing {
+    Create,
+    Fail,
+}
+
+/// The daemon's queue, and the state that it shares with connections and sessions. Cheap to clone.
+#[derive(Clone, Debug)]
+pub(crate) struct DaemonHandle {
+    inputs: mpsc::Sender<Input>,
+    pub(crate) connections: ConnectionIds,
+    pub(crate) environments: environment::Registry,
+    pub(crate) routes: Routes,
+    pub(crate) trust: Option<TrustStore>,
+    /// Set if this program can run as the holder of a terminal.
+    pub(crate) holders: Option<Holders>,
+}
+
+impl DaemonHandle {
+    /// Returns a handle and the queue that it fills.
+    pub(crate) fn new() -> (Self, mpsc::Receiver<Input>) {
+        let (inputs, receiver) = mpsc::channel(QUEUE_COUNT_MAX);
+        let handle = Self {
+            inputs,
+            connections: ConnectionIds::default(),
+            environments: environment::Registry::default(),
+            routes: Routes::default(),
+            trust: None,
+            holders: None,
+        };
+        (handle, receiver)
+    }
+
+    pub(crate) async fn find(&self, name: SessionName, if_missing: IfMissing) -> Found {
+        let (reply, found) = oneshot::channel();
+        self.send(Input::Find(name, if_missing, reply)).await;
+        found.await.unwrap_or_else(|_| Err(stopping()))
+    }
+
+    /// Passes a request to the daemon. One that only needs the disk is answered before this
+    /// returns, so a client's next request sees its effect.
+    pub(crate) async fn request(&self, reply: Reply, request: DaemonRequest) {
+        let trust = self.trust.clone().ok_or_else(extension::unsupported);
+        let answer = match request {
+            DaemonRequest::ExistingFiles(names) => lines(|| Ok(files::existing(names))).await,
+            DaemonRequest::ResolvePaths(names) => {
+                lines(move || Ok(paths::canonical_names(&names))).await
+            }
+            DaemonRequest::FindProject(directory) => {
+                lines(move || Ok(locate::project(&directory))).await
+            }
+            DaemonRequest::ListTrust => lines(move || Ok(trust?.list()?)).await,
+            DaemonRequest::SetTrust {
+                action,
+                directory,
+                is_explicit,
+            } => lines(move || Ok(vec![trust?.update(action, &directory, is_explicit)?])).await,
+            request => return self.send(Input::Request(reply, request)).await,
+        };
+        reply.send(answer);
+    }
+
+    pub(crate) async fn send(&self, input: Input) {
+        if let Err(mpsc::error::SendError(Input::Request(reply, _) | Input::Subscribe(reply))) =
+            self.inputs.send(input).await
+        {
+            reply.send(Err(stopping()));
+        }
+    }
+}
+
+/// Runs blocking work on another thread.
+async fn lines<F>(work: F) -> Response
+where
+    F: FnOnce() -> Result<Vec<String>, ErrorMessage> + Send + 'static,
+{
+    let result = tokio::task::spawn_blocking(work).await;
+    let failed =
+        |error: tokio::task::JoinError| ErrorMessage::new(ErrorCode::System, error.to_string());
+    result.map_err(failed)?.map(Answer::Lines)
+}
+
+pub(crate) fn stopping() -> ErrorMessage {
+    ErrorMessage::daemon_stop("run apex to start it again")
+}

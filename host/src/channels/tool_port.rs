@@ -1,0 +1,76 @@
+//! Sends a hosted tool's requests to its session, from the tool's own thread.
+//!
+//! Permissions are checked before a request is sent. The session answers with ordinary replies,
+//! which reach the tool after the entries that preceded them.
+
+use std::sync::mpsc::sync_channel;
+use std::time::Duration;
+
+use apex_core::ids::{ConnectionId, RequestId};
+use apex_core::model::state::State;
+use apex_core::protocol::request::Request;
+use apex_core::protocol::v2::adapter::NO_REPLY;
+
+use super::reply::{Peer, Reply};
+use super::session::{Input, SessionHandle};
+use super::session_link::SessionLink;
+
+/// Distinguishes the ids of these requests from those of the tool's protocol messages.
+const ID_BIT: u64 = 1 << 63;
+const STATE_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// One tool's end of the session's queue. Cheap to clone.
+#[derive(Clone, Debug)]
+pub(crate) struct ToolPort {
+    session: Option<SessionHandle>,
+    connection: ConnectionId,
+    peer: Peer,
+}
+
+impl ToolPort {
+    pub(crate) fn new(link: &SessionLink, connection: ConnectionId) -> Self {
+        Self {
+            session: link.is_live.then(|| link.session.clone()),
+            connection,
+            peer: link.peer(connection),
+        }
+    }
+
+    /// Returns false in a dry run, which has no session.
+    pub(crate) const fn is_live(&self) -> bool {
+        self.session.is_some()
+    }
+
+    /// Returns whether a reply belongs to [`Self::ask`].
+    pub(crate) const fn issued(id: RequestId) -> bool {
+        id.raw() & ID_BIT != 0
+    }
+
+    /// Returns the number that was passed to [`Self::ask`].
+    pub(crate) const fn number(id: RequestId) -> u64 {
+        id.raw() & !ID_BIT
+    }
+
+    pub(crate) fn ask(&self, number: u64, request: Request) {
+        self.send(RequestId::new(number | ID_BIT), request);
+    }
+
+    /// Sends a request that needs no reply.
+    pub(crate) fn notify(&self, request: Request) {
+        self.send(NO_REPLY, request);
+    }
+
+    /// Returns the daemon's state. Blocks for one turn of the session's task.
+    pub(crate) fn state(&self) -> Option<State> {
+        let (sender, receiver) = sync_channel(1);
+        self.session.as_ref()?.post(Input::State(sender));
+        receiver.recv_timeout(STATE_TIMEOUT).ok()
+    }
+
+    fn send(&self, id: RequestId, request: Request) {
+        if let Some(session) = &self.session {
+            let reply = Reply::new(self.connection, self.peer.clone(), id);
+            session.post(Input::Request(reply, request));
+        }
+    }
+}

@@ -1,0 +1,15 @@
+//! The released `link` module.
+
+pub use crate::server::gate;
+pub use crate::server::socket::*;
+
+/// One connection.
+pub mod connection {
+    use crate::compat::desk::Desk;
+    pub use crate::server::connection::{BUILD, refuse};
+
+    /// Serves a connection until it closes.
+    pub async fn serve(stream: tokio::net::UnixStream, desk: Desk) {
+        crate::server::connection::serve(stream, desk.handle()).await;
+    }
+}

@@ -1,0 +1,119 @@
+//! The released functions that start a session, with its queue as a `SessionDoor`.
+
+use std::path::PathBuf;
+
+use apex_core::ids::{Incarnation, SessionId};
+use apex_core::replica::authority::{Authority, RecoverError};
+use tokio::sync::mpsc;
+use tokio::task::JoinHandle;
+
+use super::desk::{Desk, SessionDoor};
+use super::seam::{self, SESSION_QUEUE_COUNT_MAX, ToolHandle};
+use crate::clock::Clock;
+use crate::lock::lock;
+use crate::session::{self, Config, Source};
+use crate::storage::journal;
+
+/// What a session is made with.
+#[derive(Clone, Debug)]
+pub struct SessionConfig {
+    /// Its label.
+    pub label: String,
+    /// The directory of its first window.
+    pub directory: String,
+    /// The user's settings file.
+    pub settings_path: PathBuf,
+    /// Where its texts go when it ends and is not kept: the first that has room.
+    pub rescue_dirs: [PathBuf; 2],
+    /// Where commands find filters.
+    pub filters_dir: PathBuf,
+    /// Where it is kept what a replica that went wrong computed.
+    pub diverged_dir: PathBuf,
+    /// Where the journals of sessions are.
+    pub journals_dir: PathBuf,
+    /// What it tells its user first.
+    pub notices: Vec<String>,
+    /// The daemon's clock.
+    pub clock: Clock,
+    /// The way to the daemon.
+    pub desk: Desk,
+    /// The way to the tool host.
+    pub tools: ToolHandle,
+}
+
+/// How a session ended.
+#[derive(Debug)]
+pub struct Ended {
+    /// Which.
+    pub session: SessionId,
+    /// What its panic said, if it had one, and where its texts are.
+    pub panic: Option<(String, Vec<PathBuf>)>,
+}
+
+/// A session's queue, and its task.
+pub type Started = (SessionDoor, JoinHandle<Ended>);
+
+impl SessionConfig {
+    /// Returns the directory of a session's journal.
+    #[must_use]
+    pub fn journal_dir(&self, session: SessionId) -> PathBuf {
+        self.journals_dir.join(session.to_string())
+    }
+}
+
+/// Starts a new session.
+#[must_use]
+pub fn start(config: SessionConfig) -> Started {
+    spawn(Source::New(config.label.clone()), config)
+}
+
+/// Restores a session from its journal, and also returns its label.
+///
+/// # Errors
+/// The journal does not hold a session.
+pub fn start_kept(
+    config: SessionConfig,
+    found: journal::Found,
+) -> Result<(String, Started), RecoverError> {
+    let incarnation = Incarnation(uuid::Uuid::new_v4());
+    let authority = Authority::recover(found.kept, incarnation, config.clock.now())?;
+    let label = authority.node().state().meta().label.clone();
+    let source = Source::Restored(Box::new(authority), found.number);
+    Ok((label, spawn(source, config)))
+}
+
+/// Starts a copy of a session, under the label in `config`.
+#[must_use]
+pub fn start_copy(authority: Authority, config: SessionConfig) -> Started {
+    let source = Source::Imported(Box::new(authority), config.label.clone());
+    spawn(source, config)
+}
+
+fn spawn(source: Source, config: SessionConfig) -> Started {
+    let desk = config.desk;
+    let config = Config {
+        directory: config.directory,
+        settings_path: config.settings_path,
+        rescue_dirs: config.rescue_dirs,
+        filters_dir: config.filters_dir,
+        diverged_dir: config.diverged_dir,
+        journals_dir: config.journals_dir,
+        notices: config.notices,
+        clock: config.clock,
+        daemon: desk.handle(),
+        tools: config.tools,
+    };
+    let (handle, task) = session::spawn(source, config);
+    let (session, (inputs, queue)) = (handle.id, mpsc::channel(SESSION_QUEUE_COUNT_MAX));
+    lock(&desk.sessions).insert(session, handle.clone());
+    let forwarding = tokio::spawn(seam::forward(queue, handle));
+    let task = tokio::spawn(async move {
+        let result = task.await;
+        forwarding.abort();
+        lock(&desk.sessions).remove(&session);
+        let failure = result.unwrap_or_else(|error| std::panic::resume_unwind(error.into_panic()));
+        let panic = failure.map(|failure| (failure.message, failure.rescued));
+        Ended { session, panic }
+    });
+    (SessionDoor { session, inputs }, task)
+}

@@ -1,0 +1,15 @@
+//! The daemon's edge: its socket, its connections and its table of sessions.
+//!
+//! A module imports only the modules listed before it.
+
+pub mod socket;
+
+pub mod gate;
+
+pub mod connection;
+
+mod sessions;
+
+mod import;
+
+pub mod daemon;

@@ -1,0 +1,338 @@
+//! One client's connection: the handshake, then decoding each frame and routing it.
+//!
+//! A client's mistake closes only its own connection, after an error that explains it.
+
+use std::io::Write as _;
+use std::time::Duration;
+
+use apex_core::ids::{ConnectionId, RequestId};
+use apex_core::protocol::event::Topic;
+use apex_core::protocol::features::{self, Features};
+use apex_core::protocol::request::{Request, TerminalRequest};
+use apex_core::protocol::v2::extension::ClientFrame;
+use apex_core::protocol::v2::{
+    ClientMessage, ErrorCode, ErrorMessage, Hello, ServerMessage, adapter, extension,
+};
+use apex_core::protocol::wire::{self, Frames, Preamble, PreambleReader, WireError};
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio::net::UnixStream;
+use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
+use tokio::sync::Notify;
+use tokio::time::timeout;
+
+use crate::channels::daemon::{self, DaemonHandle, IfMissing};
+use crate::channels::reply::{Peer, Reply};
+use crate::channels::send_queue::{Next, SendQueue};
+use crate::channels::session::{Input, SessionGone, SessionHandle};
+use crate::config::{HANDSHAKE_TIMEOUT_MS, READ_LEN};
+use crate::environment::Origin;
+use crate::project;
+use crate::storage::files::path_of;
+
+/// The daemon's name and version, as the preamble gives them.
+pub const BUILD: &str = concat!("apexd ", env!("CARGO_PKG_VERSION"));
+
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_millis(HANDSHAKE_TIMEOUT_MS);
+
+/// Why a connection closes.
+enum End {
+    Gone,
+    /// The client is sent this error first.
+    Refused(ErrorMessage),
+}
+
+impl From<WireError> for End {
+    fn from(error: WireError) -> Self {
+        protocol(&error.to_string())
+    }
+}
+
+impl From<SessionGone> for End {
+    fn from(gone: SessionGone) -> Self {
+        Self::Refused(gone.into())
+    }
+}
+
+fn protocol(message: &str) -> End {
+    End::Refused(ErrorMessage::new(ErrorCode::Protocol, message))
+}
+
+fn needs_hello() -> End {
+    protocol("the first message must be Hello or a query")
+}
+
+/// A slow link is not a protocol error, which would make a reconnecting UI exit.
+fn timed_out() -> End {
+    let message = "timed out waiting for the handshake; check the connection and try again";
+    End::Refused(ErrorMessage::new(ErrorCode::Retry, message))
+}
+
+/// Sends an error to a client that has just connected, and closes the connection. It does not
+/// block, because nothing else has been written to the socket.
+pub fn refuse(stream: UnixStream, error: ErrorMessage) {
+    let shards = Vec::new();
+    let mut bytes = Preamble::new(BUILD).encode();
+    bytes.extend(wire::encode_server(&ServerMessage::Error { error, shards }));
+    drop(stream.into_std().and_then(|mut to| to.write_all(&bytes)));
+}
+
+/// Serves a connection until it closes.
+pub(crate) async fn serve(stream: UnixStream, daemon: DaemonHandle) {
+    let id = daemon.connections.next();
+    let queue = SendQueue::new();
+    queue.send_bytes(Preamble::new(&[BUILD, features::BUILD_SUFFIX].concat()).encode());
+    queue.send_bytes(wire::encode_features(Features::ALL));
+    let (reader, writer) = stream.into_split();
+    let drained = Notify::new();
+    let mut connection = Connection {
+        id,
+        daemon,
+        queue: queue.clone(),
+        reader,
+        frames: Frames::default(),
+        build: String::new(),
+        has_frame: false,
+        has_sent_extension: false,
+        session: None,
+        origin: Origin::default(),
+    };
+    let writing = write(writer, queue.clone(), &drained);
+    tokio::pin!(writing);
+    let end = tokio::select! {
+        end = connection.run(&drained) => end,
+        () = &mut writing => End::Gone,
+    };
+    connection.post(Input::Disconnect(id));
+    match end {
+        End::Gone => queue.abort(),
+        End::Refused(error) => {
+            // The message is not logged, because it may quote the client's data.
+            tracing::info!(connection = %id, code = ?error.code, "a connection was refused");
+            Peer::Socket(queue).close(error);
+            drop(timeout(HANDSHAKE_TIMEOUT, writing).await);
+        }
+    }
+}
+
+/// Writes the queue to the socket until either closes.
+async fn write(mut writer: OwnedWriteHalf, queue: SendQueue, drained: &Notify) {
+    let mut batch = Vec::new();
+    loop {
+        match queue.next(&mut batch).await {
+            Next::Write => {
+                if writer.write_all(&batch).await.is_err() {
+                    return queue.abort();
+                }
+            }
+            Next::AskSnapshot => drained.notify_one(),
+            Next::Close => return drop(writer.shutdown().await),
+        }
+        // One large frame must not hold its memory for the life of the connection.
+        batch.shrink_to(READ_LEN);
+    }
+}
+
+struct Connection {
+    id: ConnectionId,
+    daemon: DaemonHandle,
+    queue: SendQueue,
+    reader: OwnedReadHalf,
+    frames: Frames,
+    /// Whether any frame has arrived, which ends the handshake's time limit.
+    has_frame: bool,
+    /// With `build`, it identifies a released client, which announces no features.
+    has_sent_extension: bool,
+    /// The build string in the client's preamble.
+    build: String,
+    /// Set by `Hello`.
+    session: Option<SessionHandle>,
+    origin: Origin,
+}
+
+impl Connection {
+    async fn run(&mut self, drained: &Notify) -> End {
+        let late = tokio::time::sleep(HANDSHAKE_TIMEOUT);
+        tokio::pin!(late);
+        let greeted = tokio::select! {
+            greeted = self.greet() => greeted,
+            () = &mut late => Err(timed_out()),
+        };
+        if let Err(end) = greeted {
+            return end;
+        }
+        let mut buffer = vec![0; READ_LEN];
+        loop {
+            // This comes first because frames may have arrived together with the preamble.
+            if let Err(end) = self.route_frames().await {
+                return end;
+            }
+            tokio::select! {
+                count = self.reader.read(&mut buffer) => match count {
+                    Ok(0) | Err(_) => return End::Gone,
+                    Ok(count) => self.frames.push(&buffer[..count]),
+                },
+                () = drained.notified() => self.post(Input::Drained(self.id)),
+                () = &mut late, if !self.has_frame => return timed_out(),
+            }
+        }
+    }
+
+    /// Reads the client's preamble.
+    async fn greet(&mut self) -> Result<(), End> {
+        let mut reader = PreambleReader::default();
+        let mut buffer = vec![0; READ_LEN];
+        loop {
+            let count = self.reader.read(&mut buffer).await.unwrap_or(0);
+            if count == 0 {
+                return Err(match reader.noise() {
+                    [] => End::Gone,
+                    noise => WireError::Magic(noise.to_vec()).into(),
+                });
+            }
+            if let Some((preamble, noise, rest)) = reader.push(&buffer[..count])? {
+                // Over ssh, a login shell may print something first. On the socket it is an error.
+                if !noise.is_empty() {
+                    return Err(WireError::Magic(noise).into());
+                }
+                Preamble::new(BUILD).check(&preamble)?;
+                self.frames = Frames::new(rest);
+                self.build = preamble.build;
+                return Ok(());
+            }
+        }
+    }
+
+    /// Routes the frames that have been read. Consecutive replication messages stay together.
+    async fn route_frames(&mut self) -> Result<(), End> {
+        let mut batch = Vec::new();
+        loop {
+            let frame = self.frames.next_client_frame();
+            self.has_frame |= matches!(frame, Ok(Some(_)));
+            let is_extension = matches!(frame, Ok(Some(ClientFrame::Extension(..))));
+            self.has_sent_extension |= is_extension;
+            let frame = match frame.map(|frame| frame.map(adapter::decode)) {
+                Ok(Some(Err(message))) if self.is_for_session(&message) => {
+                    batch.push(message);
+                    continue;
+                }
+                other => other,
+            };
+            self.forward(std::mem::take(&mut batch)).await?;
+            match frame? {
+                None => return Ok(()),
+                // Only an extension request is refused without closing the connection.
+                Some(Ok((_, Request::File(_) | Request::Process(_) | Request::Terminal(_))))
+                    if self.session.is_none() && !is_extension =>
+                {
+                    return Err(needs_hello());
+                }
+                Some(Ok((id, request))) => self.request(id, request).await,
+                Some(Err(message)) => self.control(message).await?,
+            }
+            // A client that does not read its replies is not read from either.
+            self.queue.room().await;
+        }
+    }
+
+    const fn is_for_session(&self, message: &ClientMessage) -> bool {
+        self.session.is_some()
+            && !matches!(message, ClientMessage::Hello(_) | ClientMessage::Ping(_))
+    }
+
+    async fn forward(&self, messages: Vec<ClientMessage>) -> Result<(), End> {
+        if let Some(session) = self.session.as_ref().filter(|_| !messages.is_empty()) {
+            session.send(Input::Messages(self.id, messages)).await?;
+            self.queue.room().await;
+        }
+        Ok(())
+    }
+
+    async fn control(&mut self, message: ClientMessage) -> Result<(), End> {
+        match message {
+            ClientMessage::Ping(number) => self.queue.send(&ServerMessage::Pong(number)),
+            ClientMessage::Hello(_) if self.session.is_some() => {
+                return Err(protocol("received a second Hello; open another connection"));
+            }
+            ClientMessage::Hello(hello) => self.attach(hello).await?,
+            ClientMessage::Detach => return Err(End::Gone),
+            _ => return Err(needs_hello()),
+        }
+        Ok(())
+    }
+
+    async fn attach(&mut self, hello: Hello) -> Result<(), End> {
+        let found = self.daemon.find(hello.session.clone(), IfMissing::Create);
+        let session = found.await.map_err(End::Refused)?;
+        if let Some(environments) = self.daemon.environments.get(session.id) {
+            environments.attach(self.id, std::mem::take(&mut self.origin), &hello);
+        }
+        let peer = Peer::Socket(self.queue.clone());
+        let inferred = Features::of_client(&self.build, self.has_sent_extension);
+        let features = self.frames.announced().unwrap_or(inferred);
+        session
+            .send(Input::Connect(self.id, peer, Some(features)))
+            .await?;
+        self.session = Some(session);
+        self.forward(vec![ClientMessage::Hello(hello)]).await
+    }
+
+    /// Routes a request. It waits until a session has handled it, so that a connection has one
+    /// request in the queue at most, and keys written directly to a pty cannot overtake it.
+    async fn request(&mut self, id: RequestId, request: Request) {
+        let reply = Reply::new(self.id, Peer::Socket(self.queue.clone()), id);
+        match request {
+            Request::Login(login) => self.origin.environment = Some(login.into()),
+            Request::Interactive(directory) => {
+                self.origin.directory = Some(project::resolve(&path_of(&directory)));
+            }
+            Request::Daemon(request) => self.daemon.request(reply, request).await,
+            Request::Subscribe(Topic::Sessions) => {
+                self.daemon.send(daemon::Input::Subscribe(reply)).await;
+            }
+            Request::Unknown => reply.send(Err(extension::unsupported())),
+            request if self.type_directly(&reply, &request) => {}
+            request => {
+                if let Err(error) = self.call_session(&reply, request).await {
+                    reply.send(Err(error));
+                }
+            }
+        }
+    }
+
+    /// Writes keys to a pty without waking the session, if it has allowed that.
+    fn type_directly(&self, reply: &Reply, request: &Request) -> bool {
+        let Request::Terminal(TerminalRequest::Input(input)) = request else {
+            return false;
+        };
+        let routes = &self.daemon.routes;
+        let written = routes.with(self.id, input.term, |keys| keys.receive(input));
+        written
+            .map(|answer| answer.map(|answer| reply.send(answer)))
+            .is_some()
+    }
+
+    async fn call_session(&self, reply: &Reply, request: Request) -> Result<(), ErrorMessage> {
+        let session = match (&request, &self.session) {
+            (Request::Inspect(Some(name), _), _) => {
+                self.daemon.find(name.clone(), IfMissing::Fail).await?
+            }
+            (_, Some(session)) => session.clone(),
+            (Request::Inspect(None, _), None) => {
+                let message =
+                    "the query does not name a session, and the client has not attached to one";
+                return Err(ErrorMessage::new(ErrorCode::NotFound, message));
+            }
+            (_, None) => {
+                let message = "this request needs a session; send Hello first";
+                return Err(ErrorMessage::new(ErrorCode::Protocol, message));
+            }
+        };
+        Ok(session.call(Input::Request(reply.clone(), request)).await?)
+    }
+
+    fn post(&self, input: Input) {
+        if let Some(session) = &self.session {
+            session.post(input);
+        }
+    }
+}

@@ -1,0 +1,586 @@
+//! The daemon's own task: it accepts connections, starts and stops sessions, and exits cleanly.
+
+mod state_watch;
+
+use std::collections::BTreeMap;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use apex_core::ids::{Millis, SessionId};
+use apex_core::protocol::request::DaemonRequest;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, Figures, SessionName, extension};
+use apex_core::replica::authority::Authority;
+use tokio::sync::mpsc;
+use tokio::task::{JoinError, JoinSet, spawn_blocking};
+
+use self::state_watch::StateWatch;
+use super::connection::{self, BUILD};
+use super::gate::Gate;
+use super::import;
+use super::sessions::Sessions;
+use super::socket::{Accepted, Listener};
+use crate::channels::daemon::{DaemonHandle, Found, IfMissing, Input};
+use crate::channels::reply::{Reply, Response};
+use crate::channels::session::{self as queue, SessionHandle, Stop};
+use crate::channels::tool_host::{ToolHandle, ToolHostMessage};
+use crate::clock::Clock;
+use crate::config::{END_WAIT_MS, Paths, SOCKET_CHECK_MS, SOCKET_RETRY_MS};
+use crate::session::{self, Failure, Source};
+use crate::storage::journal::quarantine::Quarantine;
+use crate::storage::journal::restore::{Restored, restore};
+use crate::storage::{files, journal};
+use crate::terminal::Holders;
+use crate::trust::TrustStore;
+
+/// How long a session must have run to be restarted after a failure, in milliseconds. One that
+/// fails sooner would probably fail again.
+const RESTART_AGE_MS: u64 = 10_000;
+/// How long clients have to read their last messages when the daemon exits.
+const DRAIN_WAIT: Duration = Duration::from_millis(500);
+
+/// The daemon's settings.
+#[derive(Debug)]
+pub struct DaemonConfig {
+    /// Its directories and files.
+    pub paths: Paths,
+    /// The way to the tool host.
+    pub tools: ToolHandle,
+    /// Exits after this long without a connection, a running program or a message from a tool.
+    pub idle_exit: Option<Duration>,
+}
+
+enum Wake {
+    Connection(io::Result<Accepted>),
+    ConnectionClosed,
+    Input(Input),
+    Task(Finished),
+    CheckSocket,
+    CheckJournals,
+    Idle,
+    Shutdown,
+}
+
+/// The result of one of the daemon's tasks.
+enum Finished {
+    Session(SessionId, Result<Option<Failure>, JoinError>),
+    /// An export has been read, and should become a session with this label.
+    Read(Reply, Option<String>, Result<Box<Authority>, ErrorMessage>),
+    /// An imported session's journal has started, or has failed to.
+    Journaled(Reply, SessionId, bool),
+}
+
+struct Daemon {
+    config: DaemonConfig,
+    listener: Listener,
+    gate: Gate,
+    clock: Clock,
+    handle: DaemonHandle,
+    sessions: Sessions,
+    tasks: JoinSet<Finished>,
+    connections: JoinSet<()>,
+    /// Since when there has been no connection, and no session is known to have been active.
+    idle_since: Option<Millis>,
+    next_check: Millis,
+    /// A warning for each journal that could not be read.
+    unreadable: BTreeMap<PathBuf, String>,
+    state_watch: StateWatch,
+}
+
+/// Serves until `shutdown` is done, or until it has been idle for long enough.
+pub async fn run(config: DaemonConfig, listener: Listener, shutdown: impl Future<Output = ()>) {
+    serve(config, listener, shutdown, None).await;
+}
+
+/// Like [`run`], with terminals that outlive the daemon. When `handover` is done, the daemon exits
+/// and leaves them running. The program must call [`crate::terminal::run_holder`] when it is
+/// started under the name [`crate::terminal::HOLDER_NAME`].
+pub async fn run_with_holders(
+    config: DaemonConfig,
+    listener: Listener,
+    shutdown: impl Future<Output = ()>,
+    handover: impl Future,
+) {
+    let holders = Holders::beside(config.paths.sessions());
+    let stop = async {
+        tokio::select! {
+            () = shutdown => {}
+            _ = handover => holders.hand_over(),
+        }
+    };
+    serve(config, listener, stop, Some(holders.clone())).await;
+}
+
+async fn serve(
+    config: DaemonConfig,
+    listener: Listener,
+    shutdown: impl Future<Output = ()>,
+    holders: Option<Holders>,
+) {
+    config.paths.publish();
+    let clock = Clock::start();
+    let (mut handle, mut inputs) = DaemonHandle::new();
+    handle.holders = holders;
+    let changes = config.tools.trust_changes.clone();
+    handle.trust = Some(TrustStore::beside(&config.paths.grants(), changes));
+    let mut daemon = Daemon {
+        state_watch: StateWatch::new(config.paths.sessions()),
+        config,
+        listener,
+        gate: Gate::new(clock),
+        clock,
+        handle,
+        sessions: Sessions::default(),
+        tasks: JoinSet::new(),
+        connections: JoinSet::new(),
+        idle_since: None,
+        next_check: clock.now().after(SOCKET_CHECK_MS),
+        unreadable: BTreeMap::new(),
+    };
+    let journals = journal::list(&daemon.config.paths.sessions());
+    daemon.restore(journals).await;
+    daemon.note_idle();
+    tokio::pin!(shutdown);
+    loop {
+        let wake = tokio::select! {
+            () = &mut shutdown => Wake::Shutdown,
+            wake = daemon.wake(&mut inputs) => wake,
+        };
+        match wake {
+            Wake::Connection(accepted) => daemon.accept(accepted),
+            Wake::ConnectionClosed => {}
+            Wake::Input(input) => daemon.input(input),
+            Wake::Task(result) => daemon.finished(result).await,
+            Wake::CheckSocket => {
+                let is_there = daemon.listener.renew();
+                daemon.config.paths.publish();
+                let wait_ms = if is_there {
+                    SOCKET_CHECK_MS
+                } else {
+                    SOCKET_RETRY_MS
+                };
+                daemon.next_check = clock.now().after(wait_ms);
+            }
+            Wake::CheckJournals => daemon.check_journals().await,
+            Wake::Idle => {
+                if daemon.is_idle().await {
+                    tracing::info!("idle with no clients: exiting");
+                    break;
+                }
+            }
+            Wake::Shutdown => break,
+        }
+        daemon.note_idle();
+    }
+    drop(inputs);
+    daemon.config.paths.unpublish();
+    daemon.stop().await;
+}
+
+impl Daemon {
+    async fn wake(&mut self, inputs: &mut mpsc::Receiver<Input>) -> Wake {
+        let idle_end = self.idle_end();
+        let idle_at = self.clock.instant_of(idle_end.unwrap_or_default());
+        let check_at = self.clock.instant_of(self.next_check);
+        let (gate, listener) = (&self.gate, &self.listener);
+        let accepting = async {
+            gate.open().await;
+            listener.accept().await
+        };
+        tokio::select! {
+            accepted = accepting => Wake::Connection(accepted),
+            input = inputs.recv() => {
+                Wake::Input(input.expect("the daemon holds a sender of its own queue"))
+            }
+            Some(_) = self.connections.join_next() => Wake::ConnectionClosed,
+            Some(Ok(result)) = self.tasks.join_next() => Wake::Task(result),
+            () = tokio::time::sleep_until(idle_at), if idle_end.is_some() => Wake::Idle,
+            () = tokio::time::sleep_until(check_at) => Wake::CheckSocket,
+            () = listener.removal() => Wake::CheckSocket,
+            () = self.state_watch.removal() => Wake::CheckJournals,
+        }
+    }
+
+    fn idle_end(&self) -> Option<Millis> {
+        let wait_ms = u64::try_from(self.config.idle_exit?.as_millis()).unwrap_or(u64::MAX);
+        self.idle_since.map(|since| since.after(wait_ms))
+    }
+
+    fn note_idle(&mut self) {
+        if !self.connections.is_empty() {
+            self.idle_since = None;
+        } else if self.idle_since.is_none() {
+            self.idle_since = Some(self.clock.now());
+        }
+    }
+
+    /// Returns whether the sessions have been inactive for long enough. Otherwise the idle time
+    /// restarts from their last activity.
+    async fn is_idle(&mut self) -> bool {
+        let statuses = self.sessions.statuses(self.clock).await;
+        let now = self.clock.now();
+        // A session that does not answer is busy, and a client may be waiting to be accepted.
+        let is_busy = statuses.len() < self.sessions.count() || self.listener.is_awaited();
+        let active_at = statuses.iter().map(|status| status.active_at).max();
+        self.idle_since = self.idle_since.max(is_busy.then_some(now)).max(active_at);
+        self.idle_end().is_some_and(|end| end <= now)
+    }
+
+    fn accept(&mut self, accepted: io::Result<Accepted>) {
+        match accepted {
+            Ok(Accepted::Peer(stream)) => {
+                match self.gate.check_connection(self.connections.len()) {
+                    Ok(()) => {
+                        let serving = connection::serve(stream, self.handle.clone());
+                        self.connections.spawn(serving);
+                    }
+                    Err(error) => connection::refuse(stream, error),
+                }
+            }
+            Ok(Accepted::Stranger(stream, uid)) => {
+                tracing::warn!("user {uid} was refused");
+                let message = "this apexd serves another user; start your own with apex";
+                connection::refuse(stream, ErrorMessage::new(ErrorCode::Denied, message));
+            }
+            Err(error) => self.gate.close(&error),
+        }
+    }
+
+    fn input(&mut self, input: Input) {
+        match input {
+            Input::Find(name, if_missing, reply) => {
+                let found = match (self.sessions.find(&name), name, if_missing) {
+                    (Err(_), SessionName::Label(label), IfMissing::Create) => self.create(label),
+                    (found, ..) => found,
+                };
+                drop(reply.send(found));
+            }
+            Input::Subscribe(reply) => self.sessions.subscribe(reply),
+            Input::Request(reply, request) => {
+                if let Err(error) = self.request(&reply, request) {
+                    reply.send(Err(error));
+                }
+            }
+        }
+    }
+
+    /// Serves a request. The caller sends an error; any other reply is sent from here.
+    fn request(&mut self, reply: &Reply, request: DaemonRequest) -> Result<(), ErrorMessage> {
+        let tools = self.config.tools.clone();
+        match request {
+            DaemonRequest::ListSessions => {
+                let statuses = self.sessions.statuses(self.clock);
+                answer_later(reply, async {
+                    let infos = statuses.await.into_iter().map(|status| status.info);
+                    Ok(Answer::Sessions(infos.collect()))
+                });
+            }
+            DaemonRequest::CreateSession(label) if self.sessions.has_label(&label) => {
+                let message =
+                    format!("session {label} already exists; `apex --session {label}` joins it");
+                return Err(ErrorMessage::new(ErrorCode::Exists, message));
+            }
+            DaemonRequest::CreateSession(label) => {
+                reply.send(self.create(label).map(|_| Answer::Done));
+            }
+            DaemonRequest::RenameSession(old, new) => {
+                reply.send(self.sessions.rename(old, new).map(|()| Answer::Done));
+            }
+            DaemonRequest::DeleteSession(label) => {
+                let session = self.sessions.find(&SessionName::Label(label))?;
+                self.delete(session.id, reply, Ok(Answer::Done));
+            }
+            DaemonRequest::ImportSession(path, label) => self.import(reply.clone(), path, label)?,
+            DaemonRequest::Status => reply.send(Ok(Answer::Lines(self.status()))),
+            DaemonRequest::Statistics => answer_later(reply, self.statistics()),
+            DaemonRequest::ListTools => {
+                answer_later(reply, async move { Ok(Answer::Tools(tools.list().await)) });
+            }
+            DaemonRequest::ToolUsage => {
+                answer_later(
+                    reply,
+                    async move { Ok(Answer::ToolLoads(tools.loads().await)) },
+                );
+            }
+            DaemonRequest::ToolLog(tool) => answer_later(reply, async move {
+                let lines = tools.ask(|reply| ToolHostMessage::Log { tool, reply });
+                lines.await.ok_or_else(no_tools)?.map(Answer::Lines)
+            }),
+            DaemonRequest::ManageTool(order) => answer_later(reply, async move {
+                let answer = tools.ask(|reply| ToolHostMessage::Order { order, reply });
+                answer.await.ok_or_else(no_tools)?
+            }),
+            _ => return Err(extension::unsupported()),
+        }
+        Ok(())
+    }
+
+    fn create(&mut self, label: String) -> Found {
+        self.sessions.check_label(&label)?;
+        self.gate.check_session(self.sessions.count())?;
+        Ok(self.start(Source::New(label.clone()), label))
+    }
+
+    fn start(&mut self, source: Source, label: String) -> SessionHandle {
+        let paths = &self.config.paths;
+        let config = session::Config {
+            directory: files::name_of(&paths.home_dir),
+            settings_path: paths.settings(),
+            rescue_dirs: paths.rescued(),
+            filters_dir: paths.filters(),
+            diverged_dir: paths.diverged(),
+            journals_dir: paths.sessions(),
+            notices: self.warnings(),
+            clock: self.clock,
+            daemon: self.handle.clone(),
+            tools: self.config.tools.clone(),
+        };
+        let (handle, task) = session::spawn(source, config);
+        let id = handle.id;
+        self.sessions.add(handle.clone(), label, self.clock.now());
+        self.tasks
+            .spawn(async move { Finished::Session(id, task.await) });
+        handle
+    }
+
+    /// Restores the sessions in these journal directories.
+    async fn restore(&mut self, dirs: Vec<PathBuf>) {
+        let spawn = |dir: &PathBuf| {
+            let (dir, quarantine, now) = (dir.clone(), self.quarantine(), self.clock.now());
+            spawn_blocking(move || restore(&dir, &quarantine, now))
+        };
+        let tasks: Vec<_> = dirs.iter().map(spawn).collect();
+        let mut sessions: Vec<Restored> = Vec::new();
+        for (dir, task) in dirs.into_iter().zip(tasks) {
+            match task.await {
+                Ok(Ok(restored)) => sessions.extend(restored),
+                Ok(Err(error)) => self.note_unreadable(dir, &error.to_string()),
+                Err(_) => self.note_unreadable(dir, "internal error"),
+            }
+        }
+        // A session that lost a rename must not take the label of an intact one.
+        sessions.sort_by_key(|restored| restored.is_incomplete);
+        // Sessions start only now, so that each one shows the warnings about all of them.
+        for restored in sessions {
+            let old = restored.authority.node().state().meta().label.clone();
+            let label = self.sessions.unused_label(&old);
+            let source = Source::Restored(Box::new(restored.authority), restored.next_number);
+            let session = self.start(source, label.clone());
+            if label != old {
+                session.post(queue::Input::Rename(label));
+            }
+        }
+    }
+
+    fn note_unreadable(&mut self, dir: PathBuf, cause: &str) {
+        let warning = format!(
+            "cannot restore the session in {}: {cause}; it is left as it is, so fix the cause and \
+             restart apexd",
+            dir.display()
+        );
+        tracing::error!("{warning}");
+        self.unreadable.insert(dir, warning);
+    }
+
+    fn quarantine(&self) -> Quarantine {
+        Quarantine::beside(&self.config.paths.sessions())
+    }
+
+    /// Returns the warnings about damaged state that the user has not removed yet.
+    fn warnings(&self) -> Vec<String> {
+        let mut warnings = self.quarantine().warnings();
+        let unreadable = self.unreadable.iter().filter(|(dir, _)| dir.exists());
+        warnings.extend(unreadable.map(|(_, warning)| warning.clone()));
+        warnings
+    }
+
+    /// Has each session check that its journal still exists.
+    async fn check_journals(&mut self) {
+        self.state_watch.renew().await;
+        self.config.paths.publish();
+        for session in self.sessions.handles() {
+            drop(session.ask(queue::Input::VerifyJournal));
+        }
+    }
+
+    /// Starts reading an export. Nothing is created until that has succeeded.
+    fn import(
+        &mut self,
+        reply: Reply,
+        path: String,
+        label: Option<String>,
+    ) -> Result<(), ErrorMessage> {
+        if let Some(label) = &label {
+            self.sessions.check_label(label)?;
+        }
+        self.gate.check_session(self.sessions.count())?;
+        let now = self.clock.now();
+        self.tasks.spawn(async move {
+            let read = spawn_blocking(move || import::read(Path::new(&path), now)).await;
+            let read = read.unwrap_or_else(|error| {
+                let message = format!("the session in the file cannot be read: {error}");
+                Err(ErrorMessage::new(ErrorCode::System, message))
+            });
+            Finished::Read(reply, label, read)
+        });
+        Ok(())
+    }
+
+    async fn finished(&mut self, result: Finished) {
+        match result {
+            Finished::Session(id, result) => self.session_stopped(id, result).await,
+            Finished::Read(reply, _, Err(error)) => reply.send(Err(error)),
+            Finished::Read(reply, label, Ok(authority)) => {
+                let old = &authority.node().state().meta().label;
+                let label = self.sessions.unused_label(label.as_ref().unwrap_or(old));
+                let session = self.start(Source::Imported(authority, label.clone()), label);
+                let journaled = session.ask(queue::Input::VerifyJournal);
+                self.tasks.spawn(async move {
+                    Finished::Journaled(reply, session.id, journaled.await.is_ok())
+                });
+            }
+            Finished::Journaled(reply, id, true) => {
+                reply.send(Ok(Answer::Lines(vec![self.sessions.label(id).into()])));
+            }
+            Finished::Journaled(reply, id, false) => {
+                let message = "cannot write the session to disk, so it was not imported; make \
+                               room, then import it again";
+                let error = ErrorMessage::new(ErrorCode::System, message);
+                self.delete(id, &reply, Err(error));
+            }
+        }
+    }
+
+    async fn session_stopped(&mut self, id: SessionId, result: Result<Option<Failure>, JoinError>) {
+        let removed = self.sessions.remove(id);
+        let session = removed.as_ref().map_or("", |removed| &removed.label);
+        match result {
+            Ok(None) => return tracing::info!(session, %id, "session closed"),
+            // The panic hook has logged as much of the message as is safe.
+            Ok(Some(Failure { rescued, .. })) => {
+                tracing::error!(session, %id, "failed; {} buffers were rescued", rescued.len());
+            }
+            Err(_) => tracing::error!(session, %id, "failed while stopping"),
+        }
+        if removed.is_some_and(|it| it.started_at.after(RESTART_AGE_MS) <= self.clock.now()) {
+            let dir = self.config.paths.sessions().join(id.to_string());
+            self.restore(vec![dir]).await;
+        }
+    }
+
+    /// Deletes a session, and sends `answer` once it has stopped.
+    fn delete(&mut self, id: SessionId, reply: &Reply, answer: Response) {
+        let stopped = self.sessions.remove(id).map(|removed| {
+            let message = format!("session {} was deleted", removed.label);
+            let reason = ErrorMessage::new(ErrorCode::NotFound, message);
+            stop(&removed.handle, reason, true)
+        });
+        answer_later(reply, async {
+            if let Some(stopped) = stopped {
+                stopped.await;
+            }
+            answer
+        });
+    }
+
+    fn statistics(&self) -> impl Future<Output = Response> + use<> {
+        let mut figures = Figures {
+            build: BUILD.to_owned(),
+            process: std::process::id(),
+            socket: self.config.paths.socket().display().to_string(),
+            uptime_ms: self.clock.now().raw(),
+            connections: self.connections.len() as u64,
+            sessions: Vec::new(),
+            tools: Vec::new(),
+        };
+        let statuses = self.sessions.statuses(self.clock);
+        let tools = self.config.tools.clone();
+        async move {
+            let (statuses, tools) = tokio::join!(statuses, tools.list());
+            figures.sessions = statuses.into_iter().map(|it| it.statistics).collect();
+            figures.tools = tools;
+            Ok(Answer::Figures(figures))
+        }
+    }
+
+    fn status(&self) -> Vec<String> {
+        let seconds = self.clock.now().raw() / 1000;
+        let mut lines = vec![
+            format!("build {BUILD}"),
+            format!("process {}", std::process::id()),
+            format!("socket {}", self.config.paths.socket().display()),
+            format!("home {}", files::name_of(&self.config.paths.home_dir)),
+            format!("uptime {seconds} s"),
+            format!("sessions {}", self.sessions.count()),
+            format!("connections {}", self.connections.len()),
+        ];
+        lines.extend(self.handle.holders.as_ref().map(|_| "handover yes".into()));
+        lines.extend(self.warnings().iter().map(|text| format!("warning {text}")));
+        lines
+    }
+
+    /// Stops the sessions, which keep their journals, then the tools, then the connections.
+    async fn stop(mut self) {
+        let reason = ErrorMessage::daemon_stop(&format!(
+            "the next one restores the sessions from {}",
+            self.config.paths.sessions().display()
+        ));
+        let handles = self.sessions.handles();
+        let stops: Vec<_> = handles
+            .map(|session| (session.id, stop(session, reason.clone(), false)))
+            .collect();
+        let stopping = async {
+            for (id, stopped) in stops {
+                let (session, count) = (self.sessions.label(id), stopped.await.len());
+                if count > 0 {
+                    tracing::warn!(session, "not journaled; {count} buffers were rescued");
+                }
+            }
+            let tools = &self.config.tools;
+            tools.ask(|reply| ToolHostMessage::Shutdown { reply }).await;
+            while self.tasks.join_next().await.is_some() {}
+            // Sessions that could not be restored may have terminals too.
+            if let Some(holders) = self.handle.holders.filter(|it| !it.is_handing_over()) {
+                holders.close(None).await;
+            }
+        };
+        let wait = Duration::from_millis(END_WAIT_MS);
+        if tokio::time::timeout(wait, stopping).await.is_err() {
+            tracing::error!("shutdown did not finish within {END_WAIT_MS} ms");
+        }
+        self.listener.close();
+        let draining = async { while self.connections.join_next().await.is_some() {} };
+        drop(tokio::time::timeout(DRAIN_WAIT, draining).await);
+    }
+}
+
+/// Stops a session. The future returns the files to which unsaved text was rescued.
+fn stop(
+    session: &SessionHandle,
+    reason: ErrorMessage,
+    is_deleted: bool,
+) -> impl Future<Output = Vec<PathBuf>> + use<> {
+    let stopped = session.ask(|stopped| {
+        queue::Input::Stop(Stop {
+            reason,
+            is_deleted,
+            stopped,
+        })
+    });
+    async { stopped.await.unwrap_or_default() }
+}
+
+fn answer_later(reply: &Reply, answer: impl Future<Output = Response> + Send + 'static) {
+    let reply = reply.clone();
+    tokio::spawn(async move { reply.send(answer.await) });
+}
+
+fn no_tools() -> ErrorMessage {
+    ErrorMessage::new(
+        ErrorCode::NotFound,
+        "no tools are running; start apexd without --no-tools",
+    )
+}
+
+#[cfg(test)]
+mod tests;

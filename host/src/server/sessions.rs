@@ -1,0 +1,160 @@
+//! The daemon's table of running sessions, and the clients that subscribe to it.
+
+use std::collections::BTreeMap;
+
+use apex_core::ids::{Millis, SessionId};
+use apex_core::limits;
+use apex_core::model::registry::{Registry, RegistryOp};
+use apex_core::protocol::event::{Event, Topic};
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage, SessionName};
+use tokio::time::timeout_at;
+
+use crate::channels::reply::{Peer, Reply};
+use crate::channels::session::{Input, SessionHandle, Status};
+use crate::channels::subscriptions::Subscriptions;
+use crate::clock::Clock;
+use crate::config::INFO_WAIT_MS;
+
+#[derive(Debug, Default)]
+pub(super) struct Sessions {
+    /// The labels, as a log that subscribers follow.
+    registry: Registry,
+    /// Each session's handle, and when it started.
+    running: BTreeMap<SessionId, (SessionHandle, Millis)>,
+    subscriptions: Subscriptions,
+}
+
+/// A session that has been removed from the table.
+pub(super) struct Removed {
+    pub(super) handle: SessionHandle,
+    pub(super) label: String,
+    pub(super) started_at: Millis,
+}
+
+impl Sessions {
+    pub(super) fn count(&self) -> usize {
+        self.running.len()
+    }
+
+    pub(super) fn handles(&self) -> impl Iterator<Item = &SessionHandle> {
+        self.running.values().map(|(handle, _)| handle)
+    }
+
+    pub(super) fn label(&self, session: SessionId) -> &str {
+        self.registry.label(session).unwrap_or_default()
+    }
+
+    pub(super) fn find(&self, name: &SessionName) -> Result<SessionHandle, ErrorMessage> {
+        let (id, name) = match name {
+            SessionName::Id(id) => (Some(*id), id.to_string()),
+            SessionName::Label(label) => (self.registry.labelled(label), label.clone()),
+        };
+        let found = id.and_then(|id| self.running.get(&id));
+        found.map(|(handle, _)| handle.clone()).ok_or_else(|| {
+            let message =
+                format!("no session {name}; apex ls lists them, apex new {name} creates it");
+            ErrorMessage::new(ErrorCode::NotFound, message)
+        })
+    }
+
+    pub(super) fn has_label(&self, label: &str) -> bool {
+        self.registry.labelled(label).is_some()
+    }
+
+    /// Checks that a label is valid and unused.
+    pub(super) fn check_label(&self, label: &str) -> Result<(), ErrorMessage> {
+        if label.is_empty()
+            || label.len() > limits::NAME_LEN_MAX
+            || label.contains(char::is_control)
+        {
+            let message = "invalid session label: use one non-empty line of text";
+            return Err(ErrorMessage::new(ErrorCode::BadOp, message));
+        }
+        if self.has_label(label) {
+            let message = format!("session {label} already exists; choose another label");
+            return Err(ErrorMessage::new(ErrorCode::Exists, message));
+        }
+        Ok(())
+    }
+
+    /// Returns a label, with a number appended if it is in use.
+    pub(super) fn unused_label(&self, label: &str) -> String {
+        let numbered = (2..).map(|number| format!("{label} {number}"));
+        let mut labels = std::iter::once(label.to_owned()).chain(numbered);
+        let unused = labels.find(|label| !self.has_label(label));
+        unused.expect("the numbers do not end")
+    }
+
+    pub(super) fn add(&mut self, handle: SessionHandle, label: String, now: Millis) {
+        let session = handle.id;
+        tracing::info!(session = label, id = %session, "session started");
+        self.running.insert(session, (handle, now));
+        self.record(RegistryOp::SessionNew { session, label });
+    }
+
+    pub(super) fn rename(&mut self, old: String, label: String) -> Result<(), ErrorMessage> {
+        let handle = self.find(&SessionName::Label(old))?;
+        self.check_label(&label)?;
+        handle.post(Input::Rename(label.clone()));
+        let session = handle.id;
+        self.record(RegistryOp::SessionRename { session, label });
+        Ok(())
+    }
+
+    /// Removes a session, which frees its label at once.
+    pub(super) fn remove(&mut self, session: SessionId) -> Option<Removed> {
+        let (handle, started_at) = self.running.remove(&session)?;
+        let label = self.label(session).to_owned();
+        self.record(RegistryOp::SessionDel(session));
+        Some(Removed {
+            handle,
+            label,
+            started_at,
+        })
+    }
+
+    /// Asks every session for its status. The result, in order of label, omits those that do not
+    /// answer in time.
+    pub(super) fn statuses(&self, clock: Clock) -> impl Future<Output = Vec<Status>> + use<> {
+        let answers: Vec<_> = self.handles().map(|it| it.ask(Input::Status)).collect();
+        let deadline = clock.instant_of(clock.now().after(INFO_WAIT_MS));
+        async move {
+            let mut statuses = Vec::new();
+            for answer in answers {
+                statuses.extend(timeout_at(deadline, answer).await.into_iter().flatten());
+            }
+            statuses.sort_by(|a, b| a.info.label.cmp(&b.info.label));
+            statuses
+        }
+    }
+
+    pub(super) fn subscribe(&mut self, reply: Reply) {
+        self.prune();
+        reply.send_event(Event::Sessions(self.registry.clone()));
+        self.subscriptions.add(Topic::Sessions, reply);
+    }
+
+    fn record(&mut self, op: RegistryOp) {
+        self.prune();
+        match self.registry.append(op) {
+            Ok(entry) => {
+                for subscriber in self.subscriptions.to(Topic::Sessions) {
+                    subscriber.send_event(Event::SessionChanged(entry.clone()));
+                }
+            }
+            Err(error) => tracing::error!("cannot update the session registry: {error}"),
+        }
+    }
+
+    /// Drops the subscribers that have gone, and disconnects those that have stopped reading.
+    fn prune(&mut self) {
+        let stalled = self.subscriptions.remove(|_, reply| {
+            let queue = reply.peer().and_then(Peer::socket);
+            queue.is_some_and(|queue| queue.is_closed() || !queue.has_room())
+        });
+        for peer in stalled.iter().filter_map(|(_, reply)| reply.peer()) {
+            let message = "the client fell behind on session list updates; request the list again";
+            peer.close(ErrorMessage::new(ErrorCode::Limit, message));
+        }
+    }
+}

@@ -1,0 +1,198 @@
+//! A session's connections: sends them the authority's messages, entries and snapshots.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use apex_core::bytes::Bytes;
+use apex_core::ids::{ConnectionId, Millis, RequestId, Shard};
+use apex_core::limits;
+use apex_core::log::SharedRecord;
+use apex_core::model::state::snapshot::Snapshot;
+use apex_core::protocol::v2::{
+    AttachmentFigures, ErrorCode, ErrorMessage, ServerMessage, SessionInfo, Welcome,
+};
+use apex_core::protocol::wire;
+use apex_core::replica::authority::Authority;
+
+use crate::channels::reply::{Peer, Reply};
+use crate::channels::send_queue::SendQueue;
+use crate::config::HASH_QUERY_MS;
+
+#[derive(Debug)]
+struct Client {
+    peer: Peer,
+    /// Whether its `Hello` asked for entries.
+    is_follower: bool,
+    /// Whether it has a state to which entries apply.
+    is_welcomed: bool,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Clients {
+    connected: BTreeMap<ConnectionId, Client>,
+    /// Requests that wait for another client's answer, and their deadlines. Their senders need not
+    /// be connected to this session.
+    relayed: BTreeMap<(ConnectionId, RequestId), (Reply, Millis)>,
+}
+
+impl Clients {
+    pub(super) fn connect(&mut self, connection: ConnectionId, peer: Peer) {
+        let client = Client {
+            peer,
+            is_follower: false,
+            is_welcomed: false,
+        };
+        self.connected.insert(connection, client);
+    }
+
+    pub(super) fn peer(&self, connection: ConnectionId) -> Option<&Peer> {
+        self.connected.get(&connection).map(|client| &client.peer)
+    }
+
+    pub(super) fn queue(&self, connection: ConnectionId) -> Option<&SendQueue> {
+        self.peer(connection)?.socket()
+    }
+
+    /// Notes a `Hello`. Returns false if the client has already been welcomed.
+    pub(super) fn hello(&mut self, connection: ConnectionId, is_follower: bool) -> bool {
+        let client = self.connected.get_mut(&connection);
+        let new = client.filter(|client| !client.is_welcomed);
+        new.map(|client| client.is_follower = is_follower).is_some()
+    }
+
+    pub(super) fn remove(&mut self, connection: ConnectionId) -> Option<Peer> {
+        self.connected.remove(&connection).map(|client| client.peer)
+    }
+
+    /// Closes a connection whose attachment has left it.
+    pub(super) fn close(&mut self, connection: ConnectionId) {
+        match self.remove(connection) {
+            Some(Peer::Socket(queue)) => queue.close(),
+            Some(local) => local.close(ErrorMessage::new(
+                ErrorCode::NotFound,
+                "the client detached or reconnected on another connection",
+            )),
+            None => {}
+        }
+    }
+
+    /// Closes every connection but one.
+    pub(super) fn close_all(&mut self, except: Option<ConnectionId>, reason: &ErrorMessage) {
+        for (_, client) in self.connected.extract_if(.., |id, _| Some(*id) != except) {
+            client.peer.close(reason.clone());
+        }
+    }
+
+    pub(super) fn send(&mut self, connection: ConnectionId, message: ServerMessage) {
+        if let ServerMessage::Reply { request, answer } = &message
+            && let Some((reply, _)) = self.relayed.remove(&(connection, *request))
+        {
+            return reply.send(answer.clone());
+        }
+        if let Some(client) = self.connected.get_mut(&connection) {
+            // A client that resumes where it left off needs no snapshot.
+            client.is_welcomed |=
+                matches!(&message, ServerMessage::Resumed(resumed) if resumed.apart.is_empty());
+            client.peer.send(message);
+        }
+    }
+
+    pub(super) fn welcome(&mut self, to: ConnectionId, welcome: Welcome, state: Option<Snapshot>) {
+        let Some(client) = self.connected.get_mut(&to) else {
+            return;
+        };
+        client.is_welcomed = true;
+        let (session, attachment) = (&welcome.label, welcome.attachment.raw());
+        tracing::info!(session, attachment, "client attached");
+        client.peer.send(ServerMessage::Welcome(welcome));
+        if let Some(queue) = client.peer.socket() {
+            queue.resume_entries();
+            state.into_iter().for_each(|it| queue.send_snapshot(it));
+        } else {
+            let pieces = state.into_iter().flatten().map(ServerMessage::Snapshot);
+            pieces.for_each(|piece| client.peer.send(piece));
+        }
+    }
+
+    /// Sends entries to the followers. Returns whether there are any.
+    pub(super) fn publish(&self, except: Option<ConnectionId>, records: &[SharedRecord]) -> bool {
+        let has_followers = self.followers(except).next().is_some();
+        if has_followers {
+            for entries in frames(records) {
+                self.broadcast(except, &ServerMessage::Entries(entries));
+            }
+        }
+        has_followers
+    }
+
+    /// Sends the followers a message that a snapshot would replace, so a full queue may drop it.
+    pub(super) fn broadcast(&self, except: Option<ConnectionId>, message: &ServerMessage) {
+        let frame: Arc<[u8]> = wire::encode_server(message).into();
+        for follower in self.followers(except) {
+            match follower.socket() {
+                Some(queue) => queue.send_entries(&frame),
+                None => follower.send(message.clone()),
+            }
+        }
+    }
+
+    pub(super) fn followers(&self, except: Option<ConnectionId>) -> impl Iterator<Item = &Peer> {
+        self.connected.iter().filter_map(move |(id, client)| {
+            (client.is_follower && client.is_welcomed && Some(*id) != except)
+                .then_some(&client.peer)
+        })
+    }
+
+    /// Routes the authority's reply to a request, or fails the request if it does not come in time.
+    pub(super) fn relay(&mut self, connection: ConnectionId, reply: Reply, now: Millis) {
+        let deadline = now.after(HASH_QUERY_MS);
+        self.relayed
+            .insert((connection, reply.id), (reply, deadline));
+    }
+
+    pub(super) fn next_deadline(&self) -> Option<Millis> {
+        self.relayed.values().map(|(_, deadline)| *deadline).min()
+    }
+
+    pub(super) fn tick(&mut self, now: Millis) {
+        for (_, (reply, _)) in self.relayed.extract_if(.., |_, (_, at)| *at <= now) {
+            let message = "the client did not answer in time; try again";
+            reply.send(Err(ErrorMessage::new(ErrorCode::Retry, message)));
+        }
+    }
+
+    pub(super) fn statistics(
+        &self,
+        authority: &Authority,
+        info: &SessionInfo,
+    ) -> Vec<AttachmentFigures> {
+        let describe = |(id, kind, name, is_leading)| {
+            let queue = authority.connection_of(id).and_then(|it| self.queue(it));
+            AttachmentFigures {
+                id,
+                kind,
+                name,
+                is_leading,
+                queue: queue.map(SendQueue::figures),
+            }
+        };
+        info.attachments.iter().cloned().map(describe).collect()
+    }
+}
+
+/// Splits records into lists that each fit in a frame.
+fn frames(records: &[SharedRecord]) -> Vec<Vec<(Shard, Bytes)>> {
+    let (mut frames, mut len) = (Vec::<Vec<_>>::new(), 0);
+    for record in records {
+        let entry = (record.shard, record.bytes.clone());
+        len += record.bytes.len();
+        match frames.last_mut() {
+            Some(frame) if len <= limits::APPEND_LEN_MAX => frame.push(entry),
+            _ => {
+                frames.push(vec![entry]);
+                len = record.bytes.len();
+            }
+        }
+    }
+    frames
+}

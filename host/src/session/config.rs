@@ -1,0 +1,44 @@
+//! What a session is started with.
+
+use std::path::{Path, PathBuf};
+
+use apex_core::replica::authority::Authority;
+
+use crate::channels::daemon::DaemonHandle;
+use crate::channels::tool_host::ToolHandle;
+use crate::clock::Clock;
+
+/// Where a session's state comes from.
+#[derive(Debug)]
+pub(crate) enum Source {
+    /// An empty session with this label.
+    New(String),
+    /// A journal, which continues with the file of this number.
+    Restored(Box<Authority>, u64),
+    /// An export, under this label.
+    Imported(Box<Authority>, String),
+}
+
+#[derive(Debug)]
+pub(crate) struct Config {
+    /// The directory in a new session's first window.
+    pub(crate) directory: String,
+    pub(crate) settings_path: PathBuf,
+    /// Where unsaved text goes if the session stops without a journal: the first that has room.
+    pub(crate) rescue_dirs: [PathBuf; 2],
+    pub(crate) filters_dir: PathBuf,
+    /// Where diagnostic dumps go when a leader's state differs from the daemon's.
+    pub(crate) diverged_dir: PathBuf,
+    pub(crate) journals_dir: PathBuf,
+    /// Warnings to show from the start.
+    pub(crate) notices: Vec<String>,
+    pub(crate) clock: Clock,
+    pub(crate) daemon: DaemonHandle,
+    pub(crate) tools: ToolHandle,
+}
+
+impl Config {
+    pub(super) fn runtime_dir(&self) -> &Path {
+        self.filters_dir.parent().unwrap_or(&self.filters_dir)
+    }
+}

@@ -1,0 +1,268 @@
+//! The part of a session that every service may use: the replicated state, the clock and the ways
+//! to answer. A service queues its effects here, and the session's loop carries them out in order.
+
+use std::collections::BTreeMap;
+
+use apex_core::ids::{ConnectionId, Millis, ProposalId, SERVER};
+use apex_core::model::buffer::errors_name;
+use apex_core::model::entry::MetaOp;
+use apex_core::model::proposal::{Change, Outcome};
+use apex_core::model::state::State;
+use apex_core::protocol::event::Event;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, adapter};
+use apex_core::replica::authority::{Asker, Authority, Output};
+use tokio::sync::oneshot;
+
+use super::clients::Clients;
+use crate::channels::reply::{Reply, Response};
+use crate::channels::subscriptions::Subscriptions;
+use crate::clock::Clock;
+
+/// How prominently a notice is shown.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Level {
+    Info = 1,
+    Warning = 2,
+    Error = 3,
+}
+
+/// What to do with the outcome of a proposal, if no service needs it.
+#[derive(Debug)]
+pub(super) enum Then {
+    /// Logs a refusal of the thing that this names.
+    Log(&'static str),
+    /// Lets a command's reader continue. It also continues after a refusal, which is logged.
+    Resume(oneshot::Sender<()>),
+    Answer(Reply),
+}
+
+#[derive(Debug)]
+pub(super) struct Context {
+    pub(super) authority: Authority,
+    /// The effects that the loop has not carried out yet.
+    pub(super) out: Vec<Output>,
+    /// The loop removes a connection's subscriptions when it closes.
+    pub(super) subscriptions: Subscriptions,
+    pub(super) clients: Clients,
+    pub(super) clock: Clock,
+    proposals: BTreeMap<ProposalId, Then>,
+}
+
+impl Context {
+    pub(super) fn new(authority: Authority, clock: Clock) -> Self {
+        Self {
+            authority,
+            out: Vec::new(),
+            subscriptions: Subscriptions::default(),
+            clients: Clients::default(),
+            clock,
+            proposals: BTreeMap::new(),
+        }
+    }
+
+    pub(super) fn now(&self) -> Millis {
+        self.clock.now()
+    }
+
+    pub(super) const fn state(&self) -> &State {
+        self.authority.node().state()
+    }
+
+    pub(super) fn label(&self) -> &str {
+        &self.state().meta().label
+    }
+
+    /// Replies after the entries that have been published so far.
+    pub(super) fn answer(&mut self, to: &Reply, answer: Response) {
+        if let Some(connection) = to.connection() {
+            self.authority
+                .reply(connection, to.id, answer, &mut self.out);
+        }
+    }
+
+    /// Replies once everything appended so far has been synced to the journal.
+    pub(super) fn answer_when_durable(&mut self, to: &Reply, answer: Response) {
+        let asker = Asker {
+            connection: to.connection(),
+            attachment: to.attachment,
+            request: to.id,
+        };
+        self.authority
+            .reply_when_durable(asker, answer, &mut self.out);
+    }
+
+    /// Sends an event after the entries that have been published so far.
+    pub(super) fn emit(&mut self, to: &Reply, event: Event) {
+        self.answer(to, adapter::encode(event));
+    }
+
+    /// Returns whether a requester is still attached through the connection that it used.
+    pub(super) fn is_connected(&self, client: &Reply) -> bool {
+        self.authority.connection_of(client.attachment) == client.connection()
+    }
+
+    /// Returns the connection of the leading UI.
+    pub(super) fn leading_connection(&self) -> Option<ConnectionId> {
+        self.authority.connection_of(self.authority.leading_ui()?)
+    }
+
+    /// Publishes the entries that the daemon has appended.
+    pub(super) fn settle(&mut self) {
+        self.authority.settle(self.clock.now(), &mut self.out);
+    }
+
+    pub(super) fn append_meta(&mut self, op: MetaOp) {
+        if let Err(error) = self.authority.node_mut().append_meta(op) {
+            let session = self.label();
+            tracing::error!(session, "the metalog refused an entry: {error}");
+        }
+    }
+
+    /// Shows a notice in every UI until it is cleared.
+    pub(super) fn notify(&mut self, level: Level, text: String) {
+        let notice = self.authority.node_mut().new_notice();
+        self.append_meta(MetaOp::Notify {
+            notice,
+            owner: SERVER,
+            level: level as u8,
+            text,
+        });
+    }
+
+    /// Shows the warnings that are not shown already.
+    pub(super) fn warn(&mut self, warnings: Vec<String>) {
+        for text in warnings {
+            if self
+                .state()
+                .meta()
+                .notices
+                .values()
+                .all(|it| it.text != text)
+            {
+                self.notify(Level::Warning, text);
+            }
+        }
+    }
+
+    /// Replaces the daemon's warnings of one kind. A stored notice has nothing but its text to
+    /// identify it.
+    pub(super) fn replace_warnings(&mut self, is_of_kind: fn(&str) -> bool, new: Vec<String>) {
+        for (id, old) in &self.state().meta().notices.clone() {
+            if old.owner == SERVER && is_of_kind(&old.text) && !new.contains(&old.text) {
+                self.append_meta(MetaOp::NotifyClear(*id));
+            }
+        }
+        self.warn(new);
+        self.settle();
+    }
+
+    /// Proposes changes as the daemon. The loop offers the outcome to each service's `decided`.
+    pub(super) fn propose(&mut self, changes: Vec<Change>) -> ProposalId {
+        self.authority
+            .propose_as_server(self.clock.now(), changes, &mut self.out)
+    }
+
+    /// Proposes changes as the daemon, and handles the outcome here.
+    pub(super) fn propose_then(&mut self, changes: Vec<Change>, then: Then) {
+        let id = self.propose(changes);
+        self.proposals.insert(id, then);
+    }
+
+    /// Appends a line to a directory's error window.
+    pub(super) fn report_error(&mut self, directory: &str, line: &str) {
+        let (name, text) = (errors_name(directory), format!("{line}\n"));
+        let change = Change::Append { name, text };
+        self.propose_then(vec![change], Then::Log("an error message"));
+    }
+
+    /// Answers a requester with the outcome of the proposal that it asked for.
+    pub(super) fn answer_outcome(&mut self, to: &Reply, outcome: &Outcome) {
+        let answer = match outcome {
+            Ok(_) => Ok(Answer::Done),
+            Err(refusal) => Err(ErrorMessage::new(ErrorCode::BadOp, refusal.to_string())),
+        };
+        self.answer(to, answer);
+    }
+
+    /// Handles the outcome of a proposal, if it came from [`Self::propose_then`].
+    pub(super) fn decided(&mut self, id: ProposalId, outcome: &Outcome) {
+        let what = match self.proposals.remove(&id) {
+            None => return,
+            Some(Then::Answer(reply)) => return self.answer_outcome(&reply, outcome),
+            Some(Then::Log(what)) => what,
+            Some(Then::Resume(reader)) => {
+                let _ = reader.send(());
+                "a command's output"
+            }
+        };
+        if let Err(refusal) = outcome {
+            tracing::warn!(session = self.label(), "{what} was refused: {refusal}");
+        }
+    }
+}
+
+/// Lets tests drive a service without a session or a socket.
+#[cfg(test)]
+pub(super) mod testing {
+    use apex_core::ids::{Incarnation, RequestId, Secret, SessionId};
+    use apex_core::model::entry::{ApplyLimits, AttachmentKind};
+    use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage, SessionName, Takeover};
+    use apex_core::replica::authority::Genesis;
+    use uuid::Uuid;
+
+    use super::*;
+    use crate::channels::reply::Peer;
+    use crate::mailbox::Mailbox;
+
+    impl Context {
+        /// Returns a session that the daemon leads, with one window on `/`.
+        pub(in crate::session) fn for_test() -> Self {
+            let mut authority = Authority::new(Genesis {
+                session: SessionId(Uuid::nil()),
+                incarnation: Incarnation(Uuid::nil()),
+                label: "test".into(),
+                limits: ApplyLimits {
+                    undo_len: 1 << 20,
+                    annotation_count: 100,
+                    scrollback_count: 100,
+                },
+            });
+            authority.node_mut().init_session("/", "").unwrap();
+            Self::new(authority, Clock::start())
+        }
+
+        /// Attaches a client on a connection, and returns the handle for a request of it.
+        pub(in crate::session) fn attach(&mut self, number: u64, kind: AttachmentKind) -> Reply {
+            let hello = ClientMessage::Hello(Hello {
+                session: SessionName::Label("test".into()),
+                kind,
+                name: format!("client {number}"),
+                takeover: Takeover::Steal,
+                is_follower: false,
+                resume: None,
+            });
+            let (connection, secret) = (ConnectionId::new(number), Secret(Uuid::new_v4()));
+            self.authority
+                .receive(self.now(), (connection, secret), hello, &mut self.out);
+            let peer = Peer::Local(Mailbox::new(|_| true));
+            let mut reply = Reply::new(connection, peer, RequestId::new(number));
+            reply.attachment = self.authority.attachment_of(connection).unwrap();
+            reply
+        }
+
+        /// Removes and returns the replies that were queued for a request.
+        pub(in crate::session) fn answers(&mut self, to: &Reply) -> Vec<Response> {
+            let mut answers = Vec::new();
+            self.out.retain(|output| match output {
+                Output::Send(connection, ServerMessage::Reply { request, answer })
+                    if Some(*connection) == to.connection() && *request == to.id =>
+                {
+                    answers.push(answer.clone());
+                    false
+                }
+                _ => true,
+            });
+            answers
+        }
+    }
+}

@@ -1,0 +1,286 @@
+//! The command service: runs the editor commands of scripts and tools in the leading UI, or in the
+//! daemon's own engine while the daemon leads.
+//!
+//! The engine makes the same requests as a UI's, on a connection that has no attachment.
+
+mod router;
+mod tool_calls;
+
+use std::collections::BTreeMap;
+
+use apex_core::exec::{Effect, Engine, Env};
+use apex_core::ids::{ConnectionId, Millis, ProposalId, SERVER, ViewId};
+use apex_core::model::buffer::View;
+use apex_core::model::entry::MetaOp;
+use apex_core::model::proposal::{Change, Outcome};
+use apex_core::protocol::request::{CommandRequest, Request};
+use apex_core::protocol::v2::adapter::{self, NO_REPLY};
+use apex_core::protocol::v2::extension::exec::{Mode, Submission};
+use apex_core::protocol::v2::extension::{self, ClientFrame};
+use apex_core::protocol::v2::{ClientMessage, ServerMessage};
+use apex_core::replica::client::ClientEvent;
+
+use self::router::{Command, Local, Router};
+use crate::channels::reply::{Delivery, Peer, Reply};
+use crate::mailbox::Mailbox;
+use crate::session::context::Context;
+use crate::storage::files;
+
+/// Resumes the engine with a reply, or with the result of work on another thread.
+pub(in crate::session) struct Event(Resume);
+
+type Resume = Box<dyn FnOnce(&mut Engine, Env<'_>) -> Vec<Effect> + Send>;
+
+impl Event {
+    fn new(resume: impl FnOnce(&mut Engine, Env<'_>) -> Vec<Effect> + Send + 'static) -> Self {
+        Self(Box::new(resume))
+    }
+}
+
+#[derive(Debug)]
+pub(in crate::session) struct Commands {
+    mailbox: Mailbox<Event>,
+    router: Router,
+    engine: Engine,
+    /// Selections in terminals, which are not part of the replicated state.
+    views: BTreeMap<ViewId, View>,
+    /// The engine's connection.
+    pub(in crate::session) connection: ConnectionId,
+    /// The engine's requests to other services.
+    requests: Vec<(Reply, Request)>,
+}
+
+impl Commands {
+    pub(in crate::session) fn new(mailbox: Mailbox<Event>, connection: ConnectionId) -> Self {
+        Self {
+            mailbox,
+            router: Router::default(),
+            engine: Engine::default(),
+            views: BTreeMap::new(),
+            connection,
+            requests: Vec::new(),
+        }
+    }
+
+    /// Returns the engine's end of its connection.
+    pub(in crate::session) fn peer(&self) -> Peer {
+        let mailbox = self.mailbox.clone();
+        Peer::Local(Mailbox::new(move |delivery| match delivery {
+            Delivery::Message(ServerMessage::Reply { request, answer }) => {
+                let reply = ClientEvent::Reply { request, answer };
+                mailbox.post(Event::new(move |engine, env| engine.handle(env, &reply)))
+            }
+            _ => true,
+        }))
+    }
+
+    pub(in crate::session) fn add_hosted_tool(&mut self, name: &str, connection: ConnectionId) {
+        self.router.tools.hosted.insert(name.into(), connection);
+    }
+
+    pub(in crate::session) fn next_deadline(&self, now: Millis) -> Option<Millis> {
+        self.router.next_deadline(now)
+    }
+
+    pub(in crate::session) fn take_requests(&mut self) -> Vec<(Reply, Request)> {
+        std::mem::take(&mut self.requests)
+    }
+
+    pub(in crate::session) fn request(
+        &mut self,
+        ctx: &mut Context,
+        reply: Reply,
+        request: CommandRequest,
+    ) {
+        let (from, tools) = (reply.attachment, &mut self.router.tools);
+        match request {
+            CommandRequest::Run(submission) => {
+                self.router
+                    .enqueue(ctx, Command::new(reply, submission, true));
+            }
+            CommandRequest::Finished(id, report) => self.router.finish(ctx, from, id, report),
+            CommandRequest::ToolFinished(id, report) => tools.finished(ctx, from, id, &report),
+            CommandRequest::ToolDetached(id) => tools.detached(ctx, from, id),
+            CommandRequest::ToolInterrupted(id) => tools.interrupted(ctx, from, id),
+            _ => ctx.answer(&reply, Err(extension::unsupported())),
+        }
+    }
+
+    /// Routes the `window exec` or `window look` of the first release's CLI, which were replication
+    /// messages. Returns whether that consumed the message.
+    pub(in crate::session) fn intercept(
+        &mut self,
+        ctx: &mut Context,
+        connection: ConnectionId,
+        message: &ClientMessage,
+    ) -> bool {
+        let authority = &ctx.authority;
+        let (id, window, text, mode) = match message {
+            ClientMessage::MetaRequest {
+                request,
+                op: MetaOp::Exec(exec),
+            } if !exec.is_look && exec.argument.is_empty() => match exec.view {
+                ViewId::Body(window) => (*request, window, &exec.text, Mode::Execute),
+                _ => return false,
+            },
+            // The authority accepts this proposal, but acts on it only through a UI.
+            ClientMessage::Propose(proposal) => match &proposal.changes[..] {
+                [Change::Look { window, text }] if authority.layout_leader() == Some(SERVER) => {
+                    (NO_REPLY, *window, text, Mode::Look)
+                }
+                _ => return false,
+            },
+            _ => return false,
+        };
+        let sender = authority.attachment_of(connection);
+        let sender =
+            sender.filter(|id| authority.node().is_command(*id) && !authority.is_watcher(*id));
+        let (Some(attachment), Some(peer)) = (sender, ctx.clients.peer(connection)) else {
+            return false;
+        };
+        let mut script = Reply::new(connection, peer.clone(), id);
+        script.attachment = attachment;
+        let text = text.clone();
+        let command = Command::new(script, Submission { window, text, mode }, false);
+        self.router.enqueue(ctx, command);
+        mode == Mode::Execute
+    }
+
+    /// Starts and resumes the commands that the latest changes to the session allow.
+    pub(in crate::session) fn advance(&mut self, ctx: &mut Context) {
+        for work in self.router.advance(ctx) {
+            self.drive(ctx, |engine, env| match work {
+                Local::Run(id, submission) => engine.submit(env, id, submission),
+                Local::Cancel(id) => engine.withdraw(env, id),
+            });
+        }
+        if !self.engine.is_idle() {
+            self.drive(ctx, Engine::poll);
+        }
+    }
+
+    pub(in crate::session) fn event(&mut self, ctx: &mut Context, Event(resume): Event) {
+        self.drive(ctx, resume);
+    }
+
+    pub(in crate::session) fn decided(
+        &mut self,
+        ctx: &mut Context,
+        id: ProposalId,
+        outcome: Outcome,
+    ) {
+        if !self.engine.is_idle() {
+            let event = ClientEvent::Decided { id, outcome };
+            self.drive(ctx, |engine, env| engine.handle(env, &event));
+        }
+    }
+
+    fn drive(&mut self, ctx: &mut Context, call: impl FnOnce(&mut Engine, Env<'_>) -> Vec<Effect>) {
+        let (state, now) = (ctx.state(), ctx.now());
+        self.views.retain(|view, _| {
+            let buffer = state.buffer_of(*view);
+            buffer.is_some_and(|id| state.term(id.term()).is_some())
+        });
+        let mut env = Env::daemon(&mut ctx.authority, &mut ctx.out, now);
+        env.views = Some(&self.views);
+        for effect in call(&mut self.engine, env) {
+            self.apply(ctx, effect);
+        }
+        ctx.settle();
+    }
+
+    fn apply(&mut self, ctx: &mut Context, effect: Effect) {
+        match effect {
+            Effect::Send(message) => self.send(ctx, ClientFrame::Message(message)),
+            Effect::Extension(id, request) => self.send(ctx, ClientFrame::Extension(id, request)),
+            Effect::Type { term, bytes, .. } => {
+                let bytes = bytes.into();
+                self.send(
+                    ctx,
+                    ClientFrame::Message(ClientMessage::TermInput { term, bytes }),
+                );
+            }
+            Effect::Probe { probe, paths } => self.mailbox.post_result(move || {
+                let found = files::existing(paths);
+                Event::new(move |engine, env| engine.probed(env, probe, found))
+            }),
+            Effect::Job(job) => self.mailbox.post_result(|| {
+                let result = job.run();
+                Event::new(|engine, env| engine.job_done(env, result))
+            }),
+            Effect::Select { view, at } => self.views.entry(view).or_default().dot = at,
+            // A UI that attaches later starts at this origin.
+            Effect::Reveal { view, at } => scroll(ctx, view, at.q0),
+            Effect::Done { id, report } => self.router.finish(ctx, SERVER, id, report),
+            _ => {}
+        }
+    }
+
+    fn send(&mut self, ctx: &mut Context, frame: ClientFrame) {
+        let (connection, peer) = (self.connection, self.peer());
+        match adapter::decode(frame) {
+            Ok((id, request)) => self
+                .requests
+                .push((Reply::new(connection, peer, id), request)),
+            Err(message) => ctx
+                .authority
+                .request_as_server(connection, message, &mut ctx.out),
+        }
+    }
+}
+
+/// Scrolls a view so that a position is within its first few lines.
+fn scroll(ctx: &mut Context, view: ViewId, position: u64) {
+    const CONTEXT_LINES: u64 = 3;
+    let state = ctx.state();
+    let Some(buffer) = state.buffer_of(view).and_then(|id| state.buffer(id)) else {
+        return;
+    };
+    let text = buffer.text();
+    let line = text.line_of(position.min(text.len()));
+    let origin = text.line_start(line.saturating_sub(CONTEXT_LINES));
+    // This fails for a terminal, which each UI scrolls for itself.
+    let _ = ctx.authority.node_mut().set_origin(view, origin).is_ok();
+}
+
+#[cfg(test)]
+mod tests {
+    use apex_core::model::entry::AttachmentKind;
+    use apex_core::protocol::event::Topic;
+    use apex_core::protocol::v2::ErrorCode;
+    use apex_core::protocol::v2::extension::exec::Packet;
+
+    use super::*;
+
+    #[test]
+    fn a_command_goes_to_the_leading_ui_once_and_is_interrupted_if_that_exits() {
+        let mut ctx = Context::for_test();
+        let mut commands = Commands::new(Mailbox::new(|_| true), ConnectionId::new(9));
+        let (ui, script) = (
+            ctx.attach(1, AttachmentKind::Ui),
+            ctx.attach(2, AttachmentKind::Tool),
+        );
+        ctx.subscriptions.add(Topic::Commands, ui.clone());
+        let (window, _) = ctx.state().windows().next().unwrap();
+        let (text, mode) = ("New".to_owned(), Mode::Execute);
+        let submission = Submission { window, text, mode };
+        commands.request(
+            &mut ctx,
+            script.clone(),
+            CommandRequest::Run(submission.clone()),
+        );
+        commands.advance(&mut ctx);
+        commands.advance(&mut ctx);
+        assert_eq!(
+            ctx.answers(&ui),
+            [Ok(Packet::Run(1, submission).to_answer())]
+        );
+
+        let now = ctx.now();
+        ctx.authority
+            .disconnect(now, ConnectionId::new(1), &mut ctx.out);
+        commands.advance(&mut ctx);
+        let answers = ctx.answers(&script);
+        assert!(matches!(&answers[..], [Err(error)] if error.code == ErrorCode::Retry));
+    }
+}

@@ -1,0 +1,348 @@
+//! Routes the commands of scripts to whoever leads the layout, at most once.
+//!
+//! A command waits until the leader is settled and is then handed over exactly once. If its result
+//! cannot be known, the script is told that it was interrupted. It is never sent again.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use apex_core::exec::{is_tool_command, sets_variables};
+use apex_core::ids::{AttachmentId, ConnectionId, ExecId, Millis, SERVER, Shard, ViewId};
+use apex_core::limits;
+use apex_core::model::entry::{Exec, MetaOp};
+use apex_core::model::proposal::Change;
+use apex_core::protocol::event::{Event, Topic};
+use apex_core::protocol::v2::extension::exec::{Mode, Report, Submission};
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, adapter};
+use apex_core::replica::node::{Node, NodeError};
+
+use super::tool_calls::{Call, ToolCalls};
+use crate::channels::reply::{Reply, Response};
+use crate::session::context::Context;
+
+/// How long a UI may take to subscribe before it counts as one that cannot, in milliseconds.
+const SUBSCRIBE_MS: u64 = 1_000;
+/// How long a displaced UI may take to report a result, in milliseconds.
+const DISPLACED_MS: u64 = 2_000;
+
+/// A command and the script that sent it.
+#[derive(Debug)]
+pub(super) struct Command {
+    script: Reply,
+    submission: Submission,
+    /// Whether the script waits for a report. Older clients only wait for the command to start.
+    wants_report: bool,
+}
+
+impl Command {
+    pub(super) const fn new(script: Reply, submission: Submission, wants_report: bool) -> Self {
+        Self {
+            script,
+            submission,
+            wants_report,
+        }
+    }
+}
+
+#[derive(Debug)]
+struct Running {
+    script: Reply,
+    /// The subscription of the UI that runs it; none for the daemon.
+    ui: Option<Reply>,
+    /// When to stop waiting for a UI that has lost the lead.
+    deadline: Option<Millis>,
+}
+
+/// Work for the daemon's own engine.
+#[derive(Debug)]
+pub(super) enum Local {
+    Run(u64, Submission),
+    Cancel(u64),
+}
+
+enum Runner {
+    Daemon,
+    Ui(Reply),
+    /// A UI that takes commands from the metalog and reports nothing.
+    OlderUi,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Router {
+    queue: VecDeque<(Command, Millis)>,
+    running: BTreeMap<u64, Running>,
+    /// The leader's connection, if it has not subscribed, and how long to wait for that.
+    unsubscribed: Option<(ConnectionId, Millis)>,
+    last_id: u64,
+    pub(super) tools: ToolCalls,
+}
+
+impl Router {
+    pub(super) fn enqueue(&mut self, ctx: &mut Context, command: Command) {
+        let count = self.queue.len() + self.running.len() + self.tools.calls.len();
+        if count >= limits::PROPOSAL_QUEUE_COUNT_MAX {
+            let message = "too many commands are running; try again later";
+            return ctx.answer(
+                &command.script,
+                Err(ErrorMessage::new(ErrorCode::Limit, message)),
+            );
+        }
+        self.queue
+            .push_back((command, ctx.now().after(limits::PROPOSAL_WAIT_MS)));
+    }
+
+    pub(super) fn next_deadline(&self, now: Millis) -> Option<Millis> {
+        let queued = self.queue.front().map(|(_, deadline)| *deadline);
+        let subscribing = self.unsubscribed.map(|(_, at)| at).filter(|at| *at > now);
+        self.running
+            .values()
+            .filter_map(|running| running.deadline)
+            .chain(queued)
+            .chain(subscribing)
+            .min()
+    }
+
+    /// Passes on the result that `from` reports for a command.
+    pub(super) fn finish(
+        &mut self,
+        ctx: &mut Context,
+        from: AttachmentId,
+        id: u64,
+        report: Report,
+    ) {
+        let is_runner = |_: &u64, running: &mut Running| {
+            running.ui.as_ref().map_or(SERVER, |ui| ui.attachment) == from
+        };
+        if let Some((_, running)) = self.running.extract_if(id..=id, is_runner).next() {
+            // The last entries of a displaced UI may have been rejected.
+            let is_uncertain = running.deadline.is_some() && report.error.is_none();
+            let answer = if is_uncertain {
+                Err(interrupted())
+            } else {
+                finished(report)
+            };
+            ctx.answer_when_durable(&running.script, answer);
+        }
+    }
+
+    /// Starts the commands that can start, and ends those whose script or UI is gone.
+    pub(super) fn advance(&mut self, ctx: &mut Context) -> Vec<Local> {
+        self.tools.sweep(ctx);
+        let mut local = self.sweep(ctx);
+        while let Some((command, deadline)) = self.queue.pop_front() {
+            let script = command.script.clone();
+            if !ctx.is_connected(&script) {
+                continue;
+            }
+            let started = match self.runner(ctx) {
+                Some(runner) => self.start(ctx, command, runner),
+                None if ctx.now() < deadline => {
+                    self.queue.push_front((command, deadline));
+                    break;
+                }
+                None => Err(ErrorMessage::new(
+                    ErrorCode::Retry,
+                    "not run: the leading UI is disconnected; take over with `apex`",
+                )),
+            };
+            match started {
+                Ok(work) => local.extend(work),
+                Err(error) => ctx.answer(&script, Err(error)),
+            }
+        }
+        local
+    }
+
+    fn sweep(&mut self, ctx: &mut Context) -> Vec<Local> {
+        let mut local = Vec::new();
+        self.running.retain(|id, running| {
+            if !ctx.is_connected(&running.script) {
+                match &running.ui {
+                    Some(ui) => ctx.emit(ui, Event::CancelCommand(*id)),
+                    None => local.push(Local::Cancel(*id)),
+                }
+                return false;
+            }
+            let Some(ui) = &running.ui else { return true };
+            let (log, now) = (ctx.authority.node().log(), ctx.now());
+            if !log.is_held_by(Shard::Layout, ui.attachment) {
+                running.deadline.get_or_insert(now.after(DISPLACED_MS));
+            }
+            let is_lost = !ctx.is_connected(ui) || running.deadline.is_some_and(|at| at <= now);
+            if is_lost {
+                ctx.answer(&running.script, Err(interrupted()));
+            }
+            !is_lost
+        });
+        local
+    }
+
+    fn runner(&mut self, ctx: &Context) -> Option<Runner> {
+        let leader = ctx.authority.layout_leader()?;
+        if leader == SERVER {
+            return Some(Runner::Daemon);
+        }
+        let (connection, now) = (ctx.authority.connection_of(leader)?, ctx.now());
+        let mut subscribers = ctx.subscriptions.to(Topic::Commands);
+        if let Some(ui) = subscribers.find(|ui| ui.connection() == Some(connection)) {
+            return Some(Runner::Ui(ui.clone()));
+        }
+        self.unsubscribed.take_if(|(other, _)| *other != connection);
+        let (_, deadline) = self
+            .unsubscribed
+            .get_or_insert((connection, now.after(SUBSCRIBE_MS)));
+        (*deadline <= now).then_some(Runner::OlderUi)
+    }
+
+    fn start(
+        &mut self,
+        ctx: &mut Context,
+        command: Command,
+        runner: Runner,
+    ) -> Result<Option<Local>, ErrorMessage> {
+        let Command {
+            script,
+            submission,
+            wants_report,
+        } = command;
+        let (state, mode) = (ctx.state(), submission.mode);
+        let is_private = state.is_private_view(ViewId::Body(submission.window));
+        let is_for_tool = mode != Mode::Look && is_tool_command(state, &submission.text);
+        if is_for_tool && is_private {
+            let message = "tools cannot access a private buffer";
+            return Err(ErrorMessage::new(ErrorCode::Denied, message));
+        }
+        if is_for_tool
+            && wants_report
+            && let Some(tool) = self.tools.provider(ctx, &submission.text)
+        {
+            let id = log(ctx.authority.node_mut(), script.attachment, &submission)?;
+            self.tools.calls.insert(id, Call { script, tool, mode });
+            ctx.settle();
+            return Ok(None);
+        }
+        let ui = match runner {
+            Runner::Daemon if !is_for_tool => None,
+            Runner::Ui(ui) if !is_for_tool => Some(ui),
+            _ => {
+                let report = start_unobserved(ctx, &script, submission, is_for_tool)?;
+                let answer = if wants_report {
+                    finished(report)
+                } else {
+                    Ok(Answer::Done)
+                };
+                ctx.answer_when_durable(&script, answer);
+                return Ok(None);
+            }
+        };
+        if mode != Mode::Look && !is_private && !sets_variables(&submission.text) {
+            // For `apex window events`. Naming the runner as its author keeps UIs from running it.
+            let author = ui.as_ref().map_or(SERVER, |ui| ui.attachment);
+            log(ctx.authority.node_mut(), author, &submission)?;
+        }
+        ctx.settle();
+        self.last_id += 1;
+        if wants_report {
+            let (ui, deadline) = (ui.clone(), None);
+            self.running.insert(
+                self.last_id,
+                Running {
+                    script,
+                    ui,
+                    deadline,
+                },
+            );
+        } else {
+            ctx.answer_when_durable(&script, Ok(Answer::Done));
+        }
+        let Some(ui) = ui else {
+            return Ok(Some(Local::Run(self.last_id, submission)));
+        };
+        ctx.emit(&ui, Event::RunCommand(self.last_id, submission));
+        Ok(None)
+    }
+}
+
+/// Hands a command to an external tool or an older UI, neither of which reports a result.
+fn start_unobserved(
+    ctx: &mut Context,
+    script: &Reply,
+    submission: Submission,
+    is_for_tool: bool,
+) -> Result<Report, ErrorMessage> {
+    let reason = if is_for_tool {
+        "external tools do not report the results of their commands"
+    } else {
+        "the leading UI is too old to report results"
+    };
+    match submission.mode {
+        Mode::Wait => {
+            return Err(ErrorMessage::new(
+                ErrorCode::BadOp,
+                format!("cannot wait: {reason}; run it without --wait"),
+            ));
+        }
+        Mode::Look => {
+            let Submission { window, text, .. } = submission;
+            ctx.propose(vec![Change::Look { window, text }]);
+        }
+        _ => {
+            log(ctx.authority.node_mut(), script.attachment, &submission)?;
+        }
+    }
+    let mut report = Report::default();
+    if !is_for_tool {
+        report
+            .warnings
+            .push(format!("the command was sent, but {reason}"));
+    }
+    Ok(report)
+}
+
+fn log(
+    node: &mut Node,
+    asked_by: AttachmentId,
+    submission: &Submission,
+) -> Result<ExecId, ErrorMessage> {
+    if sets_variables(&submission.text) {
+        let message = "the leading UI is too old to set variables; restart it";
+        return Err(ErrorMessage::new(ErrorCode::BadOp, message));
+    }
+    let view = ViewId::Body(submission.window);
+    let missing = |_| ErrorMessage::new(ErrorCode::NotFound, "the window has been closed");
+    let (buffer, at) = (
+        node.buffer_of(view).map_err(missing)?,
+        node.view(view).map_err(missing)?.dot,
+    );
+    let version = node
+        .state()
+        .buffer(buffer)
+        .map(apex_core::model::buffer::Buffer::version)
+        .unwrap_or_default();
+    let id = node.new_exec();
+    let exec = Exec {
+        id,
+        asked_by,
+        view,
+        buffer,
+        version,
+        at,
+        text: submission.text.clone(),
+        argument: String::new(),
+        is_look: false,
+    };
+    node.append_meta(MetaOp::Exec(Box::new(exec)))
+        .map(|_| id)
+        .map_err(|error: NodeError| ErrorMessage::new(ErrorCode::BadOp, error.to_string()))
+}
+
+fn interrupted() -> ErrorMessage {
+    ErrorMessage::new(
+        ErrorCode::Retry,
+        "interrupted: the UI running the command exited or lost the lead; \
+         check whether it took effect",
+    )
+}
+
+fn finished(report: Report) -> Response {
+    adapter::encode(Event::CommandFinished(report))
+}

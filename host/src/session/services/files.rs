@@ -1,0 +1,317 @@
+//! The file service: every request that reads or writes the user's files.
+//!
+//! [`Files`] routes requests and events to parts that each own their state, and passes one part's
+//! results on to the next. Nothing here blocks: disk access runs on other threads and comes back as
+//! an [`Event`].
+
+mod agent;
+mod errors;
+mod history;
+mod loading;
+mod lookup;
+mod merge_mark;
+mod opening;
+mod operations;
+mod preview;
+mod read;
+mod reloading;
+mod saving;
+mod steps;
+#[cfg(test)]
+mod tests;
+mod tracker;
+
+use std::path::PathBuf;
+
+use apex_core::ids::{AttachmentId, BufferId, Millis, ProposalId};
+use apex_core::log::SharedRecord;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::proposal::Outcome;
+use apex_core::protocol::event::Topic;
+use apex_core::protocol::request::FileRequest;
+use apex_core::protocol::v2::extension::agent::AgentRequest;
+use apex_core::protocol::v2::extension::history::HistoryRequest;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, extension};
+
+use self::history::History;
+pub(in crate::session) use self::loading::first_piece;
+use self::opening::{Opener, Opens};
+use self::operations::{Operation, Operations};
+use self::read::Texts;
+use self::reloading::Reloads;
+use self::saving::Saves;
+use self::tracker::Tracker;
+use crate::channels::reply::{Reply, Response};
+use crate::locate;
+use crate::mailbox::Mailbox;
+use crate::session::context::Context;
+use crate::storage::files::known::KnownFiles;
+use crate::storage::files::path_of;
+
+/// The result of work on another thread, which the loop passes back to [`Files::event`].
+#[derive(Debug)]
+pub(in crate::session) struct Event(Box<Work>);
+
+#[derive(Debug)]
+enum Work {
+    /// A request that changes nothing has its answer.
+    Answer(Reply, Response),
+    Open(opening::Event),
+    Load(loading::Event),
+    Reload(reloading::Compared),
+    Save(saving::Event),
+    Operation(operations::Finished),
+}
+
+#[derive(Debug)]
+pub(in crate::session) struct Files {
+    mailbox: Mailbox<Work>,
+    tracker: Tracker,
+    opens: Opens,
+    reloads: Reloads,
+    saves: Saves,
+    operations: Operations,
+    history: History,
+    texts: Texts,
+}
+
+impl Files {
+    #[expect(clippy::needless_pass_by_value, reason = "services own their inputs")]
+    pub(in crate::session) fn new(
+        ctx: &Context,
+        mailbox: Mailbox<Event>,
+        known: KnownFiles,
+        journals_dir: PathBuf,
+    ) -> Self {
+        let mailbox = mailbox.map(|work| Event(Box::new(work)));
+        let backups = journals_dir.with_file_name("backups");
+        Self {
+            tracker: Tracker::new(mailbox.map(Work::Load), known),
+            opens: Opens::new(mailbox.map(Work::Open)),
+            reloads: Reloads::new(mailbox.map(Work::Reload)),
+            saves: Saves::new(mailbox.map(Work::Save), backups),
+            operations: Operations::new(mailbox.map(Work::Operation)),
+            history: History::new(ctx.state()),
+            texts: Texts::default(),
+            mailbox,
+        }
+    }
+
+    /// Finds what the previous daemon left behind in a restored or imported session.
+    pub(in crate::session) fn restore(&mut self, ctx: &Context) {
+        self.tracker.loader.find_incomplete(ctx.state());
+        self.opens.windowless.find_orphans(ctx);
+    }
+
+    /// Removes the temporary files of saves that a crash interrupted, and reports their backups.
+    pub(in crate::session) fn clean_up(&mut self, ctx: &Context) {
+        self.saves.clean_up(ctx.state().clone());
+    }
+
+    /// Acts on what [`Self::restore`] found, now that the session can change.
+    pub(in crate::session) fn journal_started(&mut self, ctx: &mut Context) {
+        let orphans = self.opens.windowless.release_orphans();
+        self.tracker.loader.report_incomplete(ctx, &orphans);
+        self.opens.advance(ctx, &self.tracker.loader);
+    }
+
+    pub(in crate::session) fn request(
+        &mut self,
+        ctx: &mut Context,
+        reply: Reply,
+        request: FileRequest,
+    ) {
+        let (opens, tracker) = (&mut self.opens, &self.tracker);
+        match request {
+            FileRequest::Open { directory, path } => {
+                opens.open(ctx, tracker, Opener::Client(reply), &directory, &path);
+            }
+            FileRequest::OpenPrivate(path) => {
+                opens.open(ctx, tracker, Opener::Private(reply), "/", &path);
+            }
+            FileRequest::Show(path, address) => {
+                opens.open(ctx, tracker, Opener::Show(address), "/", &path);
+            }
+            FileRequest::Load(name) => opens.load(ctx, reply, name),
+            FileRequest::Unload(buffer) => opens.windowless.release(reply.attachment, Some(buffer)),
+            FileRequest::Read { directory, path } => read::send_file(ctx, reply, &directory, &path),
+            FileRequest::Preview(name, skip) => {
+                let state = ctx.state().clone();
+                self.answer_later(reply, move || preview::read(&state, &name, skip));
+            }
+            FileRequest::Reload(buffer) => self.reloads.reload(ctx, reply, buffer),
+            FileRequest::Save(save) => self.saves.request(ctx, &tracker.loader, reply, save),
+            FileRequest::ContinueSave(id) => self.saves.hooks.resume(reply.attachment, id),
+            FileRequest::Create(path, text) => {
+                let operation = Operation::Create(path_of(&path), text);
+                self.operations.enqueue(reply, operation);
+            }
+            FileRequest::Rename(from, to) => {
+                let operation = Operation::Rename(path_of(&from), path_of(&to));
+                self.operations.enqueue(reply, operation);
+            }
+            FileRequest::Delete(path) => {
+                let operation = Operation::Delete(path_of(&path));
+                self.operations.enqueue(reply, operation);
+            }
+            FileRequest::History(request) => self.history(ctx, reply, request),
+            FileRequest::Agent(_, AgentRequest::Reload(buffer)) => {
+                self.reload_for_agent(ctx, reply, buffer);
+            }
+            FileRequest::Agent(root, request) => {
+                let job = agent::job(ctx.state(), tracker, root, request);
+                self.answer_later(reply, job);
+            }
+            FileRequest::Locate(directory, mentions) => self.answer_later(reply, move || {
+                Ok(Answer::Lines(locate::locate(&directory, &mentions)))
+            }),
+            _ => ctx.answer(&reply, Err(extension::unsupported())),
+        }
+        self.continue_reloads(ctx);
+    }
+
+    fn history(&mut self, ctx: &mut Context, reply: Reply, request: HistoryRequest) {
+        match request {
+            HistoryRequest::List(filter) => {
+                self.answer_later(reply, self.history.list(ctx, filter))
+            }
+            HistoryRequest::Revert(id) => self.answer_later(reply, history::revert(ctx, id)),
+            HistoryRequest::Merge(_) if ctx.authority.is_watcher(reply.attachment) => {
+                let message = "a watching UI cannot merge; take over first";
+                ctx.answer(&reply, Err(ErrorMessage::new(ErrorCode::Denied, message)));
+            }
+            HistoryRequest::Merge(buffer) => self.reloads.merge(ctx, reply, buffer),
+            _ => ctx.answer(&reply, Err(extension::unsupported())),
+        }
+    }
+
+    fn reload_for_agent(&mut self, ctx: &mut Context, reply: Reply, buffer: BufferId) {
+        if ctx.state().buffer(buffer).is_some_and(Buffer::is_modified) {
+            let message = "the buffer has unsaved changes";
+            return ctx.answer(&reply, Err(ErrorMessage::new(ErrorCode::BadOp, message)));
+        }
+        // A reload never discards edits that are made after it was requested.
+        self.reloads.reload(ctx, reply, buffer);
+    }
+
+    fn answer_later(&self, reply: Reply, work: impl FnOnce() -> Response + Send + 'static) {
+        self.mailbox.post_result(|| Work::Answer(reply, work()));
+    }
+
+    /// Subscribes to [`Topic::FileError`] or [`Topic::Saves`].
+    pub(in crate::session) fn subscribe(&mut self, ctx: &mut Context, reply: Reply, topic: Topic) {
+        if let Topic::FileError {
+            buffer,
+            includes_past: true,
+        } = topic
+            && let Some(error) = self.tracker.loader.error(buffer)
+        {
+            return errors::send(ctx, &reply, error);
+        }
+        ctx.subscriptions.add(topic, reply);
+    }
+
+    /// Sends the bytes of the buffer with this name or id, once it has loaded.
+    pub(in crate::session) fn send_text(&mut self, ctx: &Context, reply: Reply, name: &str) {
+        self.texts.request(ctx, &self.tracker.loader, reply, name);
+    }
+
+    pub(in crate::session) fn event(&mut self, ctx: &mut Context, event: Event) {
+        let tracker = &mut self.tracker;
+        match *event.0 {
+            Work::Answer(reply, answer) => ctx.answer(&reply, answer),
+            Work::Open(event) => {
+                if let Some((open, version)) = self.opens.event(ctx, tracker, event) {
+                    self.reloads.reload_for_open(open, version);
+                }
+            }
+            Work::Load(event) => {
+                self.opens.loaded(ctx, &mut tracker.loader, event);
+                self.texts.send_loaded(ctx.state(), &tracker.loader);
+            }
+            Work::Reload(compared) => self.reloads.compared(ctx, tracker, &self.saves, compared),
+            Work::Save(saving::Event::Written(save, result)) => {
+                if let Some(buffer) = self.saves.finish(ctx, tracker, &save, &result) {
+                    self.reloads.outdate(buffer);
+                }
+            }
+            Work::Save(saving::Event::CleanedUp(backups)) => saving::report_backups(ctx, &backups),
+            Work::Operation(finished) => self.operations.finish(ctx, finished),
+        }
+        self.continue_reloads(ctx);
+    }
+
+    /// Handles the outcome of one of the daemon's proposals, unless another service made it.
+    pub(in crate::session) fn decided(
+        &mut self,
+        ctx: &mut Context,
+        id: ProposalId,
+        outcome: &Outcome,
+    ) {
+        let tracker = &mut self.tracker;
+        self.reloads.decided(ctx, tracker, &self.saves, id, outcome);
+        self.opens.decided(ctx, tracker, id);
+        self.operations.decided(ctx, id, outcome);
+        self.continue_reloads(ctx);
+        self.continue_operations(ctx);
+    }
+
+    pub(in crate::session) fn published(&mut self, ctx: &Context, records: &[SharedRecord]) {
+        self.history.published(records, ctx.now());
+        self.tracker.published(records, ctx.state());
+    }
+
+    /// Starts whatever the latest step has made possible.
+    pub(in crate::session) fn advance(&mut self, ctx: &mut Context) {
+        self.start_saves(ctx);
+        self.opens.advance(ctx, &self.tracker.loader);
+        self.continue_operations(ctx);
+    }
+
+    pub(in crate::session) fn tick(&mut self, ctx: &mut Context) {
+        self.saves.fail_late(ctx);
+    }
+
+    pub(in crate::session) fn next_deadline(&self) -> Option<Millis> {
+        self.saves.next_deadline()
+    }
+
+    /// Returns whether [`Self::advance`] must follow every message, because a save takes the text
+    /// of a version only while that is the newest.
+    pub(in crate::session) fn is_save_waiting(&self) -> bool {
+        self.saves.is_waiting()
+    }
+
+    /// Starts the saves that wait for hooks.
+    pub(in crate::session) fn flush_saves(&mut self, ctx: &mut Context) {
+        self.saves.hooks.expire();
+        self.start_saves(ctx);
+    }
+
+    /// Releases the loaded buffers and the save hook of a tool instance that has stopped.
+    pub(in crate::session) fn release(&mut self, ctx: &mut Context, tool: AttachmentId) {
+        self.opens.windowless.release(tool, None);
+        self.saves.hooks.unregister(ctx, tool);
+    }
+
+    fn start_saves(&mut self, ctx: &mut Context) {
+        let reloaded = |id, buffer: &Buffer| self.reloads.applied(id, buffer);
+        self.saves.advance(ctx, &self.tracker, reloaded);
+        self.continue_reloads(ctx);
+    }
+
+    /// Starts the reloads that can start, and answers the opens that waited for one.
+    fn continue_reloads(&mut self, ctx: &mut Context) {
+        self.reloads.start_waiting(ctx, &self.tracker, &self.saves);
+        for open in self.reloads.take_finished_opens() {
+            self.opens.resume(ctx, &self.tracker, open);
+        }
+    }
+
+    /// An operation waits for saves, which could recreate a moved or deleted file.
+    fn continue_operations(&mut self, ctx: &Context) {
+        if self.saves.is_idle() {
+            self.operations.start_next(ctx.state());
+        }
+    }
+}

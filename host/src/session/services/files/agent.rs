@@ -1,0 +1,287 @@
+//! Answers the file requests of `apex mcp`, confined to a project. Scopes block on the disk.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::os::unix::fs::MetadataExt as _;
+use std::path::{Component, Path, PathBuf};
+use std::sync::Mutex;
+use std::sync::atomic::AtomicBool;
+
+use apex_core::ids::BufferId;
+use apex_core::limits;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::BufferKind;
+use apex_core::model::state::State;
+use apex_core::protocol::v2::extension::agent::{
+    self, AgentRequest, Content, File, Match, OnDisk, Root,
+};
+use apex_core::protocol::v2::extension::{self, payload};
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_core::replica::private::is_private_name;
+
+use super::tracker::Tracker;
+use super::{lookup, merge_mark};
+use crate::lock::lock;
+use crate::project;
+use crate::project::buffers::Buffers;
+use crate::project::search::{Case, LineMatch, Query, Search};
+use crate::storage::files::decoding::TextFile;
+use crate::storage::files::known::KnownFiles;
+use crate::storage::files::paths::canonical;
+use crate::storage::files::{self, Found, Known, name_of, path_of};
+
+/// The largest file that an agent may load, in bytes.
+const FILE_LEN_MAX: u64 = 16 << 20;
+/// The largest file that is sent without loading it. Decoding can make a byte four bytes long.
+const SENT_LEN_MAX: u64 = limits::APPEND_LEN_MAX as u64 / 5;
+/// Matches are filtered after the search, so it looks for more than a client can ask for.
+const MATCH_COUNT_MAX: usize = 10_000;
+
+type Result<T> = std::result::Result<T, ErrorMessage>;
+
+struct Scope<'a> {
+    state: &'a State,
+    root: PathBuf,
+    /// Every file buffer with its canonical path, private ones included.
+    open: Vec<(PathBuf, BufferId)>,
+}
+
+/// What the session knows about the files of its buffers.
+struct Loaded {
+    known: KnownFiles,
+    loading: BTreeSet<BufferId>,
+}
+
+/// Returns the blocking job that answers a request.
+pub(super) fn job(
+    state: &State,
+    tracker: &Tracker,
+    root: Root,
+    request: AgentRequest,
+) -> impl FnOnce() -> Result<Answer> + use<> {
+    let ids = state.buffers().map(|(id, _)| id);
+    let loaded = Loaded {
+        known: tracker.known.clone(),
+        loading: ids.filter(|id| tracker.loader.is_loading(*id)).collect(),
+    };
+    let state = state.clone();
+    move || answer(&state, &loaded, &root, request)
+}
+
+fn answer(state: &State, loaded: &Loaded, root: &Root, request: AgentRequest) -> Result<Answer> {
+    let open = state
+        .buffers()
+        .filter(|(_, it)| it.kind() == BufferKind::File && it.name().starts_with('/'))
+        .map(|(id, buffer)| (canonical(buffer.name()), id))
+        .collect();
+    let root = resolve_root(root)?;
+    let scope = Scope { state, root, open };
+    match request {
+        AgentRequest::Root => payload::encode(&name_of(&scope.root)),
+        AgentRequest::Buffers => payload::encode(&scope.buffers()),
+        AgentRequest::File(name) => payload::encode(&scope.file(&name)?),
+        AgentRequest::Search(search) => payload::encode(&scope.search(search)?),
+        AgentRequest::Compare(name) => payload::encode(&scope.compare(loaded, &name)?),
+        _ => Err(extension::unsupported()),
+    }
+}
+
+fn resolve_root(root: &Root) -> Result<PathBuf> {
+    let (Root::Exactly(name) | Root::ProjectOf(name)) = root;
+    let directory = canonical(name);
+    match (
+        project::root(&directory).filter(|_| directory.is_dir()),
+        root,
+    ) {
+        (Some(found), Root::ProjectOf(_)) => Ok(found.to_owned()),
+        (Some(_), Root::Exactly(_)) => Ok(directory),
+        (None, _) => Err(invalid(&format!(
+            "{name} is not a project directory (your home and / never are); give --root DIR"
+        ))),
+    }
+}
+
+fn invalid(why: &impl ToString) -> ErrorMessage {
+    ErrorMessage::new(ErrorCode::BadOp, why.to_string())
+}
+
+impl Scope<'_> {
+    /// Returns the canonical path of an accessible file or directory.
+    fn check(&self, name: &str) -> Result<PathBuf> {
+        if name.len() > limits::NAME_LEN_MAX || name.contains('\0') {
+            return Err(invalid(
+                &"the path is too long or contains a NUL; correct it",
+            ));
+        }
+        let given = name_of(&self.root.join(path_of(name)));
+        let path = canonical(&given);
+        let is_unresolved = path.components().any(|part| part == Component::ParentDir)
+            || path.ancestors().any(Path::is_symlink);
+        let is_open_privately = |(of, id): &(PathBuf, BufferId)| {
+            self.state
+                .buffer(*id)
+                .is_some_and(|it| it.is_private() && *of == path)
+        };
+        let why = if is_unresolved || !path.starts_with(&self.root) {
+            "it is outside the project"
+        } else if project::is_vcs_metadata(&path) {
+            "it is version control metadata"
+        } else if is_private_name(self.state, &given)
+            || is_private_name(self.state, &name_of(&path))
+            || self.open.iter().any(is_open_privately)
+        {
+            "it is private"
+        } else if path
+            .metadata()
+            .is_ok_and(|it| it.is_file() && it.nlink() > 1)
+        {
+            "it has other hard links, which may be outside the project"
+        } else {
+            return Ok(path);
+        };
+        Err(ErrorMessage::new(
+            ErrorCode::Denied,
+            format!("cannot access {name}: {why}; continue without it, or ask the user"),
+        ))
+    }
+
+    fn relative(&self, path: &Path) -> String {
+        name_of(
+            path.strip_prefix(&self.root)
+                .expect("a checked path is in the root"),
+        )
+    }
+
+    fn buffers(&self) -> Vec<File> {
+        let accessible = |(path, id): &(PathBuf, BufferId)| {
+            let path = self.relative(&self.check(&name_of(path)).ok()?);
+            Some(File {
+                path,
+                content: Content::Open(*id),
+            })
+        };
+        self.open.iter().filter_map(accessible).collect()
+    }
+
+    fn file(&self, name: &str) -> Result<File> {
+        let path = self.check(name)?;
+        let content = match self.open.iter().find(|(open, _)| *open == path) {
+            Some((_, id)) => Content::Open(*id),
+            None => read(&path, name)?,
+        };
+        Ok(File {
+            path: self.relative(&path),
+            content,
+        })
+    }
+
+    fn buffers_under(&self, within: &Path) -> impl Iterator<Item = (BufferId, &Buffer)> {
+        let open = self.open.iter();
+        open.filter(move |(path, _)| path.starts_with(within) && self.check(&name_of(path)).is_ok())
+            .filter_map(|(_, id)| Some((*id, self.state.buffer(*id)?)))
+    }
+
+    fn compare(&self, loaded: &Loaded, name: &str) -> Result<BTreeMap<BufferId, OnDisk>> {
+        let within = self.check(name)?;
+        let compare = |(id, buffer)| Some((id, loaded.compare(id, buffer)?));
+        Ok(self.buffers_under(&within).filter_map(compare).collect())
+    }
+
+    fn search(&self, search: agent::Search) -> Result<Vec<Match>> {
+        let within = self.check(&search.path)?;
+        let is_unsaved = || self.buffers_under(&within).any(|(_, it)| it.is_modified());
+        if !within.exists() && !is_unsaved() {
+            return Err(invalid(&format!(
+                "{} does not exist; give a path from the project root, or none to search all of it",
+                search.path
+            )));
+        }
+        let query = Query {
+            pattern: search.pattern,
+            is_regex: search.is_regex,
+            case: Case::Smart,
+            limit: MATCH_COUNT_MAX,
+        };
+        let found = Mutex::new(Vec::new());
+        let keep = |line: LineMatch| {
+            let path: PathBuf = within.iter().chain(&path_of(&line.path)).collect();
+            Some(Match {
+                path: self.relative(&self.check(&name_of(&path)).ok()?),
+                line: line.line + 1,
+                text: line.text,
+            })
+        };
+        let unusable = |error| invalid(&format!("{error}; correct it, or turn `regex` off"));
+        // A file that is named is searched even if it is ignored.
+        let summary = Search::new(&query).map_err(unusable)?.run(
+            &within,
+            &Buffers::of(self.state, |_| true),
+            &AtomicBool::new(false),
+            &|lines: Vec<LineMatch>| lock(&found).extend(lines.into_iter().filter_map(keep)),
+        );
+        let mut found = std::mem::take(&mut *lock(&found));
+        if summary.is_truncated && found.len() < search.limit {
+            return Err(invalid(
+                &"there are too many matches; use a longer pattern or a `path`",
+            ));
+        }
+        if summary.problem.is_some() && within.is_file() && found.is_empty() {
+            return Err(unreadable(&format!("cannot search {}", search.path)));
+        }
+        found.sort();
+        found.truncate(search.limit);
+        Ok(found)
+    }
+}
+
+impl Loaded {
+    fn compare(&self, id: BufferId, buffer: &Buffer) -> Option<OnDisk> {
+        let (path, latest) = (path_of(buffer.name()), || self.known.get(id, buffer.name()));
+        let before = latest();
+        // After a restart, only the log has the digest.
+        let saved = buffer.saved().filter(|_| lookup::has_file(buffer));
+        let known = before.or(saved.map(|saved| Known {
+            digest: saved.digest,
+            stamp: None,
+        }));
+        let disk = match (path.is_file(), known) {
+            (false, Some(_)) => OnDisk::Deleted,
+            (false, None) => OnDisk::New,
+            _ if self.loading.contains(&id) => return None,
+            _ if merge_mark::is_undone(buffer) => OnDisk::Changed,
+            _ => files::guard(&path, known.as_ref())
+                .err()
+                .map(|_| OnDisk::Changed)?,
+        };
+        // The session's own writes are not changes.
+        (!self.known.is_being_written(id) && latest() == before).then_some(disk)
+    }
+}
+
+fn unreadable(why: &impl std::fmt::Display) -> ErrorMessage {
+    invalid(&format!(
+        "{why}; check the path, or ask the user to make it readable"
+    ))
+}
+
+fn read(path: &Path, name: &str) -> Result<Content> {
+    let len = path.metadata().map_or(0, |file| file.len());
+    if len > FILE_LEN_MAX && path.is_file() {
+        let limit = FILE_LEN_MAX >> 20;
+        return Err(invalid(&format!(
+            "{name} is larger than {limit} MiB; `search` it instead"
+        )));
+    }
+    match files::find(path).map_err(|error| unreadable(&error))? {
+        Found::New => Ok(Content::Missing),
+        Found::Directory(_) => Err(invalid(&format!(
+            "{name} is a directory; name a file, or `search` it"
+        ))),
+        Found::File(_) if len > SENT_LEN_MAX => Ok(Content::Large),
+        Found::File(reader) => {
+            let read = TextFile::detect(reader, None).and_then(TextFile::read_all);
+            Ok(Content::Disk(
+                read.map_err(|error| unreadable(&error))?.0.to_string(),
+            ))
+        }
+    }
+}

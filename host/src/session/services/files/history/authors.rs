@@ -1,0 +1,75 @@
+//! The author and time of recent changes, which outlast the author's attachment.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use apex_core::ids::{AttachmentId, GroupId, Millis, SERVER};
+use apex_core::log::SharedRecord;
+use apex_core::model::entry::{AttachmentKind, BufferOp, MetaOp, Op};
+use apex_core::model::role::Role;
+use apex_core::model::state::State;
+
+const RECORD_COUNT_MAX: usize = 8192;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Authors {
+    names: BTreeMap<AttachmentId, String>,
+    /// Oldest first. A group repeats if others were edited in between.
+    pub(super) edits: VecDeque<(GroupId, Millis)>,
+}
+
+impl Authors {
+    pub(super) fn new(state: &State) -> Self {
+        let attached = state.meta().attachments.iter();
+        Self {
+            names: attached
+                .map(|(id, it)| (*id, describe(it.kind, &it.name)))
+                .collect(),
+            edits: VecDeque::new(),
+        }
+    }
+
+    pub(super) fn note(&mut self, records: &[SharedRecord], now: Millis) {
+        for record in records {
+            match &record.entry.op {
+                Op::Meta(MetaOp::Attach { id, kind, name }) => {
+                    self.names.insert(*id, describe(*kind, name));
+                    if self.names.len() > RECORD_COUNT_MAX {
+                        self.names.pop_first();
+                    }
+                }
+                Op::Buffer(BufferOp::Edit {
+                    group: Some(group), ..
+                }) => {
+                    self.edits.pop_back_if(|(last, _)| last == group);
+                    self.edits.push_back((*group, now));
+                    if self.edits.len() > RECORD_COUNT_MAX {
+                        self.edits.pop_front();
+                    }
+                }
+                _ => {}
+            }
+        }
+    }
+
+    pub(super) fn of(&self, state: &State, group: GroupId) -> String {
+        let id = AttachmentId::issuer_of(group.raw());
+        if id == SERVER {
+            return "apexd (a reload or a command)".into();
+        }
+        let attached = state.meta().attachments.get(&id);
+        attached
+            .map(|it| describe(it.kind, &it.name))
+            .or_else(|| self.names.get(&id).cloned())
+            .unwrap_or_else(|| "unknown".into())
+    }
+}
+
+fn describe(kind: AttachmentKind, name: &str) -> String {
+    let name = name.replace(char::is_control, " ");
+    match Role::of(kind, &name) {
+        Role::Editor => "user".into(),
+        Role::Command => format!("user ({name})"),
+        Role::Agent => name,
+        _ => format!("tool {name}"),
+    }
+}

@@ -1,0 +1,105 @@
+//! The text of `+Changes`.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use apex_core::ids::{GroupId, Millis};
+use apex_core::model::state::State;
+use apex_core::protocol::v2::extension::history::ChangeId;
+use apex_core::text::{Span, Text};
+
+use super::authors::Authors;
+use crate::diff;
+use crate::session::services::files::steps::{self, Step};
+
+const CHANGE_COUNT_MAX: usize = 50;
+/// How many undo steps of each buffer are considered.
+const DEPTH_MAX: usize = 2000;
+const LINE_COUNT_MAX: usize = 100;
+const LINE_LEN_MAX: usize = 200;
+const CONTEXT_LINES: u8 = 1;
+
+pub(super) fn list(state: &State, authors: &Authors, filter: &str, now: Millis) -> String {
+    let buffers = state.buffers().map(|(_, buffer)| buffer);
+    let buffers: Vec<_> = buffers.filter(|buffer| steps::is_tracked(buffer)).collect();
+    let edits = authors.edits.iter().enumerate();
+    let times: BTreeMap<_, _> = edits.map(|(order, (id, at))| (*id, (order, *at))).collect();
+    let mut depths: BTreeMap<GroupId, usize> = BTreeMap::new();
+    for buffer in &buffers {
+        for (depth, group) in buffer.undo_groups().take(DEPTH_MAX).enumerate() {
+            depths.entry(group.id()).or_insert(depth);
+        }
+    }
+    let mut groups: Vec<GroupId> = depths.keys().copied().collect();
+    groups.retain(|id| authors.of(state, *id).contains(filter));
+    groups.sort_by_key(|id| (Reverse(times.get(id)), depths[id]));
+    groups.truncate(CHANGE_COUNT_MAX);
+
+    let mut diffs: BTreeMap<GroupId, Vec<String>> = BTreeMap::new();
+    for buffer in buffers {
+        let recent = steps::of(buffer).take(DEPTH_MAX);
+        for step in recent.filter(|step| groups.contains(&step.group)) {
+            push_diff(diffs.entry(step.group).or_default(), buffer.name(), &step);
+        }
+    }
+    let entry = |id: GroupId| {
+        let mut lines = diffs.remove(&id).filter(|lines| !lines.is_empty())?;
+        if lines.len() > LINE_COUNT_MAX {
+            lines.truncate(LINE_COUNT_MAX);
+            lines.push(format!("(only the first {LINE_COUNT_MAX} lines are shown)"));
+        }
+        let age = times
+            .get(&id)
+            .map_or_else(String::new, |(_, at)| age(*at, now));
+        let author = authors.of(state, id);
+        Some(format!(
+            "Revert {}  {author}{age}\n{}\n",
+            ChangeId(id),
+            lines.join("\n")
+        ))
+    };
+    let entries: Vec<String> = groups.into_iter().filter_map(entry).collect();
+    match (entries.is_empty(), filter) {
+        (false, _) => entries.join("\n"),
+        (true, "") => "no changes in open files\n".into(),
+        (true, _) => format!("no changes by {filter}; try user, tool, agent or a name\n"),
+    }
+}
+
+fn age(at: Millis, now: Millis) -> String {
+    match now.raw().saturating_sub(at.raw()) / 60_000 {
+        0 => ", just now".into(),
+        minutes @ 1..120 => format!(", {minutes} min ago"),
+        minutes => format!(", {} h ago", minutes / 60),
+    }
+}
+
+/// Appends a step's hunks, each under a location that Look can follow.
+fn push_diff(lines: &mut Vec<String>, name: &str, step: &Step) {
+    let Some(first) = step.undo.first().filter(|_| lines.len() <= LINE_COUNT_MAX) else {
+        return;
+    };
+    let context = u64::from(CONTEXT_LINES);
+    let top = step.after.line_of(first.at.q0).saturating_sub(context);
+    let excerpt = |text: &Text, end: Option<u64>| {
+        let bottom = text.line_of(end.unwrap_or(0)) + 1 + context;
+        text.slice(Span::new(text.line_start(top), text.line_start(bottom)))
+    };
+    let old = excerpt(&step.before, step.redo.last().map(|splice| splice.at.q1));
+    let new = excerpt(&step.after, step.undo.last().map(|splice| splice.at.q1));
+    let diff = diff::config().diff_lines(old.as_str(), new.as_str());
+    let name = name.replace(char::is_control, "?");
+    for hunk in diff.grouped_ops(CONTEXT_LINES.into()) {
+        let line = top + 1 + hunk.first().map_or(0, |op| op.new_range().start as u64);
+        lines.push(format!("{name}:{line}"));
+        for change in hunk.iter().flat_map(|op| diff.iter_changes(op)) {
+            if lines.len() > LINE_COUNT_MAX {
+                return;
+            }
+            let text = change.value().trim_end_matches(['\r', '\n']);
+            let (shown, rest) = text.split_at(text.floor_char_boundary(LINE_LEN_MAX));
+            let ellipsis = if rest.is_empty() { "" } else { "…" };
+            lines.push(format!("{}{shown}{ellipsis}", change.tag()));
+        }
+    }
+}

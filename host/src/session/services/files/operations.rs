@@ -1,0 +1,299 @@
+//! Creates, renames and deletes files for tools, one at a time. Nothing is ever overwritten.
+
+use std::collections::VecDeque;
+use std::fs;
+use std::io::{self, Write as _};
+use std::path::{Path, PathBuf};
+
+use apex_core::ids::{BufferId, ProposalId};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{SaveCause, Saved};
+use apex_core::model::proposal::{Change, Landed, Outcome};
+use apex_core::model::state::State;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+
+use super::loading::NO_CONTENT;
+use super::lookup;
+use crate::channels::reply::Reply;
+use crate::mailbox::Mailbox;
+use crate::project::buffers::Buffers;
+use crate::project::is_vcs_metadata;
+use crate::session::context::{Context, Then};
+use crate::storage::files::{name_of, paths};
+
+#[derive(Debug)]
+pub(super) enum Operation {
+    Create(PathBuf, String),
+    Rename(PathBuf, PathBuf),
+    Delete(PathBuf),
+}
+
+/// A tool's operation has run, and buffers may need these new names.
+#[derive(Debug)]
+pub(super) struct Finished(Reply, Result<Vec<(BufferId, String)>, ErrorMessage>);
+
+#[derive(Debug)]
+pub(super) struct Operations {
+    mailbox: Mailbox<Finished>,
+    queue: VecDeque<(Reply, Operation)>,
+    stage: Stage,
+}
+
+#[derive(Debug)]
+enum Stage {
+    Idle,
+    Running,
+    /// The next operation must see the buffers under their new names.
+    Renaming(ProposalId, Reply, Vec<Change>),
+}
+
+#[derive(Debug, thiserror::Error)]
+enum OperationError {
+    #[error(transparent)]
+    System(#[from] io::Error),
+    #[error("it involves a private file or version control metadata")]
+    Protected,
+    #[error("it has unsaved changes; save or discard them first")]
+    Unsaved,
+    #[error("a file at the new path is open; close it first")]
+    Open,
+}
+
+impl Operations {
+    pub(super) const fn new(mailbox: Mailbox<Finished>) -> Self {
+        Self {
+            mailbox,
+            queue: VecDeque::new(),
+            stage: Stage::Idle,
+        }
+    }
+
+    pub(super) fn enqueue(&mut self, tool: Reply, operation: Operation) {
+        self.queue.push_back((tool, operation));
+    }
+
+    pub(super) fn start_next(&mut self, state: &State) {
+        if matches!(self.stage, Stage::Idle)
+            && let Some((tool, operation)) = self.queue.pop_front()
+        {
+            self.stage = Stage::Running;
+            let state = state.clone();
+            self.mailbox
+                .post_result(move || Finished(tool, run(&state, &operation)));
+        }
+    }
+
+    pub(super) fn finish(&mut self, ctx: &mut Context, Finished(tool, result): Finished) {
+        self.stage = Stage::Idle;
+        match result.map(|names| renames(ctx.state(), names)) {
+            Ok(changes) if changes.is_empty() => ctx.answer(&tool, Ok(Answer::Done)),
+            Ok(changes) => {
+                self.stage = Stage::Renaming(ctx.propose(changes.clone()), tool, changes)
+            }
+            Err(error) => ctx.answer(&tool, Err(error)),
+        }
+    }
+
+    pub(super) fn decided(&mut self, ctx: &mut Context, id: ProposalId, outcome: &Outcome) {
+        if let Stage::Renaming(proposal, tool, changes) = &mut self.stage
+            && *proposal == id
+        {
+            let applied = outcome.as_deref().unwrap_or_default();
+            let changes = corrections(std::mem::take(changes), applied);
+            if !changes.is_empty() {
+                ctx.propose_then(changes, Then::Log("recording a rename"));
+            }
+            ctx.answer_outcome(tool, outcome);
+            self.stage = Stage::Idle;
+        }
+    }
+}
+
+/// Returns the changes that point buffers at their moved files.
+fn renames(state: &State, names: Vec<(BufferId, String)>) -> Vec<Change> {
+    let mut changes = Vec::new();
+    for (id, name) in names {
+        let Some(buffer) = state.buffer(id) else {
+            continue;
+        };
+        changes.push(Change::Name {
+            buffer: id,
+            name: name.clone(),
+        });
+        if let Some(saved) = buffer.saved().filter(|_| lookup::has_file(buffer)) {
+            // If the user types first, the version differs and the buffer stays modified.
+            let version = buffer.version().next();
+            let content = if buffer.is_modified() {
+                NO_CONTENT
+            } else {
+                version
+            };
+            let saved = Saved {
+                version,
+                content,
+                digest: saved.digest,
+                path: name,
+                cause: SaveCause::Load,
+            };
+            changes.push(Change::Saved { buffer: id, saved });
+        }
+    }
+    changes
+}
+
+/// Corrects each `Saved` whose predicted version went to a key that was typed before the rename.
+/// Undoing the rename would otherwise make that text look saved.
+fn corrections(changes: Vec<Change>, landed: &[Landed]) -> Vec<Change> {
+    let correct = |(change, landed): (Change, &Landed)| match change {
+        Change::Saved { buffer, mut saved } if saved.version != landed.version => {
+            saved.content = NO_CONTENT;
+            Some(Change::Saved { buffer, saved })
+        }
+        _ => None,
+    };
+    changes
+        .into_iter()
+        .zip(landed)
+        .filter_map(correct)
+        .collect()
+}
+
+/// Returns the new names of buffers. Blocks.
+fn run(state: &State, operation: &Operation) -> Result<Vec<(BufferId, String)>, ErrorMessage> {
+    let (verb, path, result) = match operation {
+        Operation::Create(path, text) => (
+            "create",
+            path,
+            create(state, path, text).map(|()| Vec::new()),
+        ),
+        Operation::Rename(from, to) => ("rename", from, rename(state, from, to)),
+        Operation::Delete(path) => ("delete", path, delete(state, path).map(|()| Vec::new())),
+    };
+    result.map_err(|error| {
+        let code = match &error {
+            OperationError::System(why) if why.kind() == io::ErrorKind::NotFound => {
+                ErrorCode::NotFound
+            }
+            OperationError::System(_) => ErrorCode::System,
+            _ => ErrorCode::Denied,
+        };
+        ErrorMessage::new(code, format!("cannot {verb} {}: {error}", path.display()))
+    })
+}
+
+fn create(state: &State, path: &Path, text: &str) -> Result<(), OperationError> {
+    prepare_target(state, path)?;
+    let mut file = fs::File::create_new(path)?;
+    let written = file
+        .write_all(text.as_bytes())
+        .and_then(|()| file.sync_all());
+    Ok(written.inspect_err(|_| drop(fs::remove_file(path)))?)
+}
+
+fn rename(
+    state: &State,
+    from: &Path,
+    to: &Path,
+) -> Result<Vec<(BufferId, String)>, OperationError> {
+    check_unprotected(state, from)?;
+    let names = buffers_under(state, from).map(|(id, buffer, rest)| {
+        let path: PathBuf = to.iter().chain(&rest).collect();
+        let slash = if buffer.name().ends_with('/') {
+            "/"
+        } else {
+            ""
+        };
+        (id, name_of(&path) + slash)
+    });
+    let names = names.collect();
+    prepare_target(state, to)?;
+    apex_sys::file::rename_new(from, to)?;
+    crate::storage::disk::sync_dir(to);
+    Ok(names)
+}
+
+fn delete(state: &State, path: &Path) -> Result<(), OperationError> {
+    if path.symlink_metadata()?.is_dir() {
+        return Ok(fs::remove_dir(path)?);
+    }
+    check_unprotected(state, path)?;
+    if buffers_under(state, path).any(|(_, buffer, _)| buffer.is_modified()) {
+        return Err(OperationError::Unsaved);
+    }
+    Ok(fs::remove_file(path)?)
+}
+
+fn prepare_target(state: &State, path: &Path) -> Result<(), OperationError> {
+    if buffers_under(state, path).next().is_some() {
+        return Err(OperationError::Open);
+    }
+    Ok(path.parent().map_or(Ok(()), fs::create_dir_all)?)
+}
+
+/// Checks a whole tree, because a new name could make a private file readable.
+fn check_unprotected(state: &State, root: &Path) -> Result<(), OperationError> {
+    let buffers = Buffers::of(state, |_| false);
+    let mut rest = vec![root.to_owned()];
+    while let Some(path) = rest.pop() {
+        if buffers.is_private(&path) || is_vcs_metadata(&path) {
+            return Err(OperationError::Protected);
+        }
+        if path.symlink_metadata()?.is_dir() {
+            for entry in fs::read_dir(&path)? {
+                rest.push(entry?.path());
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Returns the buffers at or under a path, each with the rest of its own path.
+fn buffers_under<'a>(
+    state: &'a State,
+    path: &Path,
+) -> impl Iterator<Item = (BufferId, &'a Buffer, PathBuf)> {
+    lookup::on_disk(state).filter_map(move |(id, buffer)| {
+        let names = [
+            paths::canonical(buffer.name()),
+            crate::storage::files::path_of(buffer.name()),
+        ];
+        let rest = names.iter().find_map(|name| name.strip_prefix(path).ok())?;
+        Some((id, buffer, rest.to_owned()))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use apex_core::ids::Version;
+
+    use super::*;
+
+    #[test]
+    fn a_rename_that_typing_overtook_leaves_no_version_clean() {
+        let version = Version::new(2);
+        let saved = |content| {
+            let saved = Saved {
+                version,
+                content,
+                digest: [0; 32],
+                path: "/b".into(),
+                cause: SaveCause::Load,
+            };
+            vec![Change::Saved {
+                buffer: BufferId::new(1),
+                saved,
+            }]
+        };
+        let at = |version| {
+            [Landed {
+                version,
+                ..Landed::default()
+            }]
+        };
+        assert_eq!(corrections(saved(version), &at(version)), []);
+        assert_eq!(
+            corrections(saved(version), &at(version.next())),
+            saved(NO_CONTENT)
+        );
+    }
+}

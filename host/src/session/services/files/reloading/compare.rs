@@ -1,0 +1,143 @@
+//! The blocking part of a reload: reads a file or directory and compares it with its buffer.
+
+use std::collections::VecDeque;
+
+use apex_core::ids::BufferId;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::BufferKind;
+use apex_core::model::format::EolCounts;
+use apex_core::model::records::{ENCODING, EOL, LATEST_MERGE, Setting};
+use apex_core::model::state::State;
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_core::text::Text;
+use apex_core::text::edit::{self, Splice};
+use rustix::io::Errno;
+
+use super::{listing, merging};
+use crate::diff::{TEXT_LEN_MAX, differences};
+use crate::session::services::files::{lookup, merge_mark};
+use crate::storage::disk::{self, DiskError};
+use crate::storage::files::decoding::TextFile;
+use crate::storage::files::{self, Found, Known};
+
+/// What makes a buffer match the disk.
+#[derive(Debug, Default)]
+pub(super) struct Difference {
+    /// Edits that fit one proposal each, in positions of the text after the previous one.
+    pub(super) steps: VecDeque<Vec<Splice>>,
+    /// The settings that change.
+    pub(super) settings: Vec<Setting>,
+    /// The file that was read, for a file buffer.
+    pub(super) known: Option<Known>,
+    /// The names that were read, for a directory.
+    pub(super) listing: Option<String>,
+    /// The text of the file.
+    pub(super) disk: Text,
+    /// Whether the buffer still differs from it afterwards.
+    pub(super) is_modified: bool,
+    /// The number of conflicts, for a merge.
+    pub(super) conflicts: Option<usize>,
+}
+
+/// The text that the buffer should have.
+pub(super) enum Goal {
+    Disk,
+    /// The changes of both the buffer and the disk since this text, if it is known.
+    Merge(Option<Text>),
+}
+
+impl Difference {
+    fn merge(&mut self, buffer: &Buffer, base: Option<Text>) -> Result<Vec<Splice>, ErrorMessage> {
+        let refuse = |why: &str| {
+            Err(ErrorMessage::new(
+                ErrorCode::Denied,
+                format!("cannot merge {}: {why}", buffer.name()),
+            ))
+        };
+        let too_large = "the file or the change is too large; `Put NAME` saves your text elsewhere";
+        let is_undone = merge_mark::is_undone(buffer);
+        let digest = buffer.saved().map(|saved| saved.digest);
+        if !is_undone && digest == self.known.map(|known| known.digest) {
+            return refuse("it has not changed on disk");
+        }
+        if buffer.text().len_bytes().max(self.disk.len_bytes()) > TEXT_LEN_MAX {
+            return refuse(too_large);
+        }
+        let (merged, conflicts) = merging::merge(buffer, base, &self.disk);
+        let splices = differences(&buffer.text().to_string(), &merged);
+        // Each step would be an Undo of its own.
+        if edit::steps(splices.clone()).len() > 1 {
+            return refuse(too_large);
+        }
+        if is_undone && splices.is_empty() {
+            self.settings.push(LATEST_MERGE.clear());
+        }
+        self.is_modified = merged != self.disk.to_string();
+        self.conflicts = Some(conflicts);
+        Ok(splices)
+    }
+}
+
+/// Compares a buffer with the disk. `listed` is the previous listing of a directory, and `is_raw`
+/// turns off the detection of encodings.
+pub(super) fn compare(
+    state: &State,
+    id: BufferId,
+    listed: &str,
+    is_raw: bool,
+    goal: Goal,
+) -> Result<Difference, ErrorMessage> {
+    let buffer = state
+        .buffer(id)
+        .expect("a reload starts only for an existing buffer");
+    let name = buffer.name();
+    if let Some(other) = lookup::rival(state, id) {
+        let message = format!("cannot read {name}: it is already open as {other}; use that window");
+        return Err(ErrorMessage::new(ErrorCode::Exists, message));
+    }
+    let path = files::path_of(name);
+    let system = |error: DiskError| ErrorMessage::new(ErrorCode::System, error.to_string());
+    let unreadable = |errno: Errno| system(disk::system("read", &path)(errno.into()));
+    let mut difference = Difference::default();
+    let splices = match files::find(&path).map_err(system)? {
+        Found::New => return Err(unreadable(Errno::NOENT)),
+        Found::Directory(_) if lookup::has_file(buffer) => return Err(unreadable(Errno::ISDIR)),
+        Found::Directory(names) => {
+            listing::changes(buffer.text(), listed, difference.listing.insert(names))
+        }
+        Found::File(reader) => {
+            let file = if is_raw {
+                TextFile::Streamed(reader)
+            } else {
+                TextFile::detect(reader, Some(buffer)).map_err(system)?
+            };
+            difference
+                .settings
+                .push(ENCODING.replace(file.charset().setting()));
+            let (text, loaded) = file.read_all().map_err(system)?;
+            let eol = EolCounts::of(&text).majority();
+            difference
+                .settings
+                .extend(eol.map(|eol| EOL.replace(eol.setting())));
+            let known = Known {
+                digest: loaded.digest,
+                stamp: Some(loaded.stamp),
+            };
+            difference.known = (buffer.kind() == BufferKind::File).then_some(known);
+            difference.disk = text;
+            match goal {
+                Goal::Disk => {
+                    difference.settings.push(LATEST_MERGE.clear());
+                    Vec::from_iter(edit::difference(buffer.text(), &difference.disk))
+                }
+                Goal::Merge(base) => difference.merge(buffer, base)?,
+            }
+        }
+    };
+    difference
+        .settings
+        .retain(|new| buffer.setting(&new.key) != new.value.as_deref());
+    difference.steps = edit::steps(splices).into();
+    difference.steps.retain(|step| !step.is_empty());
+    Ok(difference)
+}

@@ -1,0 +1,271 @@
+//! Writes buffers to disk: exactly the requested version, and only for the client that leads it.
+//!
+//! A save waits for its version to arrive, copies the buffer, waits for hooks, waits for earlier
+//! saves of the same buffer, and is then written on another thread.
+
+mod hooks;
+mod job;
+mod prepared;
+
+use std::collections::{BTreeSet, VecDeque};
+use std::path::PathBuf;
+
+use apex_core::ids::{BufferId, Millis};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{BufferKind, SaveCause, Saved};
+use apex_core::model::format::Eol;
+use apex_core::model::proposal::Change;
+use apex_core::model::records::{EOL, LATEST_MERGE};
+use apex_core::model::state::State;
+use apex_core::protocol::request::Save;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+
+use self::hooks::Hooks;
+use self::job::{Done, Job};
+use self::prepared::Prepared;
+use super::loading::Loader;
+use super::tracker::Tracker;
+use super::{errors, lookup};
+use crate::channels::reply::Reply;
+use crate::config::PUT_WAIT_MS;
+use crate::mailbox::Mailbox;
+use crate::session::context::{Context, Level, Then};
+use crate::storage::disk::{Written, backup, temporary};
+use crate::storage::files::{Known, paths};
+
+#[derive(Debug)]
+pub(super) enum Event {
+    Written(Box<Prepared>, Result<Done, ErrorMessage>),
+    /// Interrupted saves have left these backups.
+    CleanedUp(Vec<PathBuf>),
+}
+
+#[derive(Debug)]
+pub(super) struct Saves {
+    mailbox: Mailbox<Event>,
+    backups: PathBuf,
+    /// Saves that arrived before their version, each with its deadline.
+    early: Vec<(Reply, Save, Millis)>,
+    pub(super) hooks: Hooks,
+    queue: VecDeque<Prepared>,
+    writing: BTreeSet<BufferId>,
+}
+
+impl Saves {
+    pub(super) fn new(mailbox: Mailbox<Event>, backups: PathBuf) -> Self {
+        Self {
+            mailbox,
+            backups,
+            early: Vec::new(),
+            hooks: Hooks::default(),
+            queue: VecDeque::new(),
+            writing: BTreeSet::new(),
+        }
+    }
+
+    /// Returns whether a save waits for its version, for a hook or for another save.
+    pub(super) fn is_waiting(&self) -> bool {
+        !self.early.is_empty() || !self.queue.is_empty() || !self.hooks.is_idle()
+    }
+
+    pub(super) fn is_idle(&self) -> bool {
+        !self.is_waiting() && self.writing.is_empty()
+    }
+
+    /// Returns whether a buffer is being written or is queued for writing.
+    pub(super) fn is_writing(&self, id: BufferId) -> bool {
+        self.writing.contains(&id)
+            || self.hooks.holds(id)
+            || self.queue.iter().any(|save| save.request.buffer == id)
+    }
+
+    pub(super) fn next_deadline(&self) -> Option<Millis> {
+        let early = self.early.iter().map(|(_, _, deadline)| *deadline);
+        early.chain(self.hooks.next_deadline()).min()
+    }
+
+    pub(super) fn request(
+        &mut self,
+        ctx: &mut Context,
+        loader: &Loader,
+        client: Reply,
+        save: Save,
+    ) {
+        if is_early(ctx.state(), &save) {
+            let deadline = ctx.now().after(PUT_WAIT_MS);
+            return self.early.push((client, save, deadline));
+        }
+        let id = save.buffer;
+        match Prepared::new(ctx, loader, client.clone(), save) {
+            Ok(save) => self.hooks.admit(ctx, save, &mut self.queue),
+            Err(error) => fail(ctx, &client, id, &error),
+        }
+    }
+
+    /// Fails the saves whose version has not arrived in time.
+    pub(super) fn fail_late(&mut self, ctx: &mut Context) {
+        let now = ctx.now();
+        for (client, save, _) in self.early.extract_if(.., |(.., end)| *end <= now) {
+            let message = "not written: the latest edits did not reach the daemon; try Put again";
+            let error = ErrorMessage::new(ErrorCode::Retry, message);
+            fail(ctx, &client, save.buffer, &error);
+        }
+    }
+
+    /// Moves each waiting save on as far as it can go. `reloaded` returns the file of a reload that
+    /// a buffer already contains, but that the tracker has not recorded yet.
+    pub(super) fn advance(
+        &mut self,
+        ctx: &mut Context,
+        tracker: &Tracker,
+        reloaded: impl Fn(BufferId, &Buffer) -> Option<Known>,
+    ) {
+        if !self.is_waiting() {
+            return;
+        }
+        let has_arrived = |(_, save, _): &mut (_, Save, _)| !is_early(ctx.state(), save);
+        let arrived: Vec<_> = self.early.extract_if(.., has_arrived).collect();
+        for (client, save, _) in arrived {
+            self.request(ctx, &tracker.loader, client, save);
+        }
+        self.queue.extend(self.hooks.advance(ctx));
+        for save in std::mem::take(&mut self.queue) {
+            let id = save.request.buffer;
+            if self.writing.contains(&id) {
+                self.queue.push_back(save);
+            } else if let Err(error) = save.check_fence(ctx)
+                && !save.was_held
+            {
+                // The lease moved while the save waited.
+                answer(ctx, &save, Some(&error));
+            } else {
+                let reloaded = reloaded(id, &save.buffer);
+                self.write(ctx.state(), tracker, save, reloaded);
+            }
+        }
+    }
+
+    fn write(&mut self, state: &State, tracker: &Tracker, save: Prepared, reloaded: Option<Known>) {
+        let id = save.request.buffer;
+        let job = Job {
+            state: state.clone(),
+            id,
+            buffer: save.buffer.clone(),
+            part: save.request.part,
+            name: save.name.clone(),
+            known: reloaded.or_else(|| tracker.known.get(id, save.buffer.name())),
+            is_forced: save.request.is_forced,
+            is_incomplete: save.is_incomplete && reloaded.is_none(),
+            backups: self.backups.clone(),
+        };
+        tracker.known.begin_write(id);
+        self.writing.insert(id);
+        self.mailbox
+            .post_result(move || Event::Written(Box::new(save), job.run()));
+    }
+
+    /// Records and answers a write. Returns the buffer if its own file was replaced.
+    pub(super) fn finish(
+        &mut self,
+        ctx: &mut Context,
+        tracker: &mut Tracker,
+        save: &Prepared,
+        result: &Result<Done, ErrorMessage>,
+    ) -> Option<BufferId> {
+        let id = save.request.buffer;
+        // Recorded first, so that the buffer is clean by the time the command finishes.
+        if let Ok(Done::OwnFile { written, eol }) = result {
+            record(ctx, tracker, save, written, *eol);
+        }
+        answer(ctx, save, result.as_ref().err());
+        self.writing.remove(&id);
+        tracker.known.end_write(id);
+        matches!(result, Ok(Done::OwnFile { .. })).then_some(id)
+    }
+
+    pub(super) fn clean_up(&self, state: State) {
+        let backups = self.backups.clone();
+        self.mailbox.post_result(move || {
+            let files = lookup::on_disk(&state).filter(|(_, file)| file.kind() == BufferKind::File);
+            let files = files.map(|(_, file)| paths::canonical(file.name()));
+            temporary::remove_abandoned(&files.collect::<Vec<_>>());
+            Event::CleanedUp(backup::abandoned(&backups))
+        });
+    }
+}
+
+/// Returns whether the version to save is still on its way.
+fn is_early(state: &State, save: &Save) -> bool {
+    let buffer = state.buffer(save.buffer);
+    buffer.is_some_and(|buffer| buffer.version() < save.version)
+}
+
+fn record(
+    ctx: &mut Context,
+    tracker: &mut Tracker,
+    save: &Prepared,
+    written: &Written,
+    eol: Option<Eol>,
+) {
+    let (buffer, version, name) = (
+        save.request.buffer,
+        save.request.version,
+        save.buffer.name(),
+    );
+    let (digest, stamp) = (written.digest, Some(written.stamp));
+    tracker.set_file(buffer, name.into(), Known { digest, stamp });
+    tracker.set_merge_base(buffer, save.buffer.text());
+    let saved = Saved {
+        version,
+        content: save.buffer.content(),
+        digest,
+        path: name.into(),
+        cause: save.request.cause,
+    };
+    let mut changes = Vec::new();
+    if let Some(eol) = eol.filter(|eol| eol.setting() != EOL.get(&save.buffer)) {
+        changes.push(Change::set(buffer, version, EOL.replace(eol.setting())));
+    }
+    if LATEST_MERGE.get(&save.buffer).is_some() {
+        changes.push(Change::set(buffer, version, LATEST_MERGE.clear()));
+    }
+    changes.push(Change::Saved { buffer, saved });
+    ctx.propose_then(changes, Then::Log("recording a Put"));
+}
+
+/// Answers a save and the requests that were merged with it.
+fn answer(ctx: &mut Context, save: &Prepared, error: Option<&ErrorMessage>) {
+    match error {
+        None => ctx.answer(&save.client, Ok(Answer::Done)),
+        Some(error) => fail(ctx, &save.client, save.request.buffer, error),
+    }
+    for (client, cause) in &save.merged {
+        // A hook's request would only show the user the same error again.
+        let error = error.filter(|_| *cause != SaveCause::Tool).cloned();
+        ctx.answer(client, error.map_or(Ok(Answer::Done), Err));
+    }
+}
+
+fn fail(ctx: &mut Context, client: &Reply, id: BufferId, error: &ErrorMessage) {
+    match client.connection() {
+        Some(_) => ctx.answer(client, Err(error.clone())),
+        None => errors::show(ctx, id, error),
+    }
+    errors::publish(ctx, id, error);
+}
+
+/// Tells the user about the backups of interrupted saves, unless a notice already does.
+pub(super) fn report_backups(ctx: &mut Context, backups: &[PathBuf]) {
+    for backup in backups {
+        let text = format!(
+            "a Put was interrupted and its file may be incomplete: save it with Put!, then delete \
+             the backup of its previous contents, {}",
+            backup.display()
+        );
+        let mut notices = ctx.state().meta().notices.values();
+        if notices.all(|notice| notice.text != text) {
+            ctx.notify(Level::Warning, text);
+        }
+    }
+    ctx.settle();
+}

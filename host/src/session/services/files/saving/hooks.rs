@@ -1,0 +1,186 @@
+//! Holds a Put while tools edit the buffer, so that the file is written once.
+//!
+//! A held Put always has a text to write: the user's version, or that version with the edits of
+//! hooks. Whatever else happens to the buffer only ends the wait.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use apex_core::ids::{AttachmentId, BufferId, Millis};
+use apex_core::model::entry::SaveCause;
+use apex_core::protocol::event::{Event, Topic};
+
+use super::prepared::Prepared;
+use crate::channels::reply::Reply;
+use crate::session::context::Context;
+
+/// The longest wait for all hooks together. It is shorter than an exiting UI's wait for its Puts.
+const TOTAL_MS: u64 = 1_500;
+
+/// A tool's subscription to [`Topic::Saves`].
+#[derive(Debug)]
+struct Hook {
+    tool: Reply,
+    order: u32,
+    deadline_ms: u64,
+}
+
+#[derive(Debug)]
+struct Held {
+    id: u64,
+    save: Prepared,
+    deadline: Millis,
+    remaining: VecDeque<Hook>,
+    /// The tool whose turn it is, and when that ends.
+    current: Option<(AttachmentId, Millis)>,
+}
+
+#[derive(Debug, Default)]
+pub(in crate::session) struct Hooks {
+    held: BTreeMap<BufferId, Held>,
+    last_id: u64,
+}
+
+impl Hooks {
+    pub(in crate::session) fn unregister(&mut self, ctx: &mut Context, tool: AttachmentId) {
+        ctx.subscriptions
+            .remove(|topic, hook| matches!(topic, Topic::Saves { .. }) && hook.attachment == tool);
+        for held in self.held.values_mut() {
+            held.remaining.retain(|hook| hook.tool.attachment != tool);
+            held.current.take_if(|(current, _)| *current == tool);
+        }
+    }
+
+    /// Ends a tool's turn.
+    pub(in crate::session) fn resume(&mut self, tool: AttachmentId, id: u64) {
+        for held in self.held.values_mut().filter(|held| held.id == id) {
+            held.current.take_if(|(current, _)| *current == tool);
+        }
+    }
+
+    /// Makes every held Put stop waiting.
+    pub(in crate::session) fn expire(&mut self) {
+        self.held
+            .values_mut()
+            .for_each(|held| held.deadline = Millis::default());
+    }
+
+    pub(super) fn is_idle(&self) -> bool {
+        self.held.is_empty()
+    }
+
+    pub(super) fn holds(&self, buffer: BufferId) -> bool {
+        self.held.contains_key(&buffer)
+    }
+
+    pub(super) fn next_deadline(&self) -> Option<Millis> {
+        self.held
+            .values()
+            .map(|held| {
+                held.current
+                    .map_or(held.deadline, |(_, end)| end.min(held.deadline))
+            })
+            .min()
+    }
+
+    /// Holds a new Put, merges it with the held one of the same text, or adds it to `ready`.
+    pub(super) fn admit(
+        &mut self,
+        ctx: &Context,
+        mut save: Prepared,
+        ready: &mut VecDeque<Prepared>,
+    ) {
+        let (buffer, is_own_file) = (save.request.buffer, save.request.path.is_none());
+        if let Some(held) = self.held.get_mut(&buffer)
+            && held.follow(ctx)
+            && is_own_file
+        {
+            held.save.request.is_forced |= save.request.is_forced;
+            return held.save.merged.push((save.client, save.request.cause));
+        }
+        ready.extend(self.held.remove(&buffer).map(|held| held.save));
+        let remaining = hooks(ctx);
+        let is_hooked = is_own_file
+            && save.request.cause != SaveCause::Tool
+            && !save.buffer.is_private()
+            && !save.is_incomplete
+            && save.check_fence(ctx).is_ok();
+        if remaining.is_empty() || !is_hooked {
+            return ready.push_back(save);
+        }
+        save.was_held = true;
+        self.last_id += 1;
+        let held = Held {
+            id: self.last_id,
+            save,
+            deadline: ctx.now().after(TOTAL_MS),
+            remaining,
+            current: None,
+        };
+        self.held.insert(buffer, held);
+    }
+
+    /// Calls the hooks whose turn has come, and returns the Puts that have finished waiting.
+    pub(super) fn advance(&mut self, ctx: &mut Context) -> impl Iterator<Item = Prepared> {
+        let finished = self.held.extract_if(.., move |_, held| !held.wait(ctx));
+        finished.map(|(_, held)| held.save)
+    }
+}
+
+/// Returns the hooks in the order of their turns.
+fn hooks(ctx: &Context) -> VecDeque<Hook> {
+    let mut hooks = Vec::new();
+    for (topic, tool) in ctx.subscriptions.iter() {
+        if let Topic::Saves { order, deadline_ms } = *topic
+            && ctx.is_connected(tool)
+        {
+            hooks.push(Hook {
+                tool: tool.clone(),
+                order,
+                deadline_ms,
+            });
+        }
+    }
+    hooks.sort_by_key(|hook| hook.order);
+    hooks.into()
+}
+
+impl Held {
+    /// Adopts an edit by the current hook. Returns whether the Put then has the buffer's text.
+    ///
+    /// While a Put is held, the session calls this after every message, and so after each proposal.
+    fn follow(&mut self, ctx: &Context) -> bool {
+        let old = &self.save.buffer;
+        let Some(new) = ctx.state().buffer(self.save.request.buffer) else {
+            return false;
+        };
+        let is_by_hook = new.version() == old.version().next()
+            && self
+                .current
+                .is_some_and(|(tool, _)| new.accepted(tool) > old.accepted(tool));
+        let is_current =
+            (is_by_hook || new.version() == old.version()) && self.save.check_fence(ctx).is_ok();
+        if is_current {
+            (self.save.buffer, self.save.request.version) = (new.clone(), new.version());
+        }
+        is_current
+    }
+
+    /// Returns whether the Put still waits for a tool.
+    fn wait(&mut self, ctx: &mut Context) -> bool {
+        let now = ctx.now();
+        if !self.follow(ctx) || now >= self.deadline {
+            return false;
+        }
+        if self.current.is_some_and(|(_, end)| now < end) {
+            return true;
+        }
+        let Some(hook) = self.remaining.pop_front() else {
+            return false;
+        };
+        self.current = Some((hook.tool.attachment, now.after(hook.deadline_ms)));
+        let request = &self.save.request;
+        let event = Event::SavePending(self.id, request.buffer, request.version);
+        ctx.emit(&hook.tool, event);
+        true
+    }
+}

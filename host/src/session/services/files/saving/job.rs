@@ -1,0 +1,229 @@
+//! The blocking part of a Put: checks what would be overwritten, encodes the text and writes it.
+
+use std::io::ErrorKind;
+use std::os::unix::fs::MetadataExt as _;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, MutexGuard};
+
+use apex_core::ids::BufferId;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::BufferKind;
+use apex_core::model::format::{self, Eol, EolCounts};
+use apex_core::model::state::State;
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_core::text::charset::{Charset, EncodeError, NonAscii};
+use apex_core::text::lines::BOM;
+use apex_core::text::{Span, Text};
+
+use crate::lock::lock;
+use crate::session::services::files::{lookup, merge_mark};
+use crate::storage::disk::save::save;
+use crate::storage::disk::{self, DiskError, Written};
+use crate::storage::files::{self, Found, GuardError, Known, Reader, paths};
+
+/// One write.
+pub(super) struct Job {
+    pub(super) state: State,
+    pub(super) id: BufferId,
+    /// The buffer at the version to write.
+    pub(super) buffer: Buffer,
+    pub(super) part: Option<Span>,
+    /// The absolute name to write to.
+    pub(super) name: String,
+    /// What the daemon last read or wrote under the buffer's name.
+    pub(super) known: Option<Known>,
+    pub(super) is_forced: bool,
+    /// Whether loading the buffer stopped before the end of its file.
+    pub(super) is_incomplete: bool,
+    pub(super) backups: PathBuf,
+}
+
+/// A successful write.
+#[derive(Debug)]
+pub(in crate::session) enum Done {
+    OwnFile { written: Written, eol: Option<Eol> },
+    OtherFile,
+}
+
+#[derive(Debug, thiserror::Error)]
+enum JobError {
+    #[error(transparent)]
+    Guard(#[from] GuardError),
+    #[error(transparent)]
+    Disk(#[from] DiskError),
+    #[error("{0}; remove it, or convert the file with `Encoding utf-8`")]
+    Encode(#[from] EncodeError),
+    #[error(
+        "it would mix UTF-8 with another encoding; name the file's encoding (such as `Encoding \
+         latin1`), or use Put! to write it anyway"
+    )]
+    Mixed,
+    #[error("only part of it was loaded; Get reloads it, and `Put NAME` saves this part elsewhere")]
+    Incomplete,
+    #[error("only that part would be left in the file; write the part to another file")]
+    Part,
+    #[error("its directory does not exist; Put! creates {}", .0.display())]
+    NoDirectory(PathBuf),
+    #[error("it is already open as {0}; choose another name, or use Put! to overwrite it")]
+    AlreadyOpen(String),
+    #[error("its Merge was undone; Redo or Merge keeps the changes on disk, Put! overwrites them")]
+    Unmerged,
+}
+
+impl Job {
+    pub(super) fn run(&self) -> Result<Done, ErrorMessage> {
+        self.write().map_err(|error| {
+            let code = match error {
+                JobError::Guard(GuardError::Disk(_))
+                | JobError::Disk(_)
+                | JobError::NoDirectory(_) => ErrorCode::System,
+                JobError::Guard(_) | JobError::AlreadyOpen(_) | JobError::Unmerged => {
+                    ErrorCode::ChangedOnDisk
+                }
+                JobError::Encode(_) | JobError::Mixed | JobError::Incomplete => ErrorCode::Denied,
+                JobError::Part => ErrorCode::BadOp,
+            };
+            if matches!(error, JobError::Guard(_) | JobError::Disk(_)) {
+                return ErrorMessage::new(code, error.to_string());
+            }
+            ErrorMessage::new(code, format!("{} was not written: {error}", self.name))
+        })
+    }
+
+    fn write(&self) -> Result<Done, JobError> {
+        let (path, canonical) = (files::path_of(&self.name), paths::canonical(&self.name));
+        let own = self.buffer.name();
+        let is_own = own.starts_with('/') && paths::canonical(own) == canonical;
+        if is_own && self.is_incomplete {
+            return Err(JobError::Incomplete);
+        }
+        let text = match self.part {
+            None => self.buffer.text().clone(),
+            Some(_) if is_own => return Err(JobError::Part),
+            Some(at) => Text::from(self.buffer.text().slice(at).as_str()),
+        };
+        let encoded = self.encode(&text)?;
+        let _turn = wait_for_turn(&path);
+        if !self.is_forced {
+            if is_own && let Some(other) = lookup::rival(&self.state, self.id) {
+                return Err(JobError::AlreadyOpen(other.into()));
+            }
+            files::guard(&path, self.known_at(&canonical).filter(|_| is_own).as_ref())?;
+            if is_own && merge_mark::is_undone(&self.buffer) && path.exists() {
+                return Err(JobError::Unmerged);
+            }
+            if encoded.is_none() && self.mixes_encodings(&text) {
+                return Err(JobError::Mixed);
+            }
+        }
+        self.ensure_directory(&canonical)?;
+        let is_private = self.buffer.is_private();
+        let backups = (!is_private).then_some(self.backups.as_path());
+        let written = match encoded {
+            Some(bytes) => save(&path, std::iter::once(bytes), backups)?,
+            None => save(&path, text.byte_pieces(), backups)?,
+        };
+        if !is_own {
+            return Ok(Done::OtherFile);
+        }
+        let eol = EolCounts::of(&text).majority();
+        Ok(Done::OwnFile { written, eol })
+    }
+
+    /// Falls back on the log after a restart, or after a rename to another path of the same file.
+    fn known_at(&self, canonical: &Path) -> Option<Known> {
+        self.known.or_else(|| {
+            let saved = self.buffer.saved()?;
+            let known = Known {
+                digest: saved.digest,
+                stamp: None,
+            };
+            (paths::canonical(&saved.path) == canonical).then_some(known)
+        })
+    }
+
+    /// Returns the bytes to write, or `None` for UTF-8, which is written straight from the text.
+    fn encode(&self, text: &Text) -> Result<Option<Vec<u8>>, EncodeError> {
+        let charset = format::charset_of(&self.buffer);
+        if charset == Charset::UTF_8 {
+            return Ok(None);
+        }
+        let mut text = text.clone();
+        let has_bom = |text: &Text| text.char_at(0) == Some(BOM);
+        // Without its BOM, a UTF-16 file would not open as text again.
+        if charset.is_utf16()
+            && !has_bom(&text)
+            && (has_bom(self.buffer.text()) || self.original().is_some_and(|f| f.bom().is_some()))
+        {
+            if let Some(at) = self.displaced_bom(charset) {
+                text.replace(at, "");
+            }
+            text.replace(Span::at(0), &BOM.to_string());
+        }
+        charset.encode(&text).map(Some)
+    }
+
+    /// Finds the file's BOM after an older UI or a tool has inserted text before it. If the buffer
+    /// has fewer U+FEFF than the file, the BOM was deleted and the others are content.
+    fn displaced_bom(&self, charset: Charset) -> Option<Span> {
+        let text = self.part.is_none().then(|| self.buffer.text())?;
+        let first = text.find(&BOM.to_string(), 0)?;
+        let bytes = std::fs::read(files::path_of(&self.buffer.saved()?.path)).ok()?;
+        let count = text.chunks().flat_map(|chunk| chunk.matches(BOM)).count();
+        (count >= charset.decode(&bytes)?.matches(BOM).count()).then_some(first)
+    }
+
+    /// Returns whether edits added UTF-8 to a file that is mostly in another encoding, or the
+    /// reverse. Many files contain a little of both, and those must stay editable.
+    fn mixes_encodings(&self, text: &Text) -> bool {
+        if self.buffer.kind() != BufferKind::File || !self.buffer.is_modified() {
+            return false;
+        }
+        let new = NonAscii::of(text);
+        if new.raw_count == 0 || new.character_count == 0 {
+            return false;
+        }
+        let original = self.original().and_then(|file| file.read_all().ok());
+        let old = original
+            .map(|(text, _)| NonAscii::of(&text))
+            .unwrap_or_default();
+        if old.raw_count > old.character_count {
+            new.character_count > old.character_count
+        } else {
+            new.raw_count > old.raw_count
+        }
+    }
+
+    /// Opens the file that the buffer was last loaded from or saved to.
+    fn original(&self) -> Option<Reader> {
+        match files::find(&files::path_of(&self.buffer.saved()?.path)).ok()? {
+            Found::File(reader) => Some(reader),
+            Found::Directory(_) | Found::New => None,
+        }
+    }
+
+    fn ensure_directory(&self, file: &Path) -> Result<(), JobError> {
+        let is_missing = |path: &&Path| {
+            path.metadata()
+                .is_err_and(|error| error.kind() == ErrorKind::NotFound)
+        };
+        let missing: Vec<&Path> = file.ancestors().skip(1).take_while(is_missing).collect();
+        let Some(directory) = missing.first() else {
+            return Ok(());
+        };
+        if !self.is_forced {
+            return Err(JobError::NoDirectory(directory.into()));
+        }
+        std::fs::create_dir_all(directory).map_err(disk::system("create a directory for", file))?;
+        missing.into_iter().for_each(disk::sync_dir);
+        Ok(())
+    }
+}
+
+/// Serialises writes to one inode, across sessions. Otherwise two buffers on hard links of a file
+/// could both pass the guard and then overwrite it in place at the same time.
+fn wait_for_turn(path: &Path) -> Option<MutexGuard<'static, ()>> {
+    static TURNS: [Mutex<()>; 256] = [const { Mutex::new(()) }; 256];
+    let low_byte = path.metadata().ok()?.ino().to_le_bytes()[0];
+    Some(lock(&TURNS[usize::from(low_byte)]))
+}

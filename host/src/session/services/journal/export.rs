@@ -1,0 +1,85 @@
+//! Sends a session's journal files as fast as the client reads them. They are verified first, and
+//! rewritten from memory if they are damaged.
+
+use apex_core::bytes::Bytes;
+use apex_core::ids::{Place, SessionId};
+use apex_core::journal::{Export, salvage};
+use apex_core::protocol::v2::Answer;
+use apex_core::replica::replay::replay;
+use tokio::sync::oneshot;
+use tokio::task::spawn_blocking;
+
+use crate::channels::reply::Reply;
+use crate::storage::journal::directory::Held;
+use crate::storage::journal::{Holding, Rewriter};
+
+const CLOSED: &str = "the session's journal is closed; try again";
+
+/// The journal files to export.
+pub(super) struct ExportSource {
+    pub(super) files: oneshot::Receiver<Holding>,
+    /// The last item that they must contain.
+    pub(super) last: Place,
+    pub(super) rewriter: Rewriter,
+}
+
+impl ExportSource {
+    /// Returns files that hold the whole session.
+    async fn verified(self) -> Result<Held, String> {
+        match read_back(self.files, self.last).await {
+            Ok(files) => return Ok(files),
+            Err(error) => tracing::warn!("rewriting a journal before its export: {error}"),
+        }
+        read_back(self.rewriter.rewrite(), self.last).await
+    }
+}
+
+/// Sends the whole export, or returns the error message.
+pub(super) async fn send(
+    reply: &Reply,
+    held: Option<ExportSource>,
+    session: SessionId,
+    label: &str,
+) -> Result<(), String> {
+    let held = held.ok_or(CLOSED)?.verified().await?;
+    let mut export = Export::new(held, session, label).map_err(|error| error.to_string())?;
+    while reply.ready().await {
+        let reading = spawn_blocking(move || (export.next_piece(), export));
+        let (piece, rest) = reading.await.map_err(|error| error.to_string())?;
+        export = rest;
+        let piece = piece.map_err(|error| error.to_string())?;
+        let is_last = piece.is_none();
+        let bytes = Bytes::from(piece.unwrap_or_default());
+        reply.send(Ok(Answer::Piece { bytes, is_last }));
+        if is_last {
+            break;
+        }
+    }
+    Ok(())
+}
+
+async fn read_back(files: oneshot::Receiver<Holding>, last: Place) -> Result<Held, String> {
+    let files = files.await.map_err(|_| CLOSED)?.map_err(|error| {
+        format!("cannot write the session to disk: {error}; make room, then export it again")
+    })?;
+    let checking = spawn_blocking(move || check(&files, last).map(|()| files));
+    let checked = checking.await.map_err(|error| error.to_string())?;
+    checked.map_err(|error| format!("cannot read the journal back: {error}; check the disk"))
+}
+
+/// Reads the files as `apex replay` and `apex import` do.
+fn check(files: &Held, last: Place) -> Result<(), String> {
+    replay(files, None).map_err(|error| error.to_string())?;
+    let salvage = salvage(files).map_err(|error| error.to_string())?;
+    if let Some(damage) = salvage.damage.first() {
+        return Err(damage.to_string());
+    }
+    let end = salvage.prefix.map(|prefix| match prefix.items.last() {
+        Some((place, _)) => *place,
+        None => prefix.checkpoint.upto,
+    });
+    if end < Some(last) {
+        return Err("its last entries are missing".into());
+    }
+    Ok(())
+}

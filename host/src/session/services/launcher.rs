@@ -1,0 +1,93 @@
+//! What commands and terminals share: their environment, and the limit on running programs.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use apex_core::model::state::State;
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_core::replica::private::is_private_winid;
+
+use crate::config::PROCESS_COUNT_MAX;
+use crate::environment::{Environment, Environments};
+use crate::storage::files::path_of;
+
+/// Prepares a session's programs. Clones share their state.
+#[derive(Clone, Debug, Default)]
+pub(in crate::session) struct Launcher {
+    pub(super) environments: Environments,
+    filters_dir: PathBuf,
+    /// Has one more reference than there are slots.
+    slots: Arc<Arc<()>>,
+}
+
+/// Counts one program towards the limit, until it is dropped.
+#[derive(Debug)]
+pub(super) struct Slot {
+    _count: Arc<()>,
+}
+
+impl Launcher {
+    pub(in crate::session) fn new(environments: Environments, filters_dir: PathBuf) -> Self {
+        Self {
+            environments,
+            filters_dir,
+            slots: Arc::default(),
+        }
+    }
+
+    /// Returns the environment of a program in a directory, for the session with this label.
+    pub(super) fn environment(&self, label: &str, directory: &str) -> Environment {
+        let mut environment = self.environments.lookup(&path_of(directory));
+        environment.extend_path(&self.filters_dir);
+        if let Ok(daemon) = std::env::current_exe()
+            && let Some(programs) = daemon.parent()
+        {
+            environment.extend_path(programs);
+        }
+        let runtime_dir = self.filters_dir.parent().unwrap_or(&self.filters_dir);
+        environment.set("APEX_SESSION", label);
+        environment.set("APEX_RUNTIME_DIR", runtime_dir);
+        environment.set("TERM_PROGRAM", "apex");
+        environment
+    }
+
+    /// Fails if no more programs may start.
+    pub(super) fn check_limit(&self) -> Result<(), ErrorMessage> {
+        if Arc::strong_count(&*self.slots) <= PROCESS_COUNT_MAX {
+            return Ok(());
+        }
+        let message = format!(
+            "the limit of {PROCESS_COUNT_MAX} running commands has been reached; stop some \
+             with Kill"
+        );
+        Err(ErrorMessage::new(ErrorCode::Limit, message))
+    }
+
+    /// Counts a running program. This never fails, because adopted terminals already run.
+    pub(super) fn slot(&self) -> Slot {
+        Slot {
+            _count: Arc::clone(&*self.slots),
+        }
+    }
+}
+
+/// Returns whether a command was started from the window of a private buffer.
+pub(super) fn is_from_private_window(state: &State, environment: &[(String, String)]) -> bool {
+    let id = environment.iter().find(|(name, _)| name == "winid");
+    id.is_some_and(|(_, id)| is_private_winid(state, id))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn clones_share_the_limit() {
+        let launcher = Launcher::default();
+        let other = launcher.clone();
+        let mut slots: Vec<Slot> = (0..PROCESS_COUNT_MAX).map(|_| other.slot()).collect();
+        assert!(launcher.check_limit().is_err());
+        slots.pop();
+        assert!(launcher.check_limit().is_ok());
+    }
+}

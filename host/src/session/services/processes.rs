@@ -1,0 +1,328 @@
+//! The process service: shell commands and builds, whose output goes to a window.
+
+mod build;
+mod reader;
+mod variables;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use apex_core::exec::escapes::Stripper;
+use apex_core::exec::path::join;
+use apex_core::ids::ProcessId;
+use apex_core::limits::YIELD_LEN_MAX;
+use apex_core::model::buffer::errors_name;
+use apex_core::model::entry::MetaOp;
+use apex_core::model::proposal::Change;
+use apex_core::protocol::request::ProcessRequest;
+use apex_core::protocol::v2::extension::shell::BUILD_WINDOW;
+use apex_core::protocol::v2::extension::unsupported;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, Pipe, PipeInput, PipeOutput, Run};
+use apex_core::replica::node::Node;
+use apex_core::replica::node::recent::CarryError;
+use apex_core::replica::private;
+use apex_core::text::edit::Splice;
+use apex_core::text::{Span, Text};
+use tokio::sync::{Notify, oneshot};
+
+pub(in crate::session) use self::reader::Event;
+use super::launcher::{Launcher, Slot, is_from_private_window};
+use crate::channels::reply::{Reply, Response};
+use crate::channels::tool_host::ToolHandle;
+use crate::config::OUTPUT_LEN_MAX;
+use crate::mailbox::Mailbox;
+use crate::process::{self, Group, Job, Way};
+use crate::session::context::{Context, Then};
+
+#[derive(Debug)]
+pub(in crate::session) struct Processes {
+    /// The commands that run, or whose children still hold their output open.
+    running: BTreeMap<ProcessId, Command>,
+    mailbox: Mailbox<Event>,
+    launcher: Launcher,
+    tools: ToolHandle,
+}
+
+/// The kind of window that shows a command's output.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Destination {
+    Errors,
+    PrivateErrors,
+    Build,
+}
+
+#[derive(Debug)]
+struct Command {
+    line: String,
+    destination: Destination,
+    /// The name of the output window, or `None` once a newer build has taken it.
+    window: Option<String>,
+    /// The client that receives standard output and the exit code.
+    requester: Option<Reply>,
+    escapes: Stripper,
+    group: Group,
+    kill: Arc<Notify>,
+    _slot: Slot,
+}
+
+impl Processes {
+    pub(in crate::session) const fn new(
+        mailbox: Mailbox<Event>,
+        launcher: Launcher,
+        tools: ToolHandle,
+    ) -> Self {
+        Self {
+            running: BTreeMap::new(),
+            mailbox,
+            launcher,
+            tools,
+        }
+    }
+
+    pub(in crate::session) fn count(&self) -> usize {
+        self.running.len()
+    }
+
+    /// Kills every command without a grace period.
+    pub(in crate::session) fn kill_all(&self) {
+        for command in self.running.values() {
+            command.group.kill();
+        }
+    }
+
+    pub(in crate::session) fn request(
+        &mut self,
+        ctx: &mut Context,
+        reply: Reply,
+        request: ProcessRequest,
+    ) {
+        let answer = match request {
+            ProcessRequest::Run(run) => self.run(ctx, &reply, &run.into(), false),
+            ProcessRequest::Pipe(pipe) => self.pipe(ctx, &reply, pipe),
+            ProcessRequest::Build(run) => self.build(ctx, &reply, run),
+            ProcessRequest::Kill(process) => self.kill(process),
+            ProcessRequest::SetVariables(run, names) => {
+                let environment = self.launcher.environment(ctx.label(), &run.directory);
+                let session = self.launcher.environments.clone();
+                tokio::spawn(async move {
+                    reply.send(variables::assign(&session, &environment, &run, names).await);
+                });
+                return;
+            }
+            ProcessRequest::ResetVariables => {
+                self.launcher.environments.clear_overrides();
+                Ok(Answer::Done)
+            }
+            _ => Err(unsupported()),
+        };
+        ctx.answer(&reply, answer);
+    }
+
+    pub(in crate::session) fn event(&mut self, ctx: &mut Context, event: Event) {
+        match (event.kind, self.running.get_mut(&event.process)) {
+            (Some(kind), Some(command)) => command.handle(ctx, event.process, kind, event.resume),
+            _ => drop(self.running.remove(&event.process)),
+        }
+    }
+
+    fn pipe(&mut self, ctx: &mut Context, reply: &Reply, pipe: Pipe) -> Response {
+        let is_private = pipe
+            .input
+            .is_some_and(|input| ctx.state().is_private(input.buffer));
+        let input = pipe
+            .input
+            .map(|input| current_part(ctx.authority.node(), input));
+        let job = Job {
+            directory: pipe.directory,
+            command: pipe.command,
+            environment: pipe.environment,
+            input: input.transpose()?,
+            is_answered: pipe.output == PipeOutput::Answer,
+        };
+        self.run(ctx, reply, &job, is_private)
+    }
+
+    fn run(
+        &mut self,
+        ctx: &mut Context,
+        reply: &Reply,
+        job: &Job,
+        has_private_input: bool,
+    ) -> Response {
+        let destination =
+            if has_private_input || is_from_private_window(ctx.state(), &job.environment) {
+                Destination::PrivateErrors
+            } else {
+                Destination::Errors
+            };
+        self.start(ctx, reply, job, destination)
+    }
+
+    /// Starts a build, which stops the project's previous one and discards its remaining output.
+    fn build(&mut self, ctx: &mut Context, reply: &Reply, mut run: Run) -> Response {
+        run.command = build::choose_command(ctx, &run)?;
+        let window = Destination::Build.window(&run.directory);
+        for command in self.running.values_mut() {
+            if command.window.take_if(|name| *name == window).is_some() {
+                command.kill.notify_one();
+            }
+        }
+        build::reset_window(ctx, window, &run.command);
+        self.start(ctx, reply, &run.into(), Destination::Build)
+    }
+
+    fn start(
+        &mut self,
+        ctx: &mut Context,
+        reply: &Reply,
+        job: &Job,
+        destination: Destination,
+    ) -> Response {
+        self.launcher.check_limit()?;
+        let environment = self.launcher.environment(ctx.label(), &job.directory);
+        let running = process::start_in(job, &environment)
+            .map_err(|error| ErrorMessage::new(ErrorCode::System, error.to_string()))?;
+        let process = ctx.authority.node_mut().new_process();
+        ctx.append_meta(MetaOp::ProcStart {
+            process,
+            owner: reply.attachment,
+            command: match destination {
+                Destination::PrivateErrors => private::COMMAND_PLACEHOLDER.into(),
+                Destination::Errors | Destination::Build => job.command.clone(),
+            },
+        });
+        ctx.settle();
+        let kill = Arc::new(Notify::new());
+        let command = Command {
+            line: job.command.clone(),
+            destination,
+            window: Some(destination.window(&job.directory)),
+            requester: job.is_answered.then(|| reply.clone()),
+            escapes: Stripper::default(),
+            group: running.group(),
+            kill: kill.clone(),
+            _slot: self.launcher.slot(),
+        };
+        self.running.insert(process, command);
+        let (mailbox, tools) = (self.mailbox.clone(), self.tools.clone());
+        tokio::spawn(reader::read(process, running, kill, mailbox, tools));
+        Ok(Answer::Started(process))
+    }
+
+    fn kill(&self, process: ProcessId) -> Response {
+        let Some(command) = self.running.get(&process) else {
+            let message = format!("process {process} is not running");
+            return Err(ErrorMessage::new(ErrorCode::NotFound, message));
+        };
+        command.kill.notify_one();
+        Ok(Answer::Done)
+    }
+}
+
+impl Destination {
+    fn window(self, directory: &str) -> String {
+        match self {
+            Self::Errors => errors_name(directory),
+            Self::PrivateErrors => private::errors_name(directory),
+            Self::Build => join(directory, BUILD_WINDOW),
+        }
+    }
+
+    /// Returns the line that reports an exit code. Only a build reports success.
+    fn exit_message(self, command: &str, code: i32) -> String {
+        let status = match code {
+            129..=192 => format!("killed by signal {}", code - 128),
+            _ => format!("exit status {code}"),
+        };
+        match (self, code) {
+            (Self::Build, 0) => format!("\nBuild succeeded: {status}\n"),
+            (Self::Build, _) => format!("\nBuild failed: {status}\n"),
+            (_, 0) => String::new(),
+            _ => format!("{}: {status}\n", command.lines().next().unwrap_or_default()),
+        }
+    }
+}
+
+impl Command {
+    /// Passes an event on, and resumes the reader once its receiver has taken it.
+    fn handle(
+        &mut self,
+        ctx: &mut Context,
+        process: ProcessId,
+        event: process::Event,
+        resume: oneshot::Sender<()>,
+    ) {
+        let line = &self.line;
+        let text = match event {
+            process::Event::Output(Way::Window, text) => self.escapes.strip(&text).into_owned(),
+            process::Event::Output(Way::Answer, text) => {
+                let requester = self.requester.clone().unwrap_or(Reply::NOBODY);
+                ctx.answer(&requester, Ok(Answer::Text(text)));
+                tokio::spawn(async move {
+                    requester.ready().await;
+                    let _ = resume.send(());
+                });
+                return;
+            }
+            process::Event::Cut(Way::Window) => {
+                format!("\n{line}: output truncated after {OUTPUT_LEN_MAX} bytes\n")
+            }
+            process::Event::Cut(Way::Answer) => {
+                self.group.kill();
+                let message =
+                    format!("{line} printed more than the limit of {YIELD_LEN_MAX} bytes");
+                self.finish_reply(ctx, Err(ErrorMessage::new(ErrorCode::Limit, message)));
+                String::new()
+            }
+            process::Event::Exited(code) => {
+                ctx.append_meta(MetaOp::ProcExit { process, code });
+                ctx.settle();
+                self.finish_reply(ctx, Ok(Answer::Exited(code)));
+                self.destination.exit_message(&self.line, code)
+            }
+        };
+        match self.window.clone().filter(|_| !text.is_empty()) {
+            Some(name) => {
+                ctx.propose_then(vec![Change::Append { name, text }], Then::Resume(resume))
+            }
+            None => _ = resume.send(()),
+        }
+    }
+
+    fn finish_reply(&mut self, ctx: &mut Context, answer: Response) {
+        if let Some(requester) = self.requester.take() {
+            ctx.answer(&requester, answer);
+        }
+    }
+}
+
+/// Returns a buffer's text, and the place where a part of an earlier version is now.
+fn current_part(node: &Node, input: PipeInput) -> Result<(Text, Span), ErrorMessage> {
+    let PipeInput {
+        buffer: id,
+        version,
+        at,
+    } = input;
+    let Some(buffer) = node.state().buffer(id) else {
+        let message = format!("no buffer {id}");
+        return Err(ErrorMessage::new(ErrorCode::NotFound, message));
+    };
+    let carried = node.carry(id, version, vec![Splice::new(at, "")]);
+    let now = match carried.as_deref() {
+        Ok([splice]) => splice.at,
+        // The part is empty, so its position does not matter.
+        Ok(_) => Span::at(0),
+        Err(CarryError::Unfit(error)) => {
+            return Err(ErrorMessage::new(ErrorCode::BadOp, error.to_string()));
+        }
+        Err(CarryError::Stale | CarryError::Conflict(_)) => {
+            let name = buffer.name();
+            let message = format!("{name} changed before the command could start; run it again");
+            return Err(ErrorMessage::new(ErrorCode::Retry, message));
+        }
+    };
+    Ok((buffer.text().clone(), now))
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,61 @@
+//! Chooses a project's build command, and prepares its output window.
+
+use apex_core::model::proposal::Change;
+use apex_core::model::records::{LAST_BUILD, PathDigest};
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage, Run};
+
+use crate::session::context::{Context, Then};
+use crate::storage::files::path_of;
+
+/// The setting with the command for projects that have not been given one.
+const DEFAULT_SETTING: &str = "build.command";
+
+/// The usual command for each kind of project, by a file in its root.
+const CONVENTIONS: &[(&str, &str)] = &[
+    ("Cargo.toml", "cargo build"),
+    ("go.mod", "go build ./..."),
+    ("Makefile", "make"),
+    ("package.json", "npm run build"),
+    ("pom.xml", "mvn compile"),
+    ("gradlew", "./gradlew build"),
+    ("build.zig", "zig build"),
+];
+
+/// Returns the command to run. An explicit command is remembered for the project's next build.
+pub(super) fn choose_command(ctx: &mut Context, run: &Run) -> Result<String, ErrorMessage> {
+    let root = &run.directory;
+    let last = LAST_BUILD.at(PathDigest::of(root));
+    if !run.command.is_empty() {
+        ctx.append_meta(last.set(&run.command).into());
+        ctx.settle();
+        return Ok(run.command.clone());
+    }
+    let meta = ctx.state().meta();
+    let default = meta.settings.get(DEFAULT_SETTING).map(String::as_str);
+    let configured = last.get(meta).or(default).map(String::from);
+    configured.or_else(|| conventional(root)).ok_or_else(|| {
+        let message = format!("no build command yet; run `Build COMMAND` once for {root}");
+        ErrorMessage::new(ErrorCode::NotFound, message)
+    })
+}
+
+/// Replaces the previous build's output with the new command line.
+pub(super) fn reset_window(ctx: &mut Context, name: String, command: &str) {
+    // Appending to an emptied window leaves its cursor at the end, where it follows the output.
+    let clear = Change::Board {
+        name: name.clone(),
+        text: String::new(),
+        column: None,
+    };
+    let text = format!("$ {command}\n");
+    for change in [clear, Change::Append { name, text }] {
+        ctx.propose_then(vec![change], Then::Log("the start of a build"));
+    }
+}
+
+fn conventional(root: &str) -> Option<String> {
+    let found = CONVENTIONS
+        .iter()
+        .find(|(file, _)| path_of(root).join(file).exists());
+    found.map(|(_, command)| (*command).into())
+}

@@ -1,0 +1,488 @@
+//! The terminal service. A terminal's screen is a shard that the daemon leads, and the terminal is
+//! closed with the last window that shows it.
+
+mod relay;
+
+use std::collections::BTreeMap;
+use std::io;
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use apex_core::ids::{Millis, Place, ProcessId, Shard, TermId};
+use apex_core::model::entry::{AttachmentKind, MetaOp, TermOp};
+use apex_core::model::term::Frame;
+use apex_core::protocol::request::TerminalRequest;
+use apex_core::protocol::v2::extension::terminal::Input;
+use apex_core::protocol::v2::extension::unsupported;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, Run, ServerMessage};
+use apex_core::replica::authority::Output;
+use apex_core::replica::private::COMMAND_PLACEHOLDER;
+use tokio::sync::{mpsc, oneshot};
+use tokio::task::JoinSet;
+
+pub(in crate::session) use self::relay::subscribe;
+use super::launcher::{Launcher, Slot, is_from_private_window};
+use crate::channels::reply::{Reply, Response};
+use crate::channels::send_queue::SendQueue;
+use crate::mailbox::Mailbox;
+use crate::session::context::{Context, Level};
+use crate::terminal::{
+    Control, Held, Holders, Keys, LOST_STATUS, Launch, Report, Route, Routes, Shared, Terminal,
+    TerminalError, TerminalEvent,
+};
+
+/// How long a new terminal waits for its first window, in milliseconds.
+const FIRST_WINDOW_MS: u64 = 60_000;
+/// How long a slow leading UI may delay the next frame. Other clients may be faster.
+const FRAME_DELAY_MAX: Duration = Duration::from_secs(1);
+/// The exit code of a program whose terminal was closed: 128 plus SIGHUP.
+const HUNG_UP_CODE: i32 = 128 + 1;
+
+/// A report from a terminal's task.
+#[derive(Debug)]
+pub(in crate::session) struct Event {
+    term: TermId,
+    kind: TerminalEvent,
+    /// Lets the task send its next frame, or release its holder after an exit.
+    resume: oneshot::Sender<()>,
+}
+
+impl Event {
+    /// Returns whether this is a screen update, which need not be journaled at once.
+    pub(in crate::session) const fn is_frame(&self) -> bool {
+        matches!(self.kind, TerminalEvent::Frame(_))
+    }
+}
+
+/// Why a session stops.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::session) enum StopCause {
+    Deleted,
+    DaemonExit,
+    Panic,
+}
+
+#[derive(Debug)]
+pub(in crate::session) struct Terminals {
+    open: BTreeMap<TermId, Handle>,
+    tasks: JoinSet<()>,
+    shared: Shared,
+    /// The tasks that keep their holders until the exit status is in the journal, each with the
+    /// place to wait for. That is unknown until the journal is next flushed.
+    exits: Vec<(Option<Place>, oneshot::Sender<()>)>,
+    mailbox: Mailbox<Event>,
+    launcher: Launcher,
+    holders: Option<Holders>,
+    routes: Routes,
+}
+
+/// The service's end of a terminal's task. Dropping it closes the terminal.
+#[derive(Debug)]
+struct Handle {
+    keys: Arc<Keys>,
+    controls: mpsc::UnboundedSender<Control>,
+    route: Option<Route>,
+    /// When to stop waiting for the requester to make a window, or `None` once there was one.
+    awaits_window_until: Option<Millis>,
+    /// `None` once the program has exited.
+    slot: Option<Slot>,
+}
+
+impl Handle {
+    const fn is_running(&self) -> bool {
+        self.slot.is_some()
+    }
+}
+
+impl Terminals {
+    pub(in crate::session) fn new(
+        mailbox: Mailbox<Event>,
+        launcher: Launcher,
+        holders: Option<Holders>,
+        routes: Routes,
+    ) -> Self {
+        Self {
+            open: BTreeMap::new(),
+            tasks: JoinSet::new(),
+            shared: Shared::default(),
+            exits: Vec::new(),
+            mailbox,
+            launcher,
+            holders,
+            routes,
+        }
+    }
+
+    /// Returns the number of running programs.
+    pub(in crate::session) fn count(&self) -> usize {
+        self.open.values().filter(|it| it.is_running()).count()
+    }
+
+    /// Kills a terminal's foreground job. Returns false if the process is not a running terminal.
+    pub(in crate::session) fn kill(&self, process: ProcessId) -> bool {
+        self.control(TermId::new(process.raw()), Control::Kill)
+    }
+
+    fn control(&self, term: TermId, control: Control) -> bool {
+        let handle = self.open.get(&term);
+        handle.is_some_and(|handle| handle.controls.send(control).is_ok())
+    }
+
+    pub(in crate::session) fn request(
+        &mut self,
+        ctx: &mut Context,
+        reply: &Reply,
+        request: TerminalRequest,
+    ) {
+        let answer = match request {
+            TerminalRequest::Input(input) => match self.input(ctx, reply, &input) {
+                Some(answer) => answer,
+                None => return,
+            },
+            TerminalRequest::WindowInput(window, keys) => relay::forward(ctx, reply, window, keys),
+            _ if ctx.authority.is_watcher(reply.attachment) => {
+                let message = "a watching UI cannot make changes; take over first";
+                Err(ErrorMessage::new(ErrorCode::Denied, message))
+            }
+            TerminalRequest::Open(run, size) => self.open(ctx, reply, &run, size),
+            _ if !may_type(ctx, reply) => {
+                let message = "another UI leads the session: take over first, then type";
+                return send_error(ctx, reply, ErrorMessage::new(ErrorCode::NotLeader, message));
+            }
+            TerminalRequest::Type(term, bytes) => {
+                if let Some(Err(error)) = self.open.get(&term).map(|it| it.keys.put(&bytes)) {
+                    send_error(
+                        ctx,
+                        reply,
+                        ErrorMessage::new(ErrorCode::Limit, error.to_string()),
+                    );
+                }
+                return;
+            }
+            TerminalRequest::Resize(term, size) => {
+                self.control(term, Control::Resize(size));
+                return;
+            }
+            _ => Err(unsupported()),
+        };
+        ctx.answer(reply, answer);
+    }
+
+    /// Runs a program in a new terminal, for which the requester then makes a window.
+    fn open(&mut self, ctx: &mut Context, reply: &Reply, run: &Run, size: (u16, u16)) -> Response {
+        self.launcher.check_limit()?;
+        let failed = |error: TerminalError| ErrorMessage::new(ErrorCode::System, error.to_string());
+        let environment = self.launcher.environment(ctx.label(), &run.directory);
+        let mut launch = Launch::new(run, environment.variables, size.0, size.1).map_err(failed)?;
+        launch.umask = environment.umask;
+        if !run.command.is_empty() && is_from_private_window(ctx.state(), &run.environment) {
+            launch.name = COMMAND_PLACEHOLDER.into();
+        }
+        let (term, process) = ctx
+            .authority
+            .node_mut()
+            .new_term(size, launch.name.clone(), run.directory.clone())
+            .map_err(|error| ErrorMessage::new(ErrorCode::BadOp, error.to_string()))?;
+        // After a failure, the terminal is deleted like any other that has no window.
+        let terminal = self.launch(ctx, term, &launch).map_err(failed)?;
+        let keys = terminal.keys();
+        ctx.append_meta(MetaOp::ProcStart {
+            process,
+            owner: reply.attachment,
+            command: launch.name,
+        });
+        self.spawn_task(ctx, term, terminal);
+        ctx.settle();
+        keys.put(run.input.as_bytes()).map_err(failed)?;
+        Ok(Answer::Opened {
+            buffer: term.text(),
+            is_new: false,
+        })
+    }
+
+    /// Starts a terminal's program, under a holder if possible.
+    fn launch(
+        &self,
+        ctx: &mut Context,
+        term: TermId,
+        launch: &Launch,
+    ) -> Result<Terminal, TerminalError> {
+        let Some(holders) = &self.holders else {
+            return Terminal::spawn(launch, scrollback_count(ctx));
+        };
+        let held = holders.start(ctx.authority.session(), term, launch);
+        if let Some(held) = held.map_err(TerminalError::System)? {
+            return attach(ctx, term, held).map_err(TerminalError::System);
+        }
+        let terminal = Terminal::spawn(launch, scrollback_count(ctx))?;
+        let warning = "this terminal will not survive a restart of apexd: its holder did not \
+                       start; check that the state directory is writable and supports sockets";
+        ctx.notify(Level::Warning, warning.into());
+        Ok(terminal)
+    }
+
+    fn spawn_task(&mut self, ctx: &Context, term: TermId, mut terminal: Terminal) {
+        terminal.share(&self.shared);
+        self.shared.palette.update(ctx.state().meta());
+        let (controls, receiver) = mpsc::unbounded_channel();
+        let handle = Handle {
+            keys: terminal.keys(),
+            controls,
+            route: None,
+            awaits_window_until: Some(ctx.now().after(FIRST_WINDOW_MS)),
+            slot: Some(self.launcher.slot()),
+        };
+        self.open.insert(term, handle);
+        let mailbox = self.mailbox.clone();
+        let report: Report = Box::new(move |kind, resume| {
+            Box::pin(std::future::ready(mailbox.post(Event {
+                term,
+                kind,
+                resume,
+            })))
+        });
+        while self.tasks.try_join_next().is_some() {}
+        self.tasks.spawn(terminal.attend(receiver, report));
+    }
+
+    /// Accepts input, and returns the reply if one is due. Later input from the leading UI bypasses
+    /// the session.
+    fn input(&mut self, ctx: &Context, sender: &Reply, input: &Input) -> Option<Response> {
+        let refuse = |code, message: &str| Some(Err(ErrorMessage::new(code, message)));
+        let Some(handle) = self.open.get_mut(&input.term).filter(|it| it.is_running()) else {
+            return refuse(ErrorCode::NotFound, "the terminal's program has exited");
+        };
+        if !may_type(ctx, sender) && !handle.keys.has_received(input) {
+            return refuse(ErrorCode::NotLeader, "another UI took over");
+        }
+        if let Some(leader) = ctx
+            .leading_connection()
+            .filter(|id| Some(*id) == sender.connection())
+        {
+            let open = || self.routes.open(leader, input.term, handle.keys.clone());
+            handle.route.get_or_insert_with(open);
+        }
+        handle.keys.receive(input)
+    }
+
+    /// Handles a task's report.
+    pub(in crate::session) fn event(&mut self, ctx: &mut Context, event: Event) {
+        let Event { term, kind, resume } = event;
+        match kind {
+            TerminalEvent::Frame(frame) => {
+                record_frame(ctx, term, &frame);
+                ctx.settle();
+                let leader = ctx.leading_connection();
+                resume_when_ready(resume, leader.and_then(|it| ctx.clients.queue(it)));
+            }
+            TerminalEvent::Copied(text) => {
+                if let Some(leader) = ctx.leading_connection() {
+                    ctx.out
+                        .push(Output::Send(leader, ServerMessage::Copied { term, text }));
+                }
+            }
+            TerminalEvent::Exited(code) => {
+                if let Some(handle) = self.open.get_mut(&term) {
+                    handle.slot = None;
+                }
+                record_exit(ctx, term, code);
+                ctx.settle();
+                self.exits.push((None, resume));
+            }
+        }
+    }
+
+    /// Notes that everything recorded so far has been sent to the journal, and ends at `last`.
+    pub(in crate::session) fn journal_flushed(&mut self, last: Place) {
+        for (place, _) in &mut self.exits {
+            place.get_or_insert(last);
+        }
+    }
+
+    /// Releases the holders whose exit statuses are now in the journal.
+    pub(in crate::session) fn journal_written(&mut self, written: Place) {
+        let is_written = |place: Place| place <= written;
+        for (_, resume) in self
+            .exits
+            .extract_if(.., |(place, _)| place.is_some_and(is_written))
+        {
+            let _ = resume.send(());
+        }
+    }
+
+    /// Revokes a former leader's routes, and closes the terminals that no window shows any more.
+    pub(in crate::session) fn advance(&mut self, ctx: &mut Context) {
+        if ctx.state().terms().next().is_none() {
+            return;
+        }
+        self.shared.palette.update(ctx.state().meta());
+        let (leader, windowless) = (
+            ctx.leading_connection(),
+            ctx.authority.node().unseen_terms(),
+        );
+        self.open.retain(|term, handle| {
+            handle
+                .route
+                .take_if(|route| Some(route.connection) != leader);
+            handle
+                .awaits_window_until
+                .take_if(|_| !windowless.contains(term));
+            handle.is_running() || handle.awaits_window_until.is_some()
+        });
+        let mut has_deleted = false;
+        for term in windowless {
+            let deadline = self.open.get(&term).and_then(|it| it.awaits_window_until);
+            if deadline.is_some_and(|deadline| ctx.now() < deadline) {
+                continue;
+            }
+            if self.open.remove(&term).is_some_and(|it| it.is_running()) {
+                let (process, code) = (ProcessId::new(term.raw()), HUNG_UP_CODE);
+                ctx.append_meta(MetaOp::ProcExit { process, code });
+            }
+            has_deleted |= ctx
+                .authority
+                .node_mut()
+                .delete_shard(Shard::Term(term))
+                .is_ok();
+        }
+        if has_deleted {
+            ctx.settle();
+        }
+    }
+
+    /// Adopts the terminals of a restored session from their holders, and records the others as
+    /// killed. It must run before any client attaches.
+    pub(in crate::session) async fn adopt(&mut self, ctx: &mut Context) {
+        let found = match &self.holders {
+            Some(holders) => holders.find(Some(ctx.authority.session())).await,
+            None => Vec::new(),
+        };
+        let running = ctx.state().terms().filter(|(_, term)| term.is_running());
+        let running: Vec<TermId> = running.map(|(id, _)| id).collect();
+        for (term, held) in found {
+            if !running.contains(&term) {
+                self.tasks.spawn(held.close());
+                continue;
+            }
+            match attach(ctx, term, held) {
+                Ok(mut terminal) => {
+                    record_frame(ctx, term, &terminal.first_frame());
+                    self.spawn_task(ctx, term, terminal);
+                }
+                Err(error) => tracing::error!("cannot adopt a terminal: {error}"),
+            }
+        }
+        for term in running.iter().filter(|id| !self.open.contains_key(id)) {
+            record_exit(ctx, *term, LOST_STATUS);
+        }
+        if !running.is_empty() {
+            ctx.settle();
+            ctx.out.clear();
+        }
+    }
+
+    /// Closes the terminals, or records their last output and leaves them to the next daemon.
+    ///
+    /// Meanwhile it drains the session's queue, and drops the items that `select` does not return.
+    pub(in crate::session) async fn stop<T>(
+        &mut self,
+        ctx: &mut Context,
+        cause: StopCause,
+        queue: &mut mpsc::UnboundedReceiver<T>,
+        select: impl Fn(T) -> Option<Event>,
+    ) {
+        let is_handing_over = self.holders.as_ref().is_some_and(|holders| match cause {
+            StopCause::Deleted => false,
+            StopCause::DaemonExit => holders.is_handing_over(),
+            StopCause::Panic => true,
+        });
+        self.shared
+            .is_handing_over
+            .store(is_handing_over, Ordering::SeqCst);
+        self.shared.is_stopping.store(true, Ordering::SeqCst);
+        self.open.clear();
+        // After a panic the state may be inconsistent, so nothing more is recorded.
+        let select = move |item| select(item).filter(|_| cause != StopCause::Panic);
+        while !self.tasks.is_empty() {
+            // The journal no longer reports progress, so no task may wait for it.
+            self.exits.clear();
+            let event = tokio::select! {
+                Some(item) = queue.recv() => select(item),
+                _ = self.tasks.join_next() => None,
+            };
+            if let Some(event) = event {
+                self.event(ctx, event);
+            }
+        }
+        for _ in 0..queue.len() {
+            if let Some(event) = queue.try_recv().ok().and_then(&select) {
+                self.event(ctx, event);
+            }
+        }
+        if let Some(holders) = self.holders.as_ref().filter(|_| !is_handing_over) {
+            holders.close(Some(ctx.authority.session())).await;
+        }
+    }
+}
+
+/// Scripts and tools may always type, but a UI only while it leads.
+fn may_type(ctx: &Context, sender: &Reply) -> bool {
+    let attachment = ctx.state().meta().attachments.get(&sender.attachment);
+    ctx.authority.leading_ui() == Some(sender.attachment)
+        || attachment.is_none_or(|it| it.kind != AttachmentKind::Ui)
+}
+
+/// Refuses a request that has no reply.
+fn send_error(ctx: &mut Context, sender: &Reply, error: ErrorMessage) {
+    if let Some(connection) = sender.connection() {
+        let shards = Vec::new();
+        ctx.out.push(Output::Send(
+            connection,
+            ServerMessage::Error { error, shards },
+        ));
+    }
+}
+
+/// Allows the next frame once a queue has room for it, so that a slow UI gets fewer frames.
+fn resume_when_ready(resume: oneshot::Sender<()>, queue: Option<&SendQueue>) {
+    let Some(queue) = queue.filter(|queue| !queue.has_room()).cloned() else {
+        let _ = resume.send(());
+        return;
+    };
+    tokio::spawn(async move {
+        drop(tokio::time::timeout(FRAME_DELAY_MAX, queue.room()).await);
+        let _ = resume.send(());
+    });
+}
+
+fn scrollback_count(ctx: &Context) -> usize {
+    usize::try_from(ctx.state().meta().limits.scrollback_count).unwrap_or(usize::MAX)
+}
+
+fn attach(ctx: &Context, term: TermId, held: Held) -> io::Result<Terminal> {
+    let shown = ctx.state().term(term).ok_or(io::ErrorKind::NotFound)?;
+    Terminal::adopt(held, shown, scrollback_count(ctx))
+}
+
+fn record_frame(ctx: &mut Context, term: TermId, frame: &Frame) {
+    if let Err(error) = ctx.authority.node_mut().show_frame(term, frame) {
+        tracing::warn!("cannot record a terminal's screen update: {error}");
+    }
+}
+
+fn record_exit(ctx: &mut Context, term: TermId, code: i32) {
+    let process = ProcessId::new(term.raw());
+    ctx.append_meta(MetaOp::ProcExit { process, code });
+    if let Err(error) = ctx
+        .authority
+        .node_mut()
+        .append_term(term, TermOp::Exit { code })
+    {
+        // Its last window was closed.
+        tracing::debug!("cannot record that a terminal exited: {error}");
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,100 @@
+//! Drives the terminal service with real programs, without holders.
+
+use apex_core::protocol::event::Event as ClientEvent;
+use apex_core::protocol::v2::adapter;
+
+use super::*;
+
+/// Returns a service that runs a command, its queue and the new terminal.
+fn start(
+    ctx: &mut Context,
+    owner: &Reply,
+    command: &str,
+) -> (Terminals, mpsc::UnboundedReceiver<Event>, TermId) {
+    let (mailbox, events) = Mailbox::channel();
+    let mut terminals = Terminals::new(mailbox, Launcher::default(), None, Routes::default());
+    let run = Run {
+        directory: "/".into(),
+        command: command.into(),
+        input: String::new(),
+        environment: Vec::new(),
+    };
+    terminals.request(ctx, owner, TerminalRequest::Open(run, (20, 4)));
+    assert!(matches!(
+        ctx.answers(owner)[..],
+        [Ok(Answer::Opened { .. })]
+    ));
+    (terminals, events, ctx.state().terms().next().unwrap().0)
+}
+
+#[tokio::test]
+async fn an_exited_terminal_waits_for_the_journal() {
+    let mut ctx = Context::for_test();
+    let script = ctx.attach(1, AttachmentKind::Tool);
+    let (mut terminals, mut events, term) = start(&mut ctx, &script, "read line");
+    terminals.request(
+        &mut ctx,
+        &script,
+        TerminalRequest::Type(term, b"\n".to_vec().into()),
+    );
+    while terminals.count() > 0 {
+        terminals.event(&mut ctx, events.recv().await.unwrap());
+        terminals.advance(&mut ctx);
+    }
+    assert!(!ctx.state().term(term).unwrap().is_running());
+    terminals.journal_written(Place::new(1));
+    terminals.journal_flushed(Place::new(2));
+    terminals.journal_written(Place::new(1));
+    assert_eq!(terminals.exits.len(), 1);
+    terminals.journal_written(Place::new(2));
+    terminals.tasks.join_next().await.unwrap().unwrap();
+}
+
+#[tokio::test]
+async fn a_displaced_ui_cannot_type() {
+    let mut ctx = Context::for_test();
+    let ui = ctx.attach(1, AttachmentKind::Ui);
+    let (mut terminals, mut events, term) = start(&mut ctx, &ui, "cat");
+    let input = TerminalRequest::Input(Input {
+        term,
+        position: None,
+        bytes: b"a".to_vec().into(),
+        wants_reply: true,
+    });
+    terminals.request(&mut ctx, &ui, input.clone());
+    assert_eq!(ctx.answers(&ui), [Ok(Answer::Done)]);
+    assert!(terminals.open[&term].route.is_some());
+    ctx.attach(2, AttachmentKind::Ui);
+    terminals.advance(&mut ctx);
+    assert!(terminals.open[&term].route.is_none());
+    terminals.request(&mut ctx, &ui, input);
+    assert!(matches!(&ctx.answers(&ui)[..], [Err(error)] if error.code == ErrorCode::NotLeader));
+    ctx.out.clear();
+    terminals.request(&mut ctx, &ui, TerminalRequest::Resize(term, (9, 9)));
+    assert!(matches!(
+        ctx.out[..],
+        [Output::Send(_, ServerMessage::Error { .. })]
+    ));
+    terminals
+        .stop(&mut ctx, StopCause::Deleted, &mut events, Some)
+        .await;
+}
+
+#[test]
+fn a_window_has_one_subscriber_for_its_keys() {
+    let mut ctx = Context::for_test();
+    let (ui, program) = (
+        ctx.attach(1, AttachmentKind::Ui),
+        ctx.attach(2, AttachmentKind::Tool),
+    );
+    let window = ctx.state().windows().next().unwrap().0;
+    let keys = apex_core::bytes::Bytes::from(b"a".to_vec());
+    assert!(relay::forward(&mut ctx, &ui, window, keys.clone()).is_err());
+    subscribe(&mut ctx, &program, window);
+    subscribe(&mut ctx, &ui, window);
+    assert!(ctx.answers(&ui)[0].is_err());
+    assert!(relay::forward(&mut ctx, &program, window, keys.clone()).is_err());
+    relay::forward(&mut ctx, &ui, window, keys.clone()).unwrap();
+    let event = adapter::encode(ClientEvent::WindowInput(keys));
+    assert_eq!(ctx.answers(&program), [Ok(Answer::Done), event]);
+}

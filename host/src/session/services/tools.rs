@@ -1,0 +1,175 @@
+//! The tool service: the session's side of the tool host, and of the channel between tools and UIs.
+
+mod decorations;
+mod feed;
+mod grants;
+mod leases;
+
+use apex_core::ids::AttachmentId;
+use apex_core::log::SharedRecord;
+use apex_core::model::entry::AttachmentKind;
+use apex_core::model::proposal::Change;
+use apex_core::model::records::Setting;
+use apex_core::protocol::event::Topic;
+use apex_core::protocol::request::ToolRequest;
+use apex_core::protocol::v2::extension::{self, channel::ToTool};
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use tokio::task::JoinSet;
+
+use self::decorations::Decorations;
+use self::feed::Feed;
+use self::leases::Leases;
+use crate::channels::decorations::Update;
+use crate::channels::reply::{Peer, Reply};
+use crate::channels::session_link::SessionLink;
+use crate::channels::tool_channel::{Channel, UI_MESSAGE_LEN_MAX};
+use crate::channels::tool_host::{SessionOpened, ToolHandle, ToolHostMessage};
+use crate::mailbox::Mailbox;
+use crate::session::context::{Context, Then};
+
+#[derive(Debug)]
+pub(in crate::session) enum Event {
+    Decorations(Update),
+    GrantsChanged,
+    /// The tool host, which fell behind, has processed every record that it was sent.
+    CaughtUp,
+}
+
+#[derive(Debug)]
+pub(in crate::session) struct Tools {
+    host: ToolHandle,
+    link: SessionLink,
+    feed: Feed,
+    decorations: Decorations,
+    leases: Leases,
+    /// Watches the grants until it is dropped.
+    _watch: JoinSet<()>,
+}
+
+impl Tools {
+    pub(in crate::session) fn new(
+        mailbox: Mailbox<Event>,
+        host: ToolHandle,
+        mut link: SessionLink,
+    ) -> Self {
+        link.is_live = true;
+        link.channel = Channel::new(mailbox.map(Event::Decorations));
+        let feed = Feed::new(host.clone(), mailbox.map(|()| Event::CaughtUp));
+        let (mut watch, mut grants) = (JoinSet::new(), host.grants().subscribe());
+        watch.spawn(async move {
+            while mailbox.post(Event::GrantsChanged) && grants.changed().await.is_ok() {}
+        });
+        Self {
+            host,
+            feed,
+            decorations: Decorations::new(link.channel.clone()),
+            link,
+            leases: Leases::default(),
+            _watch: watch,
+        }
+    }
+
+    /// Introduces the session to the tool host.
+    pub(in crate::session) fn announce(&self) {
+        let (session, link) = (self.link.session.id, self.link.clone());
+        let opened = SessionOpened { session, link };
+        self.host.send(ToolHostMessage::SessionOpened(opened));
+    }
+
+    pub(in crate::session) fn close(&self) {
+        let session = self.link.session.id;
+        self.host.send(ToolHostMessage::SessionClosed { session });
+    }
+
+    /// Starts or stops the tool host's replica. All entries must have been published.
+    pub(in crate::session) fn follow(&mut self, ctx: &Context, number: Option<u64>) {
+        self.feed.follow(&ctx.authority, number);
+    }
+
+    pub(in crate::session) const fn is_followed(&self) -> bool {
+        self.feed.is_followed()
+    }
+
+    pub(in crate::session) fn published(&mut self, ctx: &Context, records: Vec<SharedRecord>) {
+        self.decorations.advance(ctx.authority.node());
+        self.feed.publish(ctx.authority.session(), records);
+    }
+
+    /// All entries must have been published.
+    pub(in crate::session) fn event(&mut self, ctx: &mut Context, event: Event) {
+        match event {
+            Event::Decorations(update) => self.decorations.apply(ctx.authority.node(), update),
+            Event::GrantsChanged => grants::publish(ctx, &self.host),
+            Event::CaughtUp => self.feed.caught_up(&ctx.authority),
+        }
+    }
+
+    pub(in crate::session) fn advance(&mut self, ctx: &mut Context) {
+        self.leases.advance(ctx);
+    }
+
+    pub(in crate::session) fn request(
+        &mut self,
+        ctx: &mut Context,
+        reply: Reply,
+        request: ToolRequest,
+    ) {
+        match request {
+            ToolRequest::Message(message) => self.message(ctx, &reply, &message),
+            ToolRequest::Diagnostics => {
+                let answer = self.decorations.diagnostics(ctx.authority.node());
+                ctx.answer(&reply, answer);
+            }
+            ToolRequest::Set(id, key, value) => {
+                let version = ctx.state().buffer(id).map(|buffer| buffer.version());
+                let change = Change::set(id, version.unwrap_or_default(), Setting::new(key, value));
+                ctx.propose_then(vec![change], Then::Answer(reply));
+            }
+            ToolRequest::AcquireLease(buffer, ms) => self.leases.acquire(ctx, reply, buffer, ms),
+            ToolRequest::ReleaseLease(buffer) => {
+                self.leases.release(reply.attachment, Some(buffer))
+            }
+            ToolRequest::Reset => self.leases.release(reply.attachment, None),
+            _ => ctx.answer(&reply, Err(extension::unsupported())),
+        }
+    }
+
+    /// Admits a UI to the channel, and sends it the current decorations.
+    pub(in crate::session) fn subscribe(&mut self, ctx: &mut Context, ui: Reply) {
+        let attached = ctx.state().meta().attachments.get(&ui.attachment);
+        let is_ui = attached.is_some_and(|it| it.kind == AttachmentKind::Ui);
+        let Some(queue) = ui.peer().and_then(Peer::socket).filter(|_| is_ui) else {
+            let error = ErrorMessage::new(ErrorCode::Denied, "only a UI can open the tool channel");
+            return ctx.answer(&ui, Err(error));
+        };
+        self.link
+            .channel
+            .subscribe(ui.attachment, queue.clone(), ui.id);
+        self.decorations.replay(ctx.authority.node(), ui.attachment);
+        // This replaces the subscription of the same UI's earlier connection.
+        let is_old = |topic: &Topic, old: &Reply| {
+            *topic == Topic::ToolChannel && old.attachment == ui.attachment
+        };
+        ctx.subscriptions.remove(is_old);
+        ctx.subscriptions.add(Topic::ToolChannel, ui);
+    }
+
+    pub(in crate::session) fn unsubscribed(&self, ui: AttachmentId) {
+        self.link.channel.unsubscribe(ui);
+    }
+
+    fn message(&self, ctx: &mut Context, ui: &Reply, message: &ToTool) {
+        if message.encoded_len() > UI_MESSAGE_LEN_MAX {
+            let error = ErrorMessage::new(ErrorCode::Limit, "a message to a tool exceeds 64 KiB");
+            return ctx.answer(ui, Err(error));
+        }
+        let (channel, ui) = (&self.link.channel, ui.attachment);
+        match message {
+            _ if !channel.is_subscribed(ui) => {}
+            ToTool::Viewports(all) => self
+                .decorations
+                .set_viewports(ctx.authority.node(), ui, all),
+            _ => channel.send_to_tools(ui, message),
+        }
+    }
+}

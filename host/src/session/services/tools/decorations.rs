@@ -1,0 +1,140 @@
+//! Keeps a session's decorations at the latest buffer versions, and sends changed layers to UIs.
+
+use std::sync::Arc;
+
+use apex_core::ids::AttachmentId;
+use apex_core::model::decoration::{Layer, LayerId, VIEWPORT_COUNT_MAX, Viewport};
+use apex_core::protocol::v2::extension::payload;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_core::replica::node::Node;
+use apex_core::replica::node::decorations::Store;
+use apex_core::text::Span;
+use apex_core::text::edit::{self, Bias};
+
+use crate::channels::decorations::{
+    Change, Exchange, ITEM_COUNT_MAX, LAYER_LEN_MAX, TOOL_LEN_MAX, Update,
+};
+use crate::channels::tool_channel::Channel;
+
+/// The most bytes that an attaching UI is sent, so that its queue cannot overflow at once.
+const REPLAY_LEN_MAX: usize = 30 << 20;
+
+#[derive(Debug)]
+pub(super) struct Decorations {
+    store: Store,
+    channel: Channel,
+    exchange: Arc<Exchange>,
+}
+
+impl Decorations {
+    pub(super) fn new(channel: Channel) -> Self {
+        Self {
+            store: Store::default(),
+            exchange: channel.decorations(),
+            channel,
+        }
+    }
+
+    /// Follows the node's edits. The node retains only recent ones, so this runs for each batch.
+    pub(super) fn advance(&mut self, node: &Node) {
+        self.exchange.advance_viewports(node);
+        for id in self.store.advance(node) {
+            self.channel.send_layer(None, id, None);
+        }
+    }
+
+    pub(super) fn apply(&mut self, node: &Node, update: Update) {
+        self.advance(node);
+        match update {
+            Update::Change(Change { id, within, layer }, _permit) => match layer {
+                Some(layer) => self.merge(node, id, within, layer),
+                None => self.set(id, None),
+            },
+            Update::Stopped(tool) => {
+                let owned: Vec<_> = self
+                    .store
+                    .ids()
+                    .filter(|id| id.tool == tool)
+                    .cloned()
+                    .collect();
+                for id in owned {
+                    self.set(id, None);
+                }
+            }
+        }
+    }
+
+    fn merge(&mut self, node: &Node, id: LayerId, mut within: Option<Span>, mut layer: Layer) {
+        let Some(changes) = node.changes_since(id.buffer, layer.version()) else {
+            // The tool's quota no longer counts the old items.
+            return self.set(id, None);
+        };
+        for change in changes {
+            layer.apply(change);
+            let map = |q| edit::map(change, q, Bias::Right);
+            within = within.map(|at| Span::new(map(at.q0), map(at.q1)));
+        }
+        if let Some((within, old)) = within.zip(self.store.get(&id)) {
+            let patched = old.patched(within, &layer);
+            let others = self
+                .store
+                .ids()
+                .filter(|other| other.tool == id.tool && **other != id);
+            let used: usize = others
+                .filter_map(|id| self.store.get(id))
+                .map(Layer::size)
+                .sum();
+            let room = TOOL_LEN_MAX.saturating_sub(used).min(LAYER_LEN_MAX);
+            if patched.items().len() <= ITEM_COUNT_MAX && patched.size() <= room {
+                layer = patched;
+            }
+        }
+        self.set(id, (!layer.items().is_empty()).then_some(layer));
+    }
+
+    fn set(&mut self, id: LayerId, layer: Option<Layer>) {
+        // After most keys, the UIs have already moved the old layer to the same result.
+        if self.store.get(&id) != layer.as_ref() {
+            self.channel.send_layer(None, id.clone(), layer.clone());
+            self.store.set(id, layer);
+        }
+    }
+
+    /// Sends all layers to a UI.
+    pub(super) fn replay(&mut self, node: &Node, ui: AttachmentId) {
+        self.advance(node);
+        let mut len = 0;
+        for id in self.store.ids() {
+            let layer = self.store.get(id);
+            len += layer.map_or(0, Layer::size);
+            if len > REPLAY_LEN_MAX {
+                return tracing::warn!("too many decorations to send to an attaching UI");
+            }
+            self.channel
+                .send_layer(Some(ui), id.clone(), layer.cloned());
+        }
+    }
+
+    pub(super) fn set_viewports(&self, node: &Node, ui: AttachmentId, viewports: &[Viewport]) {
+        let checked = viewports.iter().take(VIEWPORT_COUNT_MAX).map(|viewport| {
+            // Leaves room for the arithmetic of moving it.
+            let mut viewport = Viewport {
+                at: viewport.at.clamped(u64::MAX >> 2),
+                ..*viewport
+            };
+            viewport.advance(node);
+            viewport
+        });
+        self.exchange.set_viewports(ui, checked.collect());
+    }
+
+    pub(super) fn diagnostics(&mut self, node: &Node) -> Result<Answer, ErrorMessage> {
+        self.advance(node);
+        payload::encode(&self.store.diagnostics(node)).map_err(|_| {
+            ErrorMessage::new(
+                ErrorCode::Limit,
+                "the diagnostics exceed 4 MiB; close some files and try again",
+            )
+        })
+    }
+}

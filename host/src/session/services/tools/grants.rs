@@ -1,0 +1,43 @@
+//! Copies the tool host's permission requests and default keys into the metalog, for UIs to read.
+
+use apex_core::model::entry::MetaOp;
+use apex_core::model::records;
+
+use crate::channels::tool_host::ToolHandle;
+use crate::session::context::Context;
+
+pub(super) fn publish(ctx: &mut Context, host: &ToolHandle) {
+    let Some(grants) = host.grants().borrow().clone() else {
+        return;
+    };
+    let meta = ctx.state().meta();
+    let open = meta.grants.iter().filter(|(_, it)| it.is_granted.is_none());
+    let decided = open.filter_map(|(tool, logged)| {
+        let is_granted = match grants.get(tool) {
+            Some(current) if current.sha256 == logged.sha256 => current.is_granted?,
+            // The tool was removed or replaced.
+            _ => false,
+        };
+        Some(MetaOp::GrantDecided {
+            tool: tool.clone(),
+            sha256: logged.sha256,
+            is_granted,
+        })
+    });
+    let asked = grants.iter().filter_map(|(tool, grant)| {
+        let is_new = grant.is_granted.is_none() && meta.grants.get(tool) != Some(grant);
+        is_new.then(|| MetaOp::GrantAsked {
+            tool: tool.clone(),
+            sha256: grant.sha256,
+            wants: grant.wants.clone(),
+        })
+    });
+    let keys = records::TOOL_KEYS.mirror(meta, &host.keys.borrow());
+    let ops = decided
+        .chain(asked)
+        .chain(keys.into_iter().map(MetaOp::from));
+    for op in ops.collect::<Vec<_>>() {
+        ctx.append_meta(op);
+    }
+    ctx.settle();
+}

@@ -1,0 +1,61 @@
+//! The first state of a new session.
+
+use apex_core::ids::{Incarnation, SessionId};
+use apex_core::limits;
+use apex_core::model::entry::{ApplyLimits, MetaOp};
+use apex_core::replica::authority::{Authority, Genesis};
+use uuid::Uuid;
+
+use super::config::Config;
+use super::context::Context;
+use super::services::files::first_piece;
+use crate::config::read_settings;
+use crate::storage::files::{self, Found};
+
+pub(super) fn authority(label: String) -> Authority {
+    Authority::new(Genesis {
+        session: SessionId(Uuid::new_v4()),
+        incarnation: Incarnation(Uuid::new_v4()),
+        label,
+        limits: ApplyLimits {
+            undo_len: limits::UNDO_LEN_DEFAULT,
+            annotation_count: limits::ANNOTATION_COUNT_MAX as u64,
+            scrollback_count: limits::SCROLLBACK_COUNT_DEFAULT,
+        },
+    })
+}
+
+/// Creates the first window and applies the user's settings. Returns warnings for the user.
+pub(super) async fn lay_out(ctx: &mut Context, config: &Config) -> Vec<String> {
+    let directory = &config.directory;
+    let (path, settings_path) = (files::path_of(directory), config.settings_path.clone());
+    let reading = move || (files::find(&path), read_settings(&settings_path));
+    let read = tokio::task::spawn_blocking(reading).await;
+    let (found, settings) = read.expect("reading a directory and a file does not panic");
+    let mut warnings = Vec::new();
+    let listing = match found {
+        Ok(Found::Directory(listing)) => Ok(listing),
+        Ok(Found::File(_) | Found::New) => Err(format!("{directory} is not a directory")),
+        Err(error) => Err(error.to_string()),
+    };
+    let listing = listing.map_err(|warning| warnings.push(warning));
+    let name = format!("{}/", directory.strip_suffix('/').unwrap_or(directory));
+    let node = ctx.authority.node_mut();
+    let created = node.init_session(&name, first_piece(&listing.unwrap_or_default()));
+    if let Err(error) = created.and_then(|_| node.set_user_directory(&name)) {
+        tracing::error!(
+            session = ctx.label(),
+            "cannot create the initial layout: {error}"
+        );
+    }
+    match settings {
+        Ok(settings) => {
+            for (key, value) in settings {
+                let value = Some(value);
+                ctx.append_meta(MetaOp::Setting { key, value });
+            }
+        }
+        Err(error) => warnings.push(format!("ignoring the settings file: {error}")),
+    }
+    warnings
+}
