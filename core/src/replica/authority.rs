@@ -538,7 +538,7 @@ impl Authority {
                         self.finish(&part, Err(Refusal::NotFound(shard.to_string())), out);
                     }
                     Route::SplitLeadership => {
-                        self.finish(&part, Err(Refusal::SplitLeadership), out)
+                        self.finish(&part, Err(Refusal::SplitLeadership), out);
                     }
                     Route::Applied => self.finish(&part, Ok(part.items_from_log(&self.node)), out),
                 }

@@ -383,40 +383,40 @@ mod tests {
     #[test]
     fn frames_leave_in_order_and_small_ones_together() {
         run(async {
-            let outlet = SendQueue::new();
-            outlet.send_bytes(b"a".to_vec());
-            outlet.send_entries(&entries(1));
-            outlet.send_bytes(b"b".to_vec());
+            let queue = SendQueue::new();
+            queue.send_bytes(b"a".to_vec());
+            queue.send_entries(&entries(1));
+            queue.send_bytes(b"b".to_vec());
             let figures = |len, len_max| QueueFigures { len, len_max };
-            assert_eq!(outlet.figures(), figures(3, 3));
+            assert_eq!(queue.figures(), figures(3, 3));
             let mut batch = Vec::new();
-            assert_eq!(outlet.next(&mut batch).await, Next::Write);
+            assert_eq!(queue.next(&mut batch).await, Next::Write);
             assert_eq!(batch, b"aeb");
-            assert_eq!(outlet.figures(), figures(0, 3));
-            outlet.close();
-            outlet.send_bytes(b"late".to_vec());
-            assert_eq!(outlet.next(&mut batch).await, Next::Close);
-            assert!(outlet.is_closed());
+            assert_eq!(queue.figures(), figures(0, 3));
+            queue.close();
+            queue.send_bytes(b"late".to_vec());
+            assert_eq!(queue.next(&mut batch).await, Next::Close);
+            assert!(queue.is_closed());
         });
     }
 
     #[test]
     fn at_the_cap_entries_are_forgotten_and_answers_stay() {
         run(async {
-            let outlet = SendQueue::new();
-            outlet.send_bytes(b"answer".to_vec());
-            outlet.send_entries(&entries(OUTLET_LEN_MAX));
-            outlet.send_entries(&entries(1));
-            outlet.send_entries(&entries(1));
+            let queue = SendQueue::new();
+            queue.send_bytes(b"answer".to_vec());
+            queue.send_entries(&entries(OUTLET_LEN_MAX));
+            queue.send_entries(&entries(1));
+            queue.send_entries(&entries(1));
             let mut batch = Vec::new();
-            assert_eq!(outlet.next(&mut batch).await, Next::Write);
+            assert_eq!(queue.next(&mut batch).await, Next::Write);
             assert_eq!(batch, b"answer");
-            assert_eq!(outlet.next(&mut batch).await, Next::AskSnapshot);
-            outlet.send_entries(&entries(1));
-            outlet.resume_entries();
-            outlet.send_bytes(b"snapshot".to_vec());
-            outlet.send_entries(&entries(1));
-            assert_eq!(outlet.next(&mut batch).await, Next::Write);
+            assert_eq!(queue.next(&mut batch).await, Next::AskSnapshot);
+            queue.send_entries(&entries(1));
+            queue.resume_entries();
+            queue.send_bytes(b"snapshot".to_vec());
+            queue.send_entries(&entries(1));
+            assert_eq!(queue.next(&mut batch).await, Next::Write);
             assert_eq!(batch, b"snapshote");
         });
     }
@@ -457,30 +457,30 @@ mod tests {
             let state = session(100);
             let whole = Snapshot::new(state.clone()).left();
             let outlets = [(); 3].map(|()| SendQueue::new());
-            for outlet in &outlets {
-                outlet.send_snapshot(Snapshot::new(state.clone()));
-                outlet.send_entries(&entries(1));
+            for queue in &outlets {
+                queue.send_snapshot(Snapshot::new(state.clone()));
+                queue.send_entries(&entries(1));
             }
             let mut written = [0; 3];
             let mut queued_max = 0;
             for _ in 0..=whole / limits::PIECE_LEN_MAX as u64 {
-                for (outlet, written) in outlets.iter().zip(&mut written) {
+                for (queue, written) in outlets.iter().zip(&mut written) {
                     let mut batch = Vec::new();
-                    assert_eq!(outlet.next(&mut batch).await, Next::Write);
+                    assert_eq!(queue.next(&mut batch).await, Next::Write);
                     *written += batch.len() as u64;
-                    let queue = outlet.queue();
+                    let queue = queue.queue();
                     let held = queue.frames.iter().map(|f| f.bytes.as_slice().len());
                     queued_max = queued_max.max(held.sum::<usize>() + batch.capacity());
                     drop(queue);
                 }
             }
             assert!(queued_max < limits::PIECE_LEN_MAX + 4096, "{queued_max}");
-            for (outlet, written) in outlets.iter().zip(written) {
+            for (queue, written) in outlets.iter().zip(written) {
                 assert!((whole..whole + 4096).contains(&written), "{written}");
                 let mut batch = Vec::new();
-                assert_eq!(outlet.next(&mut batch).await, Next::Write);
+                assert_eq!(queue.next(&mut batch).await, Next::Write);
                 assert_eq!(batch, b"e", "entries come behind it");
-                assert_eq!(outlet.queue().len, 0);
+                assert_eq!(queue.queue().len, 0);
             }
         });
     }
@@ -488,32 +488,32 @@ mod tests {
     #[test]
     fn a_snapshot_of_a_peer_that_is_gone_is_dropped() {
         run(async {
-            let outlet = SendQueue::new();
-            outlet.send_snapshot(Snapshot::new(session(2)));
+            let queue = SendQueue::new();
+            queue.send_snapshot(Snapshot::new(session(2)));
             let mut batch = Vec::new();
-            assert_eq!(outlet.next(&mut batch).await, Next::Write);
-            assert_eq!(outlet.queue().len, limits::PIECE_LEN_MAX);
-            outlet.close();
-            assert_eq!(outlet.next(&mut batch).await, Next::Write);
-            outlet.abort();
-            assert_eq!(outlet.next(&mut batch).await, Next::Close);
-            assert_eq!(outlet.queue().len, 0);
+            assert_eq!(queue.next(&mut batch).await, Next::Write);
+            assert_eq!(queue.queue().len, limits::PIECE_LEN_MAX);
+            queue.close();
+            assert_eq!(queue.next(&mut batch).await, Next::Write);
+            queue.abort();
+            assert_eq!(queue.next(&mut batch).await, Next::Close);
+            assert_eq!(queue.queue().len, 0);
         });
     }
 
     #[test]
     fn who_waits_for_room_goes_on_when_it_is_there_or_the_peer_is_gone() {
         run(async {
-            let outlet = SendQueue::new();
-            outlet.room().await;
-            outlet.send_bytes(vec![0; OUTLET_LEN_MAX]);
+            let queue = SendQueue::new();
+            queue.room().await;
+            queue.send_bytes(vec![0; OUTLET_LEN_MAX]);
             let writer = async {
                 let mut batch = Vec::new();
-                outlet.next(&mut batch).await
+                queue.next(&mut batch).await
             };
-            assert_eq!(tokio::join!(outlet.room(), writer).1, Next::Write);
-            outlet.send_bytes(vec![0; OUTLET_LEN_MAX]);
-            tokio::join!(outlet.room(), async { outlet.abort() });
+            assert_eq!(tokio::join!(queue.room(), writer).1, Next::Write);
+            queue.send_bytes(vec![0; OUTLET_LEN_MAX]);
+            tokio::join!(queue.room(), async { queue.abort() });
         });
     }
 }

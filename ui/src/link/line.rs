@@ -38,6 +38,7 @@ pub enum Heard {
 /// A connection that is to come.
 type Attempt = Pin<Box<dyn Future<Output = Result<Link, LinkError>>>>;
 
+#[expect(clippy::large_enum_variant, reason = "a UI has one connection")]
 enum State {
     Up(Link),
     Down(Attempt),
@@ -140,7 +141,7 @@ impl Line {
     pub(crate) const fn features(&self) -> Features {
         match &self.state {
             State::Up(link) => link.features(),
-            _ => Features::ALL,
+            State::Down(_) => Features::ALL,
         }
     }
 

@@ -22,11 +22,11 @@ pub trait Codec {
 impl Codec for str {
     type Value<'a> = &'a Self;
 
-    fn encode(value: &str) -> String {
+    fn encode(value: &Self) -> String {
         value.into()
     }
 
-    fn decode(text: &str) -> Option<&str> {
+    fn decode(text: &str) -> Option<&Self> {
         Some(text)
     }
 }

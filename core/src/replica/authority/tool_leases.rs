@@ -48,7 +48,7 @@ impl Authority {
     ) {
         if let Some(mark) = self.node.log().mark(Shard::Buffer(buffer)) {
             self.change_leases(now, |leases| {
-                leases.release(now, tool, mark.shard, mark.seq)
+                leases.release(now, tool, mark.shard, mark.seq);
             });
             self.settle(now, out);
         }

@@ -173,7 +173,7 @@ impl Files {
     fn history(&mut self, ctx: &mut Context, reply: Reply, request: HistoryRequest) {
         match request {
             HistoryRequest::List(filter) => {
-                self.answer_later(reply, self.history.list(ctx, filter))
+                self.answer_later(reply, self.history.list(ctx, filter));
             }
             HistoryRequest::Revert(id) => self.answer_later(reply, history::revert(ctx, id)),
             HistoryRequest::Merge(_) if ctx.authority.is_watcher(reply.attachment) => {

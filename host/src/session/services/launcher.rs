@@ -16,14 +16,14 @@ use crate::storage::files::path_of;
 pub(in crate::session) struct Launcher {
     pub(super) environments: Environments,
     filters_dir: PathBuf,
-    /// Has one more reference than there are slots.
-    slots: Arc<Arc<()>>,
+    /// Each running program holds a clone of the inner value.
+    slots: Arc<Slot>,
 }
 
 /// Counts one program towards the limit, until it is dropped.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Slot {
-    _count: Arc<()>,
+    count: Arc<()>,
 }
 
 impl Launcher {
@@ -31,7 +31,9 @@ impl Launcher {
         Self {
             environments,
             filters_dir,
-            slots: Arc::default(),
+            slots: Arc::new(Slot {
+                count: Arc::default(),
+            }),
         }
     }
 
@@ -53,7 +55,7 @@ impl Launcher {
 
     /// Fails if no more programs may start.
     pub(super) fn check_limit(&self) -> Result<(), ErrorMessage> {
-        if Arc::strong_count(&*self.slots) <= PROCESS_COUNT_MAX {
+        if Arc::strong_count(&self.slots.count) <= PROCESS_COUNT_MAX {
             return Ok(());
         }
         let message = format!(
@@ -66,7 +68,7 @@ impl Launcher {
     /// Counts a running program. This never fails, because adopted terminals already run.
     pub(super) fn slot(&self) -> Slot {
         Slot {
-            _count: Arc::clone(&*self.slots),
+            count: Arc::clone(&self.slots.count),
         }
     }
 }

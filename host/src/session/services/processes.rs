@@ -283,7 +283,7 @@ impl Command {
         };
         match self.window.clone().filter(|_| !text.is_empty()) {
             Some(name) => {
-                ctx.propose_then(vec![Change::Append { name, text }], Then::Resume(resume))
+                ctx.propose_then(vec![Change::Append { name, text }], Then::Resume(resume));
             }
             None => _ = resume.send(()),
         }

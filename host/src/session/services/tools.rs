@@ -7,6 +7,7 @@ mod leases;
 
 use apex_core::ids::AttachmentId;
 use apex_core::log::SharedRecord;
+use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::AttachmentKind;
 use apex_core::model::proposal::Change;
 use apex_core::model::records::Setting;
@@ -121,13 +122,13 @@ impl Tools {
                 ctx.answer(&reply, answer);
             }
             ToolRequest::Set(id, key, value) => {
-                let version = ctx.state().buffer(id).map(|buffer| buffer.version());
+                let version = ctx.state().buffer(id).map(Buffer::version);
                 let change = Change::set(id, version.unwrap_or_default(), Setting::new(key, value));
                 ctx.propose_then(vec![change], Then::Answer(reply));
             }
             ToolRequest::AcquireLease(buffer, ms) => self.leases.acquire(ctx, reply, buffer, ms),
             ToolRequest::ReleaseLease(buffer) => {
-                self.leases.release(reply.attachment, Some(buffer))
+                self.leases.release(reply.attachment, Some(buffer));
             }
             ToolRequest::Reset => self.leases.release(reply.attachment, None),
             _ => ctx.answer(&reply, Err(extension::unsupported())),

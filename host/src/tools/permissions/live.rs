@@ -34,7 +34,7 @@ impl Answers {
         let (mut pending, mut denied) = (Vec::new(), Vec::new());
         match status {
             GrantStatus::Answered(Extent::All) | GrantStatus::GrantedDev => {
-                granted.extend(optional)
+                granted.extend(optional);
             }
             GrantStatus::Answered(Extent::Needed) => pending = optional,
             GrantStatus::Answered(Extent::Least) => denied = optional,

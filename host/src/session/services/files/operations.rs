@@ -88,7 +88,7 @@ impl Operations {
         match result.map(|names| renames(ctx.state(), names)) {
             Ok(changes) if changes.is_empty() => ctx.answer(&tool, Ok(Answer::Done)),
             Ok(changes) => {
-                self.stage = Stage::Renaming(ctx.propose(changes.clone()), tool, changes)
+                self.stage = Stage::Renaming(ctx.propose(changes.clone()), tool, changes);
             }
             Err(error) => ctx.answer(&tool, Err(error)),
         }

@@ -239,7 +239,7 @@ impl PendingRequests {
             }
             Mail::Message(ServerMessage::ProposeResult { id, .. }) => drop(self.decided(id)),
             Mail::Message(ServerMessage::Reply { request, answer }) => {
-                self.replied(request, answer.is_ok())
+                self.replied(request, answer.is_ok());
             }
             Mail::Message(_) => {}
         }

@@ -367,7 +367,7 @@ impl<'w, 'a> Worker<'w, 'a> {
         while let Some(mail) = self.connection.pop() {
             match mail {
                 Mail::Message(ServerMessage::ProposeResult { id, outcome }) => {
-                    self.decide(id, outcome).await?
+                    self.decide(id, outcome).await?;
                 }
                 Mail::Message(ServerMessage::Reply { request, answer })
                     if ToolPort::issued(request) =>

@@ -19,7 +19,7 @@ use crate::tools::runtime::bindings::wit::files::{Host, Query};
 use crate::tools::runtime::bindings::wit::types::Error;
 use crate::tools::runtime::bindings::{code, error};
 use crate::tools::runtime::deferred::Action;
-use crate::tools::runtime::guest::{Effect, Guest, Identity};
+use crate::tools::runtime::guest::{Effect, Guest};
 use crate::tools::runtime::requests::{Pending, Scan};
 
 const READ_LEN_MAX: usize = 8 << 20;
