@@ -1,4 +1,4 @@
-//! File watching, with one inotify instance and one thread for the whole process.
+//! File watching, with one `notify` watcher and one thread for the whole process.
 //!
 //! A [`Watcher`] reports which of its keys may be affected, never what happened. The subscriber
 //! renews the [`Watch`] and then reads the file system, so no change falls between the two.
@@ -6,11 +6,13 @@
 //! - Repeated events for a key are merged. A slow subscriber therefore delays nobody and holds at
 //!   most one entry for each key.
 //! - If the kernel's queue overflows, every key is reported.
-//! - A watch belongs to an inode. [`Watcher::path`] also watches the directory entries that lead to
-//!   it, which covers a path that is missing, deleted, recreated or replaced by a rename.
+//! - A watch may end when its path, or a directory above it, is deleted or renamed. Its key is then
+//!   reported. An unmount is not reported.
+//! - [`Watcher::path`] also watches the directory entries that lead to a path, which covers one that
+//!   is missing, deleted, recreated or replaced by a rename.
 //! - If the kernel refuses a watch, [`Watch::check`] says so, and the subscriber polls or gives up.
 
-mod inotify;
+mod backend;
 #[cfg(test)]
 mod tests;
 
@@ -21,20 +23,18 @@ use std::sync::{Arc, Mutex};
 use std::task::{Poll, Waker};
 use std::{future, io, mem};
 
-use rustix::fs::inotify::WatchFlags;
 use rustix::io::Errno;
 
-use self::inotify::{Callback, Subscription};
+use self::backend::{
+    ATTRIBUTES, CLOSE_WRITE, CREATE, Callback, Events, MODIFY, REMOVE, Subscription,
+};
 use crate::sync::lock;
 
 /// The kernel's limit on symbolic links in one path.
 const LINK_COUNT_MAX: usize = 40;
-const REMOVALS: WatchFlags = WatchFlags::DELETE.union(WatchFlags::MOVE);
-/// Changes to a directory's entries. Writes are left out, so a busy neighbour costs nothing.
-const ENTRIES: WatchFlags = REMOVALS.union(WatchFlags::CREATE).union(WatchFlags::ATTRIB);
-const WRITES: WatchFlags = WatchFlags::MODIFY
-    .union(WatchFlags::CLOSE_WRITE)
-    .union(WatchFlags::ATTRIB);
+/// Changes to a directory's entries. Writes are left out, so a busy neighbour wakes no subscriber.
+const ENTRIES: Events = CREATE | REMOVE | ATTRIBUTES;
+const WRITES: Events = MODIFY | CLOSE_WRITE | ATTRIBUTES;
 
 /// Collects the keys of the watches that had events. Clones share the keys.
 ///
@@ -51,7 +51,7 @@ struct Inbox<K> {
     waker: Option<Waker>,
 }
 
-/// A subscription to changes, which ends when it is dropped.
+/// A subscription to changes, which ends when it is dropped. Dropping waits for the event thread.
 #[derive(Debug, Default)]
 #[must_use]
 pub struct Watch {
@@ -126,20 +126,22 @@ impl<K: Clone + Ord + Send + Sync + 'static> Watcher<K> {
     /// Watches a directory, but not the way to it, for entries that are created, written, renamed
     /// or deleted. Each key is for the entry with that name, or for all. A link is not followed.
     pub fn directory(&self, path: &Path, keys: &[(Option<&str>, K)]) -> Watch {
-        let events = REMOVALS | WatchFlags::CREATE | WatchFlags::MODIFY;
-        let flags = events | WatchFlags::DONT_FOLLOW | WatchFlags::ONLYDIR;
+        let events = CREATE | REMOVE | MODIFY;
         let callbacks: Vec<_> = keys.iter().map(|(_, k)| self.callback(k.clone())).collect();
         let names = keys.iter().map(|(name, _)| name.map(OsStr::new));
         let mut watch = Watch::default();
-        self.add(&mut watch, path, flags, names.zip(&callbacks));
+        if path.symlink_metadata().is_ok_and(|data| !data.is_dir()) {
+            watch.error = Some(Errno::NOTDIR);
+        } else {
+            self.add(&mut watch, path, events, names.zip(&callbacks));
+        }
         watch
     }
 
     /// Watches for the deletion or renaming of a directory or of an entry in it.
     pub fn removals(&self, key: K, directory: &Path) -> Watch {
-        let events = REMOVALS | WatchFlags::DELETE_SELF | WatchFlags::MOVE_SELF;
         let mut watch = Watch::default();
-        self.add(&mut watch, directory, events, [(None, &self.callback(key))]);
+        self.add(&mut watch, directory, REMOVE, [(None, &self.callback(key))]);
         watch
     }
 
@@ -184,14 +186,14 @@ impl<K: Clone + Ord + Send + Sync + 'static> Watcher<K> {
         &self,
         watch: &mut Watch,
         path: &Path,
-        flags: WatchFlags,
+        events: Events,
         callbacks: impl IntoIterator<Item = (Option<&'a OsStr>, &'a Callback)>,
     ) {
         if self.is_exhausted {
             watch.error = Some(Errno::NOSPC);
             return;
         }
-        match inotify::subscribe(path, flags, callbacks) {
+        match backend::subscribe(path, events, callbacks) {
             Ok(subscriptions) => watch.subscriptions.extend(subscriptions),
             Err(error) => watch.error = Some(error),
         }

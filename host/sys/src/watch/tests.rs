@@ -152,20 +152,53 @@ fn a_watch_survives_concurrent_subscribers_to_the_same_file() {
 }
 
 #[test]
+fn two_names_of_a_file_share_a_watch() {
+    let f = Fixture::new();
+    f.write("a");
+    fs::hard_link(f.dir.join("a"), f.dir.join("b")).unwrap();
+    let (first, _second) = (f.watch(1, "a"), f.watch(2, "b"));
+    f.write("a");
+    assert_eq!(f.keys(), [1, 2]);
+    drop(first);
+    f.write("a");
+    assert_eq!(f.keys(), [2]);
+}
+
+#[test]
+fn a_renamed_and_a_recreated_directory_keep_their_own_watches() {
+    let f = Fixture::new();
+    let watch = |key, name| f.watcher.directory(&f.dir.join(name), &[(None, key)]);
+    fs::create_dir_all(f.dir.join("d/sub")).unwrap();
+    let old = (f.watch(0, "d"), watch(1, "d/sub"));
+    f.rename("d", "e");
+    assert_eq!(f.keys(), [0, 1]);
+    fs::create_dir_all(f.dir.join("d/sub")).unwrap();
+    let _new = [watch(2, "e/sub"), watch(3, "d/sub")];
+    drop(old);
+    f.keys();
+    f.write("e/sub/a");
+    assert_eq!(f.keys(), [2]);
+    f.write("d/sub/a");
+    assert_eq!(f.keys(), [3]);
+}
+
+#[test]
 fn an_overflow_reports_every_key() {
     let f = Fixture::new();
     let _watches = [f.watch(1, "a"), f.watch(2, "b")];
+    let other = Watcher::default();
+    let _other = other.path((), &f.dir.join("c"), Depth::Entries);
     let limit = fs::read_to_string("/proc/sys/fs/inotify/max_queued_events").unwrap();
     f.write("x");
-    let stalled = lock(&inotify::TABLE);
+    let stalled = lock(&backend::TABLE);
     for _ in 0..limit.trim().parse::<u64>().unwrap() / 4 + 1_000 {
         f.rename("x", "y");
         f.rename("y", "x");
     }
     drop(stalled);
-    let mut keys = changed(&f.watcher);
-    keys.extend(f.keys());
-    assert_eq!(keys, [1, 2]);
+    // Taking the keys in the middle of the report could yield one of them twice.
+    changed(&other);
+    assert_eq!(f.keys(), [1, 2]);
 }
 
 #[test]
@@ -177,4 +210,10 @@ fn a_refused_watch_says_why() {
     assert!(Watcher::exhausted().removals((), &f.dir).is_limited());
     symlink("loop", f.dir.join("loop")).unwrap();
     f.watch(1, "loop").check().unwrap();
+    symlink(".", f.dir.join("link")).unwrap();
+    let link = f.watcher.directory(&f.dir.join("link"), &[(None, 1)]);
+    assert_eq!(
+        link.check().unwrap_err().kind(),
+        io::ErrorKind::NotADirectory
+    );
 }
