@@ -203,7 +203,7 @@ impl Context {
 
 /// Lets tests drive a service without a session or a socket.
 #[cfg(test)]
-pub(super) mod testing {
+mod tests {
     use apex_core::ids::{Incarnation, RequestId, Secret, SessionId};
     use apex_core::model::entry::{ApplyLimits, AttachmentKind};
     use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage, SessionName, Takeover};

@@ -8,8 +8,8 @@
 //! - If the kernel's queue overflows, every key is reported.
 //! - A watch may end when its path, or a directory above it, is deleted or renamed. Its key is then
 //!   reported. An unmount is not reported.
-//! - [`Watcher::path`] also watches the directory entries that lead to a path, which covers one that
-//!   is missing, deleted, recreated or replaced by a rename.
+//! - [`Watcher::path`] also watches the directory entries that lead to a path, which covers one
+//!   that is missing, deleted, recreated or replaced by a rename.
 //! - If the kernel refuses a watch, [`Watch::check`] says so, and the subscriber polls or gives up.
 
 mod backend;
