@@ -230,6 +230,8 @@ impl Listener {
             }
             tracing::warn!("{} was removed and has been recreated", socket.display());
         }
+        // A rename ends a watch, even if the directory is renamed back.
+        self.removals.1 = self.removals.0.removals((), &self.paths.runtime_dir);
         self.renew_times(&socket);
         true
     }

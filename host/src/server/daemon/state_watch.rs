@@ -54,8 +54,9 @@ impl StateWatch {
                 Ok(lock) => self.lock = Some(lock),
                 Err(error) => tracing::error!("cannot lock {}: {error}", self.dir.display()),
             }
-            self.watch();
         }
+        // A rename ends a watch, even if the directory is renamed back.
+        self.watch();
     }
 
     fn watch(&mut self) {
