@@ -14,6 +14,9 @@ mod client;
 
 mod registry;
 
+#[cfg(not(apex_without_compat))]
+mod compat;
+
 pub use error::Error;
 pub use http::Transfer;
 pub use source::Source;

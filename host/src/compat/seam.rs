@@ -1,5 +1,6 @@
 //! The released `seam` module: a session's queue as an enum of its own, and reply handles.
 
+use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::path::PathBuf;
 
 use apex_core::ids::{
@@ -276,6 +277,10 @@ impl Asker {
 
 /// The number of the snapshot that the tool host wants, if it follows the session.
 pub type Wish = Option<u64>;
+
+// The released link had these traits. Its mailboxes hide them, but only post to queues.
+impl UnwindSafe for SessionLink {}
+impl RefUnwindSafe for SessionLink {}
 
 impl SessionLink {
     /// Returns a link to a session that reads `inputs`, and the snapshot that the tool host wants.
