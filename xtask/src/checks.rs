@@ -5,6 +5,7 @@ use std::path::Path;
 use std::thread;
 
 use crate::ChoreError;
+use crate::api;
 use crate::bench;
 use crate::dist;
 use crate::files;
@@ -49,6 +50,9 @@ fn run_stages(stages: &mut Stages, skipped: &Path, is_long: bool) -> Result<(), 
     })?;
     stages.run("lint the tools and scripts", lint::run)?;
     stages.run("API documentation", || check_documentation(is_long))?;
+    if is_long {
+        stages.run("released API", api::run)?;
+    }
     stages.run("unit tests of the tools", test_tools)?;
     Ok(stages.run("tests", || run_tests(skipped, is_long))?)
 }

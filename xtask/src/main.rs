@@ -1,8 +1,8 @@
 //! The project's own chores: building the tools, running apex from the checkout, testing,
 //! measuring, packing.
 //!
-//! It depends on nothing but the standard library, so that it starts at once. It installs what a
-//! chore needs and says what it does; everything that it starts is shown before.
+//! It depends on nothing but serde_json, so that it builds quickly. It installs what a chore
+//! needs and says what it does; everything that it starts is shown before.
 
 use std::ffi::OsString;
 use std::fmt;
@@ -33,6 +33,8 @@ mod bench;
 
 mod quick;
 
+mod api;
+
 mod checks;
 
 use files::FileError;
@@ -51,6 +53,7 @@ const CHORES: &str = "the tasks are
   bench [NAME...]        run benchmarks
   plugins [NAME...]      build the named tools in plugins/, or all tools
   lint                   run the linters and type checkers for tools and scripts
+  api [--record]         check that the released Rust items are unchanged, or record a release's
   install [--prefix DIR] build apex and install it (default: ~/.local)
   uninstall [--prefix DIR]
                          remove the installed files; sessions and settings are kept
@@ -69,6 +72,8 @@ enum ChoreError {
     Guest(GuestError),
     /// These checkers reported problems.
     Lint(Vec<String>),
+    /// The Rust items could not be listed, or differ from the released ones.
+    Api(String),
     /// Something other than an earlier distribution is where the new one goes.
     InTheWay(PathBuf),
 }
@@ -105,6 +110,8 @@ fn chore(args: &[OsString]) -> Result<(), ChoreError> {
             guests::build()?;
             lint::run()
         }
+        ("api", []) => api::run(),
+        ("api", [flag]) if flag == "--record" => api::record(),
         ("dist", options) => dist::run(options),
         ("install", options) => dist::install(options),
         ("uninstall", options) => dist::uninstall(options),
@@ -112,7 +119,7 @@ fn chore(args: &[OsString]) -> Result<(), ChoreError> {
             say(CHORES);
             Ok(())
         }
-        ("test" | "lint", [extra, ..]) => Err(ChoreError::Words(format!(
+        ("test" | "lint" | "api", [extra, ..]) => Err(ChoreError::Words(format!(
             "`{name}` does not accept `{}`",
             extra.display()
         ))),
@@ -146,6 +153,7 @@ impl fmt::Display for ChoreError {
             Self::File(error) => error.fmt(f),
             Self::Guest(error) => error.fmt(f),
             Self::Lint(jobs) => write!(f, "these checks failed: {}", jobs.join(", ")),
+            Self::Api(problem) => f.write_str(problem),
             Self::InTheWay(path) => {
                 write!(
                     f,
