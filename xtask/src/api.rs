@@ -20,8 +20,8 @@ use crates::Crates;
 use list::List;
 
 const RELEASED: &str = "tests/data/released-api.txt";
-/// The crates whose items are promised.
-const PROMISED: [&str; 5] = ["apex_core", "apex_host", "apex_oci", "apex_ui", "apex_wasi"];
+/// The crates whose items are promised, without their common prefix.
+const PROMISED: [&str; 5] = ["core", "host", "oci", "ui", "wasi"];
 
 /// Compares today's items with the release's, then checks the programs without `compat`.
 pub(crate) fn run() -> Result<(), ChoreError> {
@@ -53,7 +53,8 @@ fn is_proved_by_the_compiler(line: &str) -> bool {
     ];
     types.iter().any(|ty| {
         ["error::Error", "fmt::Display"].iter().any(|name| {
-            line == format!("apex_core::{ty}: impl<E: {name}> {name} for core::{ty}<E>")
+            let fact = format!("core::{ty}: impl<E: {name}> {name} for core::{ty}<E>");
+            line.strip_prefix("apex_") == Some(&fact)
         })
     })
 }
@@ -78,8 +79,8 @@ fn document() -> Result<Crates, ChoreError> {
 /// Reads the promised crates, and apex-sys, whose items they may re-export.
 fn read(folder: &Path) -> Result<Crates, ChoreError> {
     let mut documents = Vec::new();
-    for name in PROMISED.into_iter().chain(["apex_sys"]) {
-        let path = folder.join(name).with_extension("json");
+    for name in PROMISED.into_iter().chain(["sys"]) {
+        let path = folder.join(format!("apex_{name}.json"));
         let document = serde_json::from_str(&files::read_or_empty(&path)?)
             .map_err(|error| ChoreError::Api(format!("cannot read {}: {error}", path.display())))?;
         documents.push(document);

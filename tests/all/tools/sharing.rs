@@ -223,9 +223,9 @@ fn a_failed_download_leaves_the_installed_version_running() {
     let lock = fs::read_to_string(installed(home, "plugins.lock")).unwrap();
 
     let mut newer = packed.clone();
-    let name = b"apex:tool/session@1.0";
+    let name = b"apex:tool/session@1.";
     for at in (0..packed.len()).filter(|at| packed[*at..].starts_with(name)) {
-        newer[at + name.len() - 1] = b'9';
+        newer[at + name.len()] = b'9';
     }
     registry.ok(home, &["publish", address]);
     home.file(

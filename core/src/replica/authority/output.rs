@@ -86,7 +86,7 @@ pub enum HostRequest {
     },
     /// Read a buffer's file again and propose the change.
     Get(BufferId),
-    /// Make a buffer of a file, or find it; reply [`Answer::Opened`].
+    /// Make a buffer of a file, or find it; reply `Answer::Opened`.
     Open {
         /// Directory that a relative path starts from.
         directory: String,
@@ -104,7 +104,7 @@ pub enum HostRequest {
     Run(Run),
     /// Run a command for an edit.
     Pipe(Pipe),
-    /// Read a file: [`Answer::Text`]s, then [`Answer::Done`].
+    /// Read a file: `Answer::Text`s, then `Answer::Done`.
     Read {
         /// Directory that a relative path starts from.
         directory: String,
@@ -126,7 +126,7 @@ pub enum HostRequest {
     },
     /// Kill a process.
     Kill(ProcessId),
-    /// Run a command in a terminal of so many columns and rows; reply [`Answer::Opened`].
+    /// Run a command in a terminal of so many columns and rows; reply `Answer::Opened`.
     TermNew(Run, (u16, u16)),
     /// Type into a terminal.
     TermInput(TermId, Bytes),

@@ -61,7 +61,7 @@ impl Session {
                 .state()
                 .layout()
                 .and_then(|layout| layout.focus),
-            client: client,
+            client,
             following,
             root: payload::decode(&answer).map_err(CliError::Answer)?,
             versions: Versions::default(),
