@@ -339,7 +339,7 @@ impl Authority {
         for id in self.attachments.expired(now) {
             self.detach(now, id);
         }
-        for (part, outcome) in self.proposals.expire(now, &self.node) {
+        for (part, outcome) in self.proposals.expire(now, &self.node, &self.attachments) {
             self.finish(&part, outcome, out);
         }
         self.settle(now, out);

@@ -38,6 +38,7 @@ pub(super) use self::history::History;
 pub(super) use self::part::Part;
 use self::part::Stage;
 pub(super) use self::router::{Blocked, Route, Router};
+use super::attachments::Attachments;
 use crate::ids::{AttachmentId, Millis, SERVER, Shard};
 use crate::limits;
 use crate::log::Record;
@@ -204,11 +205,16 @@ impl Proposals {
     }
 
     /// Removes the parts whose deadline has passed, and returns them with their outcomes.
-    pub(super) fn expire(&mut self, now: Millis, node: &Node) -> Vec<(Part, Outcome)> {
+    pub(super) fn expire(
+        &mut self,
+        now: Millis,
+        node: &Node,
+        attachments: &Attachments,
+    ) -> Vec<(Part, Outcome)> {
         let assigned = self.assigned.extract_if(.., |_, part| part.is_overdue(now));
         let queued = self.queue.extract_if(.., |part| part.is_overdue(now));
         let with_outcome = |part: Part| {
-            let outcome = part.outcome_at_deadline(node);
+            let outcome = part.outcome_at_deadline(node, attachments);
             (part, outcome)
         };
         let overdue = assigned.map(|(_, part)| part).chain(queued);

@@ -7,6 +7,7 @@ use crate::ids::{AttachmentId, Millis, SERVER, Shard};
 use crate::limits;
 use crate::model::entry::Origin;
 use crate::model::proposal::{Atomicity, Landed, Outcome, Proposal, Refusal};
+use crate::replica::authority::attachments::Attachments;
 use crate::replica::node::Node;
 
 /// How far a part has come. The part ends, in any stage, when its outcome is known.
@@ -163,10 +164,16 @@ impl Part {
         }
     }
 
-    pub(super) fn outcome_at_deadline(&self, node: &Node) -> Outcome {
+    pub(super) fn outcome_at_deadline(&self, node: &Node, attachments: &Attachments) -> Outcome {
+        let mut leaders = self
+            .shards(node)
+            .filter_map(|shard| node.log().lease(shard));
+        let is_disconnected = leaders.any(|lease| {
+            lease.holder != SERVER && attachments.connection_of(lease.holder).is_none()
+        });
         if self.is_fully_applied() {
             Ok(self.items_from_log(node))
-        } else if self.stage == Stage::Queued {
+        } else if is_disconnected {
             Err(Refusal::Retry("the leader is disconnected".into()))
         } else {
             Err(Refusal::Retry("the leading UI is not responding".into()))
