@@ -50,14 +50,17 @@ pub(super) async fn hang_up(session: Pid, foreground: Option<Pid>) {
     let stubborn = before
         .iter()
         .filter(|member| member.ignores_hang_up && uses_terminal(member));
-    let roots = stubborn.map(|member| member.group).chain([session]);
-    let groups = attached_groups(&before, roots.chain(foreground));
+    let leaders = foreground.into_iter().chain([session]).map(Pid::as_raw_pid);
+    let groups = attached_groups(
+        &before,
+        stubborn.map(|it| it.group).chain(leaders).collect(),
+    );
     let spared = before.iter().filter(|member| is_spared(member));
-    let mixed: BTreeSet<i32> = spared.map(|member| member.group.as_raw_pid()).collect();
+    let mixed: BTreeSet<i32> = spared.map(|member| member.group).collect();
     escalate(session, |signal| {
         let (mut singles, whole): (Vec<_>, Vec<_>) = members(session)
-            .filter(|member| groups.contains(&member.group.as_raw_pid()))
-            .partition(|member| mixed.contains(&member.group.as_raw_pid()));
+            .filter(|member| groups.contains(&member.group))
+            .partition(|member| mixed.contains(&member.group));
         singles.retain(|member| !is_spared(member));
         for member in &singles {
             // It may have exited since.
@@ -68,17 +71,16 @@ pub(super) async fn hang_up(session: Pid, foreground: Option<Pid>) {
     .await;
 }
 
-/// Returns the groups `roots` and their descendants, except the jobs of shells that have `disown`.
-fn attached_groups(members: &[Status], roots: impl Iterator<Item = Pid>) -> BTreeSet<i32> {
+/// Returns `groups` with their descendants, except the jobs of shells that have `disown`.
+fn attached_groups(members: &[Status], mut groups: BTreeSet<i32>) -> BTreeSet<i32> {
     let by_pid: BTreeMap<i32, &Status> =
         members.iter().map(|it| (it.pid.as_raw_pid(), it)).collect();
-    let mut groups: BTreeSet<i32> = roots.map(Pid::as_raw_pid).collect();
     while let Some(child) = members.iter().find(|child| {
         let parent = child.parent.and_then(|pid| by_pid.get(&pid.as_raw_pid()));
-        !groups.contains(&child.group.as_raw_pid())
-            && parent.is_some_and(|it| groups.contains(&it.group.as_raw_pid()) && !can_disown(it))
+        !groups.contains(&child.group)
+            && parent.is_some_and(|it| groups.contains(&it.group) && !can_disown(it))
     }) {
-        groups.insert(child.group.as_raw_pid());
+        groups.insert(child.group);
     }
     groups
 }
@@ -102,7 +104,7 @@ async fn escalate(session: Pid, send: impl Fn(Signal) -> usize) {
 
 /// Signals whole process groups, so that forking is no escape. Returns their number.
 fn signal_groups(members: impl IntoIterator<Item = Status>, signal: Signal) -> usize {
-    let groups = members.into_iter().map(|member| member.group.as_raw_pid());
+    let groups = members.into_iter().map(|member| member.group);
     let groups: BTreeSet<i32> = groups.collect();
     for group in groups.iter().copied().filter_map(Pid::from_raw) {
         // It may have exited since.
@@ -116,7 +118,9 @@ fn members(session: Pid) -> impl Iterator<Item = Status> {
 }
 
 fn member(process: &Process, session: Pid) -> Option<Status> {
-    process.status().filter(|status| status.session == session)
+    process
+        .status()
+        .filter(|status| status.session == Some(session))
 }
 
 /// `nohup` redirects all three standard streams.

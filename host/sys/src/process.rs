@@ -27,12 +27,33 @@ pub struct Status {
     pub name: String,
     /// `None` if the parent is outside this namespace.
     pub parent: Option<Pid>,
-    /// The process group.
-    pub group: Pid,
-    /// The process session.
-    pub session: Pid,
+    /// The id of the process group, or 0 if its leader is outside this namespace.
+    pub group: i32,
+    /// `None` if the session's leader is outside this namespace.
+    pub session: Option<Pid>,
     /// Whether SIGHUP is ignored, as under `nohup`.
     pub ignores_hang_up: bool,
+}
+
+impl Status {
+    /// Parses `proc_pid_stat(5)`. Returns `None` for a zombie.
+    fn parse(stat: &str) -> Option<Self> {
+        // The name, in parentheses, may contain anything.
+        let (pid, rest) = stat.split_once(" (")?;
+        let (name, fields) = rest.rsplit_once(')')?;
+        let fields: Vec<&str> = fields.split_whitespace().take(31).collect();
+        let [state, parent, group, session, .., ignored_signals] = fields[..] else {
+            return None;
+        };
+        (state != "Z").then_some(Self {
+            pid: parse_pid(pid)?,
+            name: name.into(),
+            parent: parse_pid(parent),
+            group: group.parse().ok()?,
+            session: parse_pid(session),
+            ignores_hang_up: contains(ignored_signals.parse().ok()?, Signal::HUP),
+        })
+    }
 }
 
 impl From<u32> for Process {
@@ -72,26 +93,11 @@ impl Process {
         pids.map(Self::from).collect()
     }
 
-    /// Returns `None` if the process has exited. See `proc_pid_stat(5)`.
+    /// Returns `None` if the process has exited.
     #[must_use]
     pub fn status(&self) -> Option<Status> {
         let stat = fs::read(self.directory.join("stat")).ok()?;
-        let stat = String::from_utf8_lossy(&stat);
-        // The name, in parentheses, may contain anything.
-        let (pid, rest) = stat.split_once(" (")?;
-        let (name, fields) = rest.rsplit_once(')')?;
-        let fields: Vec<&str> = fields.split_whitespace().take(31).collect();
-        let [state, parent, group, session, .., ignored_signals] = fields[..] else {
-            return None;
-        };
-        (state != "Z").then_some(Status {
-            pid: parse_pid(pid)?,
-            name: name.into(),
-            parent: parse_pid(parent),
-            group: parse_pid(group)?,
-            session: parse_pid(session)?,
-            ignores_hang_up: contains(ignored_signals.parse().ok()?, Signal::HUP),
-        })
+        Status::parse(&String::from_utf8_lossy(&stat))
     }
 
     /// Returns whether the process is running. Unlike a test with a signal, a zombie is not.
@@ -218,5 +224,13 @@ mod tests {
         assert_eq!(process.working_directory(), std::env::current_dir().ok());
         assert!(process.handles(Signal::SEGV) && !process.handles(Signal::USR1));
         assert!(process.is_running() && !Process::from(u32::MAX).is_running());
+    }
+
+    #[test]
+    fn a_process_that_entered_a_container_has_no_visible_parent_or_session() {
+        let stat = format!("7 (a) (b) S 0 0 0{} 1 0", " 0".repeat(26));
+        let status = Status::parse(&stat).unwrap();
+        assert_eq!((&*status.name, status.ignores_hang_up), ("a) (b", true));
+        assert_eq!((status.parent, status.session), (None, None));
     }
 }
