@@ -1,4 +1,4 @@
-//! File watching, with one `notify` watcher and one thread for the whole process.
+//! File watching, shared by the whole process.
 //!
 //! A [`Watcher`] reports which of its keys may be affected, never what happened. The subscriber
 //! renews the [`Watch`] and then reads the file system, so no change falls between the two.
@@ -6,8 +6,8 @@
 //! - Repeated events for a key are merged. A slow subscriber therefore delays nobody and holds at
 //!   most one entry for each key.
 //! - If the kernel's queue overflows, every key is reported.
-//! - A watch may end when its path, or a directory above it, is deleted or renamed. Its key is then
-//!   reported. An unmount is not reported.
+//! - A watch may end when its path, or a directory above it, is deleted, renamed or unmounted. Its
+//!   key is then reported.
 //! - [`Watcher::path`] also watches the directory entries that lead to a path, which covers one
 //!   that is missing, deleted, recreated or replaced by a rename.
 //! - If the kernel refuses a watch, [`Watch::check`] says so, and the subscriber polls or gives up.
@@ -23,18 +23,14 @@ use std::sync::{Arc, Mutex};
 use std::task::{Poll, Waker};
 use std::{future, io, mem};
 
+use notify::event::EventKindMask as Events;
 use rustix::io::Errno;
 
-use self::backend::{
-    ATTRIBUTES, CLOSE_WRITE, CREATE, Callback, Events, MODIFY, REMOVE, Subscription,
-};
+use self::backend::{Callback, ENTRIES, REMOVALS, Subscription, WRITES};
 use crate::sync::lock;
 
 /// The kernel's limit on symbolic links in one path.
 const LINK_COUNT_MAX: usize = 40;
-/// Changes to a directory's entries. Writes are left out, so a busy neighbour wakes no subscriber.
-const ENTRIES: Events = CREATE | REMOVE | ATTRIBUTES;
-const WRITES: Events = MODIFY | CLOSE_WRITE | ATTRIBUTES;
 
 /// Collects the keys of the watches that had events. Clones share the keys.
 ///
@@ -51,7 +47,7 @@ struct Inbox<K> {
     waker: Option<Waker>,
 }
 
-/// A subscription to changes, which ends when it is dropped. Dropping waits for the event thread.
+/// A subscription to changes, which ends when it is dropped. Dropping waits for an event thread.
 #[derive(Debug, Default)]
 #[must_use]
 pub struct Watch {
@@ -115,7 +111,7 @@ impl<K: Clone + Ord + Send + Sync + 'static> Watcher<K> {
         }
         let events = match (resolved.is_dir(), depth) {
             // The file needs its own watch because it may be written through a hard link.
-            (false, _) => WRITES,
+            (false, _) => WRITES | Events::MODIFY_META,
             (true, Depth::Entries) => ENTRIES,
             (true, Depth::Contents) => ENTRIES | WRITES,
         };
@@ -126,7 +122,7 @@ impl<K: Clone + Ord + Send + Sync + 'static> Watcher<K> {
     /// Watches a directory, but not the way to it, for entries that are created, written, renamed
     /// or deleted. Each key is for the entry with that name, or for all. A link is not followed.
     pub fn directory(&self, path: &Path, keys: &[(Option<&str>, K)]) -> Watch {
-        let events = CREATE | REMOVE | MODIFY;
+        let events = Events::CREATE | REMOVALS | Events::MODIFY_DATA;
         let callbacks: Vec<_> = keys.iter().map(|(_, k)| self.callback(k.clone())).collect();
         let names = keys.iter().map(|(name, _)| name.map(OsStr::new));
         let mut watch = Watch::default();
@@ -141,7 +137,12 @@ impl<K: Clone + Ord + Send + Sync + 'static> Watcher<K> {
     /// Watches for the deletion or renaming of a directory or of an entry in it.
     pub fn removals(&self, key: K, directory: &Path) -> Watch {
         let mut watch = Watch::default();
-        self.add(&mut watch, directory, REMOVE, [(None, &self.callback(key))]);
+        self.add(
+            &mut watch,
+            directory,
+            REMOVALS,
+            [(None, &self.callback(key))],
+        );
         watch
     }
 

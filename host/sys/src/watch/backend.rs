@@ -1,51 +1,47 @@
-//! The process's `notify` watcher and its table of subscriptions.
+//! The process's `notify` watchers and the table of their subscriptions.
 //!
-//! The kernel has one watch for each inode, but `notify` knows watches by path: a second path to an
-//! inode takes over its events, and unwatching either ends both. So each inode is watched under one
-//! canonical path, for as long as the table has a row for that path.
+//! `notify` chooses the kinds of event once for each watcher, and a directory's watch receives the
+//! writes to every file in it. So subscriptions that need no writes have a watcher of their own.
+//! Otherwise a log file in a directory above a watched path would wake the process for every line.
 
 use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
 use std::io;
-use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
-use notify::event::{AccessKind, AccessMode, ModifyKind, RenameMode};
-use notify::{ErrorKind, Event, EventKind, RecommendedWatcher, RecursiveMode, Watcher as _};
+use notify::event::{EventKindMask as Events, ModifyKind};
+use notify::{
+    Config, ErrorKind, Event, EventKind, RecommendedWatcher, RecursiveMode, Watcher as _,
+};
 use rustix::io::{Errno, Result};
 
 use crate::sync::lock;
 
-/// A set of the bits below.
-pub(super) type Events = u8;
-pub(super) const CREATE: Events = 1;
 /// An entry is deleted or renamed.
-pub(super) const REMOVE: Events = 1 << 1;
-pub(super) const MODIFY: Events = 1 << 2;
-pub(super) const CLOSE_WRITE: Events = 1 << 3;
-pub(super) const ATTRIBUTES: Events = 1 << 4;
+pub(super) const REMOVALS: Events = Events::REMOVE.union(Events::MODIFY_NAME);
+/// An entry is created, deleted or renamed, or its attributes change.
+pub(super) const ENTRIES: Events = REMOVALS.union(Events::CREATE).union(Events::MODIFY_META);
+/// A file is written, or is closed after it was open for writing.
+pub(super) const WRITES: Events = Events::MODIFY_DATA.union(Events::ACCESS_CLOSE);
 
-/// Locked before [`TABLE`], and never by the event thread, for which its holder waits.
-static BACKEND: Mutex<Backend> = Mutex::new(Backend {
-    watcher: None,
-    inodes: BTreeMap::new(),
-    paths: BTreeMap::new(),
-    next_number: 0,
-});
-
-/// The event thread locks this, so it must not be held during a call to `notify`.
+/// The event threads lock this, so it must not be held during a call to `notify`.
 pub(super) static TABLE: Mutex<Table> = Mutex::new(Table(BTreeMap::new()));
 
-/// Runs on the event thread, so it must not block, subscribe or unsubscribe.
+/// Runs on an event thread, so it must not block, subscribe or unsubscribe.
 pub(super) type Callback = Arc<dyn Fn() + Send + Sync>;
 
-/// The numbers of a device and of an inode on it.
-type Inode = (u64, u64);
+/// One of the two `notify` watchers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Source {
+    Entries,
+    EntriesAndWrites,
+}
 
 /// A row of the table, which is removed on drop.
 #[derive(Debug)]
-pub(super) struct Subscription(Key);
+pub(super) struct Subscription(Key, Source);
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Key {
@@ -57,20 +53,11 @@ struct Key {
 
 struct Subscriber {
     events: Events,
+    source: Source,
     callback: Callback,
 }
 
 pub(super) struct Table(BTreeMap<Key, Subscriber>);
-
-struct Backend {
-    /// Created on first use. After a failure, the next subscription tries again.
-    watcher: Option<RecommendedWatcher>,
-    /// What each path led to when it was last watched.
-    inodes: BTreeMap<PathBuf, Inode>,
-    /// The inverse of `inodes`.
-    paths: BTreeMap<Inode, PathBuf>,
-    next_number: u64,
-}
 
 /// Watches the inode at a path, with a callback for each entry name, or for `None`, all events.
 pub(super) fn subscribe<'a>(
@@ -78,82 +65,84 @@ pub(super) fn subscribe<'a>(
     events: Events,
     callbacks: impl IntoIterator<Item = (Option<&'a OsStr>, &'a Callback)>,
 ) -> Result<Vec<Subscription>> {
+    static NEXT_NUMBER: AtomicU64 = AtomicU64::new(0);
     // A stalled file system usually blocks here, where it delays nobody else.
     let path = path.canonicalize().map_err(|error| errno(&error))?;
-    let inode = inode_at(&path)?;
-    // Declared first, so that after an error they are dropped without the lock.
-    let mut subscriptions = Vec::new();
-    let mut backend = lock(&BACKEND);
-    let path = backend.choose_path(path, inode);
+    let source = if events.intersects(WRITES) {
+        Source::EntriesAndWrites
+    } else {
+        Source::Entries
+    };
     // The rows come first, so that they learn of a watch that ends at once.
-    for (name, callback) in callbacks {
-        backend.next_number += 1;
-        let key = Key::new(&path, name, backend.next_number);
-        let callback = Arc::clone(callback);
-        let subscriber = Subscriber { events, callback };
+    let add_row = |(name, callback): (_, &Callback)| {
+        let key = Key::new(&path, name, NEXT_NUMBER.fetch_add(1, Ordering::Relaxed));
+        let subscriber = Subscriber {
+            events,
+            source,
+            callback: Arc::clone(callback),
+        };
         lock(&TABLE).0.insert(key.clone(), subscriber);
-        subscriptions.push(Subscription(key));
-    }
+        Subscription(key, source)
+    };
+    let subscriptions: Vec<_> = callbacks.into_iter().map(add_row).collect();
     if !subscriptions.is_empty() {
-        backend.watch(&path, inode)?;
+        source.watch(&path)?;
     }
     Ok(subscriptions)
 }
 
 impl Drop for Subscription {
     fn drop(&mut self) {
+        let Self(key, source) = self;
         // Dropping a callback runs the subscriber's destructors, which must not hold a lock.
-        let _subscriber = lock(&TABLE).0.remove(&self.0);
-        let mut backend = lock(&BACKEND);
-        let is_unused = lock(&TABLE).at(&self.0.path).next().is_none();
-        if is_unused {
-            backend.unwatch(&self.0.path);
+        let _subscriber = lock(&TABLE).0.remove(key);
+        let mut watcher = lock(source.watcher());
+        let is_used = lock(&TABLE)
+            .at(&key.path)
+            .any(|row| row.1.source == *source);
+        if !is_used && let Some(watcher) = &mut *watcher {
+            // This fails if `notify` has already dropped the watch.
+            watcher.unwatch(&key.path).ok();
         }
     }
 }
 
-impl Backend {
-    /// Returns the one path under which to watch an inode, and ends outdated watches in its way.
-    fn choose_path(&mut self, path: PathBuf, inode: Inode) -> PathBuf {
-        if let Some(known) = self.paths.get(&inode).cloned() {
-            if known == path || inode_at(&known) == Ok(inode) {
-                return known;
-            }
-            self.unwatch(&known);
-        }
-        self.unwatch(&path);
-        path
+impl Source {
+    /// The watcher is created on first use. It is locked before [`TABLE`], and never by an event
+    /// thread, for which its holder waits.
+    fn watcher(self) -> &'static Mutex<Option<RecommendedWatcher>> {
+        static WATCHERS: [Mutex<Option<RecommendedWatcher>>; 2] = [const { Mutex::new(None) }; 2];
+        &WATCHERS[self as usize]
     }
 
-    /// Asks `notify` even for a known path, because it may have dropped the watch.
-    fn watch(&mut self, path: &Path, inode: Inode) -> Result<()> {
-        let watcher = match &mut self.watcher {
+    /// Asks `notify` even for a known path, which may lead to another inode by now.
+    fn watch(self, path: &Path) -> Result<()> {
+        let config = Config::default().with_event_kinds(match self {
+            Self::Entries => ENTRIES,
+            Self::EntriesAndWrites => ENTRIES | WRITES,
+        });
+        let create = || RecommendedWatcher::new(move |event| self.dispatch(event), config);
+        let watched = match &mut *lock(self.watcher()) {
             Some(watcher) => watcher,
-            none => none.insert(notify::recommended_watcher(dispatch).map_err(refusal)?),
-        };
-        let mode = RecursiveMode::NonRecursive;
-        watcher.watch(path, mode).map_err(refusal)?;
-        self.inodes.insert(path.to_owned(), inode);
-        self.paths.insert(inode, path.to_owned());
-        if inode_at(path) != Ok(inode) {
-            // It was replaced meanwhile, so it is not known which inode is watched.
-            self.unwatch(path);
+            none => none.insert(create().map_err(refusal)?),
         }
-        Ok(())
+        .watch(path, RecursiveMode::NonRecursive);
+        watched.map_err(refusal)
     }
 
-    /// Ends the watch under a path, if any, and tells the remaining subscribers to renew theirs.
-    fn unwatch(&mut self, path: &Path) {
-        if let Some(inode) = self.inodes.remove(path)
-            && let Some(watcher) = &mut self.watcher
-        {
-            self.paths.remove(&inode);
-            // This fails if `notify` has already dropped the watch.
-            watcher.unwatch(path).ok();
-            let callbacks: Vec<_> = lock(&TABLE).at(path).map(callback).collect();
-            for callback in callbacks {
-                callback();
-            }
+    /// Runs on the watcher's event thread, which sleeps while there are no events.
+    fn dispatch(self, event: notify::Result<Event>) {
+        let callbacks: Vec<_> = match event {
+            Ok(event) if !event.need_rescan() => match &*event.paths {
+                [path] => lock(&TABLE).callbacks(self, path, event.kind),
+                // It repeats both halves of a rename.
+                _ => return,
+            },
+            // Events may have been lost.
+            _ => lock(&TABLE).0.iter().map(callback).collect(),
+        };
+        for callback in callbacks {
+            callback();
         }
     }
 }
@@ -187,64 +176,30 @@ impl Table {
     }
 
     /// An event does not say whether it comes from the watch of the path or that of its parent.
-    fn callbacks(&self, path: &Path, events: Events, is_gone: bool) -> Vec<Callback> {
+    fn callbacks(&self, source: Source, path: &Path, kind: EventKind) -> Vec<Callback> {
+        let is_gone = matches!(
+            kind,
+            EventKind::Remove(_) | EventKind::Modify(ModifyKind::Name(_))
+        );
         let mut rows = Vec::new();
         if let Some(parent) = path.parent() {
             rows.extend(self.named(parent, None));
             rows.extend(self.named(parent, path.file_name()));
         }
-        if events & (CREATE | REMOVE) == 0 {
+        if !kind.is_create() {
             rows.extend(self.at(path));
         }
-        rows.retain(|(_, subscriber)| subscriber.events & events != 0);
+        rows.retain(|(_, row)| row.source == source && row.events.matches(&kind));
         if is_gone {
-            // `notify` drops all these watches, even those of a path that has been recreated.
+            // These watches have ended, or follow an inode that is no longer at their path.
             rows.extend(self.tree(path));
         }
         rows.into_iter().map(callback).collect()
     }
 }
 
-/// Runs on the event thread, which sleeps while there are no events.
-fn dispatch(event: notify::Result<Event>) {
-    let callbacks: Vec<_> = match event {
-        Ok(event) if !event.need_rescan() => {
-            let (Some((events, is_gone)), [path]) = (classify(event.kind), &*event.paths) else {
-                return;
-            };
-            lock(&TABLE).callbacks(path, events, is_gone)
-        }
-        // Events may have been lost.
-        _ => lock(&TABLE).0.iter().map(callback).collect(),
-    };
-    for callback in callbacks {
-        callback();
-    }
-}
-
-/// Returns the bit for a change, and whether the inode has left the event's path.
-fn classify(kind: EventKind) -> Option<(Events, bool)> {
-    Some(match kind {
-        EventKind::Create(_) => (CREATE, false),
-        EventKind::Remove(_) | EventKind::Modify(ModifyKind::Name(RenameMode::From)) => {
-            (REMOVE, true)
-        }
-        EventKind::Modify(ModifyKind::Name(RenameMode::To)) => (REMOVE, false),
-        EventKind::Modify(ModifyKind::Data(_)) => (MODIFY, false),
-        EventKind::Modify(ModifyKind::Metadata(_)) => (ATTRIBUTES, false),
-        EventKind::Access(AccessKind::Close(AccessMode::Write)) => (CLOSE_WRITE, false),
-        // Other accesses, and the event that repeats both halves of a rename.
-        _ => return None,
-    })
-}
-
 fn callback((_, subscriber): Row<'_>) -> Callback {
     Arc::clone(&subscriber.callback)
-}
-
-fn inode_at(path: &Path) -> Result<Inode> {
-    let data = path.symlink_metadata().map_err(|error| errno(&error))?;
-    Ok((data.dev(), data.ino()))
 }
 
 fn errno(error: &io::Error) -> Errno {

@@ -57,20 +57,44 @@ impl Fixture {
         self.watcher.path(key, &self.dir.join(name), Depth::Entries)
     }
 
-    /// Returns the keys for all events so far. Events are ordered, so a last one marks the end.
+    /// Returns the keys for all events so far. Each of the two sources keeps its events in order,
+    /// so a last one from each marks the end.
     fn keys(&self) -> Vec<u8> {
-        let (dir, marker) = (TempDir::new(), Watcher::default());
-        let _watch = marker.directory(&dir, &[(None, ())]);
-        fs::create_dir(dir.join("marker")).unwrap();
-        changed(&marker);
+        for depth in [Depth::Entries, Depth::Contents] {
+            let (dir, marker) = (TempDir::new(), Watcher::default());
+            let _watch = marker.path((), &dir, depth);
+            fs::create_dir(dir.join("marker")).unwrap();
+            changed(&marker);
+        }
         self.watcher.take().into_iter().collect()
     }
 
-    fn kernel_watches(&self, name: &str) -> bool {
+    /// Returns the event masks of the kernel's watches on a file.
+    fn kernel_masks(&self, name: &str) -> Vec<u32> {
         let inode = format!(" ino:{:x} ", self.dir.join(name).metadata().unwrap().ino());
-        let mut files = fs::read_dir("/proc/self/fdinfo").unwrap().flatten();
-        files.any(|file| fs::read_to_string(file.path()).is_ok_and(|text| text.contains(&inode)))
+        let files = fs::read_dir("/proc/self/fdinfo").unwrap().flatten();
+        let text: String = files.flat_map(|it| fs::read_to_string(it.path())).collect();
+        let watches = text.lines().filter(|line| line.contains(&inode));
+        let masks = watches.filter_map(|line| line.split_once(" mask:")?.1.split(' ').next());
+        masks
+            .map(|it| u32::from_str_radix(it, 16).unwrap())
+            .collect()
     }
+
+    fn kernel_watches(&self, name: &str) -> bool {
+        !self.kernel_masks(name).is_empty()
+    }
+}
+
+#[test]
+fn reading_or_writing_beside_a_watched_path_wakes_no_thread() {
+    use rustix::fs::inotify::WatchFlags;
+    let f = Fixture::new();
+    f.write("a");
+    let _watch = f.watch(1, "a");
+    let has = |name, flag: WatchFlags| f.kernel_masks(name).iter().any(|it| it & flag.bits() != 0);
+    assert!(has("a", WatchFlags::MODIFY) && has("", WatchFlags::CREATE));
+    assert!(!has("a", WatchFlags::OPEN) && !has("", WatchFlags::OPEN | WatchFlags::MODIFY));
 }
 
 #[test]
