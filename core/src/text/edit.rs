@@ -270,7 +270,7 @@ fn apply_at(text: &mut Text, q0: u64, splice: &Splice) -> Splice {
 }
 
 /// How far positions behind the splices passed so far have moved.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Copy, Debug, Default)]
 struct Shift {
     removed: u64,
     added: u64,
@@ -318,6 +318,38 @@ pub fn map(splices: &[Splice], mut q: u64, bias: Bias) -> u64 {
         moved.pass(splice.at.len(), splice.count());
     }
     moved.forward(q)
+}
+
+/// An index of an edit, for mapping many positions. [`map`] reads every splice before the position,
+/// which is quadratic when there is a position for each splice.
+#[derive(Debug)]
+pub struct Mapping<'a> {
+    splices: &'a [Splice],
+    /// The shift after each splice.
+    shifts: Vec<Shift>,
+}
+
+impl<'a> Mapping<'a> {
+    /// Indexes an edit, in linear time.
+    #[must_use]
+    pub fn new(splices: &'a [Splice]) -> Self {
+        let shifts = splices.iter().scan(Shift::default(), |moved, splice| {
+            moved.pass(splice.at.len(), splice.count());
+            Some(*moved)
+        });
+        Self {
+            splices,
+            shifts: shifts.collect(),
+        }
+    }
+
+    /// Returns what [`map`] does, in logarithmic time.
+    #[must_use]
+    pub fn map(&self, q: u64, bias: Bias) -> u64 {
+        let passed = self.splices.partition_point(|splice| splice.at.q1 < q);
+        let moved = self.shifts[..passed].last().copied().unwrap_or_default();
+        moved.forward(map(&self.splices[passed..], q, bias))
+    }
 }
 
 /// Returns where a position goes by one splice of `count` code points, with [`Bias::Left`]: what

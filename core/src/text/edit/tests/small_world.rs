@@ -203,6 +203,7 @@ fn positions_stay_beside_their_characters() {
             for (q, anchor) in (0..=3).zip(anchors) {
                 let want = row.position(anchor);
                 assert_eq!(map(&edit, q, bias), want, "{edit:?} at {q}, {bias:?}");
+                assert_eq!(Mapping::new(&edit).map(q, bias), want, "{edit:?} at {q}");
                 cases += 1;
             }
         }

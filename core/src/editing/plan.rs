@@ -1,0 +1,41 @@
+//! The result of an edit or a motion, before it is applied or proposed.
+
+use alloc::vec::Vec;
+
+use super::selection::Selections;
+use crate::text::edit::{Bias, Splice};
+
+/// One atomic change, and the selections after it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Plan {
+    /// Sorted and disjoint, in positions of the text before the change. A motion has none.
+    pub splices: Vec<Splice>,
+    /// In positions of the text after the change.
+    pub selections: Selections,
+}
+
+impl Plan {
+    /// Returns the plan with these parts.
+    #[must_use]
+    pub const fn new(splices: Vec<Splice>, selections: Selections) -> Self {
+        Self {
+            splices,
+            selections,
+        }
+    }
+
+    /// Returns the plan in which the selections follow their text, and cursors end up after text
+    /// that is inserted at them.
+    #[must_use]
+    pub fn following(splices: Vec<Splice>, before: &Selections) -> Self {
+        let selections = before.map(&splices, Bias::Right);
+        Self::new(splices, selections)
+    }
+}
+
+impl From<Selections> for Plan {
+    fn from(selections: Selections) -> Self {
+        Self::new(Vec::new(), selections)
+    }
+}
