@@ -190,6 +190,7 @@ fn a_module_uses_only_modules_above_it() {
         ("host/sys/src", "lib.rs"),
         ("host/wasi/src", "lib.rs"),
         ("ui/src", "lib.rs"),
+        ("ui/model/src", "lib.rs"),
         ("tests/src", "lib.rs"),
         ("tests/core-bench/src", "lib.rs"),
         ("tests/sim/src", "lib.rs"),
@@ -258,7 +259,7 @@ fn only_the_registry_spells_the_keys_of_records() {
                 None => format!("setting(\"{}\"", spec.pattern),
             });
     let spellings: Vec<String> = spellings.collect();
-    let mut code: Vec<Source> = ["core/src", "host/src", "ui/src"]
+    let mut code: Vec<Source> = ["core/src", "host/src", "ui/src", "ui/model/src"]
         .into_iter()
         .flat_map(code)
         .collect();

@@ -2,6 +2,8 @@
 //!
 //! Read in this order; a module imports only modules above it.
 
+pub use apex_ui_model::{app, layout, theme, view};
+
 mod path;
 
 mod config;
@@ -14,17 +16,7 @@ mod rescue;
 
 pub mod spool;
 
-pub mod layout;
-
-pub mod theme;
-
-pub mod view;
-
 pub mod input;
-
-mod win;
-
-pub mod app;
 
 pub mod term;
 

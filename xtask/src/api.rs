@@ -76,10 +76,10 @@ fn document() -> Result<Crates, ChoreError> {
     read(&folder)
 }
 
-/// Reads the promised crates, and apex-sys, whose items they may re-export.
+/// Reads the promised crates, and apex-ui-model and apex-sys, whose items they may re-export.
 fn read(folder: &Path) -> Result<Crates, ChoreError> {
     let mut documents = Vec::new();
-    for name in PROMISED.into_iter().chain(["sys"]) {
+    for name in PROMISED.into_iter().chain(["ui_model", "sys"]) {
         let path = folder.join(format!("apex_{name}.json"));
         let document = serde_json::from_str(&files::read_or_empty(&path)?)
             .map_err(|error| ChoreError::Api(format!("cannot read {}: {error}", path.display())))?;

@@ -1,7 +1,7 @@
 //! `cargo xtask test --quick [FILTER]`: tests on an incremental, unoptimized build.
 //!
-//! A filter is a part of a test's name. The prefix `core:`, `host:`, `ui:`, `all:` or `setup:`
-//! builds and runs only that suite. Without a filter, the unit tests run.
+//! A filter is a part of a test's name. The prefix `core:`, `host:`, `model:`, `ui:`, `all:` or
+//! `setup:` builds and runs only that suite. Without a filter, the unit tests run.
 
 use crate::ChoreError;
 use crate::files;
@@ -9,9 +9,10 @@ use crate::guests;
 use crate::process::Step;
 
 /// The cargo arguments that select each suite. See xtask's Cargo.toml for why xtask is selected.
-const SUITES: [(&str, &str); 5] = [
+const SUITES: [(&str, &str); 6] = [
     ("core", "-p apex-core -p xtask --lib"),
     ("host", "-p apex-host -p xtask --lib"),
+    ("model", "-p apex-ui-model -p xtask --lib"),
     ("ui", "-p apex-ui -p xtask --lib"),
     ("all", "-p apex-tests -p xtask --test all"),
     ("setup", "-p xtask --test setup"),
@@ -60,7 +61,7 @@ fn select(filter: &str) -> (Vec<&str>, &str) {
         Some((suite, name)) if suites.contains(&suite) && !name.starts_with(':') => {
             (vec![suite], name)
         }
-        _ if filter.is_empty() => (vec!["core", "host", "ui"], filter),
+        _ if filter.is_empty() => (vec!["core", "host", "model", "ui"], filter),
         _ => (suites.into(), filter),
     }
 }
@@ -84,11 +85,11 @@ mod tests {
 
     #[test]
     fn a_prefix_selects_one_suite_and_a_module_path_does_not() {
-        let every = vec!["core", "host", "ui", "all", "setup"];
+        let every = vec!["core", "host", "model", "ui", "all", "setup"];
         assert_eq!(select("ui:app::mouse"), (vec!["ui"], "app::mouse"));
         assert_eq!(select("all:"), (vec!["all"], ""));
         assert_eq!(select("host::put"), (every.clone(), "host::put"));
         assert_eq!(select("mouse"), (every, "mouse"));
-        assert_eq!(select(""), (vec!["core", "host", "ui"], ""));
+        assert_eq!(select(""), (vec!["core", "host", "model", "ui"], ""));
     }
 }

@@ -123,7 +123,7 @@ fn no_crate_has_an_import_cycle() {
 
 #[test]
 fn ui_parts_know_neither_the_dispatcher_nor_the_terminal() {
-    for Source { path, text } in product_code("ui/src/app/") {
+    for Source { path, text } in product_code("ui/model/src/app/") {
         for line in text
             .lines()
             .filter(|line| !line.trim_start().starts_with("//"))

@@ -54,7 +54,7 @@ use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage};
 use apex_core::replica::client::{Client, ClientEvent};
 
 use self::channel::Channel;
-pub(crate) use self::clipboard::LEN_MAX as TERMINAL_COPY_LEN_MAX;
+pub use self::clipboard::LEN_MAX as TERMINAL_COPY_LEN_MAX;
 use self::delivery::Transport;
 pub use self::events::{Effect, Event, FileArgument, Opening};
 use self::render::{Layers, Renderer};
@@ -70,7 +70,7 @@ use self::sync::recovery;
 use self::sync::startup::Startup;
 pub use self::sync::startup::fresh_window;
 use self::terminal::views::TerminalViews;
-pub(crate) use self::themes::Surroundings;
+pub use self::themes::Surroundings;
 use self::viewports::Viewports;
 use self::workspace::Workspace;
 use crate::input::key::UserInput;
@@ -82,7 +82,8 @@ use crate::theme::scheme::Scheme;
 use crate::view::grid::Grid;
 use crate::view::{Frame, Status};
 
-pub(crate) fn is_built_in(name: &str) -> bool {
+/// Returns whether a name is that of a built-in command.
+pub fn is_built_in(name: &str) -> bool {
     exec::find(name).is_some_and(|command| command.name == name)
 }
 
@@ -135,7 +136,7 @@ impl App {
         }
     }
 
-    pub(crate) const fn set_daemon_features(&mut self, features: Features) {
+    pub const fn set_daemon_features(&mut self, features: Features) {
         self.ws.session.client.set_daemon_features(features);
         self.ws.session.delivery.transport = if features.has(Feature::TerminalInput) {
             Transport::Numbered
@@ -145,7 +146,7 @@ impl App {
     }
 
     /// Returns the request to send before [`Self::hello`], unless files will change the screen.
-    pub(crate) fn request_excerpt(&mut self) -> Option<(RequestId, Request)> {
+    pub fn request_excerpt(&mut self) -> Option<(RequestId, Request)> {
         self.startup
             .opening
             .files
@@ -153,15 +154,15 @@ impl App {
             .then(|| self.excerpt.request(&mut self.ws))?
     }
 
-    pub(crate) const fn set_clipboard_program(&mut self, is_present: bool) {
+    pub const fn set_clipboard_program(&mut self, is_present: bool) {
         self.router.clipboard.has_program = is_present;
     }
 
-    pub(crate) fn exit_with_files(&mut self) {
+    pub fn exit_with_files(&mut self) {
         self.awaited = Some(Awaited::default());
     }
 
-    pub(crate) const fn open_privately(&mut self) {
+    pub const fn open_privately(&mut self) {
         self.startup.is_private = true;
     }
 
@@ -171,7 +172,7 @@ impl App {
         self.router.commands.has_workers = true;
     }
 
-    pub(crate) fn take_urls(&mut self) -> Vec<String> {
+    pub fn take_urls(&mut self) -> Vec<String> {
         std::mem::take(&mut self.router.commands.urls)
     }
 
@@ -571,11 +572,11 @@ impl App {
     }
 
     /// Returns the loaded theme, once the session is attached.
-    pub(crate) const fn scheme(&self) -> Option<&Arc<Scheme>> {
+    pub const fn scheme(&self) -> Option<&Arc<Scheme>> {
         self.router.themes.scheme()
     }
 
-    pub(crate) fn set_surroundings(&mut self, surroundings: Surroundings) {
+    pub fn set_surroundings(&mut self, surroundings: Surroundings) {
         self.router.themes.configure(surroundings);
     }
 
@@ -660,7 +661,7 @@ impl App {
         self.ws.session.take_terminal_input()
     }
 
-    pub(crate) fn take_numbered_keys(&mut self) -> Vec<(RequestId, Request)> {
+    pub fn take_numbered_keys(&mut self) -> Vec<(RequestId, Request)> {
         self.ws.session.take_numbered_input()
     }
 
@@ -720,11 +721,11 @@ impl App {
     }
 
     /// Returns the session that the user chose to switch to.
-    pub(crate) fn next_session(&self) -> Option<String> {
+    pub fn next_session(&self) -> Option<String> {
         self.router.dialogs.next_session.clone()
     }
 
-    pub(crate) fn sole_copies(&self) -> Vec<Buffer> {
+    pub fn sole_copies(&self) -> Vec<Buffer> {
         self.router.recovery.sole_copies()
     }
 }

@@ -9,7 +9,6 @@ use crossterm::event::{
 
 use crate::layout::Size;
 
-pub mod decode;
 mod defaults;
 pub mod encode;
 pub(crate) mod event;

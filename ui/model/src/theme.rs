@@ -1,17 +1,17 @@
 //! The roles of cells, and the themes that give them colours.
 //!
 //! The view paints roles and style names. Themes are TOML files; the built-in ones are in
-//! `ui/themes/`. A terminal without true colour gets the nearest of 256 colours.
+//! `ui/model/themes/`. A terminal without true colour gets the nearest of 256 colours.
 
 mod depth;
-pub(crate) mod file;
+pub mod file;
 #[cfg(test)]
 mod file_tests;
 pub mod printed;
-pub(crate) mod rgb;
+pub mod rgb;
 mod role;
-pub(crate) mod scheme;
-pub(crate) mod sgr;
+pub mod scheme;
+pub mod sgr;
 
 use std::sync::{Arc, OnceLock};
 
@@ -62,7 +62,13 @@ pub struct Colours {
 }
 
 impl Colours {
-    pub(crate) fn scheme(self) -> &'static Arc<Scheme> {
+    /// Returns the built-in theme.
+    #[must_use]
+    #[expect(
+        clippy::missing_panics_doc,
+        reason = "a test loads every built-in theme"
+    )]
+    pub fn scheme(self) -> &'static Arc<Scheme> {
         static LOADED: [[OnceLock<Arc<Scheme>>; 3]; 4] =
             [const { [const { OnceLock::new() }; 3] }; 4];
         LOADED[self.depth as usize][self.theme as usize].get_or_init(|| {

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 /// Where typing in a `win` window goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Mode {
+pub enum Mode {
     /// Into the buffer, from which complete lines are sent.
     Lines,
     /// Directly to the program, which is reading a secret.
@@ -20,7 +20,7 @@ pub(crate) enum Mode {
 
 impl Mode {
     /// Returns the mode of a window, if `apex win` is running in it.
-    pub(crate) fn of(meta: &Meta, window: WindowId) -> Option<Self> {
+    pub fn of(meta: &Meta, window: WindowId) -> Option<Self> {
         let input = WIN_INPUT.at(window).get(meta)?;
         // A killed `apex win` leaves its record behind.
         meta.attachments.get(&input.owner)?;
@@ -33,26 +33,30 @@ impl Mode {
 }
 
 /// Ctrl-C.
-pub(crate) const INTERRUPT: &str = "\x03";
+pub const INTERRUPT: &str = "\x03";
 /// Ctrl-D.
-pub(crate) const END_OF_INPUT: &str = "\x04";
+pub const END_OF_INPUT: &str = "\x04";
 
 /// Keys for the program.
 #[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct Keys {
+pub struct Keys {
     /// The buffer's last entry when they were pressed, which orders them among visible typing.
-    pub(crate) after: Seq,
-    pub(crate) text: String,
+    pub after: Seq,
+    /// What to send to the program.
+    pub text: String,
 }
 
 impl Keys {
-    pub(crate) fn encode(&self) -> Bytes {
+    /// Returns the body of the request.
+    #[expect(clippy::missing_panics_doc, reason = "it always encodes")]
+    pub fn encode(&self) -> Bytes {
         postcard::to_allocvec(self)
             .expect("a number and a string always encode")
             .into()
     }
 
-    pub(crate) fn decode(bytes: &[u8]) -> Option<Self> {
+    /// Reads the body of a request.
+    pub fn decode(bytes: &[u8]) -> Option<Self> {
         postcard::from_bytes(bytes).ok()
     }
 }

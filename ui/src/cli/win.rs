@@ -37,7 +37,7 @@ use crate::cli::ask::Context;
 use crate::cli::error::CliError;
 use crate::cli::follow::Following;
 use crate::cli::output::Output;
-use crate::win::{INTERRUPT, Keys, Mode};
+use apex_ui_model::win::{INTERRUPT, Keys, Mode};
 
 /// How often the echo mode is read after input or output. The kernel does not report changes, and
 /// many programs print their prompt before they turn echo off.

@@ -342,6 +342,9 @@ fn mouse(report: &str, is_release: bool) -> Option<Event> {
 
 #[cfg(test)]
 mod tests {
+    use apex_core::model::term::mode;
+    use apex_ui_model::input::encode;
+
     use super::*;
 
     fn decode(bytes: &[u8]) -> Vec<Event> {
@@ -350,6 +353,45 @@ mod tests {
         decoder.push(bytes, &mut events);
         decoder.flush(&mut events);
         events
+    }
+
+    #[test]
+    fn what_a_terminal_sent_is_sent_on() {
+        let sent: [&[u8]; 24] = [
+            b"a",
+            "漢".as_bytes(),
+            b"\r",
+            b"\t",
+            b"\x7f",
+            b"\x03",
+            b"\x00",
+            b"\x1c",
+            b"\x1f",
+            b"\x1bx",
+            b"\x1b[A",
+            b"\x1b[1;5C",
+            b"\x1b[1;2H",
+            b"\x1b[F",
+            b"\x1b[3~",
+            b"\x1b[5;3~",
+            b"\x1bOP",
+            b"\x1bOS",
+            b"\x1b[1;2S",
+            b"\x1b[15~",
+            b"\x1b[24;5~",
+            b"\x1b[Z",
+            b"\x1b\x7f",
+            b"\x1b\r",
+        ];
+        for bytes in sent {
+            let events = decode(bytes);
+            let [Event::Key(event)] = events[..] else {
+                panic!("{bytes:?}: {events:?}");
+            };
+            assert_eq!(encode::key(event, 0), bytes, "{event:?}");
+        }
+        let up = KeyEvent::new(KeyCode::Up, KeyModifiers::NONE);
+        assert_eq!(encode::key(up, mode::CURSOR_KEYS), b"\x1bOA");
     }
 
     #[test]

@@ -30,7 +30,7 @@ impl Styles {
 
     /// Appends the sequence that selects a role.
     pub(super) fn write(&mut self, role: Role, looks: &Looks, out: &mut Vec<u8>) {
-        let number = usize::from(role.look.0);
+        let number = role.look.index();
         if self.sequences.len() <= number {
             self.sequences.resize_with(number + 1, Vec::new);
         }

@@ -13,7 +13,7 @@ use super::workspace::Workspace;
 use crate::input::key::UserInput;
 
 /// The longest text, in bytes, for the primary selection or for a copy through the terminal.
-pub(crate) const LEN_MAX: usize = 100_000;
+pub const LEN_MAX: usize = 100_000;
 const READ_WAIT_MS: u64 = 2000;
 
 /// A paste that waits for the desktop clipboard.

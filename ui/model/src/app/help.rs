@@ -19,7 +19,7 @@ const ROWS_MIN: u16 = 16;
 
 macro_rules! pages {
     ($($name:literal),* $(,)?) => {
-        &[$(($name, include_str!(concat!("../../../docs/", $name, ".md")))),*]
+        &[$(($name, include_str!(concat!("../../../../docs/", $name, ".md")))),*]
     };
 }
 

@@ -16,10 +16,13 @@ const SETTING: &str = "theme";
 
 /// What a front end knows about the user's terminal and theme files.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Surroundings {
-    pub(crate) depth: Depth,
-    pub(crate) background: Rgb,
-    pub(crate) read: Reader,
+pub struct Surroundings {
+    /// How many colours the screen has.
+    pub depth: Depth,
+    /// The colour behind the UI.
+    pub background: Rgb,
+    /// Reads a theme file of the user.
+    pub read: Reader,
 }
 
 #[derive(Debug, Default)]

@@ -180,52 +180,7 @@ pub fn mouse(kind: MouseKind, held: Button, (x, y): (u16, u16), modes: u64) -> O
 
 #[cfg(test)]
 mod tests {
-    use crossterm::event::Event;
-
-    use super::super::decode::Decoder;
     use super::*;
-
-    #[test]
-    fn what_a_terminal_sent_is_sent_on() {
-        let sent: [&[u8]; 24] = [
-            b"a",
-            "漢".as_bytes(),
-            b"\r",
-            b"\t",
-            b"\x7f",
-            b"\x03",
-            b"\x00",
-            b"\x1c",
-            b"\x1f",
-            b"\x1bx",
-            b"\x1b[A",
-            b"\x1b[1;5C",
-            b"\x1b[1;2H",
-            b"\x1b[F",
-            b"\x1b[3~",
-            b"\x1b[5;3~",
-            b"\x1bOP",
-            b"\x1bOS",
-            b"\x1b[1;2S",
-            b"\x1b[15~",
-            b"\x1b[24;5~",
-            b"\x1b[Z",
-            b"\x1b\x7f",
-            b"\x1b\r",
-        ];
-        for bytes in sent {
-            let mut events = Vec::new();
-            let mut decoder = Decoder::default();
-            decoder.push(bytes, &mut events);
-            decoder.flush(&mut events);
-            let [Event::Key(event)] = events[..] else {
-                panic!("{bytes:?}: {events:?}");
-            };
-            assert_eq!(key(event, 0), bytes, "{event:?}");
-        }
-        let up = KeyEvent::new(KeyCode::Up, KeyModifiers::NONE);
-        assert_eq!(key(up, mode::CURSOR_KEYS), b"\x1bOA");
-    }
 
     #[test]
     fn a_program_that_asks_for_it_gets_keys_that_cannot_be_confused() {

@@ -110,7 +110,7 @@ impl Key {
     }
 
     /// Parses a name such as `Ctrl-G`, and returns the key in canonical form.
-    pub(crate) fn parse(name: &str) -> Result<Self, String> {
+    pub fn parse(name: &str) -> Result<Self, String> {
         let (mut key, mut rest) = (Self::new(Code::Esc), name);
         while let Some((modifier, tail)) = rest.split_once('-') {
             match modifier {
@@ -162,7 +162,7 @@ impl Key {
     }
 
     /// Returns the bytes that a program with these terminal modes expects for the key.
-    pub(crate) fn encode(self, modes: u64) -> Vec<u8> {
+    pub fn encode(self, modes: u64) -> Vec<u8> {
         encode::key(self.to_event(), modes)
     }
 }

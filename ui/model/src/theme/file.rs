@@ -36,10 +36,13 @@ const MODIFIERS: [(&str, u16); 7] = [
 ];
 
 /// Returns the text of the user's theme with a name, if there is one.
-pub(crate) type Reader = fn(&str) -> io::Result<Option<String>>;
+pub type Reader = fn(&str) -> io::Result<Option<String>>;
 
+/// Why a theme cannot be loaded.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum ThemeError {
+#[non_exhaustive]
+#[expect(missing_docs, reason = "the messages describe the variants")]
+pub enum ThemeError {
     #[error("no theme {0:?}; use auto, light, dark, acme, terminal or a file in themes/")]
     Unknown(String),
     #[error("cannot read themes/{0}.toml: {1}")]
@@ -131,7 +134,10 @@ impl File {
 }
 
 /// Loads a theme for a terminal with a light or dark background.
-pub(crate) fn load(name: &str, is_light: bool, read: Reader) -> Result<Scheme, ThemeError> {
+///
+/// # Errors
+/// The theme does not exist, cannot be read or has a mistake.
+pub fn load(name: &str, is_light: bool, read: Reader) -> Result<Scheme, ThemeError> {
     let mut first = File::read(name, read)?;
     if let Some(other) = first.contents.if_light.take().filter(|_| is_light) {
         first = File::read(&other, read)?;

@@ -1,7 +1,7 @@
 //! Colour arithmetic: xterm's palette, contrast, and terminals' colour reports.
 
 /// Red, green and blue.
-pub(crate) type Rgb = [u8; 3];
+pub type Rgb = [u8; 3];
 
 const BLACK: Rgb = [0; 3];
 const WHITE: Rgb = [255; 3];
@@ -68,7 +68,7 @@ pub(super) fn shades(text: Rgb, background: Rgb) -> impl Iterator<Item = Rgb> {
 }
 
 /// Parses a terminal's answer to a colour query, such as `rgb:ffff/8080/0000`.
-pub(crate) fn from_report(report: &str) -> Option<Rgb> {
+pub fn from_report(report: &str) -> Option<Rgb> {
     let (_, channels) = report.split_once(':')?;
     let mut channels = channels.split('/').map(|digits| {
         let max: u32 = *[0xf, 0xff, 0xfff, 0xffff].get(digits.len().checked_sub(1)?)?;
@@ -78,7 +78,7 @@ pub(crate) fn from_report(report: &str) -> Option<Rgb> {
 }
 
 /// Returns the background that the variable `COLORFGBG` names, as in `0;15`.
-pub(crate) fn from_variable(value: &str) -> Option<Rgb> {
+pub fn from_variable(value: &str) -> Option<Rgb> {
     let index: u8 = value.rsplit(';').next()?.parse().ok()?;
     Some(if matches!(index, 7 | 9..=15) {
         WHITE

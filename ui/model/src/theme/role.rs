@@ -90,6 +90,14 @@ impl Tone {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Look(pub(crate) u16);
 
+impl Look {
+    /// Returns its position in the table of looks.
+    #[must_use]
+    pub const fn index(self) -> usize {
+        self.0 as usize
+    }
+}
+
 /// The role of a cell.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Role {

@@ -18,8 +18,9 @@ pub(super) struct Patch {
     pub(super) attributes: u16,
 }
 
+/// A loaded theme.
 #[derive(Debug, Default)]
-pub(crate) struct Scheme {
+pub struct Scheme {
     pub(super) styles: BTreeMap<String, Patch>,
     /// The text colours that programs get for the first sixteen indices.
     pub(super) ansi: Vec<Colour>,
@@ -29,7 +30,7 @@ pub(crate) struct Scheme {
 
 impl Scheme {
     /// Returns the style of a cell: its surface, then `names`, then its mark.
-    pub(crate) fn style(&self, role: Role, names: &[Rc<str>], depth: Depth) -> Style {
+    pub fn style(&self, role: Role, names: &[Rc<str>], depth: Depth) -> Style {
         let mut style = self.text();
         // Without colours, the underline of a tag would make a selection look like a sweep.
         if depth != Depth::Mono || role.mark == Mark::Plain {
@@ -49,7 +50,7 @@ impl Scheme {
     }
 
     /// Returns the style of a program's output. A program that sets both colours gets them as is.
-    pub(crate) fn printed(&self, mut style: Style, depth: Depth) -> Style {
+    pub fn printed(&self, mut style: Style, depth: Depth) -> Style {
         let plain = self.text();
         let themed = |colour| match colour {
             Colour::Indexed(index) => self.ansi.get(usize::from(index)).copied().unwrap_or(colour),
@@ -82,7 +83,7 @@ impl Scheme {
 
     /// Returns the foreground, the background and the sixteen colours in hexadecimal, for programs
     /// that query them. `terminal` is the background of the user's terminal.
-    pub(crate) fn report(&self, terminal: Rgb) -> String {
+    pub fn report(&self, terminal: Rgb) -> String {
         let plain = self.text();
         let background = to_rgb(plain.ground).unwrap_or(terminal);
         let opposite = [if rgb::is_light(background) { 0 } else { 255 }; 3];
@@ -99,7 +100,7 @@ impl Scheme {
     }
 
     /// Returns a colour for the cursor, unless the terminal's own is known to be visible.
-    pub(crate) fn cursor(&self, terminal_background: Option<Rgb>) -> Option<Rgb> {
+    pub fn cursor(&self, terminal_background: Option<Rgb>) -> Option<Rgb> {
         let plain = self.text();
         let is_light = rgb::is_light(to_rgb(plain.ground)?);
         to_rgb(plain.ink).filter(|_| terminal_background.map(rgb::is_light) != Some(is_light))

@@ -21,7 +21,7 @@ const ATTRIBUTES: [(u16, &str); 9] = [
 ];
 
 /// Returns the parameters that reset all attributes and then set the style.
-pub(crate) fn parameters(style: Style, depth: Depth) -> String {
+pub fn parameters(style: Style, depth: Depth) -> String {
     let ink = colour(style.ink, 30, depth);
     let mut out = format!("0{ink}{}", colour(style.ground, 40, depth));
     let set = ATTRIBUTES

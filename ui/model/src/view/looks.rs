@@ -87,7 +87,7 @@ impl Looks {
     }
 
     /// Returns the theme styles of a look, bottom first.
-    pub(crate) fn names(&self, mut look: Look) -> Vec<Rc<str>> {
+    pub fn names(&self, mut look: Look) -> Vec<Rc<str>> {
         let table = self.0.borrow();
         let mut names = Vec::new();
         while let Some(Definition::Named { below, name }) = table.get(look) {
@@ -103,7 +103,8 @@ impl Looks {
         self.0.borrow().definitions.len() >= usize::from(u16::MAX)
     }
 
-    pub(crate) fn is_same_table(&self, other: &Self) -> bool {
+    /// Returns whether equal numbers mean equal looks in both.
+    pub fn is_same_table(&self, other: &Self) -> bool {
         Rc::ptr_eq(&self.0, &other.0)
     }
 }

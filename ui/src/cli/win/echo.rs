@@ -4,7 +4,7 @@
 
 use std::collections::VecDeque;
 
-use crate::win::Mode;
+use apex_ui_model::win::Mode;
 
 /// Bytes of output after which an echo is no longer expected. The kernel drops echo when the
 /// program floods the pty.

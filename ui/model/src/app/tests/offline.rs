@@ -3,8 +3,7 @@
 use apex_core::limits::GRACE_UI_MS;
 
 use super::*;
-use crate::link::scratch::Scratch;
-use crate::spool::{Orphan, Spool};
+use crate::spool::{Change, Recorder, Recording};
 use apex_core::exec::OFFLINE;
 
 const CLOSED: &str = "the daemon closed the connection";
@@ -215,53 +214,53 @@ fn a_connection_that_ends_before_the_session_was_there_ends_the_screen() {
     assert_eq!(world.uis[1].left, Some(words));
 }
 
-/// Returns what a screen would leave behind if it were killed now.
-fn left(scratch: &Scratch) -> Vec<(String, String)> {
-    let copy = scratch.path().join("copy");
-    std::fs::create_dir(&copy).unwrap();
-    for file in std::fs::read_dir(scratch.path().join("spool")).unwrap() {
-        let file = file.unwrap();
-        std::fs::copy(file.path(), copy.join(file.file_name())).unwrap();
+/// A spool in memory.
+#[derive(Default)]
+struct Spool {
+    recorder: Recorder,
+    bytes: Vec<u8>,
+}
+
+impl Spool {
+    /// Returns what the first UI would leave behind if it were killed now.
+    fn follow(&mut self, world: &World) -> Vec<(String, String)> {
+        let app = &world.uis[0].app;
+        match self.recorder.follow(app.client(), &app.held_texts()) {
+            Some(Change::Append(frames)) => self.bytes.extend(frames),
+            Some(Change::Clear) => self.bytes.clear(),
+            None => {}
+        }
+        let recording = Recording::decode(&self.bytes);
+        assert!(!recording.is_damaged());
+        recording.typed()
     }
-    let (orphans, words) = Orphan::find(&copy);
-    assert!(words.is_empty(), "{words:?}");
-    std::fs::remove_dir_all(copy).unwrap();
-    orphans.iter().flat_map(Orphan::typed).collect()
 }
 
 #[test]
 fn what_is_not_kept_is_in_a_file_until_it_is() {
-    let scratch = Scratch::new();
     let (mut world, _) = on("text|");
-    let mut spool = Spool::new(scratch.path().join("spool"));
-    let mut follow = |world: &World| {
-        let app = &world.uis[0].app;
-        spool.follow(app.client(), &app.held_texts()).unwrap();
-    };
-    follow(&world);
-    assert!(!scratch.path().join("spool").exists(), "there is nothing");
+    let mut spool = Spool::default();
+    spool.follow(&world);
+    assert!(spool.bytes.is_empty());
     world.cut(0);
     for (script, expect) in [("type ab", "ab"), ("key Backspace\ntype c", "ac")] {
         world.act(0, script);
-        follow(&world);
-        assert_eq!(left(&scratch), [("/t/f".to_owned(), expect.to_owned())]);
+        assert_eq!(
+            spool.follow(&world),
+            [("/t/f".to_owned(), expect.to_owned())]
+        );
     }
     world.connect(0);
-    follow(&world);
-    assert!(left(&scratch).is_empty());
+    assert!(spool.follow(&world).is_empty());
     world.cut(0);
     world.act(0, "type d");
-    follow(&world);
-    assert_eq!(left(&scratch), [("/t/f".to_owned(), "d".to_owned())]);
-    let app = &world.uis[0].app;
-    assert!(spool.end(app.client(), &app.held_texts()).unwrap().exists());
+    assert_eq!(spool.follow(&world), [("/t/f".to_owned(), "d".to_owned())]);
 }
 
 #[test]
 fn what_is_typed_in_a_tag_is_kept_apart_from_what_the_editor_writes_there() {
-    let scratch = Scratch::new();
     let (mut world, _) = on("text|");
-    let mut spool = Spool::new(scratch.path().join("spool"));
+    let mut spool = Spool::default();
     world.cut(0);
     world.act(0, "key F4\nkey End\ntype  make");
     // The tag gets Put and Undo in front of it, in the midst of the word.
@@ -270,8 +269,7 @@ fn what_is_typed_in_a_tag_is_kept_apart_from_what_the_editor_writes_there() {
         "key F5\ntype ab\nkey F4\nkey End\ntype  testx\nkey Backspace",
     );
     let app = &world.uis[0].app;
-    spool.follow(app.client(), &app.held_texts()).unwrap();
-    let mut left = left(&scratch);
+    let mut left = spool.follow(&world);
     left.sort();
     let of = |text: &str| ("/t/f".to_owned(), text.to_owned());
     assert_eq!(left, [of(" make test"), of("ab")]);
@@ -302,28 +300,25 @@ fn what_an_earlier_screen_left_behind_is_shown_once_this_one_leads() {
 
 #[test]
 fn what_a_watcher_types_offline_is_seen_kept_and_not_lost() {
-    let scratch = Scratch::new();
     let (mut world, _) = on("text|");
-    let mut spool = Spool::new(scratch.path().join("spool"));
+    let mut spool = Spool::default();
     world.join(80, 24, Takeover::Steal);
     world.cut(0);
-    let mut follow = |world: &World| {
-        let app = &world.uis[0].app;
-        spool.follow(app.client(), &app.held_texts()).unwrap();
-        left(&scratch)
-    };
     for (script, expect) in [
         ("type ab", "ab"),
         ("type cé", "abcé"),
         ("key Backspace\ntype d", "abcd"),
     ] {
         world.act(0, script);
-        assert_eq!(follow(&world), [("/t/f".to_owned(), expect.to_owned())]);
+        assert_eq!(
+            spool.follow(&world),
+            [("/t/f".to_owned(), expect.to_owned())]
+        );
         let words = format!("offline; you typed {expect:?}, which is queued");
         assert_eq!(world.status(0), words);
     }
     world.connect(0);
     assert_eq!(world.text_of("/t/f").unwrap(), "textabcd");
-    assert!(follow(&world).is_empty());
+    assert!(spool.follow(&world).is_empty());
     world.check_hashes();
 }

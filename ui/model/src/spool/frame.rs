@@ -13,19 +13,24 @@ const VERSION: u8 = 2;
 
 /// A log entry, with what is needed to recover its text without the session.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Frame {
-    pub(super) session: SessionId,
-    pub(super) buffer: BufferId,
+pub struct Frame {
+    /// The session of the entry.
+    pub session: SessionId,
+    /// The buffer whose log it is in.
+    pub buffer: BufferId,
     /// The buffer's name at the time. For a tag, the name of its window's body.
-    pub(super) name: String,
-    pub(super) seq: Seq,
+    pub name: String,
+    /// Its place in that log.
+    pub seq: Seq,
     /// The encoded entry.
-    pub(super) entry: Bytes,
+    pub entry: Bytes,
 }
 
 impl Frame {
     /// Returns the bytes to append to the file, including the terminator.
-    pub(super) fn encode(&self) -> Vec<u8> {
+    #[must_use]
+    #[expect(clippy::missing_panics_doc, reason = "a frame always encodes")]
+    pub fn encode(&self) -> Vec<u8> {
         let mut bytes = postcard::to_extend(self, vec![VERSION]).expect("a frame is plain data");
         bytes.extend(crc32fast::hash(&bytes).to_le_bytes());
         let mut encoded = vec![0; cobs::max_encoding_length(bytes.len())];
@@ -36,7 +41,7 @@ impl Frame {
     }
 
     /// Decodes a frame of either version. The last byte carries no data and is not checked.
-    pub(super) fn decode(encoded: &[u8]) -> Option<Self> {
+    pub fn decode(encoded: &[u8]) -> Option<Self> {
         let mut bytes = encoded.split_last()?.1.to_vec();
         let len = cobs::decode_in_place(&mut bytes).ok()?;
         bytes.truncate(len);

@@ -1,0 +1,40 @@
+//! Parses the user's configuration, with errors that name the line and cause.
+
+use std::fmt::Display;
+
+use serde::de::DeserializeOwned;
+
+/// Parses TOML. An error is one line long.
+///
+/// # Errors
+/// The line and cause of a mistake.
+pub fn from_toml<T: DeserializeOwned>(text: &str) -> Result<T, String> {
+    toml::from_str(text).map_err(|error| toml_error(text, &error))
+}
+
+/// Describes a TOML error in one line.
+#[must_use]
+pub fn toml_error(text: &str, error: &toml::de::Error) -> String {
+    let offset = error.span().map_or(0, |span| span.start);
+    error_at(text, offset, &error.message().trim().replace('\n', "; "))
+}
+
+/// Prefixes an error with the line number of a byte offset.
+pub fn error_at(text: &str, offset: usize, cause: &impl Display) -> String {
+    let line = 1 + text
+        .bytes()
+        .take(offset)
+        .filter(|byte| *byte == b'\n')
+        .count();
+    format!("line {line}: {cause}")
+}
+
+/// Returns the known name that is most similar to a misspelled one.
+pub fn nearest<'a>(name: &str, known: impl Iterator<Item = &'a str>) -> &'a str {
+    let name = name.to_lowercase();
+    let score =
+        |other: &str| strsim::jaro_winkler(&name, other) + strsim::sorensen_dice(&name, other);
+    known
+        .max_by(|a, b| score(a).total_cmp(&score(b)))
+        .unwrap_or_default()
+}

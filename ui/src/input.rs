@@ -1,0 +1,5 @@
+//! Input from a terminal.
+
+pub mod decode;
+
+pub use apex_ui_model::input::*;
