@@ -1,5 +1,8 @@
 //! Input from a terminal.
 
+pub mod convert;
 pub mod decode;
 
-pub use apex_ui_model::input::*;
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::input::*;

@@ -25,3 +25,6 @@ pub mod desktop;
 pub mod run;
 
 pub mod cli;
+
+#[cfg(not(apex_without_compat))]
+mod compat;

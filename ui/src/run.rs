@@ -26,8 +26,8 @@ use self::browser::Browser;
 use self::jobs::Jobs;
 use crate::app::{App, Effect, Event, Opening, TERMINAL_COPY_LEN_MAX};
 use crate::desktop::{Desktop, Place, Told};
+use crate::input::convert::Converter;
 use crate::input::decode::Decoder;
-use crate::input::{Input, Translator};
 use crate::keep::keep;
 use crate::link::LinkError;
 use crate::link::line::{Heard, Line};
@@ -149,7 +149,7 @@ pub(crate) async fn run_ui_with(
         desktop: Desktop::find(),
         bytes: vec![0; READ_LEN].into(),
         decoder: Decoder::default(),
-        translator: Translator::default(),
+        converter: Converter::default(),
         jobs: Jobs::new(),
         browser: Browser::default(),
         is_changed: true,
@@ -227,7 +227,7 @@ struct Running {
     /// What was read from the terminal last, and room for [`READ_LEN`] bytes.
     bytes: Box<[u8]>,
     decoder: Decoder,
-    translator: Translator,
+    converter: Converter,
     jobs: Jobs,
     browser: Browser,
     /// Whether something happened since the last frame.
@@ -317,7 +317,7 @@ impl Running {
         self.app
             .set_clipboard_program(self.desktop.copy_program().is_some());
         self.attach();
-        self.update(Event::Input(Input::Resize(Terminal::size()?)), terminal)?;
+        self.update(Event::Resize(Terminal::size()?), terminal)?;
         terminal.show(self.app.frame())?;
         Ok(())
     }
@@ -432,7 +432,7 @@ impl Running {
             }
             Woken::Resized => {
                 terminal.forget();
-                self.update(Event::Input(Input::Resize(Terminal::size()?)), terminal)
+                self.update(Event::Resize(Terminal::size()?), terminal)
             }
             Woken::Heard(heard) => {
                 self.take(heard, terminal)?;
@@ -470,8 +470,8 @@ impl Running {
     ) -> Result<(), UiError> {
         for event in events {
             // The model applies the key bindings, once it knows where a key goes.
-            if let Some(input) = self.translator.input(event, true) {
-                self.update(Event::Input(input), terminal)?;
+            if let Some(event) = self.converter.event(event) {
+                self.update(event, terminal)?;
             }
         }
         Ok(())

@@ -5,7 +5,7 @@ use apex_host::tools::packages::manifest::{Manifest, ManifestError};
 use apex_host::tools::permissions::prompt::describe;
 use apex_tests::harness::home::{Patience, program};
 use apex_tests::harness::{Ended, Home, Pty};
-use apex_ui::input::{self, BINDINGS};
+use apex_ui_model::app::default_keymap;
 
 use super::{check_current, read};
 
@@ -61,33 +61,30 @@ fn help_table(heading: &str, head: [&str; 2]) -> String {
     }
 }
 
+/// Returns a table of keys for each group of actions.
 fn keys() -> String {
-    let help = input::help();
-    let lines = help.lines().skip_while(|line| !line.starts_with("F1 "));
-    let rows = lines.take_while(|line| !line.is_empty()).map(|line| {
-        // Key names that fill their column are followed by only one space.
-        let known = BINDINGS
-            .iter()
-            .filter(|binding| !binding.help.is_empty())
-            .find_map(|binding| Some((line.strip_suffix(binding.help)?, binding.help)));
-        let (names, action) = line.split_once("  ").or(known).expect(line);
-        [names.trim().replace(' ', ", "), action.trim().into()]
+    let keymap = default_keymap();
+    let groups = keymap.actions().chunk_by(|a, b| a.group == b.group);
+    let tables = groups.map(|group| {
+        let rows = group.iter().map(|action| {
+            let keys = match (action.keys, action.terminal_keys) {
+                (keys, "") => keys.into(),
+                ("", terminal) => terminal.into(),
+                (keys, terminal) => format!("{keys}; in a terminal, {terminal}"),
+            };
+            [keys, action.help.into(), format!("`{}`", action.name)]
+        });
+        let table = table(["Keys", "Action", "Name"], rows);
+        format!("### {}\n\n{table}", group[0].group)
     });
-    table(["Keys", "Action"], rows)
+    tables.collect::<Vec<_>>().join("\n")
 }
 
 #[test]
 fn commands_and_keys_are_current() {
-    let sections = [
-        (
-            "commands",
-            help_table("Built-in commands:", ["Command", "Action"]),
-        ),
-        ("keys", keys()),
-    ];
-    check_sections("docs/commands.md", &sections);
-    let actions = help_table("Action names for keys.toml:", ["Name", "Action"]);
-    check_sections("docs/key-bindings.md", &[("actions", actions)]);
+    let commands = help_table("Built-in commands:", ["Command", "Action"]);
+    check_sections("docs/commands.md", &[("commands", commands)]);
+    check_sections("docs/key-bindings.md", &[("keys", keys())]);
 }
 
 #[test]
@@ -203,6 +200,11 @@ fn the_example_manifest_and_key_bindings_are_valid() {
     };
     let manifest = Manifest::parse(&last_example("docs/writing-tools.md")).unwrap();
     assert_eq!(manifest.wants.len(), 2);
-    let keymap = input::keymap::Keymap::parse(&last_example("docs/key-bindings.md")).unwrap();
+    let mut keymap = default_keymap();
+    for example in read("docs/key-bindings.md").rsplit("```toml\n") {
+        let (example, _) = example.split_once("```").unwrap_or_default();
+        assert_eq!(default_keymap().load(example), [], "{example}");
+    }
+    keymap.load(&last_example("docs/key-bindings.md"));
     assert!(keymap.help().contains("Edit ,|sort"));
 }

@@ -1,8 +1,8 @@
 //! The bytes that real terminals send for keys, and what programs receive for them.
 
 use apex_core::model::term::mode;
+use apex_ui::input::convert;
 use apex_ui::input::decode::Decoder;
-use apex_ui::input::{Input, Translator, encode};
 
 /// Decodes bytes that arrive one by one, with a long pause after each from the `slow`th on, and
 /// encodes the keys as xterm would.
@@ -15,13 +15,11 @@ fn translate(bytes: &str, slow: usize, modes: u64) -> String {
         }
     }
     decoder.flush(&mut events);
-    let encoded =
-        events
-            .into_iter()
-            .flat_map(|event| match Translator::default().input(event, true) {
-                Some(Input::Key(key)) => encode::key(key, modes),
-                other => panic!("{bytes:?} gave {other:?}"),
-            });
+    let encoded = events.into_iter().flat_map(|event| {
+        let key = event.as_key_event().and_then(convert::key);
+        key.unwrap_or_else(|| panic!("{bytes:?} gave {event:?}"))
+            .encode(modes)
+    });
     String::from_utf8(encoded.collect()).unwrap()
 }
 

@@ -20,6 +20,7 @@ mod geometry;
 mod help;
 mod intent;
 mod jumps;
+mod key_help;
 mod notices;
 mod overlay;
 mod placement;
@@ -53,10 +54,13 @@ use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage};
 use apex_core::replica::client::{Client, ClientEvent};
 
+pub use self::actions::default_keymap;
+use self::bindings::Bindings;
 use self::channel::Channel;
 pub use self::clipboard::LEN_MAX as TERMINAL_COPY_LEN_MAX;
 use self::delivery::Transport;
 pub use self::events::{Effect, Event, FileArgument, Opening};
+pub use self::key_help::key_table;
 use self::render::{Layers, Renderer};
 use self::router::Router;
 use self::scroll::AutoScroll;
@@ -73,8 +77,7 @@ use self::terminal::views::TerminalViews;
 pub use self::themes::Surroundings;
 use self::viewports::Viewports;
 use self::workspace::Workspace;
-use crate::input::key::UserInput;
-use crate::input::{Action, Input};
+use crate::input::{Edit, Input};
 use crate::layout::Size;
 use crate::spool::HeldTexts;
 use crate::theme::Theme;
@@ -117,10 +120,12 @@ pub struct App {
 impl App {
     /// Creates a UI that attaches with `hello`.
     #[must_use]
-    pub fn new(hello: Hello, opening: Opening, size: Size) -> Self {
+    pub fn new(hello: Hello, mut opening: Opening, size: Size) -> Self {
+        let bindings = Bindings::new(default_keymap(), &opening.keys);
+        opening.complaint = opening.complaint.or_else(|| bindings.warning());
         Self {
             ws: Workspace::new(hello, size),
-            router: Router::new(&opening),
+            router: Router::new(&opening, bindings, actions::functions()),
             channel: Channel::default(),
             terminal_views: TerminalViews::default(),
             auto_scroll: AutoScroll::default(),
@@ -201,6 +206,13 @@ impl App {
         let ws = &mut self.ws;
         match event {
             Event::Input(input) => self.accept_input(input),
+            Event::Resize(size) => ws.geometry.size = size,
+            Event::Foreground(has_focus) => {
+                self.terminal_views.is_in_background = !has_focus;
+                if has_focus {
+                    clipboard::request(ws);
+                }
+            }
             Event::Message(message) => self.route_message(message),
             Event::Lost(why) if ws.session.is_attached() => {
                 self.connection.lose(ws, why);
@@ -247,14 +259,12 @@ impl App {
         !self.is_holding_input()
             && !self.router.search.is_open()
             && match event {
-                Event::Input(input @ (Input::Key(_) | Input::Action(_)))
-                    if !self.router.is_modal() =>
-                {
-                    match UserInput::new(input.clone())
-                        .and_then(|input| self.router.resolve(&self.ws, input))
-                    {
-                        Some(UserInput::Key(_)) => self.has_program(),
-                        Some(UserInput::Action(Action::Insert(_) | Action::Erase(_))) => {
+                Event::Input(input) if !self.router.is_modal() => {
+                    match self.router.peek(&self.ws, input.clone()) {
+                        Some(Input::Key(_)) => self.has_program(),
+                        Some(Input::Edit(
+                            Edit::Type(_) | Edit::Newline | Edit::Tab | Edit::Erase(_),
+                        )) => {
                             matches!(self.ws.focus, Some(ViewId::Body(_)))
                         }
                         _ => false,
@@ -305,6 +315,7 @@ impl App {
                 &mut self.ws,
                 &self.router.commands,
                 &mut self.router.pending,
+                &self.router.bindings.keymap,
             );
             if let Some(awaited) = &mut self.awaited {
                 if was_starting {
@@ -331,7 +342,11 @@ impl App {
             if self.is_holding_input() {
                 return;
             }
-            let held = self.router.dialogs.pop_input();
+            let held = self
+                .router
+                .dialogs
+                .pop_input()
+                .or_else(|| self.router.follow_ups.pop_front());
             let Some(input) = held.or_else(|| self.router.pending.pop_input()) else {
                 return;
             };
@@ -354,27 +369,19 @@ impl App {
     }
 
     fn accept_input(&mut self, input: Input) {
-        match input {
-            Input::Resize(size) => self.ws.geometry.size = size,
-            // Before the first frame, a click has no meaning.
-            Input::Mouse(_) if !self.ws.session.is_attached() && self.excerpt.shown.is_none() => {
-                return;
-            }
-            Input::Keyboard(has_focus) => {
-                self.terminal_views.is_in_background = !has_focus;
-                if has_focus {
-                    clipboard::request(&mut self.ws);
-                }
-            }
-            _ => {}
-        }
-        let Some(input) = UserInput::new(input) else {
+        // Before the first frame, a click has no meaning.
+        let is_blank = !self.ws.session.is_attached() && self.excerpt.shown.is_none();
+        if is_blank && matches!(input, Input::Mouse(_)) {
             return;
-        };
-        if self.startup.is_abandoned_by(&input, &self.router.pending) {
+        }
+        if self
+            .startup
+            .is_abandoned_by(&input, &self.router.pending, &self.router.bindings.keymap)
+        {
             self.ws.effects.push(Effect::Leave(String::new()));
         } else if self.is_holding_input()
             || self.router.dialogs.has_input()
+            || !self.router.follow_ups.is_empty()
             || !self.router.pending.inputs().is_empty()
         {
             self.router.pending.push_input(&mut self.ws, input);
@@ -709,7 +716,7 @@ impl App {
         )?;
         let typed = self
             .excerpt
-            .report(&self.router.pending, &self.startup.opening.keymap);
+            .report(&self.router.pending, &self.router.bindings.keymap);
         let lines: Vec<_> = [report].into_iter().chain(typed).collect();
         Some(lines.join("\n"))
     }

@@ -14,7 +14,6 @@ use crate::cli::error::CliError;
 use crate::cli::output::Output;
 use crate::cli::place::{Place, absolute};
 use crate::config;
-use crate::input::keymap::Keymap;
 use crate::keep::spool_dir;
 use crate::link::LinkError;
 use crate::link::line::Line;
@@ -112,9 +111,9 @@ async fn attach(
             "cannot recover the edits of an earlier UI: {error}"
         ));
     }
-    let keymap = config::load("keys.toml", Keymap::parse).unwrap_or_else(|error| {
+    let keys = config::load("keys.toml", |text| Ok(text.to_owned())).unwrap_or_else(|error| {
         words.push(error);
-        Keymap::default()
+        String::new()
     });
     if !context.route.is_remote() {
         words.extend(super::set::file::warnings());
@@ -125,7 +124,7 @@ async fn attach(
         typed: left.iter().flat_map(Orphan::typed).collect(),
         complaint: words.into_iter().next(),
         is_remote,
-        keymap,
+        keys,
     };
     let hello = Hello {
         kind: AttachmentKind::Ui,

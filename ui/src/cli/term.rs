@@ -22,8 +22,8 @@ use crate::cli::daemon::start_for_terminals;
 use crate::cli::error::CliError;
 use crate::cli::follow::Following;
 use crate::cli::output::{Output, table};
-use crate::input::key::{Code, Key};
 use crate::path::name_of;
+use apex_ui_model::input::key::{Code, Key};
 
 /// The most bytes read from standard input.
 const INPUT_LEN_MAX: u64 = 16 << 20;

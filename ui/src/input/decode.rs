@@ -343,9 +343,9 @@ fn mouse(report: &str, is_release: bool) -> Option<Event> {
 #[cfg(test)]
 mod tests {
     use apex_core::model::term::mode;
-    use apex_ui_model::input::encode;
 
     use super::*;
+    use crate::input::convert;
 
     fn decode(bytes: &[u8]) -> Vec<Event> {
         let mut events = Vec::new();
@@ -388,10 +388,13 @@ mod tests {
             let [Event::Key(event)] = events[..] else {
                 panic!("{bytes:?}: {events:?}");
             };
-            assert_eq!(encode::key(event, 0), bytes, "{event:?}");
+            assert_eq!(convert::key(event).unwrap().encode(0), bytes, "{event:?}");
         }
         let up = KeyEvent::new(KeyCode::Up, KeyModifiers::NONE);
-        assert_eq!(encode::key(up, mode::CURSOR_KEYS), b"\x1bOA");
+        assert_eq!(
+            convert::key(up).unwrap().encode(mode::CURSOR_KEYS),
+            b"\x1bOA"
+        );
     }
 
     #[test]

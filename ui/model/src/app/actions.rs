@@ -1,94 +1,254 @@
-//! What each key action means for the focused view.
+//! The table of actions. The default keys, the names in `keys.toml`, the palette, the help and the
+//! manual all follow from it.
+//!
+//! To add an action, add a row. It names one of:
+//!
+//! - an [`Edit`], which acts at the selections, can wait in the queue of pending input, and can be
+//!   repeated;
+//! - a command line;
+//! - a function of the UI, which runs at once.
+
+use std::borrow::Cow;
 
 use apex_core::exec::Invocation;
-use apex_core::exec::{Kind, kind_of};
 use apex_core::ids::ViewId;
 
+use super::commands::show_keys;
 use super::events::Effect;
-use super::intent::{Edit, Intent};
+use super::router::{Function, Router};
 use super::sync::connection;
-use super::windows;
-use super::workspace::Workspace;
-use crate::input::Action;
+use super::{scroll, terminal, windows};
+use crate::input::keymap::Keymap;
+use crate::input::{Action, Button, Definition, Direction, Edit, Erase, Input, LineEdit, Motion};
 
-/// Carries out an action that needs only the workspace, or translates it to an intent.
-pub(super) fn perform(ws: &mut Workspace, action: Action) -> Option<Intent> {
-    match action {
-        Action::Focus(direction) => windows::focus_towards(ws, direction),
-        Action::TagOrBody => windows::tag_or_body(ws),
-        Action::ColumnTag => windows::focus_column_tag(ws),
-        Action::TopRow => ws.set_focus(ViewId::Top),
-        Action::Grow(button) => windows::grow_focused(ws, button),
-        Action::MoveWindow(direction) => windows::move_focused(ws, direction),
-        Action::TakeOver => connection::take_over(ws),
-        Action::Redraw => ws.effects.push(Effect::Redraw),
-        Action::Command(name) => return command(ws, name),
-        _ => {
-            let view = ws.require_focus()?;
-            if action == Action::Insert('\t')
-                && matches!(view, ViewId::Body(_))
-                && !ws.session.is_acme()
-            {
-                return Some(Intent::Edit(view, Edit::Tab));
-            }
-            return edit(action)
-                .map(|edit| Intent::Edit(view, edit))
-                .or_else(|| invocation(ws, view, action).map(Intent::Run));
+/// The groups, and the rows in each, are in the order of their use to a newcomer.
+#[rustfmt::skip]
+const TABLE: &[(&str, &[Row])] = &[
+    ("Essentials", &[
+        command("palette", "Alt-P", "find a command or action by name", "Palette")
+            .in_terminal("Alt-Shift-P"),
+        call("command-line", "F8, Alt-X", "type a command; Tab completes, Up recalls",
+            |ui, _| ui.open_command_line()),
+        call("help", "F1", "show the keys and commands", |ui, ws| show_keys(ws, &ui.bindings)),
+        command("save", "Ctrl-S", "save the file", "Put"),
+        command("quit", "Ctrl-Q", "exit the UI", "Exit"),
+        command("undo", "Ctrl-Z", "undo the last change", "Undo"),
+        command("redo", "Ctrl-Y, Alt-Z", "redo the last undone change", "Redo"),
+        edit("cut", "Ctrl-X", "cut the selection", Edit::Cut),
+        edit("copy", "Ctrl-C", "copy the selection", Edit::Copy),
+        edit("paste", "Ctrl-V", "paste the clipboard", Edit::Paste { selects: false })
+            .in_terminal("Alt-Shift-V"),
+        edit("escape", "Esc", "cancel or deselect; in a tag, select the typed text", Edit::Escape),
+        call("execute", "F5, Alt-Enter, Alt-E", "execute the selection or word (B2)",
+            |ui, ws| ui.execute(ws, None)),
+        call("look", "F6, Alt-L", "open or search for the selection or word (B3)",
+            |ui, ws| ui.invoke(ws, |view, at| Invocation::Look { view, at })),
+    ]),
+    ("Searching and jumping", &[
+        call("find", "Ctrl-F", "search as you type; Enter accepts, Esc cancels", Router::find),
+        call("next-match", "Ctrl-N", "go to the next match", |ui, ws| ui.search.step(ws, true)),
+        call("previous-match", "Ctrl-B, Shift-F3", "go to the previous match",
+            |ui, ws| ui.search.step(ws, false)),
+        call("replace", "Ctrl-R", "replace, asking at each match",
+            |ui, ws| ui.search.open(ws, true)),
+        call("toggle-regex", "", "switch searches between text and regular expressions",
+            |ui, ws| ui.search.toggle_regex(ws)),
+        call("look-back", "Shift-F6", "search backwards for the selection or word",
+            |ui, ws| ui.invoke(ws, |view, at| Invocation::LookBack { view, at })),
+        call("go-to-line", "Ctrl-G", "go to a line", Router::go_to_line),
+        edit("matching-bracket", "Ctrl-]", "go to the matching bracket", Edit::MatchingBracket),
+        call("jump-back", "Ctrl-O", "go back to before the last jump", |ui, ws| ui.jump(ws, true)),
+        call("jump-forward", "Alt-I", "go forward in the jump history",
+            |ui, ws| ui.jump(ws, false)),
+        command("build", "Alt-B", "build the project", "Build"),
+        command("next-error", "Alt-.", "go to the next error or location", "NextError"),
+        command("previous-error", "Alt-,", "go to the previous error or location", "PrevError"),
+    ]),
+    ("Editing", &[
+        call("complete", "Ctrl-Space, Insert", "complete a word or file name", Router::complete),
+        edit("newline", "Enter, Shift-Enter, Ctrl-J", "insert a line break", Edit::Newline),
+        edit("tab", "Tab, Ctrl-I", "indent at the cursor, or indent the selected lines", Edit::Tab),
+        edit("delete-back", "Backspace, Ctrl-H, Shift-Backspace", "delete the previous character",
+            Edit::Erase(Erase::Char)),
+        edit("delete-forward", "Delete", "delete the next character", Edit::Erase(Erase::Next)),
+        edit("delete-word", "Ctrl-W, Alt-Backspace, Ctrl-Backspace", "delete the previous word",
+            Edit::Erase(Erase::Word)),
+        edit("delete-to-line-start", "Ctrl-U", "delete to the start of the line",
+            Edit::Erase(Erase::Line)),
+    ]),
+    ("Lines", &[
+        edit("toggle-comment", "Ctrl-/, Alt-;", "comment or uncomment the lines",
+            Edit::Lines(LineEdit::Comment)),
+        edit("indent", "", "indent the lines", Edit::Lines(LineEdit::Indent)),
+        edit("outdent", "Shift-Tab, Alt-Tab", "unindent the lines", Edit::Lines(LineEdit::Outdent)),
+        edit("move-line-up", "Ctrl-Up", "move the lines up", Edit::Lines(LineEdit::MoveUp)),
+        edit("move-line-down", "Ctrl-Down", "move the lines down", Edit::Lines(LineEdit::MoveDown)),
+        edit("duplicate-line", "Alt-Y", "duplicate the lines", Edit::Lines(LineEdit::Duplicate)),
+    ]),
+    ("Selections", &[
+        edit("select-all", "Alt-A", "select all", Edit::SelectAll),
+        edit("select-next", "Ctrl-D", "select the word, then add its next occurrence",
+            Edit::SelectNext),
+    ]),
+    ("Windows", &[
+        command("windows", "Alt-W", "switch to an open window", "Windows")
+            .in_terminal("Alt-Shift-W"),
+        command("new-window", "Alt-N", "open an empty window", "New"),
+        command("close-window", "Alt-D", "close the window", "Del"),
+        command("split-window", "Alt-2", "open a second window on the buffer", "Zerox"),
+        command("new-column", "Alt-C", "add a column", "Newcol"),
+        call("grow-window", "Alt-G", "enlarge the window (B1 on its box)",
+            |_, ws| windows::grow_focused(ws, Button::First)),
+        call("maximize-window", "Alt-M", "maximize the window (B2 on its box)",
+            |_, ws| windows::grow_focused(ws, Button::Second)),
+        call("zoom-window", "Alt-F", "hide the column's other windows (B3 on its box)",
+            |_, ws| windows::grow_focused(ws, Button::Third)),
+        call("focus-tag", "F4, Alt-T", "switch between tag and body",
+            |_, ws| windows::tag_or_body(ws)),
+        call("focus-column-tag", "Alt-K", "go to the column's tag",
+            |_, ws| windows::focus_column_tag(ws)),
+        call("focus-top-row", "Alt-O", "go to the top row", |_, ws| ws.set_focus(ViewId::Top)),
+        call("focus-up", "Alt-Up", "go to the window above",
+            |_, ws| windows::focus_towards(ws, Direction::Up)),
+        call("focus-down", "Alt-Down", "go to the window below",
+            |_, ws| windows::focus_towards(ws, Direction::Down)),
+        call("focus-left", "Alt-Left", "go to the column on the left",
+            |_, ws| windows::focus_towards(ws, Direction::Left)),
+        call("focus-right", "Alt-Right", "go to the column on the right",
+            |_, ws| windows::focus_towards(ws, Direction::Right)),
+        call("move-window-up", "Alt-Shift-Up", "move the window up",
+            |_, ws| windows::move_focused(ws, Direction::Up)),
+        call("move-window-down", "Alt-Shift-Down", "move the window down",
+            |_, ws| windows::move_focused(ws, Direction::Down)),
+        call("move-window-left", "Alt-Shift-Left", "move the window left",
+            |_, ws| windows::move_focused(ws, Direction::Left)),
+        call("move-window-right", "Alt-Shift-Right", "move the window right",
+            |_, ws| windows::move_focused(ws, Direction::Right)),
+    ]),
+    ("Sessions and messages", &[
+        command("sessions", "Alt-S", "switch to another session", "Sessions")
+            .in_terminal("Alt-Shift-S"),
+        call("take-over", "F2", "take over the session from another UI",
+            |_, ws| connection::take_over(ws)),
+        command("notices", "F3", "list messages from tools and apexd", "Notices"),
+        call("execute-with-argument", "F7", "execute, passing the last selection (2-1 chord)",
+            |ui, ws| ui.execute(ws, Some(ws.last_selection()))),
+        call("allow-copy", "F9", "allow a program's request to set the clipboard",
+            |ui, ws| ui.clipboard.accept_offer(ws)),
+        call("redraw", "Ctrl-L", "redraw the screen", |_, ws| ws.effects.push(Effect::Redraw)),
+    ]),
+    ("Terminals", &[
+        call("copy-mode", "", "search and copy a terminal's output",
+            |ui, ws| ui.copy_mode.enter(ws)).in_terminal("Alt-Shift-C"),
+        call("scroll-page-up", "", "scroll up a page",
+            |_, ws| scroll::scroll_page(ws, ws.command_view(), false)).in_terminal("Shift-PageUp"),
+        call("scroll-page-down", "", "scroll down a page",
+            |_, ws| scroll::scroll_page(ws, ws.command_view(), true)).in_terminal("Shift-PageDown"),
+        call("previous-prompt", "", "scroll to the previous shell prompt",
+            |_, ws| terminal::go_to_prompt(ws, ws.command_view(), false))
+            .in_terminal("Ctrl-Shift-Up"),
+        call("next-prompt", "", "scroll to the next shell prompt",
+            |_, ws| terminal::go_to_prompt(ws, ws.command_view(), true))
+            .in_terminal("Ctrl-Shift-Down"),
+        call("send-next-key", "", "send the next key to the program",
+            |ui, ws| ui.bindings.quote_next_key(ws)).in_terminal("Shift-F12"),
+    ]),
+    ("Moving the cursor", &[
+        motion("cursor-left", "Left", "move left", Motion::Left),
+        motion("cursor-right", "Right", "move right", Motion::Right),
+        motion("cursor-up", "Up", "move up", Motion::Up),
+        motion("cursor-down", "Down", "move down", Motion::Down),
+        motion("cursor-word-left", "Ctrl-Left", "move a word left", Motion::WordLeft),
+        motion("cursor-word-right", "Ctrl-Right", "move a word right", Motion::WordRight),
+        motion("cursor-line-start", "Home, Ctrl-A", "move to the line's start", Motion::LineStart),
+        motion("cursor-line-end", "End, Ctrl-E", "move to the line's end", Motion::LineEnd),
+        motion("cursor-page-up", "PageUp", "move a page up", Motion::PageUp),
+        motion("cursor-page-down", "PageDown", "move a page down", Motion::PageDown),
+        motion("cursor-start", "Ctrl-Home", "move to the buffer's start", Motion::Start),
+        motion("cursor-end", "Ctrl-End", "move to the buffer's end", Motion::End),
+    ]),
+    ("Extending the selection", &[
+        extend("select-left", "Shift-Left", "select left", Motion::Left),
+        extend("select-right", "Shift-Right", "select right", Motion::Right),
+        extend("select-up", "Shift-Up", "select up", Motion::Up),
+        extend("select-down", "Shift-Down", "select down", Motion::Down),
+        extend("select-word-left", "Ctrl-Shift-Left", "select a word left", Motion::WordLeft),
+        extend("select-word-right", "Ctrl-Shift-Right", "select a word right", Motion::WordRight),
+        extend("select-line-start", "Shift-Home", "select to the line's start", Motion::LineStart),
+        extend("select-line-end", "Shift-End", "select to the line's end", Motion::LineEnd),
+        extend("select-page-up", "Shift-PageUp", "select a page up", Motion::PageUp),
+        extend("select-page-down", "Shift-PageDown", "select a page down", Motion::PageDown),
+        extend("select-start", "Ctrl-Shift-Home", "select to the buffer's start", Motion::Start),
+        extend("select-end", "Ctrl-Shift-End", "select to the buffer's end", Motion::End),
+    ]),
+];
+
+/// Returns the default key bindings.
+#[must_use]
+pub fn default_keymap() -> Keymap {
+    let definitions = TABLE.iter().flat_map(|(group, rows)| {
+        rows.iter().map(move |row| Definition {
+            group,
+            ..row.definition.clone()
+        })
+    });
+    Keymap::new(definitions.collect())
+}
+
+/// Returns the function of each action that has one.
+pub(super) fn functions() -> impl Iterator<Item = (Action, Function)> {
+    let rows = TABLE.iter().flat_map(|(_, rows)| *rows);
+    rows.filter_map(|row| Some((Action(row.definition.name), row.function?)))
+}
+
+struct Row {
+    definition: Definition,
+    function: Option<Function>,
+}
+
+type Str = &'static str;
+
+impl Row {
+    const fn new(name: Str, keys: Str, help: Str, input: Input) -> Self {
+        let definition = Definition {
+            name,
+            group: "",
+            help,
+            keys,
+            terminal_keys: "",
+            input,
+        };
+        Self {
+            definition,
+            function: None,
         }
     }
-    None
-}
 
-/// Unlike the commands of the same name, the clipboard keys act on the focused view only. With the
-/// acme preset, Cut and Snarf fall back on the command if nothing is selected there.
-fn command(ws: &mut Workspace, name: &str) -> Option<Intent> {
-    let (view, is_acme) = (ws.command_view(), ws.session.is_acme());
-    let kind = kind_of(name);
-    let edit = match kind {
-        Kind::Cut => Edit::Cut,
-        Kind::Copy => Edit::Copy,
-        Kind::Paste => Edit::Paste { selects: is_acme },
-        _ => return Some(Intent::command(view, name)),
-    };
-    let lacks_selection = kind != Kind::Paste && ws.dot(view).is_empty();
-    if is_acme && (lacks_selection || kind == Kind::Paste && ws.focus.is_none()) {
-        return Some(Intent::command(view, name));
+    /// Adds keys that perform the action while a program in a terminal has the focus.
+    const fn in_terminal(mut self, keys: Str) -> Self {
+        self.definition.terminal_keys = keys;
+        self
     }
-    if lacks_selection {
-        // The edit is still passed on, because queued keys may yet make a selection.
-        ws.info("nothing is selected");
-    }
-    Some(Intent::Edit(ws.require_focus()?, edit))
 }
 
-fn edit(action: Action) -> Option<Edit> {
-    Some(match action {
-        Action::Insert('\n') => Edit::Newline,
-        Action::Insert(c) => Edit::Type(c.into()),
-        Action::Erase(what) => Edit::Erase(what),
-        Action::Move(motion) => Edit::Move(motion),
-        Action::Extend(motion) => Edit::Extend(motion),
-        Action::Escape => Edit::Escape,
-        Action::SelectAll => Edit::SelectAll,
-        _ => return None,
-    })
+const fn edit(name: Str, keys: Str, help: Str, edit: Edit) -> Row {
+    Row::new(name, keys, help, Input::Edit(edit))
 }
 
-fn invocation(ws: &Workspace, view: ViewId, action: Action) -> Option<Invocation> {
-    let at = ws.aligned_dot(view);
-    Some(match action {
-        Action::Execute => Invocation::Execute {
-            view,
-            at,
-            argument: None,
-        },
-        Action::ExecuteWithArgument => Invocation::Execute {
-            view,
-            at,
-            argument: Some(ws.last_selection()),
-        },
-        Action::Look => Invocation::Look { view, at },
-        Action::LookBack => Invocation::LookBack { view, at },
-        _ => return None,
-    })
+const fn motion(name: Str, keys: Str, help: Str, motion: Motion) -> Row {
+    edit(name, keys, help, Edit::Move(motion))
+}
+
+const fn extend(name: Str, keys: Str, help: Str, motion: Motion) -> Row {
+    edit(name, keys, help, Edit::Extend(motion))
+}
+
+const fn command(name: Str, keys: Str, help: Str, line: Str) -> Row {
+    Row::new(name, keys, help, Input::Command(Cow::Borrowed(line)))
+}
+
+const fn call(name: Str, keys: Str, help: Str, function: Function) -> Row {
+    let mut row = Row::new(name, keys, help, Input::Action(Action(name)));
+    row.function = Some(function);
+    row
 }

@@ -20,11 +20,10 @@ use self::popup::Popup;
 use self::stops::Stops;
 use super::dialog::list_motion;
 use super::editor::Editor;
-use super::intent::Edit;
 use super::tools;
 use super::workspace::Workspace;
-use crate::input::key::{Code, Key, UserInput};
-use crate::input::{Action, Erase, Motion, Mouse, MouseKind};
+use crate::input::key::{Code, Key};
+use crate::input::{Action, Edit, Erase, Input, Motion, Mouse, MouseKind};
 use crate::theme::Mark;
 use crate::view::floating::cursor::Space;
 use crate::view::grid::Grid;
@@ -54,12 +53,12 @@ impl Assist {
         &mut self,
         ws: &mut Workspace,
         editor: &mut Editor,
-        input: &UserInput,
-        bound: Option<&UserInput>,
+        input: &Input,
+        bound: Option<&Input>,
     ) -> bool {
         if matches!(
             input,
-            UserInput::Mouse(Mouse {
+            Input::Mouse(Mouse {
                 kind: MouseKind::Up(_),
                 ..
             })
@@ -67,14 +66,12 @@ impl Assist {
             return false;
         }
         self.follow(ws);
-        let action = match bound {
-            Some(UserInput::Action(action)) => Some(*action),
-            _ => None,
-        };
-        let is_used = self.menu_key(ws, editor, input, action)
-            || self.popup_key(action)
-            || self.stop_key(ws, editor, input, action);
-        if !is_used && !matches!(action, Some(Action::Insert(_) | Action::Erase(_))) {
+        let is_used = self.menu_key(ws, editor, input, bound)
+            || self.popup_key(bound)
+            || self.stop_key(ws, editor, input, bound);
+        let is_editing =
+            |bound: &Input| bound.is_typing() || matches!(bound, Input::Edit(Edit::Erase(_)));
+        if !is_used && !bound.is_some_and(is_editing) {
             self.menu = None;
         }
         is_used
@@ -84,22 +81,22 @@ impl Assist {
         &mut self,
         ws: &mut Workspace,
         editor: &mut Editor,
-        input: &UserInput,
-        action: Option<Action>,
+        input: &Input,
+        bound: Option<&Input>,
     ) -> bool {
         let Some(menu) = &mut self.menu else {
             return false;
         };
-        match (list_motion(input), action) {
+        match (list_motion(input), bound) {
             // Ctrl-N must not jump to a search match just because the rows are late.
             (Some(1), _) if !menu.is_visible() => menu.activate(ws),
             _ if !menu.is_visible() => return false,
-            (Some(1), _) | (_, Some(Action::Complete)) => menu.move_by(ws, 1),
-            (_, Some(Action::Escape)) => self.menu = None,
+            (Some(1), _) | (_, Some(Input::Action(Action::COMPLETE))) => menu.move_by(ws, 1),
+            (_, Some(Input::Edit(Edit::Escape))) => self.menu = None,
             _ if !menu.is_active() => return false,
-            (Some(_), _) | (_, Some(Action::Move(Motion::Up))) => menu.move_by(ws, -1),
-            (_, Some(Action::Move(Motion::Down))) => menu.move_by(ws, 1),
-            (_, Some(Action::Insert('\n' | '\t'))) => {
+            (Some(_), _) | (_, Some(Input::Edit(Edit::Move(Motion::Up)))) => menu.move_by(ws, -1),
+            (_, Some(Input::Edit(Edit::Move(Motion::Down)))) => menu.move_by(ws, 1),
+            (_, Some(Input::Edit(Edit::Newline | Edit::Tab))) => {
                 if self.accept(ws, editor).is_none() {
                     ws.error(&"completion not inserted: its edits overlap or are out of range");
                 }
@@ -109,20 +106,23 @@ impl Assist {
         true
     }
 
-    fn popup_key(&mut self, action: Option<Action>) -> bool {
+    fn popup_key(&mut self, bound: Option<&Input>) -> bool {
         let Some(mut popup) = self.popup.take() else {
             return false;
         };
-        let is_used = match action {
-            Some(Action::Escape) => return true,
-            Some(Action::Move(Motion::PageDown)) => popup.turn(1),
-            Some(Action::Move(Motion::PageUp)) => popup.turn(-1),
+        let is_used = match bound {
+            Some(Input::Edit(Edit::Escape)) => return true,
+            Some(Input::Edit(Edit::Move(Motion::PageDown))) => popup.turn(1),
+            Some(Input::Edit(Edit::Move(Motion::PageUp))) => popup.turn(-1),
             _ => false,
         };
-        let is_editing = matches!(
-            action,
-            Some(Action::Insert(_) | Action::Erase(_) | Action::Move(_) | Action::Complete)
-        );
+        let is_editing = bound.is_some_and(|bound| {
+            bound.is_typing()
+                || matches!(
+                    bound,
+                    Input::Edit(Edit::Erase(_) | Edit::Move(_)) | Input::Action(Action::COMPLETE)
+                )
+        });
         self.popup = (is_used || is_editing && popup.is_sticky()).then_some(popup);
         is_used
     }
@@ -131,15 +131,15 @@ impl Assist {
         &mut self,
         ws: &mut Workspace,
         editor: &mut Editor,
-        input: &UserInput,
-        action: Option<Action>,
+        input: &Input,
+        bound: Option<&Input>,
     ) -> bool {
         let Some(stops) = self.stops.take() else {
             return false;
         };
-        let step = match (input, action) {
+        let step = match (input, bound) {
             (
-                UserInput::Key(
+                Input::Key(
                     Key {
                         code: Code::BackTab,
                         ..
@@ -152,8 +152,8 @@ impl Assist {
                 ),
                 _,
             ) => -1,
-            (_, Some(Action::Insert('\t'))) => 1,
-            (_, Some(Action::Escape | Action::Insert('\n'))) => return false,
+            (_, Some(Input::Edit(Edit::Tab))) => 1,
+            (_, Some(Input::Edit(Edit::Escape | Edit::Newline))) => return false,
             _ => {
                 self.stops = Some(stops);
                 return false;

@@ -1,130 +1,201 @@
-//! Decides what a key does, given the focus, the user's bindings and the running tools.
+//! Decides what a key does, given the focus, the mode, the keys before it and the running tools.
 
 use apex_core::exec;
-use apex_core::exec::Kind;
+use apex_core::ids::ViewId;
 use apex_core::model::records;
 use apex_core::model::state::State;
 
 use super::terminal::{self, win};
 use super::tools;
 use super::workspace::Workspace;
-use crate::input::Action;
-use crate::input::key::{Code, Key, UserInput};
-use crate::input::keymap::Keymap;
-use crate::input::named::ACTIONS;
+use crate::input::Input;
+use crate::input::key::{Code, Key, Sequence};
+use crate::input::keymap::{Binding, Keymap, Layer, Lookup, Problem, Scope, Switch};
+use crate::view::Status;
 
 #[derive(Debug, Default)]
 pub(super) struct Bindings {
     pub(super) keymap: Keymap,
+    /// The lines of `keys.toml` that were ignored.
+    pub(super) problems: Vec<Problem>,
+    mode: Option<String>,
+    /// The start of a sequence that waits for its next key.
+    typed: Sequence,
     /// Whether the next key goes to the focused program even if it is reserved.
-    pub(super) is_quoting: bool,
+    is_quoting: bool,
+}
+
+/// The result of an input.
+#[derive(Debug)]
+pub(super) enum Press {
+    /// It stands for one input, or is unbound. Lists may still give the key their own meaning.
+    Single(Option<Input>),
+    /// It is used up, and stands for these inputs.
+    Used(Vec<Input>),
 }
 
 impl Bindings {
-    /// Replaces a key with its binding. A key that a program should receive stays a key, and an
-    /// unbound key gives `None`.
-    pub(super) fn resolve(
-        &self,
-        ws: &Workspace,
-        input: UserInput,
-        has_overlay: bool,
-    ) -> Option<UserInput> {
-        let UserInput::Key(key) = input else {
-            return Some(input);
-        };
-        if !has_overlay && terminal::has_focus(ws) {
-            return self
-                .keymap
-                .reserved(key)
-                .filter(|_| !self.is_quoting)
-                .filter(|_| !(ws.session.is_acme() && self.keymap.is_free_in_acme(key)))
-                .or(Some(input));
+    /// Adds the contents of `keys.toml` to the default keymap.
+    pub(super) fn new(mut keymap: Keymap, file: &str) -> Self {
+        Self {
+            problems: keymap.load(file),
+            mode: keymap.initial_mode().map(Into::into),
+            keymap,
+            ..Self::default()
         }
-        if !has_overlay && win::control_key(ws, key).is_some() {
-            return Some(input);
-        }
-        let bound = self.lookup(ws, key)?;
-        // A key that the user has bound to a clipboard command acts like the default key.
-        let is_clipboard = matches!(bound.command_kind(), Kind::Cut | Kind::Copy | Kind::Paste);
-        let clipboard = bound
-            .command()
-            .filter(|_| is_clipboard && !ws.session.is_acme())
-            .and_then(exec::find);
-        Some(clipboard.map_or(bound, |row| UserInput::Action(Action::Command(row.name))))
     }
 
-    fn lookup(&self, ws: &Workspace, key: Key) -> Option<UserInput> {
-        self.keymap.resolve(key, |key| {
-            let (_, command) = tool_keys(ws.state()).find(|(bound, _)| *bound == key)?;
-            Some(UserInput::Execute(command.into()))
+    /// Describes the first mistake in `keys.toml`.
+    pub(super) fn warning(&self) -> Option<String> {
+        let (first, rest) = self.problems.split_first()?;
+        Some(match rest.len() {
+            0 => format!("keys.toml: {first}"),
+            count => format!("keys.toml: {first} (F1 lists {count} more)"),
         })
     }
 
-    /// Returns the names of the keys that perform an action or command outside terminals.
-    pub(super) fn keys_for(&self, ws: &Workspace, input: &UserInput) -> Vec<String> {
-        let is_wanted = |bound: UserInput| {
-            bound == *input
-                || bound
-                    .command()
-                    .is_some_and(|text| Some(text) == input.command())
-        };
-        let mut names = Vec::new();
-        for key in self
-            .keymap
-            .keys()
-            .chain(tool_keys(ws.state()).map(|(key, _)| key))
-        {
-            if self.lookup(ws, key).is_some_and(is_wanted) && !names.contains(&key.to_string()) {
-                names.push(key.to_string());
-            }
-        }
-        names
+    pub(super) fn mode(&self) -> Option<&str> {
+        self.mode.as_deref()
     }
 
-    /// Lists the keys of tools and of the user, for the help.
-    pub(super) fn help(&self, ws: &Workspace) -> String {
-        let mut tools = String::new();
-        for (key, command) in tool_keys(ws.state()) {
-            let name = key.to_string();
-            if self
-                .keys_for(ws, &UserInput::Execute(command.into()))
-                .contains(&name)
-            {
-                tools += &format!("{name:21} {command}\n");
-            }
-        }
-        let mut text = String::new();
-        for (title, lines) in [
-            ("Keys of tools", tools),
-            ("Your key bindings", self.keymap.help()),
-        ] {
-            if !lines.is_empty() {
-                text += &format!("\n{title}:\n{lines}");
-            }
-        }
-        text += "\nAction names for keys.toml:\n";
-        for action in ACTIONS {
-            text += &format!("{:21}  {}\n", action.name, action.help);
-        }
-        text
+    pub(super) fn quote_next_key(&mut self, ws: &mut Workspace) {
+        self.is_quoting = true;
+        ws.info("the next key goes to the program");
     }
+
+    /// Returns the first input that an input stands for, without acting on it.
+    pub(super) fn peek(&self, ws: &Workspace, input: Input, has_overlay: bool) -> Option<Input> {
+        let Input::Key(key) = input else {
+            return Some(input);
+        };
+        self.lookup(ws, key, has_overlay)?.into_input()
+    }
+
+    /// Applies the keymap to an input, which may continue a sequence or change the mode.
+    pub(super) fn press(&mut self, ws: &mut Workspace, input: &Input, has_overlay: bool) -> Press {
+        let &Input::Key(key) = input else {
+            (self.typed, self.is_quoting) = Default::default();
+            return Press::Single(Some(input.clone()));
+        };
+        let found = self.lookup(ws, key, has_overlay);
+        let typed = std::mem::take(&mut self.typed);
+        self.is_quoting = false;
+        let mut target = match found {
+            Some(Lookup::Bound(target)) => target,
+            Some(Lookup::Prefix(keys)) => {
+                ws.info(format!("{keys} …"));
+                self.typed = keys;
+                return Press::Used(Vec::new());
+            }
+            None => return self.unbound(ws, &typed, key),
+        };
+        if !ws.session.is_acme() {
+            // A key that the user has bound to a clipboard command acts like the default key.
+            for input in &mut target.inputs {
+                *input = input.as_clipboard_key().unwrap_or_else(|| input.clone());
+            }
+        }
+        match target.switch {
+            Some(Switch::Enter(mode)) => self.mode = Some(mode),
+            Some(Switch::Leave) => self.mode = None,
+            None if typed.is_empty() && target.inputs.len() <= 1 => {
+                return Press::Single(target.inputs.pop());
+            }
+            None => {}
+        }
+        ws.message = Status::default();
+        Press::Used(target.inputs)
+    }
+
+    fn unbound(&self, ws: &mut Workspace, typed: &Sequence, key: Key) -> Press {
+        let name = key.canonical();
+        if typed.is_empty() {
+            if let Some(mode) = self.mode().filter(|_| key.text().is_some()) {
+                ws.info(format!("{name} is not bound in the mode {mode}"));
+            }
+            return Press::Single(None);
+        }
+        if key.code == Code::Esc {
+            ws.message = Status::default();
+        } else {
+            ws.info(format!("{typed} {name} is not bound"));
+        }
+        Press::Used(Vec::new())
+    }
+
+    fn scope(&self, ws: &Workspace, has_overlay: bool) -> Scope<'_> {
+        if !has_overlay && terminal::has_focus(ws) {
+            Scope::Terminal
+        } else if has_overlay || ws.focus.is_some_and(|view| is_for_letters(ws, view)) {
+            Scope::Overlay
+        } else {
+            Scope::Editor(self.mode())
+        }
+    }
+
+    /// A key that a program should receive is bound to itself.
+    fn lookup(&self, ws: &Workspace, key: Key, has_overlay: bool) -> Option<Lookup> {
+        let scope = self.scope(ws, has_overlay);
+        let is_first = self.typed.is_empty();
+        let for_program = || Lookup::Bound(Input::Key(key).into());
+        let found = self.keymap.lookup(scope, &self.typed, key, |keys| {
+            tool_layer(ws.state()).lookup(keys)
+        });
+        match scope {
+            Scope::Terminal if is_first => {
+                let is_free = ws.session.is_acme() && self.keymap.is_free_in_acme(key);
+                let is_passed = matches!(&found, Some(Lookup::Bound(to)) if to.is_nothing());
+                let reserved = found.filter(|_| !(self.is_quoting || is_free || is_passed));
+                reserved.or_else(|| Some(for_program()))
+            }
+            _ if has_overlay || win::control_key(ws, key).is_none() => found,
+            _ => found.filter(|_| !is_first).or_else(|| Some(for_program())),
+        }
+    }
+
+    /// Returns the bindings that apply in a window outside modes, the user's first.
+    pub(super) fn in_editor(&self, ws: &Workspace) -> Vec<Binding> {
+        let tools = tool_layer(ws.state());
+        let bindings = self.keymap.bindings(Scope::Editor(None), &tools);
+        bindings.cloned().collect()
+    }
+}
+
+/// Returns whether a view has a use of its own for letters, which no mode may take from it.
+fn is_for_letters(ws: &Workspace, view: ViewId) -> bool {
+    win::is_input_hidden(ws, view) || ws.copying == Some(view)
+}
+
+/// Returns the names of the keys that perform an action or command.
+pub(super) fn keys_for(bindings: &[Binding], input: &Input) -> Vec<String> {
+    let clipboard = input.as_clipboard_key();
+    let is_same = |bound: &Input| {
+        bound == input || clipboard.is_some() && bound.as_clipboard_key() == clipboard
+    };
+    let found = bindings
+        .iter()
+        .filter(|binding| matches!(&binding.target.inputs[..], [only] if is_same(only)));
+    found.map(|binding| binding.keys.to_string()).collect()
 }
 
 /// Returns the default keys of tools.
 /// A tool can bind only commands that it offers or is about to offer, and no key that types.
-fn tool_keys(state: &State) -> impl Iterator<Item = (Key, &str)> {
+pub(super) fn tool_layer(state: &State) -> Layer {
     let meta = state.meta();
-    records::TOOL_KEYS
-        .members(meta)
-        .flat_map(move |(tool, bindings)| {
-            bindings.into_iter().filter_map(move |(name, command)| {
-                let key = Key::parse(name).ok()?;
-                let word = command.split(' ').next()?;
-                let is_own = meta.tool_of(word) == Some(tool)
-                    && exec::is_tool_command(state, command)
-                    || tools::starting_tool(state, word) == Some(tool);
-                (is_own && (key.ctrl || key.alt || matches!(key.code, Code::F(_))))
-                    .then_some((key, command))
-            })
-        })
+    let mut layer = Layer::default();
+    for (tool, bindings) in records::TOOL_KEYS.members(meta) {
+        for (name, command) in bindings {
+            let word = command.split(' ').next().unwrap_or_default();
+            let is_own = meta.tool_of(word) == Some(tool) && exec::is_tool_command(state, command)
+                || tools::starting_tool(state, word) == Some(tool);
+            if let Ok(keys) = Sequence::parse(name)
+                && is_own
+                && (keys[0].ctrl || keys[0].alt || matches!(keys[0].code, Code::F(_)))
+                && layer.lookup(&keys).is_none()
+            {
+                layer.extend([Binding::new(keys, Input::command(command.to_owned()))]);
+            }
+        }
+    }
+    layer
 }

@@ -10,7 +10,7 @@ use apex_core::model::term::Term;
 use super::events::Effect;
 use super::intent::Intent;
 use super::workspace::Workspace;
-use crate::input::key::UserInput;
+use crate::input::Input;
 
 /// The longest text, in bytes, for the primary selection or for a copy through the terminal.
 pub const LEN_MAX: usize = 100_000;
@@ -19,7 +19,7 @@ const READ_WAIT_MS: u64 = 2000;
 /// A paste that waits for the desktop clipboard.
 #[derive(Debug)]
 pub(super) enum Paste {
-    Key(UserInput),
+    Key(Input),
     Chord(Intent),
     Command(Box<exec::Effect>),
 }

@@ -1,15 +1,15 @@
 //! Drives the command engine, and implements `Keys`.
 
 use apex_core::exec::Kind;
-use apex_core::exec::{self, Effect, Engine, Env, Invocation, Job, JobResult};
+use apex_core::exec::{Effect, Engine, Env, Invocation, Job, JobResult};
 use apex_core::ids::{Millis, ViewId};
 use apex_core::text::Span;
 
 use super::bindings::Bindings;
-use super::events;
 use super::scroll::{Reveal, reveal};
 use super::windows::uncover_rows;
 use super::workspace::Workspace;
+use super::{events, key_help};
 
 /// How long input waits for the result of an Edit. After that the UI responds while it runs.
 const JOB_WAIT_MS: u64 = 200;
@@ -159,7 +159,7 @@ pub(super) fn show_keys(ws: &mut Workspace, bindings: &Bindings) {
     if !ws.require_lead() {
         return;
     }
-    let text = crate::input::help() + &exec::help() + &bindings.help(ws);
+    let text = key_help::text(ws, bindings);
     let known = ws
         .state()
         .buffer_named(KEYS_WINDOW)

@@ -26,8 +26,8 @@ use super::intent::Intent;
 use super::tools::{self, ToolCommand};
 use super::windows;
 use super::workspace::Workspace;
-use crate::input::key::{Code, Key, UserInput};
-use crate::input::{Action, Mouse, MouseKind};
+use crate::input::key::{Code, Key};
+use crate::input::{Action, Edit, Input, Mouse, MouseKind};
 use crate::view::floating::dialog::Shape;
 use crate::view::grid::Grid;
 
@@ -65,7 +65,7 @@ struct Dialog {
 #[derive(Debug, Default)]
 pub(super) struct Dialogs {
     open: Option<Dialog>,
-    held: VecDeque<UserInput>,
+    held: VecDeque<Input>,
     /// The tool that the user's last input went to. No other may take the keyboard.
     invited: Option<String>,
     /// Windows, most recently focused first.
@@ -168,8 +168,8 @@ impl Dialogs {
     }
 
     /// Catches the query after a key of the bundled `find` while that is being built or is missing.
-    pub(super) fn on_unbound(&mut self, ws: &mut Workspace, input: &UserInput) {
-        let UserInput::Key(key) = input else { return };
+    pub(super) fn on_unbound(&mut self, ws: &mut Workspace, input: &Input) {
+        let Input::Key(key) = input else { return };
         let name = match key.code {
             _ if self.is_open() || ws.session.is_acme() => return,
             Code::Char('p') if key.ctrl => "Files",
@@ -203,7 +203,7 @@ impl Dialogs {
     }
 
     /// Returns the next held input, once it can take effect.
-    pub(super) fn pop_input(&mut self) -> Option<UserInput> {
+    pub(super) fn pop_input(&mut self) -> Option<Input> {
         if self.is_holding() {
             None
         } else {
@@ -215,15 +215,15 @@ impl Dialogs {
     pub(super) fn handle(
         &mut self,
         ws: &mut Workspace,
-        input: &UserInput,
-        bound: Option<&UserInput>,
+        input: &Input,
+        bound: Option<&Input>,
         clipboard: &str,
     ) -> bool {
         let is_holding = self.is_holding();
         let Some(dialog) = &mut self.open else {
             if !matches!(
                 input,
-                UserInput::Mouse(Mouse {
+                Input::Mouse(Mouse {
                     kind: MouseKind::Up(_),
                     ..
                 })
@@ -234,9 +234,9 @@ impl Dialogs {
         };
         let areas = dialog.picker.areas(ws);
         let is_used = match bound {
-            Some(UserInput::Action(Action::Escape)) => true,
-            Some(UserInput::Action(Action::Command(name))) if kind_of(name) == Kind::Copy => true,
-            Some(&UserInput::Mouse(Mouse {
+            Some(Input::Edit(Edit::Escape)) => true,
+            Some(Input::Edit(Edit::Copy)) => true,
+            Some(&Input::Mouse(Mouse {
                 kind: MouseKind::Down(_),
                 x,
                 y,
@@ -245,18 +245,18 @@ impl Dialogs {
             _ if is_holding => {
                 if self.held.len() >= HELD_COUNT_MAX {
                     ws.error(&"too many keys are waiting for the tool; press Esc");
-                } else if !matches!(input, UserInput::Mouse(_)) {
+                } else if !matches!(input, Input::Mouse(_)) {
                     self.held.push_back(input.clone());
                 }
                 return true;
             }
-            Some(UserInput::Action(Action::TakeOver | Action::Prompt | Action::Help)) => false,
-            Some(UserInput::Action(Action::Command(name)))
+            Some(Input::Action(Action::TAKE_OVER | Action::COMMAND_LINE | Action::HELP)) => false,
+            Some(Input::Command(name))
                 if matches!(kind_of(name), Kind::Exit | Kind::Palette | Kind::Switcher) =>
             {
                 false
             }
-            Some(UserInput::Action(Action::Redraw)) => return false,
+            Some(Input::Action(Action::REDRAW)) => return false,
             _ => {
                 dialog.handle(ws, input, bound, clipboard);
                 return true;
@@ -317,7 +317,7 @@ impl Dialogs {
     fn choose(&mut self, ws: &mut Workspace, targets: &[Target], choice: &Choice) {
         match choice.index.and_then(|index| targets.get(index as usize)) {
             Some(Target::Input {
-                input: UserInput::Execute(name),
+                input: Input::Command(name),
                 arguments,
             }) if choice.is_alternate || arguments.starts_with(|c| c != '[') => {
                 let title = format!("{name} {arguments}");
@@ -325,7 +325,7 @@ impl Dialogs {
                     ws,
                     title.trim_end(),
                     Shape::Line,
-                    Owner::Arguments(name.clone()),
+                    Owner::Arguments(name.to_string()),
                 );
             }
             Some(Target::Input { input, .. }) => self.held.push_front(input.clone()),
@@ -488,15 +488,15 @@ impl Dialog {
     fn handle(
         &mut self,
         ws: &mut Workspace,
-        input: &UserInput,
-        bound: Option<&UserInput>,
+        input: &Input,
+        bound: Option<&Input>,
         clipboard: &str,
     ) {
         let (picker, now) = (&mut self.picker, ws.now);
         let before = picker.generation;
         let is_alternate = matches!(
             input,
-            UserInput::Key(Key {
+            Input::Key(Key {
                 code: Code::Char('e'),
                 ctrl: true,
                 ..
@@ -558,8 +558,8 @@ pub(super) fn built_in(ws: &Workspace, invocation: &Invocation) -> Option<UiComm
 }
 
 /// Returns how far a key moves in a list, whatever it is bound to elsewhere.
-pub(super) const fn list_motion(input: &UserInput) -> Option<isize> {
-    let UserInput::Key(key) = input else {
+pub(super) const fn list_motion(input: &Input) -> Option<isize> {
+    let Input::Key(key) = input else {
         return None;
     };
     match key.code {

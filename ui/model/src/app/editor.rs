@@ -19,10 +19,10 @@ use apex_core::text::edit::Splice;
 use self::motion::Cursor;
 use self::selections::Selections;
 use super::clipboard::Clipboard;
-use super::intent::{Edit, Intent};
+use super::intent::Intent;
 use super::scroll::{Reveal, reveal};
 use super::workspace::Workspace;
-use crate::input::Erase;
+use crate::input::{Edit, Erase};
 
 #[derive(Debug, Default)]
 pub(super) struct Editor {

@@ -3,13 +3,17 @@
 use apex_core::protocol::v2::{ErrorMessage, ServerMessage};
 
 use crate::input::Input;
-use crate::input::keymap::Keymap;
+use crate::layout::Size;
 
 /// Something that the front end reports to the model.
 #[derive(Debug)]
 pub enum Event {
     /// User input.
     Input(Input),
+    /// The screen has a new size.
+    Resize(Size),
+    /// The UI gained or lost the keyboard focus of the desktop.
+    Foreground(bool),
     /// A message from the daemon.
     Message(ServerMessage),
     /// The connection closed or could not be made, for this reason.
@@ -97,6 +101,6 @@ pub struct Opening {
     pub complaint: Option<String>,
     /// Whether the daemon and the files are on another machine.
     pub is_remote: bool,
-    /// The user's key bindings.
-    pub keymap: Keymap,
+    /// The contents of `keys.toml`.
+    pub keys: String,
 }

@@ -7,12 +7,13 @@ use apex_core::model::state::State;
 use apex_core::replica::node::windows::Placement;
 use apex_core::text::Span;
 
-use super::bindings::Bindings;
+use super::bindings::{Bindings, keys_for};
 use super::windows;
 use super::workspace::Workspace;
 use crate::config::nearest;
-use crate::input::key::{Key, UserInput};
-use crate::input::named::ACTIONS;
+use crate::input::Input;
+use crate::input::key::Sequence;
+use crate::input::keymap::Keymap;
 
 const WINDOW: &str = "+Help";
 const ROWS_MIN: u16 = 16;
@@ -61,15 +62,15 @@ pub(super) struct Command {
     pub(super) name: String,
     pub(super) arguments: &'static str,
     pub(super) help: String,
-    pub(super) input: UserInput,
+    pub(super) input: Input,
 }
 
-pub(super) fn commands(state: &State) -> Vec<Command> {
+pub(super) fn commands(state: &State, keymap: &Keymap) -> Vec<Command> {
     let command = |name: &str, arguments, help: &str| Command {
         name: name.into(),
         arguments,
         help: help.into(),
-        input: UserInput::Execute(name.into()),
+        input: Input::command(name.to_owned()),
     };
     let mut all = Vec::new();
     for row in exec::commands() {
@@ -86,8 +87,8 @@ pub(super) fn commands(state: &State) -> Vec<Command> {
         }
     }
     all.sort_by(|a, b| a.name.cmp(&b.name));
-    all.extend(ACTIONS.iter().map(|action| Command {
-        input: action.input(),
+    all.extend(keymap.actions().iter().map(|action| Command {
+        input: action.input.clone(),
         ..command(action.name, "", action.help)
     }));
     all
@@ -134,10 +135,12 @@ fn describe(ws: &Workspace, bindings: &Bindings, topic: &str) -> Result<String, 
     if let Some((_, page)) = PAGES.iter().find(|(name, _)| *name == topic) {
         return Ok(unwrapped(page));
     }
-    let all = commands(ws.state());
-    let bound = Key::parse(topic)
-        .ok()
-        .and_then(|key| bindings.resolve(ws, UserInput::Key(key), true));
+    let all = commands(ws.state(), &bindings.keymap);
+    let active = bindings.in_editor(ws);
+    let bound = Sequence::parse(topic).ok().and_then(|keys| {
+        let binding = active.iter().find(|binding| binding.keys == keys)?;
+        binding.target.inputs.first()
+    });
     let mut text = String::new();
     for Command {
         name,
@@ -146,9 +149,9 @@ fn describe(ws: &Workspace, bindings: &Bindings, topic: &str) -> Result<String, 
         input,
     } in &all
     {
-        if name.eq_ignore_ascii_case(topic) || bound.as_ref() == Some(input) {
+        if name.eq_ignore_ascii_case(topic) || bound == Some(input) {
             text += &format!("{}\n    {help}\n", format!("{name} {arguments}").trim_end());
-            let keys = bindings.keys_for(ws, input);
+            let keys = keys_for(&active, input);
             if !keys.is_empty() {
                 text += &format!("    Keys: {}\n", keys.join(", "));
             }

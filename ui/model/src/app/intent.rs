@@ -3,78 +3,8 @@
 use apex_core::exec::Invocation;
 use apex_core::ids::ViewId;
 
-use crate::input::{Erase, Motion};
-
-/// An operation at a view's selection.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Edit {
-    /// Typed text, which continues the current undo step.
-    Type(String),
-    /// A line break, with automatic indentation.
-    Newline,
-    /// Indents at the cursor, or indents the selected lines.
-    Tab,
-    Lines(LineEdit),
-    /// Text that is an undo step of its own.
-    Insert(String),
-    Erase(Erase),
-    Cut,
-    Copy,
-    /// Inserts the clipboard. The new text is selected, or else the cursor follows it.
-    Paste {
-        selects: bool,
-    },
-    Move(Motion),
-    Extend(Motion),
-    SelectAll,
-    SelectNext,
-    MatchingBracket,
-    /// Deselects. With the acme preset, selects the text just typed or cuts the selection.
-    Escape,
-}
-
-/// An operation on the lines that the selection touches.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum LineEdit {
-    Indent,
-    Outdent,
-    Comment,
-    MoveUp,
-    MoveDown,
-    Duplicate,
-}
-
-impl Edit {
-    /// The paste of mouse chords, of the `Paste` command and of the acme preset.
-    pub(super) const ACME_PASTE: Self = Self::Paste { selects: true };
-
-    /// Returns the text that would be lost if the edit were dropped.
-    pub(super) fn text(&self) -> Option<&str> {
-        match self {
-            Self::Type(text) | Self::Insert(text) => Some(text),
-            Self::Tab => Some("\t"),
-            Self::Newline => Some("\n"),
-            _ => None,
-        }
-    }
-
-    pub(super) const fn changes_text(&self) -> bool {
-        !matches!(
-            self,
-            Self::Copy
-                | Self::Move(_)
-                | Self::Extend(_)
-                | Self::SelectAll
-                | Self::Escape
-                | Self::SelectNext
-                | Self::MatchingBracket
-        )
-    }
-
-    pub(super) const fn uses_clipboard(&self) -> bool {
-        matches!(self, Self::Cut | Self::Copy | Self::Paste { .. })
-    }
-}
+use super::workspace::Workspace;
+use crate::input::Edit;
 
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Intent {
@@ -98,4 +28,29 @@ impl Intent {
             text: text.into(),
         })
     }
+}
+
+/// Directs an edit from a key to the focused view.
+///
+/// Unlike the commands of the same name, the clipboard keys act on the focused view only. With the
+/// acme preset, Cut and Snarf fall back on the command if nothing is selected there.
+pub(super) fn focused_edit(ws: &mut Workspace, edit: Edit) -> Option<Intent> {
+    let (view, is_acme) = (ws.command_view(), ws.session.is_acme());
+    let lacks_selection = ws.dot(view).is_empty();
+    let edit = match edit {
+        Edit::Cut if is_acme && lacks_selection => return Some(Intent::command(view, "Cut")),
+        Edit::Copy if is_acme && lacks_selection => return Some(Intent::command(view, "Snarf")),
+        Edit::Cut | Edit::Copy if lacks_selection => {
+            // The edit is still passed on, because queued keys may yet make a selection.
+            ws.info("nothing is selected");
+            edit
+        }
+        Edit::Paste { .. } if is_acme && ws.focus.is_none() => {
+            return Some(Intent::command(view, "Paste"));
+        }
+        Edit::Paste { .. } if is_acme => Edit::ACME_PASTE,
+        Edit::Tab if is_acme || !matches!(view, ViewId::Body(_)) => Edit::Type("\t".into()),
+        edit => edit,
+    };
+    Some(Intent::Edit(ws.require_focus()?, edit))
 }

@@ -8,7 +8,7 @@ pub(super) mod prompt;
 use std::fmt::Debug;
 
 use super::intent::Intent;
-use crate::input::key::UserInput;
+use crate::input::Input;
 use crate::view::grid::Grid;
 
 /// What an overlay did with an input.
@@ -23,7 +23,7 @@ pub(super) enum Response {
 }
 
 pub(super) trait Overlay: Debug {
-    fn handle(&mut self, input: &UserInput, clipboard: &str) -> Response;
+    fn handle(&mut self, input: &Input, clipboard: &str) -> Response;
 
     fn paint(&self, grid: &mut Grid);
 
@@ -53,7 +53,7 @@ impl Overlays {
     }
 
     /// Returns [`Response::Dismiss`] if no overlay used the input.
-    pub(super) fn handle(&mut self, input: &UserInput, clipboard: &str) -> Response {
+    pub(super) fn handle(&mut self, input: &Input, clipboard: &str) -> Response {
         while let Some(mut top) = self.stack.pop() {
             let response = top.handle(input, clipboard);
             match response {

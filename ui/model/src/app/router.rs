@@ -1,14 +1,16 @@
 //! Routes the user's input, and the intents and command effects that follow from it, to the parts.
 
-use apex_core::exec::{self, Engine, Env, UiCommand};
-use apex_core::exec::{Kind, kind_of};
+use std::collections::{BTreeMap, VecDeque};
+
+use apex_core::exec::{self, Engine, Env, Invocation, Kind, UiCommand};
 use apex_core::ids::{Shard, ViewId};
 use apex_core::model::entry::MetaOp;
 use apex_core::protocol::v2::extension::channel::ToUi;
 use apex_core::protocol::v2::extension::overlay::Update;
+use apex_core::text::Span;
 
 use super::assist::Assist;
-use super::bindings::Bindings;
+use super::bindings::{Bindings, Press};
 use super::channel::Received;
 use super::clipboard::{Clipboard, Paste};
 use super::commands::{self, Commands};
@@ -18,7 +20,7 @@ use super::editor::complete::Completer;
 use super::editor::find::Find;
 use super::editor::mouse::Pointer;
 use super::events::Opening;
-use super::intent::{Edit, Intent, LineEdit};
+use super::intent::{Intent, focused_edit};
 use super::jumps::Jumps;
 use super::notices::Notices;
 use super::overlay::prompt::{History, Prompt};
@@ -30,20 +32,25 @@ use super::sync::pending::{Pending, Ready};
 use super::sync::recovery::Recovery;
 use super::terminal::copy::CopyMode;
 use super::terminal::launch::Launch;
-use super::terminal::{self, TerminalInput, win};
+use super::terminal::{TerminalInput, win};
 use super::themes::Themes;
 use super::workspace::Workspace;
-use super::{actions, help, questions, scroll, status, windows};
-use crate::input::event::Named;
-use crate::input::key::{Key, UserInput};
-use crate::input::{Action, Button, Motion, Mouse, MouseKind};
+use super::{help, questions, status, windows};
+use crate::input::key::Key;
+use crate::input::{Action, Button, Edit, Input, Motion, Mouse, MouseKind};
 use crate::view::Status;
 use crate::view::grid::Grid;
+
+/// The function of an action.
+pub(super) type Function = fn(&mut Router, &mut Workspace);
 
 /// Owns the parts that input can reach.
 #[derive(Debug, Default)]
 pub(super) struct Router {
-    bindings: Bindings,
+    pub(super) bindings: Bindings,
+    functions: BTreeMap<Action, Function>,
+    /// The remaining inputs of a key that stands for several. They precede any later key.
+    pub(super) follow_ups: VecDeque<Input>,
     pub(super) editor: Editor,
     pub(super) pointer: Pointer,
     find: Find,
@@ -58,7 +65,7 @@ pub(super) struct Router {
     pub(super) commands: Commands,
     pub(super) terminal: TerminalInput,
     pub(super) launch: Launch,
-    copy_mode: CopyMode,
+    pub(super) copy_mode: CopyMode,
     pub(super) notices: Notices,
     pub(super) themes: Themes,
     pub(super) pending: Pending,
@@ -68,24 +75,38 @@ pub(super) struct Router {
 }
 
 impl Router {
-    pub(super) fn new(opening: &Opening) -> Self {
-        let mut router = Self::default();
-        router.bindings.keymap.clone_from(&opening.keymap);
+    pub(super) fn new(
+        opening: &Opening,
+        bindings: Bindings,
+        functions: impl Iterator<Item = (Action, Function)>,
+    ) -> Self {
+        let mut router = Self {
+            bindings,
+            functions: functions.collect(),
+            ..Self::default()
+        };
         router.commands.is_remote = opening.is_remote;
         router
     }
 
-    /// Applies the key bindings, unless a program gets the key as it is.
-    pub(super) fn resolve(&self, ws: &Workspace, input: UserInput) -> Option<UserInput> {
-        self.bindings
-            .resolve(ws, input, self.is_modal() || self.search.is_open())
+    /// Returns what an input would do. A key that a program gets stays a key.
+    pub(super) fn peek(&self, ws: &Workspace, input: Input) -> Option<Input> {
+        self.bindings.peek(ws, input, self.has_overlay())
+    }
+
+    fn has_overlay(&self) -> bool {
+        self.is_modal() || self.search.is_open()
     }
 
     /// Returns the text for the top row. `offline` describes a lost connection.
     pub(super) fn status(&self, ws: &Workspace, offline: Option<String>) -> Status {
         let warning = offline.or_else(|| self.recovery.warning());
         let progress = self.commands.engine.progress(ws.now);
-        status::status(ws, &self.notices, warning, progress)
+        let mut status = status::status(ws, &self.notices, warning, progress);
+        if let Some(mode) = self.bindings.mode() {
+            status.text = format!("{} [{mode}]", status.text).trim_start().into();
+        }
+        status
     }
 
     pub(super) fn run_pending(&mut self, ws: &mut Workspace) {
@@ -99,19 +120,25 @@ impl Router {
         self.launch.advance(ws, &self.commands, &mut self.pending);
     }
 
-    pub(super) fn route_input(&mut self, ws: &mut Workspace, input: UserInput) {
-        let raw = input.clone();
-        let bound = self.resolve(ws, input);
+    pub(super) fn route_input(&mut self, ws: &mut Workspace, input: Input) {
+        let has_overlay = self.has_overlay();
+        match self.bindings.press(ws, &input, has_overlay) {
+            Press::Single(bound) => self.route_bound(ws, &input, bound),
+            Press::Used(inputs) => self.follow_ups.extend(inputs),
+        }
+    }
+
+    /// Routes the input `raw`, which the keymap has turned into `bound`.
+    fn route_bound(&mut self, ws: &mut Workspace, raw: &Input, bound: Option<Input>) {
         if let Some(bound) = &bound {
             if self.launch.discards(ws, bound) {
                 return;
             }
             ws.message = Status::default();
-            self.bindings.is_quoting = false;
-            if bound.command_kind() == Kind::Paste && self.clipboard.is_stale(ws) {
+            if bound.kind() == Kind::Paste && self.clipboard.is_stale(ws) {
                 return self.clipboard.read_for(ws, Paste::Key(bound.clone()));
             }
-            if matches!(bound, UserInput::Named(_) | UserInput::Action(Action::Find)) {
+            if matches!(bound, Input::Action(_)) {
                 // A search or a jump moves the cursor, even if it later comes back.
                 self.editor.end_undo_step();
             }
@@ -120,20 +147,20 @@ impl Router {
         }
         if self
             .dialogs
-            .handle(ws, &raw, bound.as_ref(), self.clipboard.text())
+            .handle(ws, raw, bound.as_ref(), self.clipboard.text())
             || !self.is_modal()
                 && !self.search.is_open()
                 && self
                     .assist
-                    .handle(ws, &mut self.editor, &raw, bound.as_ref())
+                    .handle(ws, &mut self.editor, raw, bound.as_ref())
         {
             return;
         }
         let Some(input) = bound else {
-            return self.dialogs.on_unbound(ws, &raw);
+            return self.dialogs.on_unbound(ws, raw);
         };
         let has_line = !self.overlays.is_empty() || self.search.is_open();
-        if has_line && input.command_kind() == Kind::Cut && !ws.session.is_acme() {
+        if has_line && input.kind() == Kind::Cut && !ws.session.is_acme() {
             // The line has the keyboard, so the window's selection must stay.
             return;
         }
@@ -151,14 +178,11 @@ impl Router {
         let Some(input) = input else { return };
         let intent = match (self.overlays.handle(&input, self.clipboard.text()), input) {
             (Response::Keep(intent) | Response::Close(intent), _) => intent,
-            (_, UserInput::Key(key)) => return self.route_key(ws, key),
-            (_, UserInput::Action(action)) => return self.route_action(ws, action),
-            (_, UserInput::Named(named)) => return self.route_named(ws, named),
-            (_, UserInput::Mouse(mouse)) => return self.route_mouse(ws, mouse),
-            (_, UserInput::Execute(text)) => Some(Intent::command(ws.command_view(), text)),
-            (_, UserInput::Paste(text)) => ws
-                .require_focus()
-                .map(|view| Intent::Edit(view, Edit::Insert(text))),
+            (_, Input::Key(key)) => return self.route_key(ws, key),
+            (_, Input::Action(action)) => return self.call(ws, action),
+            (_, Input::Mouse(mouse)) => return self.route_mouse(ws, mouse),
+            (_, Input::Command(line)) => Some(Intent::command(ws.command_view(), line)),
+            (_, Input::Edit(edit)) => return self.route_edit(ws, edit),
         };
         self.route(ws, intent);
     }
@@ -185,7 +209,17 @@ impl Router {
     }
 
     fn route_edit(&mut self, ws: &mut Workspace, edit: Edit) {
-        let intent = ws.require_focus().map(|view| Intent::Edit(view, edit));
+        if edit == Edit::Escape {
+            self.search.clear_highlights();
+        }
+        let intent = match edit {
+            Edit::Escape if self.find.is_active(ws) => return self.find.cancel(ws),
+            Edit::Escape | Edit::Copy if self.commands.engine.is_cancellable() => {
+                return self.call_engine(ws, Engine::cancel);
+            }
+            Edit::Newline if self.find.is_active(ws) => self.find.accept(ws),
+            edit => focused_edit(ws, edit),
+        };
         self.route(ws, intent);
     }
 
@@ -197,66 +231,58 @@ impl Router {
         }
     }
 
-    fn route_action(&mut self, ws: &mut Workspace, action: Action) {
-        let view = ws.command_view();
-        if action == Action::Escape {
-            self.search.clear_highlights();
-        }
-        let is_copy = matches!(action, Action::Command(name) if kind_of(name) == Kind::Copy);
-        let intent = match action {
-            Action::Escape if self.find.is_active(ws) => return self.find.cancel(ws),
-            _ if (is_copy || action == Action::Escape) && self.commands.engine.is_cancellable() => {
-                return self.call_engine(ws, Engine::cancel);
-            }
-            Action::Insert('\n') if self.find.is_active(ws) => self.find.accept(ws),
-            Action::Find if ws.session.is_acme() && ws.copying != Some(view) => self.find.start(ws),
-            Action::Find => return self.search.open(ws, false),
-            Action::Complete if self.assist.complete(ws, &self.editor) => return,
-            Action::Complete => return self.completer.complete_at_cursor(ws),
-            Action::Prompt => return self.overlays.push(Prompt::new(&self.history)),
-            Action::TakeOffered => return self.clipboard.accept_offer(ws),
-            Action::Help => return commands::show_keys(ws, &self.bindings),
-            _ => actions::perform(ws, action),
-        };
-        self.route(ws, intent);
-        if matches!(action, Action::Execute | Action::ExecuteWithArgument) {
-            windows::leave_tag(ws, view);
+    fn call(&mut self, ws: &mut Workspace, action: Action) {
+        match self.functions.get(&action) {
+            Some(function) => function(self, ws),
+            None => ws.error(&format!("unknown action {}", action.0)),
         }
     }
 
-    fn route_named(&mut self, ws: &mut Workspace, named: Named) {
-        let view = ws.command_view();
-        match named {
-            Named::Indent => self.route_edit(ws, Edit::Lines(LineEdit::Indent)),
-            Named::Outdent => self.route_edit(ws, Edit::Lines(LineEdit::Outdent)),
-            Named::ToggleComment => self.route_edit(ws, Edit::Lines(LineEdit::Comment)),
-            Named::MoveLineUp => self.route_edit(ws, Edit::Lines(LineEdit::MoveUp)),
-            Named::MoveLineDown => self.route_edit(ws, Edit::Lines(LineEdit::MoveDown)),
-            Named::DuplicateLine => self.route_edit(ws, Edit::Lines(LineEdit::Duplicate)),
-            Named::SelectNext => self.route_edit(ws, Edit::SelectNext),
-            Named::MatchingBracket => self.route_edit(ws, Edit::MatchingBracket),
-            Named::NextMatch => self.search.step(ws, true),
-            Named::PreviousMatch => self.search.step(ws, false),
-            Named::Replace => self.search.open(ws, true),
-            Named::ToggleRegex => self.search.toggle_regex(ws),
-            Named::GoToLine => {
-                self.route_action(ws, Action::Prompt);
-                self.route_input(ws, UserInput::Paste(":".into()));
-            }
-            Named::JumpBack | Named::JumpForward => {
-                let open = self.jumps.go(ws, named == Named::JumpBack);
-                self.route(ws, open);
-            }
-            Named::ScrollPageUp => scroll::scroll_page(ws, view, false),
-            Named::ScrollPageDown => scroll::scroll_page(ws, view, true),
-            Named::PreviousPrompt => terminal::go_to_prompt(ws, view, false),
-            Named::NextPrompt => terminal::go_to_prompt(ws, view, true),
-            Named::CopyMode => self.copy_mode.enter(ws),
-            Named::SendNextKey => {
-                self.bindings.is_quoting = true;
-                ws.info("the next key goes to the program");
-            }
+    pub(super) fn open_command_line(&mut self) {
+        self.overlays.push(Prompt::new(&self.history));
+    }
+
+    pub(super) fn go_to_line(&mut self, ws: &mut Workspace) {
+        self.open_command_line();
+        self.route_input(ws, Input::typed(':'));
+    }
+
+    pub(super) fn find(&mut self, ws: &mut Workspace) {
+        if ws.session.is_acme() && ws.copying != Some(ws.command_view()) {
+            let intent = self.find.start(ws);
+            self.route(ws, intent);
+        } else {
+            self.search.open(ws, false);
         }
+    }
+
+    pub(super) fn complete(&mut self, ws: &mut Workspace) {
+        if !self.assist.complete(ws, &self.editor) {
+            self.completer.complete_at_cursor(ws);
+        }
+    }
+
+    pub(super) fn jump(&mut self, ws: &mut Workspace, is_back: bool) {
+        let open = self.jumps.go(ws, is_back);
+        self.route(ws, open);
+    }
+
+    /// Runs an invocation on the selection of the focused view.
+    pub(super) fn invoke(
+        &mut self,
+        ws: &mut Workspace,
+        on: impl FnOnce(ViewId, Span) -> Invocation,
+    ) {
+        let invocation = ws
+            .require_focus()
+            .map(|view| on(view, ws.aligned_dot(view)));
+        self.route(ws, invocation.map(Intent::Run));
+    }
+
+    pub(super) fn execute(&mut self, ws: &mut Workspace, argument: Option<String>) {
+        let source = ws.command_view();
+        self.invoke(ws, |view, at| Invocation::Execute { view, at, argument });
+        windows::leave_tag(ws, source);
     }
 
     fn route_mouse(&mut self, ws: &mut Workspace, mouse: Mouse) {

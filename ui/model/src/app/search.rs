@@ -6,7 +6,6 @@ mod replace;
 mod syntax;
 
 use apex_core::exec::search::word_at;
-use apex_core::exec::{Kind, kind_of};
 use apex_core::ids::{Version, ViewId};
 use apex_core::model::buffer::View;
 use apex_core::sam::regexp::Dialect;
@@ -18,9 +17,7 @@ use super::overlay::prompt::{History, Prompt};
 use super::overlay::{Overlay, Response};
 use super::scroll::{Reveal, reveal};
 use super::workspace::{NO_FOCUS, Workspace};
-use crate::input::Action;
-use crate::input::event::Named;
-use crate::input::key::UserInput;
+use crate::input::{Action, Edit, Input};
 use crate::view::Entry;
 
 /// The longest selection, in characters, that is offered as a query.
@@ -167,25 +164,18 @@ impl Search {
     }
 
     /// Offers an input to the bar. Returns whether it was used.
-    pub(super) fn handle(
-        &mut self,
-        ws: &mut Workspace,
-        input: &UserInput,
-        clipboard: &str,
-    ) -> bool {
+    pub(super) fn handle(&mut self, ws: &mut Workspace, input: &Input, clipboard: &str) -> bool {
         let Some(mut bar) = self.bar.take() else {
             return false;
         };
         let outcome = match (&mut bar.stage, input) {
             _ if ws.text(bar.view).is_none() => Ok(Outcome::Close),
             (Stage::Confirm(replace), _) => self.confirm(ws, bar.view, replace, input),
-            (_, UserInput::Action(Action::Escape)) => {
+            (_, Input::Edit(Edit::Escape)) => {
                 self.restore(ws, &bar);
                 Ok(Outcome::Close)
             }
-            (Stage::ReplaceWith, UserInput::Action(Action::Insert('\n'))) => {
-                self.start_replacing(ws, &mut bar)
-            }
+            (Stage::ReplaceWith, Input::Edit(Edit::Newline)) => self.start_replacing(ws, &mut bar),
             (Stage::ReplaceWith, _) => {
                 let outcome = bar.edit(input, clipboard);
                 self.check_template(&mut bar);
@@ -213,21 +203,21 @@ impl Search {
         &mut self,
         ws: &mut Workspace,
         bar: &mut Bar,
-        input: &UserInput,
+        input: &Input,
         clipboard: &str,
     ) -> Outcome {
         match input {
-            UserInput::Action(Action::Insert('\n')) => return self.accept(ws, bar),
-            UserInput::Named(Named::Replace) => bar.stage = Stage::ReplaceWhat,
-            UserInput::Action(Action::Insert('\t')) | UserInput::Named(Named::ToggleRegex) => {
+            Input::Edit(Edit::Newline) => return self.accept(ws, bar),
+            Input::Action(Action::REPLACE) => bar.stage = Stage::ReplaceWhat,
+            Input::Edit(Edit::Tab) | Input::Action(Action::TOGGLE_REGEX) => {
                 self.is_regex = !self.is_regex;
                 self.preview(ws, bar);
             }
-            UserInput::Action(Action::Find)
-            | UserInput::Named(Named::NextMatch | Named::PreviousMatch) => {
+            Input::Action(Action::FIND)
+            | Input::Action(Action::NEXT_MATCH | Action::PREVIOUS_MATCH) => {
                 if self.compile(ws, bar) {
                     ws.set_focus(bar.view);
-                    self.step(ws, *input != UserInput::Named(Named::PreviousMatch));
+                    self.step(ws, *input != Input::Action(Action::PREVIOUS_MATCH));
                     bar.note = std::mem::take(&mut ws.message.text);
                     bar.has_match = true;
                 }
@@ -374,21 +364,21 @@ impl Search {
         ws: &mut Workspace,
         view: ViewId,
         replace: &mut Replace,
-        input: &UserInput,
+        input: &Input,
     ) -> Result<Outcome, ReplaceError> {
         let (count, outcome) = match input {
-            UserInput::Action(Action::Insert(answer)) => match answer.to_ascii_lowercase() {
-                'y' | '\n' => (Some(1), Outcome::Close),
-                'n' => (Some(0), Outcome::Close),
-                'a' => (Some(usize::MAX), Outcome::Close),
-                'q' => (None, Outcome::Close),
+            Input::Edit(Edit::Newline) => (Some(1), Outcome::Close),
+            Input::Edit(Edit::Type(answer)) => match answer.to_ascii_lowercase().as_str() {
+                "y" => (Some(1), Outcome::Close),
+                "n" => (Some(0), Outcome::Close),
+                "a" => (Some(usize::MAX), Outcome::Close),
+                "q" => (None, Outcome::Close),
                 _ => return Ok(Outcome::Keep),
             },
-            UserInput::Action(Action::Erase(_)) | UserInput::Paste(_) => return Ok(Outcome::Keep),
-            UserInput::Action(Action::Command(name)) if kind_of(name) == Kind::Paste => {
+            Input::Edit(Edit::Tab | Edit::Erase(_) | Edit::Insert(_) | Edit::Paste { .. }) => {
                 return Ok(Outcome::Keep);
             }
-            UserInput::Action(Action::Escape) => (None, Outcome::Close),
+            Input::Edit(Edit::Escape) => (None, Outcome::Close),
             _ => (None, Outcome::Pass),
         };
         if let Some((count, pattern)) = count.zip(self.pattern.as_ref()) {
@@ -470,7 +460,7 @@ impl Bar {
         }
     }
 
-    fn edit(&mut self, input: &UserInput, clipboard: &str) -> Outcome {
+    fn edit(&mut self, input: &Input, clipboard: &str) -> Outcome {
         match self.line.handle(input, clipboard) {
             Response::Keep(_) => Outcome::Keep,
             _ => Outcome::Pass,

@@ -11,10 +11,10 @@ use apex_core::model::term::{Term, mode};
 use apex_core::text::Span;
 
 use self::echo::Echo;
-use super::intent::{Edit, Intent};
+use super::intent::Intent;
 use super::workspace::{NO_FOCUS, Workspace};
 use crate::input::key::{Code, Key};
-use crate::input::{Button, Mouse, MouseKind, encode};
+use crate::input::{Button, Edit, Mouse, MouseKind, encode};
 use crate::layout::Target;
 
 const READ_ONLY: &str = "terminal output is read-only; use Snarf to copy it";

@@ -7,6 +7,7 @@ mod each;
 mod editing;
 mod failures;
 mod files;
+mod keymaps;
 mod leading;
 mod lessons;
 mod line_endings;
@@ -45,7 +46,7 @@ use apex_core::text::edit::Splice;
 use super::intent::Intent;
 use super::*;
 use crate::input::key::Key;
-use crate::input::{Button, Mouse, MouseKind, action_named};
+use crate::input::{Button, Mouse, MouseKind};
 use crate::view;
 
 impl App {
@@ -610,16 +611,14 @@ impl World {
             let (verb, rest) = line.split_once(' ').unwrap_or((line, ""));
             let rest = rest.replace("\\n", "\n").replace("\\t", "\t");
             match verb {
-                "type" => rest
-                    .chars()
-                    .for_each(|c| self.input(ui, Input::Action(Action::Insert(c)))),
+                "type" => rest.chars().for_each(|c| self.input(ui, Input::typed(c))),
                 "key" => {
                     let key = Key::parse(&rest).unwrap();
-                    self.input(ui, action_named(&rest).map_or(key.into(), Input::Action));
+                    self.input(ui, key.into());
                 }
-                "paste" => self.input(ui, Input::Paste(rest)),
-                "leave" => self.input(ui, Input::Keyboard(false)),
-                "return" => self.input(ui, Input::Keyboard(true)),
+                "paste" => self.input(ui, Input::Edit(Edit::Insert(rest))),
+                "leave" => self.event(ui, Event::Foreground(false)),
+                "return" => self.event(ui, Event::Foreground(true)),
                 "wait" => self.pass(rest.parse().unwrap()),
                 "wheel" => {
                     let (rows, text) = rest.split_once(' ').unwrap();
@@ -655,7 +654,11 @@ impl World {
     }
 
     fn input(&mut self, ui: usize, input: Input) {
-        self.update(ui, Event::Input(input));
+        self.event(ui, Event::Input(input));
+    }
+
+    fn event(&mut self, ui: usize, event: Event) {
+        self.update(ui, event);
         self.check_frame(ui);
         self.run();
     }
@@ -708,6 +711,10 @@ impl World {
             assert_eq!(state.hash(), self.authority.node().state().hash());
         }
     }
+}
+
+fn key(name: &str) -> Input {
+    Key::parse(name).unwrap().into()
 }
 
 fn marked(source: &str) -> (String, Span) {

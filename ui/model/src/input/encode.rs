@@ -1,19 +1,24 @@
 //! Keys and mice as the bytes that a terminal sends for them to the program in it: xterm's.
 
 use apex_core::model::term::mode;
-use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
-use super::event::{Button, MouseKind};
+use super::key::{Code, Key};
+use super::mouse::{Button, MouseKind};
 
-/// Returns the bytes of a key for a program with these modes; none for a key that has none.
-#[must_use]
-pub fn key(event: KeyEvent, modes: u64) -> Vec<u8> {
+impl Key {
+    /// Returns the bytes of the key for a program with these modes; none for a key that has none.
+    #[must_use]
+    pub fn encode(self, modes: u64) -> Vec<u8> {
+        key(self, modes)
+    }
+}
+
+fn key(event: Key, modes: u64) -> Vec<u8> {
     let event = with_shift(event);
     if let Some(bytes) = clear_key(event, modes) {
         return bytes;
     }
-    let modifiers = event.modifiers;
-    let number = number_of(modifiers);
+    let number = number_of(event);
     let letter = |last: char| match number {
         1 if modes & mode::CURSOR_KEYS != 0 => format!("\x1bO{last}").into_bytes(),
         1 => format!("\x1b[{last}").into_bytes(),
@@ -23,62 +28,60 @@ pub fn key(event: KeyEvent, modes: u64) -> Vec<u8> {
         1 => format!("\x1b[{key}~").into_bytes(),
         _ => format!("\x1b[{key};{number}~").into_bytes(),
     };
-    let has_alt = modifiers.contains(KeyModifiers::ALT);
+    let has_alt = event.alt;
     let plain = |byte: u8| with_alt(has_alt, vec![byte]);
     match event.code {
-        KeyCode::Char(c) => with_alt(has_alt, character(c, modifiers)),
-        KeyCode::Enter => plain(b'\r'),
-        KeyCode::Tab => plain(b'\t'),
-        KeyCode::BackTab => b"\x1b[Z".to_vec(),
-        KeyCode::Backspace if modifiers.contains(KeyModifiers::CONTROL) => plain(0x08),
-        KeyCode::Backspace => plain(0x7f),
-        KeyCode::Esc => plain(0x1b),
-        KeyCode::Up => letter('A'),
-        KeyCode::Down => letter('B'),
-        KeyCode::Right => letter('C'),
-        KeyCode::Left => letter('D'),
-        KeyCode::Home => letter('H'),
-        KeyCode::End => letter('F'),
-        KeyCode::Insert => numbered(2),
-        KeyCode::Delete => numbered(3),
-        KeyCode::PageUp => numbered(5),
-        KeyCode::PageDown => numbered(6),
-        KeyCode::F(number @ 1..=4) => {
+        Code::Char(c) => with_alt(has_alt, character(c, event)),
+        Code::Enter => plain(b'\r'),
+        Code::Tab => plain(b'\t'),
+        Code::BackTab => b"\x1b[Z".to_vec(),
+        Code::Backspace if event.ctrl => plain(0x08),
+        Code::Backspace => plain(0x7f),
+        Code::Esc => plain(0x1b),
+        Code::Up => letter('A'),
+        Code::Down => letter('B'),
+        Code::Right => letter('C'),
+        Code::Left => letter('D'),
+        Code::Home => letter('H'),
+        Code::End => letter('F'),
+        Code::Insert => numbered(2),
+        Code::Delete => numbered(3),
+        Code::PageUp => numbered(5),
+        Code::PageDown => numbered(6),
+        Code::F(number @ 1..=4) => {
             let last = char::from(b'P' + number - 1);
-            match number_of(modifiers) {
+            match number_of(event) {
                 1 => format!("\x1bO{last}").into_bytes(),
                 with => format!("\x1b[1;{with}{last}").into_bytes(),
             }
         }
-        KeyCode::F(number @ 5..=12) => {
+        Code::F(number @ 5..=12) => {
             const NUMBERS: [u8; 8] = [15, 17, 18, 19, 20, 21, 23, 24];
             numbered(NUMBERS[usize::from(number - 5)])
         }
-        _ => Vec::new(),
+        Code::F(_) => Vec::new(),
     }
 }
 
 /// Returns the bytes of a key that kitty's keyboard protocol sends in another way, if the program
 /// has asked for that: those that type only with its flag 8.
-fn clear_key(event: KeyEvent, modes: u64) -> Option<Vec<u8>> {
+fn clear_key(event: Key, modes: u64) -> Option<Vec<u8>> {
     let (is_clear, is_all) = (modes & mode::CLEAR_KEYS != 0, modes & mode::ALL_KEYS != 0);
     if !is_clear && !is_all {
         return None;
     }
-    let number = number_of(event.modifiers);
-    let has_more = event
-        .modifiers
-        .intersects(KeyModifiers::CONTROL | KeyModifiers::ALT);
+    let number = number_of(event);
+    let has_more = event.ctrl || event.alt;
     let (code, is_sent) = match event.code {
-        KeyCode::Char(c) => (
+        Code::Char(c) => (
             u32::from(c.to_lowercase().next().unwrap_or(c)),
             has_more || is_all,
         ),
-        KeyCode::Esc => (27, true),
-        KeyCode::Enter => (13, number > 1 || is_all),
-        KeyCode::Tab => (9, number > 1 || is_all),
-        KeyCode::BackTab => (9, true),
-        KeyCode::Backspace => (127, number > 1 || is_all),
+        Code::Esc => (27, true),
+        Code::Enter => (13, number > 1 || is_all),
+        Code::Tab => (9, number > 1 || is_all),
+        Code::BackTab => (9, true),
+        Code::Backspace => (127, number > 1 || is_all),
         _ => return None,
     };
     let bytes = match number {
@@ -89,15 +92,15 @@ fn clear_key(event: KeyEvent, modes: u64) -> Option<Vec<u8>> {
 }
 
 /// Makes the key and its Shift modifier agree. Terminals report one or the other.
-fn with_shift(mut event: KeyEvent) -> KeyEvent {
-    let has_shift = event.modifiers.contains(KeyModifiers::SHIFT);
+fn with_shift(mut event: Key) -> Key {
+    let has_shift = event.shift;
     event.code = match event.code {
-        KeyCode::Tab if has_shift => KeyCode::BackTab,
-        KeyCode::Char(c) if has_shift || c.is_uppercase() => KeyCode::Char(c.to_ascii_uppercase()),
-        KeyCode::F(number @ 13..=24) => KeyCode::F(number - 12),
+        Code::Tab if has_shift => Code::BackTab,
+        Code::Char(c) if has_shift || c.is_uppercase() => Code::Char(c.to_ascii_uppercase()),
+        Code::F(number @ 13..=24) => Code::F(number - 12),
         _ => return event,
     };
-    event.modifiers |= KeyModifiers::SHIFT;
+    event.shift = true;
     event
 }
 
@@ -109,21 +112,13 @@ fn with_alt(has_alt: bool, mut bytes: Vec<u8>) -> Vec<u8> {
 }
 
 /// Returns xterm's number for modifiers: 1 for none.
-fn number_of(modifiers: KeyModifiers) -> u8 {
-    let bits = [
-        (KeyModifiers::SHIFT, 1),
-        (KeyModifiers::ALT, 2),
-        (KeyModifiers::CONTROL, 4),
-    ];
-    let down = bits
-        .into_iter()
-        .filter(|(modifier, _)| modifiers.contains(*modifier));
-    1 + down.map(|(_, bit)| bit).sum::<u8>()
+fn number_of(event: Key) -> u8 {
+    1 + u8::from(event.shift) + 2 * u8::from(event.alt) + 4 * u8::from(event.ctrl)
 }
 
-fn character(c: char, modifiers: KeyModifiers) -> Vec<u8> {
+fn character(c: char, event: Key) -> Vec<u8> {
     let plain = || c.encode_utf8(&mut [0; 4]).as_bytes().to_vec();
-    if !modifiers.contains(KeyModifiers::CONTROL) {
+    if !event.ctrl {
         return plain();
     }
     match c.to_ascii_lowercase() {
@@ -184,10 +179,19 @@ mod tests {
 
     #[test]
     fn a_program_that_asks_for_it_gets_keys_that_cannot_be_confused() {
-        let control_i = KeyEvent::new(KeyCode::Char('i'), KeyModifiers::CONTROL);
-        let shift_enter = KeyEvent::new(KeyCode::Enter, KeyModifiers::SHIFT);
-        let esc = KeyEvent::new(KeyCode::Esc, KeyModifiers::NONE);
-        let letter = KeyEvent::new(KeyCode::Char('A'), KeyModifiers::SHIFT);
+        let control_i = Key {
+            ctrl: true,
+            ..Key::new(Code::Char('i'))
+        };
+        let shift_enter = Key {
+            shift: true,
+            ..Key::new(Code::Enter)
+        };
+        let esc = Key::new(Code::Esc);
+        let letter = Key {
+            shift: true,
+            ..Key::new(Code::Char('A'))
+        };
         for (event, old, clear, all) in [
             (
                 control_i,

@@ -1,14 +1,7 @@
-//! apex's own key and input types. The parts of the UI use these, so they do not depend on a
-//! terminal library.
+//! Keys and their names. They belong to no terminal library, so any front end can send them.
 
 use std::fmt;
-
-use apex_core::exec::{Kind, kind_of};
-use crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
-
-use super::defaults::{action, key_name, prefix};
-use super::encode;
-use super::event::{Action, Input, Mouse, Named};
+use std::ops::Deref;
 
 /// A key without its modifiers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,25 +27,30 @@ pub enum Code {
     PageDown,
 }
 
-const NAMED_KEYS: [(Code, KeyCode); 15] = [
-    (Code::Enter, KeyCode::Enter),
-    (Code::Tab, KeyCode::Tab),
-    (Code::BackTab, KeyCode::BackTab),
-    (Code::Backspace, KeyCode::Backspace),
-    (Code::Esc, KeyCode::Esc),
-    (Code::Up, KeyCode::Up),
-    (Code::Down, KeyCode::Down),
-    (Code::Left, KeyCode::Left),
-    (Code::Right, KeyCode::Right),
-    (Code::Home, KeyCode::Home),
-    (Code::End, KeyCode::End),
-    (Code::Insert, KeyCode::Insert),
-    (Code::Delete, KeyCode::Delete),
-    (Code::PageUp, KeyCode::PageUp),
-    (Code::PageDown, KeyCode::PageDown),
+/// The first name of a key is the one that apex prints.
+const NAMES: &[(&str, Code)] = &[
+    ("Space", Code::Char(' ')),
+    ("Enter", Code::Enter),
+    ("Tab", Code::Tab),
+    ("BackTab", Code::BackTab),
+    ("Backspace", Code::Backspace),
+    ("Esc", Code::Esc),
+    ("Up", Code::Up),
+    ("Down", Code::Down),
+    ("Left", Code::Left),
+    ("Right", Code::Right),
+    ("Home", Code::Home),
+    ("End", Code::End),
+    ("Insert", Code::Insert),
+    ("Delete", Code::Delete),
+    ("PageUp", Code::PageUp),
+    ("PageDown", Code::PageDown),
+    ("Return", Code::Enter),
+    ("Escape", Code::Esc),
+    ("Del", Code::Delete),
 ];
 
-/// A key press. Convert it to an [`Input`] to pass it to the UI, which applies the key bindings.
+/// A key press. Convert it to an `Input` to pass it to the UI, which applies the key bindings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Key {
@@ -78,69 +76,44 @@ impl Key {
         }
     }
 
-    /// Converts a terminal event. Releases and unsupported keys give `None`.
-    pub(crate) fn from_event(event: KeyEvent) -> Option<Self> {
-        let code = match event.code {
-            KeyCode::Char(c) => Code::Char(c),
-            KeyCode::F(number) => Code::F(number),
-            other => NAMED_KEYS.iter().find(|(_, code)| *code == other)?.0,
-        };
-        (event.kind != KeyEventKind::Release).then_some(Self {
-            code,
-            ctrl: event.modifiers.contains(KeyModifiers::CONTROL),
-            alt: event.modifiers.contains(KeyModifiers::ALT),
-            shift: event.modifiers.contains(KeyModifiers::SHIFT),
-        })
-    }
-
-    fn to_event(self) -> KeyEvent {
-        let code = match self.code {
-            Code::Char(c) => KeyCode::Char(c),
-            Code::F(number) => KeyCode::F(number),
-            other => NAMED_KEYS
-                .iter()
-                .find(|(code, _)| *code == other)
-                .map_or(KeyCode::Null, |(_, code)| *code),
-        };
-        let mut modifiers = KeyModifiers::NONE;
-        modifiers.set(KeyModifiers::CONTROL, self.ctrl);
-        modifiers.set(KeyModifiers::ALT, self.alt);
-        modifiers.set(KeyModifiers::SHIFT, self.shift);
-        KeyEvent::new(code, modifiers)
-    }
-
-    /// Parses a name such as `Ctrl-G`, and returns the key in canonical form.
+    /// Parses a name such as `Ctrl-G` or `ctrl+g`, and returns the key in canonical form. A
+    /// character needs Ctrl or Alt.
+    ///
+    /// # Errors
+    /// A message that shows valid names.
     pub fn parse(name: &str) -> Result<Self, String> {
+        let key = Self::parse_any(name).filter(|key| key.text().is_none_or(|c| c == ' '));
+        key.ok_or_else(|| unknown(name))
+    }
+
+    /// Also accepts a plain character. Letter case never matters: a capital is `Shift-G`.
+    fn parse_any(name: &str) -> Option<Self> {
         let (mut key, mut rest) = (Self::new(Code::Esc), name);
-        while let Some((modifier, tail)) = rest.split_once('-') {
-            match modifier {
-                "Ctrl" => key.ctrl = true,
-                "Alt" => key.alt = true,
-                "Shift" => key.shift = true,
+        while let Some((modifier, tail)) = rest.split_once(['-', '+']) {
+            match modifier.to_ascii_lowercase().as_str() {
+                "ctrl" | "control" => key.ctrl = true,
+                "alt" => key.alt = true,
+                "shift" => key.shift = true,
                 _ => break,
             }
             rest = tail;
         }
         let number = rest
-            .strip_prefix('F')
+            .strip_prefix(['F', 'f'])
             .and_then(|number| number.parse().ok());
         let code = match (rest.parse::<char>(), number) {
-            (Ok(c), _) if key.ctrl || key.alt => Some(Code::Char(c.to_ascii_lowercase())),
+            (Ok(c), _) => Some(Code::Char(c.to_ascii_lowercase())),
             (_, Some(number @ 1..=24)) => Some(Code::F(number)),
-            _ if rest == "Space" => Some(Code::Char(' ')),
-            _ => NAMED_KEYS
+            _ => NAMES
                 .iter()
-                .find(|(_, code)| key_name(*code) == rest)
-                .map(|pair| pair.0),
+                .find_map(|(known, code)| known.eq_ignore_ascii_case(rest).then_some(*code)),
         };
-        key.code = code.ok_or_else(|| {
-            format!("unknown key {name}; use a name such as Ctrl-G, Alt-Shift-Up, F9 or PageDown")
-        })?;
-        Ok(key.canonical())
+        key.code = code?;
+        Some(key.canonical())
     }
 
     /// Returns one form for the different ways in which terminals report a key.
-    pub(super) const fn canonical(self) -> Self {
+    pub(crate) const fn canonical(self) -> Self {
         let (code, shift) = match self.code {
             Code::BackTab => (Code::Tab, true),
             Code::Char('4') if self.ctrl => (Code::Char('\\'), false),
@@ -157,75 +130,91 @@ impl Key {
         }
     }
 
-    pub(crate) fn default_action(self) -> Option<Action> {
-        action(self.to_event())
+    /// Returns the forms to look the key up by. A character falls back to its binding without
+    /// Shift, unless it is a plain capital letter, which a mode must tell from the small one.
+    pub(super) fn forms(self) -> impl Iterator<Item = Self> {
+        let key = self.canonical();
+        let is_capital = key.text().is_some_and(|c| c.is_ascii_alphabetic());
+        let falls_back = key.shift && matches!(key.code, Code::Char(_)) && !is_capital;
+        let unshifted = Self {
+            shift: false,
+            ..key
+        };
+        std::iter::once(key).chain(falls_back.then_some(unshifted))
     }
 
-    /// Returns the bytes that a program with these terminal modes expects for the key.
-    pub fn encode(self, modes: u64) -> Vec<u8> {
-        encode::key(self.to_event(), modes)
+    /// Returns the character that the key types if nothing is bound to it.
+    pub(crate) const fn text(self) -> Option<char> {
+        match self.code {
+            Code::Char(c) if !self.ctrl && !self.alt => Some(c),
+            _ => None,
+        }
     }
 }
 
 impl fmt::Display for Key {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let event = self.to_event();
-        f.pad(&(prefix(event.modifiers) + &key_name(event.code)))
-    }
-}
-
-impl From<Key> for Input {
-    fn from(key: Key) -> Self {
-        Self::Key(key.to_event())
-    }
-}
-
-/// Input whose order matters.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum UserInput {
-    Key(Key),
-    Action(Action),
-    Named(Named),
-    Execute(String),
-    Mouse(Mouse),
-    Paste(String),
-}
-
-impl UserInput {
-    pub(crate) fn new(input: Input) -> Option<Self> {
-        match input {
-            Input::Key(event) => Key::from_event(event).map(Self::Key),
-            Input::Action(action) => Some(Self::Action(action)),
-            Input::Execute(command) => Some(Self::Execute(command)),
-            Input::Mouse(mouse) => Some(Self::Mouse(mouse)),
-            Input::Paste(text) => Some(Self::Paste(text)),
-            Input::Resize(_) | Input::Keyboard(_) => None,
+        let modifiers = [
+            (self.ctrl, "Ctrl-"),
+            (self.alt, "Alt-"),
+            (self.shift, "Shift-"),
+        ];
+        let held = modifiers.into_iter().filter(|(is_held, _)| *is_held);
+        let mut text: String = held.map(|(_, name)| name).collect();
+        match (NAMES.iter().find(|(_, code)| *code == self.code), self.code) {
+            (Some((name, _)), _) => text += name,
+            (_, Code::Char(c)) => text.extend(c.to_uppercase()),
+            (_, Code::F(number)) => text += &format!("F{number}"),
+            _ => {}
         }
-    }
-
-    /// Returns the command line that the input runs.
-    pub(crate) fn command(&self) -> Option<&str> {
-        match self {
-            Self::Action(Action::Command(name)) => Some(name),
-            Self::Execute(line) => Some(line),
-            _ => None,
-        }
-    }
-
-    pub(crate) fn command_kind(&self) -> Kind {
-        self.command().map_or(Kind::Other, kind_of)
+        f.pad(&text)
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+fn unknown(name: &str) -> String {
+    format!("unknown key {name}; use a name such as Ctrl-G, Alt-Shift-Up, F9 or PageDown")
+}
 
-    #[test]
-    fn every_default_binding_survives_conversion() {
-        for binding in crate::input::BINDINGS {
-            let key = Key::from_event(KeyEvent::new(binding.code, binding.modifiers)).unwrap();
-            assert_eq!(key.default_action(), Some(binding.action));
+/// Keys that are pressed one after another, in canonical form.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Sequence(Vec<Key>);
+
+impl Sequence {
+    /// Parses one or more key names, separated by spaces.
+    pub(crate) fn parse(names: &str) -> Result<Self, String> {
+        // The name of one key can contain a space, as in "Alt- ".
+        if let Some(key) = Key::parse_any(names) {
+            return Ok(Self(vec![key]));
         }
+        let parse = |name| Key::parse_any(name).ok_or_else(|| unknown(name));
+        let keys: Vec<_> = names
+            .split_whitespace()
+            .map(parse)
+            .collect::<Result<_, _>>()?;
+        if keys.is_empty() {
+            return Err(unknown("\"\""));
+        }
+        Ok(Self(keys))
+    }
+}
+
+impl From<Vec<Key>> for Sequence {
+    fn from(keys: Vec<Key>) -> Self {
+        Self(keys)
+    }
+}
+
+impl Deref for Sequence {
+    type Target = [Key];
+
+    fn deref(&self) -> &[Key] {
+        &self.0
+    }
+}
+
+impl fmt::Display for Sequence {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let names: Vec<_> = self.iter().map(Key::to_string).collect();
+        f.pad(&names.join(" "))
     }
 }

@@ -1,300 +1,210 @@
-//! Key bindings: the defaults, and the user's overrides from `keys.toml`.
+//! Keymaps: tables from sequences of keys to inputs.
+//!
+//! A keymap is a stack of layers: the current mode, the user's bindings, the defaults, and the keys
+//! of tools. The first layer that knows a sequence decides what it does.
 
-use std::collections::BTreeMap;
-use std::sync::LazyLock;
+mod file;
+mod layer;
+mod statements;
 
-use crossterm::event::KeyEvent;
-use serde::Deserialize;
-use toml::Spanned;
+pub use self::file::Problem;
+use self::layer::Mode;
+pub(crate) use self::layer::{Binding, Layer, Lookup, Switch};
+use super::action::{Definition, Input};
+use super::key::{Code, Key, Sequence};
 
-use super::defaults::BINDINGS;
-use super::event::Input;
-use super::key::{Code, Key, UserInput};
-use super::named::{self, ACTIONS, Definition};
-use crate::config;
-
-static DEFAULTS: LazyLock<Vec<Entry>> = LazyLock::new(|| {
-    let basic = BINDINGS.iter().filter_map(|binding| {
-        let key = Key::from_event(KeyEvent::new(binding.code, binding.modifiers))?;
-        Some(Entry::new(key, UserInput::Action(binding.action)))
-    });
-    basic.chain(default_entries(|action| action.keys)).collect()
-});
-static TERMINAL_DEFAULTS: LazyLock<Vec<Entry>> =
-    LazyLock::new(|| default_entries(|action| action.terminal_keys));
-
-/// The user's key bindings.
+/// The default key bindings, and the user's from `keys.toml`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Keymap {
-    editor: Vec<Entry>,
-    terminal: Vec<Entry>,
+    actions: Vec<Definition>,
+    defaults: Layer,
+    terminal_defaults: Layer,
+    user: file::Layers,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
-struct Entry {
-    key: Key,
-    /// `None` removes the default binding.
-    input: Option<UserInput>,
-    /// The value as the user wrote it.
-    source: String,
-}
-
-impl Entry {
-    const fn new(key: Key, input: UserInput) -> Self {
-        Self {
-            key,
-            input: Some(input),
-            source: String::new(),
-        }
-    }
-}
-
-type Section = BTreeMap<String, Spanned<String>>;
-
-#[derive(Debug, Default, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-struct File {
-    actions: Section,
-    same: Section,
-    execute: Section,
-    terminal: Section,
+/// What has the keyboard, which decides the layers that apply.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Scope<'a> {
+    /// A window, in a mode or in none.
+    Editor(Option<&'a str>),
+    /// A line of input or a picker. Modes do not apply there, and neither do the keys that enter
+    /// them, so Esc still closes it.
+    Overlay,
+    /// A program in a terminal.
+    Terminal,
 }
 
 impl Keymap {
-    /// Parses the contents of `keys.toml`.
-    ///
-    /// # Errors
-    /// The line and cause of a mistake.
-    pub fn parse(text: &str) -> Result<Self, String> {
-        let file: File = config::from_toml(text)?;
-        let editor = [
-            parse_section(text, file.actions, action_by_name)?,
-            parse_section(text, file.same, action_by_key)?,
-            parse_section(text, file.execute, |line| {
-                Ok(UserInput::Execute(line.into()))
-            })?,
-        ];
-        Ok(Self {
-            editor: editor.concat(),
-            terminal: parse_section(text, file.terminal, action_by_name)?,
+    /// Returns the default keymap of these actions.
+    pub(crate) fn new(actions: Vec<Definition>) -> Self {
+        let defaults = default_layer(&actions, |action| action.keys);
+        let mut terminal_defaults = default_layer(&actions, |action| action.terminal_keys);
+        terminal_defaults.extend(defaults.iter().filter_map(in_terminal));
+        Self {
+            actions,
+            defaults,
+            terminal_defaults,
+            user: file::Layers::default(),
+        }
+    }
+
+    /// Reads the contents of `keys.toml`. Returns the lines that it had to ignore.
+    pub fn load(&mut self, text: &str) -> Vec<Problem> {
+        let (layers, problems) = file::parse(text, &self.actions, &self.defaults);
+        self.user = layers;
+        problems
+    }
+
+    /// Returns every action, group by group.
+    #[must_use]
+    pub fn actions(&self) -> &[Definition] {
+        &self.actions
+    }
+
+    /// Returns the inputs that the user has bound a single key to, outside modes and terminals.
+    /// Returns the key itself if it starts a sequence or changes the mode.
+    #[must_use]
+    pub fn user_binding(&self, key: Key) -> Option<Vec<Input>> {
+        let found = key.forms().find_map(|key| self.user.editor.lookup(&[key]));
+        Some(match found? {
+            Lookup::Bound(target) if target.switch.is_none() => target.inputs,
+            _ => vec![Input::Key(key)],
         })
     }
 
-    /// Returns the user's binding for a key, which is `Some(None)` if the key is disabled. An
-    /// action that [`Input`] cannot express is returned as the key, for the UI model to resolve.
+    /// Returns whether both keymaps have the same bindings of the user.
     #[must_use]
-    pub fn input(&self, event: KeyEvent) -> Option<Option<Input>> {
-        let entry = variants(Key::from_event(event)?).find_map(|key| find(&self.editor, key))?;
-        Some(entry.input.clone().map(|input| match input {
-            UserInput::Action(action) => Input::Action(action),
-            UserInput::Execute(line) => Input::Execute(line),
-            _ => Input::Key(event),
-        }))
+    pub fn has_same_user_bindings(&self, other: &Self) -> bool {
+        self.user == other.user
     }
 
-    /// Looks a key up in the user's bindings, then in the defaults, then in `fallback`.
-    pub(crate) fn resolve(
+    /// Returns the mode that the UI starts in.
+    pub(crate) fn initial_mode(&self) -> Option<&str> {
+        let mut modes = self.user.modes.iter();
+        modes.find_map(|(name, mode)| mode.is_initial.then_some(name.as_str()))
+    }
+
+    /// Returns what `key` does after the keys `typed`. `tools` is asked last.
+    pub(crate) fn lookup(
         &self,
-        pressed: Key,
-        fallback: impl Fn(Key) -> Option<UserInput>,
-    ) -> Option<UserInput> {
-        let is_text = matches!(pressed.code, Code::Char(_)) && !pressed.ctrl && !pressed.alt;
-        for key in variants(pressed) {
-            if let Some(entry) = find(&self.editor, key).or_else(|| find(&DEFAULTS, key)) {
-                return entry.input.clone();
-            }
-            if !is_text && let Some(input) = fallback(key) {
-                return Some(input);
-            }
+        scope: Scope<'_>,
+        typed: &[Key],
+        key: Key,
+        tools: impl Fn(&[Key]) -> Option<Lookup>,
+    ) -> Option<Lookup> {
+        let is_text = typed.is_empty() && key.text().is_some();
+        let applies = |found: &Lookup| !matches!((scope, found), (Scope::Overlay, Lookup::Bound(to)) if to.switch.is_some());
+        let is_terminal = matches!(scope, Scope::Terminal);
+        // Every form of a key that is not reserved belongs to the program.
+        let mut forms = key.forms().take(if is_terminal { 1 } else { usize::MAX });
+        let found = forms.find_map(|key| {
+            let keys = [typed, &[key]].concat();
+            let mut layers = self.layers(scope);
+            let found = layers.find_map(|layer| layer.lookup(&keys).filter(applies));
+            found.or_else(|| (!is_text && !is_terminal).then(|| tools(&keys))?)
+        });
+        if !typed.is_empty() || is_terminal {
+            return found;
         }
-        pressed.default_action().map(UserInput::Action)
+        let found = found.or_else(|| Some(Lookup::Bound(Input::typed(key.text()?).into())));
+        match self.mode(scope) {
+            Some(mode) if key.forms().all(|key| mode.layer.lookup(&[key]).is_none()) => {
+                mode.fall_through(key, found)
+            }
+            _ => found,
+        }
     }
 
-    /// Returns the binding of a key that apex handles even while a program has the focus.
-    pub(crate) fn reserved(&self, key: Key) -> Option<UserInput> {
-        let key = key.canonical();
-        if let Some(entry) = find(&self.terminal, key).or_else(|| find(&TERMINAL_DEFAULTS, key)) {
-            return entry.input.clone();
-        }
-        let plain = match key.code {
-            Code::Up | Code::Down | Code::Left | Code::Right if key.alt && !key.ctrl => key,
-            Code::F(_) if key.shift && !key.ctrl && !key.alt => Key::new(key.code),
-            _ => return None,
+    /// Returns what a key does on its own in a window, without modes and tools.
+    #[must_use]
+    pub fn resolve(&self, input: Input) -> Option<Input> {
+        let Input::Key(key) = input else {
+            return Some(input);
         };
-        find(&DEFAULTS, plain)?.input.clone()
+        self.lookup(Scope::Editor(None), &[], key, |_| None)?
+            .into_input()
+    }
+
+    /// Returns the bindings that no higher layer hides, the highest first.
+    pub(crate) fn bindings<'a>(
+        &'a self,
+        scope: Scope<'a>,
+        tools: &'a Layer,
+    ) -> impl Iterator<Item = &'a Binding> {
+        let layers: Vec<_> = self.layers(scope).chain([tools]).collect();
+        (0..layers.len()).flat_map(move |depth| {
+            let above = layers[..depth].to_vec();
+            layers[depth].iter().filter(move |binding| {
+                !binding.target.is_nothing() && !above.iter().any(|layer| layer.hides(binding))
+            })
+        })
+    }
+
+    fn mode(&self, scope: Scope<'_>) -> Option<&Mode> {
+        match scope {
+            Scope::Editor(name) => self.user.modes.get(name?),
+            Scope::Overlay | Scope::Terminal => None,
+        }
+    }
+
+    fn layers(&self, scope: Scope<'_>) -> impl Iterator<Item = &Layer> {
+        let base = match scope {
+            Scope::Terminal => [&self.user.terminal, &self.terminal_defaults],
+            Scope::Editor(_) | Scope::Overlay => [&self.user.editor, &self.defaults],
+        };
+        let mode = self.mode(scope).map(|mode| &mode.layer);
+        mode.into_iter().chain(base)
     }
 
     /// Returns whether the acme preset leaves a key to programs even if it is reserved by default.
     pub(crate) fn is_free_in_acme(&self, key: Key) -> bool {
         matches!(key.code, Code::Char(_) | Code::F(10..))
-            && find(&self.terminal, key.canonical()).is_none()
-    }
-
-    /// Returns the keys that the user or the defaults bind outside terminals.
-    pub(crate) fn keys(&self) -> impl Iterator<Item = Key> {
-        self.editor
-            .iter()
-            .chain(DEFAULTS.iter())
-            .map(|entry| entry.key)
+            && self.user.terminal.lookup(&[key.canonical()]).is_none()
     }
 
     /// Lists the user's bindings, one per line.
     #[must_use]
     pub fn help(&self) -> String {
+        let mut places = vec![
+            (&self.user.editor, String::new(), "nothing"),
+            (
+                &self.user.terminal,
+                "in a terminal: ".into(),
+                "sent to the program",
+            ),
+        ];
+        let modes = self.user.modes.iter();
+        places.extend(modes.map(|(name, mode)| (&mode.layer, format!("in {name}: "), "nothing")));
         let mut text = String::new();
-        for (entries, place, unbound) in [
-            (&self.editor, "", "nothing"),
-            (&self.terminal, "in a terminal: ", "sent to the program"),
-        ] {
-            for Entry { key, source, .. } in entries {
-                let meaning = if source.is_empty() {
-                    unbound
-                } else {
-                    source.as_str()
-                };
-                text += &format!("{key:21} {place}{meaning}\n");
+        for (layer, place, unbound) in places {
+            for Binding { keys, source, .. } in layer.iter() {
+                let meaning = if source.is_empty() { unbound } else { source };
+                text += &format!("{keys:21} {place}{meaning}\n");
             }
         }
         text
     }
 }
 
-impl UserInput {
-    /// Replaces a key with its binding. An unbound key gives `None`.
-    pub(crate) fn resolve(self, keymap: &Keymap) -> Option<Self> {
-        let Self::Key(key) = self else {
-            return Some(self);
-        };
-        keymap.resolve(key, |_| None)
-    }
-}
-
-fn find(entries: &[Entry], key: Key) -> Option<&Entry> {
-    entries.iter().find(|entry| entry.key == key)
-}
-
-/// Returns the forms to look a key up by. A character falls back to its binding without Shift.
-fn variants(key: Key) -> impl Iterator<Item = Key> {
-    let key = key.canonical();
-    let is_shifted = key.shift && matches!(key.code, Code::Char(_));
-    std::iter::once(key).chain(is_shifted.then_some(Key {
-        shift: false,
-        ..key
-    }))
-}
-
-fn default_entries(keys: fn(&Definition) -> &str) -> Vec<Entry> {
-    let entries = ACTIONS.iter().flat_map(|action| {
-        let keys = keys(action).split_whitespace().flat_map(Key::parse);
-        keys.map(move |key| Entry::new(key, action.input()))
+fn default_layer(actions: &[Definition], keys: fn(&Definition) -> &str) -> Layer {
+    let bindings = actions.iter().flat_map(|action| {
+        let sequences = keys(action).split(", ").flat_map(Sequence::parse);
+        sequences.map(|keys| Binding::new(keys, action.input.clone()))
     });
-    entries.collect()
+    bindings.collect()
 }
 
-fn parse_section(
-    text: &str,
-    section: Section,
-    meaning: fn(&str) -> Result<UserInput, String>,
-) -> Result<Vec<Entry>, String> {
-    let mut entries = Vec::new();
-    for (name, value) in section {
-        let offset = value.span().start;
-        let locate = |cause: String| config::error_at(text, offset, &cause);
-        let source = value.into_inner();
-        entries.push(Entry {
-            key: Key::parse(&name).map_err(locate)?,
-            input: (!source.is_empty())
-                .then(|| meaning(&source))
-                .transpose()
-                .map_err(locate)?,
-            source,
-        });
-    }
-    Ok(entries)
-}
-
-fn action_by_name(name: &str) -> Result<UserInput, String> {
-    named::find(name).map(Definition::input).ok_or_else(|| {
-        let nearest = config::nearest(name, ACTIONS.iter().map(|action| action.name));
-        format!("unknown action {name}; did you mean {nearest}?")
+/// Returns the form in which a default binding also works while a program has the focus:
+/// Alt-arrows as they are, and function keys with Shift.
+fn in_terminal(binding: &Binding) -> Option<Binding> {
+    let &[key] = &*binding.keys else { return None };
+    let reserved = match key.code {
+        Code::Up | Code::Down | Code::Left | Code::Right if key.alt && !key.ctrl => key,
+        Code::F(..=9) if key == Key::new(key.code) => Key { shift: true, ..key },
+        _ => return None,
+    };
+    Some(Binding {
+        keys: vec![reserved].into(),
+        ..binding.clone()
     })
-}
-
-fn action_by_key(name: &str) -> Result<UserInput, String> {
-    UserInput::Key(Key::parse(name)?)
-        .resolve(&Keymap::default())
-        .ok_or_else(|| format!("the key {name} has no default binding"))
-}
-
-#[cfg(test)]
-mod tests {
-    use crossterm::event::{KeyCode, KeyModifiers};
-
-    use super::*;
-    use crate::input::{Action, Motion};
-
-    #[test]
-    fn keys_do_what_others_do_or_execute_commands() {
-        let keys = "[same]\n\"Ctrl-P\" = \"Up\"\n\"F1\" = \"\"\n[execute]\n\"Alt-S\" = \"|sort\"\n";
-        let keymap = Keymap::parse(keys).unwrap();
-        let press = |code, modifiers| keymap.input(KeyEvent::new(code, modifiers));
-        let up = Input::Action(Action::Move(Motion::Up));
-        let control = KeyModifiers::CONTROL;
-        assert_eq!(press(KeyCode::Char('p'), control), Some(Some(up)));
-        let sort = Input::Execute("|sort".into());
-        assert_eq!(
-            press(KeyCode::Char('S'), KeyModifiers::ALT),
-            Some(Some(sort))
-        );
-        assert_eq!(press(KeyCode::F(1), KeyModifiers::NONE), Some(None));
-        assert_eq!(press(KeyCode::F(2), KeyModifiers::NONE), None);
-        assert_eq!(press(KeyCode::Char('p'), KeyModifiers::NONE), None);
-        let help = keymap.help();
-        assert!(help.contains("Ctrl-P                Up\n"), "{help}");
-        assert!(help.contains("Alt-S                 |sort\n"), "{help}");
-    }
-
-    #[test]
-    fn what_is_no_key_is_told() {
-        for (text, words) in [
-            ("[same]\nx = \"Up\"", "unknown key x"),
-            ("[same]\n\"Ctrl-P\" = \"Hyper-X\"", "unknown key Hyper-X"),
-            (
-                "[same]\n\"Ctrl-P\" = \"F12\"",
-                "the key F12 has no default binding",
-            ),
-            ("[keys]\n", "unknown field"),
-            ("\nsame", "line 2: "),
-            (
-                "\u{feff}[actions]\r\n\r\nF2 = 'sav'",
-                "line 3: unknown action sav; did you mean save?",
-            ),
-        ] {
-            let error = Keymap::parse(text).unwrap_err();
-            assert!(error.contains(words), "{text}: {error}");
-        }
-    }
-
-    #[test]
-    fn reserved_terminal_keys_can_be_rebound_or_passed_through() {
-        let keymap = Keymap::parse("[terminal]\nAlt-Left = ''\nCtrl-B = 'command-line'").unwrap();
-        let press = |name| keymap.reserved(Key::parse(name).unwrap());
-        assert_eq!(press("Alt-Left"), None);
-        assert_eq!(press("Ctrl-S"), None);
-        assert_eq!(press("Ctrl-B"), Some(UserInput::Action(Action::Prompt)));
-        assert_eq!(press("Shift-F8"), press("Ctrl-B"));
-        let is_free = |name| keymap.is_free_in_acme(Key::parse(name).unwrap());
-        assert!(is_free("Alt-Shift-P") && !is_free("Ctrl-B") && !is_free("Shift-F8"));
-    }
-
-    #[test]
-    fn the_users_keys_and_the_defaults_take_precedence_over_tools() {
-        let keymap = Keymap::parse("[actions]\nF11 = 'find'\nAlt-J = ''").unwrap();
-        let tool = Some(UserInput::Execute("Tool".into()));
-        let press = |name| keymap.resolve(Key::parse(name).unwrap(), |_| tool.clone());
-        assert_eq!(press("F11"), Some(UserInput::Action(Action::Find)));
-        assert_eq!(press("Ctrl-F"), press("F11"));
-        assert_eq!(press("Alt-J"), None);
-        assert_eq!(press("Alt-Shift-J"), tool);
-    }
 }

@@ -9,8 +9,7 @@ use super::preview::Preview;
 use super::unlisted::Lookup;
 use crate::app::overlay::line;
 use crate::app::workspace::Workspace;
-use crate::input::key::UserInput;
-use crate::input::{Action, Button, Motion, Mouse, MouseKind};
+use crate::input::{Button, Edit, Input, Motion, Mouse, MouseKind};
 use crate::view::Entry;
 use crate::view::floating::dialog::{self, Areas, Contents, Shape};
 use crate::view::grid::Grid;
@@ -109,22 +108,22 @@ impl Picker {
         self.step.is_some()
     }
 
-    pub(super) fn handle(&mut self, ws: &Workspace, input: &UserInput, clipboard: &str) {
+    pub(super) fn handle(&mut self, ws: &Workspace, input: &Input, clipboard: &str) {
         let rows = self.areas(ws).rows;
         let page = isize::try_from(rows.height).unwrap_or(1);
         let step = match input {
-            UserInput::Action(Action::Insert('\n')) => Step::Accept,
-            UserInput::Action(Action::Move(Motion::Down) | Action::Insert('\t')) => Step::Move(1),
-            UserInput::Action(Action::Move(Motion::Up)) => Step::Move(-1),
-            UserInput::Action(Action::Move(Motion::PageDown)) => Step::Move(page),
-            UserInput::Action(Action::Move(Motion::PageUp)) => Step::Move(-page),
-            UserInput::Mouse(Mouse {
+            Input::Edit(Edit::Newline) => Step::Accept,
+            Input::Edit(Edit::Move(Motion::Down) | Edit::Tab) => Step::Move(1),
+            Input::Edit(Edit::Move(Motion::Up)) => Step::Move(-1),
+            Input::Edit(Edit::Move(Motion::PageDown)) => Step::Move(page),
+            Input::Edit(Edit::Move(Motion::PageUp)) => Step::Move(-page),
+            Input::Mouse(Mouse {
                 kind: MouseKind::Wheel(rows),
                 ..
             }) => {
                 return self.list.move_by(rows.signum().into());
             }
-            &UserInput::Mouse(Mouse {
+            &Input::Mouse(Mouse {
                 kind: MouseKind::Down(Button::First),
                 x,
                 y,
@@ -144,7 +143,7 @@ impl Picker {
         self.take_step(step, ws.now);
     }
 
-    fn edit(&mut self, input: &UserInput, clipboard: &str, now: Millis) {
+    fn edit(&mut self, input: &Input, clipboard: &str, now: Millis) {
         line::edit(&mut self.entry, input, clipboard);
         if self.entry.text == self.options.query {
             return;

@@ -5,18 +5,18 @@ use apex_core::model::entry::{AttachmentKind, BufferKind};
 use apex_core::protocol::v2::SessionInfo;
 use apex_core::protocol::v2::extension::overlay::{Item, Location};
 
-use crate::app::bindings::Bindings;
+use crate::app::bindings::{Bindings, keys_for};
 use crate::app::editor::complete::{common_prefix, split_path};
 use crate::app::help;
 use crate::app::workspace::Workspace;
-use crate::input::key::UserInput;
+use crate::input::Input;
 
 /// What choosing an item does.
 #[derive(Clone, Debug)]
 pub(super) enum Target {
     /// Runs an action or command. A command that requires arguments prompts for them first.
     Input {
-        input: UserInput,
+        input: Input,
         arguments: &'static str,
     },
     Window(WindowId),
@@ -26,9 +26,9 @@ pub(super) enum Target {
 pub(super) type Entries = Vec<(Item, Target)>;
 
 pub(super) fn commands(ws: &Workspace, bindings: &Bindings) -> Entries {
+    let active = bindings.in_editor(ws);
     let entry = |command: help::Command| {
-        let key = bindings
-            .keys_for(ws, &command.input)
+        let key = keys_for(&active, &command.input)
             .into_iter()
             .next()
             .unwrap_or_default();
@@ -45,7 +45,10 @@ pub(super) fn commands(ws: &Workspace, bindings: &Bindings) -> Entries {
             },
         )
     };
-    help::commands(ws.state()).into_iter().map(entry).collect()
+    help::commands(ws.state(), &bindings.keymap)
+        .into_iter()
+        .map(entry)
+        .collect()
 }
 
 /// Lists the windows with the most recently used first and the current one last.

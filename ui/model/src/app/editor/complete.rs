@@ -11,8 +11,9 @@ use apex_core::replica::node::tags::tag_name;
 use apex_core::text::Span;
 use apex_core::text::name;
 
-use crate::app::intent::{Edit, Intent};
+use crate::app::intent::Intent;
 use crate::app::workspace::Workspace;
+use crate::input::Edit;
 
 /// The most candidates that are printed.
 const LISTED_COUNT_MAX: usize = 200;

@@ -7,9 +7,10 @@ use apex_core::model::buffer::View;
 use apex_core::replica::node::tags::split_tag;
 use apex_core::text::Span;
 
-use crate::app::intent::{Edit, Intent};
+use crate::app::intent::Intent;
 use crate::app::scroll::{Reveal, reveal};
 use crate::app::workspace::{NO_FOCUS, Workspace};
+use crate::input::Edit;
 
 const PREFIX: &str = "Look ";
 

@@ -11,7 +11,7 @@ use apex_core::text::lines::LineEnding;
 use apex_core::text::{Span, Text};
 
 use super::indentation::leading;
-use crate::app::intent::LineEdit;
+use crate::input::LineEdit;
 
 pub(super) const NO_COMMENT_SYNTAX: &str =
     "unknown comment syntax; name the language, as in `Language bash`";

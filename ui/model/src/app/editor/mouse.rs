@@ -5,11 +5,11 @@ use apex_core::ids::{ColumnId, Millis, ViewId, WindowId};
 use apex_core::text::Span;
 
 use super::pairs::double_click;
-use crate::app::intent::{Edit, Intent};
+use crate::app::intent::Intent;
 use crate::app::scroll::{scroll_rows, scroll_to_part};
 use crate::app::workspace::Workspace;
 use crate::app::{clipboard, windows};
-use crate::input::{Button, Mouse, MouseKind};
+use crate::input::{Button, Edit, Mouse, MouseKind};
 use crate::layout::Target;
 use crate::theme::Mark;
 use crate::view::Sweep;

@@ -14,9 +14,9 @@ use apex_core::text::edit::Splice;
 
 use super::lines::{self, Plan};
 use super::splices;
-use crate::app::intent::{Edit, LineEdit};
 use crate::app::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
+use crate::input::{Edit, LineEdit};
 
 /// The number of undo steps whose selections are remembered.
 const HISTORY_COUNT_MAX: usize = 100;

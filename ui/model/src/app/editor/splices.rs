@@ -12,9 +12,8 @@ use apex_core::text::edit::Splice;
 use apex_core::text::lines::LineEnding;
 
 use super::{indentation, lines, motion};
-use crate::app::intent::{Edit, LineEdit};
 use crate::app::workspace::Workspace;
-use crate::input::Erase;
+use crate::input::{Edit, Erase, LineEdit};
 
 /// Returns the splice for an edit made with the selection `at`.
 pub(crate) fn for_edit(

@@ -1,31 +1,27 @@
 //! Editing one line of input.
 
 use apex_core::editing::word;
-use apex_core::exec::Kind;
 use apex_core::text::{Span, Text};
 use unicode_segmentation::UnicodeSegmentation as _;
 
-use crate::input::key::UserInput;
-use crate::input::{Action, Erase, Motion};
+use crate::input::{Edit, Erase, Input, Motion};
 use crate::view::Entry;
 
 /// The longest line, in bytes.
 const LINE_LEN_MAX: usize = 4096;
 
 /// Applies an input, and returns whether it is one that edits a line or moves within it.
-pub(crate) fn edit(entry: &mut Entry, input: &UserInput, clipboard: &str) -> bool {
-    match input {
-        UserInput::Paste(text) => insert(entry, text.lines().next().unwrap_or_default()),
-        UserInput::Action(action) => match *action {
-            Action::Insert('\n' | '\t') | Action::Move(Motion::Up | Motion::Down) => return false,
-            Action::Insert(c) => insert(entry, c.encode_utf8(&mut [0; 4])),
-            Action::Command(_) if input.command_kind() == Kind::Paste => {
-                insert(entry, clipboard.lines().next().unwrap_or_default());
-            }
-            Action::Erase(what) => erase(entry, what),
-            Action::Move(motion) => entry.at = target(entry, motion),
-            _ => return false,
-        },
+pub(crate) fn edit(entry: &mut Entry, input: &Input, clipboard: &str) -> bool {
+    let Input::Edit(edit) = input else {
+        return false;
+    };
+    match edit {
+        Edit::Type(text) => insert(entry, text),
+        Edit::Insert(text) => insert(entry, text.lines().next().unwrap_or_default()),
+        Edit::Paste { .. } => insert(entry, clipboard.lines().next().unwrap_or_default()),
+        Edit::Erase(what) => erase(entry, *what),
+        Edit::Move(Motion::Up | Motion::Down) => return false,
+        Edit::Move(motion) => entry.at = target(entry, *motion),
         _ => return false,
     }
     true

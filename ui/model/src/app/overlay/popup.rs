@@ -1,8 +1,7 @@
 //! A read-only list below the top row. Any input closes it.
 
 use super::{Overlay, Response};
-use crate::input::Action;
-use crate::input::key::UserInput;
+use crate::input::{Edit, Input};
 use crate::view::grid::Grid;
 use crate::view::overlays;
 
@@ -12,10 +11,10 @@ pub(super) struct Popup {
 }
 
 impl Overlay for Popup {
-    fn handle(&mut self, input: &UserInput, _clipboard: &str) -> Response {
+    fn handle(&mut self, input: &Input, _clipboard: &str) -> Response {
         match input {
             // A click must not reach text that the popup covers.
-            UserInput::Action(Action::Escape) | UserInput::Mouse(_) => Response::Close(None),
+            Input::Edit(Edit::Escape) | Input::Mouse(_) => Response::Close(None),
             _ => Response::Dismiss,
         }
     }

@@ -7,8 +7,7 @@ use super::popup::Popup;
 use super::{Overlay, Response, line};
 use crate::app::editor::complete::{argument, common_prefix, split_path};
 use crate::app::intent::Intent;
-use crate::input::key::UserInput;
-use crate::input::{Action, Motion};
+use crate::input::{Action, Edit, Input, Motion};
 use crate::view::grid::Grid;
 use crate::view::{Entry, overlays};
 
@@ -63,25 +62,26 @@ impl Prompt {
 }
 
 impl Overlay for Prompt {
-    fn handle(&mut self, input: &UserInput, clipboard: &str) -> Response {
+    fn handle(&mut self, input: &Input, clipboard: &str) -> Response {
         self.entry.hint.clear();
         if line::edit(&mut self.entry, input, clipboard) {
             return Response::Keep(None);
         }
-        let &UserInput::Action(action) = input else {
-            return Response::Dismiss;
-        };
-        match action {
-            Action::Insert('\n') => {
+        match input {
+            Input::Edit(Edit::Newline) => {
                 let line = self.entry.text.trim();
                 return Response::Close((!line.is_empty()).then(|| Intent::Submit(line.into())));
             }
-            Action::Insert('\t') | Action::Complete => {
+            Input::Edit(Edit::Tab) | Input::Action(Action::COMPLETE) => {
                 let before = self.entry.text[..self.entry.at].to_owned();
                 return Response::Keep(Some(Intent::Complete(before)));
             }
-            Action::Move(motion @ (Motion::Up | Motion::Down)) => self.recall(motion == Motion::Up),
-            Action::Escape | Action::Prompt => return Response::Close(None),
+            Input::Edit(Edit::Move(motion @ (Motion::Up | Motion::Down))) => {
+                self.recall(*motion == Motion::Up)
+            }
+            Input::Edit(Edit::Escape) | Input::Action(Action::COMMAND_LINE) => {
+                return Response::Close(None);
+            }
             _ => return Response::Dismiss,
         }
         Response::Keep(None)

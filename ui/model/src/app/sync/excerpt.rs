@@ -10,9 +10,8 @@ use apex_core::protocol::v2::{Answer, ClientMessage, Hello, ServerMessage};
 use super::pending::Pending;
 use crate::app::terminal::views::TerminalViews;
 use crate::app::workspace::Workspace;
-use crate::input::key::UserInput;
 use crate::input::keymap::Keymap;
-use crate::input::{Action, Erase};
+use crate::input::{Edit, Erase, Input};
 
 #[derive(Debug, Default)]
 pub(crate) struct Excerpt {
@@ -67,15 +66,13 @@ impl Excerpt {
         }
         let mut text = String::new();
         for input in pending.inputs() {
-            match input.clone().resolve(keymap) {
-                Some(UserInput::Action(Action::Insert(c))) => text.push(c),
-                Some(UserInput::Paste(pasted)) => text.push_str(&pasted),
-                Some(UserInput::Action(Action::Erase(Erase::Char))) => {
+            match keymap.resolve(input.clone()) {
+                Some(Input::Edit(edit)) if edit.text().is_some() => text.extend(edit.text()),
+                Some(Input::Edit(Edit::Erase(Erase::Char))) => {
                     text.pop();
                 }
-                Some(UserInput::Action(Action::Erase(_) | Action::Move(_) | Action::Extend(_))) => {
-                }
-                Some(UserInput::Action(Action::Command(name))) if kind_of(name) == Kind::Save => {}
+                Some(Input::Edit(Edit::Erase(_) | Edit::Move(_) | Edit::Extend(_))) => {}
+                Some(Input::Command(name)) if kind_of(&name) == Kind::Save => {}
                 _ => break,
             }
         }

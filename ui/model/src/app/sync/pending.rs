@@ -29,11 +29,9 @@ use super::step::{Sent, Step, Task, is_command, map_since, map_span, ordered_vie
 use super::unmoved::Unmoved;
 use crate::app::clipboard::Clipboard;
 use crate::app::editor::splices;
-use crate::app::intent::Edit;
 use crate::app::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
-use crate::input::Erase;
-use crate::input::key::UserInput;
+use crate::input::{Edit, Erase, Input};
 use crate::spool::HeldTexts;
 
 const STEP_COUNT_MAX: usize = 4096;
@@ -47,7 +45,7 @@ const RECOVERY_WAIT_MS: u64 = 5000;
 pub(crate) struct Pending {
     steps: VecDeque<Step>,
     /// Uninterpreted input, all of it newer than the steps.
-    inputs: VecDeque<UserInput>,
+    inputs: VecDeque<Input>,
     /// Steps that are in their buffer but not yet acknowledged as stored.
     unconfirmed: Vec<Step>,
     /// Buffers whose lease has been requested.
@@ -111,18 +109,18 @@ impl Pending {
         self.steps.is_empty() && self.inputs.is_empty() && self.unconfirmed.is_empty()
     }
 
-    pub(crate) const fn inputs(&self) -> &VecDeque<UserInput> {
+    pub(crate) const fn inputs(&self) -> &VecDeque<Input> {
         &self.inputs
     }
 
-    pub(crate) fn push_input(&mut self, ws: &mut Workspace, input: UserInput) {
+    pub(crate) fn push_input(&mut self, ws: &mut Workspace, input: Input) {
         if self.inputs.len() >= INPUT_COUNT_MAX {
             return ws.error(&QUEUE_FULL);
         }
         self.inputs.push_back(input);
     }
 
-    pub(crate) fn pop_input(&mut self) -> Option<UserInput> {
+    pub(crate) fn pop_input(&mut self) -> Option<Input> {
         self.inputs.pop_front()
     }
 

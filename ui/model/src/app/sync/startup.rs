@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use apex_core::exec::Invocation;
-use apex_core::exec::{Kind, kind_of};
+use apex_core::exec::Kind;
 use apex_core::ids::{
     AttachmentId, BufferId, Millis, ProposalId, RequestId, SERVER, Shard, ViewId, WindowId,
 };
@@ -22,8 +22,8 @@ use crate::app::commands::Commands;
 use crate::app::events::{Effect, Opening};
 use crate::app::windows::uncover;
 use crate::app::workspace::Workspace;
-use crate::input::Action;
-use crate::input::key::UserInput;
+use crate::input::Input;
+use crate::input::keymap::Keymap;
 use crate::view::is_guide;
 
 /// How long input is held back while start-up makes no progress.
@@ -81,11 +81,17 @@ impl Startup {
 
     /// Returns whether an input exits without waiting for start-up: Exit with nothing typed before
     /// it, or a second Exit.
-    pub(crate) fn is_abandoned_by(&self, input: &UserInput, pending: &Pending) -> bool {
+    pub(crate) fn is_abandoned_by(
+        &self,
+        input: &Input,
+        pending: &Pending,
+        keymap: &Keymap,
+    ) -> bool {
         !self.is_finished
             && pending.inputs().back().is_none_or(|last| last == input)
-            && matches!(input.clone().resolve(&self.opening.keymap),
-                Some(UserInput::Action(Action::Command(name))) if kind_of(name) == Kind::Exit)
+            && keymap
+                .resolve(input.clone())
+                .is_some_and(|input| input.kind() == Kind::Exit)
     }
 
     /// Takes the next step. Returns the files to open once their time has come.
@@ -177,6 +183,7 @@ impl Startup {
         ws: &mut Workspace,
         commands: &Commands,
         pending: &mut Pending,
+        keymap: &Keymap,
     ) {
         let (tally, is_leading) = (commands.tally(), ws.session.is_leading());
         if let Some(window) = self.unwanted.take_if(|_| tally.focused > 0)
@@ -206,18 +213,16 @@ impl Startup {
         self.is_finished = !is_working && (is_ready || self.deadline <= Some(ws.now));
         let wanted_files = self.opened_count + self.opening.files.len() > 0;
         if self.is_finished && wanted_files && tally.focused == 0 && !ws.session.is_watcher {
-            self.divert_input(ws, pending);
+            self.divert_input(ws, pending, keymap);
         }
     }
 
     /// Keeps keys meant for a file that did not open out of whichever buffer has the focus.
-    fn divert_input(&self, ws: &mut Workspace, pending: &mut Pending) {
+    fn divert_input(&self, ws: &mut Workspace, pending: &mut Pending, keymap: &Keymap) {
         let mut text = String::new();
         while let Some(input) = pending.pop_input() {
-            match input.resolve(&self.opening.keymap) {
-                Some(UserInput::Action(Action::Insert(c))) => text.push(c),
-                Some(UserInput::Paste(pasted)) => text.push_str(&pasted),
-                _ => {}
+            if let Some(Input::Edit(edit)) = keymap.resolve(input) {
+                text.extend(edit.text());
             }
         }
         if !text.is_empty() {

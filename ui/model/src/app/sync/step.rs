@@ -10,9 +10,8 @@ use apex_core::text::Span;
 use apex_core::text::edit::{self, Bias, Splice};
 use unicode_segmentation::UnicodeSegmentation as _;
 
-use crate::app::intent::Edit;
 use crate::app::workspace::Workspace;
-use crate::input::Erase;
+use crate::input::{Edit, Erase};
 
 #[derive(Debug)]
 pub(super) struct Step {

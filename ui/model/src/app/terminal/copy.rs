@@ -1,14 +1,11 @@
 //! Copy mode: keys move a cursor through a terminal's output instead of going to its program.
 
-use apex_core::exec::{Kind, kind_of};
 use apex_core::ids::ViewId;
 use apex_core::text::Span;
 
 use crate::app::clipboard::Clipboard;
 use crate::app::workspace::Workspace;
-use crate::input::event::Named;
-use crate::input::key::UserInput;
-use crate::input::{Action, Motion};
+use crate::input::{Action, Edit, Input, Motion};
 
 pub(crate) const HINT: &str = "copy mode: / search, v select, y copy, q quit";
 
@@ -46,48 +43,51 @@ impl CopyMode {
         &mut self,
         ws: &mut Workspace,
         clipboard: &mut Clipboard,
-        input: UserInput,
-    ) -> Option<UserInput> {
-        let action = match input {
-            UserInput::Action(action) if is_active(ws) => action,
+        input: Input,
+    ) -> Option<Input> {
+        let edit = match input {
+            Input::Edit(edit) if is_active(ws) => edit,
             input => return Some(input),
         };
         let view = ws.command_view();
-        let is_copy = matches!(action, Action::Command(name) if kind_of(name) == Kind::Copy);
-        let motion = match action {
-            _ if is_copy || matches!(action, Action::Insert('y' | '\n')) => {
+        let typed = match &edit {
+            Edit::Type(text) => text.chars().next(),
+            Edit::Tab => Some('\t'),
+            _ => None,
+        };
+        let motion = match (&edit, typed) {
+            (Edit::Copy | Edit::Newline, _) | (_, Some('y')) => {
                 if !ws.dot(view).is_empty() {
                     clipboard.copy(ws.selection_text(view), &mut ws.effects);
                 }
                 return Some(leave(ws, view));
             }
-            Action::Insert('q') | Action::Escape => return Some(leave(ws, view)),
-            Action::Insert('v' | ' ') => {
+            (Edit::Escape, _) | (_, Some('q')) => return Some(leave(ws, view)),
+            (_, Some('v' | ' ')) => {
                 self.is_selecting = !self.is_selecting;
                 return None;
             }
-            Action::Insert('/' | '?') => return Some(UserInput::Action(Action::Find)),
-            Action::Insert('n') => return Some(UserInput::Named(Named::PreviousMatch)),
-            Action::Insert('N') => return Some(UserInput::Named(Named::NextMatch)),
-            Action::Insert(c) => vi_motion(c)?,
-            Action::Move(motion) => motion,
-            action => return Some(UserInput::Action(action)),
+            (_, Some('/' | '?')) => return Some(Input::Action(Action::FIND)),
+            (_, Some('n')) => return Some(Input::Action(Action::PREVIOUS_MATCH)),
+            (_, Some('N')) => return Some(Input::Action(Action::NEXT_MATCH)),
+            (_, Some(c)) => vi_motion(c)?,
+            (Edit::Move(motion), _) => *motion,
+            _ => return Some(Input::Edit(edit)),
         };
-        let action = if self.is_selecting {
-            Action::Extend
+        Some(Input::Edit(if self.is_selecting {
+            Edit::Extend(motion)
         } else {
-            Action::Move
-        };
-        Some(UserInput::Action(action(motion)))
+            Edit::Move(motion)
+        }))
     }
 }
 
 /// Returns the input that clears the search highlights.
-fn leave(ws: &mut Workspace, view: ViewId) -> UserInput {
+fn leave(ws: &mut Workspace, view: ViewId) -> Input {
     ws.copying = None;
     ws.scrolled_back.remove(&view);
     ws.set_dot(view, Span::at(ws.end_of(view)));
-    UserInput::Action(Action::Escape)
+    Input::Edit(Edit::Escape)
 }
 
 const fn vi_motion(key: char) -> Option<Motion> {

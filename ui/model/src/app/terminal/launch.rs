@@ -8,8 +8,7 @@ use crate::app::commands::{Commands, Tally};
 use crate::app::sync::pending::Pending;
 use crate::app::sync::step::is_command;
 use crate::app::workspace::Workspace;
-use crate::input::Action;
-use crate::input::key::UserInput;
+use crate::input::{Action, Edit, Input};
 
 /// How long input is held for the terminal.
 const WAIT_MS: u64 = 10_000;
@@ -96,14 +95,14 @@ impl Launch {
     }
 
     /// Returns whether an input continues the typing for a terminal that did not open.
-    pub(in crate::app) fn discards(&mut self, ws: &mut Workspace, input: &UserInput) -> bool {
+    pub(in crate::app) fn discards(&mut self, ws: &mut Workspace, input: &Input) -> bool {
         let Self::Failed { message, until } = self else {
             return false;
         };
-        let is_deliberate = matches!(input.command_kind(), Kind::Exit | Kind::Palette)
+        let is_deliberate = matches!(input.kind(), Kind::Exit | Kind::Palette)
             || matches!(
                 input,
-                UserInput::Mouse(_) | UserInput::Action(Action::Escape | Action::Prompt)
+                Input::Mouse(_) | Input::Edit(Edit::Escape) | Input::Action(Action::COMMAND_LINE)
             );
         if is_deliberate || ws.now >= *until {
             *self = Self::Idle;

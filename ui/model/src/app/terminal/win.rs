@@ -4,10 +4,9 @@ use apex_core::ids::{RequestId, Shard, ViewId, WindowId};
 use apex_core::limits;
 use apex_core::protocol::v2::extension::Request;
 
-use crate::app::intent::Edit;
 use crate::app::workspace::Workspace;
-use crate::input::Erase;
 use crate::input::key::{Code, Key};
+use crate::input::{Edit, Erase};
 use crate::win::{END_OF_INPUT, INTERRUPT, Keys, Mode};
 
 /// Ctrl-G, which acknowledges a warning and is not sent.

@@ -18,7 +18,7 @@ fn closing_the_last_copy_of_a_deleted_file_warns_once() {
         let mut world = with_file(is_remote);
         world.disk.remove("/t/f");
         let focus = world.uis[0].app.ws.focus.unwrap();
-        world.input(0, Input::Action(Action::Command(command)));
+        world.input(0, Input::command(command));
         assert_eq!(
             world.status(0),
             format!(
@@ -27,7 +27,7 @@ fn closing_the_last_copy_of_a_deleted_file_warns_once() {
         );
         assert_eq!(world.text_of("/t/f").as_deref(), Some("only copy"));
         world.uis[0].app.ws.set_focus(focus);
-        world.input(0, Input::Action(Action::Command(command)));
+        world.input(0, Input::command(command));
         assert_eq!(world.text_of("/t/f"), None);
     }
 }
@@ -46,8 +46,8 @@ fn a_file_that_exists_or_has_another_window_closes_at_once() {
 #[test]
 fn a_key_behind_del_waits_for_the_check_of_the_file() {
     let mut world = with_file(true);
-    for action in [Action::Command("Del"), Action::Insert('x')] {
-        world.update(0, Event::Input(Input::Action(action)));
+    for action in [Input::command("Del"), Input::typed('x')] {
+        world.update(0, Event::Input(action));
     }
     world.run();
     assert_eq!(world.text_of("/t/f"), None);

@@ -304,9 +304,9 @@ fn what_was_typed_into_a_file_that_is_read_goes_nowhere_else() {
 #[test]
 fn a_put_includes_the_keys_typed_just_before_loading_finished() {
     let (mut world, _) = reading("one\ntwo\n");
-    let put = action_named("Ctrl-S").unwrap();
-    for action in [Action::Insert('a'), Action::Insert('b'), put] {
-        world.update(0, Event::Input(Input::Action(action)));
+    let put = key("Ctrl-S");
+    for action in [Input::typed('a'), Input::typed('b'), put] {
+        world.update(0, Event::Input(action));
     }
     world.read_on();
     assert_eq!(world.disk["/t/big"], "abone\ntwo\n");

@@ -107,7 +107,7 @@ fn who_is_displaced_erases_cuts_and_pastes_as_he_types() {
 /// Types without telling anybody: the messages wait.
 fn type_unheard(world: &mut World, ui: usize, text: &str) {
     for c in text.chars() {
-        world.update(ui, Event::Input(Input::Action(Action::Insert(c))));
+        world.update(ui, Event::Input(Input::typed(c)));
     }
 }
 
@@ -193,10 +193,7 @@ fn typing_stands_where_it_was_although_the_thief_edited_before_the_fresh_state_c
     type_unheard(&mut world, 0, "12");
     world.enter(80, 24, Takeover::Steal);
     run_alone(&mut world, 1);
-    world.update(
-        1,
-        Event::Input(Input::Action(action_named("Ctrl-Home").unwrap())),
-    );
+    world.update(1, Event::Input(key("Ctrl-Home")));
     type_unheard(&mut world, 1, "AB");
     for message in world.uis[1].app.flush() {
         world.tell_daemon(1, message);
@@ -217,13 +214,13 @@ fn typing_stands_where_it_was_although_the_thief_edited_before_the_fresh_state_c
 fn a_ui_that_leaves_waits_until_its_file_is_written() {
     let mut world = World::new(80, 24);
     world.open("/t/f", "x|");
-    world.update(0, Event::Input(Input::Action(Action::Command("Put"))));
+    world.update(0, Event::Input(Input::command("Put")));
     assert!(world.uis[0].app.is_owing());
     assert_eq!(
         world.uis[0].app.owed().unwrap(),
         "/t/f: apexd has not confirmed the save"
     );
-    world.update(0, Event::Input(Input::Action(Action::Command("Exit"))));
+    world.update(0, Event::Input(Input::command("Exit")));
     assert!(
         world.uis[0].left.is_some(),
         "nothing is lost by leaving now"
@@ -244,7 +241,7 @@ fn typing_that_waits_stands_behind_what_is_under_way() {
     world.join(80, 24, Takeover::Transfer);
     world.pass(TRANSFER_MS);
     type_unheard(&mut world, 0, "12");
-    world.update(0, Event::Input(Input::Action(Action::Erase(Erase::Char))));
+    world.update(0, Event::Input(Input::Edit(Edit::Erase(Erase::Char))));
     type_unheard(&mut world, 0, "34");
     world.run();
     assert_eq!(world.shown(0, view), "134|text");
@@ -255,9 +252,9 @@ fn typing_that_waits_stands_behind_what_is_under_way() {
 fn what_was_typed_behind_a_put_is_warned_about() {
     let mut world = World::new(80, 24);
     world.open("/t/f", "x|");
-    world.update(0, Event::Input(Input::Action(Action::Command("Put"))));
+    world.update(0, Event::Input(Input::command("Put")));
     type_unheard(&mut world, 0, "y");
-    world.update(0, Event::Input(Input::Action(Action::Command("Exit"))));
+    world.update(0, Event::Input(Input::command("Exit")));
     assert_eq!(world.uis[0].left, None);
     assert_eq!(
         world.status(0),

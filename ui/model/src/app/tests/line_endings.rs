@@ -145,7 +145,7 @@ fn a_search_matches_either_line_ending() {
         text: "a\nb".into(),
     })));
     assert_eq!(world.shown(0, view), "\u{FEFF}«a\r\nb» a\nb");
-    world.input(0, Input::Action(Action::LookBack));
+    world.input(0, Input::action("look-back"));
     assert_eq!(world.shown(0, view), "\u{FEFF}a\r\nb «a\nb»");
 }
 

@@ -30,9 +30,9 @@ impl World {
     }
 
     /// Does what a key says, and says nothing of it to the daemon.
-    fn press_unheard(&mut self, ui: usize, key: &str) {
-        let action = action_named(key).unwrap();
-        self.update(ui, Event::Input(Input::Action(action)));
+    fn press_unheard(&mut self, ui: usize, name: &str) {
+        let action = key(name);
+        self.update(ui, Event::Input(action));
     }
 }
 
@@ -47,7 +47,7 @@ fn without_a_connection_the_user_edits_on_and_all_of_it_arrives_once() {
     for away_ms in [0, 2 * GRACE_UI_MS] {
         let (mut world, view) = on("text|");
         for c in "12".chars() {
-            world.update(0, Event::Input(Input::Action(Action::Insert(c))));
+            world.update(0, Event::Input(Input::typed(c)));
         }
         world.uis[0].app.flush();
         world.cut(0);
@@ -98,7 +98,7 @@ fn keys_between_the_messages_of_a_return_stand_in_the_order_of_typing() {
         while let Some(message) = world.uis[0].from_daemon.pop_front() {
             world.update(0, Event::Message(message));
             if let Some(key) = keys.next() {
-                world.update(0, Event::Input(Input::Action(Action::Insert(key))));
+                world.update(0, Event::Input(Input::typed(key)));
                 typed.push(key);
             }
             for message in world.uis[0].app.flush() {

@@ -262,7 +262,7 @@ fn overlays_fit_any_screen_and_hold_no_control_characters() {
             ..snippet("")
         });
         rig.popup(&text, true);
-        rig.world.input(0, Input::Resize(Size { width, height }));
+        rig.world.event(0, Event::Resize(Size { width, height }));
         for key in ["Ctrl-N", "Alt-W", "Alt-P"] {
             rig.act(&format!("key {key}"));
             let screen = rig.world.uis[0].app.grid().to_text();
@@ -328,11 +328,11 @@ fn a_built_in_picker_opens_while_edits_are_queued() {
     let mut rig = Rig::new("|");
     rig.world.join(80, 24, Takeover::Transfer);
     for action in [
-        Action::Insert('a'),
-        Action::Command("Palette"),
-        Action::Insert('b'),
+        Input::typed('a'),
+        Input::command("Palette"),
+        Input::typed('b'),
     ] {
-        rig.world.update(0, Event::Input(Input::Action(action)));
+        rig.world.update(0, Event::Input(action));
     }
     rig.world.run();
     assert!(rig.shows("> b"));

@@ -6,7 +6,6 @@ use crate::app::editor::Editor;
 use crate::app::editor::complete::Completer;
 use crate::app::editor::find::Find;
 use crate::app::editor::mouse::Pointer;
-use crate::app::intent::Edit;
 use crate::app::notices::Notices;
 use crate::app::overlay::prompt::{History, Prompt};
 use crate::app::overlay::{Overlays, Response};
@@ -124,9 +123,9 @@ fn overlays_take_input_from_the_top_and_paint_in_order() {
     overlays.push(Prompt::new(&History::default()));
     overlays.suggest("", &["alpha", "beta", "gamma"].map(String::from), 12);
     assert_eq!(painted(&overlays), "alpha and 2 more");
-    overlays.handle(&UserInput::Action(Action::Insert('b')), "");
+    overlays.handle(&Input::typed('b'), "");
     assert_eq!(painted(&overlays), "b");
-    let response = overlays.handle(&UserInput::Action(Action::Insert('\n')), "");
+    let response = overlays.handle(&Input::Edit(Edit::Newline), "");
     assert!(matches!(response, Response::Close(Some(Intent::Submit(line))) if line == "b"));
     assert!(overlays.is_empty());
 }

@@ -9,12 +9,12 @@ impl World {
     /// Presses keys without delivering any messages. Words that do not name a key are typed.
     fn press(&mut self, ui: usize, keys: &str) {
         for word in keys.split(' ') {
-            let actions = action_named(word).map_or_else(
-                || word.chars().map(Action::Insert).collect(),
-                |action| vec![action],
+            let actions = Key::parse(word).map_or_else(
+                |_| word.chars().map(Input::typed).collect(),
+                |key| vec![key.into()],
             );
             for action in actions {
-                self.update(ui, Event::Input(Input::Action(action)));
+                self.update(ui, Event::Input(action));
             }
         }
     }

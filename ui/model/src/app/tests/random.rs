@@ -2,7 +2,6 @@
 //! undone.
 
 use super::*;
-use crate::input::BINDINGS;
 
 /// Actions of each seed.
 const COUNT: usize = 10_000;
@@ -40,8 +39,8 @@ impl Dice {
         usize::try_from(self.0 >> 33).unwrap() % end
     }
 
-    pub(super) fn of<T: Copy>(&mut self, all: &[T]) -> T {
-        all[self.below(all.len())]
+    pub(super) fn of<T: Clone>(&mut self, all: &[T]) -> T {
+        all[self.below(all.len())].clone()
     }
 }
 
@@ -66,9 +65,11 @@ fn mouse(dice: &mut Dice) -> Input {
 #[test]
 fn whatever_the_user_does_both_ends_agree() {
     // Leaving ends the world, and there is nobody to take it over from.
-    let is_fine = |action: &Action| !matches!(action, Action::TakeOver | Action::Command("Exit"));
-    let actions = BINDINGS.iter().map(|binding| binding.action);
-    let actions: Vec<Action> = actions.filter(is_fine).collect();
+    let is_fine =
+        |input: &Input| *input != Input::action("take-over") && input.kind() != Kind::Exit;
+    let keymap = default_keymap();
+    let actions = keymap.actions().iter().map(|action| action.input.clone());
+    let actions: Vec<_> = actions.filter(is_fine).collect();
     for seed in 0..3 {
         let mut dice = Dice(seed);
         let mut world = World::new(80, 24);
@@ -78,10 +79,10 @@ fn whatever_the_user_does_both_ends_agree() {
             .insert("/t/a.txt".into(), "one\ntwo\nthree\n".repeat(20));
         for number in 0..COUNT {
             let input = match dice.below(20) {
-                0..9 => Input::Action(Action::Insert(dice.of(&CHARS))),
-                9..14 => Input::Action(dice.of(&actions)),
+                0..9 => Input::typed(dice.of(&CHARS)),
+                9..14 => dice.of(&actions),
                 14..19 => mouse(&mut dice),
-                _ => Input::Execute(dice.of(&COMMANDS).to_owned()),
+                _ => Input::command(dice.of(&COMMANDS).to_owned()),
             };
             world.update(0, Event::Input(input));
             world.run();
@@ -115,7 +116,7 @@ fn all_that_was_done_to_a_text_can_be_undone() {
         "Ctrl-Z",
         "Ctrl-Y",
     ];
-    let actions = keys.map(|key| action_named(key).unwrap());
+    let actions = keys.map(key);
     let first = "one two\nthree\n\nfour 漢字\n".repeat(5);
     for seed in 0..3 {
         let mut dice = Dice(seed);
@@ -135,9 +136,9 @@ fn all_that_was_done_to_a_text_can_be_undone() {
         world.run();
         for _ in 0..COUNT / 5 {
             let input = match dice.below(20) {
-                0..10 => Input::Action(Action::Insert(dice.of(&CHARS))),
-                10..19 => Input::Action(dice.of(&actions)),
-                _ => Input::Execute(dice.of(&COMMANDS[..3]).to_owned()),
+                0..10 => Input::typed(dice.of(&CHARS)),
+                10..19 => dice.of(&actions),
+                _ => Input::command(dice.of(&COMMANDS[..3]).to_owned()),
             };
             world.update(0, Event::Input(input));
             world.run();

@@ -79,15 +79,12 @@ fn before_the_session_is_there_the_top_row_says_so() {
     );
     app.update(
         Millis::new(0),
-        Event::Input(Input::Resize(Size {
+        Event::Resize(Size {
             width: 40,
             height: 3,
-        })),
+        }),
     );
     assert!(app.grid().to_text().contains("attaching"));
-    let left = app.update(
-        Millis::new(0),
-        Event::Input(Input::Action(Action::Command("Exit"))),
-    );
+    let left = app.update(Millis::new(0), Event::Input(Input::command("Exit")));
     assert_eq!(left, [Effect::Leave(String::new())]);
 }

@@ -79,7 +79,7 @@ fn replacing_stops_when_another_client_edits() {
 fn replace_all(world: &mut World, query: &str, template: &str) {
     world.act(0, "key Ctrl-R\nkey Tab");
     for line in [query, template] {
-        world.input(0, Input::Paste(line.into()));
+        world.input(0, Input::Edit(Edit::Insert(line.into())));
         world.act(0, "key Enter");
     }
     world.act(0, "type a");

@@ -1,8 +1,9 @@
-//! The default keys of the basic actions, and the names of keys.
+//! The default keys of the released actions.
 
+use apex_ui_model::input::{Button, Direction, Erase, Motion};
 use crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
 
-use super::event::{Action, Button, Direction, Erase, Motion};
+use super::action::Action;
 
 /// A key with its modifiers, its action and what the help says of it.
 #[derive(Clone, Copy, Debug)]
@@ -73,8 +74,8 @@ const fn alt_shift(code: KeyCode, action: Action, help: &'static str) -> Binding
     }
 }
 
-/// Every key that does not type. The manual and the F1 help are generated from this table. A
-/// key with an empty help shares the previous line.
+/// The default keys that an [`Action`] can express. A key with an empty help shares the previous
+/// line.
 pub const BINDINGS: &[Binding] = &[
     key(KeyCode::F(1), Action::Help, "show this table"),
     key(
@@ -289,27 +290,6 @@ pub const BINDINGS: &[Binding] = &[
     ),
     ctrl(KeyCode::Char('i'), Action::Insert('\t'), ""),
 ];
-
-pub(super) fn prefix(modifiers: KeyModifiers) -> String {
-    let words = [
-        (KeyModifiers::CONTROL, "Ctrl-"),
-        (KeyModifiers::ALT, "Alt-"),
-        (KeyModifiers::SHIFT, "Shift-"),
-    ];
-    let down = words
-        .into_iter()
-        .filter(|(modifier, _)| modifiers.contains(*modifier));
-    down.map(|(_, word)| word).collect()
-}
-
-pub(super) fn key_name(code: KeyCode) -> String {
-    match code {
-        KeyCode::Char(' ') => "Space".into(),
-        KeyCode::Char(c) => c.to_uppercase().collect(),
-        KeyCode::F(number) => format!("F{number}"),
-        code => format!("{code:?}"),
-    }
-}
 
 /// Returns what a key does, if anything.
 #[must_use]

@@ -1,0 +1,131 @@
+//! The kinds of input, and what is known of an action apart from its function.
+
+use std::borrow::Cow;
+
+use apex_core::exec::{Kind, kind_of};
+
+use super::edit::Edit;
+use super::key::Key;
+use super::mouse::Mouse;
+
+/// Something the user did. A front end sends keys, the mouse and pasted text, and the keymap turns
+/// keys into the other kinds.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Input {
+    /// A key press. After the keymap, it remains only if it is for a program.
+    Key(Key),
+    /// A mouse event.
+    Mouse(Mouse),
+    /// An operation at the selections of the focused view.
+    Edit(Edit),
+    /// A command line, to run in the focused window.
+    Command(Cow<'static, str>),
+    /// An action that is a function of the UI.
+    Action(Action),
+}
+
+impl Input {
+    /// Returns the input that types a character.
+    #[must_use]
+    pub fn typed(c: char) -> Self {
+        Self::Edit(match c {
+            '\n' => Edit::Newline,
+            '\t' => Edit::Tab,
+            c => Edit::Type(c.into()),
+        })
+    }
+
+    /// Returns the input that runs a command line.
+    #[must_use]
+    pub fn command(line: impl Into<Cow<'static, str>>) -> Self {
+        Self::Command(line.into())
+    }
+
+    /// Returns the input that calls the function of the action with this name.
+    #[must_use]
+    pub const fn action(name: &'static str) -> Self {
+        Self::Action(Action(name))
+    }
+
+    /// Returns the kind of command that the input runs or stands for.
+    pub(crate) fn kind(&self) -> Kind {
+        match self {
+            Self::Command(line) => kind_of(line),
+            Self::Edit(Edit::Cut) => Kind::Cut,
+            Self::Edit(Edit::Copy) => Kind::Copy,
+            Self::Edit(Edit::Paste { .. }) => Kind::Paste,
+            _ => Kind::Other,
+        }
+    }
+
+    /// Returns the edit of the clipboard key that does the same as this input.
+    pub(crate) fn as_clipboard_key(&self) -> Option<Self> {
+        Some(Self::Edit(match self.kind() {
+            Kind::Cut => Edit::Cut,
+            Kind::Copy => Edit::Copy,
+            Kind::Paste => Edit::Paste { selects: false },
+            _ => return None,
+        }))
+    }
+
+    /// Returns whether the input types a character, a line break or a tab.
+    pub(crate) const fn is_typing(&self) -> bool {
+        matches!(self, Self::Edit(Edit::Type(_) | Edit::Newline | Edit::Tab))
+    }
+}
+
+impl From<Key> for Input {
+    fn from(key: Key) -> Self {
+        Self::Key(key)
+    }
+}
+
+/// Identifies the function of a row in the action table. Only an action that an overlay gives a
+/// meaning of its own needs a constant here.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Action(pub(crate) &'static str);
+
+impl Action {
+    pub(crate) const COMMAND_LINE: Self = Self("command-line");
+    pub(crate) const COMPLETE: Self = Self("complete");
+    pub(crate) const FIND: Self = Self("find");
+    pub(crate) const HELP: Self = Self("help");
+    pub(crate) const NEXT_MATCH: Self = Self("next-match");
+    pub(crate) const PREVIOUS_MATCH: Self = Self("previous-match");
+    pub(crate) const REDRAW: Self = Self("redraw");
+    pub(crate) const REPLACE: Self = Self("replace");
+    pub(crate) const TAKE_OVER: Self = Self("take-over");
+    pub(crate) const TOGGLE_REGEX: Self = Self("toggle-regex");
+}
+
+/// An action as the keymap, the palette, the help and the manual see it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Definition {
+    /// Its name in `keys.toml` and the palette.
+    pub name: &'static str,
+    /// The heading that it is listed under.
+    pub group: &'static str,
+    /// What it does, in a few words.
+    pub help: &'static str,
+    /// Its default keys, such as `Ctrl-B, Alt-H B`.
+    pub keys: &'static str,
+    /// Its default keys while a program in a terminal has the focus.
+    pub terminal_keys: &'static str,
+    /// The input that performs it.
+    pub input: Input,
+}
+
+/// A direction on the screen.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Direction {
+    /// Towards the first column.
+    Left,
+    /// Towards the last column.
+    Right,
+    /// Towards the top.
+    Up,
+    /// Towards the bottom.
+    Down,
+}

@@ -1,0 +1,127 @@
+//! Operations at a view's selections. They are values, so they can wait in a queue and be repeated.
+
+/// An operation at a view's selection.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Edit {
+    /// Typed text, which continues the current undo step.
+    Type(String),
+    /// A line break, with automatic indentation.
+    Newline,
+    /// Indents at the cursor, or indents the selected lines.
+    Tab,
+    /// Changes the lines that the selection touches.
+    Lines(LineEdit),
+    /// Text that is an undo step of its own.
+    Insert(String),
+    /// Deletes the selection, or the text beside the cursor.
+    Erase(Erase),
+    /// Moves the selection to the clipboard.
+    Cut,
+    /// Copies the selection to the clipboard.
+    Copy,
+    /// Inserts the clipboard.
+    Paste {
+        /// Whether the new text is selected.
+        selects: bool,
+    },
+    /// Moves the cursor.
+    Move(Motion),
+    /// Moves one end of the selection.
+    Extend(Motion),
+    /// Selects the whole text.
+    SelectAll,
+    /// Selects the word, or adds the next occurrence of the selection.
+    SelectNext,
+    /// Moves to the matching bracket.
+    MatchingBracket,
+    /// Deselects. With the acme preset, selects the text just typed or cuts the selection.
+    Escape,
+}
+
+/// An operation on the lines that the selection touches.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+#[expect(missing_docs, reason = "the names say it")]
+pub enum LineEdit {
+    Indent,
+    Outdent,
+    Comment,
+    MoveUp,
+    MoveDown,
+    Duplicate,
+}
+
+impl Edit {
+    /// The paste of mouse chords, of the `Paste` command and of the acme preset.
+    pub(crate) const ACME_PASTE: Self = Self::Paste { selects: true };
+
+    /// Returns the text that would be lost if the edit were dropped.
+    pub(crate) fn text(&self) -> Option<&str> {
+        match self {
+            Self::Type(text) | Self::Insert(text) => Some(text),
+            Self::Tab => Some("\t"),
+            Self::Newline => Some("\n"),
+            _ => None,
+        }
+    }
+
+    pub(crate) const fn changes_text(&self) -> bool {
+        !matches!(
+            self,
+            Self::Copy
+                | Self::Move(_)
+                | Self::Extend(_)
+                | Self::SelectAll
+                | Self::Escape
+                | Self::SelectNext
+                | Self::MatchingBracket
+        )
+    }
+
+    pub(crate) const fn uses_clipboard(&self) -> bool {
+        matches!(self, Self::Cut | Self::Copy | Self::Paste { .. })
+    }
+}
+
+/// A way to go in a text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Motion {
+    /// One character back.
+    Left,
+    /// One character on.
+    Right,
+    /// One visual row up.
+    Up,
+    /// One visual row down.
+    Down,
+    /// To the start of a word.
+    WordLeft,
+    /// To the end of a word.
+    WordRight,
+    /// To the start of the line.
+    LineStart,
+    /// To the end of the line.
+    LineEnd,
+    /// A window's height up, less a row.
+    PageUp,
+    /// A window's height down, less a row.
+    PageDown,
+    /// To the start of the text.
+    Start,
+    /// To the end of the text.
+    End,
+}
+
+/// What an erasing key takes away when nothing is selected.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Erase {
+    /// The character before the cursor.
+    Char,
+    /// The word before the cursor.
+    Word,
+    /// All up to the start of the line.
+    Line,
+    /// The character after the cursor.
+    Next,
+}

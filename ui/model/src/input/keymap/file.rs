@@ -1,0 +1,309 @@
+//! The format of `keys.toml`. A line with a mistake is reported and ignored, and the rest applies.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+
+use toml::Value;
+
+use super::layer::{Binding, Layer, Lookup, Mode, Switch, Target};
+use super::statements::{self, Statement};
+use crate::config;
+use crate::input::action::{Definition, Input};
+use crate::input::key::{Code, Key, Sequence};
+
+const ENTER_MODE: &str = "enter-mode";
+const LEAVE_MODE: &str = "leave-mode";
+
+/// The user's bindings.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Layers {
+    pub(super) editor: Layer,
+    pub(super) terminal: Layer,
+    pub(super) modes: BTreeMap<String, Mode>,
+}
+
+/// A line of `keys.toml` that was ignored.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Problem {
+    line: usize,
+    cause: String,
+    is_duplicate: bool,
+}
+
+impl Problem {
+    const fn new(line: usize, cause: String) -> Self {
+        Self {
+            line,
+            cause,
+            is_duplicate: false,
+        }
+    }
+
+    /// Returns whether the line is valid, but another one binds the same keys.
+    #[must_use]
+    pub const fn is_duplicate(&self) -> bool {
+        self.is_duplicate
+    }
+}
+
+impl fmt::Display for Problem {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "line {}: {}", self.line, self.cause)
+    }
+}
+
+/// Where the bindings of a section apply.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Place {
+    Editor,
+    Terminal,
+    Mode(String),
+}
+
+/// What the values of a section are. If two sections bind a key, the earlier kind wins.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Kind {
+    Actions,
+    Same,
+    Execute,
+}
+
+#[derive(Debug)]
+struct Entry {
+    line: usize,
+    place: Place,
+    kind: Kind,
+    name: String,
+    value: Value,
+}
+
+pub(super) fn parse(
+    text: &str,
+    actions: &[Definition],
+    defaults: &Layer,
+) -> (Layers, Vec<Problem>) {
+    let (statements, errors) = statements::read(text);
+    let syntax = errors.into_iter();
+    let mut reader = Reader {
+        actions,
+        defaults,
+        layers: Layers::default(),
+        lines: Vec::new(),
+        unknown_sections: BTreeSet::new(),
+        problems: syntax.map(|(line, why)| Problem::new(line, why)).collect(),
+    };
+    // Every mode must be known before the keys that enter it are read.
+    let entries = statements.into_iter().filter_map(|next| reader.entry(next));
+    let mut entries: Vec<_> = entries.collect();
+    // This order decides among duplicates, and must not change for existing files.
+    entries.sort_by(|a, b| (a.kind, &a.name).cmp(&(b.kind, &b.name)));
+    for entry in &entries {
+        if let Err(cause) = reader.apply(entry) {
+            reader.problems.push(Problem::new(entry.line, cause));
+        }
+    }
+    reader.problems.sort_by_key(|problem| problem.line);
+    (reader.layers, reader.problems)
+}
+
+struct Reader<'a> {
+    actions: &'a [Definition],
+    defaults: &'a Layer,
+    layers: Layers,
+    /// The keys that are bound so far, each with its line.
+    lines: Vec<(Place, Sequence, usize)>,
+    /// Each is reported only once.
+    unknown_sections: BTreeSet<Vec<String>>,
+    problems: Vec<Problem>,
+}
+
+impl Reader<'_> {
+    /// Finds a statement's section, and creates its mode. A header gives no entry.
+    fn entry(&mut self, statement: Statement) -> Option<Entry> {
+        let Statement {
+            line,
+            mut path,
+            value,
+        } = statement;
+        let name = (!value.is_table()).then(|| path.pop()).flatten();
+        let Some((place, kind)) = section(&path) else {
+            let cause = match &name {
+                Some(name) if path.is_empty() => {
+                    format!("{name} is outside a section; put [actions] above it")
+                }
+                _ if !self.unknown_sections.insert(path.clone()) => return None,
+                _ => format!(
+                    "unknown section [{}]; use actions, execute, same, terminal or mode.NAME",
+                    path.join(".")
+                ),
+            };
+            self.problems.push(Problem::new(line, cause));
+            return None;
+        };
+        if let Place::Mode(mode) = &place {
+            self.layers.modes.entry(mode.clone()).or_default();
+        }
+        Some(Entry {
+            line,
+            place,
+            kind,
+            name: name?,
+            value,
+        })
+    }
+
+    fn apply(&mut self, entry: &Entry) -> Result<(), String> {
+        if let (Place::Mode(mode), Kind::Actions) = (&entry.place, entry.kind)
+            && self.set_option(mode, &entry.name, &entry.value)?
+        {
+            return Ok(());
+        }
+        let keys = Sequence::parse(&entry.name)?;
+        let types = keys[0].text().is_some() && keys[0].code != Code::Char(' ');
+        if types && !matches!(entry.place, Place::Mode(_)) {
+            return Err(format!(
+                "unknown key {}; outside a mode, start with a key that does not type",
+                entry.name
+            ));
+        }
+        let values = strings(&entry.value)?;
+        let source = values.join(", ");
+        let bindings = self.targets(entry.kind, &values)?.into_iter();
+        let bindings = bindings.map(|(rest, target)| Binding {
+            keys: [&*keys, &*rest].concat().into(),
+            target,
+            source: format!("{source} {rest}").trim_end().into(),
+        });
+        self.bind(entry, &keys, bindings);
+        Ok(())
+    }
+
+    /// Returns whether `name` is an option of modes, rather than a key.
+    fn set_option(&mut self, mode: &str, name: &str, value: &Value) -> Result<bool, String> {
+        let modes = &mut self.layers.modes;
+        let has_initial = modes.values().any(|mode| mode.is_initial);
+        let mode = modes.entry(mode.into()).or_default();
+        let option = match name.to_lowercase().as_str() {
+            "typing" => &mut mode.is_typing,
+            "initial" if has_initial && value.as_bool() == Some(true) => {
+                return Err("only one mode can be initial".into());
+            }
+            "initial" => &mut mode.is_initial,
+            _ => return Ok(false),
+        };
+        *option = value
+            .as_bool()
+            .ok_or_else(|| format!("{name} must be true or false, without quotes"))?;
+        Ok(true)
+    }
+
+    fn bind(&mut self, entry: &Entry, keys: &Sequence, bindings: impl Iterator<Item = Binding>) {
+        let mut earlier = self.lines.iter();
+        if let Some((_, other, line)) = earlier.find(|(place, other, _)| {
+            *place == entry.place && (other.starts_with(keys) || keys.starts_with(other))
+        }) {
+            let is_letter = |key: &Key| key.text().is_some_and(char::is_alphabetic);
+            let hint = if other == keys && keys.iter().any(is_letter) {
+                "; write a capital letter as Shift-G"
+            } else {
+                ""
+            };
+            let cause = format!("{} is ignored: line {line} binds {other}{hint}", entry.name);
+            return self.problems.push(Problem {
+                is_duplicate: true,
+                ..Problem::new(entry.line, cause)
+            });
+        }
+        self.lines
+            .push((entry.place.clone(), keys.clone(), entry.line));
+        let layer = match &entry.place {
+            Place::Editor => &mut self.layers.editor,
+            Place::Terminal => &mut self.layers.terminal,
+            Place::Mode(name) => &mut self.layers.modes.entry(name.clone()).or_default().layer,
+        };
+        layer.extend(bindings);
+    }
+
+    /// Returns what values mean, with the keys that must follow. Only a key that is the same as a
+    /// prefix has such keys, and more than one target.
+    fn targets(&self, kind: Kind, values: &[&str]) -> Result<Vec<(Sequence, Target)>, String> {
+        if let (Kind::Same, [name]) = (kind, values)
+            && let prefix = Sequence::parse(name)?
+            && let Some(Lookup::Prefix(_)) = self.defaults.lookup(&prefix)
+        {
+            let longer = self.defaults.iter().filter(|own| own.continues(&prefix));
+            let rest = |own: &Binding| own.keys[prefix.len()..].to_vec().into();
+            return Ok(longer.map(|own| (rest(own), own.target.clone())).collect());
+        }
+        let mut all = Target::default();
+        for value in values {
+            let target = match kind {
+                Kind::Actions => self.action(value)?,
+                Kind::Same => self.default_binding(value)?,
+                Kind::Execute => Input::command((*value).to_owned()).into(),
+            };
+            all.inputs.extend(target.inputs);
+            all.switch = target.switch.or(all.switch);
+        }
+        Ok(vec![(Sequence::default(), all)])
+    }
+
+    fn action(&self, value: &str) -> Result<Target, String> {
+        let lowercase = value.to_lowercase();
+        let words: Vec<_> = lowercase.split_whitespace().collect();
+        let action = self.actions.iter().find(|action| words == [action.name]);
+        match (action, &words[..]) {
+            (Some(action), _) => Ok(action.input.clone().into()),
+            (_, [LEAVE_MODE]) => Ok(Switch::Leave.into()),
+            (_, [ENTER_MODE, mode]) if self.layers.modes.contains_key(*mode) => {
+                Ok(Switch::Enter((*mode).into()).into())
+            }
+            (_, [ENTER_MODE, mode]) => Err(format!("unknown mode {mode}; add [mode.{mode}]")),
+            (_, [ENTER_MODE, ..]) => Err(format!("{ENTER_MODE} needs the name of one mode")),
+            _ => {
+                let names = self.actions.iter().map(|action| action.name);
+                let nearest = config::nearest(value, names.chain([ENTER_MODE, LEAVE_MODE]));
+                Err(format!("unknown action {value}; did you mean {nearest}?"))
+            }
+        }
+    }
+
+    fn default_binding(&self, name: &str) -> Result<Target, String> {
+        let keys = Sequence::parse(name)?;
+        let (last, typed) = (keys[keys.len() - 1], &keys[..keys.len() - 1]);
+        let mut forms = last.forms();
+        match forms.find_map(|key| self.defaults.lookup(&[typed, &[key]].concat())) {
+            Some(Lookup::Bound(target)) => Ok(target),
+            None if typed.is_empty() && last.text() == Some(' ') => Ok(Input::typed(' ').into()),
+            _ => Err(format!("the key {name} has no default binding")),
+        }
+    }
+}
+
+fn section(path: &[String]) -> Option<(Place, Kind)> {
+    let path: Vec<_> = path.iter().map(|name| name.to_lowercase()).collect();
+    let path: Vec<_> = path.iter().map(String::as_str).collect();
+    let (place, rest) = match &path[..] {
+        [] => return None,
+        ["terminal", rest @ ..] => (Place::Terminal, rest),
+        ["mode", name, rest @ ..] => (Place::Mode((*name).into()), rest),
+        rest => (Place::Editor, rest),
+    };
+    let kind = match rest {
+        [] | ["actions"] => Kind::Actions,
+        ["same"] => Kind::Same,
+        ["execute"] => Kind::Execute,
+        _ => return None,
+    };
+    Some((place, kind))
+}
+
+/// Returns the strings of a value, which is one or a list. The empty string is an empty list.
+fn strings(value: &Value) -> Result<Vec<&str>, String> {
+    let values = value
+        .as_array()
+        .map_or(std::slice::from_ref(value), Vec::as_slice);
+    let strings = values.iter().map(Value::as_str);
+    let strings: Option<Vec<_>> = strings.filter(|text| *text != Some("")).collect();
+    strings.ok_or_else(|| "the value must be a quoted string, or a list of them".into())
+}

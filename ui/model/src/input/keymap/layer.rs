@@ -1,0 +1,146 @@
+//! One layer of a keymap: a list of bindings.
+
+use crate::input::action::Input;
+use crate::input::key::{Code, Key, Sequence};
+
+/// What a complete sequence of keys does. The default is nothing, which disables a lower binding.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Target {
+    pub(crate) inputs: Vec<Input>,
+    pub(crate) switch: Option<Switch>,
+}
+
+/// A change of mode.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Switch {
+    Enter(String),
+    Leave,
+}
+
+impl Target {
+    pub(crate) const fn is_nothing(&self) -> bool {
+        self.inputs.is_empty() && self.switch.is_none()
+    }
+}
+
+impl From<Input> for Target {
+    fn from(input: Input) -> Self {
+        Self {
+            inputs: vec![input],
+            switch: None,
+        }
+    }
+}
+
+impl From<Switch> for Target {
+    fn from(switch: Switch) -> Self {
+        Self {
+            inputs: Vec::new(),
+            switch: Some(switch),
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Binding {
+    pub(crate) keys: Sequence,
+    pub(crate) target: Target,
+    /// The target as the user wrote it. It is empty in a default binding.
+    pub(crate) source: String,
+}
+
+impl Binding {
+    pub(crate) fn new(keys: Sequence, input: Input) -> Self {
+        Self {
+            keys,
+            target: input.into(),
+            source: String::new(),
+        }
+    }
+
+    /// Returns whether `keys` are an incomplete start of this binding.
+    pub(crate) fn continues(&self, keys: &[Key]) -> bool {
+        self.keys.len() > keys.len() && self.keys.starts_with(keys) && !self.target.is_nothing()
+    }
+
+    /// Returns whether some keys would mean both this binding and one for `keys`.
+    pub(super) fn conflicts_with(&self, keys: &[Key]) -> bool {
+        keys.starts_with(&self.keys) || self.continues(keys)
+    }
+}
+
+/// What the keys pressed so far mean.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Lookup {
+    Bound(Target),
+    /// They start a longer sequence, in this form.
+    Prefix(Sequence),
+}
+
+impl Lookup {
+    /// Returns the first input of a complete sequence.
+    pub(crate) fn into_input(self) -> Option<Input> {
+        match self {
+            Self::Bound(target) => target.inputs.into_iter().next(),
+            Self::Prefix(_) => None,
+        }
+    }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Layer(Vec<Binding>);
+
+impl Layer {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &Binding> {
+        self.0.iter()
+    }
+
+    pub(crate) fn lookup(&self, keys: &[Key]) -> Option<Lookup> {
+        self.iter().find_map(|binding| {
+            if *binding.keys == *keys {
+                return Some(Lookup::Bound(binding.target.clone()));
+            }
+            let is_prefix = binding.continues(keys);
+            is_prefix.then(|| Lookup::Prefix(keys.to_vec().into()))
+        })
+    }
+
+    /// Returns whether this layer makes a binding of a lower layer unreachable.
+    pub(super) fn hides(&self, lower: &Binding) -> bool {
+        self.iter().any(|own| own.conflicts_with(&lower.keys))
+    }
+}
+
+impl Extend<Binding> for Layer {
+    fn extend<T: IntoIterator<Item = Binding>>(&mut self, bindings: T) {
+        self.0.extend(bindings);
+    }
+}
+
+impl FromIterator<Binding> for Layer {
+    fn from_iter<T: IntoIterator<Item = Binding>>(bindings: T) -> Self {
+        Self(bindings.into_iter().collect())
+    }
+}
+
+/// A named layer that applies from a key that enters it to a key that leaves it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Mode {
+    pub(super) layer: Layer,
+    /// Whether keys that the mode does not bind still type.
+    pub(super) is_typing: bool,
+    pub(super) is_initial: bool,
+}
+
+impl Mode {
+    /// Returns the meaning of a key that the mode does not bind, given its meaning outside it.
+    pub(super) fn fall_through(&self, key: Key, outside: Option<Lookup>) -> Option<Lookup> {
+        if key == Key::new(Code::Esc) {
+            return Some(Lookup::Bound(Switch::Leave.into()));
+        }
+        outside.filter(|found| match found {
+            Lookup::Bound(target) => self.is_typing || !target.inputs.iter().any(Input::is_typing),
+            Lookup::Prefix(_) => true,
+        })
+    }
+}

@@ -1,0 +1,152 @@
+//! Converts the terminal's events to the model's.
+
+use apex_ui_model::app::Event;
+use apex_ui_model::input::key::{Code, Key};
+use apex_ui_model::input::{Button, Edit, Input, Mouse, MouseKind};
+use apex_ui_model::layout::Size;
+use crossterm::event::{
+    self as terminal, KeyCode, KeyEvent, KeyEventKind, KeyModifiers, MouseButton, MouseEvent,
+    MouseEventKind,
+};
+
+pub(crate) const NAMED_KEYS: [(Code, KeyCode); 15] = [
+    (Code::Enter, KeyCode::Enter),
+    (Code::Tab, KeyCode::Tab),
+    (Code::BackTab, KeyCode::BackTab),
+    (Code::Backspace, KeyCode::Backspace),
+    (Code::Esc, KeyCode::Esc),
+    (Code::Up, KeyCode::Up),
+    (Code::Down, KeyCode::Down),
+    (Code::Left, KeyCode::Left),
+    (Code::Right, KeyCode::Right),
+    (Code::Home, KeyCode::Home),
+    (Code::End, KeyCode::End),
+    (Code::Insert, KeyCode::Insert),
+    (Code::Delete, KeyCode::Delete),
+    (Code::PageUp, KeyCode::PageUp),
+    (Code::PageDown, KeyCode::PageDown),
+];
+
+/// Converts a key press. Releases and unsupported keys give `None`.
+#[must_use]
+pub fn key(event: KeyEvent) -> Option<Key> {
+    let mut key = Key::new(match event.code {
+        KeyCode::Char(c) => Code::Char(c),
+        KeyCode::F(number) => Code::F(number),
+        other => NAMED_KEYS.iter().find(|(_, code)| *code == other)?.0,
+    });
+    key.ctrl = event.modifiers.contains(KeyModifiers::CONTROL);
+    key.alt = event.modifiers.contains(KeyModifiers::ALT);
+    key.shift = event.modifiers.contains(KeyModifiers::SHIFT);
+    (event.kind != KeyEventKind::Release).then_some(key)
+}
+
+/// Converts events, and gives a mouse with one button three: Ctrl-click is B2, and Alt-click B3.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Converter {
+    /// The button that the left one stands for until it is released.
+    stands_for: Option<Button>,
+}
+
+impl Converter {
+    pub(crate) const fn new() -> Self {
+        Self { stands_for: None }
+    }
+
+    pub(crate) fn event(&mut self, event: terminal::Event) -> Option<Event> {
+        Some(match event {
+            terminal::Event::Key(event) => Event::Input(key(event)?.into()),
+            terminal::Event::Mouse(mouse) => Event::Input(Input::Mouse(self.mouse(mouse)?)),
+            terminal::Event::Paste(text) => Event::Input(Input::Edit(Edit::Insert(pasted(&text)))),
+            terminal::Event::Resize(width, height) => Event::Resize(Size { width, height }),
+            terminal::Event::FocusGained => Event::Foreground(true),
+            terminal::Event::FocusLost => Event::Foreground(false),
+        })
+    }
+
+    pub(crate) fn mouse(&mut self, event: MouseEvent) -> Option<Mouse> {
+        let kind = match event.kind {
+            MouseEventKind::Down(MouseButton::Left) => {
+                self.stands_for = if event.modifiers.contains(KeyModifiers::CONTROL) {
+                    Some(Button::Second)
+                } else if event.modifiers.contains(KeyModifiers::ALT) {
+                    Some(Button::Third)
+                } else {
+                    None
+                };
+                MouseKind::Down(self.stands_for.unwrap_or(Button::First))
+            }
+            MouseEventKind::Down(button) => MouseKind::Down(plain(button)),
+            MouseEventKind::Up(MouseButton::Left) => {
+                MouseKind::Up(self.stands_for.take().unwrap_or(Button::First))
+            }
+            MouseEventKind::Up(button) => MouseKind::Up(plain(button)),
+            MouseEventKind::Drag(_) => MouseKind::Drag,
+            MouseEventKind::ScrollUp => MouseKind::Wheel(-3),
+            MouseEventKind::ScrollDown => MouseKind::Wheel(3),
+            MouseEventKind::Moved | MouseEventKind::ScrollLeft | MouseEventKind::ScrollRight => {
+                return None;
+            }
+        };
+        let marks = KeyModifiers::CONTROL | KeyModifiers::ALT;
+        Some(Mouse {
+            x: event.column,
+            y: event.row,
+            kind,
+            is_marked: event.modifiers.intersects(marks),
+            is_shifted: event.modifiers.contains(KeyModifiers::SHIFT),
+        })
+    }
+}
+
+/// Returns pasted text with the line breaks that the model expects.
+pub(crate) fn pasted(text: &str) -> String {
+    text.replace("\r\n", "\n").replace('\r', "\n")
+}
+
+const fn plain(button: MouseButton) -> Button {
+    match button {
+        MouseButton::Left => Button::First,
+        MouseButton::Middle => Button::Second,
+        MouseButton::Right => Button::Third,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_mouse_of_one_button_has_three() {
+        let mut converter = Converter::default();
+        let mut mouse = |kind, modifiers| {
+            let event = MouseEvent {
+                kind,
+                column: 1,
+                row: 2,
+                modifiers,
+            };
+            converter.mouse(event).map(|mouse| mouse.kind)
+        };
+        let down = MouseEventKind::Down(MouseButton::Left);
+        let up = MouseEventKind::Up(MouseButton::Left);
+        let second = Button::Second;
+        assert_eq!(
+            mouse(down, KeyModifiers::CONTROL),
+            Some(MouseKind::Down(second))
+        );
+        assert_eq!(mouse(up, KeyModifiers::NONE), Some(MouseKind::Up(second)));
+        assert_eq!(
+            mouse(down, KeyModifiers::ALT),
+            Some(MouseKind::Down(Button::Third))
+        );
+        assert_eq!(
+            mouse(up, KeyModifiers::ALT),
+            Some(MouseKind::Up(Button::Third))
+        );
+        assert_eq!(
+            mouse(down, KeyModifiers::NONE),
+            Some(MouseKind::Down(Button::First))
+        );
+    }
+}
