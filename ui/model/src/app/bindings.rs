@@ -5,13 +5,15 @@ use apex_core::ids::ViewId;
 use apex_core::model::records;
 use apex_core::model::state::State;
 
+use super::overlay::next_keys::NextKeys;
 use super::terminal::{self, win};
 use super::tools;
 use super::workspace::Workspace;
-use crate::input::Input;
 use crate::input::key::{Code, Key, Sequence};
 use crate::input::keymap::{Binding, Keymap, Layer, Lookup, Problem, Scope, Switch};
+use crate::input::{Input, Mouse, MouseKind};
 use crate::view::Status;
+use crate::view::floating::keys::Hint;
 
 #[derive(Debug, Default)]
 pub(super) struct Bindings {
@@ -30,6 +32,8 @@ pub(super) struct Bindings {
 pub(super) enum Press {
     /// It stands for one input, or is unbound. Lists may still give the key their own meaning.
     Single(Option<Input>),
+    /// It starts or continues a sequence.
+    Prefix(NextKeys),
     /// It is used up, and stands for these inputs.
     Used(Vec<Input>),
 }
@@ -58,6 +62,10 @@ impl Bindings {
         self.mode.as_deref()
     }
 
+    pub(super) fn is_in_sequence(&self) -> bool {
+        !self.typed.is_empty()
+    }
+
     pub(super) fn quote_next_key(&mut self, ws: &mut Workspace) {
         self.is_quoting = true;
         ws.info("the next key goes to the program");
@@ -74,7 +82,19 @@ impl Bindings {
     /// Applies the keymap to an input, which may continue a sequence or change the mode.
     pub(super) fn press(&mut self, ws: &mut Workspace, input: &Input, has_overlay: bool) -> Press {
         let &Input::Key(key) = input else {
+            let was_in_sequence = self.is_in_sequence();
             (self.typed, self.is_quoting) = Default::default();
+            // A click must not reach text that the popup covers.
+            let is_click = matches!(
+                input,
+                Input::Mouse(Mouse {
+                    kind: MouseKind::Down(_),
+                    ..
+                })
+            );
+            if was_in_sequence && is_click {
+                return Press::Used(Vec::new());
+            }
             return Press::Single(Some(input.clone()));
         };
         let found = self.lookup(ws, key, has_overlay);
@@ -83,9 +103,9 @@ impl Bindings {
         let mut target = match found {
             Some(Lookup::Bound(target)) => target,
             Some(Lookup::Prefix(keys)) => {
-                ws.info(format!("{keys} …"));
+                ws.message = Status::default();
                 self.typed = keys;
-                return Press::Used(Vec::new());
+                return Press::Prefix(self.next_keys(ws, has_overlay));
             }
             None => return self.unbound(ws, &typed, key),
         };
@@ -115,12 +135,46 @@ impl Bindings {
             }
             return Press::Single(None);
         }
-        if key.code == Code::Esc {
-            ws.message = Status::default();
-        } else {
+        if key.code != Code::Esc {
             ws.info(format!("{typed} {name} is not bound"));
         }
         Press::Used(Vec::new())
+    }
+
+    fn next_keys(&self, ws: &Workspace, has_overlay: bool) -> NextKeys {
+        let (scope, mut tools) = (self.scope(ws, has_overlay), Layer::default());
+        if !matches!(scope, Scope::Terminal) {
+            tools = tool_layer(ws.state());
+        }
+        let mut hints: Vec<Hint> = Vec::new();
+        let bindings = self.keymap.bindings(scope, &tools);
+        for binding in bindings.filter(|binding| binding.continues(&self.typed)) {
+            let rest = &binding.keys[self.typed.len()..];
+            let (name, help) = match rest {
+                [_] => self.describe(binding),
+                _ => ("…", "more keys"),
+            };
+            let key = rest[0].to_string();
+            if hints.iter().all(|hint| hint.key != key) {
+                let (name, help) = (name.into(), help.into());
+                hints.push(Hint { key, help, name });
+            }
+        }
+        NextKeys {
+            typed: self.typed.to_string(),
+            hints,
+        }
+    }
+
+    /// Returns a short and a long description of what a binding does.
+    fn describe<'a>(&'a self, binding: &'a Binding) -> (&'a str, &'a str) {
+        let (mut actions, inputs) = (self.keymap.actions().iter(), &binding.target.inputs[..]);
+        let action = actions.find(|action| inputs == std::slice::from_ref(&action.input));
+        match (action, inputs, &binding.target.switch) {
+            (Some(action), _, None) => (action.name, action.help),
+            (_, [Input::Command(line)], None) => (line, line),
+            _ => (&binding.source, &binding.source),
+        }
     }
 
     fn scope(&self, ws: &Workspace, has_overlay: bool) -> Scope<'_> {

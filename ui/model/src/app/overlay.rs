@@ -2,6 +2,7 @@
 //! after them, from the bottom up.
 
 pub(super) mod line;
+pub(super) mod next_keys;
 mod popup;
 pub(super) mod prompt;
 
@@ -50,6 +51,10 @@ impl Overlays {
 
     pub(super) fn push(&mut self, overlay: impl Overlay + 'static) {
         self.stack.push(Box::new(overlay));
+    }
+
+    pub(super) fn pop(&mut self) {
+        self.stack.pop();
     }
 
     /// Returns [`Response::Dismiss`] if no overlay used the input.

@@ -121,9 +121,14 @@ impl Router {
     }
 
     pub(super) fn route_input(&mut self, ws: &mut Workspace, input: Input) {
+        if self.bindings.is_in_sequence() {
+            // The popup of next keys.
+            self.overlays.pop();
+        }
         let has_overlay = self.has_overlay();
         match self.bindings.press(ws, &input, has_overlay) {
             Press::Single(bound) => self.route_bound(ws, &input, bound),
+            Press::Prefix(popup) => self.overlays.push(popup),
             Press::Used(inputs) => self.follow_ups.extend(inputs),
         }
     }

@@ -2,6 +2,7 @@
 
 pub(crate) mod cursor;
 pub(crate) mod dialog;
+pub(crate) mod keys;
 
 use unicode_segmentation::UnicodeSegmentation as _;
 use unicode_width::UnicodeWidthStr as _;

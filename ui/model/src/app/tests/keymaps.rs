@@ -4,6 +4,8 @@ use super::*;
 use crate::input::key::Sequence;
 use crate::input::keymap::{Keymap, Lookup, Scope};
 
+const FIXTURE: &str = include_str!("keys.toml");
+
 fn keymap(file: &str) -> Keymap {
     let mut keymap = default_keymap();
     assert_eq!(keymap.load(file), []);
@@ -79,4 +81,153 @@ fn the_users_keys_and_the_defaults_take_precedence_over_tools() {
     assert_eq!(press("Ctrl-F"), press("F11"));
     assert_eq!(press("Alt-J"), None);
     assert_eq!(press("Alt-Shift-J"), Some(Input::command("Tool")));
+}
+
+/// Opens a file in a UI whose `keys.toml` is `file`.
+fn with_keys(file: &str, text: &str) -> (World, ViewId) {
+    let mut world = World::new(80, 24);
+    world.uis[0].app.router.bindings = Bindings::new(default_keymap(), file);
+    let view = ViewId::Body(world.open("/t/f.rs", text));
+    (world, view)
+}
+
+impl World {
+    /// Presses keys, with spaces between their names.
+    pub(super) fn keys(&mut self, names: &str) {
+        for key in &*Sequence::parse(names).unwrap() {
+            self.input(0, (*key).into());
+        }
+    }
+
+    pub(super) fn screen_has(&self, text: &str) -> bool {
+        self.uis[0].app.grid().to_text().contains(text)
+    }
+}
+
+#[test]
+fn sequences_and_modes_do_what_the_file_says() {
+    assert_eq!(default_keymap().load(FIXTURE), []);
+    for (keys, after, status) in [
+        ("Ctrl-K Ctrl-C", "// a|b\ncd\n", ""),
+        ("Ctrl-K g e x", "ab\ncd\nx|", ""),
+        ("Ctrl-K x y", "ay|b\ncd\n", ""),
+        ("Ctrl-K x", "a|b\ncd\n", "Ctrl-K X is not bound"),
+        ("Ctrl-K g Enter", "a|b\ncd\n", "Ctrl-K G Enter is not bound"),
+        ("Shift-Right Ctrl-K Esc", "a«b»\ncd\n", ""),
+        ("Ctrl-K o z", "ab\nz|\ncd\n", ""),
+        ("F11 z", "abz|\ncd\n", ""),
+        ("Ctrl-K u", "«aB\ncd\n»", ""),
+        ("Alt-0 j l", "ab\ncd|\n", "[move]"),
+        ("Alt-0 Shift-G g g", "|ab\ncd\n", "[move]"),
+        (
+            "Alt-0 Enter Tab z",
+            "a|b\ncd\n",
+            "Z is not bound in the mode move [move]",
+        ),
+        ("Alt-0 Shift-J Right", "ab|\ncd\n", "[move]"),
+        ("Alt-0 Esc j", "aj|b\ncd\n", ""),
+        ("Alt-0 Shift-A j", "abj|\ncd\n", ""),
+        ("Alt-0 t j Tab", "aj|b\ncd\n", "[table]"),
+        ("Alt-0 Ctrl-G 2 Enter h", "ab|\ncd\n", "[move]"),
+    ] {
+        let (mut world, view) = with_keys(FIXTURE, "a|b\ncd\n");
+        world.keys(keys);
+        assert_eq!(
+            (&*world.shown(0, view), &*world.status(0)),
+            (after, status),
+            "{keys}"
+        );
+    }
+}
+
+#[test]
+fn a_popup_lists_the_next_keys() {
+    let (mut world, view) = with_keys(FIXTURE, "|one two");
+    world.keys("Ctrl-K");
+    for text in [
+        "comment or uncomment the lines",
+        "more keys",
+        "Edit ,s/b/B/",
+    ] {
+        assert!(world.screen_has(text), "{text}");
+    }
+    world.keys("g");
+    assert!(world.screen_has("Ctrl-K G") && !world.screen_has("more keys"));
+    world.act(0, "b1 two");
+    assert!(!world.screen_has("Ctrl-K"));
+    assert_eq!(world.shown(0, view), "|one two");
+    for (width, height) in [(1, 1), (5, 3), (20, 4)] {
+        world.event(0, Event::Resize(Size { width, height }));
+        world.keys("Ctrl-K Esc");
+    }
+}
+
+#[test]
+fn esc_closes_the_command_line_even_if_it_enters_a_mode() {
+    let file = "[actions]\nEsc = 'enter-mode n'\n[mode.n]\ninitial = true\ni = 'leave-mode'";
+    let (mut world, view) = with_keys(file, "|");
+    world.keys("x i a Alt-X b Esc c Esc d");
+    assert_eq!(world.shown(0, view), "ac|");
+}
+
+#[test]
+fn a_bad_line_costs_only_itself() {
+    for (line, cause) in [
+        ("Hyper-X = 'save'", "unknown key Hyper-X"),
+        ("x = 'save'", "unknown key x"),
+        ("'' = 'save'", "unknown key"),
+        ("F10 = 'sav'", "did you mean save?"),
+        ("F10 = 3", "quoted string"),
+        ("F10 = save", ""),
+        ("F10 = \"save", ""),
+        ("F10 = ['save',", ""),
+        ("F10 = '''", ""),
+        ("F10", ""),
+        ("F10 = 'enter-mode x'", "unknown mode x"),
+        ("F11 = 'undo'", "line 2 binds F11"),
+        ("f11 = 'undo'", "line 2 binds F11"),
+        ("'F11 a' = 'undo'", "line 2 binds F11"),
+        ("[actions", ""),
+        (
+            "[keys]\nF1 = 'save'\nF2 = 'save'\n[actions]",
+            "unknown section [keys]",
+        ),
+    ] {
+        let mut keymap = default_keymap();
+        let file = format!("[actions]\nF11 = 'find'\n{line}\nF12 = 'help'\n[same]\nF9 = 'F1'");
+        let problems: Vec<_> = keymap.load(&file).iter().map(ToString::to_string).collect();
+        assert!(
+            matches!(&problems[..], [only] if only.starts_with("line 3: ") && only.contains(cause)),
+            "{line}: {problems:?}"
+        );
+        for (name, action) in [
+            ("F11", "find"),
+            ("F12", "help"),
+            ("F9", "help"),
+            ("F1", "help"),
+        ] {
+            assert_eq!(
+                keymap.resolve(key(name)),
+                Some(Input::action(action)),
+                "{line}"
+            );
+        }
+    }
+}
+
+#[test]
+fn files_for_the_first_release_keep_their_meaning() {
+    let file = "actions = { F11 = 'find', 'Alt- ' = 'help' }\nsame.Space = 'F1'\n\
+        [execute]\nF11 = 'Put'\n'Ctrl--' = '''\n[same]\nb'''\nAlt-a = 'small'\nAlt-A = 'capital'";
+    let mut keymap = default_keymap();
+    assert!(keymap.load(file).iter().all(|line| line.is_duplicate()));
+    for (name, input) in [
+        ("F11", Input::action("find")),
+        ("Alt-Space", Input::action("help")),
+        ("Shift-Space", Input::action("help")),
+        ("Ctrl--", Input::command("[same]\nb")),
+        ("Alt-Shift-A", Input::command("capital")),
+    ] {
+        assert_eq!(keymap.resolve(key(name)), Some(input), "{name}");
+    }
 }
