@@ -105,6 +105,39 @@ impl Canary {
     ];
 }
 
+/// A known bug in anchors or pending input. [`Canary`] is released, and cannot gain variants.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[repr(u8)]
+#[non_exhaustive]
+pub enum InputCanary {
+    /// A position in retracted text does not return to it.
+    NeverHidden = 128,
+    /// The next step starts where a proposed one started, not where it ended.
+    CursorStays,
+}
+
+impl InputCanary {
+    /// Every such bug.
+    pub const ALL: &[Self] = &[Self::NeverHidden, Self::CursorStays];
+}
+
+#[cfg(not(feature = "canaries"))]
+#[inline]
+pub(crate) const fn is_input_on(_: InputCanary) -> bool {
+    false
+}
+
+#[cfg(feature = "canaries")]
+pub(crate) fn is_input_on(canary: InputCanary) -> bool {
+    ON.load(core::sync::atomic::Ordering::Relaxed) == canary as u8
+}
+
+/// Like [`switch`], for a bug in anchors or pending input.
+#[cfg(feature = "canaries")]
+pub fn switch_input(canary: InputCanary) {
+    ON.store(canary as u8, core::sync::atomic::Ordering::Relaxed);
+}
+
 /// Returns whether a bug is switched on.
 #[cfg(not(feature = "canaries"))]
 #[inline]

@@ -9,6 +9,12 @@ pub mod authority;
 
 pub mod client;
 
+pub mod anchor;
+
+pub mod views;
+
+pub mod pending;
+
 pub mod replay;
 
 #[cfg(test)]

@@ -232,6 +232,15 @@ impl Engine {
             || self.runtime.tasks.values().any(|task| task.moves_focus)
     }
 
+    /// Returns the buffers on which a job of the user's, such as a long `Edit`, is working.
+    pub fn computing(&self) -> impl Iterator<Item = BufferId> {
+        self.runtime.waits.values().filter_map(|(id, wait)| {
+            let task = self.runtime.tasks.get(id)?;
+            let is_wanted = matches!(wait, Wait::Job(_)) && task.script.is_none();
+            task.buffer.filter(|_| is_wanted)
+        })
+    }
+
     /// Returns whether a command of this kind is in progress.
     #[must_use]
     pub fn is_busy_with(&self, kind: Kind) -> bool {

@@ -10,6 +10,7 @@ use crate::ids::{BufferId, Version, ViewId};
 use crate::model::buffer::Buffer;
 use crate::model::entry::BufferKind;
 use crate::protocol::v2::extension::shell::BUILD_WINDOW;
+use crate::replica::anchor::Revision;
 use crate::text::Text;
 
 /// The most windows whose latest command is remembered.
@@ -47,7 +48,7 @@ pub(crate) struct List {
     /// Whether the last step found no further location.
     pub(crate) is_exhausted: bool,
     /// Each file as it was when the list first led to it. Line numbers refer to that text.
-    pub(crate) files: BTreeMap<BufferId, (Version, Text)>,
+    pub(crate) files: BTreeMap<BufferId, (Revision, Text)>,
 }
 
 fn named<'a>(env: &'a Env<'_>, name: &str) -> Option<&'a Buffer> {

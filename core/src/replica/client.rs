@@ -416,6 +416,7 @@ impl Client {
             tails: &mut self.tails,
         };
         let forks = reconciler.run();
+        fresh.bridge_from(&mut old, &forks, |id| self.tails.collected(id));
         if continuity.link != Link::Connected {
             self.proposals.clear_forked_bases(&forks);
         }

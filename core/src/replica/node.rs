@@ -4,12 +4,14 @@
 //! leader appends is applied at once; what a follower receives is applied in order. Further files:
 //! editing, windows, tags and proposals as any leader does them, then the two protocol parties.
 
+pub(super) mod bridge;
 pub mod decide;
 pub mod decorations;
 pub mod editing;
 pub mod hashes;
 pub mod marks;
 mod mending;
+pub(super) mod moves;
 pub(super) mod private;
 pub mod recent;
 pub mod rewriting;
@@ -24,6 +26,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use self::bridge::Bridge;
 use self::splices::Recent;
 use crate::bytes::Bytes;
 use crate::canary::{self, Canary};
@@ -86,6 +89,10 @@ pub struct Node {
     next_counter: u64,
     /// Recent changes of each buffer, for carrying proposals forward.
     pub(super) recent: MruMap<BufferId, Recent>,
+    /// How many nodes this one has replaced.
+    generation: u64,
+    /// How positions in the last of them continue here.
+    bridges: BTreeMap<BufferId, Bridge>,
     /// Buffers changed since the tags were last refreshed.
     pub(super) touched: BTreeSet<BufferId>,
     /// Shards appended to by this node since they were last shipped.
@@ -142,6 +149,8 @@ impl Node {
             log,
             next_counter,
             recent: MruMap::new(),
+            generation: 0,
+            bridges: BTreeMap::new(),
             touched: BTreeSet::new(),
             unshipped: BTreeSet::new(),
             renaming: None,
@@ -370,6 +379,7 @@ impl Node {
         self.forget_hash(shard);
         if let Shard::Buffer(id) = shard {
             self.recent.remove(&id);
+            self.bridges.remove(&id);
             self.touched.remove(&id);
         }
     }

@@ -9,6 +9,7 @@ pub mod marks;
 
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::cell::Cell;
 use core::fmt;
 use core::ops::Deref;
 
@@ -321,12 +322,15 @@ pub fn map(splices: &[Splice], mut q: u64, bias: Bias) -> u64 {
 }
 
 /// An index of an edit, for mapping many positions. [`map`] reads every splice before the position,
-/// which is quadratic when there is a position for each splice.
+/// which is quadratic when there is a position for each splice. Here each search continues from the
+/// last, so N ascending positions and M splices take O(N + M).
 #[derive(Debug)]
 pub struct Mapping<'a> {
     splices: &'a [Splice],
     /// The shift after each splice.
     shifts: Vec<Shift>,
+    /// The result of the last search.
+    passed: Cell<usize>,
 }
 
 impl<'a> Mapping<'a> {
@@ -340,15 +344,68 @@ impl<'a> Mapping<'a> {
         Self {
             splices,
             shifts: shifts.collect(),
+            passed: Cell::new(0),
         }
     }
 
-    /// Returns what [`map`] does, in logarithmic time.
+    /// Returns what [`map`] does.
     #[must_use]
-    pub fn map(&self, q: u64, bias: Bias) -> u64 {
-        let passed = self.splices.partition_point(|splice| splice.at.q1 < q);
-        let moved = self.shifts[..passed].last().copied().unwrap_or_default();
-        moved.forward(map(&self.splices[passed..], q, bias))
+    pub fn map(&self, mut q: u64, bias: Bias) -> u64 {
+        let mut passed = self.seek(|index| self.splices[index].at.q1 < q);
+        while let Some(splice) = self.splices.get(passed)
+            && (bias == Bias::Right && splice.at.q0 <= q)
+        {
+            (q, passed) = (splice.at.q1, passed + 1);
+        }
+        self.forward(passed, q)
+    }
+
+    /// Returns where [`carry`] puts an insertion, or the start of the splice that it conflicts with.
+    pub(crate) fn carry(&self, q: u64) -> u64 {
+        self.forward(self.seek(|index| self.splices[index].at.q1 <= q), q)
+    }
+
+    /// Returns the span of a splice's text after the edit.
+    pub(crate) fn inserted(&self, index: usize) -> Span {
+        let at = self.splices[index].at;
+        Span::new(
+            self.forward(index, at.q0),
+            self.shifts[index].forward(at.q1),
+        )
+    }
+
+    /// Finds a position of the new text: in or next to the text of a splice, as the splice's index
+    /// and an offset, or else as a position of the old text.
+    pub(crate) fn source(&self, q: u64) -> Result<(usize, u64), u64> {
+        let passed = self.seek(|index| self.inserted(index).q1 < q);
+        let next = (passed < self.splices.len()).then(|| self.inserted(passed));
+        let offset = next.and_then(|at| q.checked_sub(at.q0));
+        let found = offset.map(|offset| (passed, offset));
+        found.ok_or_else(|| self.shift(passed).back(q))
+    }
+
+    /// Returns how many splices satisfy `is_passed`. They must all precede those that do not.
+    fn seek(&self, is_passed: impl Fn(usize) -> bool) -> usize {
+        let mut passed = self.passed.get();
+        while passed > 0 && !is_passed(passed - 1) {
+            passed -= 1;
+        }
+        while passed < self.splices.len() && is_passed(passed) {
+            passed += 1;
+        }
+        self.passed.set(passed);
+        passed
+    }
+
+    fn shift(&self, passed: usize) -> Shift {
+        self.shifts[..passed].last().copied().unwrap_or_default()
+    }
+
+    /// Maps a position after `passed` splices. If it is in the next one, it goes to its start.
+    fn forward(&self, passed: usize, q: u64) -> u64 {
+        let next = self.splices.get(passed);
+        let q = next.map_or(q, |splice| splice.at.q0.min(q));
+        self.shift(passed).forward(q)
     }
 }
 

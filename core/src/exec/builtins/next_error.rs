@@ -22,8 +22,8 @@ use crate::model::buffer::Buffer;
 use crate::model::decoration::Diagnostic;
 use crate::model::entry::BufferKind;
 use crate::protocol::v2::extension::{Request, payload};
+use crate::replica::anchor::{Anchor, Gravity, Revision};
 use crate::sam::address::user as address;
-use crate::text::edit::{self, Bias};
 use crate::text::{Span, Text};
 
 /// How many locations are sent to the daemon at once.
@@ -281,17 +281,14 @@ fn message(text: &Text, line: Span) -> String {
 /// Resolves an address, allowing for the edits made since the list first led to this file.
 fn position(cx: &mut Context<'_>, view: ViewId, address: &str) -> Result<u64> {
     let (id, buffer) = cx.env.buffer(view)?;
-    let original = cx.runtime.output.list.as_mut().and_then(|list| {
-        let (version, text) = list
-            .files
-            .entry(id)
-            .or_insert_with(|| (buffer.version(), buffer.text().clone()));
-        Some((&*text, cx.env.node().changes_since(id, *version)?))
-    });
-    let (text, changes) = original.unwrap_or((buffer.text(), Vec::new()));
-    let found = address::resolve(text, Span::at(0), address, cx.env.dialect());
-    let q = found.map_or(text.len(), |at| text.align(at.q0));
-    Ok(changes
-        .iter()
-        .fold(q, |q, splices| edit::map(splices, q, Bias::Right)))
+    let now = (cx.env.node().revision(id), buffer.text().clone());
+    let resolve = |(revision, text): &(Revision, Text)| {
+        let found = address::resolve(text, Span::at(0), address, cx.env.dialect());
+        let q = found.map_or(text.len(), |at| text.align(at.q0));
+        Anchor::new(*revision, q, Gravity::Right)
+    };
+    let list = cx.runtime.output.list.as_mut();
+    let original = list.map(|list| list.files.entry(id).or_insert_with(|| now.clone()));
+    let moved = original.and_then(|original| resolve(original).exact(cx.env.node()));
+    Ok(moved.unwrap_or_else(|| resolve(&now).get(cx.env.node())))
 }

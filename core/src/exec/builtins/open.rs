@@ -15,13 +15,13 @@ use crate::model::buffer::Buffer;
 use crate::protocol::features::Feature;
 use crate::protocol::v2::extension::Request;
 use crate::protocol::v2::{Answer, ClientMessage};
+use crate::replica::anchor::{Anchor, Gravity};
 use crate::replica::node::tags::split_tag;
 use crate::replica::node::windows::Placement;
 use crate::replica::private::{self, is_private_name};
 use crate::sam::address::user as address;
 use crate::sam::regexp::Dialect;
 use crate::text::Span;
-use crate::text::edit::{self, Bias};
 use crate::text::name;
 
 /// The least number of rows for a file that is opened, if its column has room.
@@ -180,21 +180,13 @@ pub(super) fn locate(
     find: impl FnOnce(&Buffer) -> Result<Span> + Send + 'static,
     then: impl FnOnce(&mut Context<'_>, Span) -> Result + Send + 'static,
 ) -> Result {
-    let (id, buffer) = cx.env.buffer(view)?;
-    let base = buffer.version();
+    let revision = cx.env.node().revision(cx.env.buffer(view)?.0);
     if cx.task().title.is_empty() {
         cx.task().title = "Look".into();
     }
     cx.scan(view, find, move |cx, found| {
-        let found = found?;
-        let changes = cx.env.node().changes_since(id, base).unwrap_or_default();
-        let moved = |q| {
-            changes
-                .iter()
-                .fold(q, |q, splices| edit::map(splices, q, Bias::Left))
-        };
-        let at = Span::new(moved(found.q0), moved(found.q1));
-        then(cx, at.clamped(cx.env.buffer(view)?.1.text().len()))
+        let at = Anchor::new(revision, found?, Gravity::Left).get(cx.env.node());
+        then(cx, at)
     })
 }
 

@@ -1,19 +1,20 @@
 //! The changes that protocol 2 has no variant for.
 //!
 //! They travel as empty annotation layers with reserved names, which only this module knows. Only
-//! the daemon may propose them: from any other author they are ordinary layers.
+//! the daemon may set and unload: from any other author those are ordinary layers.
 
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::ids::{AttachmentId, BufferId, SERVER, Version};
+use crate::ids::{AttachmentId, BufferId, GroupId, SERVER, Version};
 use crate::model::proposal::{Change, Proposal, Refusal};
 use crate::model::records::{self, Scope, Setting};
 use crate::protocol::features::{Feature, Features};
 
 const SETTING_PREFIX: &str = "setting:";
 const UNLOAD: &str = "unload:";
+const GROUP_PREFIX: &str = "undo-group:";
 
 /// A proposed change as the leader sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,12 +23,21 @@ pub(crate) enum Operation<'a> {
     Set(BufferId, Setting),
     /// Made by [`Change::unload`].
     Unload(BufferId),
+    /// Puts the proposal's edits into an undo group of its author. An older leader ignores it, and
+    /// makes them an undo step of their own.
+    JoinGroup(BufferId, GroupId),
     /// A change that means what its variant says.
     Plain(&'a Change),
 }
 
 impl<'a> Operation<'a> {
     pub(crate) fn decode(author: AttachmentId, change: &'a Change) -> Self {
+        if let Change::Annotate { buffer, layer, .. } = change
+            && let Some(Ok(group)) = layer.strip_prefix(GROUP_PREFIX).map(str::parse)
+            && AttachmentId::issuer_of(group) == author
+        {
+            return Self::JoinGroup(*buffer, GroupId::new(group));
+        }
         let (SERVER, Change::Annotate { buffer, layer, .. }) = (author, change) else {
             return Self::Plain(change);
         };
@@ -53,7 +63,7 @@ impl<'a> Operation<'a> {
                 (!is_optional).then_some(Feature::BufferSettings)
             }
             Self::Unload(_) => Some(Feature::Unload),
-            Self::Plain(_) => None,
+            Self::JoinGroup(..) | Self::Plain(_) => None,
         }
     }
 }
@@ -87,6 +97,10 @@ impl Change {
     #[must_use]
     pub fn unload(buffer: BufferId, base: Version) -> Self {
         empty_layer(buffer, base, UNLOAD.into())
+    }
+
+    pub(crate) fn join_group(buffer: BufferId, base: Version, group: GroupId) -> Self {
+        empty_layer(buffer, base, format!("{GROUP_PREFIX}{}", group.raw()))
     }
 }
 

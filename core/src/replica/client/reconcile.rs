@@ -127,9 +127,9 @@ impl Reconciler<'_> {
         // The entry that made the buffer private may be among the unaccepted ones.
         let would_leak = self.old.state.is_private(id) && !self.fresh.state.is_private(id);
         let typed = Typed::after(self.old, id, kept, self.continuity.has_restarted);
-        let typed = typed.map(|Typed { edit, text }| Typed {
-            edit: edit.filter(|_| has_base && !would_leak),
-            text,
+        let typed = typed.map(|typed| Typed {
+            edit: typed.edit.filter(|_| has_base && !would_leak),
+            ..typed
         });
         self.tails.collect(self.old, id, typed);
         let name = name_after(self.old, id, kept).map(|name| (id, name));

@@ -15,6 +15,7 @@ use crate::ids::{BufferId, ProposalId, Version};
 use crate::model::proposal::{Atomicity, Change, Outcome, Refusal};
 use crate::protocol::v2::ClientMessage;
 use crate::replica::node::Node;
+use crate::replica::node::moves::Overtaken;
 use crate::replica::private;
 use crate::text::edit::Splice;
 
@@ -47,6 +48,8 @@ struct Tail {
     is_private: bool,
     /// The typed text, or the new name.
     text: String,
+    /// As in [`Typed`].
+    without_others: Vec<Splice>,
     retry_count: u32,
 }
 
@@ -72,7 +75,12 @@ impl Tails {
     pub(super) fn collect(&mut self, node: &Node, buffer: BufferId, typed: Option<Typed>) {
         let is_replaced = |tail: &Tail| tail.stage == Stage::Collected && tail.buffer == buffer;
         self.0.retain(|tail| !is_replaced(tail));
-        let Some(Typed { edit, text }) = typed else {
+        let Some(Typed {
+            edit,
+            without_others,
+            text,
+        }) = typed
+        else {
             return;
         };
         if text.is_empty() && edit.as_ref().is_none_or(|(_, splices)| splices.is_empty()) {
@@ -88,6 +96,7 @@ impl Tails {
             buffer_name: node.state.shown_name(buffer).into(),
             is_private: node.state.is_private(buffer),
             text,
+            without_others,
             retry_count: 0,
         });
     }
@@ -108,9 +117,24 @@ impl Tails {
                     buffer_name: current.into(),
                     is_private: false,
                     text: name,
+                    without_others: Vec::new(),
                     retry_count: 0,
                 })
             }));
+    }
+
+    /// Returns a buffer's collected edit.
+    pub(super) fn collected(&self, buffer: BufferId) -> Option<Overtaken<'_>> {
+        let is_wanted = |tail: &&Tail| tail.stage == Stage::Collected && tail.buffer == buffer;
+        let tail = self.0.iter().find(is_wanted)?;
+        let Remedy::Edit(base, typed) = &tail.remedy else {
+            return None;
+        };
+        Some(Overtaken {
+            base: *base,
+            typed,
+            without_others: &tail.without_others,
+        })
     }
 
     /// Reports the collected edits, which the new snapshot lacks, and makes them ready.

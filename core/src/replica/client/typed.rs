@@ -20,6 +20,8 @@ use crate::text::edit::apart::Apart;
 pub(super) struct Typed {
     /// The typing as one edit of an accepted version, if it can be expressed that way.
     pub(super) edit: Option<(Version, Vec<Splice>)>,
+    /// Removes the other unaccepted changes from the buffer, which leaves only `edit`.
+    pub(super) without_others: Vec<Splice>,
     /// The typed text, or the whole buffer if the node no longer has the changes.
     pub(super) text: String,
 }
@@ -44,7 +46,11 @@ impl Typed {
         }
         let whole_buffer = || {
             let text = buffer.text().slice(Span::new(0, u64::MAX));
-            Some(Self { edit: None, text })
+            Some(Self {
+                edit: None,
+                without_others: Vec::new(),
+                text,
+            })
         };
         let Some((base, changes)) = node.changes_after(id, accepted) else {
             return whole_buffer();
@@ -80,6 +86,7 @@ impl Typed {
         }
         Some(Self {
             edit: typed.edit().map(|splices| (base, splices.to_vec())),
+            without_others: typed.without_left().to_vec(),
             text: typed.typed(),
         })
     }

@@ -18,6 +18,7 @@ use crate::ids::{
 };
 use crate::limits;
 use crate::model::buffer::Buffer;
+use crate::model::buffer::history::Standing;
 use crate::model::buffer::layer::Layer;
 use crate::model::entry::{Annotation, BufferKind, BufferOp, SaveCause};
 use crate::model::proposal::{Atomicity, Change, Landed, Outcome, Parts, Proposal, Refusal};
@@ -291,6 +292,7 @@ impl Node {
                     self.unload(buffer).map_err(refused)?;
                     Landed::default()
                 }
+                Operation::JoinGroup(buffer, _) => self.landed(Some(buffer), None),
                 Operation::Plain(change) => {
                     self.apply_change((proposal.author, group), change, &versions, &mut follow_ups)?
                 }
@@ -309,7 +311,16 @@ impl Node {
     /// Returns a proposal's undo group, which is the same for all its parts and leaders.
     fn group_of(&mut self, proposal: &Proposal) -> GroupId {
         let id = proposal.id.raw();
-        if AttachmentId::issuer_of(id) == proposal.author {
+        if let [Change::Edit { buffer, .. }, last] = &proposal.changes[..]
+            && let Operation::JoinGroup(_, group) = Operation::decode(proposal.author, last)
+            && let Some(buffer) = self.state.buffer(*buffer)
+            && matches!(
+                buffer.undo_standing(group),
+                Standing::Next | Standing::Apart
+            )
+        {
+            group
+        } else if AttachmentId::issuer_of(id) == proposal.author {
             // All ids of an attachment come from one counter, so no other group has this one.
             GroupId::new(id)
         } else {

@@ -6,8 +6,7 @@ use alloc::vec::Vec;
 
 use super::Node;
 use crate::ids::{BufferId, SERVER};
-use crate::model::decoration::{Diagnostic, Kind, Layer, LayerId, Severity, Viewport};
-use crate::text::edit::{self, Bias};
+use crate::model::decoration::{Diagnostic, Kind, Layer, LayerId, Severity};
 
 #[derive(Debug)]
 struct Stored {
@@ -138,17 +137,5 @@ impl Store {
         }
         found.sort_by(|a, b| (&a.name, a.at).cmp(&(&b.name, b.at)));
         found
-    }
-}
-
-impl Viewport {
-    /// Moves it to the node's version of the buffer, if the changes in between are known.
-    pub fn advance(&mut self, node: &Node) {
-        let changes = node.changes_since(self.buffer, self.version);
-        for change in changes.into_iter().flatten() {
-            self.at.q0 = edit::map(change, self.at.q0, Bias::Left);
-            self.at.q1 = edit::map(change, self.at.q1, Bias::Right);
-            self.version = self.version.next();
-        }
     }
 }

@@ -4,11 +4,12 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::Node;
+use super::splices::Applied;
 pub use super::splices::Recent;
 use crate::ids::{BufferId, Seq, Shard, Version};
 use crate::log::{Record, SharedRecord};
 use crate::model::buffer::{Buffer, Effect};
-use crate::model::entry::{BufferKind, BufferOp, MetaOp, Op, TermOp, WindowOp};
+use crate::model::entry::{BufferKind, BufferOp, Entry, MetaOp, Op, TermOp, WindowOp};
 use crate::protocol::v2::Mark;
 use crate::text::edit::{self, EditError, Overlap, Splice, Splices};
 
@@ -55,7 +56,6 @@ impl Node {
         let Shard::Buffer(id) = record.shard else {
             return;
         };
-        let seq = record.entry.seq;
         // What others change is shown, and what was typed in a window that was never made: its view
         // comes and goes. All else is typed in windows, and not worth a look at each key.
         let is_unseen = match op {
@@ -69,7 +69,7 @@ impl Node {
             Effect::None => {}
             Effect::Edited => {
                 if let BufferOp::Edit { splices, .. } = op {
-                    self.remember(id, seq, 1, splices.clone());
+                    self.remember(id, &record.entry, 1, splices.clone());
                 }
                 return self.touch_if_new(id);
             }
@@ -77,12 +77,12 @@ impl Node {
             // that ends where this one does.
             Effect::Loaded(count) => {
                 self.note_load(id, count);
-                self.remember(id, seq, 1, Vec::new().into());
+                self.remember(id, &record.entry, 1, Vec::new().into());
             }
             Effect::Steps(steps) => {
                 let mut left = steps.len() as u64;
                 for splices in steps {
-                    self.remember(id, seq, left, splices.into());
+                    self.remember(id, &record.entry, left, splices.into());
                     left -= 1;
                 }
             }
@@ -136,13 +136,19 @@ impl Node {
     }
 
     /// Remembers one change; `left` counts it and those of the same entry that follow.
-    fn remember(&mut self, id: BufferId, seq: Seq, left: u64, change: Splices) {
+    fn remember(&mut self, id: BufferId, entry: &Entry, left: u64, splices: Splices) {
+        let author = entry.origin.map_or(entry.attachment, |it| it.author);
+        let change = Applied {
+            seq: entry.seq,
+            splices,
+            is_own: author == self.attachment,
+        };
         if let Some(recent) = self.recent.get_mut(&id) {
-            return recent.push(seq, change);
+            return recent.push(change);
         }
         let floor = Version::new(self.version_of(id).raw().saturating_sub(left));
         let recent = self.recent.get_or_insert_with(id, || Recent::at(floor));
-        recent.push(seq, change);
+        recent.push(change);
     }
 
     /// Learns what entries changed that the state has already, in order and without gaps up to the
@@ -177,7 +183,7 @@ impl Node {
                     Op::Buffer(BufferOp::Edit { splices, .. }) => splices.clone(),
                     _ => Vec::new().into(),
                 };
-                self.remember(id, record.entry.seq, left, splices);
+                self.remember(id, &record.entry, left, splices);
             }
         }
         for (id, seq) in unknown {
@@ -196,7 +202,7 @@ impl Node {
         let Some(mut recent) = other.recent.get(&id).cloned() else {
             return;
         };
-        while recent.changes.back().is_some_and(|(of, _)| *of > mark.seq) {
+        while recent.changes.back().is_some_and(|it| it.seq > mark.seq) {
             recent.take_back();
         }
         recent.standing = None;
@@ -215,7 +221,7 @@ impl Node {
             return;
         };
         recent.standing = None;
-        while recent.changes.back().is_some_and(|(of, _)| *of == seq) {
+        while recent.changes.back().is_some_and(|it| it.seq == seq) {
             recent.take_back();
         }
     }
@@ -234,8 +240,8 @@ impl Node {
         let tail: Vec<ChangeOf<'_>> = recent
             .changes
             .iter()
-            .filter(|(seq, _)| *seq > after)
-            .map(|(seq, change)| (*seq, change.as_slice()))
+            .filter(|change| change.seq > after)
+            .map(|change| (change.seq, change.splices.as_slice()))
             .collect();
         Some((Version::new(version.raw() - tail.len() as u64), tail))
     }
@@ -248,27 +254,16 @@ impl Node {
         if base == version {
             return Some(Vec::new());
         }
-        let recent = self.recent.get(&id)?;
-        if base < recent.floor || base > version {
-            return None;
-        }
-        let passed = usize::try_from(base.raw() - recent.floor.raw()).ok()?;
-        Some(
-            recent
-                .changes
-                .iter()
-                .skip(passed)
-                .map(|(_, change)| change.as_slice())
-                .collect(),
-        )
+        let changes = self.recent.get(&id)?.since(base)?;
+        (base < version).then(|| changes.map(|change| change.splices.as_slice()).collect())
     }
 
     /// Returns the splices that a recent entry, such as an Undo, applied to a buffer.
     #[must_use]
     pub fn change_of(&self, id: BufferId, seq: Seq) -> Option<&[Splice]> {
         let changes = &self.recent.get(&id)?.changes;
-        let (_, change) = changes.iter().rfind(|(of, _)| *of == seq)?;
-        Some(change.as_slice())
+        let change = changes.iter().rfind(|change| change.seq == seq)?;
+        Some(change.splices.as_slice())
     }
 
     /// Carries splices from version `base` to the newest one.

@@ -1,6 +1,7 @@
 //! The bounded list of one buffer's recent splices.
 
 use alloc::collections::VecDeque;
+use alloc::collections::vec_deque::Iter;
 
 use crate::ids::{Seq, Version};
 use crate::limits;
@@ -9,7 +10,16 @@ use crate::text::edit::{Splice, Splices};
 /// Returns about how many bytes the splices that made one version of the next take.
 fn len(change: &[Splice]) -> usize {
     let texts = change.iter().map(|splice| splice.text.len());
-    size_of::<(Seq, Splices)>() + size_of_val(change) + texts.sum::<usize>()
+    size_of::<Applied>() + size_of_val(change) + texts.sum::<usize>()
+}
+
+/// The splices that made one version, and their entry.
+#[derive(Clone, Debug)]
+pub(super) struct Applied {
+    pub(super) seq: Seq,
+    pub(super) splices: Splices,
+    /// Whether this node's attachment typed or proposed them.
+    pub(super) is_own: bool,
 }
 
 /// The changes of one buffer since `floor`, bounded in bytes.
@@ -19,7 +29,7 @@ pub struct Recent {
     /// Highest seq of a change that was dropped.
     pub(super) dropped: Seq,
     /// The splices that made each version of the one before it.
-    pub(super) changes: VecDeque<(Seq, Splices)>,
+    pub(super) changes: VecDeque<Applied>,
     len: usize,
     /// What the tags say of the buffer besides its name, after the last edit of its text.
     pub(super) standing: Option<Standing>,
@@ -42,6 +52,12 @@ impl Recent {
         Version::new(self.floor.raw() + self.changes.len() as u64)
     }
 
+    /// Returns the changes after a version, if that is one of the kept ones.
+    pub(super) fn since(&self, base: Version) -> Option<Iter<'_, Applied>> {
+        let passed = usize::try_from(base.raw().checked_sub(self.floor.raw())?).ok()?;
+        (passed <= self.changes.len()).then(|| self.changes.range(passed..))
+    }
+
     /// Returns whether every change of entries after `after` is still here.
     pub(super) fn is_whole_after(&self, after: Seq) -> bool {
         self.dropped <= after
@@ -49,22 +65,22 @@ impl Recent {
 
     /// Forgets the last change.
     pub(super) fn take_back(&mut self) {
-        if let Some((_, change)) = self.changes.pop_back() {
-            self.len -= len(&change);
+        if let Some(change) = self.changes.pop_back() {
+            self.len -= len(&change.splices);
         }
     }
 
-    pub(super) fn push(&mut self, seq: Seq, change: Splices) {
-        self.len += len(&change);
+    pub(super) fn push(&mut self, change: Applied) {
+        self.len += len(&change.splices);
         // Before the new one comes, so that the list, which grows by doubling, ends at the limit.
         while (self.len > limits::RECENT_LEN_MAX || self.changes.len() >= limits::RECENT_COUNT_MAX)
-            && let Some((seq, old)) = self.changes.pop_front()
+            && let Some(old) = self.changes.pop_front()
         {
-            self.len -= len(&old);
-            self.dropped = seq;
+            self.len -= len(&old.splices);
+            self.dropped = old.seq;
             self.floor = self.floor.next();
         }
-        self.changes.push_back((seq, change));
+        self.changes.push_back(change);
     }
 }
 
@@ -73,11 +89,18 @@ mod tests {
     use super::*;
     use crate::text::Span;
 
+    fn insertion(number: u64, text_len: usize) -> Applied {
+        Applied {
+            seq: Seq::new(number),
+            splices: Splice::new(Span::at(0), "x".repeat(text_len)).into(),
+            is_own: false,
+        }
+    }
+
     /// Pushes a change of so many bytes and checks what is known of all.
     fn check(recent: &mut Recent, number: u64, text_len: usize) {
-        let splice = Splice::new(Span::at(0), "x".repeat(text_len));
-        recent.push(Seq::new(number), splice.into());
-        let lens = recent.changes.iter().map(|(_, change)| len(change));
+        recent.push(insertion(number, text_len));
+        let lens = recent.changes.iter().map(|change| len(&change.splices));
         assert_eq!(recent.len, lens.sum());
         let count = recent.changes.len() as u64;
         assert_eq!(recent.floor.raw() + count, number);
@@ -91,7 +114,7 @@ mod tests {
         let mut recent = Recent::default();
         let most = limits::RECENT_COUNT_MAX as u64;
         for number in 1..=most {
-            recent.push(Seq::new(number), Splice::new(Span::at(0), "x").into());
+            recent.push(insertion(number, 1));
         }
         assert_eq!(
             recent.floor,

@@ -1,0 +1,166 @@
+//! The moves between an earlier revision of a buffer and the current one, which anchors follow.
+
+use alloc::collections::BTreeMap;
+use alloc::vec;
+use alloc::vec::Vec;
+
+use super::Node;
+use super::bridge::{Bridge, Move};
+use super::splices::{Applied, Recent};
+use crate::ids::{BufferId, Version};
+use crate::model::buffer::Buffer;
+use crate::text::Span;
+use crate::text::edit::{self, Bias, Splice};
+
+/// One state of a buffer in one replica. A version alone does not identify it, because after a
+/// snapshot the same number can stand for other text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Revision {
+    buffer: BufferId,
+    generation: u64,
+    version: Version,
+}
+
+impl Revision {
+    /// Returns the buffer that it is a state of.
+    #[must_use]
+    pub const fn buffer(self) -> BufferId {
+        self.buffer
+    }
+
+    /// Returns the revision of a version that another attachment has named.
+    #[must_use]
+    pub const fn with_version(self, version: Version) -> Self {
+        Self { version, ..self }
+    }
+}
+
+/// Typing that a snapshot lacks, and that will be proposed again.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::replica) struct Overtaken<'a> {
+    pub(in crate::replica) base: Version,
+    pub(in crate::replica) typed: &'a [Splice],
+    /// Removes the other changes that were applied since `base`.
+    pub(in crate::replica) without_others: &'a [Splice],
+}
+
+impl Node {
+    /// Returns the current state of a buffer, for anchoring positions in it.
+    #[must_use]
+    pub fn revision(&self, buffer: BufferId) -> Revision {
+        let version = self.state.buffer(buffer).map(Buffer::version);
+        Revision {
+            buffer,
+            generation: self.generation,
+            version: version.unwrap_or_default(),
+        }
+    }
+
+    /// Returns the moves since a revision, or `None` if some are no longer known.
+    pub(in crate::replica) fn moves_since(&self, from: Revision) -> Option<Vec<Move>> {
+        let (mut moves, mut version) = (Vec::new(), from.version);
+        if from.generation != self.generation {
+            let bridge = self.bridges.get(&from.buffer);
+            let bridge = bridge.filter(|_| from.generation + 1 == self.generation)?;
+            moves.extend(bridge.recent.since(version)?.map(Applied::to_move));
+            moves.extend_from_slice(&bridge.moves);
+            version = bridge.version;
+        }
+        if self.state.buffer(from.buffer)?.version() != version {
+            let changes = self.recent.get(&from.buffer)?.since(version)?;
+            moves.extend(changes.map(Applied::to_move));
+        }
+        Some(moves)
+    }
+
+    /// Lets positions in `old`, which this node replaces, continue here. `forks` has the last
+    /// shared version of each buffer whose history differs, or the first version if that is unknown.
+    pub(in crate::replica) fn bridge_from<'a>(
+        &mut self,
+        old: &mut Self,
+        forks: &BTreeMap<BufferId, Version>,
+        overtaken: impl Fn(BufferId) -> Option<Overtaken<'a>>,
+    ) {
+        self.generation = old.generation + 1;
+        for (id, before) in old.state.buffers() {
+            let Some(after) = self.state.buffer(id) else {
+                continue;
+            };
+            let recent = old.recent.remove(&id);
+            let recent = recent.unwrap_or_else(|| Recent::at(before.version()));
+            let (mut moves, shared) = match (overtaken(id), forks.get(&id)) {
+                (Some(typing), _) => (typing.retract(), Some(typing.base)),
+                (None, Some(fork)) => retract_since(&recent, *fork),
+                (None, None) => (Vec::new(), Some(before.version())),
+            };
+            let shared = shared.filter(|version| self.changes_since(id, *version).is_some());
+            // A terminal's text changes without edits, and its views are moved separately.
+            if shared.is_none() && self.state.term(id.term()).is_none() {
+                match edit::difference(before.text(), after.text()) {
+                    Some(Splice { at, .. }) => moves.push(gap(before, at, &moves, after)),
+                    None => moves.clear(),
+                }
+            }
+            let version = shared.unwrap_or(after.version());
+            let bridge = Bridge {
+                recent,
+                moves,
+                version,
+            };
+            self.bridges.insert(id, bridge);
+        }
+    }
+}
+
+impl Applied {
+    fn to_move(&self) -> Move {
+        Move::Apply {
+            splices: self.splices.clone(),
+            is_own: self.is_own,
+        }
+    }
+}
+
+impl Overtaken<'_> {
+    fn retract(self) -> Vec<Move> {
+        vec![
+            Move::Apply {
+                splices: self.without_others.to_vec().into(),
+                is_own: false,
+            },
+            Move::Retract {
+                splices: self.typed.to_vec().into(),
+                is_own: true,
+            },
+        ]
+    }
+}
+
+/// Returns the moves back to a fork, and the fork, if the way is known.
+fn retract_since(recent: &Recent, fork: Version) -> (Vec<Move>, Option<Version>) {
+    let Some(changes) = recent.since(fork).filter(|_| fork != Version::default()) else {
+        return (Vec::new(), None);
+    };
+    let retract = |change: &Applied| Move::Retract {
+        splices: change.splices.clone(),
+        is_own: change.is_own,
+    };
+    (changes.rev().map(retract).collect(), Some(fork))
+}
+
+/// Returns the gap that leads to `after` from `before` with `moves` applied. Outside `differing`,
+/// `before` has the same text as `after`.
+fn gap(before: &Buffer, differing: Span, moves: &[Move], after: &Buffer) -> Move {
+    let moved = |q, bias| {
+        moves.iter().fold(q, |q, step| match step {
+            Move::Apply { splices, .. } => edit::map(splices, q, bias),
+            Move::Retract { splices, .. } => edit::map_back(splices, q),
+            Move::Gap { .. } => q,
+        })
+    };
+    let q0 = moved(differing.q0, Bias::Left);
+    let at = Span::new(q0, moved(differing.q1, Bias::Right).max(q0));
+    let kept = moved(before.text().len(), Bias::Right).saturating_sub(at.len());
+    let count = after.text().len().saturating_sub(kept);
+    Move::Gap { at, count }
+}

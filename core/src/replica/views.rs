@@ -1,0 +1,307 @@
+//! The selections and scroll positions that one UI shows.
+//!
+//! Normally a view's primary selection is its logged dot, and only the rest of the list is kept
+//! here. A view is local, with nothing logged, while another attachment leads its buffer or input
+//! for it is pending.
+
+use alloc::collections::BTreeMap;
+use alloc::vec;
+use alloc::vec::Vec;
+
+use super::anchor::{Anchor, Gravity, Revision};
+use super::client::{Client, ClientEvent};
+use super::node::decide::refused;
+use super::node::rewriting::Rewrite;
+use super::node::{Node, NodeError};
+use crate::editing::{Plan, Selections};
+use crate::ids::{GroupId, Shard, ViewId};
+use crate::model::buffer::View;
+use crate::model::entry::Dot;
+use crate::model::proposal::Refusal;
+use crate::protocol::v2::{ClientMessage, ServerMessage};
+use crate::text::Span;
+
+/// A UI's views. Call [`Self::update`] after changing a buffer by other means.
+#[derive(Debug, Default)]
+pub struct Views {
+    lists: BTreeMap<ViewId, List>,
+    local: BTreeMap<ViewId, Local>,
+    /// The primary selection and the origin of each local view.
+    shown: BTreeMap<ViewId, View>,
+    last_run: Run,
+}
+
+/// The selections of a logged view, if its dot does not fully describe them.
+#[derive(Debug)]
+struct List {
+    selections: Anchor<Selections>,
+    /// Where the dot is unless something else has set it, which ends the list.
+    dot: Anchor<Span>,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Local {
+    pub(super) selections: Anchor<Selections>,
+    origin: Anchor<u64>,
+    pub(super) run: Run,
+}
+
+/// Identifies one placing of a local view's selections by the user. Each pending step of a run
+/// starts where the previous one ends.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Run(u64);
+
+impl Views {
+    /// Returns the views that override the session's.
+    #[must_use]
+    pub const fn local(&self) -> &BTreeMap<ViewId, View> {
+        &self.shown
+    }
+
+    /// Returns a view's selections, or `None` if the view does not exist.
+    #[must_use]
+    pub fn selections(&self, node: &Node, view: ViewId) -> Option<Selections> {
+        let dot = node.view(view).ok()?.dot;
+        let list = || self.lists.get(&view).filter(|it| it.dot.get(node) == dot);
+        let local = self.local.get(&view).map(|local| &local.selections);
+        let anchor = local.or_else(|| Some(&list()?.selections));
+        Some(anchor.map_or_else(|| dot.into(), |anchor| anchor.get(node)))
+    }
+
+    /// Replaces a view's selections, limited to its text.
+    ///
+    /// # Errors
+    /// The view does not exist, or its dot cannot be logged.
+    pub fn select(
+        &mut self,
+        node: &mut Node,
+        view: ViewId,
+        selections: Selections,
+    ) -> Result<(), NodeError> {
+        let revision = node.revision(node.buffer_of(view)?);
+        let selections = Anchor::new(revision, selections, Gravity::Left).get(node);
+        if !self.is_local(node, view) {
+            node.select(view, selections.primary().span())?;
+            self.keep_list(revision, view, selections);
+        } else if let Some(mut local) = self.take_local(node, view) {
+            if local.selections.get(node) != selections {
+                local.selections = Anchor::new(revision, selections, Gravity::Inward);
+                local.run = self.new_run();
+            }
+            self.put_local(node, view, local);
+        }
+        Ok(())
+    }
+
+    /// Sets a view's first visible position.
+    ///
+    /// # Errors
+    /// The view does not exist, or its origin cannot be logged.
+    pub fn scroll(&mut self, node: &mut Node, view: ViewId, origin: u64) -> Result<(), NodeError> {
+        let revision = node.revision(node.buffer_of(view)?);
+        if !self.is_local(node, view) {
+            node.set_origin(view, origin)?;
+        } else if let Some(mut local) = self.take_local(node, view) {
+            local.origin = Anchor::new(revision, origin, Gravity::Left);
+            self.put_local(node, view, local);
+        }
+        Ok(())
+    }
+
+    /// Makes a view local with one selection. This is how views of a terminal are moved, because
+    /// its text changes without edits.
+    pub fn show(&mut self, node: &Node, view: ViewId, shown: View) {
+        if self.shown.get(&view) != Some(&shown)
+            && let Ok(buffer) = node.buffer_of(view)
+        {
+            let local = self.to_local(view, node.revision(buffer), shown);
+            self.put_local(node, view, local);
+        }
+    }
+
+    /// Applies a plan to a buffer that this node leads.
+    pub(super) fn apply(
+        &mut self,
+        node: &mut Node,
+        view: ViewId,
+        plan: Plan,
+        group: GroupId,
+    ) -> Result<(), Refusal> {
+        self.unpin(node, view).map_err(refused)?;
+        let buffer = node.buffer_of(view).map_err(refused)?;
+        let at = plan.selections.primary().span();
+        match <[_; 1]>::try_from(plan.splices) {
+            Ok([splice]) => node.replace(view, splice, at, group).map_err(refused)?,
+            Err(splices) => {
+                let base = node.state().buffer(buffer).map(|found| found.version());
+                let rewrite = Rewrite {
+                    buffer,
+                    base: base.unwrap_or_default(),
+                    splices,
+                    dot: Some(Dot { view, at }),
+                };
+                node.rewrite(vec![rewrite], group)?;
+            }
+        }
+        self.keep_list(node.revision(buffer), view, plan.selections);
+        self.update(node);
+        Ok(())
+    }
+
+    /// Passes a message to the client. If it costs this UI the lead of a buffer or replaces the
+    /// state, the user continues at their own selections, not at the new leader's.
+    pub fn receive(
+        &mut self,
+        client: &mut Client,
+        focus: Option<ViewId>,
+        message: ServerMessage,
+        out: &mut Vec<ClientMessage>,
+    ) -> Vec<ClientEvent> {
+        let mut at_risk = Vec::new();
+        if let Some(node) = client.node() {
+            self.update(node);
+            let views = self.lists.keys().copied().chain(focus);
+            let logged = views.filter(|view| !self.is_local(node, *view));
+            at_risk.extend(logged.filter_map(|view| {
+                let revision = node.revision(node.buffer_of(view).ok()?);
+                Some((view, revision, node.view(view).ok()?))
+            }));
+            client.reserve_buffer(focus.and_then(|view| node.state().buffer_of(view)));
+        }
+        let events = client.receive(message, out);
+        if let Some(node) = client.node() {
+            let is_snapshot = events.iter().any(|it| matches!(it, ClientEvent::Welcome));
+            for (view, revision, logged) in at_risk {
+                if (is_snapshot || !leads(node, view)) && !self.local.contains_key(&view) {
+                    let local = self.to_local(view, revision, logged);
+                    self.put_local(node, view, local);
+                }
+            }
+            self.update(node);
+        }
+        events
+    }
+
+    /// Follows the changes to all buffers, and forgets closed views.
+    pub fn update(&mut self, node: &Node) {
+        self.lists.retain(|view, list| {
+            list.dot.update(node);
+            list.selections.update(node);
+            node.view(*view)
+                .is_ok_and(|logged| logged.dot == *list.dot.last_known())
+        });
+        self.local.retain(|view, local| {
+            let exists = node.buffer_of(*view).is_ok();
+            if exists {
+                self.shown.insert(*view, local.update(node));
+            } else {
+                self.shown.remove(view);
+            }
+            exists
+        });
+    }
+
+    /// Makes a view local, so that it no longer follows the session's.
+    pub fn pin(&mut self, node: &Node, view: ViewId) {
+        if let Some(local) = self.take_local(node, view) {
+            self.put_local(node, view, local);
+        }
+    }
+
+    /// Logs a local view again, if this node leads its buffer.
+    pub(super) fn unpin(&mut self, node: &mut Node, view: ViewId) -> Result<(), NodeError> {
+        if self.local.contains_key(&view)
+            && leads(node, view)
+            && let Some(local) = self.take_local(node, view)
+        {
+            self.select(node, view, local.selections.get(node))?;
+            node.set_origin(view, local.origin.get(node))?;
+        }
+        Ok(())
+    }
+
+    /// Takes a local view's selections as they are shown, whatever has become of their text.
+    pub(super) fn settle(&mut self, node: &Node, view: ViewId) {
+        let is_plain = |local: &Local| local.selections.is_plain();
+        if !self.local.get(&view).is_none_or(is_plain)
+            && let Some(mut local) = self.take_local(node, view)
+        {
+            local.selections.stop_waiting(node);
+            let (revision, shown) = (local.selections.revision(), local.selections.get(node));
+            local.selections = Anchor::new(revision, shown, Gravity::Inward);
+            self.put_local(node, view, local);
+        }
+    }
+
+    pub(super) fn run(&self, view: ViewId) -> Option<Run> {
+        self.local.get(&view).map(|local| local.run)
+    }
+
+    /// Removes a view's state, in its local form. [`Self::put_local`] is the inverse.
+    pub(super) fn take_local(&mut self, node: &Node, view: ViewId) -> Option<Local> {
+        self.shown.remove(&view);
+        if let Some(local) = self.local.remove(&view) {
+            return Some(local);
+        }
+        self.update(node);
+        let revision = node.revision(node.buffer_of(view).ok()?);
+        Some(self.to_local(view, revision, node.view(view).ok()?))
+    }
+
+    pub(super) fn put_local(&mut self, node: &Node, view: ViewId, mut local: Local) {
+        self.lists.remove(&view);
+        self.shown.insert(view, local.update(node));
+        self.local.insert(view, local);
+    }
+
+    /// Converts a view that was `logged` at `revision`, which is also the revision of its list.
+    fn to_local(&mut self, view: ViewId, revision: Revision, logged: View) -> Local {
+        let list = self.lists.remove(&view);
+        let selections = list.map(|list| list.selections.last_known().clone());
+        let selections = selections.unwrap_or_else(|| logged.dot.into());
+        Local {
+            selections: Anchor::new(revision, selections, Gravity::Inward),
+            origin: Anchor::new(revision, logged.origin, Gravity::Left),
+            run: self.new_run(),
+        }
+    }
+
+    fn keep_list(&mut self, revision: Revision, view: ViewId, selections: Selections) {
+        let dot = selections.primary().span();
+        if selections[..] == [dot.into()] {
+            self.lists.remove(&view);
+        } else {
+            let list = List {
+                selections: Anchor::new(revision, selections, Gravity::Left),
+                dot: Anchor::new(revision, dot, Gravity::Left),
+            };
+            self.lists.insert(view, list);
+        }
+    }
+
+    fn is_local(&self, node: &Node, view: ViewId) -> bool {
+        self.local.contains_key(&view) || !leads(node, view)
+    }
+
+    const fn new_run(&mut self) -> Run {
+        self.last_run.0 += 1;
+        self.last_run
+    }
+}
+
+impl Local {
+    fn update(&mut self, node: &Node) -> View {
+        self.selections.update(node);
+        self.origin.update(node);
+        View {
+            dot: self.selections.last_known().primary().span(),
+            origin: *self.origin.last_known(),
+        }
+    }
+}
+
+/// Returns whether a node leads a view's buffer.
+pub(super) fn leads(node: &Node, view: ViewId) -> bool {
+    let buffer = node.state().buffer_of(view);
+    buffer.is_some_and(|buffer| node.leads(Shard::Buffer(buffer)))
+}
