@@ -334,10 +334,7 @@ impl Place for Selections {
     }
 
     fn with_spans(&self, mut spans: impl Iterator<Item = Span>) -> Self {
-        self.transform(|old| {
-            let span = spans.next().unwrap_or(old.span());
-            old.with_span(span).with_goal(old.goal)
-        })
+        self.transform(|old| old.with_span(spans.next().unwrap_or(old.span())))
     }
 }
 

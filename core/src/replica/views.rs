@@ -62,10 +62,11 @@ impl Views {
     #[must_use]
     pub fn selections(&self, node: &Node, view: ViewId) -> Option<Selections> {
         let dot = node.view(view).ok()?.dot;
-        let list = || self.lists.get(&view).filter(|it| it.dot.get(node) == dot);
-        let local = self.local.get(&view).map(|local| &local.selections);
-        let anchor = local.or_else(|| Some(&list()?.selections));
-        Some(anchor.map_or_else(|| dot.into(), |anchor| anchor.get(node)))
+        if let Some(local) = self.local.get(&view) {
+            return Some(local.selections.get(node));
+        }
+        let list = self.lists.get(&view).filter(|it| it.dot.get(node) == dot);
+        Some(list.map_or_else(|| dot.into(), |it| with_dot(it.selections.get(node), dot)))
     }
 
     /// Replaces a view's selections, limited to its text.
@@ -257,7 +258,8 @@ impl Views {
     /// Converts a view that was `logged` at `revision`, which is also the revision of its list.
     fn to_local(&mut self, view: ViewId, revision: Revision, logged: View) -> Local {
         let list = self.lists.remove(&view);
-        let selections = list.map(|list| list.selections.last_known().clone());
+        let selections =
+            list.map(|list| with_dot(list.selections.last_known().clone(), logged.dot));
         let selections = selections.unwrap_or_else(|| logged.dot.into());
         Local {
             selections: Anchor::new(revision, selections, Gravity::Inward),
@@ -272,7 +274,7 @@ impl Views {
             self.lists.remove(&view);
         } else {
             let list = List {
-                selections: Anchor::new(revision, selections, Gravity::Left),
+                selections: Anchor::new(revision, selections, Gravity::Inward),
                 dot: Anchor::new(revision, dot, Gravity::Left),
             };
             self.lists.insert(view, list);
@@ -298,6 +300,15 @@ impl Local {
             origin: *self.origin.last_known(),
         }
     }
+}
+
+/// Makes the primary selection the logged dot, which grows by text inserted at its start.
+fn with_dot(selections: Selections, dot: Span) -> Selections {
+    let primary = selections.primary();
+    if primary.span() == dot {
+        return selections;
+    }
+    selections.transform(|it| if it == primary { it.with_span(dot) } else { it })
 }
 
 /// Returns whether a node leads a view's buffer.

@@ -33,6 +33,7 @@ mod search;
 mod session;
 mod status;
 mod sync;
+mod task;
 mod terminal;
 mod themes;
 mod tools;
@@ -69,7 +70,8 @@ use self::sync::connection::{self, Connection};
 use self::sync::excerpt::Excerpt;
 use self::sync::exit;
 use self::sync::overdue::Overdue;
-use self::sync::positions::Positions;
+use self::sync::pending::{self, Turn};
+use self::sync::receive::receive;
 use self::sync::recovery;
 use self::sync::startup::Startup;
 pub use self::sync::startup::fresh_window;
@@ -113,7 +115,6 @@ pub struct App {
     awaited: Option<Awaited>,
     connection: Connection,
     overdue: Overdue,
-    positions: Positions,
     deferred: Deferred,
 }
 
@@ -135,7 +136,6 @@ impl App {
             startup: Startup::new(opening),
             connection: Connection::Up,
             overdue: Overdue::default(),
-            positions: Positions::default(),
             awaited: None,
             deferred: Deferred::Nothing,
         }
@@ -189,10 +189,10 @@ impl App {
     /// Handles the result of a job, and returns what the front end must do.
     pub fn finish_job(&mut self, now: Millis, result: JobResult) -> Vec<Effect> {
         self.ws.now = now;
-        self.router.pending.begin_job_turn(&mut self.ws);
+        let turn = Turn::for_job(&mut self.ws);
         let effects = self.router.commands.finish_job(&mut self.ws, result);
         self.router.route_effects(&mut self.ws, effects);
-        self.router.pending.end_turn(&mut self.ws);
+        turn.end(&mut self.ws);
         self.update(now, Event::Due)
     }
 
@@ -239,14 +239,13 @@ impl App {
                 self.router.pointer.tick(ws);
             }
         }
-        if is_typing && self.router.pending.is_empty() {
+        if is_typing && self.ws.pending.is_empty() && self.router.gate.inputs().is_empty() {
             self.terminal_views.follow_output(&mut self.ws);
             self.deferred = Deferred::Settle;
         } else {
             self.settle();
         }
-        self.overdue
-            .update(&self.ws, &self.router.commands.engine, &self.router.pending);
+        self.overdue.update(&self.ws, &self.router.commands.engine);
         if let Some(node) = self.ws.session.client.node() {
             self.ws.decorations.advance(node);
         }
@@ -314,7 +313,7 @@ impl App {
             self.startup.try_finish(
                 &mut self.ws,
                 &self.router.commands,
-                &mut self.router.pending,
+                &mut self.router.gate,
                 &self.router.bindings.keymap,
             );
             if let Some(awaited) = &mut self.awaited {
@@ -347,7 +346,7 @@ impl App {
                 .dialogs
                 .pop_input()
                 .or_else(|| self.router.follow_ups.pop_front());
-            let Some(input) = held.or_else(|| self.router.pending.pop_input()) else {
+            let Some(input) = held.or_else(|| self.router.gate.pop_input()) else {
                 return;
             };
             self.router.route_input(&mut self.ws, input);
@@ -376,15 +375,15 @@ impl App {
         }
         if self
             .startup
-            .is_abandoned_by(&input, &self.router.pending, &self.router.bindings.keymap)
+            .is_abandoned_by(&input, &self.router.gate, &self.router.bindings.keymap)
         {
             self.ws.effects.push(Effect::Leave(String::new()));
         } else if self.is_holding_input()
             || self.router.dialogs.has_input()
             || !self.router.follow_ups.is_empty()
-            || !self.router.pending.inputs().is_empty()
+            || !self.router.gate.inputs().is_empty()
         {
-            self.router.pending.push_input(&mut self.ws, input);
+            self.router.gate.push_input(&mut self.ws, input);
         } else {
             self.router.route_input(&mut self.ws, input);
         }
@@ -412,10 +411,8 @@ impl App {
             return;
         }
         self.connection.save_views(ws, &message);
-        let events = self
-            .positions
-            .receive(ws, &mut self.router.pending, message);
-        self.router.recovery.after_message(ws);
+        let events = receive(ws, message);
+        self.router.recovery.after_message(ws, &events);
         self.router.terminal.check_echo(ws);
         if !was_attached && ws.session.is_attached() {
             if let Some(shown) = self.excerpt.shown.take() {
@@ -423,7 +420,7 @@ impl App {
                 ws.last_window = shown.focus.and_then(ViewId::window);
                 ws.message = shown.message;
                 // Held clicks were aimed at the excerpt's layout, which a listing would change.
-                if !self.router.pending.inputs().is_empty() {
+                if !self.router.gate.inputs().is_empty() {
                     self.startup.opening.directory = None;
                 }
             }
@@ -447,7 +444,7 @@ impl App {
             _ if self.router.commands.engine.owns(event) => {}
             ClientEvent::Welcome | ClientEvent::Resumed => {
                 self.connection = Connection::Up;
-                self.router.pending.on_reconnect();
+                ws.pending.on_reconnect();
                 ws.clear_lease_request();
                 if matches!(event, ClientEvent::Welcome) {
                     self.router.editor.end_undo_step();
@@ -474,7 +471,7 @@ impl App {
                 self.router.route(&mut self.ws, next);
             }
             ClientEvent::Decided { id, outcome } => {
-                if !self.router.pending.on_decided(ws, *id, outcome)
+                if !ws.pending.on_decided(&ws.session.client, *id, outcome)
                     && !self.startup.on_decided(ws, *id, outcome)
                     && let Err(refusal) = outcome
                 {
@@ -498,7 +495,7 @@ impl App {
     }
 
     fn status(&self) -> Status {
-        if self.excerpt.shown.is_some() && !self.router.pending.inputs().is_empty() {
+        if self.excerpt.shown.is_some() && !self.router.gate.inputs().is_empty() {
             return Status {
                 text: "attaching; your input is queued".into(),
                 is_alarm: false,
@@ -511,14 +508,13 @@ impl App {
                 is_alarm: true,
             };
         }
-        let offline = self
-            .connection
-            .status(|| self.router.pending.text(&self.ws));
+        let offline = self.connection.status(|| pending::text(&self.ws));
         self.router.status(&self.ws, offline)
     }
 
     fn paint(&self, is_incremental: bool) -> Frame {
         let matches = self.router.search.matches(&self.ws);
+        let spans = editor::selections::shown(&self.ws);
         let layers = Layers {
             entry: self.router.search.entry(),
             matches: matches
@@ -527,7 +523,9 @@ impl App {
             status: self.status(),
             sweep: self.router.pointer.sweep(),
             echo: self.router.terminal.echo.shown(),
-            selections: self.router.editor.selections.shown(&self.ws),
+            selections: spans
+                .as_ref()
+                .map(|(view, spans)| (*view, spans.as_slice())),
         };
         let ws = self.excerpt.shown.as_deref().unwrap_or(&self.ws);
         self.renderer.paint(ws, &layers, is_incremental)
@@ -617,7 +615,7 @@ impl App {
         let deadlines = [
             self.router.commands.engine.deadline(),
             self.router.commands.busy_until(self.ws.now),
-            self.router.pending.deadline(self.ws.now),
+            self.ws.pending.deadline(),
             self.startup.deadline(),
             self.overdue.deadline(self.ws.now),
             self.ws.session.delivery.deadline(),
@@ -698,11 +696,7 @@ impl App {
         self.ws.session.is_attached()
             && !self.ws.session.is_offline()
             && (self.startup.is_recovering()
-                || exit::has_unconfirmed(
-                    &self.ws,
-                    &self.router.commands.engine,
-                    &self.router.pending,
-                ))
+                || exit::has_unconfirmed(&self.ws, &self.router.commands.engine, &self.router.gate))
     }
 
     /// Describes the edits and saves that are not confirmed.
@@ -711,12 +705,12 @@ impl App {
         let report = exit::report(
             &self.ws,
             &self.router.commands.engine,
-            &self.router.pending,
+            &self.router.gate,
             &self.router.recovery,
         )?;
         let typed = self
             .excerpt
-            .report(&self.router.pending, &self.router.bindings.keymap);
+            .report(&self.router.gate, &self.router.bindings.keymap);
         let lines: Vec<_> = [report].into_iter().chain(typed).collect();
         Some(lines.join("\n"))
     }
@@ -724,7 +718,7 @@ impl App {
     /// Returns the queued text by buffer, except private text.
     #[must_use]
     pub fn held_texts(&self) -> HeldTexts {
-        self.router.pending.texts(&self.ws)
+        pending::texts(&self.ws)
     }
 
     /// Returns the session that the user chose to switch to.

@@ -19,7 +19,7 @@ use self::menu::{Caret, Menu, Origin};
 use self::popup::Popup;
 use self::stops::Stops;
 use super::dialog::list_motion;
-use super::editor::Editor;
+use super::editor::{Editor, selections};
 use super::tools;
 use super::workspace::Workspace;
 use crate::input::key::{Code, Key};
@@ -187,8 +187,8 @@ impl Assist {
     }
 
     /// Opens the menu on request. Returns false where file names are completed instead.
-    pub(super) fn complete(&mut self, ws: &mut Workspace, editor: &Editor) -> bool {
-        let Some(caret) = Caret::of(ws).filter(|_| editor.selections.shown(ws).is_none()) else {
+    pub(super) fn complete(&mut self, ws: &mut Workspace) -> bool {
+        let Some(caret) = Caret::of(ws).filter(|_| selections::shown(ws).is_none()) else {
             return false;
         };
         let is_path = ws.state().buffer(caret.buffer).is_some_and(|buffer| {
@@ -204,10 +204,10 @@ impl Assist {
     }
 
     /// Opens, narrows or closes the menu after the user's edit.
-    pub(super) fn after_edit(&mut self, ws: &mut Workspace, editor: &Editor, edit: &Edit) {
+    pub(super) fn after_edit(&mut self, ws: &mut Workspace, edit: &Edit) {
         let previous = self.menu.take();
         if matches!(edit, Edit::Type(_) | Edit::Erase(Erase::Char))
-            && editor.selections.shown(ws).is_none()
+            && selections::shown(ws).is_none()
         {
             self.menu = menu_after(ws, previous, edit);
         }

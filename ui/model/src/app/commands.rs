@@ -53,7 +53,7 @@ impl Commands {
         env.focus = ws.focus;
         env.selected = ws.selected;
         env.last_window = ws.last_window;
-        env.views = Some(&ws.local);
+        env.views = Some(ws.pending.views.local());
         env.is_remote = self.is_remote;
         env.has_extensions = self.has_workers;
         env.last_column_width = ws
@@ -62,7 +62,10 @@ impl Commands {
             .columns
             .last()
             .map_or(u16::MAX, |column| column.area.width);
-        call(&mut self.engine, env)
+        let effects = call(&mut self.engine, env);
+        ws.pending.views.update(ws.session.node());
+        ws.pending.set_busy(self.engine.computing());
+        effects
     }
 
     pub(super) fn start(&mut self, ws: &mut Workspace, invocation: Invocation) -> Vec<Effect> {

@@ -1,6 +1,6 @@
 //! Typing, erasing, cutting and pasting, and how they group into undo steps.
 //!
-//! Changes are made only in buffers that this UI leads. `sync::pending` deals with the others.
+//! Every change ends in [`Workspace::apply`], which proposes it if another attachment leads.
 
 pub(super) mod complete;
 pub(super) mod find;
@@ -12,6 +12,7 @@ mod pairs;
 pub(super) mod selections;
 pub(super) mod splices;
 
+use apex_core::editing::Plan;
 use apex_core::ids::{GroupId, ViewId};
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
@@ -134,7 +135,6 @@ impl Editor {
 
     fn change(&mut self, ws: &mut Workspace, view: ViewId, edit: &Edit, clipboard: &str) {
         self.cursor = Cursor::default();
-        ws.unpin(view);
         if let Some(what) = splices::line_edit(edit, ws.aligned_dot(view)) {
             if matches!(view, ViewId::Body(_)) {
                 self.selections.change_lines(ws, view, what);
@@ -143,14 +143,15 @@ impl Editor {
         }
         let dot = ws.aligned_dot(view);
         let group = self.undo_group(ws, view, dot);
-        if !self.selections.change(ws, view, edit, clipboard, group) {
+        let several = self.selections.change(ws, view, edit, clipboard, group);
+        let position = several.or_else(|| {
             let splice = splices::for_edit(ws, view, dot, edit, clipboard);
-            if splices::is_noop(&splice) {
-                return;
-            }
-            self.replace(ws, view, edit, splice, group);
-        }
-        let position = ws.dot(view).q1;
+            let end = splice.at.q0 + splice.count();
+            let is_change = !splices::is_noop(&splice);
+            is_change.then(|| self.replace(ws, view, edit, splice, group))?;
+            Some(end)
+        });
+        let Some(position) = position else { return };
         self.undo_step = Run::of(edit)
             .filter(|_| *edit != Edit::Newline)
             .map(|run| OpenStep {
@@ -186,8 +187,8 @@ impl Editor {
             },
             end,
         );
-        if let Err(error) = ws.node_mut().replace(view, splice, after, group) {
-            return ws.error(&error);
+        if !ws.apply(view, Plan::new(vec![splice], after.into()), group) {
+            return;
         }
         // Undo and Redo would select the text that they bring back, for the next key to replace.
         if matches!(view, ViewId::Body(_)) && !ws.session.is_acme() {
@@ -208,7 +209,8 @@ impl Editor {
     }
 
     fn escape(&mut self, ws: &mut Workspace, view: ViewId) -> Option<Intent> {
-        if self.selections.clear(ws) {
+        if ws.selections(view).len() > 1 {
+            ws.set_dot(view, ws.dot(view));
             return None;
         }
         let dot = ws.aligned_dot(view);

@@ -4,10 +4,10 @@
 //! or ordinary cursor motion is one. That covers commands, pickers, tools and scripts alike.
 
 use apex_core::exec::Invocation;
-use apex_core::ids::{BufferId, Millis, Version, ViewId, WindowId};
+use apex_core::ids::{BufferId, Millis, ViewId, WindowId};
 use apex_core::model::entry::BufferKind;
+use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::text::Span;
-use apex_core::text::edit::{self, Bias};
 
 use super::intent::Intent;
 use super::scroll::{Reveal, reveal};
@@ -33,9 +33,7 @@ pub(super) struct Jumps {
 #[derive(Debug)]
 struct Mark {
     window: WindowId,
-    buffer: BufferId,
-    version: Version,
-    q: u64,
+    at: Anchor<u64>,
     /// The file to open if the buffer has been closed.
     path: Option<String>,
 }
@@ -48,32 +46,20 @@ impl Mark {
         let is_file = buffer.kind() == BufferKind::File && buffer.name().starts_with('/');
         ws.terminal(ViewId::Body(window)).is_none().then(|| Self {
             window,
-            buffer: id,
-            version: buffer.version(),
-            q: view.dot.q0,
+            at: Anchor::new(ws.node().revision(id), view.dot.q0, Gravity::Left),
             path: (is_file && !buffer.is_private()).then(|| buffer.name().into()),
         })
     }
 
-    /// Moves the mark through the edits made since it was last updated.
-    fn update(&mut self, ws: &Workspace) {
-        let Some(buffer) = ws.state().buffer(self.buffer) else {
-            return;
-        };
-        for splices in ws
-            .node()
-            .changes_since(self.buffer, self.version)
-            .unwrap_or_default()
-        {
-            self.q = edit::map(splices, self.q, Bias::Left);
-        }
-        self.version = buffer.version();
+    const fn buffer(&self) -> BufferId {
+        self.at.revision().buffer()
     }
 
     fn is_on_line_of(&self, ws: &Workspace, other: &Self) -> bool {
         self.window == other.window
-            && ws.state().buffer(self.buffer).is_some_and(|buffer| {
-                buffer.text().line_of(self.q) == buffer.text().line_of(other.q)
+            && ws.state().buffer(self.buffer()).is_some_and(|buffer| {
+                let line = |mark: &Self| buffer.text().line_of(mark.at.get(ws.node()));
+                line(self) == line(other)
             })
     }
 }
@@ -86,23 +72,23 @@ impl Jumps {
     /// Accepts a move within the current window without recording it.
     pub(super) fn follow(&mut self, ws: &Workspace) {
         if let Some(here) = &mut self.here
-            && let Some((_, buffer, view)) = ws.text(ViewId::Body(here.window))
+            && let Some((id, _, view)) = ws.text(ViewId::Body(here.window))
         {
-            (here.version, here.q) = (buffer.version(), view.dot.q0);
+            here.at = Anchor::new(ws.node().revision(id), view.dot.q0, Gravity::Left);
         }
     }
 
     /// Records the previous position if the cursor has jumped.
     pub(super) fn observe(&mut self, ws: &Workspace) {
         for mark in self.back.iter_mut().chain(&mut self.forward) {
-            mark.update(ws);
+            mark.at.update(ws.node());
         }
         let Some(now) = Mark::at_cursor(ws) else {
             return;
         };
         let is_jump = match &self.here {
             Some(here) if here.window == now.window => {
-                here.version == now.version
+                here.at.revision() == now.at.revision()
                     && !here.is_on_line_of(ws, &now)
                     && self.arriving_until.is_none_or(|end| end < ws.now)
             }
@@ -139,10 +125,10 @@ impl Jumps {
                 continue;
             }
             let own = ws.state().window(mark.window).map(|_| mark.window);
-            if let Some(window) = own.or_else(|| ws.node().window_of_buffer(mark.buffer)) {
+            if let Some(window) = own.or_else(|| ws.node().window_of_buffer(mark.buffer())) {
                 let view = ViewId::Body(window);
                 ws.set_focus(view);
-                ws.set_dot(view, Span::at(mark.q));
+                ws.set_dot(view, Span::at(mark.at.get(ws.node())));
                 uncover_rows(ws, window, ROWS_MIN);
                 ws.arrange();
                 reveal(ws, view, ws.dot(view).q0, Reveal::Quarter);
@@ -152,7 +138,7 @@ impl Jumps {
             if let Some(path) = mark.path {
                 to.extend(Mark::at_cursor(ws));
                 self.reopening = Some(path.clone());
-                let address = format!("#{}", mark.q);
+                let address = format!("#{}", mark.at.get(ws.node()));
                 return Some(Intent::Run(Invocation::Open {
                     path,
                     address,

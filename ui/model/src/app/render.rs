@@ -49,7 +49,7 @@ impl Renderer {
         let scene = Scene {
             state,
             screen: &ws.geometry.visible,
-            local: &ws.local,
+            local: ws.pending.views.local(),
             focus: ws.focus,
             sweep: layers.sweep,
             status: &layers.status,

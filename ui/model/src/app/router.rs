@@ -28,8 +28,10 @@ use super::overlay::{Overlays, Response};
 use super::resave::Resave;
 use super::search::Search;
 use super::sync::exit::ExitGuard;
-use super::sync::pending::{Pending, Ready};
+use super::sync::gate::Gate;
+use super::sync::pending::{self, Ready, Turn};
 use super::sync::recovery::Recovery;
+use super::task::Task;
 use super::terminal::copy::CopyMode;
 use super::terminal::launch::Launch;
 use super::terminal::{TerminalInput, win};
@@ -68,7 +70,7 @@ pub(super) struct Router {
     pub(super) copy_mode: CopyMode,
     pub(super) notices: Notices,
     pub(super) themes: Themes,
-    pub(super) pending: Pending,
+    pub(super) gate: Gate,
     pub(super) recovery: Recovery,
     resave: Resave,
     exit_guard: ExitGuard,
@@ -110,14 +112,14 @@ impl Router {
     }
 
     pub(super) fn run_pending(&mut self, ws: &mut Workspace) {
-        while self.commands.busy_until(ws.now).is_none()
-            && let Some(ready) = self.pending.advance(ws, &mut self.clipboard)
-        {
-            self.carry_out(ws, ready);
-            self.pending.end_turn(ws);
+        while let Some((turn, ready)) = Turn::next(ws) {
+            if let Some(ready) = ready {
+                self.carry_out(ws, ready);
+            }
+            turn.end(ws);
         }
-        self.pending.release_views(ws);
-        self.launch.advance(ws, &self.commands, &mut self.pending);
+        ws.pending.update(&mut ws.session.client, ws.now);
+        self.launch.advance(ws, &self.commands, &mut self.gate);
     }
 
     pub(super) fn route_input(&mut self, ws: &mut Workspace, input: Input) {
@@ -262,7 +264,7 @@ impl Router {
     }
 
     pub(super) fn complete(&mut self, ws: &mut Workspace) {
-        if !self.assist.complete(ws, &self.editor) {
+        if !self.assist.complete(ws) {
             self.completer.complete_at_cursor(ws);
         }
     }
@@ -314,7 +316,7 @@ impl Router {
             }
             Intent::Edit(view, edit) => {
                 if let Some(edit) = self.terminal.filter(ws, view, edit, self.clipboard.text())
-                    && let Some(edit) = self.pending.admit_edit(ws, view, edit)
+                    && let Some(edit) = pending::admit_edit(ws, view, edit)
                 {
                     self.carry_out(ws, Ready::Edit(view, edit));
                 }
@@ -324,7 +326,7 @@ impl Router {
                     self.route_ui_command(ws, ws.command_view(), picker);
                 } else if let Some(invocation) = self.dialogs.admit(ws, invocation) {
                     self.launch.on_request(ws, &invocation);
-                    if let Some(invocation) = self.pending.admit_command(ws, invocation) {
+                    if let Some(invocation) = pending::admit_command(ws, invocation) {
                         self.carry_out(ws, Ready::Command(invocation));
                     }
                 }
@@ -349,7 +351,7 @@ impl Router {
             Ready::Edit(view, edit) => {
                 self.resave.cancel();
                 let next = self.editor.apply(ws, &mut self.clipboard, view, &edit);
-                self.assist.after_edit(ws, &self.editor, &edit);
+                self.assist.after_edit(ws, &edit);
                 if !self.find.is_active(ws)
                     && !matches!(
                         edit,
@@ -403,7 +405,7 @@ impl Router {
                     self.call_engine(ws, |engine, env| engine.job_done(env, job.run()));
                 }
                 exec::Effect::AwaitLease { ticket, view, .. } => {
-                    self.pending.await_lease(ws, view, ticket);
+                    pending::push(ws, view, Task::Lease(ticket));
                 }
                 exec::Effect::SelectEach {
                     view,
@@ -529,7 +531,7 @@ impl Router {
         } = op
             && *by == ws.node().attachment()
         {
-            for failed in self.pending.on_refused(ws, *buffer) {
+            for failed in pending::on_refused(ws, *buffer) {
                 self.carry_out(ws, failed);
             }
         }

@@ -53,7 +53,7 @@ impl AutoScroll {
             return;
         };
         // Scrolling would stop a watcher from following the leader.
-        let is_own = ws.leads_text(view) || ws.local.contains_key(&view);
+        let is_own = ws.leads_text(view) || ws.is_local(view);
         if is_own
             && self.focus.replace((view, area)) != Some((view, area))
             && !ws.session.is_acme()

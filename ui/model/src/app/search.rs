@@ -5,9 +5,10 @@ mod pattern;
 mod replace;
 mod syntax;
 
+use apex_core::editing::Selections;
 use apex_core::exec::search::word_at;
 use apex_core::ids::{Version, ViewId};
-use apex_core::model::buffer::View;
+use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::sam::regexp::Dialect;
 use apex_core::text::Span;
 
@@ -37,9 +38,10 @@ pub(super) struct Search {
 struct Bar {
     view: ViewId,
     /// The selection and scroll position that Esc restores.
-    start: View,
-    /// The selected lines that a replacement is limited to, and their buffer's version.
-    scope: Option<(Span, Version)>,
+    /// The selections and the origin that cancelling returns to.
+    start: (Anchor<Selections>, Anchor<u64>),
+    /// The selected lines that a replacement is limited to.
+    scope: Option<Anchor<Span>>,
     stage: Stage,
     line: Prompt,
     /// The query to use while the line is empty.
@@ -78,9 +80,10 @@ impl Search {
 
     pub(super) fn open(&mut self, ws: &mut Workspace, is_replace: bool) {
         let Some(view) = focus_body(ws) else { return };
-        let Some((_, buffer, start)) = ws.text(view) else {
+        let Some((id, buffer, start)) = ws.text(view) else {
             return;
         };
+        let revision = ws.node().revision(id);
         let (text, dot) = (buffer.text(), start.dot);
         let is_block = text.line_of(dot.q0) != text.line_of(dot.q1);
         let is_usable = !is_block && (1..=QUERY_COUNT_MAX).contains(&dot.len());
@@ -91,8 +94,11 @@ impl Search {
         };
         self.bar = Some(Bar {
             view,
-            start,
-            scope: (is_replace && is_block).then_some((dot, buffer.version())),
+            start: (
+                Anchor::new(revision, ws.selections(view), Gravity::Left),
+                Anchor::new(revision, start.origin, Gravity::Left),
+            ),
+            scope: (is_replace && is_block).then(|| Anchor::new(revision, dot, Gravity::Inward)),
             stage: if is_replace {
                 Stage::ReplaceWhat
             } else {
@@ -267,12 +273,13 @@ impl Search {
         let text = buffer.text();
         let is_large = text.len() > SCAN_COUNT_MAX;
         let find_from = |q: u64| pattern.find(text, Span::new(q, q + SCAN_COUNT_MAX));
-        let found = match bar.scope {
-            Some((range, _)) => pattern.find(text, range),
+        let dot = bar.start.0.get(ws.node()).primary().span();
+        let found = match &bar.scope {
+            Some(scope) => pattern.find(text, scope.get(ws.node())),
             // In a terminal, the latest output is the most relevant.
-            None if ws.terminal(bar.view).is_some() => pattern.beside(text, bar.start.dot, false),
-            None if is_large => find_from(bar.start.dot.q0),
-            None => find_from(bar.start.dot.q0).or_else(|| find_from(0)),
+            None if ws.terminal(bar.view).is_some() => pattern.beside(text, dot, false),
+            None if is_large => find_from(dot.q0),
+            None => find_from(dot.q0).or_else(|| find_from(0)),
         };
         bar.note = match found {
             Some(found) => pattern.position(text, found),
@@ -287,8 +294,9 @@ impl Search {
 
     fn restore(&mut self, ws: &mut Workspace, bar: &Bar) {
         self.clear_highlights();
-        ws.set_dot(bar.view, bar.start.dot);
-        ws.set_origin(bar.view, bar.start.origin.min(ws.end_of(bar.view)));
+        let (selections, origin) = &bar.start;
+        ws.set_selections(bar.view, selections.get(ws.node()));
+        ws.set_origin(bar.view, origin.get(ws.node()));
     }
 
     /// Leaves no match selected, so that one answer too many cannot overwrite it.
@@ -343,9 +351,8 @@ impl Search {
         let (Some(pattern), Some((_, buffer, _))) = (&self.pattern, ws.text(bar.view)) else {
             return Ok(Outcome::Close);
         };
-        let range = match bar.scope {
-            Some((range, version)) if version == buffer.version() => range,
-            Some(_) => return Err(ReplaceError::Changed),
+        let range = match &bar.scope {
+            Some(scope) => scope.exact(ws.node()).ok_or(ReplaceError::Changed)?,
             None => Span::new(0, buffer.text().len()),
         };
         let replace = Replace::new(ws, bar.view, pattern, range, bar.line.entry().text.clone())?;

@@ -69,7 +69,11 @@ impl App {
 
     fn is_displaced(&self, view: ViewId) -> bool {
         !self.ws.leads_text(view)
-            && sync::pending::can_propose(&self.ws, self.ws.text(view).unwrap().0)
+            && !self.ws.session.is_watcher
+            && apex_core::replica::pending::can_propose(
+                self.client(),
+                self.ws.text(view).unwrap().0,
+            )
     }
 }
 

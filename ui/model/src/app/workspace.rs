@@ -2,23 +2,27 @@
 //!
 //! It contains no part and calls none. State that belongs to one feature goes in that part.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fmt::Display;
 
+use apex_core::editing::{Plan, Selections};
 use apex_core::exec;
-use apex_core::ids::{AttachmentId, BufferId, Millis, Shard, TermId, ViewId, WindowId};
+use apex_core::ids::{AttachmentId, BufferId, GroupId, Millis, Shard, TermId, ViewId, WindowId};
 use apex_core::model::buffer::{Buffer, View};
 use apex_core::model::state::State;
 use apex_core::model::term::Term;
 use apex_core::protocol::v2::Hello;
+use apex_core::replica::anchor::{Anchor, Gravity, Place};
 use apex_core::replica::node::Node;
 use apex_core::replica::node::decorations::Store;
+use apex_core::replica::pending::Pending;
 use apex_core::text::Span;
 
 use super::events::Effect;
 use super::geometry::Geometry;
 use super::placement::history::History;
 use super::session::Session;
+use super::task::Task;
 use crate::layout::Size;
 use crate::layout::wrap::{Flow, Shape};
 use crate::view::metrics::Options;
@@ -41,9 +45,8 @@ pub(super) struct Workspace {
     pub(super) last_window: Option<WindowId>,
     /// The view with the most recent selection, which is the argument of a 2-1 chord.
     pub(super) selected: Option<ViewId>,
-    /// Selections and scroll positions that override the session's: in buffers that this UI does
-    /// not lead, and in views with pending input.
-    pub(super) local: BTreeMap<ViewId, View>,
+    /// The selections of all views, and the input that waits to act on them.
+    pub(super) pending: Pending<Task>,
     /// Terminal views that are scrolled back and do not follow new output.
     pub(super) scrolled_back: BTreeSet<ViewId>,
     /// The terminal view that is in copy mode.
@@ -69,7 +72,7 @@ impl Workspace {
             focus_epoch: 0,
             last_window: None,
             selected: None,
-            local: BTreeMap::new(),
+            pending: Pending::default(),
             copying: None,
             scrolled_back: BTreeSet::new(),
             message: Status::default(),
@@ -95,7 +98,7 @@ impl Workspace {
         let buffer_id = self.state().buffer_of(id)?;
         let buffer = self.state().buffer(buffer_id)?;
         let len = buffer.text().len();
-        let view = match self.local.get(&id) {
+        let view = match self.pending.views.local().get(&id) {
             Some(local) => View {
                 dot: local.dot.clamped(len),
                 origin: local.origin.min(len),
@@ -181,25 +184,51 @@ impl Workspace {
         self.focus.unwrap_or(ViewId::Top)
     }
 
-    pub(super) fn set_dot(&mut self, view: ViewId, dot: Span) {
-        let Some((_, buffer, old)) = self.text(view) else {
-            return;
-        };
-        let dot = dot.clamped(buffer.text().len());
-        if self.is_local(view) {
-            self.local.insert(view, View { dot, ..old });
-        } else if let Err(error) = self.node_mut().select(view, dot) {
+    /// Returns a view's selections. The primary one is its dot.
+    pub(super) fn selections(&self, view: ViewId) -> Selections {
+        let selections = self.pending.views.selections(self.node(), view);
+        selections.unwrap_or_else(|| Span::default().into())
+    }
+
+    pub(super) fn set_selections(&mut self, view: ViewId, selections: Selections) {
+        let node = self.session.node_mut();
+        if node.buffer_of(view).is_ok()
+            && let Err(error) = self.pending.views.select(node, view, selections)
+        {
             self.error(&error);
         }
     }
 
+    /// Replaces all of a view's selections by one.
+    pub(super) fn set_dot(&mut self, view: ViewId, dot: Span) {
+        self.set_selections(view, dot.into());
+    }
+
+    /// Applies a plan as part of an undo group. If another attachment leads the buffer, the plan is
+    /// proposed, and the text and selections change later. Returns false after showing an error.
+    pub(super) fn apply(&mut self, view: ViewId, plan: Plan, group: GroupId) -> bool {
+        let client = &mut self.session.client;
+        let applied = self.pending.apply(client, view, plan, group);
+        applied.map_err(|refusal| self.error(&refusal)).is_ok()
+    }
+
+    /// Anchors a place in the current text of a view's buffer.
+    pub(super) fn anchor<T: Place>(
+        &self,
+        view: ViewId,
+        place: T,
+        gravity: Gravity,
+    ) -> Option<Anchor<T>> {
+        let revision = self.node().revision(self.state().buffer_of(view)?);
+        Some(Anchor::new(revision, place, gravity))
+    }
+
     pub(super) fn set_origin(&mut self, view: ViewId, origin: u64) {
-        let Some((_, _, old)) = self.text(view).filter(|(_, _, old)| old.origin != origin) else {
+        if self.text(view).is_none_or(|(.., old)| old.origin == origin) {
             return;
-        };
-        if self.is_local(view) {
-            self.local.insert(view, View { origin, ..old });
-        } else if let Err(error) = self.node_mut().set_origin(view, origin) {
+        }
+        let node = self.session.node_mut();
+        if let Err(error) = self.pending.views.scroll(node, view, origin) {
             self.error(&error);
         }
         if self
@@ -212,25 +241,9 @@ impl Workspace {
         }
     }
 
-    fn is_local(&self, view: ViewId) -> bool {
-        self.local.contains_key(&view) || !self.leads_text(view)
-    }
-
-    /// Makes a view's selection local, so that it no longer follows the session's.
-    pub(super) fn pin(&mut self, view: ViewId) {
-        if let Some((_, _, shown)) = self.text(view) {
-            self.local.entry(view).or_insert(shown);
-        }
-    }
-
-    /// Writes a local selection to the session, if this UI leads the buffer.
-    pub(super) fn unpin(&mut self, view: ViewId) {
-        if self.leads_text(view)
-            && let Some(local) = self.local.remove(&view)
-        {
-            self.set_dot(view, local.dot);
-            self.set_origin(view, local.origin.min(self.end_of(view)));
-        }
+    /// Returns whether a view's selections and origin override the session's.
+    pub(super) fn is_local(&self, view: ViewId) -> bool {
+        self.pending.views.local().contains_key(&view)
     }
 
     pub(super) fn set_focus(&mut self, view: ViewId) {
@@ -281,6 +294,7 @@ impl Workspace {
             self.error(&error);
         }
         let node = self.session.node();
+        self.pending.views.update(node);
         let exists = |view: &ViewId| node.state().buffer_of(*view).is_some();
         if !self.focus.as_ref().is_some_and(exists) {
             self.focus = node.focus_view().filter(exists);

@@ -4,8 +4,7 @@ use std::cell::Cell;
 
 use apex_core::ids::{AttachmentId, ViewId};
 use apex_core::protocol::v2::extension::overlay;
-use apex_core::text::Span;
-use apex_core::text::edit::{self, Bias};
+use apex_core::replica::anchor::{Anchor, Gravity};
 
 use crate::app::tools;
 use crate::app::workspace::Workspace;
@@ -53,12 +52,8 @@ impl Popup {
         if ws.focus?.window() != Some(*window) || !*is_sticky && buffer.version() != *version {
             return None;
         }
-        for change in ws.node().changes_since(id, *version)? {
-            *at = Span::new(
-                edit::map(change, at.q0, Bias::Left),
-                edit::map(change, at.q1, Bias::Right),
-            );
-        }
+        let revision = ws.node().revision(id).with_version(*version);
+        *at = Anchor::new(revision, *at, Gravity::Outward).exact(ws.node())?;
         *version = buffer.version();
         (at.q0 <= shown.dot.q1 && shown.dot.q0 <= at.q1).then_some(self)
     }

@@ -1,8 +1,8 @@
 //! The tab stops of an inserted snippet, which move with the text.
 
-use apex_core::ids::{Version, ViewId};
+use apex_core::ids::ViewId;
+use apex_core::replica::anchor::{Anchor, Gravity, Revision};
 use apex_core::text::Span;
-use apex_core::text::edit::{self, Bias};
 
 use crate::app::editor::Editor;
 use crate::app::scroll::{Reveal, reveal};
@@ -11,7 +11,7 @@ use crate::app::workspace::Workspace;
 #[derive(Debug)]
 pub(super) struct Stops {
     view: ViewId,
-    version: Version,
+    revision: Revision,
     spans: Vec<Vec<Span>>,
     current: usize,
 }
@@ -24,10 +24,10 @@ impl Stops {
         view: ViewId,
         spans: Vec<Vec<Span>>,
     ) -> Option<Self> {
-        let version = ws.text(view)?.1.version();
+        let revision = ws.node().revision(ws.text(view)?.0);
         Self {
             view,
-            version,
+            revision,
             spans,
             current: 0,
         }
@@ -36,22 +36,17 @@ impl Stops {
 
     /// Catches up with edits. Returns `None` if the cursor has left the current stop.
     pub(super) fn follow(mut self, ws: &Workspace) -> Option<Self> {
-        let (id, buffer, shown) = ws.text(self.view).filter(|_| ws.focus == Some(self.view))?;
-        for change in ws.node().changes_since(id, self.version)? {
-            for (index, spans) in self.spans.iter_mut().enumerate() {
-                // Text typed on a boundary belongs to the current stop.
-                let (start, end) = if index == self.current {
-                    (Bias::Left, Bias::Right)
-                } else {
-                    (Bias::Right, Bias::Left)
-                };
-                for span in spans {
-                    let q0 = edit::map(change, span.q0, start);
-                    *span = Span::new(q0, edit::map(change, span.q1, end).max(q0));
-                }
-            }
+        let (id, _, shown) = ws.text(self.view).filter(|_| ws.focus == Some(self.view))?;
+        for (index, spans) in self.spans.iter_mut().enumerate() {
+            // Text typed on a boundary belongs to the current stop.
+            let gravity = if index == self.current {
+                Gravity::Outward
+            } else {
+                Gravity::Inward
+            };
+            *spans = Anchor::new(self.revision, spans.clone(), gravity).exact(ws.node())?;
         }
-        self.version = buffer.version();
+        self.revision = ws.node().revision(id);
         let holds_cursor = |span: &Span| span.q0 <= shown.dot.q0 && shown.dot.q1 <= span.q1;
         self.spans[self.current]
             .iter()
@@ -71,9 +66,12 @@ impl Stops {
         let first = *spans.first()?;
         editor.reset();
         ws.set_dot(self.view, first);
-        editor
-            .selections
-            .select(ws, self.view, self.version, spans.clone());
+        editor.selections.select(
+            ws,
+            self.view,
+            ws.text(self.view)?.1.version(),
+            spans.clone(),
+        );
         reveal(ws, self.view, first.q0, Reveal::Near);
         (self.current + 1 < self.spans.len()).then_some(self)
     }

@@ -5,10 +5,9 @@ use std::collections::VecDeque;
 use std::iter::successors;
 use std::rc::Rc;
 
+use apex_core::editing;
 use apex_core::exec::search::word_at;
 use apex_core::ids::{GroupId, Version, ViewId};
-use apex_core::model::entry::Dot;
-use apex_core::replica::node::rewriting::Rewrite;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 
@@ -23,11 +22,10 @@ const HISTORY_COUNT_MAX: usize = 100;
 
 #[derive(Debug, Default)]
 pub(crate) struct Selections {
-    active: Option<Active>,
     history: VecDeque<UndoStep>,
 }
 
-/// Sorted, disjoint spans. They expire when the buffer or the view's own selection changes.
+/// A view's selections as sorted, disjoint spans.
 #[derive(Clone, Debug)]
 struct Active {
     view: ViewId,
@@ -44,40 +42,20 @@ struct UndoStep {
 }
 
 impl Selections {
-    fn active(&self, ws: &Workspace) -> Option<&Active> {
-        let active = self.active.as_ref()?;
-        let (_, buffer, shown) = ws.text(active.view)?;
-        (buffer.version() == active.version && active.spans.last() == Some(&shown.dot))
-            .then_some(active)
-    }
-
-    pub(crate) fn shown(&self, ws: &Workspace) -> Option<(ViewId, &[Span])> {
-        self.active(ws).map(|active| (active.view, &*active.spans))
-    }
-
     /// Selects two or more disjoint spans, if the buffer is still at `version`.
     pub(crate) fn select(
         &mut self,
         ws: &mut Workspace,
         view: ViewId,
         version: Version,
-        mut spans: Vec<Span>,
+        spans: Vec<Span>,
     ) {
-        spans.sort_unstable();
-        spans.dedup();
-        if let [_, .., last] = spans[..]
-            && spans.is_sorted_by(|a, b| a.q1 <= b.q0)
-            && ws.leads_text(view)
-            && ws
-                .text(view)
-                .is_some_and(|(_, buffer, _)| buffer.version() == version)
+        if ws
+            .text(view)
+            .is_some_and(|(_, buffer, _)| buffer.version() == version)
+            && let Some(selections) = from_spans(&spans).filter(|_| spans.len() > 1)
         {
-            ws.set_dot(view, last);
-            self.active = Some(Active {
-                view,
-                version,
-                spans: spans.into(),
-            });
+            ws.set_selections(view, selections);
         }
     }
 
@@ -93,24 +71,18 @@ impl Selections {
         }
     }
 
-    /// Returns to a single selection. Returns whether there were several.
-    pub(super) fn clear(&mut self, ws: &Workspace) -> bool {
-        let was_active = self.active(ws).is_some();
-        self.active = None;
-        was_active
-    }
-
     /// Returns a view's selected text, with a line break between selections.
     pub(super) fn text(&self, ws: &Workspace, view: ViewId) -> Option<String> {
         let (text, dot) = (ws.text(view)?.1.text(), ws.aligned_dot(view));
-        let Some(active) = self.active(ws).filter(|active| active.view == view) else {
+        let Some(active) = self.current(ws, view) else {
             return Some(text.slice(dot));
         };
         let pieces: Vec<_> = active.spans.iter().map(|at| text.slice(*at)).collect();
         Some(pieces.join(splices::replacement(ws, view, dot, "\n").text.as_str()))
     }
 
-    /// Applies an edit at every selection. Returns false if the view has only one.
+    /// Applies an edit at every selection. Returns where the last one ends, or `None` if the view
+    /// has only one.
     pub(super) fn change(
         &mut self,
         ws: &mut Workspace,
@@ -118,14 +90,8 @@ impl Selections {
         edit: &Edit,
         clipboard: &str,
         group: GroupId,
-    ) -> bool {
-        let active = self
-            .active(ws)
-            .filter(|active| active.view == view)
-            .cloned();
-        let Some(old) = active else {
-            return false;
-        };
+    ) -> Option<u64> {
+        let old = self.current(ws, view).filter(|old| old.spans.len() > 1)?;
         let mut splices: Vec<_> = old
             .spans
             .iter()
@@ -139,23 +105,18 @@ impl Selections {
         }
         let mut spans = spans_after(&splices, *edit == Edit::ACME_PASTE);
         spans.dedup();
+        let end = spans.last().map(|last| last.q1);
         self.apply(ws, old, Plan { splices, spans }, group);
-        true
+        end
     }
 
     /// Returns a view's selections, even if there is only one.
     fn current(&self, ws: &Workspace, view: ViewId) -> Option<Active> {
-        let version = ws.text(view)?.1.version();
-        let several = self
-            .active(ws)
-            .filter(|active| active.view == view)
-            .cloned();
-        several.or_else(|| {
-            Some(Active {
-                view,
-                version,
-                spans: Rc::from([ws.aligned_dot(view)]),
-            })
+        let buffer = ws.text(view)?.1;
+        Some(Active {
+            view,
+            version: buffer.version(),
+            spans: ws.selections(view).aligned(buffer.text()).spans().collect(),
         })
     }
 
@@ -176,36 +137,18 @@ impl Selections {
 
     fn apply(&mut self, ws: &mut Workspace, old: Active, plan: Plan, group: GroupId) {
         let (view, at) = (old.view, plan.spans.last().copied().unwrap_or_default());
-        let Some(buffer) = ws.state().buffer_of(view) else {
+        let Some(selections) = from_spans(&plan.spans) else {
             return;
         };
-        let rewrite = Rewrite {
-            buffer,
-            base: old.version,
-            splices: plan.splices,
-            dot: Some(Dot { view, at }),
-        };
-        if let Err(refusal) = ws.node_mut().rewrite(vec![rewrite], group) {
-            return ws.error(&refusal);
+        if !ws.apply(view, editing::Plan::new(plan.splices, selections), group) {
+            return;
         }
-        let spans: Rc<[Span]> = plan.spans.into();
-        // Cursors that have merged into one still update their undo step.
-        let is_multiple =
-            old.spans.len() > 1 || self.history.back().is_some_and(|last| last.group == group);
         self.remember(UndoStep {
             group,
             view,
             before: old.spans,
-            after: spans.clone(),
+            after: plan.spans.into(),
         });
-        self.active = ws
-            .text(view)
-            .filter(|_| is_multiple)
-            .map(|(_, buffer, _)| Active {
-                view,
-                version: buffer.version(),
-                spans,
-            });
         reveal(ws, view, at.q1, Reveal::Near);
     }
 
@@ -218,9 +161,6 @@ impl Selections {
         let (text, dot) = (buffer.text(), ws.aligned_dot(view));
         if dot.is_empty() {
             return ws.set_dot(view, word_at(text, dot.q0));
-        }
-        if !ws.leads_text(view) {
-            return ws.error(&"cannot add a selection: this UI does not lead the buffer");
         }
         let is_word = |at: &Span| word_at(text, at.q0) == *at;
         let (needle, wants_word) = (&text.slice(dot), old.spans.iter().all(is_word));
@@ -268,6 +208,19 @@ impl Selections {
             self.history.pop_front();
         }
     }
+}
+
+/// Returns the focused view's selections, if it has several.
+pub(crate) fn shown(ws: &Workspace) -> Option<(ViewId, Vec<Span>)> {
+    let view = ws.focus.filter(|_| ws.session.is_attached())?;
+    let selections = ws.selections(view);
+    (selections.len() > 1).then(|| (view, selections.spans().collect()))
+}
+
+fn from_spans(spans: &[Span]) -> Option<editing::Selections> {
+    let mut spans = spans.to_vec();
+    spans.sort_unstable();
+    editing::Selections::new(spans.iter().map(|span| (*span).into()), spans.len())
 }
 
 /// Returns the spans of the inserted texts, or the cursors after them.

@@ -11,7 +11,7 @@ use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 use apex_core::text::lines::LineEnding;
 
-use super::{indentation, lines, motion};
+use super::{indentation, motion};
 use crate::app::workspace::Workspace;
 use crate::input::{Edit, Erase, LineEdit};
 
@@ -96,24 +96,6 @@ pub(super) const fn line_edit(edit: &Edit, at: Span) -> Option<LineEdit> {
         Edit::Tab if !at.is_empty() => Some(LineEdit::Indent),
         _ => None,
     }
-}
-
-/// Returns an edit of whole lines as one splice, and the selection after it.
-pub(crate) fn for_lines(
-    ws: &Workspace,
-    view: ViewId,
-    at: Span,
-    edit: &Edit,
-) -> Option<(Splice, Span)> {
-    let (_, buffer, _) = ws.text(view)?;
-    let plan = lines::plan(buffer, &[at], line_edit(edit, at)?)?;
-    let (mut whole, mut text) = (Span::at(plan.splices.first()?.at.q0), String::new());
-    for splice in &plan.splices {
-        text += &buffer.text().slice(Span::new(whole.q1, splice.at.q0));
-        text += splice.text.as_str();
-        whole.q1 = splice.at.q1;
-    }
-    Some((Splice::new(whole, text), *plan.spans.first()?))
 }
 
 fn erased(ws: &Workspace, view: ViewId, q: u64, what: Erase) -> Span {

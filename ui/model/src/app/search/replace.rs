@@ -112,7 +112,7 @@ impl Replace {
             .text(self.view)
             .filter(|(_, buffer, _)| buffer.version() == self.version);
         let (buffer, ..) = unchanged.ok_or(ReplaceError::Changed)?;
-        if !ws.leads_text(self.view) || ws.local.contains_key(&self.view) {
+        if !ws.leads_text(self.view) || ws.is_local(self.view) {
             return Err(ReplaceError::NotLeading);
         }
         let splice = |at: &Span| {

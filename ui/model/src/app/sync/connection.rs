@@ -77,8 +77,8 @@ impl Connection {
                 .state()
                 .buffers()
                 .filter(|(id, _)| node.leads(Shard::Buffer(*id)));
-            for (view, place) in led.flat_map(|(_, buffer)| buffer.views()) {
-                ws.local.entry(view).or_insert(place);
+            for (view, _) in led.flat_map(|(_, buffer)| buffer.views()) {
+                ws.pending.views.pin(node, view);
             }
         }
     }

@@ -7,7 +7,7 @@ use apex_core::model::state::State;
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::{Answer, ClientMessage, Hello, ServerMessage};
 
-use super::pending::Pending;
+use super::gate::Gate;
 use crate::app::terminal::views::TerminalViews;
 use crate::app::workspace::Workspace;
 use crate::input::keymap::Keymap;
@@ -58,14 +58,14 @@ impl Excerpt {
 
     /// Describes the held text that was typed into an ordinary file. It ends at the first input
     /// that could have moved the focus, because later keys may be a secret.
-    pub(crate) fn report(&self, pending: &Pending, keymap: &Keymap) -> Option<String> {
+    pub(crate) fn report(&self, gate: &Gate, keymap: &Keymap) -> Option<String> {
         let shown = self.shown.as_ref()?;
         let (_, buffer, _) = shown.text(shown.focus?)?;
         if buffer.kind() != BufferKind::File || buffer.is_private() {
             return None;
         }
         let mut text = String::new();
-        for input in pending.inputs() {
+        for input in gate.inputs() {
             match keymap.resolve(input.clone()) {
                 Some(Input::Edit(edit)) if edit.text().is_some() => text.extend(edit.text()),
                 Some(Input::Edit(Edit::Erase(Erase::Char))) => {

@@ -5,7 +5,8 @@ use apex_core::ids::{Seq, Shard};
 use apex_core::model::buffer::Buffer;
 use apex_core::text::name::list;
 
-use super::pending::Pending;
+use super::gate::Gate;
+use super::pending;
 use super::recovery::Recovery;
 use crate::app::events::Effect;
 use crate::app::workspace::Workspace;
@@ -82,9 +83,10 @@ fn private_warnings(ws: &Workspace, engine: &Engine, recovery: &Recovery) -> Vec
 }
 
 /// Returns whether any input, edit or save has yet to be confirmed.
-pub(crate) fn has_unconfirmed(ws: &Workspace, engine: &Engine, pending: &Pending) -> bool {
+pub(crate) fn has_unconfirmed(ws: &Workspace, engine: &Engine, gate: &Gate) -> bool {
     let client = &ws.session.client;
-    !pending.is_empty()
+    !ws.pending.is_empty()
+        || !gate.inputs().is_empty()
         || client.is_recovering()
         || client.unsynced_count() > 0
         || engine.saving().next().is_some()
@@ -94,20 +96,20 @@ pub(crate) fn has_unconfirmed(ws: &Workspace, engine: &Engine, pending: &Pending
 pub(crate) fn report(
     ws: &Workspace,
     engine: &Engine,
-    pending: &Pending,
+    gate: &Gate,
     recovery: &Recovery,
 ) -> Option<String> {
     // Their target is unknown, so they could be a secret.
-    let count = pending.inputs().len();
+    let count = gate.inputs().len();
     let held = (count > 0).then(|| format!("the last {count} keys were not applied"));
     if !ws.session.is_attached() {
         return held;
     }
-    let (mut lines, typed) = (Vec::new(), pending.text(ws));
+    let (mut lines, typed) = (Vec::new(), pending::text(ws));
     if !typed.is_empty() {
         lines.push(format!("typed but not yet applied:\n{typed}"));
     }
-    if pending.has_commands() {
+    if pending::has_commands(ws) {
         lines.push("a queued command was not run; check that your files are saved".into());
     }
     lines.extend(held);

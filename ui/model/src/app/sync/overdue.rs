@@ -3,7 +3,7 @@
 use apex_core::exec::Engine;
 use apex_core::ids::Millis;
 
-use super::pending::Pending;
+use super::pending;
 use crate::app::workspace::Workspace;
 
 /// How long a wait goes unreported. It is longer than the time that save hooks may take.
@@ -16,9 +16,9 @@ pub(crate) struct Overdue {
 }
 
 impl Overdue {
-    pub(crate) fn update(&mut self, ws: &Workspace, engine: &Engine, pending: &Pending) {
+    pub(crate) fn update(&mut self, ws: &Workspace, engine: &Engine) {
         let is_waiting =
-            engine.saving().next().is_some() || engine.is_opening() || pending.has_commands();
+            engine.saving().next().is_some() || engine.is_opening() || pending::has_commands(ws);
         // The offline status already explains a wait.
         self.since = (is_waiting && !ws.session.is_offline()).then(|| self.since.unwrap_or(ws.now));
     }

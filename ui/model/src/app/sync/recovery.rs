@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::ids::{BufferId, Incarnation, NoticeId};
+use apex_core::ids::{BufferId, Incarnation, NoticeId, Version};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{AttachmentKind, BufferKind, MetaOp};
 use apex_core::model::state::State;
 use apex_core::protocol::v2::{ClientMessage, ErrorCode, ServerMessage};
+use apex_core::replica::client::ClientEvent;
 use apex_core::replica::node::marks::Divergence;
 use apex_core::replica::private;
 
@@ -26,8 +27,33 @@ pub(crate) struct Recovery {
     closed: Vec<Closed>,
     /// Buffers of which the daemon now has an older version. The UI that made the edits normally
     /// resends them; if it is gone, the missing lines go to `+Recovered`.
-    newer: Vec<(BufferId, Buffer)>,
+    newer: Vec<Newer>,
     has_reported_divergence: bool,
+}
+
+/// This UI's copy of a buffer, with edits that the daemon has lost.
+#[derive(Debug)]
+struct Newer {
+    id: BufferId,
+    copy: Buffer,
+    /// The lines of the copy that have not been seen in the buffer again.
+    missing: String,
+    compared: Option<Version>,
+}
+
+impl Newer {
+    /// Forgets the lines that are back, so that later edits to them are not taken for a loss. This
+    /// reads the whole buffer, so it stops once there have been enough versions for all of them.
+    fn compare(&mut self, state: &State) {
+        if let Some(now) = state.buffer(self.id)
+            && self
+                .compared
+                .is_none_or(|last| last < now.version().min(self.copy.version()))
+        {
+            self.missing = missing_lines(&self.missing, &now.text().to_string());
+            self.compared = Some(now.version());
+        }
+    }
 }
 
 impl Recovery {
@@ -55,7 +81,7 @@ impl Recovery {
     }
 
     /// Keeps what a snapshot from a restarted daemon lacks.
-    pub(crate) fn after_message(&mut self, ws: &Workspace) {
+    pub(crate) fn after_message(&mut self, ws: &Workspace, events: &[ClientEvent]) {
         let Some((run, before)) = self.previous.take() else {
             return;
         };
@@ -73,7 +99,10 @@ impl Recovery {
             return;
         }
         for (id, old) in before.buffers() {
+            // If only this UI's own edits are missing, the client applies them again.
+            let is_own_loss = |event: &ClientEvent| matches!(event, ClientEvent::Overtaken { buffer, .. } if *buffer == id);
             if old.kind() == BufferKind::File
+                && !events.iter().any(is_own_loss)
                 && old.is_modified()
                 && !old.is_private()
                 && ws
@@ -81,7 +110,12 @@ impl Recovery {
                     .buffer(id)
                     .is_none_or(|now| now.version() < old.version())
             {
-                self.newer.push((id, old.clone()));
+                self.newer.push(Newer {
+                    id,
+                    copy: old.clone(),
+                    missing: old.text().to_string(),
+                    compared: None,
+                });
             }
         }
     }
@@ -106,9 +140,13 @@ impl Recovery {
         if let Some(message) = restored.message {
             ws.error(&message);
         }
+        self.newer.retain_mut(|newer| {
+            newer.compare(ws.state());
+            !newer.missing.is_empty()
+        });
         if !self.newer.is_empty() && ws.session.is_leading() && !has_other_ui(ws) {
-            for (id, copy) in self.newer.drain(..) {
-                recover_lines(ws, id, &copy);
+            for newer in self.newer.drain(..) {
+                recover_lines(ws, &newer);
             }
         }
     }
@@ -182,12 +220,17 @@ fn clear_closed_notice(ws: &mut Workspace, name: &str) {
     }
 }
 
-fn recover_lines(ws: &mut Workspace, id: BufferId, copy: &Buffer) {
+fn recover_lines(
+    ws: &mut Workspace,
+    Newer {
+        id, copy, missing, ..
+    }: &Newer,
+) {
     let current = ws
         .state()
-        .buffer(id)
+        .buffer(*id)
         .map_or_else(String::new, |now| now.text().to_string());
-    let lines = missing_lines(&copy.text().to_string(), &current);
+    let lines = missing_lines(missing, &current);
     if lines.is_empty() {
         return;
     }

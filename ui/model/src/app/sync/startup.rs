@@ -17,7 +17,7 @@ use apex_core::replica::node::windows::Placement;
 use apex_core::replica::node::{Node, NodeError};
 use apex_core::replica::private::is_private_name;
 
-use super::pending::Pending;
+use super::gate::Gate;
 use crate::app::commands::Commands;
 use crate::app::events::{Effect, Opening};
 use crate::app::windows::uncover;
@@ -81,14 +81,9 @@ impl Startup {
 
     /// Returns whether an input exits without waiting for start-up: Exit with nothing typed before
     /// it, or a second Exit.
-    pub(crate) fn is_abandoned_by(
-        &self,
-        input: &Input,
-        pending: &Pending,
-        keymap: &Keymap,
-    ) -> bool {
+    pub(crate) fn is_abandoned_by(&self, input: &Input, gate: &Gate, keymap: &Keymap) -> bool {
         !self.is_finished
-            && pending.inputs().back().is_none_or(|last| last == input)
+            && gate.inputs().back().is_none_or(|last| last == input)
             && keymap
                 .resolve(input.clone())
                 .is_some_and(|input| input.kind() == Kind::Exit)
@@ -182,7 +177,7 @@ impl Startup {
         &mut self,
         ws: &mut Workspace,
         commands: &Commands,
-        pending: &mut Pending,
+        gate: &mut Gate,
         keymap: &Keymap,
     ) {
         let (tally, is_leading) = (commands.tally(), ws.session.is_leading());
@@ -213,14 +208,14 @@ impl Startup {
         self.is_finished = !is_working && (is_ready || self.deadline <= Some(ws.now));
         let wanted_files = self.opened_count + self.opening.files.len() > 0;
         if self.is_finished && wanted_files && tally.focused == 0 && !ws.session.is_watcher {
-            self.divert_input(ws, pending, keymap);
+            self.divert_input(ws, gate, keymap);
         }
     }
 
     /// Keeps keys meant for a file that did not open out of whichever buffer has the focus.
-    fn divert_input(&self, ws: &mut Workspace, pending: &mut Pending, keymap: &Keymap) {
+    fn divert_input(&self, ws: &mut Workspace, gate: &mut Gate, keymap: &Keymap) {
         let mut text = String::new();
-        while let Some(input) = pending.pop_input() {
+        while let Some(input) = gate.pop_input() {
             if let Some(Input::Edit(edit)) = keymap.resolve(input) {
                 text.extend(edit.text());
             }

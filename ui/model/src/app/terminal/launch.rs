@@ -5,8 +5,8 @@ use apex_core::exec::Kind;
 use apex_core::ids::Millis;
 
 use crate::app::commands::{Commands, Tally};
-use crate::app::sync::pending::Pending;
-use crate::app::sync::step::is_command;
+use crate::app::sync::gate::Gate;
+use crate::app::sync::pending::{has_command, is_command};
 use crate::app::workspace::Workspace;
 use crate::input::{Action, Edit, Input};
 
@@ -63,7 +63,7 @@ impl Launch {
         &mut self,
         ws: &mut Workspace,
         commands: &Commands,
-        held: &mut Pending,
+        held: &mut Gate,
     ) {
         let (tally, is_running) = (
             commands.tally(),
@@ -71,7 +71,7 @@ impl Launch {
         );
         let (has_failed, until) = match *self {
             Self::Idle | Self::Failed { .. } => return,
-            Self::Requested { until } => (!held.has_command(ws, Kind::Terminal), until),
+            Self::Requested { until } => (!has_command(ws, Kind::Terminal), until),
             Self::Starting { before, .. } if !is_running && tally.focused > before.focused => {
                 *self = Self::Idle;
                 return;

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use apex_core::ids::{TermId, ViewId};
+use apex_core::model::buffer::View;
 use apex_core::model::term::mode;
 use apex_core::protocol::v2::ClientMessage;
 use apex_core::text::Span;
@@ -45,13 +46,16 @@ impl TerminalViews {
             (known.dropped, known.bells) = (term.gone(), term.bells);
             let shift = |q: u64| q.saturating_sub(dropped);
             for view in state.windows_of(id.text()).map(ViewId::Body) {
-                let local = ws.local.entry(view).or_default();
-                local.dot = Span::new(shift(local.dot.q0), shift(local.dot.q1));
-                local.origin = if ws.scrolled_back.contains(&view) || ws.copying == Some(view) {
-                    shift(local.origin)
+                let local = ws.pending.views.local().get(&view);
+                let old = local.copied().unwrap_or_default();
+                let dot = Span::new(shift(old.dot.q0), shift(old.dot.q1));
+                let origin = if ws.scrolled_back.contains(&view) || ws.copying == Some(view) {
+                    shift(old.origin)
                 } else {
                     term.screen()
                 };
+                let node = ws.session.node();
+                ws.pending.views.show(node, view, View { dot, origin });
             }
         }
         if has_rung {

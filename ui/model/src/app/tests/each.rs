@@ -47,7 +47,7 @@ fn what_was_typed_in_each_place_is_one_step_of_undo() {
 }
 
 #[test]
-fn another_selection_another_change_and_escape_end_them() {
+fn another_selection_and_escape_end_them_but_another_change_does_not() {
     let names = ("|a b a", ",x/a/");
     check_each(names, "key Esc\ntype x", "a b x|");
     check_each(names, "key Left\ntype x", "a b x|a");
@@ -65,7 +65,7 @@ fn another_selection_another_change_and_escape_end_them() {
         splices,
     }]);
     world.act(0, "type x");
-    assert_eq!(world.shown(0, ViewId::Body(window)), "> a b x|");
+    assert_eq!(world.shown(0, ViewId::Body(window)), "> x b x|");
 }
 
 #[test]

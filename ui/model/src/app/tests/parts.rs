@@ -10,7 +10,7 @@ use crate::app::notices::Notices;
 use crate::app::overlay::prompt::{History, Prompt};
 use crate::app::overlay::{Overlays, Response};
 use crate::app::sync::exit::ExitGuard;
-use crate::app::sync::pending::Pending;
+use crate::app::sync::pending;
 use crate::app::sync::recovery::Recovery;
 use crate::app::terminal::TerminalInput;
 use crate::input::{Erase, Motion};
@@ -135,22 +135,22 @@ fn the_queue_holds_saves_behind_keys_but_lets_exit_pass() {
     let mut world = World::new(80, 24);
     let [other, view] = ["/t/g", "/t/f"].map(|name| ViewId::Body(world.open(name, "|")));
     world.join(80, 24, Takeover::Transfer);
-    let (mut ws, mut pending) = (world.uis.remove(0).app.ws, Pending::default());
+    let mut ws = world.uis.remove(0).app.ws;
     for edit in [
         Edit::Type("x".into()),
         Edit::Cut,
         Edit::Insert("two".into()),
         Edit::Erase(Erase::Word),
     ] {
-        assert_eq!(pending.admit_edit(&mut ws, view, edit), None);
+        assert_eq!(pending::admit_edit(&mut ws, view, edit), None);
     }
-    assert_eq!(pending.text(&ws), "xtwo");
+    assert_eq!(pending::text(&ws), "xtwo");
     for (view, text, passes) in [
         (view, "Put", false),
         (other, "Putall", false),
         (view, "Exit", true),
     ] {
-        let admitted = pending.admit_command(
+        let admitted = pending::admit_command(
             &mut ws,
             Invocation::Command {
                 view,

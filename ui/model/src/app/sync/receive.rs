@@ -1,0 +1,44 @@
+//! Passes the daemon's messages to the client, and keeps the user's place while they take effect.
+
+use apex_core::ids::BufferId;
+use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::{ClientMessage, ServerMessage};
+use apex_core::replica::client::ClientEvent;
+
+use crate::app::windows;
+use crate::app::workspace::Workspace;
+
+/// Handles a message, and returns the client's events.
+pub(crate) fn receive(ws: &mut Workspace, message: ServerMessage) -> Vec<ClientEvent> {
+    let (shown, sent) = (shown_buffers(&message), ws.session.outbox.len());
+    let (client, outbox) = (&mut ws.session.client, &mut ws.session.outbox);
+    let events = ws.pending.views.receive(client, ws.focus, message, outbox);
+    ws.pending.update(client, ws.now);
+    if events.iter().any(|it| matches!(it, ClientEvent::Welcome)) {
+        ws.geometry.invalidate();
+    }
+    let is_accepted = |message| matches!(message, &ClientMessage::Decided { outcome: Ok(_), .. });
+    if ws.session.is_leading() && ws.session.outbox[sent..].iter().any(is_accepted) {
+        for buffer in shown {
+            if let Some(window) = ws.node().window_of_buffer(buffer) {
+                windows::show(ws, window);
+            }
+        }
+    }
+    events
+}
+
+/// Returns the buffers that a proposal asks to show.
+fn shown_buffers(message: &ServerMessage) -> Vec<BufferId> {
+    let ServerMessage::Propose(proposal) = message else {
+        return Vec::new();
+    };
+    proposal
+        .changes
+        .iter()
+        .filter_map(|change| match change {
+            Change::Show { buffer, .. } => Some(*buffer),
+            _ => None,
+        })
+        .collect()
+}

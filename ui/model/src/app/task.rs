@@ -1,0 +1,56 @@
+//! The input that can wait in the queue of pending input.
+
+use apex_core::exec::{Invocation, Ticket};
+use apex_core::replica::anchor::Anchor;
+use apex_core::replica::pending::{self, Role};
+use apex_core::text::Span;
+use unicode_segmentation::UnicodeSegmentation as _;
+
+use crate::input::{Edit, Erase};
+
+#[derive(Debug)]
+pub(super) enum Task {
+    Edit(Edit),
+    /// A command that has not started, with the text that was clicked unless that is the selection.
+    Command(Invocation, Option<Anchor<Span>>),
+    /// A running command that needs the buffer's lease.
+    Lease(Ticket),
+}
+
+impl pending::Task for Task {
+    fn role(&self) -> Role {
+        match self {
+            Self::Edit(edit) if edit.changes_text() => Role::Edit,
+            Self::Edit(_) => Role::Motion,
+            Self::Command(..) => Role::Command,
+            Self::Lease(_) => Role::Lease,
+        }
+    }
+
+    fn text(&self) -> Option<&str> {
+        match self {
+            Self::Edit(edit) => edit.text(),
+            Self::Command(..) | Self::Lease(_) => None,
+        }
+    }
+
+    fn uses_clipboard(&self) -> bool {
+        matches!(self, Self::Edit(edit) if edit.uses_clipboard())
+    }
+
+    /// Merges words and the Backspaces within them, so that typing does not take a round trip for
+    /// each key. Other keys can do more than insert themselves, such as closing a bracket.
+    fn merge(&mut self, next: &Self) -> bool {
+        let (Self::Edit(Edit::Type(text)), Self::Edit(next)) = (self, next) else {
+            return false;
+        };
+        let is_plain = |text: &str| text.chars().all(|c| c.is_alphanumeric() || c == ' ');
+        match (next, text.grapheme_indices(true).next_back()) {
+            _ if !is_plain(text) => return false,
+            (Edit::Type(more), _) if is_plain(more) => text.push_str(more),
+            (Edit::Erase(Erase::Char), Some((start, last))) if last != " " => text.truncate(start),
+            _ => return false,
+        }
+        true
+    }
+}
