@@ -28,3 +28,32 @@ pub(crate) fn load<T: Default>(
     // The path comes last because the status line may cut the message off.
     parsed.map_err(|error| format!("{name}: {error} (ignoring {})", path.display()))
 }
+
+/// Returns the text of a file whose mistakes are found line by line, so a comment in another
+/// encoding does no harm. A missing file is empty, and so is one that adds to `errors`.
+pub(crate) fn read(name: &str, errors: &mut Vec<String>) -> String {
+    match directory().map(|directory| fs::read(directory.join(name))) {
+        Some(Ok(bytes)) => return String::from_utf8_lossy(&bytes).into_owned(),
+        Some(Err(error)) if error.kind() != io::ErrorKind::NotFound => {
+            errors.push(format!("{name}: {error}"));
+        }
+        _ => {}
+    }
+    String::new()
+}
+
+/// Returns the names and contents of the user's snippet files, in the order of their names.
+pub(crate) fn snippet_files(errors: &mut Vec<String>) -> Vec<(String, String)> {
+    let listing = directory().and_then(|directory| fs::read_dir(directory.join("snippets")).ok());
+    let entries = listing.into_iter().flatten().flatten();
+    let mut names: Vec<_> = entries
+        .filter_map(|entry| entry.file_name().into_string().ok())
+        .collect();
+    names.retain(|name| matches!(name.rsplit_once('.'), Some((_, "json" | "code-snippets"))));
+    names.sort();
+    let file = |name: String| {
+        let text = read(&format!("snippets/{name}"), errors);
+        (name, text)
+    };
+    names.into_iter().map(file).collect()
+}

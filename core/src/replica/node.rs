@@ -87,6 +87,7 @@ pub struct Node {
     pub(super) state: State,
     pub(super) log: Log,
     next_counter: u64,
+    shared_group: Option<GroupId>,
     /// Recent changes of each buffer, for carrying proposals forward.
     pub(super) recent: MruMap<BufferId, Recent>,
     /// How many nodes this one has replaced.
@@ -148,6 +149,7 @@ impl Node {
             state,
             log,
             next_counter,
+            shared_group: None,
             recent: MruMap::new(),
             generation: 0,
             bridges: BTreeMap::new(),
@@ -209,9 +211,16 @@ impl Node {
         id
     }
 
-    /// Returns a fresh undo group.
+    /// Returns a fresh undo group, unless one is being shared.
     pub fn new_group(&mut self) -> GroupId {
-        GroupId::new(self.alloc())
+        let shared = self.shared_group;
+        shared.unwrap_or_else(|| GroupId::new(self.alloc()))
+    }
+
+    /// Makes this attachment's edits and commands one undo step, until it is called with `None`.
+    /// Other authors' proposals keep groups of their own.
+    pub const fn share_group(&mut self, group: Option<GroupId>) {
+        self.shared_group = group;
     }
 
     /// Returns a fresh proposal id, higher than all before.

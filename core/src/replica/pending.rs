@@ -158,6 +158,12 @@ impl<T: Task> Pending<T> {
         self.steps.is_empty() && self.arrived.is_empty()
     }
 
+    /// Returns whether all input has reached its buffer. Confirmations may be outstanding.
+    #[must_use]
+    pub fn is_applied(&self) -> bool {
+        self.steps.is_empty()
+    }
+
     /// Returns the tasks that have not had their turn, with their views.
     pub fn tasks(&self) -> impl Iterator<Item = (ViewId, &T)> {
         let steps = self.steps.iter();

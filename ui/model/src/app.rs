@@ -21,6 +21,7 @@ mod help;
 mod intent;
 mod jumps;
 mod key_help;
+mod macros;
 mod notices;
 mod overlay;
 mod placement;
@@ -123,10 +124,11 @@ impl App {
     #[must_use]
     pub fn new(hello: Hello, mut opening: Opening, size: Size) -> Self {
         let bindings = Bindings::new(default_keymap(), &opening.keys);
-        opening.complaint = opening.complaint.or_else(|| bindings.warning());
+        let router = Router::new(&opening, bindings, actions::functions());
+        opening.complaint = opening.complaint.or_else(|| router.first_problem());
         Self {
             ws: Workspace::new(hello, size),
-            router: Router::new(&opening, bindings, actions::functions()),
+            router,
             channel: Channel::default(),
             terminal_views: TerminalViews::default(),
             auto_scroll: AutoScroll::default(),
@@ -235,6 +237,7 @@ impl App {
                 }
             }
             Event::Due => {
+                self.router.macros.resume();
                 self.router.terminal.echo.expire(now);
                 self.router.pointer.tick(ws);
             }
@@ -341,6 +344,12 @@ impl App {
             if self.is_holding_input() {
                 return;
             }
+            if self.router.play_step(&mut self.ws) {
+                continue;
+            }
+            if self.router.macros.is_playing() {
+                return;
+            }
             let held = self
                 .router
                 .dialogs
@@ -370,7 +379,9 @@ impl App {
     fn accept_input(&mut self, input: Input) {
         // Before the first frame, a click has no meaning.
         let is_blank = !self.ws.session.is_attached() && self.excerpt.shown.is_none();
-        if is_blank && matches!(input, Input::Mouse(_)) {
+        if is_blank && matches!(input, Input::Mouse(_))
+            || self.router.interrupts_macro(&mut self.ws, &input)
+        {
             return;
         }
         if self
@@ -380,6 +391,7 @@ impl App {
             self.ws.effects.push(Effect::Leave(String::new()));
         } else if self.is_holding_input()
             || self.router.dialogs.has_input()
+            || self.router.macros.is_playing()
             || !self.router.follow_ups.is_empty()
             || !self.router.gate.inputs().is_empty()
         {
@@ -622,6 +634,7 @@ impl App {
             self.ws.session.delivery.direct.busy_until(self.ws.now),
             self.router.dialogs.deadline(self.ws.now),
             self.router.assist.deadline(),
+            self.router.macros.deadline(self.ws.now),
             self.router.launch.deadline(),
             self.router.clipboard.deadline(),
             self.router.pointer.deadline(),

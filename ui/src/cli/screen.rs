@@ -111,10 +111,8 @@ async fn attach(
             "cannot recover the edits of an earlier UI: {error}"
         ));
     }
-    let keys = config::load("keys.toml", |text| Ok(text.to_owned())).unwrap_or_else(|error| {
-        words.push(error);
-        String::new()
-    });
+    let keys = config::read("keys.toml", &mut words);
+    let snippets = config::snippet_files(&mut words);
     if !context.route.is_remote() {
         words.extend(super::set::file::warnings());
     }
@@ -125,6 +123,7 @@ async fn attach(
         complaint: words.into_iter().next(),
         is_remote,
         keys,
+        snippets,
     };
     let hello = Hello {
         kind: AttachmentKind::Ui,

@@ -324,7 +324,7 @@ impl Node {
             // All ids of an attachment come from one counter, so no other group has this one.
             GroupId::new(id)
         } else {
-            self.new_group()
+            GroupId::new(self.alloc())
         }
     }
 

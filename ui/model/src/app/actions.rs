@@ -13,7 +13,6 @@ use std::borrow::Cow;
 use apex_core::exec::Invocation;
 use apex_core::ids::ViewId;
 
-use super::commands::show_keys;
 use super::events::Effect;
 use super::router::{Function, Router};
 use super::sync::connection;
@@ -29,7 +28,7 @@ const TABLE: &[(&str, &[Row])] = &[
             .in_terminal("Alt-Shift-P"),
         call("command-line", "F8, Alt-X", "type a command; Tab completes, Up recalls",
             |ui, _| ui.open_command_line()),
-        call("help", "F1", "show the keys and commands", |ui, ws| show_keys(ws, &ui.bindings)),
+        call("help", "F1", "show the keys and commands", |ui, ws| ui.show_keys(ws)),
         command("save", "Ctrl-S", "save the file", "Put"),
         command("quit", "Ctrl-Q", "exit the UI", "Exit"),
         command("undo", "Ctrl-Z", "undo the last change", "Undo"),
@@ -75,6 +74,13 @@ const TABLE: &[(&str, &[Row])] = &[
             Edit::Erase(Erase::Word)),
         edit("delete-to-line-start", "Ctrl-U", "delete to the start of the line",
             Edit::Erase(Erase::Line)),
+    ]),
+    ("Repeating", &[
+        call("repeat-edit", "Alt-', Alt-H .", "repeat the last edit",
+            |ui, ws| ui.macros.repeat_edit(ws)),
+        call("record-macro", "Alt-H Q", "start or stop recording a macro",
+            |ui, ws| ui.macros.toggle_recording(ws)),
+        call("play-macro", "Alt-H P", "play the macro", |ui, ws| ui.macros.play(ws)),
     ]),
     ("Lines", &[
         edit("toggle-comment", "Ctrl-/, Alt-;", "comment or uncomment the lines",

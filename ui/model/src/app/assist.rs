@@ -1,9 +1,10 @@
 //! Help at the cursor while the user edits: completion, snippet tab stops and popups.
 //!
 //! Menus and popups appear at unpredictable times, so a key that edits or moves means the same with
-//! and without them, until the user selects a row.
+//! and without them, until the user selects a row. The exception is Tab, which accepts the first.
 
 mod insert;
+pub(super) mod library;
 mod menu;
 mod popup;
 mod snippet;
@@ -12,14 +13,19 @@ mod words;
 
 use apex_core::editing::word::{is_name_symbol, is_word};
 use apex_core::ids::{AttachmentId, GroupId, Millis, ViewId};
+use apex_core::model::entry::BufferKind;
 use apex_core::protocol::v2::extension::overlay::{Resolution, Update};
 use apex_core::text::Span;
+use apex_core::text::edit::Splice;
 
-use self::menu::{Caret, Menu, Origin};
+use self::insert::Insertion;
+use self::library::Library;
+use self::menu::{Candidate, Caret, Menu, Origin};
 use self::popup::Popup;
 use self::stops::Stops;
 use super::dialog::list_motion;
-use super::editor::{Editor, selections};
+use super::editor::Editor;
+use super::scroll::{Reveal, reveal};
 use super::tools;
 use super::workspace::Workspace;
 use crate::input::key::{Code, Key};
@@ -39,8 +45,28 @@ struct Accepted {
     group: GroupId,
 }
 
+/// The effect of a key on the text or the selections, in a form that a macro can play.
+#[derive(Clone, Debug)]
+pub(super) enum Choice {
+    Insert(Insertion),
+    /// Goes this many tab stops forward.
+    Stop(isize),
+}
+
+/// What became of the last input, if it was used here.
+#[derive(Debug)]
+pub(super) enum Used {
+    /// It changed only a menu or a popup.
+    Browsed,
+    Chose(Choice),
+}
+
 #[derive(Debug, Default)]
 pub(super) struct Assist {
+    pub(super) library: Library,
+    /// Whether a macro is playing. It makes its recorded choices, so nothing is offered.
+    pub(super) is_suspended: bool,
+    pub(super) used: Option<Used>,
     menu: Option<Menu>,
     popup: Option<Popup>,
     stops: Option<Stops>,
@@ -66,9 +92,16 @@ impl Assist {
             return false;
         }
         self.follow(ws);
+        if self.is_suspended {
+            (self.menu, self.popup) = (None, None);
+        }
         let is_used = self.menu_key(ws, editor, input, bound)
             || self.popup_key(bound)
-            || self.stop_key(ws, editor, input, bound);
+            || self.stop_key(ws, editor, input, bound)
+            || bound == Some(&Input::Edit(Edit::Tab)) && self.expand_prefix(ws, editor).is_some();
+        if is_used {
+            self.used.get_or_insert(Used::Browsed);
+        }
         let is_editing =
             |bound: &Input| bound.is_typing() || matches!(bound, Input::Edit(Edit::Erase(_)));
         if !is_used && !bound.is_some_and(is_editing) {
@@ -93,14 +126,13 @@ impl Assist {
             _ if !menu.is_visible() => return false,
             (Some(1), _) | (_, Some(Input::Action(Action::COMPLETE))) => menu.move_by(ws, 1),
             (_, Some(Input::Edit(Edit::Escape))) => self.menu = None,
+            (_, Some(Input::Edit(Edit::Tab))) if !ws.session.is_acme() => {
+                self.accept_row(ws, editor)
+            }
             _ if !menu.is_active() => return false,
             (Some(_), _) | (_, Some(Input::Edit(Edit::Move(Motion::Up)))) => menu.move_by(ws, -1),
             (_, Some(Input::Edit(Edit::Move(Motion::Down)))) => menu.move_by(ws, 1),
-            (_, Some(Input::Edit(Edit::Newline | Edit::Tab))) => {
-                if self.accept(ws, editor).is_none() {
-                    ws.error(&"completion not inserted: its edits overlap or are out of range");
-                }
-            }
+            (_, Some(Input::Edit(Edit::Newline | Edit::Tab))) => self.accept_row(ws, editor),
             _ => return false,
         }
         true
@@ -161,17 +193,54 @@ impl Assist {
         };
         self.menu = None;
         self.stops = stops.go(ws, editor, step);
+        self.used = Some(Used::Chose(Choice::Stop(step)));
         true
     }
 
-    fn accept(&mut self, ws: &mut Workspace, editor: &mut Editor) -> Option<()> {
-        let menu = self.menu.take()?;
-        let (view, position) = (ViewId::Body(menu.caret.window), menu.caret.position);
-        let chosen = menu.into_selected()?;
-        let at = Span::new(chosen.start, position + chosen.overhang);
-        let group = ws.node_mut().new_group();
-        let spans = insert::item(ws, view, at, &chosen.item, chosen.base, group)?;
-        self.stops = Stops::start(ws, editor, view, spans).or(self.stops.take());
+    fn accept_row(&mut self, ws: &mut Workspace, editor: &mut Editor) {
+        let Some(menu) = self.menu.take() else { return };
+        let (caret, chosen) = (menu.caret, menu.into_chosen(ws));
+        if chosen
+            .and_then(|chosen| self.accept(ws, editor, caret, &chosen))
+            .is_none()
+        {
+            ws.error(&"completion not inserted: its edits overlap or are out of range");
+        }
+    }
+
+    /// Expands the user's snippet whose whole prefix is before every cursor.
+    fn expand_prefix(&mut self, ws: &mut Workspace, editor: &mut Editor) -> Option<()> {
+        let caret = Caret::of(ws).filter(|_| !self.is_suspended && !ws.session.is_acme())?;
+        let buffer = ws.state().buffer(caret.buffer)?;
+        let selections = ws.selections(ViewId::Body(caret.window));
+        let typed = self
+            .library
+            .for_buffer(buffer)
+            .into_iter()
+            .filter_map(|snippet| {
+                let len = snippet.item.label.chars().count() as u64;
+                let is_typed = |at: Span| {
+                    at.is_empty() && snippet.typed_len(buffer.text(), at.q0) == Some(len)
+                };
+                let is_everywhere = selections.spans().all(is_typed);
+                is_everywhere.then(|| (caret.position - len, snippet))
+            });
+        let (start, snippet) = typed.min_by_key(|(start, _)| *start)?;
+        let chosen = Candidate::local(snippet.item.clone(), start, caret.version);
+        self.accept(ws, editor, caret, &chosen)
+    }
+
+    fn accept(
+        &mut self,
+        ws: &mut Workspace,
+        editor: &mut Editor,
+        caret: Caret,
+        chosen: &Candidate,
+    ) -> Option<()> {
+        let view = ViewId::Body(caret.window);
+        let insertion = chosen.insertion(ws.text(view)?.1.text(), caret.position);
+        let extra = insert::carry(ws, view, chosen.base, chosen.item.extra.clone())?;
+        let group = self.insert(ws, editor, view, insertion, extra)?;
         if let Some(origin) = chosen.origin.filter(|_| chosen.item.extra.is_empty()) {
             self.accepted.insert(
                 0,
@@ -186,9 +255,60 @@ impl Assist {
         Some(())
     }
 
+    /// Makes an insertion at every selection. Returns its undo group.
+    fn insert(
+        &mut self,
+        ws: &mut Workspace,
+        editor: &mut Editor,
+        view: ViewId,
+        insertion: Insertion,
+        extra: Vec<Splice>,
+    ) -> Option<GroupId> {
+        let (plan, stops) =
+            insert::plan(ws.text(view)?.1, &ws.selections(view), &insertion, extra)?;
+        let group = ws.node_mut().new_group();
+        editor.reset();
+        ws.apply(view, plan, group).then_some(())?;
+        reveal(ws, view, ws.dot(view).q0, Reveal::Near);
+        self.stops = Stops::new(ws, view, stops).or(self.stops.take());
+        self.used = Some(Used::Chose(Choice::Insert(insertion)));
+        Some(group)
+    }
+
+    /// Makes a recorded choice again.
+    pub(super) fn replay(&mut self, ws: &mut Workspace, editor: &mut Editor, choice: Choice) {
+        self.follow(ws);
+        let is_in_file = |view: &ViewId| {
+            ws.text(*view)
+                .is_some_and(|(_, buffer, _)| buffer.kind() == BufferKind::File)
+        };
+        let is_done = match choice {
+            Choice::Insert(insertion) => ws
+                .focus
+                .filter(is_in_file)
+                .and_then(|view| self.insert(ws, editor, view, insertion, Vec::new()))
+                .is_some(),
+            Choice::Stop(step) => self.stops.take().is_some_and(|stops| {
+                self.stops = stops.go(ws, editor, step);
+                true
+            }),
+        };
+        if !is_done {
+            ws.error(&"stopped: the recorded completion needs a file that this UI leads");
+        }
+    }
+
+    fn open_menu(&self, ws: &mut Workspace, caret: Caret, trigger: Option<char>) -> Menu {
+        // In a placeholder, Tab after a short name must not start another snippet.
+        let is_wanted = trigger.is_none() || self.stops.is_none();
+        let buffer = ws.state().buffer(caret.buffer).filter(|_| is_wanted);
+        let snippets = buffer.map(|buffer| self.library.for_buffer(buffer));
+        Menu::new(ws, caret, trigger, snippets.unwrap_or_default())
+    }
+
     /// Opens the menu on request. Returns false where file names are completed instead.
     pub(super) fn complete(&mut self, ws: &mut Workspace) -> bool {
-        let Some(caret) = Caret::of(ws).filter(|_| selections::shown(ws).is_none()) else {
+        let Some(caret) = Caret::of(ws) else {
             return false;
         };
         let is_path = ws.state().buffer(caret.buffer).is_some_and(|buffer| {
@@ -196,21 +316,59 @@ impl Assist {
             before.find(|c| !is_word(*c) && !is_name_symbol(*c) && !".-+@".contains(*c))
                 == Some('/')
         });
-        if is_path || ws.session.is_acme() && tools::completion_providers(ws).is_empty() {
+        let has_source = !self.library.is_empty() || !tools::completion_providers(ws).is_empty();
+        if is_path || ws.session.is_acme() && !has_source {
             return false;
         }
-        self.menu = Some(Menu::new(ws, caret, None));
+        self.menu = Some(self.open_menu(ws, caret, None));
+        self.used = Some(Used::Browsed);
         true
     }
 
     /// Opens, narrows or closes the menu after the user's edit.
     pub(super) fn after_edit(&mut self, ws: &mut Workspace, edit: &Edit) {
         let previous = self.menu.take();
-        if matches!(edit, Edit::Type(_) | Edit::Erase(Erase::Char))
-            && selections::shown(ws).is_none()
-        {
-            self.menu = menu_after(ws, previous, edit);
+        if matches!(edit, Edit::Type(_) | Edit::Erase(Erase::Char)) && !self.is_suspended {
+            self.menu = self.menu_after(ws, previous, edit);
         }
+    }
+
+    fn menu_after(&self, ws: &mut Workspace, previous: Option<Menu>, edit: &Edit) -> Option<Menu> {
+        let caret = Caret::of(ws)?;
+        let last = ws
+            .state()
+            .buffer(caret.buffer)?
+            .text()
+            .char_at(caret.position.checked_sub(1)?)?;
+        let continued = |old: Caret| Caret {
+            version: old.version.next(),
+            position: caret.position,
+            word_start: caret.word_start,
+            ..old
+        };
+        let has_several = ws.selections(ViewId::Body(caret.window)).len() > 1;
+        let is_continued = |menu: &Menu| {
+            continued(menu.caret) == caret
+                && (has_several || menu.caret.word_start == caret.word_start)
+        };
+        if let Some(mut menu) = previous.filter(|menu| is_word(last) && is_continued(menu)) {
+            if menu.caret.word_start == caret.word_start {
+                menu.follow(ws, caret, last);
+            } else {
+                // Typing at earlier cursors has moved the word, and with it the tools' positions.
+                let trigger = (!menu.is_active()).then_some(last);
+                menu = self.open_menu(ws, caret, trigger);
+            }
+            return Some(menu);
+        }
+        let is_automatic = ws
+            .session
+            .setting(AUTOMATIC_SETTING)
+            .map_or(!ws.session.is_acme(), |value| {
+                !matches!(value, "off" | "no" | "false")
+            });
+        (is_automatic && matches!(edit, Edit::Type(_)) && !last.is_whitespace())
+            .then(|| self.open_menu(ws, caret, Some(last)))
     }
 
     pub(super) fn after_undo(&mut self, group: GroupId) {
@@ -334,31 +492,4 @@ fn selection_cell(ws: &Workspace, grid: &Grid) -> Option<(u16, u16)> {
             .get(usize::from(*x))
             .is_some_and(|cell| cell.role.mark == Mark::Selected)
     })
-}
-
-fn menu_after(ws: &mut Workspace, previous: Option<Menu>, edit: &Edit) -> Option<Menu> {
-    let caret = Caret::of(ws)?;
-    let last = ws
-        .state()
-        .buffer(caret.buffer)?
-        .text()
-        .char_at(caret.position.checked_sub(1)?)?;
-    let continued = |old: Caret| Caret {
-        version: old.version.next(),
-        position: caret.position,
-        ..old
-    };
-    if let Some(mut menu) = previous.filter(|menu| is_word(last) && continued(menu.caret) == caret)
-    {
-        menu.follow(ws, caret, last);
-        return Some(menu);
-    }
-    let is_automatic = ws
-        .session
-        .setting(AUTOMATIC_SETTING)
-        .map_or(!ws.session.is_acme(), |value| {
-            !matches!(value, "off" | "no" | "false")
-        });
-    (is_automatic && matches!(edit, Edit::Type(_)) && !last.is_whitespace())
-        .then(|| Menu::new(ws, caret, Some(last)))
 }

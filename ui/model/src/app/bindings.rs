@@ -10,7 +10,7 @@ use super::terminal::{self, win};
 use super::tools;
 use super::workspace::Workspace;
 use crate::input::key::{Code, Key, Sequence};
-use crate::input::keymap::{Binding, Keymap, Layer, Lookup, Problem, Scope, Switch};
+use crate::input::keymap::{Binding, Keymap, Layer, Lookup, Scope, Switch};
 use crate::input::{Input, Mouse, MouseKind};
 use crate::view::Status;
 use crate::view::floating::keys::Hint;
@@ -19,7 +19,7 @@ use crate::view::floating::keys::Hint;
 pub(super) struct Bindings {
     pub(super) keymap: Keymap,
     /// The lines of `keys.toml` that were ignored.
-    pub(super) problems: Vec<Problem>,
+    pub(super) problems: Vec<String>,
     mode: Option<String>,
     /// The start of a sequence that waits for its next key.
     typed: Sequence,
@@ -42,20 +42,15 @@ impl Bindings {
     /// Adds the contents of `keys.toml` to the default keymap.
     pub(super) fn new(mut keymap: Keymap, file: &str) -> Self {
         Self {
-            problems: keymap.load(file),
+            problems: keymap
+                .load(file)
+                .iter()
+                .map(|line| format!("keys.toml: {line}"))
+                .collect(),
             mode: keymap.initial_mode().map(Into::into),
             keymap,
             ..Self::default()
         }
-    }
-
-    /// Describes the first mistake in `keys.toml`.
-    pub(super) fn warning(&self) -> Option<String> {
-        let (first, rest) = self.problems.split_first()?;
-        Some(match rest.len() {
-            0 => format!("keys.toml: {first}"),
-            count => format!("keys.toml: {first} (F1 lists {count} more)"),
-        })
     }
 
     pub(super) fn mode(&self) -> Option<&str> {

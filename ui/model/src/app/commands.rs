@@ -5,11 +5,10 @@ use apex_core::exec::{Effect, Engine, Env, Invocation, Job, JobResult};
 use apex_core::ids::{Millis, ViewId};
 use apex_core::text::Span;
 
-use super::bindings::Bindings;
+use super::events;
 use super::scroll::{Reveal, reveal};
 use super::windows::uncover_rows;
 use super::workspace::Workspace;
-use super::{events, key_help};
 
 /// How long input waits for the result of an Edit. After that the UI responds while it runs.
 const JOB_WAIT_MS: u64 = 200;
@@ -158,18 +157,17 @@ impl Commands {
 }
 
 /// Runs `Keys`: shows the key bindings and commands in a window.
-pub(super) fn show_keys(ws: &mut Workspace, bindings: &Bindings) {
+pub(super) fn show_keys(ws: &mut Workspace, text: &str) {
     if !ws.require_lead() {
         return;
     }
-    let text = key_help::text(ws, bindings);
     let known = ws
         .state()
         .buffer_named(KEYS_WINDOW)
         .and_then(|buffer| ws.node().window_of_buffer(buffer));
     let window = match known {
         Some(window) => window,
-        None => match ws.node_mut().append_scratch(KEYS_WINDOW, &text) {
+        None => match ws.node_mut().append_scratch(KEYS_WINDOW, text) {
             Ok((_, window)) => window,
             Err(error) => return ws.error(&error),
         },

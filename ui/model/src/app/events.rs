@@ -103,4 +103,6 @@ pub struct Opening {
     pub is_remote: bool,
     /// The contents of `keys.toml`.
     pub keys: String,
+    /// The names and contents of the files in `snippets/`.
+    pub snippets: Vec<(String, String)>,
 }

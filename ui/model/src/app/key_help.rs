@@ -28,11 +28,14 @@ In a terminal, the program receives every key except these:
 /// The cells that the names of keys take.
 const KEYS_WIDTH: usize = 21;
 
-/// Returns the whole help.
-pub(super) fn text(ws: &Workspace, bindings: &Bindings) -> String {
+/// Returns the whole help, below the `problems` of the user's files.
+pub(super) fn text(ws: &Workspace, bindings: &Bindings, problems: &[&str]) -> String {
     let keymap = &bindings.keymap;
-    let problems = bindings.problems.iter().map(|line| format!("{line}\n"));
-    let mut text = section("Ignored in keys.toml", &problems.collect::<String>());
+    let problems = problems.iter().map(|line| format!("{line}\n"));
+    let mut text = section(
+        "Ignored in your configuration",
+        &problems.collect::<String>(),
+    );
     if !text.is_empty() {
         text = format!("{}\n", text.trim_start());
     }

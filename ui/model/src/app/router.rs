@@ -9,7 +9,8 @@ use apex_core::protocol::v2::extension::channel::ToUi;
 use apex_core::protocol::v2::extension::overlay::Update;
 use apex_core::text::Span;
 
-use super::assist::Assist;
+use super::assist::library::Library;
+use super::assist::{Assist, Used};
 use super::bindings::{Bindings, Press};
 use super::channel::Received;
 use super::clipboard::{Clipboard, Paste};
@@ -22,6 +23,7 @@ use super::editor::mouse::Pointer;
 use super::events::Opening;
 use super::intent::{Intent, focused_edit};
 use super::jumps::Jumps;
+use super::macros::{Macros, Step};
 use super::notices::Notices;
 use super::overlay::prompt::{History, Prompt};
 use super::overlay::{Overlays, Response};
@@ -37,7 +39,7 @@ use super::terminal::launch::Launch;
 use super::terminal::{TerminalInput, win};
 use super::themes::Themes;
 use super::workspace::Workspace;
-use super::{help, questions, status, windows};
+use super::{help, key_help, questions, status, windows};
 use crate::input::key::Key;
 use crate::input::{Action, Button, Edit, Input, Motion, Mouse, MouseKind};
 use crate::view::Status;
@@ -53,6 +55,7 @@ pub(super) struct Router {
     functions: BTreeMap<Action, Function>,
     /// The remaining inputs of a key that stands for several. They precede any later key.
     pub(super) follow_ups: VecDeque<Input>,
+    pub(super) macros: Macros,
     pub(super) editor: Editor,
     pub(super) pointer: Pointer,
     find: Find,
@@ -87,6 +90,7 @@ impl Router {
             functions: functions.collect(),
             ..Self::default()
         };
+        router.assist.library = Library::new(&opening.snippets);
         router.commands.is_remote = opening.is_remote;
         router
     }
@@ -105,8 +109,13 @@ impl Router {
         let warning = offline.or_else(|| self.recovery.warning());
         let progress = self.commands.engine.progress(ws.now);
         let mut status = status::status(ws, &self.notices, warning, progress);
-        if let Some(mode) = self.bindings.mode() {
-            status.text = format!("{} [{mode}]", status.text).trim_start().into();
+        for state in self
+            .bindings
+            .mode()
+            .into_iter()
+            .chain(self.macros.state(ws.now))
+        {
+            status.text = format!("{} [{state}]", status.text).trim_start().into();
         }
         status
     }
@@ -129,10 +138,96 @@ impl Router {
         }
         let has_overlay = self.has_overlay();
         match self.bindings.press(ws, &input, has_overlay) {
-            Press::Single(bound) => self.route_bound(ws, &input, bound),
+            Press::Single(bound) => self.route_recorded(ws, &input, bound),
             Press::Prefix(popup) => self.overlays.push(popup),
             Press::Used(inputs) => self.follow_ups.extend(inputs),
         }
+    }
+
+    /// Routes an input, and records what it meant.
+    fn route_recorded(&mut self, ws: &mut Workspace, raw: &Input, bound: Option<Input>) {
+        let (was_modal, view) = (self.is_modal(), ws.focus.filter(|_| !self.search.is_open()));
+        let had_dialog = self.dialogs.is_open();
+        self.route_bound(ws, raw, bound.clone());
+        let step = match (self.assist.used.take(), bound) {
+            (Some(Used::Chose(choice)), _) => Step::Assist(choice),
+            (Some(Used::Browsed), _) | (_, None) => return,
+            // This paste is routed again when the clipboard has been read.
+            _ if self.clipboard.deadline().is_some() => return,
+            (_, Some(Input::Mouse(_))) => return self.macros.skip(ws, Some("the mouse")),
+            (_, Some(input)) if was_modal || self.is_modal() => {
+                let is_picker =
+                    !had_dialog && self.dialogs.is_open() && input.kind() != Kind::Palette;
+                return self.macros.skip(ws, is_picker.then_some("a picker"));
+            }
+            (_, Some(input)) => Step::Input(input),
+        };
+        self.macros.record(ws, step, view);
+    }
+
+    /// Plays the next step of a macro, if the last one has had its effect. Returns whether it did,
+    /// or the macro has ended.
+    pub(super) fn play_step(&mut self, ws: &mut Workspace) -> bool {
+        let engine = &self.commands.engine;
+        let is_busy = !ws.pending.is_applied() || engine.is_cancellable() || engine.is_opening();
+        if !self.macros.is_playing() || self.macros.is_paused() || is_busy {
+            return false;
+        }
+        self.assist.is_suspended = true;
+        match self.macros.next_step(ws) {
+            Some(Step::Input(input)) => self.route_input(ws, input),
+            Some(Step::Assist(choice)) => {
+                self.assist.replay(ws, &mut self.editor, choice.clone());
+                self.assist.used = None;
+                self.macros.record(ws, Step::Assist(choice), ws.focus);
+            }
+            None => self.stop_playing(ws),
+        }
+        true
+    }
+
+    /// Stops a macro that is taking long if an input asks for that. Returns whether the input is
+    /// used up.
+    pub(super) fn interrupts_macro(&mut self, ws: &mut Workspace, input: &Input) -> bool {
+        if !self.macros.is_slow(ws.now) {
+            return false;
+        }
+        let bound = self.bindings.keymap.resolve(input.clone());
+        let is_cancel = matches!(bound, Some(Input::Edit(Edit::Escape | Edit::Copy)));
+        if is_cancel || bound.is_some_and(|bound| bound.kind() == Kind::Exit) {
+            self.stop_playing(ws);
+            ws.info("the macro was stopped");
+        }
+        is_cancel
+    }
+
+    fn stop_playing(&mut self, ws: &mut Workspace) {
+        self.macros.stop(ws);
+        self.assist.is_suspended = false;
+        self.editor.end_undo_step();
+    }
+
+    /// Returns the lines and entries of the user's files that were ignored.
+    fn problems(&self) -> Vec<&str> {
+        let all = self
+            .bindings
+            .problems
+            .iter()
+            .chain(&self.assist.library.problems);
+        all.map(String::as_str).collect()
+    }
+
+    /// Describes the first of them.
+    pub(super) fn first_problem(&self) -> Option<String> {
+        Some(match self.problems().split_first()? {
+            (first, []) => (*first).into(),
+            (first, rest) => format!("{first} (F1 lists {} more)", rest.len()),
+        })
+    }
+
+    pub(super) fn show_keys(&self, ws: &mut Workspace) {
+        let text = key_help::text(ws, &self.bindings, &self.problems());
+        commands::show_keys(ws, &text);
     }
 
     /// Routes the input `raw`, which the keymap has turned into `bound`.
@@ -333,6 +428,8 @@ impl Router {
             }
             Intent::Submit(line) => {
                 self.history.add(&line);
+                self.macros
+                    .record(ws, Step::Input(Input::command(line.clone())), None);
                 self.route(ws, Some(Intent::command(ws.command_view(), line)));
             }
             Intent::Complete(line) => {
@@ -418,6 +515,7 @@ impl Router {
                     is_undo,
                 } => {
                     self.assist.after_undo(group);
+                    self.macros.after_undo();
                     self.editor.after_undo(ws, view, group, is_undo);
                 }
                 exec::Effect::Type { view, term, bytes } => {
@@ -461,7 +559,7 @@ impl Router {
             UiCommand::Exit => self
                 .exit_guard
                 .exit(ws, &mut self.commands.engine, &self.recovery),
-            UiCommand::Keys => commands::show_keys(ws, &self.bindings),
+            UiCommand::Keys => self.show_keys(ws),
             UiCommand::Help(topic) => help::show(ws, &self.bindings, &topic),
             UiCommand::Palette => self.dialogs.show_palette(ws, &self.bindings),
             UiCommand::Windows => self.dialogs.show_windows(ws),

@@ -150,7 +150,7 @@ impl Search {
             return ws.info("nothing to search for; press Ctrl-F");
         };
         let Some(found) = pattern.beside(text, dot, is_forward) else {
-            return ws.info(format!("no match for {}", pattern.query));
+            return ws.miss(format!("no match for {}", pattern.query));
         };
         let has_wrapped = if is_forward {
             found <= dot
@@ -357,7 +357,7 @@ impl Search {
         };
         let replace = Replace::new(ws, bar.view, pattern, range, bar.line.entry().text.clone())?;
         let Some(first) = replace.current(ws) else {
-            ws.info(format!("no match for {}", pattern.query));
+            ws.miss(format!("no match for {}", pattern.query));
             self.deselect(ws, bar.view);
             return Ok(Outcome::Close);
         };

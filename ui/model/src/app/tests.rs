@@ -11,6 +11,7 @@ mod keymaps;
 mod leading;
 mod lessons;
 mod line_endings;
+mod macros;
 mod mouse;
 mod notices;
 mod offline;
@@ -23,6 +24,7 @@ mod rows;
 mod screens;
 mod script;
 mod search;
+mod snippets;
 mod windows;
 
 use std::collections::{BTreeMap, VecDeque};

@@ -55,6 +55,8 @@ pub(super) struct Workspace {
     pub(super) message: Status,
     /// The last message about a requested lease. It may have been replaced since.
     lease_request: Option<Status>,
+    /// The last message from [`Self::miss`]. It may have been replaced since.
+    miss: Option<Status>,
     pub(super) effects: Vec<Effect>,
 }
 
@@ -77,6 +79,7 @@ impl Workspace {
             scrolled_back: BTreeSet::new(),
             message: Status::default(),
             lease_request: None,
+            miss: None,
             effects: Vec::new(),
         }
     }
@@ -345,6 +348,17 @@ impl Workspace {
             text: text.into(),
             is_alarm: false,
         };
+    }
+
+    /// Says that an action found nothing to act on. That is not an error, but it stops a macro.
+    pub(super) fn miss(&mut self, text: impl Into<String>) {
+        self.info(text);
+        self.miss = Some(self.message.clone());
+    }
+
+    /// Returns whether the last input caused an error or a miss.
+    pub(super) fn has_failed(&self) -> bool {
+        self.last_error().is_some() || self.miss.as_ref() == Some(&self.message)
     }
 
     pub(super) fn show_lease_request(&mut self, leader: AttachmentId, what: &str) {

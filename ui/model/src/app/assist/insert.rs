@@ -1,41 +1,96 @@
 //! Applies an accepted completion and its extra edits as one undo step.
 
+use apex_core::editing::{Plan, Selection, Selections, indent, language};
 use apex_core::ids::{BufferId, GroupId, Version, ViewId};
-use apex_core::protocol::v2::extension::overlay::Completion;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::records;
 use apex_core::replica::node::rewriting::Rewrite;
-use apex_core::text::Span;
 use apex_core::text::edit::{self, Splice};
 use apex_core::text::lines::LineEnding;
+use apex_core::text::{Span, Text};
 
 use super::snippet::Snippet;
 use crate::app::editor::complete::split_path;
-use crate::app::editor::splices::replacement;
 use crate::app::workspace::Workspace;
 
-/// Replaces `at` with an item whose extra edits refer to version `base`. Returns its tab stops, or
-/// `None`, having changed nothing, if the edits conflict.
-pub(super) fn item(
-    ws: &mut Workspace,
-    view: ViewId,
-    at: Span,
-    item: &Completion,
-    base: Version,
-    group: GroupId,
-) -> Option<Vec<Vec<Span>>> {
-    let (id, buffer, _) = ws.text(view)?;
-    let at = buffer.text().align_span(at.clamped(buffer.text().len()));
-    let Snippet { text, mut stops } = expand(ws, view, at, item)?;
-    let mut splices = carry(ws, view, base, item.extra.clone())?;
-    let index = splices.partition_point(|splice| splice.at.q1 <= at.q0);
-    let start = splices[..index].iter().fold(at.q0, |start, splice| {
-        start + splice.count() - splice.at.len()
-    });
-    splices.insert(index, Splice::new(at, text));
-    apply(ws, id, splices, group)?;
-    for span in stops.iter_mut().flatten() {
-        *span = Span::new(start + span.q0, start + span.q1);
+/// A completion in a form that applies at any cursor.
+#[derive(Clone, Debug)]
+pub(crate) struct Insertion {
+    /// The texts that it replaces before and after each cursor that has them.
+    pub(super) typed: String,
+    pub(super) overhang: String,
+    pub(super) text: String,
+    pub(super) is_snippet: bool,
+}
+
+impl Insertion {
+    fn replaced(&self, text: &Text, at: Span) -> Span {
+        let len = |part: &str| part.chars().count() as u64;
+        let before = Span::new(at.q0.saturating_sub(len(&self.typed)), at.q0);
+        let after = Span::new(at.q1, at.q1 + len(&self.overhang)).clamped(text.len());
+        let has = |span, part: &str| text.slice(span) == part;
+        text.align_span(Span::new(
+            if has(before, &self.typed) {
+                before.q0
+            } else {
+                at.q0
+            },
+            if has(after, &self.overhang) {
+                after.q1
+            } else {
+                at.q1
+            },
+        ))
     }
-    Some(stops)
+}
+
+/// Returns the plan that makes an insertion at every selection together with `extra` edits, and the
+/// spans of each tab stop after it. Returns `None` if the edits conflict.
+pub(super) fn plan(
+    buffer: &Buffer,
+    selections: &Selections,
+    insertion: &Insertion,
+    extra: Vec<Splice>,
+) -> Option<(Plan, Vec<Vec<Span>>)> {
+    let unit = indent::of(buffer).text();
+    let mut parts: Vec<_> = extra
+        .into_iter()
+        .map(|splice| (splice, Vec::new()))
+        .collect();
+    let mut end = 0;
+    for selected in selections.aligned(buffer.text()).spans() {
+        // Neighbouring cursors can be inside the same word.
+        let at = insertion.replaced(buffer.text(), selected);
+        let at = Span::new(at.q0.max(end), at.q1.max(end));
+        let Snippet { text, stops } = expand(buffer, at.q0, insertion, &unit);
+        parts.push((Splice::new(at, text), stops));
+        end = at.q1;
+    }
+    parts.sort_by_key(|(splice, _)| splice.at);
+    let (splices, own_stops): (Vec<_>, Vec<_>) = parts.into_iter().unzip();
+    edit::check(&splices, buffer.text().len()).ok()?;
+    let (mut stops, mut added, mut removed) = (Vec::<Vec<Span>>::new(), 0, 0);
+    for (splice, own) in splices.iter().zip(own_stops) {
+        let start = splice.at.q0 + added - removed;
+        stops.resize(stops.len().max(own.len()), Vec::new());
+        for (all, spans) in stops.iter_mut().zip(own) {
+            all.extend(
+                spans
+                    .iter()
+                    .map(|at| Span::new(start + at.q0, start + at.q1)),
+            );
+        }
+        added += splice.count();
+        removed += splice.at.len();
+    }
+    let selections = select(stops.first()?, selections)?;
+    Some((Plan::new(splices, selections), stops))
+}
+
+/// Selects the spans of a tab stop. The primary stays in the same copy of the snippet.
+pub(super) fn select(spans: &[Span], before: &Selections) -> Option<Selections> {
+    let primary = before.primary_index() * spans.len() / before.len();
+    Selections::new(spans.iter().copied().map(Selection::from), primary)
 }
 
 /// Applies extra edits that arrived after their item was accepted in undo step `group`.
@@ -56,7 +111,8 @@ pub(super) fn late(
     apply(ws, id, splices, group)
 }
 
-fn carry(
+/// Moves extra edits from version `base` to the current text.
+pub(super) fn carry(
     ws: &Workspace,
     view: ViewId,
     base: Version,
@@ -65,9 +121,11 @@ fn carry(
     let (id, buffer, _) = ws.text(view)?;
     extra.sort_by_key(|splice| splice.at);
     let carried = ws.node().carry(id, base, extra).ok()?;
-    let adapt =
-        |splice: &Splice| replacement(ws, view, buffer.text().align_span(splice.at), &splice.text);
-    let splices: Vec<_> = carried.iter().map(adapt).collect();
+    let aligned = |splice: &Splice| {
+        let at = buffer.text().align_span(splice.at);
+        Splice::new(at, adapt(buffer, at.q0, &splice.text))
+    };
+    let splices: Vec<_> = carried.iter().map(aligned).collect();
     edit::check(&splices, buffer.text().len())
         .ok()
         .map(|()| splices)
@@ -88,19 +146,22 @@ fn apply(ws: &mut Workspace, buffer: BufferId, splices: Vec<Splice>, group: Grou
         .ok()
 }
 
-/// Returns an item's text in the indentation and line endings of its destination.
-fn expand(ws: &Workspace, view: ViewId, at: Span, item: &Completion) -> Option<Snippet> {
-    let (_, buffer, _) = ws.text(view)?;
-    let adapt = |text: &str| replacement(ws, view, at, text).text.to_string();
-    if !item.is_snippet {
-        return Some(Snippet::literal(adapt(&item.text)));
+/// Returns a text in the line endings used at `q`.
+fn adapt(buffer: &Buffer, q: u64, text: &str) -> String {
+    let fallback = LineEnding::from_setting(records::EOL.get(buffer));
+    buffer.text().adapt(q, text, fallback).into_owned()
+}
+
+/// Returns an insertion's text in the indentation and line endings used at `q`. `unit` is one
+/// level of indentation.
+fn expand(buffer: &Buffer, q: u64, insertion: &Insertion, unit: &str) -> Snippet {
+    if !insertion.is_snippet {
+        return Snippet::literal(adapt(buffer, q, &insertion.text));
     }
     let text = buffer.text();
-    let line = text.chars_from(text.line_content(at.q0).q0);
+    let line = text.chars_from(text.line_content(q).q0);
     let margin: String = line.take_while(|c| matches!(c, ' ' | '\t')).collect();
-    let source = LineEnding::Lf
-        .convert(&item.text)
-        .replace('\t', &apex_core::editing::indent::of(buffer).text());
+    let source = LineEnding::Lf.convert(&insertion.text).replace('\t', unit);
     let (directory, file) = split_path(buffer.name());
     let variable = |name: &str| {
         Some(match name {
@@ -108,13 +169,14 @@ fn expand(ws: &Workspace, view: ViewId, at: Span, item: &Completion) -> Option<S
             "TM_DIRECTORY" => directory.trim_end_matches('/').into(),
             "TM_FILENAME" => file.into(),
             "TM_FILENAME_BASE" => file.rsplit_once('.').map_or(file, |(base, _)| base).into(),
-            "TM_LINE_INDEX" => text.line_of(at.q0).to_string(),
-            "TM_LINE_NUMBER" => (text.line_of(at.q0) + 1).to_string(),
+            "TM_LINE_INDEX" => text.line_of(q).to_string(),
+            "TM_LINE_NUMBER" => (text.line_of(q) + 1).to_string(),
+            "LINE_COMMENT" => language::named(language::name_of(buffer)?)?
+                .comment_start
+                .into(),
             _ => return name.starts_with("TM_").then(String::new),
         })
     };
-    Some(Snippet::parse(
-        &adapt(&source.replace('\n', &format!("\n{margin}"))),
-        &variable,
-    ))
+    let indented = source.replace('\n', &format!("\n{margin}"));
+    Snippet::parse(&adapt(buffer, q, &indented), &variable)
 }

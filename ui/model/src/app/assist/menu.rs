@@ -5,6 +5,7 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 use apex_core::ids::{AttachmentId, BufferId, Millis, Version, ViewId, WindowId};
 use apex_core::model::buffer::Buffer;
@@ -12,8 +13,10 @@ use apex_core::model::entry::BufferKind;
 use apex_core::protocol::v2::extension::overlay::{
     Completion, CompletionRequest, Event, Resolution,
 };
-use apex_core::text::Span;
+use apex_core::text::{Span, Text};
 
+use super::insert::Insertion;
+use super::library::UserSnippet;
 use super::words;
 use crate::app::fuzzy::Query;
 use crate::app::tools;
@@ -30,7 +33,7 @@ const WORDS_PREFIX_LEN_MIN: u64 = 3;
 /// The most text that an item may replace, in code points.
 const REPLACED_LEN_MAX: u64 = 256;
 
-/// An empty selection in a file that this UI can edit directly.
+/// The primary cursor, in a file that this UI can edit directly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Caret {
     pub(super) window: WindowId,
@@ -83,7 +86,7 @@ pub(super) struct Origin {
 #[derive(Debug)]
 pub(super) struct Candidate {
     pub(super) item: Completion,
-    /// `None` for a word from a buffer.
+    /// `None` for a word from a buffer, and for one of the user's snippets.
     pub(super) origin: Option<Origin>,
     /// The start of the replaced text, and its length after the cursor.
     pub(super) start: u64,
@@ -93,9 +96,37 @@ pub(super) struct Candidate {
     was_selected: bool,
 }
 
+impl Candidate {
+    /// Returns a candidate that no tool has offered.
+    pub(super) const fn local(item: Completion, start: u64, base: Version) -> Self {
+        Self {
+            item,
+            origin: None,
+            start,
+            overhang: 0,
+            base,
+            was_selected: false,
+        }
+    }
+
+    const fn is_user_snippet(&self) -> bool {
+        self.origin.is_none() && self.item.is_snippet
+    }
+
+    pub(super) fn insertion(&self, text: &Text, cursor: u64) -> Insertion {
+        let slice = |q0, q1| text.slice(Span::new(q0, q1).clamped(text.len()));
+        Insertion {
+            typed: slice(self.start, cursor),
+            overhang: slice(cursor, cursor + self.overhang),
+            text: self.item.text.clone(),
+            is_snippet: self.item.is_snippet,
+        }
+    }
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Focus {
-    /// The user has not asked for the menu, so it takes no keys that edit or move.
+    /// The user has not asked for the menu, so Tab is the only editing key that it takes.
     Passive,
     /// The best match is selected.
     Best,
@@ -110,6 +141,7 @@ pub(super) struct Menu {
     unanswered: Vec<AttachmentId>,
     is_incomplete: bool,
     pub(super) words_due: Option<Millis>,
+    snippets: Vec<Rc<UserSnippet>>,
     candidates: Vec<Candidate>,
     /// Indices of the matching candidates, best first.
     rows: Vec<usize>,
@@ -118,13 +150,19 @@ pub(super) struct Menu {
 
 impl Menu {
     /// Starts completing after `trigger` was typed, or on request if there is none.
-    pub(super) fn new(ws: &mut Workspace, caret: Caret, trigger: Option<char>) -> Self {
+    pub(super) fn new(
+        ws: &mut Workspace,
+        caret: Caret,
+        trigger: Option<char>,
+        snippets: Vec<Rc<UserSnippet>>,
+    ) -> Self {
         let mut menu = Self {
             caret,
             request: None,
             unanswered: Vec::new(),
             is_incomplete: false,
             words_due: None,
+            snippets,
             candidates: Vec::new(),
             rows: Vec::new(),
             focus: if trigger.is_some() {
@@ -266,35 +304,44 @@ impl Menu {
         );
         self.candidates
             .retain(|candidate| candidate.origin.is_some());
-        self.candidates
-            .extend(found.into_iter().map(|text| Candidate {
-                item: Completion {
-                    label: text.clone(),
-                    text,
-                    ..Completion::default()
-                },
-                origin: None,
-                start: word_start,
-                overhang: 0,
-                base: version,
-                was_selected: false,
-            }));
+        self.candidates.extend(found.into_iter().map(|text| {
+            let item = Completion {
+                label: text.clone(),
+                text,
+                ..Completion::default()
+            };
+            Candidate::local(item, word_start, version)
+        }));
         self.rank(ws);
         self.words_due = None;
     }
 
+    /// Replaces the user's snippets by those whose prefix is being typed.
+    fn offer_snippets(&mut self, ws: &Workspace) {
+        self.candidates.retain(|old| !old.is_user_snippet());
+        let (caret, is_active) = (self.caret, self.is_active());
+        let Some(buffer) = ws.state().buffer(caret.buffer) else {
+            return;
+        };
+        let lists_all = is_active && caret.word_start == caret.position;
+        self.candidates
+            .extend(self.snippets.iter().filter_map(|snippet| {
+                let len = snippet.typed_len(buffer.text(), caret.position);
+                let start = caret.position - len.or(lists_all.then_some(0))?;
+                Some(Candidate::local(snippet.item.clone(), start, caret.version))
+            }));
+    }
+
     fn rank(&mut self, ws: &mut Workspace) {
+        self.offer_snippets(ws);
         let (mut queries, mut ranks) = (BTreeMap::new(), Vec::new());
-        for (
-            index,
-            Candidate {
+        for (index, candidate) in self.candidates.iter().enumerate() {
+            let Candidate {
                 item,
                 start,
                 origin,
                 ..
-            },
-        ) in self.candidates.iter().enumerate()
-        {
+            } = candidate;
             let (query, typed) = queries.entry(*start).or_insert_with(|| {
                 let typed = self.caret.text_from(ws, *start);
                 (Query::new(&typed), typed)
@@ -304,16 +351,21 @@ impl Menu {
             } else {
                 &item.filter
             };
-            // Items that continue the typed text keep their tool's order.
+            // Items that continue the typed text keep their tool's order. The user's snippet for
+            // exactly this text is first, so that Tab does the same with and without the menu.
             let score = match text.strip_prefix(typed.as_str()) {
-                Some("") => origin.map(|_| u32::MAX),
-                Some(_) => Some(u32::MAX - 1),
+                Some("") if candidate.is_user_snippet() => Some(u32::MAX),
+                Some("") => origin.map(|_| u32::MAX - 1),
+                Some(_) if origin.is_some() || item.is_snippet => Some(u32::MAX - 2),
+                Some(_) => Some(u32::MAX - 3),
                 None => origin.and_then(|_| query.score(text)),
             };
-            ranks.extend(score.map(|score| (Reverse(score), index)));
+            // Of the snippets that match, the one with the longest prefix is meant.
+            let order = if score == Some(u32::MAX) { *start } else { 0 };
+            ranks.extend(score.map(|score| (Reverse(score), order, index)));
         }
         ranks.sort_unstable();
-        self.rows = ranks.into_iter().map(|(_, index)| index).collect();
+        self.rows = ranks.into_iter().map(|(.., index)| index).collect();
         let least = if self.is_active() {
             1
         } else {
@@ -396,20 +448,25 @@ impl Menu {
         self.announce_selection(ws);
     }
 
-    pub(super) fn into_selected(mut self) -> Option<Candidate> {
+    /// Returns the selected row, or else the first.
+    pub(super) fn into_chosen(mut self, ws: &mut Workspace) -> Option<Candidate> {
+        self.focus = Focus::Row(self.row().unwrap_or(0));
+        // The tool computes the extra edits of an item when it hears of its selection.
+        self.announce_selection(ws);
         self.selected()
             .map(|index| self.candidates.swap_remove(index))
     }
 
     fn title(&self, ws: &Workspace) -> String {
-        let origin = self
-            .rows
-            .get(self.row().unwrap_or(0))
-            .and_then(|index| self.candidates[*index].origin);
-        origin.map_or_else(
-            || "words".into(),
-            |origin| tools::badge(tools::name(ws, origin.tool)),
-        )
+        let index = self.rows.get(self.row().unwrap_or(0));
+        match index.map(|index| &self.candidates[*index]) {
+            Some(Candidate {
+                origin: Some(origin),
+                ..
+            }) => tools::badge(tools::name(ws, origin.tool)),
+            Some(candidate) if candidate.is_user_snippet() => "snippets".into(),
+            _ => "words".into(),
+        }
     }
 
     /// Paints the menu and returns its area.
@@ -429,7 +486,8 @@ impl Menu {
         let rows: Vec<_> = self.rows.iter().skip(first).take(height).map(row).collect();
         let footer = match self.row() {
             Some(row) => format!("{}/{} Enter accepts", row + 1, self.rows.len()),
-            None => "Ctrl-N selects".into(),
+            None if ws.session.is_acme() => "Ctrl-N selects".into(),
+            None => "Tab accepts, Ctrl-N selects".into(),
         };
         space.menu(grid, &self.title(ws), &footer, &typed, &rows)
     }

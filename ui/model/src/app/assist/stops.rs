@@ -4,6 +4,7 @@ use apex_core::ids::ViewId;
 use apex_core::replica::anchor::{Anchor, Gravity, Revision};
 use apex_core::text::Span;
 
+use super::insert::select;
 use crate::app::editor::Editor;
 use crate::app::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
@@ -17,21 +18,16 @@ pub(super) struct Stops {
 }
 
 impl Stops {
-    /// Selects the first stop. Returns `None` if it is also the last.
-    pub(super) fn start(
-        ws: &mut Workspace,
-        editor: &mut Editor,
-        view: ViewId,
-        spans: Vec<Vec<Span>>,
-    ) -> Option<Self> {
+    /// Starts at the first stop, which is selected. Returns `None` if it is also the last.
+    pub(super) fn new(ws: &Workspace, view: ViewId, spans: Vec<Vec<Span>>) -> Option<Self> {
         let revision = ws.node().revision(ws.text(view)?.0);
-        Self {
+        // A proposed snippet is not in the text yet.
+        (spans.len() > 1 && ws.leads_text(view)).then_some(Self {
             view,
             revision,
             spans,
             current: 0,
-        }
-        .go(ws, editor, 0)
+        })
     }
 
     /// Catches up with edits. Returns `None` if the cursor has left the current stop.
@@ -62,17 +58,10 @@ impl Stops {
         step: isize,
     ) -> Option<Self> {
         self.current = self.current.saturating_add_signed(step);
-        let spans = self.spans.get(self.current)?;
-        let first = *spans.first()?;
+        let selections = select(self.spans.get(self.current)?, &ws.selections(self.view))?;
         editor.reset();
-        ws.set_dot(self.view, first);
-        editor.selections.select(
-            ws,
-            self.view,
-            ws.text(self.view)?.1.version(),
-            spans.clone(),
-        );
-        reveal(ws, self.view, first.q0, Reveal::Near);
+        ws.set_selections(self.view, selections);
+        reveal(ws, self.view, ws.dot(self.view).q0, Reveal::Near);
         (self.current + 1 < self.spans.len()).then_some(self)
     }
 }

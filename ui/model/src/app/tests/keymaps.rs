@@ -1,7 +1,7 @@
 //! The action table and `keys.toml`.
 
 use super::*;
-use crate::input::key::Sequence;
+use crate::input::key::{Code, Sequence};
 use crate::input::keymap::{Keymap, Lookup, Scope};
 
 const FIXTURE: &str = include_str!("keys.toml");
@@ -95,7 +95,11 @@ impl World {
     /// Presses keys, with spaces between their names.
     pub(super) fn keys(&mut self, names: &str) {
         for key in &*Sequence::parse(names).unwrap() {
-            self.input(0, (*key).into());
+            let code = match key.text() {
+                Some(c) if key.shift => Code::Char(c.to_ascii_uppercase()),
+                _ => key.code,
+            };
+            self.input(0, Key { code, ..*key }.into());
         }
     }
 

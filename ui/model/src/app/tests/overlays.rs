@@ -148,10 +148,21 @@ fn a_late_or_unrequested_picker_does_not_take_the_keyboard() {
 }
 
 #[test]
-fn an_unrequested_menu_changes_no_key() {
+fn tab_accepts_the_first_row_of_an_unrequested_menu_except_in_acme() {
+    for (preset, expected) in [("", "function|"), ("acme", "fu\t|")] {
+        let mut rig = Rig::new("|");
+        rig.set("preset", preset);
+        rig.set("completion.auto", "on");
+        rig.act("type fu");
+        rig.offer(snippet("function"));
+        assert_eq!(rig.act("key Tab"), expected);
+    }
+}
+
+#[test]
+fn an_unrequested_menu_changes_no_other_key() {
     for keys in [
         "type \\n",
-        "type \\t",
         "type (",
         "key Down\ntype \\n",
         "key Up\ntype \\t",

@@ -1,0 +1,218 @@
+//! Records input and plays it again: the macro, and the last edit.
+//!
+//! What is recorded is the meaning of keys, so that playing does not depend on the mode, on timing
+//! or on what a tool offers: a completion is its text, and the command line or the palette is the
+//! command that was chosen. Playing is never recorded, only the steps that it plays, so a macro
+//! cannot call itself.
+
+use std::collections::VecDeque;
+
+use apex_core::ids::{GroupId, Millis, ViewId};
+
+use super::assist::Choice;
+use super::terminal::win;
+use super::workspace::Workspace;
+use crate::input::{Edit, Erase, Input};
+
+const STEP_COUNT_MAX: usize = 10_000;
+/// The work between two frames. A step costs one for each selection, and [`STEP_COST`].
+const SLICE_COST: usize = 50_000;
+const STEP_COST: usize = 100;
+/// Until then, Esc is taken for a key that was typed ahead, rather than a request to stop.
+const PATIENCE_MS: u64 = 500;
+
+#[derive(Clone, Debug)]
+pub(super) enum Step {
+    /// An input after the keymap.
+    Input(Input),
+    /// What a key did in the completion menu or a snippet.
+    Assist(Choice),
+}
+
+impl Step {
+    /// Returns whether the step belongs to one edit with others of its kind.
+    const fn is_typing(&self) -> bool {
+        match self {
+            Self::Input(Input::Edit(Edit::Erase(Erase::Char))) | Self::Assist(_) => true,
+            Self::Input(input) => input.is_typing(),
+        }
+    }
+
+    const fn changes_text(&self) -> bool {
+        match self {
+            Self::Input(Input::Edit(edit)) => edit.changes_text(),
+            Self::Input(_) => false,
+            Self::Assist(_) => true,
+        }
+    }
+}
+
+#[derive(Clone, Debug, Default)]
+struct Macro {
+    steps: Vec<Step>,
+    /// An Undo among the steps needs them to be the separate undo steps that they were.
+    has_undo: bool,
+}
+
+#[derive(Debug)]
+struct Playback {
+    steps: VecDeque<Step>,
+    /// The one undo step of all changes.
+    group: Option<GroupId>,
+    started: Millis,
+    /// The work done since the last frame.
+    cost: usize,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Macros {
+    recording: Option<Macro>,
+    recorded: Macro,
+    last_edit: Vec<Step>,
+    /// Whether more typing belongs to the last edit.
+    is_typing: bool,
+    playback: Option<Playback>,
+    /// Whether the current input has started or ended a recording or playback.
+    is_control: bool,
+}
+
+impl Macros {
+    /// Returns what to show in the status.
+    pub(super) fn state(&self, now: Millis) -> Option<&'static str> {
+        let recording = self.recording.as_ref().map(|_| "recording");
+        self.is_slow(now)
+            .then_some("playing; Esc stops")
+            .or(recording)
+    }
+
+    pub(super) fn toggle_recording(&mut self, ws: &mut Workspace) {
+        self.is_control = true;
+        match self.recording.take() {
+            None => self.recording = Some(Macro::default()),
+            Some(new) if new.steps.is_empty() => ws.info("nothing was recorded"),
+            Some(new) => {
+                ws.info("macro recorded");
+                self.recorded = new;
+            }
+        }
+    }
+
+    /// Notes a step that has been carried out. `view` is where it could edit, unless a line of
+    /// input had the keyboard.
+    pub(super) fn record(&mut self, ws: &mut Workspace, step: Step, view: Option<ViewId>) {
+        if std::mem::take(&mut self.is_control) {
+            return;
+        }
+        // Keys for a program may be a password.
+        if matches!(step, Step::Input(Input::Key(_) | Input::Mouse(_)))
+            || view.is_some_and(|view| win::is_input_hidden(ws, view))
+        {
+            self.is_typing = false;
+            return;
+        }
+        let is_in_text = |view| matches!(view, ViewId::Body(_)) && ws.terminal(view).is_none();
+        let is_edit = step.changes_text() && view.is_some_and(is_in_text);
+        if is_edit {
+            if !(self.is_typing && step.is_typing()) || self.last_edit.len() >= STEP_COUNT_MAX {
+                self.last_edit.clear();
+            }
+            self.last_edit.push(step.clone());
+        }
+        self.is_typing = is_edit && step.is_typing();
+        match &mut self.recording {
+            Some(new) if new.steps.len() < STEP_COUNT_MAX => new.steps.push(step),
+            Some(_) => {
+                self.recording = None;
+                ws.error(&format!(
+                    "not recorded: a macro has at most {STEP_COUNT_MAX} steps"
+                ));
+            }
+            None => {}
+        }
+    }
+
+    /// Notes input that cannot be played again, such as a click. `what` names it.
+    pub(super) fn skip(&mut self, ws: &mut Workspace, what: Option<&str>) {
+        (self.is_typing, self.is_control) = (false, false);
+        if let Some(what) = what.filter(|_| self.recording.is_some() && ws.message.text.is_empty())
+        {
+            ws.info(format!("{what} is not recorded"));
+        }
+    }
+
+    pub(super) const fn after_undo(&mut self) {
+        if let Some(new) = &mut self.recording {
+            new.has_undo = true;
+        }
+    }
+
+    pub(super) fn play(&mut self, ws: &mut Workspace) {
+        let missing = "no macro has been recorded; use record-macro";
+        self.start(ws, self.recorded.clone(), missing);
+    }
+
+    pub(super) fn repeat_edit(&mut self, ws: &mut Workspace) {
+        let edit = Macro {
+            steps: self.last_edit.clone(),
+            has_undo: false,
+        };
+        self.start(ws, edit, "there is no edit to repeat");
+    }
+
+    fn start(&mut self, ws: &mut Workspace, played: Macro, missing: &str) {
+        (self.is_typing, self.is_control) = (false, true);
+        if played.steps.is_empty() {
+            return ws.info(missing);
+        }
+        self.playback = Some(Playback {
+            steps: played.steps.into(),
+            group: (!played.has_undo).then(|| ws.node_mut().new_group()),
+            started: ws.now,
+            cost: 0,
+        });
+    }
+
+    pub(super) const fn is_playing(&self) -> bool {
+        self.playback.is_some()
+    }
+
+    /// Returns whether playing has lasted long enough for the user to see it.
+    pub(super) fn is_slow(&self, now: Millis) -> bool {
+        let playback = self.playback.as_ref();
+        playback.is_some_and(|playback| playback.started.after(PATIENCE_MS) <= now)
+    }
+
+    /// Returns whether playing has paused to let a frame be painted.
+    pub(super) fn is_paused(&self) -> bool {
+        let playback = self.playback.as_ref();
+        playback.is_some_and(|playback| playback.cost >= SLICE_COST)
+    }
+
+    pub(super) fn deadline(&self, now: Millis) -> Option<Millis> {
+        let slow = self.playback.as_ref()?.started.after(PATIENCE_MS);
+        if self.is_paused() {
+            return Some(now);
+        }
+        Some(slow).filter(|slow| now < *slow)
+    }
+
+    pub(super) const fn resume(&mut self) {
+        if let Some(playback) = &mut self.playback {
+            playback.cost = 0;
+        }
+    }
+
+    /// Returns the step to play, unless the previous one was the last or has failed.
+    pub(super) fn next_step(&mut self, ws: &mut Workspace) -> Option<Step> {
+        let playback = self.playback.as_mut()?;
+        let step = playback.steps.pop_front().filter(|_| !ws.has_failed())?;
+        playback.cost += STEP_COST + ws.selections(ws.command_view()).len();
+        ws.node_mut().share_group(playback.group);
+        Some(step)
+    }
+
+    pub(super) fn stop(&mut self, ws: &mut Workspace) {
+        (self.playback, self.is_typing) = (None, false);
+        ws.node_mut().share_group(None);
+    }
+}

@@ -1,0 +1,144 @@
+//! Repeating the last edit, and macros.
+
+use super::snippets::after;
+use super::*;
+
+const RECORD: &str = "Alt-H q";
+const PLAY: &str = "Alt-H p";
+
+fn recorded(before: &str, keys: &str) -> (World, ViewId) {
+    let (mut world, view) = after("/t/f.rs", before, "");
+    world.keys(RECORD);
+    assert_eq!(world.status(0), "[recording]");
+    world.keys(keys);
+    world.keys(RECORD);
+    (world, view)
+}
+
+fn text(world: &World) -> String {
+    world.text_of("/t/f.rs").unwrap()
+}
+
+#[test]
+fn the_last_edit_is_repeated_at_the_selections() {
+    for (before, keys, expected) in [
+        ("|a\nb", "x y z Backspace Ctrl-End Alt-'", "xya\nbxy|"),
+        ("|a\nb", "x Right y Ctrl-End Alt-' Alt-'", "xay\nbyy|"),
+        ("|a\nb", "x y Ctrl-End Alt-' Alt-' Ctrl-Z", "xya\nbxy|"),
+        ("|a\nb", "Ctrl-/ Ctrl-End Alt-'", "// a\n// b|"),
+        ("a b c|", "Ctrl-W Alt-'", "a |"),
+        ("|a b", "x Ctrl-F b Enter Alt-'", "xa x|"),
+        ("|", "a n y Tab Left Right Alt-'", "ANYANY|"),
+        ("|a", "Alt-'", "|a"),
+    ] {
+        let (mut world, view) = after("/t/f.rs", before, "");
+        world.keys(keys);
+        assert_eq!(world.shown(0, view), expected, "{keys}");
+    }
+}
+
+#[test]
+fn playing_a_macro_is_one_undo() {
+    for (before, keys, expected) in [
+        ("|a\nb\nc", "x End Enter y Right Delete", "xa\ny\nx\ny\n"),
+        ("|a k b k", "Ctrl-F k Enter z", "a z b z"),
+        (
+            "|ab",
+            "x Alt-X Shift-E d i t Space , s / b / b b / Enter End",
+            "xabbbx",
+        ),
+        (
+            "|",
+            "l e t Tab v Tab w Tab Enter",
+            "let v = v.w;\nlet v = v.w;\n",
+        ),
+        ("|a", "Alt-P t o g g l e - c o m Enter End x", "axx"),
+    ] {
+        let (mut world, _) = recorded(before, keys);
+        let once = text(&world);
+        world.keys(PLAY);
+        assert_eq!(text(&world), expected, "{keys}");
+        world.keys("! Ctrl-Z Ctrl-Z");
+        assert_eq!(text(&world), once, "{keys}");
+        world.check_hashes();
+    }
+}
+
+#[test]
+fn a_macro_acts_at_every_selection() {
+    let (mut world, _) = recorded("|\nq q", "a b Backspace c");
+    world.keys("Ctrl-End Ctrl-D Ctrl-D");
+    world.keys(PLAY);
+    assert_eq!(text(&world), "ac\nac ac");
+}
+
+#[test]
+fn a_failed_step_stops_the_macro() {
+    for keys in ["Ctrl-F k Enter z", "Ctrl-F k Enter Left Ctrl-N z"] {
+        let (mut world, _) = recorded("|a k b", keys);
+        world.keys(PLAY);
+        assert_eq!(
+            (&*text(&world), &*world.status(0)),
+            ("a z b", "no match for k")
+        );
+    }
+}
+
+#[test]
+fn an_undo_while_recording_plays_as_it_was() {
+    let (mut world, _) = recorded("|", "a Left Right b Ctrl-Z c");
+    world.keys(PLAY);
+    assert_eq!(text(&world), "acac");
+}
+
+#[test]
+fn a_macro_that_is_played_while_recording_is_copied() {
+    let (mut world, _) = recorded("|", "a");
+    for keys in [RECORD, PLAY, "b", RECORD, PLAY, RECORD, RECORD, PLAY] {
+        world.keys(keys);
+    }
+    assert_eq!(text(&world), "aababab");
+}
+
+#[test]
+fn a_long_macro_lets_frames_through_and_can_be_stopped() {
+    let (mut world, _) = recorded("|", &"Left ".repeat(1500));
+    world.keys(PLAY);
+    world.keys("x");
+    world.pass(500);
+    assert_eq!(
+        (&*text(&world), &*world.status(0)),
+        ("", "[playing; Esc stops]")
+    );
+    world.keys("Esc");
+    assert_eq!(text(&world), "x");
+}
+
+#[test]
+fn a_macro_waits_for_a_file_that_is_loading_and_later_keys_follow_it() {
+    let (mut world, _) = recorded("|", "x Down Home y");
+    world
+        .disk
+        .insert("/t/big".into(), "one\ntwo\nthree\nfour\n".into());
+    world.is_slow = true;
+    world.act(0, "key Alt-X\ntype New big\\n");
+    world.keys(PLAY);
+    world.keys("z");
+    world.read_on();
+    assert_eq!(
+        world.text_of("/t/big").unwrap(),
+        "xone\nyztwo\nthree\nfour\n"
+    );
+    world.keys("Ctrl-Z Ctrl-Z");
+    assert_eq!(world.text_of("/t/big").unwrap(), "one\ntwo\nthree\nfour\n");
+}
+
+#[test]
+fn a_displaced_ui_plays_a_macro_as_one_undo() {
+    let (mut world, _) = recorded("|a\nb\n", "x End y Right");
+    world.join(80, 24, Takeover::Steal);
+    world.keys(PLAY);
+    assert_eq!(text(&world), "xay\nxby\n");
+    world.act(1, "key Ctrl-Z");
+    assert_eq!(text(&world), "xay\nb\n");
+}

@@ -1,0 +1,124 @@
+//! The user's snippets, and completion at several cursors.
+
+use super::*;
+use crate::app::assist::library::Library;
+
+const RUST: &str = include_str!("rust.json");
+
+fn library(files: &[(&str, &str)]) -> Library {
+    let files = files.iter().map(|&(name, text)| (name.into(), text.into()));
+    Library::new(&files.collect::<Vec<_>>())
+}
+
+/// Opens a file in a UI that has the snippets of [`RUST`], and runs a script.
+pub(super) fn after(name: &str, before: &str, script: &str) -> (World, ViewId) {
+    let mut world = World::new(80, 24);
+    let shared = r#"{ "a": { "prefix": "any", "body": "ANY" },
+        "b": { "scope": "python, shellscript", "prefix": "sh", "body": "SH" } }"#;
+    let library = library(&[("my.code-snippets", shared), ("rust.json", RUST)]);
+    assert_eq!(library.problems, [""; 0]);
+    world.uis[0].app.router.assist.library = library;
+    let view = ViewId::Body(world.open(name, before));
+    world.act(0, script);
+    (world, view)
+}
+
+#[test]
+fn tab_expands_a_prefix_and_visits_the_stops() {
+    for (before, script, expected) in [
+        ("|", "type fn\\t", "fn «name»() {\n    \n}"),
+        (
+            "\t|\r\n",
+            "type func\\tf\\ta\\tb",
+            "\tfn f(a) {\r\n\t\tb|\r\n\t}\r\n",
+        ),
+        ("fn|", "key Tab", "fn «name»() {\n    \n}"),
+        ("|", "type fu\\t", "fn «name»() {\n    \n}"),
+        ("|", "type #d\\t", "#[derive(«Debug»)]"),
+        ("|", "type url\\t", "// https://example.org/é|"),
+        ("|", "type let\\tab\\tc\\t", "let ab = ab.c;|"),
+        ("|", "type xfn\\t", "xfn |"),
+        ("|", "type fn\\n", "fn\n|"),
+        (
+            "|",
+            "key Ctrl-Space\nkey Down\nkey Down\nkey Enter",
+            "#[derive(«Debug»)]",
+        ),
+    ] {
+        let (world, view) = after("/t/f.rs", before, script);
+        assert_eq!(world.shown(0, view), expected, "{script}");
+    }
+}
+
+#[test]
+fn snippets_belong_to_their_languages() {
+    for (name, prefix, expected) in [
+        ("/t/f.txt", "any", "ANY|"),
+        ("/t/f.sh", "sh", "SH|"),
+        ("/t/f.go", "sh", "sh\t|"),
+        ("/t/f.go", "fn", "fn\t|"),
+    ] {
+        let (world, view) = after(name, "|", &format!("type {prefix}\\t"));
+        assert_eq!(world.shown(0, view), expected, "{name}");
+    }
+}
+
+#[test]
+fn with_the_acme_preset_only_the_menu_inserts_snippets() {
+    let (mut world, view) = after("/t/f.txt", "|", "");
+    world.use_acme_preset();
+    world.act(0, "type any\\tan\nkey Ctrl-Space\nkey Enter");
+    assert_eq!(world.shown(0, view), "any\tANY|");
+}
+
+#[test]
+fn completions_and_snippets_apply_at_every_cursor() {
+    for (script, expected) in [
+        (
+            "type let\\tv\\tw\\t!",
+            "let v = v.w;!\n  let v = v.w;!\nsomething",
+        ),
+        (
+            "type so\nkey Ctrl-Space\ntype m\\n!",
+            "something!\n  something!\nsomething",
+        ),
+        ("type let\\t\nkey Ctrl-Z", "let\n  let\nsomething"),
+    ] {
+        let script = format!("key Ctrl-D\nkey Ctrl-D\n{script}");
+        let (world, _) = after("/t/f.rs", "|q\n  q\nsomething", &script);
+        assert_eq!(world.text_of("/t/f.rs").unwrap(), expected, "{script}");
+    }
+}
+
+#[test]
+fn a_bad_entry_costs_only_itself() {
+    for (entry, cause) in [
+        (r#""x": { "prefix": "x" },"#, "x: missing field `body`"),
+        (r#""x": { "prefix": 1, "body": "" },"#, "x: prefix must be"),
+        (r#""x": { "prefix": "x" "body": "" },"#, "x: expected"),
+        (
+            r#""x": { "prefix": "x", "body": "\d" },"#,
+            "x: invalid escape",
+        ),
+        (
+            r#""x": { "prefix": "x", "body": "open },"#,
+            "x: control character",
+        ),
+        (r#""x": { "prefix": "x", "body": [ },"#, "x: expected"),
+        (r#""x": "body","#, "not a snippet"),
+    ] {
+        let good = |name| format!(r#""{name}": {{ "prefix": "{name}", "body": "{name}!" }},"#);
+        let file = format!("{{\n{}\n{entry}\n{}\n}}", good("a"), good("b"));
+        let library = library(&[("plaintext.json", &file)]);
+        let is_right =
+            |text: &str| text.contains("plaintext.json: line 3: ") && text.contains(cause);
+        assert!(
+            matches!(&library.problems[..], [only] if is_right(only)),
+            "{entry}: {library:?}"
+        );
+        let (mut world, view) = after("/t/f", "|", "");
+        world.uis[0].app.router.assist.library = library;
+        world.act(0, "type a\\t b\\t");
+        assert_eq!(world.shown(0, view), "a! b!|", "{entry}");
+    }
+}
