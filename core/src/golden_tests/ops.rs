@@ -452,3 +452,9 @@ fn what_operations_hold_keeps_its_golden_bytes() {
     let shards = shards.map(|shard| ("shard", shard));
     check(golden!("shards.txt"), &SHARDS, &Codec::PLAIN, &shards);
 }
+
+#[test]
+fn the_record_of_a_buffer_without_a_window_keeps_its_golden_bytes() {
+    let op = BufferOp::from(crate::model::records::WINDOWLESS.set("1"));
+    check_plain(golden!("records.txt"), &[("opened.windowless", op)]);
+}
