@@ -299,7 +299,7 @@ impl Session {
             Event::Deadline => {
                 ctx.authority.tick(now, &mut ctx.out);
                 ctx.clients.tick(now);
-                self.files.tick(ctx);
+                self.files.tick(ctx, now);
                 self.journal.tick(ctx);
             }
         }

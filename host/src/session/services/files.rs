@@ -108,11 +108,10 @@ impl Files {
         self.saves.clean_up(ctx.state().clone());
     }
 
-    /// Acts on what [`Self::restore`] found, now that the session can change.
-    pub(in crate::session) fn journal_started(&mut self, ctx: &mut Context) {
-        let orphans = self.opens.windowless.release_orphans();
-        self.tracker.loader.report_incomplete(ctx, &orphans);
-        self.opens.advance(ctx, &self.tracker.loader);
+    /// Reports the loads that [`Self::restore`] found unfinished, now that the session can change.
+    pub(in crate::session) fn journal_started(&self, ctx: &mut Context) {
+        let orphans = &self.opens.windowless.orphans;
+        self.tracker.loader.report_incomplete(ctx, orphans);
     }
 
     pub(in crate::session) fn request(
@@ -268,12 +267,14 @@ impl Files {
         self.continue_operations(ctx);
     }
 
-    pub(in crate::session) fn tick(&mut self, ctx: &mut Context) {
-        self.saves.fail_late(ctx);
+    pub(in crate::session) fn tick(&mut self, ctx: &mut Context, now: Millis) {
+        self.saves.fail_late(ctx, now);
+        self.opens.windowless.tick(now);
     }
 
     pub(in crate::session) fn next_deadline(&self) -> Option<Millis> {
-        self.saves.next_deadline()
+        let deadlines = [self.saves.next_deadline(), self.opens.windowless.deadline];
+        deadlines.into_iter().flatten().min()
     }
 
     /// Returns whether [`Self::advance`] must follow every message, because a save takes the text

@@ -1,7 +1,8 @@
 //! Drives the service alone, in a session that the daemon leads.
 
 use apex_core::ids::Shard;
-use apex_core::model::entry::{AttachmentKind, SaveCause};
+use apex_core::limits::GRACE_UI_MS;
+use apex_core::model::entry::{AttachmentKind, BufferOp, SaveCause};
 use apex_core::model::proposal::Change;
 use apex_core::protocol::request::Save;
 use apex_core::replica::authority::Output;
@@ -48,6 +49,21 @@ impl Rig {
         (self.files, self.events) = Self::service(&self.ctx, &self.dir);
         self.files.restore(&self.ctx);
         self.files.journal_started(&mut self.ctx);
+    }
+
+    /// Lets the service's next deadline pass.
+    fn wait(&mut self) {
+        let deadline = self.files.next_deadline().unwrap();
+        self.files.tick(&mut self.ctx, deadline);
+        self.advance();
+    }
+
+    /// Disconnects a client, and lets the authority's clock run on.
+    fn disconnect(&mut self, client: &Reply, ms: u64) {
+        let (now, ctx) = (self.ctx.now(), &mut self.ctx);
+        let connection = client.connection().unwrap();
+        ctx.authority.disconnect(now, connection, &mut ctx.out);
+        ctx.authority.tick(now.after(ms), &mut ctx.out);
     }
 
     fn write(&self, name: &str, text: &str) -> String {
@@ -251,10 +267,62 @@ async fn a_restart_releases_only_the_loaded_buffers_that_nobody_uses() {
     rig.ctx.propose(vec![Change::Show { buffer, address }]);
     rig.send(open(&rig.write("d", "old\n")));
     let opened = rig.opened().await;
+    let earliest = rig.ctx.now().after(GRACE_UI_MS);
     rig.restart();
     rig.advance();
+    assert!(rig.text(unused).is_some() && rig.files.next_deadline() >= Some(earliest));
+    rig.wait();
     let exists = [unused, edited, shown, opened].map(|id| rig.text(id).is_some());
     assert_eq!(exists, [false, true, true, true]);
+    assert_eq!(rig.files.next_deadline(), None);
+}
+
+#[tokio::test]
+async fn an_orphan_that_is_used_during_the_grace_period_stays() {
+    let mut rig = Rig::new();
+    let (edited, opened, held) = (
+        rig.load("a").await,
+        rig.load("b").await,
+        rig.load("c").await,
+    );
+    rig.restart();
+    // Unlike a proposal, a leader's own edit opens no window.
+    let (splices, group, dot) = (Splice::new(Span::at(0), "new ").into(), None, None);
+    let edit = BufferOp::Edit {
+        splices,
+        group,
+        dot,
+    };
+    rig.ctx
+        .authority
+        .node_mut()
+        .append_buffer(edited, edit)
+        .unwrap();
+    rig.send(open(&rig.write("b", "old\n")));
+    assert_eq!((rig.opened().await, rig.load("c").await), (opened, held));
+    rig.wait();
+    assert!(
+        [edited, opened, held]
+            .iter()
+            .all(|id| rig.text(*id).is_some())
+    );
+    rig.send(FileRequest::Unload(held));
+    rig.advance();
+    assert_eq!(rig.text(held), None);
+}
+
+#[tokio::test]
+async fn an_unload_waits_for_a_disconnected_leader() {
+    let mut rig = Rig::new();
+    let id = rig.load("a").await;
+    let ui = rig.ctx.attach(2, AttachmentKind::Ui);
+    rig.send(FileRequest::Unload(id));
+    rig.advance();
+    rig.disconnect(&ui, GRACE_UI_MS / 2);
+    rig.advance();
+    assert!(rig.text(id).is_some());
+    rig.disconnect(&ui, 2 * GRACE_UI_MS);
+    assert_eq!(rig.text(id), None);
 }
 
 #[tokio::test]
@@ -264,13 +332,11 @@ async fn an_open_during_an_unload_gets_a_buffer_that_stays() {
     // The unload waits for this UI, which is the leader until it is detached.
     let ui = rig.ctx.attach(2, AttachmentKind::Ui);
     rig.restart();
+    rig.wait();
     rig.send(open(&rig.write("a", "old\n")));
     rig.step().await;
     assert_eq!(rig.ctx.answers(&rig.client), []);
-    let (now, ctx) = (rig.ctx.now(), &mut rig.ctx);
-    ctx.authority
-        .disconnect(now, ui.connection().unwrap(), &mut ctx.out);
-    ctx.authority.tick(now.after(3_600_000), &mut ctx.out);
+    rig.disconnect(&ui, 3_600_000);
     let new = rig.opened().await;
     assert_eq!((rig.text(old), rig.text(new)), (None, Some("old\n".into())));
 }

@@ -4,12 +4,13 @@
 //! the last word on an unload, and keeps a buffer that has a window or unsaved changes.
 //!
 //! Who holds a buffer is not journaled. After a restart, the buffers that were loaded here and are
-//! still unused are orphans, and are released.
+//! still unused are orphans. They stay for as long as the previous clients may reconnect, because a
+//! UI may have edits to them that the daemon has not received.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::ids::{AttachmentId, BufferId, ProposalId};
-use apex_core::model::buffer::Buffer;
+use apex_core::ids::{AttachmentId, BufferId, Millis, ProposalId};
+use apex_core::limits::GRACE_UI_MS;
 use apex_core::model::proposal::Change;
 use apex_core::model::records::WINDOWLESS;
 use apex_core::model::state::State;
@@ -33,7 +34,9 @@ pub(in crate::session) struct Windowless {
     /// Clients whose buffer is still loading, with the name that they asked for.
     waiting: Vec<(Reply, BufferId, String)>,
     held: BTreeMap<AttachmentId, BTreeSet<BufferId>>,
-    orphans: BTreeSet<BufferId>,
+    pub(in crate::session) orphans: BTreeSet<BufferId>,
+    /// When the orphans are released.
+    pub(in crate::session) deadline: Option<Millis>,
     released: BTreeSet<BufferId>,
     unloading: BTreeMap<ProposalId, BufferId>,
 }
@@ -60,17 +63,19 @@ impl Windowless {
     }
 
     pub(in crate::session) fn find_orphans(&mut self, ctx: &Context) {
-        let node = ctx.authority.node();
-        let orphans = ctx.state().buffers().filter(|(id, buffer)| {
-            is_marked(buffer) && !buffer.is_unsaved() && node.window_of_buffer(*id).is_none()
-        });
-        self.orphans.extend(orphans.map(|(id, _)| id));
+        for (id, buffer) in ctx.state().buffers() {
+            let is_unused = !buffer.is_unsaved() && ctx.state().windows_of(id).next().is_none();
+            if is_unused && WINDOWLESS.get(buffer).is_some() {
+                self.orphans.insert(id);
+                self.deadline = Some(ctx.now().after(GRACE_UI_MS));
+            }
+        }
     }
 
-    /// Releases the orphans, and returns them.
-    pub(in crate::session) fn release_orphans(&mut self) -> BTreeSet<BufferId> {
-        self.released.extend(&self.orphans);
-        std::mem::take(&mut self.orphans)
+    pub(in crate::session) fn tick(&mut self, now: Millis) {
+        if self.deadline.take_if(|at| *at <= now).is_some() {
+            self.released.append(&mut self.orphans);
+        }
     }
 
     pub(super) fn is_unloading(&self, id: BufferId) -> bool {
@@ -116,6 +121,7 @@ impl Windowless {
             if let Some(buffer) = ctx.state().buffer(id)
                 && ctx.authority.node().window_of_buffer(id).is_none()
                 && self.held.values().all(|held| !held.contains(&id))
+                && !self.orphans.contains(&id)
                 && !self.is_unloading(id)
             {
                 let change = Change::unload(id, buffer.version());
@@ -129,10 +135,6 @@ impl Windowless {
 pub(super) fn mark(node: &mut Node, id: BufferId) -> Result<(), NodeError> {
     let (key, value) = WINDOWLESS.entry("1");
     node.set_buffer(id, &key, Some(&value))
-}
-
-fn is_marked(buffer: &Buffer) -> bool {
-    WINDOWLESS.get(buffer).is_some()
 }
 
 /// Checks that a name may be loaded. Blocks.
