@@ -244,7 +244,8 @@ fn read_own(path: &Path, len_max: u64) -> io::Result<Vec<u8>> {
     if !metadata.is_file() || !is_own || metadata.mode() & 0o077 != 0 || metadata.len() > len_max {
         return Err(io::Error::other("not a private file of this user"));
     }
-    let mut bytes = Vec::new();
+    // A growing buffer would leave freed memory of every size behind.
+    let mut bytes = Vec::with_capacity(usize::try_from(metadata.len()).unwrap_or(0));
     file.take(len_max).read_to_end(&mut bytes)?;
     Ok(bytes)
 }

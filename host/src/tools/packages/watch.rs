@@ -318,7 +318,7 @@ fn read_regular(path: &Path, len_max: u64) -> io::Result<Vec<u8>> {
             "it is longer than {len_max} bytes"
         )));
     }
-    let mut bytes = Vec::new();
+    let mut bytes = Vec::with_capacity(usize::try_from(found.len()).unwrap_or(0));
     file.take(len_max + 1).read_to_end(&mut bytes)?;
     if bytes.len() as u64 > len_max {
         return Err(io::Error::other(format!(
