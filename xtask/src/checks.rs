@@ -84,7 +84,10 @@ fn tests(is_long: bool) -> Step {
     let tests = if is_long {
         cargo("test --release")
     } else {
-        quick::cargo("test").env("CARGO_INCREMENTAL", "0")
+        quick::cargo("test")
+            .words("--config profile.release.debug=false")
+            .env("CARGO_INCREMENTAL", "0")
+            .env("APEX_UNOPTIMIZED_TESTS", "1")
     };
     tests
         .words("--workspace --features apex-sim/canaries --no-fail-fast")
