@@ -1,14 +1,14 @@
-//! The queue of what is on its way to one peer, bounded in bytes of entries.
+//! The frames that wait to be written to one client.
 //!
-//! 1. Whoever fills it never waits: a slow peer costs memory up to a bound and delays nobody.
-//! 2. Only entries may be forgotten, because a snapshot replaces them. At the cap all of them go,
-//!    the peer is behind, and once the rest is written its session sends a fresh snapshot.
-//! 3. The pieces of a snapshot are made when it is their turn: a queue holds a clone of the state.
-//! 4. Answers are bounded by reading no further requests while the queue is over the cap, and long
-//!    answers wait for room piece by piece.
+//! - Sending never waits, so a slow client costs bounded memory and delays nobody.
+//! - Only entries may be dropped, because a snapshot replaces them. At the limit all of them are,
+//!   and once the other frames are written the session sends a new snapshot.
+//! - A snapshot is queued as a clone of the state, and encoded one piece at a time.
+//! - Replies are bounded by not reading requests while the queue is full. A long reply waits for
+//!   room before each piece.
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use apex_core::limits;
 use apex_core::model::state::snapshot::Snapshot;
@@ -17,116 +17,95 @@ use apex_core::protocol::wire;
 use tokio::sync::Notify;
 
 use crate::config::OUTLET_LEN_MAX;
+use crate::lock::lock;
 
-/// Bytes that are written at once, unless a single frame is larger.
+/// The most bytes in one write, unless a single frame is larger.
 const BATCH_LEN: usize = 256 << 10;
 
-/// The way to one peer behind a socket. Cheap to clone.
+/// A client's outgoing frames. Clones share them.
 #[derive(Clone, Debug, Default)]
-pub struct SendQueue {
-    shared: Arc<Shared>,
-}
+pub struct SendQueue(Arc<Shared>);
 
 #[derive(Debug, Default)]
 struct Shared {
     queue: Mutex<Queue>,
-    /// Something is there to write, or the queue closed.
+    /// Wakes the writer.
     filled: Notify,
-    /// The queue is below the cap again, or closed.
+    /// Wakes the tasks that wait for room.
     drained: Notify,
 }
 
 #[derive(Debug, Default)]
 struct Queue {
     frames: VecDeque<Frame>,
-    /// Bytes of all frames.
+    /// The bytes of all frames, now and at the peak.
     len: usize,
-    /// The most that there were.
     len_max: usize,
-    /// Bytes of those frames that are entries.
     entries_len: usize,
-    standing: Standing,
-    ending: Ending,
+    entries: Entries,
+    phase: Phase,
 }
 
 #[derive(Debug)]
-struct Frame {
-    bytes: FrameBytes,
-    is_entries: bool,
+enum Frame {
+    Message(Vec<u8>),
+    /// Encoded once for all followers.
+    Entries(Arc<[u8]>),
+    /// The rest of a snapshot, and the length of its longest piece.
+    Snapshot(Box<Snapshot>, usize),
 }
 
-/// The bytes of a frame: of this peer alone, or encoded once for several. Or many frames that are
-/// not made yet.
-#[derive(Debug)]
-enum FrameBytes {
-    Own(Vec<u8>),
-    Shared(Arc<[u8]>),
-    Snapshot(Pieces),
-}
-
-/// The pieces of a snapshot that are left.
-#[derive(Debug)]
-struct Pieces {
-    snapshot: Box<Snapshot>,
-    /// Bytes of the longest: what all of them count for, as one is made at a time.
-    len_max: usize,
-}
-
-impl FrameBytes {
-    fn as_slice(&self) -> &[u8] {
+impl Frame {
+    fn bytes(&self) -> &[u8] {
         match self {
-            Self::Own(bytes) => bytes,
-            Self::Shared(bytes) => bytes,
-            Self::Snapshot(_) => &[],
+            Self::Message(bytes) => bytes,
+            Self::Entries(bytes) => bytes,
+            Self::Snapshot(..) => &[],
         }
     }
 
-    /// Returns how many bytes it counts for; a snapshot for its longest piece.
+    /// A snapshot counts as one piece, since only one is in memory at a time.
     fn len(&self) -> usize {
         match self {
-            Self::Snapshot(pieces) => pieces.len_max,
-            bytes => bytes.as_slice().len(),
+            Self::Snapshot(_, len) => *len,
+            _ => self.bytes().len(),
         }
     }
 }
 
-/// What the writer takes out of the queue.
-enum Taken {
-    Next(Next),
-    /// The next piece of this is to be made; then it goes back.
-    Snapshot(Pieces),
-}
-
-/// How the peer stands towards the entries.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum Standing {
-    /// It got all of them.
+enum Entries {
     #[default]
-    Current,
-    /// Some were forgotten; new ones are not queued.
-    Behind,
-    /// Its session was told that there is room for a snapshot.
-    Asked,
+    Complete,
+    /// Some were dropped, so later ones are useless too.
+    Dropped,
+    SnapshotRequested,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum Ending {
+enum Phase {
     #[default]
     Open,
-    /// Closes once the queue is empty.
+    /// It closes once it is empty.
     Draining,
     Closed,
 }
 
-/// What the writer does next.
+/// The writer's next step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Next {
-    /// It writes the batch.
+    /// Write the batch.
     Write,
-    /// It tells the session that there is room for a snapshot.
+    /// Tell the session that there is room for a snapshot.
     AskSnapshot,
-    /// It closes the connection.
+    /// Close the connection.
     Close,
+}
+
+enum Taken {
+    Next(Next),
+    /// A snapshot whose next piece must be encoded.
+    Snapshot(Box<Snapshot>, usize),
 }
 
 impl SendQueue {
@@ -137,107 +116,70 @@ impl SendQueue {
     }
 
     fn queue(&self) -> MutexGuard<'_, Queue> {
-        // A panic elsewhere leaves the queue whole: each step below is.
-        self.shared
-            .queue
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0.queue)
     }
 
-    /// Queues a message that is never forgotten.
+    /// Queues a message that is never dropped.
     pub fn send(&self, message: &ServerMessage) {
-        self.push(Frame {
-            bytes: FrameBytes::Own(wire::encode_server(message)),
-            is_entries: false,
-        });
+        self.send_bytes(wire::encode_server(message));
     }
 
-    /// Queues bytes that are never forgotten: the preamble.
+    /// Queues bytes that are never dropped.
     pub fn send_bytes(&self, bytes: Vec<u8>) {
-        self.push(Frame {
-            bytes: FrameBytes::Own(bytes),
-            is_entries: false,
-        });
+        self.push(Frame::Message(bytes));
     }
 
-    /// Queues a frame of entries, encoded once for all followers.
+    /// Queues a frame of entries.
     pub fn send_entries(&self, frame: &Arc<[u8]>) {
-        self.push(Frame {
-            bytes: FrameBytes::Shared(frame.clone()),
-            is_entries: true,
-        });
+        self.push(Frame::Entries(frame.clone()));
     }
 
     /// Queues the pieces of a snapshot.
     pub fn send_snapshot(&self, snapshot: Snapshot) {
         if snapshot.left() > 0 {
             let left = usize::try_from(snapshot.left()).unwrap_or(usize::MAX);
-            let pieces = Pieces {
-                snapshot: Box::new(snapshot),
-                len_max: left.min(limits::PIECE_LEN_MAX),
-            };
-            self.push(Frame {
-                bytes: FrameBytes::Snapshot(pieces),
-                is_entries: false,
-            });
+            let len = left.min(limits::PIECE_LEN_MAX);
+            self.push(Frame::Snapshot(Box::new(snapshot), len));
         }
     }
 
     fn push(&self, frame: Frame) {
-        let mut queue = self.queue();
-        if queue.ending != Ending::Open {
-            return;
+        let has_changed = self.queue().push(frame);
+        if has_changed {
+            self.0.filled.notify_one();
         }
-        if frame.is_entries {
-            if queue.standing != Standing::Current {
-                return;
-            }
-            if queue.entries_len + frame.bytes.len() > OUTLET_LEN_MAX {
-                queue.forget_entries();
-                drop(queue);
-                self.shared.filled.notify_one();
-                return;
-            }
-            queue.entries_len += frame.bytes.len();
-        }
-        queue.len += frame.bytes.len();
-        queue.len_max = queue.len_max.max(queue.len);
-        queue.frames.push_back(frame);
-        drop(queue);
-        self.shared.filled.notify_one();
     }
 
-    /// Says that a fresh snapshot follows: entries after this call are queued again.
+    /// Accepts entries again, because a new snapshot follows.
     pub fn resume_entries(&self) {
-        self.queue().standing = Standing::Current;
+        self.queue().entries = Entries::Complete;
     }
 
     /// Closes the connection once everything queued is written.
     pub fn close(&self) {
         let mut queue = self.queue();
-        if queue.ending == Ending::Open {
-            queue.ending = Ending::Draining;
+        if queue.phase == Phase::Open {
+            queue.phase = Phase::Draining;
         }
         drop(queue);
         self.wake_all();
     }
 
-    /// Closes the queue at once: the peer is gone.
+    /// Discards the frames and closes the queue, because the client is gone.
     pub fn abort(&self) {
         let mut queue = self.queue();
         queue.frames.clear();
-        (queue.len, queue.entries_len) = (0, 0);
-        queue.ending = Ending::Closed;
+        (queue.len, queue.entries_len, queue.phase) = (0, 0, Phase::Closed);
         drop(queue);
         self.wake_all();
     }
 
     fn wake_all(&self) {
-        self.shared.filled.notify_one();
-        self.shared.drained.notify_waiters();
+        self.0.filled.notify_one();
+        self.0.drained.notify_waiters();
     }
 
-    /// Returns how much waits, and has waited at most; a snapshot counts for its longest piece.
+    /// Returns the queued bytes, now and at the peak.
     #[must_use]
     pub fn figures(&self) -> QueueFigures {
         let queue = self.queue();
@@ -247,98 +189,102 @@ impl SendQueue {
         }
     }
 
-    /// Returns whether nothing more is taken.
+    /// Returns whether new frames are discarded.
     #[must_use]
     pub fn is_closed(&self) -> bool {
-        self.queue().ending != Ending::Open
+        self.queue().phase != Phase::Open
     }
 
-    /// Returns whether the queue is below its cap.
+    /// Returns whether the queue is below its limit.
     #[must_use]
     pub fn has_room(&self) -> bool {
         self.queue().len < OUTLET_LEN_MAX
     }
 
-    /// Waits until the queue is below its cap, or closed.
+    /// Waits until the queue is below its limit, or closed.
     pub async fn room(&self) {
         self.shorter_than(OUTLET_LEN_MAX).await;
     }
 
-    /// Waits until fewer bytes than that are in the queue, or it is closed.
+    /// Waits until fewer than `len_max` bytes are queued, or the queue is closed.
     pub async fn shorter_than(&self, len_max: usize) {
+        let is_done = |queue: &Queue| queue.len < len_max || queue.phase == Phase::Closed;
         loop {
-            let notified = self.shared.drained.notified();
-            tokio::pin!(notified);
-            // Registered before the check, so that a wake-up in between is not lost.
-            notified.as_mut().enable();
-            let (len, ending) = {
-                let queue = self.queue();
-                (queue.len, queue.ending)
-            };
-            if len < len_max || ending == Ending::Closed {
+            // Created before the check, so that a wake-up in between is not lost.
+            let notified = self.0.drained.notified();
+            if is_done(&self.queue()) {
                 return;
             }
             notified.await;
         }
     }
 
-    /// Waits for the next step of the one writer; what is to be written is put into `batch`.
+    /// Waits for the next step of the only writer, and puts the bytes to write in `batch`.
     pub async fn next(&self, batch: &mut Vec<u8>) -> Next {
         batch.clear();
-        loop {
+        let next = loop {
             let taken = self.queue().take(batch);
-            let next = match taken {
-                Some(Taken::Next(next)) => next,
-                Some(Taken::Snapshot(mut pieces)) => {
-                    // Without the lock: the session queues entries meanwhile.
-                    let len = pieces.snapshot.piece_len();
-                    wire::encode_piece(len, batch, |out| pieces.snapshot.write(len, out));
-                    self.queue().put_back(pieces);
-                    Next::Write
+            match taken {
+                Some(Taken::Next(next)) => break next,
+                Some(Taken::Snapshot(mut snapshot, counted)) => {
+                    // Without the lock, so that the session can queue entries meanwhile.
+                    let len = snapshot.piece_len();
+                    wire::encode_piece(len, batch, |out| snapshot.write(len, out));
+                    self.queue().put_back(snapshot, counted);
+                    break Next::Write;
                 }
-                None => {
-                    self.shared.filled.notified().await;
-                    continue;
-                }
-            };
-            if next == Next::Write {
-                self.shared.drained.notify_waiters();
+                None => self.0.filled.notified().await,
             }
-            return next;
+        };
+        if next == Next::Write {
+            self.0.drained.notify_waiters();
         }
+        next
     }
 }
 
 impl Queue {
-    fn forget_entries(&mut self) {
-        self.frames.retain(|frame| !frame.is_entries);
-        self.len -= self.entries_len;
-        self.entries_len = 0;
-        self.standing = Standing::Behind;
+    /// Returns whether the writer has something new to do.
+    fn push(&mut self, frame: Frame) -> bool {
+        let is_entries = matches!(frame, Frame::Entries(_));
+        if self.phase != Phase::Open || is_entries && self.entries != Entries::Complete {
+            return false;
+        }
+        if is_entries && self.entries_len + frame.len() > OUTLET_LEN_MAX {
+            self.frames.retain(|it| !matches!(it, Frame::Entries(_)));
+            self.len -= std::mem::take(&mut self.entries_len);
+            self.entries = Entries::Dropped;
+            return true;
+        }
+        if is_entries {
+            self.entries_len += frame.len();
+        }
+        self.len += frame.len();
+        self.len_max = self.len_max.max(self.len);
+        self.frames.push_back(frame);
+        true
     }
 
     fn take(&mut self, batch: &mut Vec<u8>) -> Option<Taken> {
         while let Some(frame) = self.frames.front()
-            && (batch.is_empty() || batch.len() + frame.bytes.len() <= BATCH_LEN)
+            && (batch.is_empty() || batch.len() + frame.len() <= BATCH_LEN)
         {
             let frame = self.frames.pop_front()?;
-            let bytes = match frame.bytes {
-                FrameBytes::Snapshot(pieces) => return Some(Taken::Snapshot(pieces)),
-                bytes => bytes,
-            };
-            batch.extend_from_slice(bytes.as_slice());
-            self.len -= bytes.len();
-            if frame.is_entries {
-                self.entries_len -= bytes.len();
+            match frame {
+                Frame::Snapshot(snapshot, len) => return Some(Taken::Snapshot(snapshot, len)),
+                Frame::Entries(_) => self.entries_len -= frame.len(),
+                Frame::Message(_) => {}
             }
+            batch.extend_from_slice(frame.bytes());
+            self.len -= frame.len();
         }
         let next = if !batch.is_empty() {
             Next::Write
-        } else if self.ending != Ending::Open {
-            self.ending = Ending::Closed;
+        } else if self.phase != Phase::Open {
+            self.phase = Phase::Closed;
             Next::Close
-        } else if self.standing == Standing::Behind {
-            self.standing = Standing::Asked;
+        } else if self.entries == Entries::Dropped {
+            self.entries = Entries::SnapshotRequested;
             Next::AskSnapshot
         } else {
             return None;
@@ -346,18 +292,12 @@ impl Queue {
         Some(Taken::Next(next))
     }
 
-    /// Takes back what is left of a snapshot, to the front.
-    fn put_back(&mut self, pieces: Pieces) {
-        if self.ending == Ending::Closed {
-            return;
-        }
-        let is_left = pieces.snapshot.left() > 0;
-        let bytes = FrameBytes::Snapshot(pieces);
-        if is_left {
-            let is_entries = false;
-            self.frames.push_front(Frame { bytes, is_entries });
-        } else {
-            self.len -= bytes.len();
+    /// Returns the rest of a snapshot to the front.
+    fn put_back(&mut self, snapshot: Box<Snapshot>, counted: usize) {
+        match self.phase {
+            Phase::Closed => {}
+            _ if snapshot.left() > 0 => self.frames.push_front(Frame::Snapshot(snapshot, counted)),
+            _ => self.len -= counted,
         }
     }
 }
@@ -456,26 +396,26 @@ mod tests {
         run(async {
             let state = session(100);
             let whole = Snapshot::new(state.clone()).left();
-            let outlets = [(); 3].map(|()| SendQueue::new());
-            for queue in &outlets {
+            let queues = [(); 3].map(|()| SendQueue::new());
+            for queue in &queues {
                 queue.send_snapshot(Snapshot::new(state.clone()));
                 queue.send_entries(&entries(1));
             }
             let mut written = [0; 3];
             let mut queued_max = 0;
             for _ in 0..=whole / limits::PIECE_LEN_MAX as u64 {
-                for (queue, written) in outlets.iter().zip(&mut written) {
+                for (queue, written) in queues.iter().zip(&mut written) {
                     let mut batch = Vec::new();
                     assert_eq!(queue.next(&mut batch).await, Next::Write);
                     *written += batch.len() as u64;
                     let queue = queue.queue();
-                    let held = queue.frames.iter().map(|f| f.bytes.as_slice().len());
+                    let held = queue.frames.iter().map(|f| f.bytes().len());
                     queued_max = queued_max.max(held.sum::<usize>() + batch.capacity());
                     drop(queue);
                 }
             }
             assert!(queued_max < limits::PIECE_LEN_MAX + 4096, "{queued_max}");
-            for (queue, written) in outlets.iter().zip(written) {
+            for (queue, written) in queues.iter().zip(written) {
                 assert!((whole..whole + 4096).contains(&written), "{written}");
                 let mut batch = Vec::new();
                 assert_eq!(queue.next(&mut batch).await, Next::Write);
