@@ -1,5 +1,7 @@
 //! The released names in `node::authority`.
 
+mod requests;
+
 use alloc::vec::Vec;
 
 use crate::ids::{AttachmentId, Shard};

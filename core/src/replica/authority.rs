@@ -13,14 +13,14 @@
 //! | `durability` | Which messages must wait for the journal? |
 //! | `reservations` | Which ids and epochs are safe to use? |
 //! | `marks` | Do the replicas agree? |
+//!
+//! The coordination of entries, proposals and leases is in this file. The rest is in `connections`,
+//! `recovery`, `tool_leases`, `requests` and `queries`.
 
-mod admission;
 mod attachments;
 mod catch_up;
-mod commands;
 mod connections;
 mod durability;
-mod hosting;
 mod leases;
 mod marks;
 mod mirrors;
@@ -33,7 +33,7 @@ mod requests;
 mod reservations;
 mod tool_leases;
 
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString};
 use alloc::vec;
 use alloc::vec::Vec;
@@ -41,7 +41,7 @@ use alloc::vec::Vec;
 use self::attachments::{Attachments, Role};
 use self::durability::Durability;
 use self::leases::{LeaseChange, Leases};
-use self::marks::HashMarks;
+use self::marks::{HashMarks, HashQueries};
 use self::mirrors::Mirrors;
 pub use self::output::{Asker, HostRequest, Output};
 use self::proposals::{Blocked, Decision, Part, Proposals, Route, Router};
@@ -52,8 +52,8 @@ use super::node::{Node, NodeError};
 use crate::bytes::Bytes;
 use crate::canary::{self, Canary};
 use crate::ids::{
-    AttachmentId, BufferId, ConnectionId, Epoch, Incarnation, Millis, Place, ProposalId, RequestId,
-    SERVER, Secret, Seq, SessionId, Shard,
+    AttachmentId, ConnectionId, Incarnation, Millis, Place, ProposalId, SERVER, Secret, Seq,
+    SessionId, Shard,
 };
 use crate::limits;
 use crate::log::{LogError, SharedRecord};
@@ -62,7 +62,7 @@ use crate::model::mru::MruMap;
 use crate::model::proposal::{Atomicity, Change, Outcome, Proposal, Refusal};
 use crate::protocol::features::Features;
 use crate::protocol::v2::change::check_support;
-use crate::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
+use crate::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
 use crate::protocol::wire;
 
 /// Format of the logs that this version writes.
@@ -101,9 +101,7 @@ pub struct Authority {
     published: MruMap<Shard, Seq>,
     /// How many entries and bytes of each shard stay in memory, for clients that resume.
     retention: (usize, usize),
-    /// Hash queries under way: who is asked, for whom.
-    hash_queries: BTreeMap<RequestId, (AttachmentId, ConnectionId, RequestId)>,
-    last_request: RequestId,
+    hash_queries: HashQueries,
 }
 
 impl Authority {
@@ -143,8 +141,7 @@ impl Authority {
             hash_marks: HashMarks::default(),
             published: MruMap::new(),
             retention: (limits::KEPT_COUNT_MAX, limits::KEPT_LEN_MAX),
-            hash_queries: BTreeMap::new(),
-            last_request: RequestId::new(0),
+            hash_queries: HashQueries::default(),
         }
     }
 
@@ -175,6 +172,12 @@ impl Authority {
     #[must_use]
     pub fn attachment_of(&self, connection: ConnectionId) -> Option<AttachmentId> {
         self.attachments.id_of(connection)
+    }
+
+    /// Returns the connection of an attachment, unless it is disconnected.
+    #[must_use]
+    pub fn connection_of(&self, attachment: AttachmentId) -> Option<ConnectionId> {
+        self.attachments.connection_of(attachment)
     }
 
     /// Returns the connections that receive entries.
@@ -208,8 +211,9 @@ impl Authority {
         self.attachments.set_features(connection, features);
     }
 
-    /// Handles a message. `secret` is a new random value, which a `Hello` uses.
-    pub fn receive(
+    /// Handles a replication message: one that [`crate::protocol::v2::adapter::decode`] does not
+    /// turn into a request. `secret` is a new random value, which a `Hello` uses.
+    pub fn replicate(
         &mut self,
         now: Millis,
         (connection, secret): (ConnectionId, Secret),
@@ -224,13 +228,10 @@ impl Authority {
                 let message = "Hello was already sent on this connection";
                 refuse(connection, ErrorCode::Protocol, message, out);
             }
-            (ClientMessage::Query { request, query, .. }, _) => {
-                self.query(connection, request, query, out);
-            }
             (ClientMessage::Ping(n), _) => {
                 out.push(Output::Send(connection, ServerMessage::Pong(n)));
             }
-            (message, Some(from)) => self.receive_from(now, (connection, from), message, out),
+            (message, Some(from)) => self.dispatch(now, (connection, from), message, out),
             (_, None) => {
                 let message = "the first message must be Hello";
                 refuse(connection, ErrorCode::Protocol, message, out);
@@ -239,7 +240,7 @@ impl Authority {
         self.settle(now, out);
     }
 
-    fn receive_from(
+    fn dispatch(
         &mut self,
         now: Millis,
         sender @ (connection, from): (ConnectionId, AttachmentId),
@@ -288,7 +289,9 @@ impl Authority {
                 self.hash_marks.check(&mut self.node, sender, marks, out);
             }
             ClientMessage::HashMark { request, hashes } => {
-                self.hash_mark(from, request, hashes, out);
+                if let Some((to, request)) = self.hash_queries.finish(from, request) {
+                    self.reply(to, request, Ok(marks::hashes_answer(from, hashes)), out);
+                }
             }
             ClientMessage::MetaRequest { request, op } => {
                 let answer = self.meta_request(from, op);
@@ -299,23 +302,7 @@ impl Authority {
                 };
                 self.reply_when_durable(asker, answer, out);
             }
-            other => self.host_request(connection, from, other, out),
-        }
-    }
-
-    /// Answers a request, unless its id is 0, which asks for no answer.
-    pub fn reply(
-        &self,
-        connection: ConnectionId,
-        request: RequestId,
-        answer: Result<Answer, ErrorMessage>,
-        out: &mut Vec<Output>,
-    ) {
-        if request != RequestId::new(0) {
-            out.push(Output::Send(
-                connection,
-                ServerMessage::Reply { request, answer },
-            ));
+            _ => refuse(connection, ErrorCode::Protocol, "unexpected message", out),
         }
     }
 
@@ -401,25 +388,6 @@ impl Authority {
         if is_written {
             self.note_journal_progress(self.durability.progress(), out);
         }
-    }
-
-    /// Appends to the metalog for a client.
-    fn meta_request(&mut self, from: AttachmentId, mut op: MetaOp) -> Result<Answer, ErrorMessage> {
-        let is_tool = self.is_tool(from);
-        requests::admit(&mut self.node, from, is_tool, &mut op)?;
-        if let Err(error) = self.node.append_meta(op.clone()) {
-            return Err(ErrorMessage::new(ErrorCode::BadOp, error.to_string()));
-        }
-        if let MetaOp::Setting { key, value } = op {
-            // A tool's settings leave with it, but those of a UI or a script are the user's. The
-            // entry names no owner, so the attachment has to remember them.
-            let is_owned = is_tool && !self.node.is_command(from);
-            let owner = value.filter(|_| is_owned).map(|value| (from, value));
-            for changed in self.attachments.set_owner(key, owner) {
-                self.journal_attachment(changed);
-            }
-        }
-        Ok(Answer::Done)
     }
 
     /// Distributes the entries that the daemon has appended since the last call, Meta first.
@@ -600,6 +568,18 @@ impl Authority {
 
 /// Leases.
 impl Authority {
+    /// Returns the leader of the layout, or none while its lease is being transferred.
+    #[must_use]
+    pub fn layout_leader(&self) -> Option<AttachmentId> {
+        let lease = self.node.log().lease(Shard::Layout)?;
+        let is_transferring = self.leases.transfers().next().is_some();
+        (!is_transferring && lease.released.is_none()).then_some(lease.holder)
+    }
+
+    pub(crate) fn is_loading(&self, shard: Shard) -> bool {
+        self.leases.is_loading(shard)
+    }
+
     /// Keeps the lease of a shard that the daemon has created, while it loads a file into it.
     pub fn begin_load(&mut self, shard: Shard) {
         self.leases.begin_load(shard);
@@ -614,31 +594,6 @@ impl Authority {
     /// Grants a shard that the daemon has created to the leading UI, if there is one.
     pub fn grant_to_leading_ui(&mut self, shard: Shard) {
         self.lease_change().grant_to_leading_ui(shard);
-    }
-
-    /// Checks that an attachment may write a buffer's file: it holds the lease, in this epoch.
-    ///
-    /// # Errors
-    /// The buffer is closed, or its lease has moved.
-    pub fn may_put(
-        &self,
-        writer: AttachmentId,
-        buffer: BufferId,
-        epoch: Epoch,
-    ) -> Result<(), ErrorMessage> {
-        let Some(lease) = self.node.log().lease(Shard::Buffer(buffer)) else {
-            let message = alloc::format!("no buffer {buffer}");
-            return Err(ErrorMessage::new(ErrorCode::NotFound, message));
-        };
-        if (lease.holder, lease.epoch) == (writer, epoch) || canary::is_on(Canary::PutUnfenced) {
-            return Ok(());
-        }
-        let message = alloc::format!(
-            "not written: client {} now leads the buffer (epoch {}, but the Put has epoch {epoch})",
-            lease.holder,
-            lease.epoch
-        );
-        Err(ErrorMessage::new(ErrorCode::Fenced, message))
     }
 
     /// Handles a request for leases. A UI that lists no shards takes over the session.

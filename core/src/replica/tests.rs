@@ -289,7 +289,7 @@ impl World {
             Secret(uuid::Uuid::from_u128(index as u128)),
         );
         let mut out = Vec::new();
-        self.authority.receive(self.now, from, message, &mut out);
+        self.authority.replicate(self.now, from, message, &mut out);
         if self.is_marking {
             self.authority.mark_some(&mut out);
         }

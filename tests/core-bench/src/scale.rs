@@ -143,7 +143,7 @@ impl Session {
         let connection = ConnectionId::new(index as u64);
         let secret = Secret(Uuid::from_u128(index as u128));
         let from = (connection, secret);
-        self.authority.receive(self.now, from, message, out);
+        self.authority.replicate(self.now, from, message, out);
     }
 
     /// Carries out what the authority wants, and what that leads to.

@@ -215,7 +215,7 @@ impl Host {
         let mut out = Vec::new();
         let secret = Secret(NIL);
         self.authority
-            .receive(NOW, (connection, secret), message, &mut out);
+            .replicate(NOW, (connection, secret), message, &mut out);
         for output in out {
             self.deliver(output);
         }

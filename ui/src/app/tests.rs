@@ -33,10 +33,12 @@ use apex_core::ids::{
 use apex_core::model::entry::BufferKind;
 use apex_core::model::entry::{ApplyLimits, BufferOp, MetaOp, Saved};
 use apex_core::model::proposal::Change;
+use apex_core::protocol::request::{DaemonRequest, FileRequest, ProcessRequest, Request, Save};
+use apex_core::protocol::v2::extension::ClientFrame;
 use apex_core::protocol::v2::{
-    Answer, ErrorCode, ErrorMessage, Pipe, PipeOutput, Query, SessionName, Takeover,
+    Answer, ErrorCode, ErrorMessage, Pipe, PipeOutput, SessionName, Takeover, adapter,
 };
-use apex_core::replica::authority::{Asker, Authority, Genesis, HostRequest, Output};
+use apex_core::replica::authority::{Asker, Authority, Genesis, Output};
 use apex_core::replica::client::ui_hello;
 use apex_core::replica::node::windows::Placement;
 use apex_core::text::Span;
@@ -169,11 +171,36 @@ impl World {
 
     fn tell_daemon(&mut self, ui: usize, message: ClientMessage) {
         let connection = self.uis[ui].connection;
-        let secret = Secret(uuid::Uuid::from_u128(connection.raw().into()));
-        let mut out = Vec::new();
-        self.authority
-            .receive(self.now, (connection, secret), message, &mut out);
-        self.deliver(out);
+        self.receive(connection, message);
+    }
+
+    /// Handles a message as a session does.
+    fn receive(&mut self, connection: ConnectionId, message: ClientMessage) {
+        match adapter::decode(ClientFrame::Message(message)) {
+            Ok((id, request)) => self.admit(connection, id, request),
+            Err(message) => {
+                let secret = Secret(uuid::Uuid::from_u128(connection.raw().into()));
+                let mut out = Vec::new();
+                self.authority
+                    .replicate(self.now, (connection, secret), message, &mut out);
+                self.deliver(out);
+            }
+        }
+    }
+
+    fn admit(&mut self, connection: ConnectionId, id: RequestId, request: Request) {
+        let Some(attachment) = self.authority.attachment_of(connection) else {
+            return;
+        };
+        let asker = Asker {
+            connection: Some(connection),
+            attachment,
+            request: id,
+        };
+        match self.authority.check_request(attachment, &request) {
+            Ok(()) => self.host(asker, request),
+            Err(error) => self.answer(asker, Err(error)),
+        }
     }
 
     fn deliver(&mut self, outputs: Vec<Output>) {
@@ -195,7 +222,9 @@ impl World {
                         self.send(to, ServerMessage::Snapshot(piece));
                     }
                 }
-                Output::Host(asker, request) => self.host(asker, &request),
+                Output::Host(asker, follow_up) => {
+                    self.host(asker, Request::File(follow_up.into_file_request().unwrap()));
+                }
                 Output::Marks { except, marks } => {
                     for to in self.authority.followers().collect::<Vec<_>>() {
                         if Some(to) != except {
@@ -228,10 +257,10 @@ impl World {
     }
 
     /// Does what the daemon's host would do, on the disk in memory.
-    fn host(&mut self, asker: Asker, request: &HostRequest) {
-        let answer = match request.clone() {
-            HostRequest::Pipe(pipe) => return self.host_pipe(asker, &pipe),
-            HostRequest::Read { directory, path } => {
+    fn host(&mut self, asker: Asker, request: Request) {
+        let answer = match request {
+            Request::Process(ProcessRequest::Pipe(pipe)) => return self.host_pipe(asker, &pipe),
+            Request::File(FileRequest::Read { directory, path }) => {
                 let path = exec::path::join(&directory, &path);
                 let listing = self.disk.get(&format!("{path}/"));
                 match self.disk.get(&path).or(listing).cloned() {
@@ -245,29 +274,32 @@ impl World {
                     }
                 }
             }
-            HostRequest::Write {
-                buffer, at, path, ..
-            } => {
+            Request::File(FileRequest::Save(Save {
+                buffer,
+                part: Some(at),
+                path: Some(path),
+                ..
+            })) => {
                 let state = self.authority.node().state();
                 let part = state.buffer(buffer).unwrap().text().slice(at);
                 self.disk.insert(path, part);
                 Ok(Answer::Done)
             }
-            HostRequest::Open { path, .. } if path == "/forbidden" => {
+            Request::File(FileRequest::Open { path, .. }) if path == "/forbidden" => {
                 Err(ErrorMessage::new(ErrorCode::Denied, "permission denied"))
             }
-            HostRequest::Open { directory, path } => {
+            Request::File(FileRequest::Open { directory, path }) => {
                 Ok(self.host_open(&exec::path::join(&directory, &path)))
             }
-            HostRequest::Put { .. } => self.host_put(request),
-            HostRequest::Run(run) => {
+            Request::File(FileRequest::Save(save)) => self.host_put(save),
+            Request::Process(ProcessRequest::Run(run)) => {
                 if !run.input.is_empty() {
                     self.piped.push((run.command.clone(), run.input));
                 }
                 self.ran.push((run.directory, run.command));
                 Ok(Answer::Done)
             }
-            HostRequest::Query(Query::Files(mut names)) => {
+            Request::Daemon(DaemonRequest::ExistingFiles(mut names)) => {
                 names.retain(|name| self.disk.contains_key(name));
                 Ok(Answer::Lines(names))
             }
@@ -394,18 +426,15 @@ impl World {
         }
     }
 
-    fn host_put(&mut self, request: &HostRequest) -> Result<Answer, ErrorMessage> {
-        let HostRequest::Put {
+    fn host_put(&mut self, save: Save) -> Result<Answer, ErrorMessage> {
+        let Save {
             buffer,
             version,
             path,
             is_forced,
             cause,
             ..
-        } = request.clone()
-        else {
-            panic!("not a put: {request:?}");
-        };
+        } = save;
         let state = self.authority.node().state();
         let target = state.buffer(buffer).unwrap();
         assert_eq!(target.version(), version);

@@ -2,14 +2,15 @@
 //! the followers.
 
 use alloc::boxed::Box;
-use alloc::collections::BTreeSet;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use super::output::Output;
 use crate::bytes::Bytes;
-use crate::ids::{AttachmentId, ConnectionId, Millis, Seq, Shard};
+use crate::ids::{AttachmentId, ConnectionId, Millis, RequestId, Seq, Shard};
 use crate::limits;
-use crate::protocol::v2::ShardHash;
+use crate::model::state::combine;
+use crate::protocol::v2::{Answer, ShardHash};
 use crate::replica::node::Node;
 use crate::replica::node::marks::{Divergence, Pace, hash_of};
 
@@ -113,4 +114,35 @@ fn divergence(node: &Node, ours: ShardHash, theirs: ShardHash) -> Divergence {
         theirs,
     }
     .redacted(node.state())
+}
+
+/// The requests for a client's hashes that it has not answered yet.
+#[derive(Debug, Default)]
+pub(super) struct HashQueries {
+    pending: BTreeMap<(AttachmentId, RequestId), Requester>,
+    last_id: RequestId,
+}
+
+type Requester = (ConnectionId, RequestId);
+
+impl HashQueries {
+    /// Returns the id under which to ask an attachment.
+    pub(super) fn begin(&mut self, of: AttachmentId, requester: Requester) -> RequestId {
+        self.last_id = self.last_id.next();
+        self.pending.insert((of, self.last_id), requester);
+        self.last_id
+    }
+
+    pub(super) fn finish(&mut self, of: AttachmentId, id: RequestId) -> Option<Requester> {
+        self.pending.remove(&(of, id))
+    }
+}
+
+pub(super) fn hashes_answer(of: AttachmentId, shards: Vec<ShardHash>) -> Answer {
+    let parts: Vec<_> = shards
+        .iter()
+        .map(|it| (it.shard, it.seq, it.state))
+        .collect();
+    let state = combine(&parts);
+    Answer::Hashes { of, state, shards }
 }

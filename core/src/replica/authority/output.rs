@@ -13,6 +13,7 @@ use crate::log::SharedRecord;
 use crate::model::entry::SaveCause;
 use crate::model::proposal::Outcome;
 use crate::model::state::snapshot::Snapshot;
+use crate::protocol::request::{FileRequest, Save};
 use crate::protocol::v2::{
     ClientMessage, ErrorMessage, Pipe, Query, Run, ServerMessage, ShardHash, ToolOrder, Welcome,
 };
@@ -36,7 +37,7 @@ pub enum Output {
     /// Send a welcome and behind it, if the peer follows, the pieces of a snapshot of this moment;
     /// they are made as they are taken.
     Welcome(ConnectionId, Welcome, Option<Snapshot>),
-    /// Do something outside the logs, and answer with [`reply`](super::Authority::reply).
+    /// Carry out a follow-up of a proposal that the daemon has decided.
     Host(Asker, HostRequest),
     /// Send what SERVER computed to every following connection but one, as a
     /// [`ServerMessage::HashMarks`] that may be forgotten like entries.
@@ -66,7 +67,8 @@ pub struct Asker {
     pub request: RequestId,
 }
 
-/// What only the host can do.
+/// Work for the host. Follow-ups are `Put`, `Get` and `OpenAndShow`. The other variants remain for
+/// the released API: the requests of clients are [`crate::protocol::request::Request`]s.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum HostRequest {
     /// Write a buffer's text to a file, once the version is there.
@@ -138,6 +140,25 @@ pub enum HostRequest {
     Query(Query),
     /// Make, rename or end a session, or list them: a message for the registry.
     Registry(ClientMessage),
+}
+
+impl HostRequest {
+    /// Returns a follow-up as a request for the daemon's file service.
+    #[must_use]
+    pub fn into_file_request(self) -> Option<FileRequest> {
+        Some(match self {
+            Self::Put {
+                buffer,
+                version,
+                epoch,
+                cause,
+                ..
+            } => FileRequest::Save(Save::new(buffer, version, epoch, cause)),
+            Self::Get(buffer) => FileRequest::Reload(buffer),
+            Self::OpenAndShow { path, address } => FileRequest::Show(path, address),
+            _ => return None,
+        })
+    }
 }
 
 impl Output {

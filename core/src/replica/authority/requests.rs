@@ -1,16 +1,151 @@
-//! Validates what clients ask to have written to the metalog: settings, notices, plumbing rules and
-//! commands. The daemon fills in ids and owners, so that a client cannot forge them.
+//! Checks and answers the requests of clients. The daemon's services carry them out, except for
+//! those that append to the metalog.
 
-use crate::ids::{AttachmentId, ExecId, SERVER};
+use alloc::string::ToString;
+use alloc::vec::Vec;
+
+use super::{Asker, Authority, Output};
+use crate::canary::{self, Canary};
+use crate::ids::{AttachmentId, BufferId, ConnectionId, Epoch, ExecId, RequestId, SERVER, Shard};
 use crate::limits;
 use crate::model::entry::{Exec, MetaOp};
 use crate::model::meta::Meta;
 use crate::model::plumb;
-use crate::protocol::v2::{ErrorCode, ErrorMessage};
+use crate::protocol::request::{
+    CommandRequest, FileRequest, ProcessRequest, Request, TerminalRequest,
+};
+use crate::protocol::v2::adapter::NO_REPLY;
+use crate::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
 use crate::replica::node::Node;
 
-/// Completes a requested operation, or denies it.
-pub(super) fn admit(
+impl Authority {
+    /// Checks a request before the daemon serves it.
+    ///
+    /// # Errors
+    /// It is a save under a lease that has ended, or it comes from a UI that only watches.
+    pub fn check_request(&self, from: AttachmentId, request: &Request) -> Result<(), ErrorMessage> {
+        let action = match request {
+            Request::File(FileRequest::Save(save)) => {
+                self.may_put(from, save.buffer, save.epoch)?;
+                "make changes"
+            }
+            Request::Process(
+                ProcessRequest::Build(_)
+                | ProcessRequest::SetVariables(..)
+                | ProcessRequest::ResetVariables,
+            ) => "run commands",
+            Request::File(
+                FileRequest::Open { .. } | FileRequest::Read { .. } | FileRequest::Reload(_),
+            )
+            | Request::Process(_)
+            | Request::Terminal(TerminalRequest::Open(..))
+            | Request::Command(CommandRequest::Run(_)) => "make changes",
+            _ => return Ok(()),
+        };
+        if !self.is_watcher(from) {
+            return Ok(());
+        }
+        deny(&alloc::format!(
+            "a watching UI cannot {action}; take over first"
+        ))
+    }
+
+    /// Checks that an attachment may write a buffer's file: it holds the lease, in this epoch.
+    ///
+    /// # Errors
+    /// The buffer is closed, or its lease has moved.
+    pub fn may_put(
+        &self,
+        writer: AttachmentId,
+        buffer: BufferId,
+        epoch: Epoch,
+    ) -> Result<(), ErrorMessage> {
+        let Some(lease) = self.node.log().lease(Shard::Buffer(buffer)) else {
+            let message = alloc::format!("no buffer {buffer}");
+            return Err(ErrorMessage::new(ErrorCode::NotFound, message));
+        };
+        if (lease.holder, lease.epoch) == (writer, epoch) || canary::is_on(Canary::PutUnfenced) {
+            return Ok(());
+        }
+        let message = alloc::format!(
+            "not written: client {} now leads the buffer (epoch {}, but the Put has epoch {epoch})",
+            lease.holder,
+            lease.epoch
+        );
+        Err(ErrorMessage::new(ErrorCode::Fenced, message))
+    }
+
+    /// Answers a request, unless its id is 0, which asks for no answer.
+    pub fn reply(
+        &self,
+        connection: ConnectionId,
+        request: RequestId,
+        answer: Result<Answer, ErrorMessage>,
+        out: &mut Vec<Output>,
+    ) {
+        if request != NO_REPLY {
+            out.push(Output::Send(
+                connection,
+                ServerMessage::Reply { request, answer },
+            ));
+        }
+    }
+
+    /// Sends a reply once everything appended so far has been synced to the journal.
+    pub fn reply_when_durable(
+        &mut self,
+        asker: Asker,
+        answer: Result<Answer, ErrorMessage>,
+        out: &mut Vec<Output>,
+    ) {
+        self.publish(out);
+        let mut reply = Vec::new();
+        if let Some(connection) = asker.connection {
+            self.reply(connection, asker.request, answer, &mut reply);
+        }
+        self.durability.send_when_synced(reply, out);
+    }
+
+    /// Like [`Self::replicate`], for the daemon's own command engine. That leads through the
+    /// authority's node, so it only sends `MetaRequest`. The reply goes to `connection`.
+    pub fn replicate_as_server(
+        &mut self,
+        connection: ConnectionId,
+        message: ClientMessage,
+        out: &mut Vec<Output>,
+    ) {
+        if let ClientMessage::MetaRequest { request, op } = message {
+            let answer = self.meta_request(SERVER, op);
+            self.reply(connection, request, answer, out);
+        }
+    }
+
+    /// Appends to the metalog for a client.
+    pub(super) fn meta_request(
+        &mut self,
+        from: AttachmentId,
+        mut op: MetaOp,
+    ) -> Result<Answer, ErrorMessage> {
+        let is_tool = self.is_tool(from);
+        admit(&mut self.node, from, is_tool, &mut op)?;
+        if let Err(error) = self.node.append_meta(op.clone()) {
+            return Err(ErrorMessage::new(ErrorCode::BadOp, error.to_string()));
+        }
+        if let MetaOp::Setting { key, value } = op {
+            // A tool's settings leave with it, but those of a UI or a script are the user's. The
+            // entry names no owner, so the attachment has to remember them.
+            let is_owned = is_tool && !self.node.is_command(from);
+            let owner = value.filter(|_| is_owned).map(|value| (from, value));
+            for changed in self.attachments.set_owner(key, owner) {
+                self.journal_attachment(changed);
+            }
+        }
+        Ok(Answer::Done)
+    }
+}
+
+/// Denies an operation, or fills in its ids and owner, so that a client cannot forge them.
+fn admit(
     node: &mut Node,
     from: AttachmentId,
     is_tool: bool,

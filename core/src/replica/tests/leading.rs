@@ -286,7 +286,7 @@ fn bad_appends_are_refused_by_kind_and_leave_the_log_alone() {
         let append = ClientMessage::Append(vec![(shard, vec![bytes])]);
         let from = (world.peer(ui).connection, Secret(uuid::Uuid::from_u128(9)));
         let mut out = Vec::new();
-        world.authority.receive(world.now, from, append, &mut out);
+        world.authority.replicate(world.now, from, append, &mut out);
         let refused = out.iter().any(|output| {
             matches!(
                 output,
@@ -338,7 +338,9 @@ fn an_append_of_garbage_is_a_protocol_error() {
     let garbage = ClientMessage::Append(vec![(shard, vec![Bytes::from([0xFF; 9].as_slice())])]);
     let from = (world.peer(ui).connection, Secret(uuid::Uuid::from_u128(9)));
     let mut out = Vec::new();
-    world.authority.receive(world.now, from, garbage, &mut out);
+    world
+        .authority
+        .replicate(world.now, from, garbage, &mut out);
     assert!(matches!(
         &out[..],
         [Output::Send(_, ServerMessage::Error { error, .. })]
@@ -365,7 +367,7 @@ fn a_batch_with_one_bad_entry_is_refused_whole_and_a_retry_is_not_applied_twice(
     entry.op = Op::Buffer(BufferOp::ViewDel(ViewId::Top));
     *last = wire::encode_entry(&entry);
     let before = world.authority.node().state().hash();
-    world.authority.receive(
+    world.authority.replicate(
         world.now,
         from,
         ClientMessage::Append(broken),
@@ -375,7 +377,7 @@ fn a_batch_with_one_bad_entry_is_refused_whole_and_a_retry_is_not_applied_twice(
     for _ in 0..3 {
         world
             .authority
-            .receive(world.now, from, held[0].clone(), &mut Vec::new());
+            .replicate(world.now, from, held[0].clone(), &mut Vec::new());
         assert_eq!(world.text(buffer), "ab");
     }
     world.peer(ui).is_held = false;

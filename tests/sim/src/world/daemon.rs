@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use apex_core::bytes::Bytes;
 use apex_core::ids::{ConnectionId, Secret, Shard};
 use apex_core::model::entry::{AttachmentKind, BufferOp, Op};
+use apex_core::protocol::request::Request;
 use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage, Takeover, Welcome};
 use apex_core::protocol::wire::encode_server;
 use apex_core::replica::authority::Output;
@@ -18,7 +19,7 @@ use crate::trace::words_of;
 const PIECE_LEN: usize = 700;
 
 impl World {
-    /// Lets the daemon take a message.
+    /// Passes a replication message to the authority.
     pub(super) fn hear(&mut self, id: ConnectionId, message: ClientMessage) {
         let is_watching = matches!(
             &message,
@@ -48,7 +49,8 @@ impl World {
         let secret = Secret(uuid::Uuid::from_u128(u128::from(id.raw()) + 77));
         let now = self.clock.at(self.now_us);
         let mut out = Vec::new();
-        self.authority.receive(now, (id, secret), message, &mut out);
+        self.authority
+            .replicate(now, (id, secret), message, &mut out);
         let known = self.authority.attachment_of(id);
         if let Some(resume) = resume.filter(|resume| Some(resume.attachment) == known) {
             // Who comes back is what it was, whatever it says.
@@ -184,7 +186,11 @@ impl World {
                 });
                 self.oracles.take(found);
             }
-            Output::Host(asker, request) => self.ask_host(asker, request),
+            Output::Host(asker, follow_up) => {
+                if let Some(request) = follow_up.into_file_request() {
+                    self.serve(asker, Request::File(request));
+                }
+            }
             Output::Decided(id, outcome) => self.host_decided(id, &outcome),
             Output::Close(id) => {
                 if let Some(link) = self.links.get_mut(&id) {

@@ -1,10 +1,11 @@
 //! What only the host can do, on files in memory. It decides nothing about the session.
 
-use apex_core::ids::{AttachmentId, BufferId, ProposalId, Shard, Version};
+use apex_core::ids::{AttachmentId, BufferId, ConnectionId, ProposalId, RequestId, Shard, Version};
 use apex_core::model::entry::{BufferKind, BufferOp, SaveCause, Saved};
 use apex_core::model::proposal::{Change, Outcome};
+use apex_core::protocol::request::{FileRequest, ProcessRequest, Request};
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, PipeInput};
-use apex_core::replica::authority::{Asker, HostRequest};
+use apex_core::replica::authority::Asker;
 use apex_core::text::edit::{self, Splice};
 use apex_core::text::{Span, Text};
 
@@ -35,28 +36,34 @@ impl World {
         self.push(self.now_us + after_us, Event::Job(self.host.last_job));
     }
 
-    pub(super) fn ask_host(&mut self, asker: Asker, request: HostRequest) {
+    /// Serves a client's request if its attachment may make it, as a session does.
+    pub(super) fn admit(&mut self, connection: ConnectionId, id: RequestId, request: Request) {
+        let Some(attachment) = self.authority.attachment_of(connection) else {
+            return;
+        };
+        let asker = Asker {
+            connection: Some(connection),
+            attachment,
+            request: id,
+        };
+        match self.authority.check_request(attachment, &request) {
+            Ok(()) => self.serve(asker, request),
+            Err(error) => self.answer(asker, Err(error)),
+        }
+    }
+
+    pub(super) fn serve(&mut self, asker: Asker, request: Request) {
         match request {
-            HostRequest::Put {
-                buffer,
-                version,
-                epoch,
-                cause,
-                ..
-            } => {
-                let tries = 0;
-                let put = Put {
-                    asker,
-                    buffer,
-                    version,
-                    epoch,
-                    cause,
-                    tries,
-                };
-                self.begin_job(Job::Put(put));
-            }
-            HostRequest::Get(buffer) => self.begin_job(Job::Get(asker, buffer)),
-            HostRequest::Open { directory, path } => {
+            Request::File(FileRequest::Save(save)) => self.begin_job(Job::Put(Put {
+                asker,
+                buffer: save.buffer,
+                version: save.version,
+                epoch: save.epoch,
+                cause: save.cause,
+                tries: 0,
+            })),
+            Request::File(FileRequest::Reload(buffer)) => self.begin_job(Job::Get(asker, buffer)),
+            Request::File(FileRequest::Open { directory, path }) => {
                 let name = if path.starts_with('/') {
                     path
                 } else {
@@ -64,27 +71,21 @@ impl World {
                 };
                 self.open(Opener::Asker(asker), name);
             }
-            HostRequest::OpenAndShow { path, .. } => self.open(Opener::Show, path),
-            HostRequest::Run(run) => {
+            Request::File(FileRequest::Show(path, _)) => self.open(Opener::Show, path),
+            Request::Process(ProcessRequest::Run(run)) => {
                 self.begin_job(Job::Output(run.command));
                 self.answer(asker, Ok(Answer::Done));
             }
-            HostRequest::Pipe(pipe) => match pipe.input.and_then(|input| self.part(input)) {
-                Some(part) => self.begin_job(Job::Piped(asker, format!("<{part}>"))),
-                None => {
-                    let error = ErrorMessage::new(ErrorCode::Retry, "changed; do it again");
-                    self.answer(asker, Err(error));
+            Request::Process(ProcessRequest::Pipe(pipe)) => {
+                match pipe.input.and_then(|input| self.part(input)) {
+                    Some(part) => self.begin_job(Job::Piped(asker, format!("<{part}>"))),
+                    None => {
+                        let error = ErrorMessage::new(ErrorCode::Retry, "changed; do it again");
+                        self.answer(asker, Err(error));
+                    }
                 }
-            },
-            HostRequest::Kill(_)
-            | HostRequest::TermNew(..)
-            | HostRequest::TermInput(..)
-            | HostRequest::TermResize(..)
-            | HostRequest::Read { .. }
-            | HostRequest::Write { .. }
-            | HostRequest::Tool(_)
-            | HostRequest::Query(_)
-            | HostRequest::Registry(_) => {
+            }
+            _ => {
                 let error = ErrorMessage::new(ErrorCode::NotFound, "not in this world");
                 self.answer(asker, Err(error));
             }

@@ -3,7 +3,7 @@
 use apex_core::ids::ConnectionId;
 use apex_core::model::entry::AttachmentKind;
 use apex_core::model::proposal::Change;
-use apex_core::protocol::v2::{ClientMessage, ServerMessage, Takeover};
+use apex_core::protocol::v2::{ClientMessage, ServerMessage, Takeover, adapter};
 use apex_core::protocol::wire::encode_client;
 use apex_core::replica::node::Node;
 
@@ -119,9 +119,12 @@ impl World {
             let Some(link) = self.links.get_mut(&id) else {
                 return;
             };
-            match link.daemon_frames.next_client() {
+            match link.daemon_frames.next_client_frame() {
                 Ok(None) => return,
-                Ok(Some(message)) => self.hear(id, message),
+                Ok(Some(frame)) => match adapter::decode(frame) {
+                    Ok((request_id, request)) => self.admit(id, request_id, request),
+                    Err(message) => self.hear(id, message),
+                },
                 Err(error) => {
                     let found = hold(false, WIRE, || error.to_string());
                     return self.oracles.take(found);

@@ -300,12 +300,10 @@ fn ask_as_tool(world: &mut World, buffer: BufferId) {
     let shards = vec![Shard::Buffer(buffer)];
     let steal = false;
     let wish = ClientMessage::LeaseRequest { shards, steal };
-    let from = (ConnectionId::new(99), Secret(uuid::Uuid::from_u128(99)));
+    let from = ConnectionId::new(99);
     for message in [ClientMessage::Hello(hello), wish] {
-        let mut out = Vec::new();
-        world.authority.receive(world.now, from, message, &mut out);
-        world.deliver(out);
-        let me = world.authority.attachment_of(from.0).unwrap();
+        world.receive(from, message);
+        let me = world.authority.attachment_of(from).unwrap();
         world.authority.allow_leases(world.now, me, Some(1000));
     }
     world.run();
