@@ -1,40 +1,25 @@
-//! Windows and columns that are made, closed and lost: whole or not at all, and texts in sight.
+//! Windows and columns are created and closed atomically, and modified buffers stay visible.
 
-use super::asked::{edit, started, wake};
 use super::*;
-use crate::limits::GRACE_UI_MS;
+use crate::model::layout::Column;
 
-/// Returns the columns with their windows as the daemon has them, each with its tag.
+/// Returns the daemon's columns with their windows, and checks that each has a tag.
 fn columns(world: &World) -> Vec<(ColumnId, Vec<WindowId>)> {
-    let state = world.authority.node().state();
+    let state = world.state();
     let columns = &state.layout().unwrap().columns;
-    assert!(
-        columns
-            .iter()
-            .all(|column| state.buffer(column.tag).is_some())
-    );
-    let windows = |column: &crate::model::layout::Column| {
-        let slots = column.windows.iter();
-        slots.map(|slot| slot.window).collect()
-    };
+    assert!(columns.iter().all(|it| state.buffer(it.tag).is_some()));
+    let windows = |column: &Column| column.windows.iter().map(|slot| slot.window).collect();
     columns.iter().map(|c| (c.id, windows(c))).collect()
 }
 
-fn is_seen(world: &World, buffer: BufferId) -> bool {
-    let state = world.authority.node().state();
-    state.windows_of(buffer).next().is_some()
-}
-
-/// The daemon ends a party's attachment: it was away for too long.
-fn end_grace(world: &mut World, index: usize) {
-    world.cut(index, true);
-    world.pass(GRACE_UI_MS);
+fn is_shown(world: &World, buffer: BufferId) -> bool {
+    world.state().windows_of(buffer).next().is_some()
 }
 
 #[test]
 fn opening_a_file_does_not_scan_other_windows_for_repairs() {
-    let (mut world, ui, _, _, view) = started();
-    let node = world.peer(ui).node();
+    let (mut world, ui, _, _, view) = with_tool();
+    let node = world.node(ui);
     let other = node.state().buffer_of(view).unwrap();
     // A scan would add this view back.
     node.append_buffer(other, BufferOp::ViewDel(view)).unwrap();
@@ -42,68 +27,57 @@ fn opening_a_file_does_not_scan_other_windows_for_repairs() {
     let new = node.new_buffer(BufferKind::File, "/tmp/new").unwrap();
     node.new_window(new, Placement::Active).unwrap();
     assert!(!node.is_unmended);
-    world.peer(ui).flush();
-    world.run();
-    assert!(is_seen(&world, new));
-    let state = world.peer(ui).node().state();
+    world.flush(ui);
+    assert!(is_shown(&world, new));
+    let state = world.node(ui).state();
     assert_eq!(state.buffer(other).unwrap().view(view), None);
 }
 
 #[test]
-fn a_window_is_made_also_where_nothing_has_the_focus() {
-    let (mut world, ui, _, _, _) = started();
-    world.peer(ui).node().focus(None).unwrap();
+fn a_window_can_be_created_while_nothing_has_the_focus() {
+    let (mut world, ui, ..) = with_tool();
+    world.node(ui).focus(None).unwrap();
     let (buffer, _) = world.open(ui, "/tmp/new");
-    assert!(is_seen(&world, buffer));
+    assert!(is_shown(&world, buffer));
     world.check();
 }
 
 #[test]
-fn a_window_or_column_of_which_another_party_leads_some_stays_whole() {
-    let (mut world, first, _, _, view) = started();
+fn a_window_or_column_with_two_leaders_cannot_be_closed() {
+    let (mut world, first, _, _, view) = with_tool();
     let window = view.window().unwrap();
-    let second = world.join(AttachmentKind::Ui, Takeover::Watch);
+    let second = world.watcher();
     let before = columns(&world);
-    world.peer(second).say(ClientMessage::LeaseRequest {
-        shards: Vec::from([Shard::Window(window)]),
-        steal: false,
-    });
-    world.run();
-    let node = world.peer(first).node();
+    world.request_lease(second, Shard::Window(window), false);
+    let node = world.node(first);
     assert!(node.close_window(window).is_err());
     assert!(node.close_column(before[0].0).is_err());
-    world.peer(first).flush();
-    world.run();
+    world.flush(first);
     assert_eq!(columns(&world), before);
     world.check();
 }
 
 #[test]
-fn a_column_that_was_closed_for_too_long_goes_unless_somebody_opened_a_window_there() {
+fn a_column_closed_by_an_expired_ui_stays_only_if_it_has_a_new_window() {
     for is_used in [false, true] {
-        let (mut world, first, _, buffer, _) = started();
+        let (mut world, first, _, buffer, _) = with_tool();
         let column = columns(&world)[0].0;
-        let node = world.peer(first).node();
-        let beside = node.new_column().unwrap();
-        world.peer(first).flush();
-        world.run();
-        world.cut(first, true);
-        world.peer(first).node().close_column(column).unwrap();
-        end_grace(&mut world, first);
+        let beside = world.node(first).new_column().unwrap();
+        world.flush(first);
+        world.cut(first);
+        world.node(first).close_column(column).unwrap();
+        world.pass(GRACE_UI_MS);
         let second = world.ui();
         if is_used {
-            let node = world.peer(second).node();
+            let node = world.node(second);
             let fresh = node.new_buffer(BufferKind::File, "/tmp/y").unwrap();
             node.new_window(fresh, Placement::Column(column)).unwrap();
-            world.peer(second).flush();
-            world.run();
+            world.flush(second);
         }
-        world.peer(second).say(ClientMessage::Detach);
-        world.run();
-        world.peers.remove(&second);
+        world.detach(second);
         world.rejoin(first);
         let left = columns(&world);
-        assert!(world.authority.node().state().buffer(buffer).is_none());
+        assert!(world.state().buffer(buffer).is_none());
         assert_eq!(left.len(), 1 + usize::from(is_used), "{left:?}");
         assert_eq!(left.last().unwrap().0, beside);
         assert_eq!(left[0].1.len(), usize::from(is_used));
@@ -112,93 +86,75 @@ fn a_column_that_was_closed_for_too_long_goes_unless_somebody_opened_a_window_th
 }
 
 #[test]
-fn a_text_keeps_its_window_if_the_one_that_was_to_show_it_instead_was_never_made() {
-    let (mut world, ui, _, buffer, view) = started();
-    world.cut(ui, true);
-    let node = world.peer(ui).node();
+fn a_buffer_keeps_its_window_if_the_replacement_was_never_created() {
+    let (mut world, ui, _, buffer, view) = with_tool();
+    world.cut(ui);
+    let node = world.node(ui);
     let second = node.zerox(view.window().unwrap()).unwrap();
     node.close_window(view.window().unwrap()).unwrap();
     world.type_text(ui, ViewId::Body(second), "!");
-    end_grace(&mut world, ui);
+    world.pass(GRACE_UI_MS);
     world.rejoin(ui);
     assert_eq!(world.text(buffer), "abcdef!");
-    assert!(is_seen(&world, buffer));
+    assert!(is_shown(&world, buffer));
     world.check();
 }
 
 #[test]
-fn a_text_whose_windows_went_without_it_is_shown_again() {
-    let (mut world, ui, _, buffer, view) = started();
+fn a_modified_buffer_that_lost_its_windows_is_shown_again() {
+    let (mut world, ui, _, buffer, view) = with_tool();
     let window = Shard::Window(view.window().unwrap());
     world.receive(ui, ClientMessage::DeleteShard(window));
     world.disconnect(ui);
     world.pass(GRACE_UI_MS);
-    assert!(is_seen(&world, buffer));
+    assert!(is_shown(&world, buffer));
     world.check();
 }
 
 #[test]
-fn what_is_changed_in_a_window_that_was_never_made_is_shown() {
-    let (mut world, first, _, _, _) = started();
-    let node = world.authority.node_mut();
-    let opened = node.new_buffer(BufferKind::File, "/tmp/opened").unwrap();
-    let mut out = Vec::new();
+fn edits_in_a_window_that_was_never_created_are_shown() {
+    let (mut world, first, ..) = with_tool();
+    let opened = world.new_file("/tmp/opened");
     world.authority.grant_to_leading_ui(Shard::Buffer(opened));
-    world.authority.settle(world.now, &mut out);
-    world.deliver(out);
-    world.run();
-    assert!(!is_seen(&world, opened));
-    world.peer(first).is_held = true;
-    world.peer(first).is_asleep = true;
-    let node = world.peer(first).node();
-    let window = node.new_window(opened, Placement::Active).unwrap();
+    world.settle();
+    assert!(!is_shown(&world, opened));
+    world.freeze(first);
+    let window = world
+        .node(first)
+        .new_window(opened, Placement::Active)
+        .unwrap();
     world.type_text(first, ViewId::Body(window), "typed");
-    let second = world.join(AttachmentKind::Ui, Takeover::Steal);
-    wake(&mut world, first);
+    let second = world.steal();
+    world.wake(first);
     assert!(world.is_leading(second));
     assert_eq!(world.text(opened), "typed");
-    assert!(is_seen(&world, opened));
+    assert!(is_shown(&world, opened));
     world.check();
 }
 
 #[test]
-fn a_proposal_for_a_text_that_no_window_shows_opens_one() {
-    let (mut world, ui, tool, _, _) = started();
-    let node = world.peer(ui).node();
-    let buffer = node.new_buffer(BufferKind::File, "/tmp/y").unwrap();
-    world.peer(ui).flush();
-    world.run();
-    let peer = world.peer(tool);
-    let (_, message) = peer
-        .client
-        .propose(Vec::from([edit(buffer, 0, (0, 0), "#")]))
+fn a_proposal_for_a_buffer_without_a_window_opens_one() {
+    let (mut world, ui, tool, ..) = with_tool();
+    let buffer = world
+        .node(ui)
+        .new_buffer(BufferKind::File, "/tmp/y")
         .unwrap();
-    peer.say(message);
-    world.run();
-    assert!(is_seen(&world, buffer));
-    assert_eq!(world.text(buffer), "#");
-    world.check();
+    world.flush(ui);
+    world.propose(tool, [edit(buffer, 0, (0, 0), "#")]);
+    assert!(is_shown(&world, buffer));
+    world.check_text(buffer, "#");
 }
 
 #[test]
-fn a_text_is_not_closed_by_who_has_not_heard_what_others_typed_there() {
-    let mut world = World::new();
-    let first = world.ui();
-    let (buffer, view) = world.open(first, "/tmp/x");
-    let window = view.window().unwrap();
-    world.run();
+fn a_ui_cannot_close_a_buffer_with_edits_that_it_has_not_seen() {
+    let (mut world, first, buffer, view) = opened();
     world.peer(first).is_asleep = true;
-    let second = world.join(AttachmentKind::Ui, Takeover::Steal);
-    world.type_text(second, view, "new words");
+    let second = world.steal();
+    world.type_and_run(second, view, "new words");
+    // The first UI leads again, and does not know that it ever lost the lease.
+    world.receive(first, Client::take_over(true));
+    world.close(first, view);
     world.run();
-    // It leads again, and does not know that it did not in between.
-    let (shards, steal) = (Vec::new(), true);
-    world.receive(first, ClientMessage::LeaseRequest { shards, steal });
-    world.peer(first).node().close_window(window).unwrap();
-    world.peer(first).flush();
-    world.run();
-    world.peer(first).is_asleep = false;
-    world.run();
-    assert_eq!(world.text(buffer), "new words");
-    world.check();
+    world.wake(first);
+    world.check_text(buffer, "new words");
 }

@@ -1,19 +1,12 @@
-//! Each limit at its edge: one less and as many are taken, one more is refused whole and in words.
-
-use alloc::format;
-use alloc::vec;
+//! Each limit is accepted, and one more is refused atomically, with a message.
 
 use super::*;
 
-use crate::ids::{SERVER, Version};
-use crate::model::entry::{Annotation, Exec};
-use crate::model::proposal::{Atomicity, Change, Proposal};
+use crate::model::entry::Exec;
 use crate::protocol::wire::WireError;
 use crate::sam::command::{Command, Memory};
-use crate::text::Span;
-use crate::text::edit::Splice;
 
-/// What a limit is about, the limit, what reaches it with so many, and what more is told.
+/// A limit's name, its value, an action of a given size, and the message for exceeding it.
 type Row = (
     &'static str,
     usize,
@@ -21,61 +14,36 @@ type Row = (
     &'static str,
 );
 
-fn told<T, E: ToString>(result: Result<T, E>) -> Result<(), String> {
+fn to_message<T, E: ToString>(result: Result<T, E>) -> Result<(), String> {
     result.map(|_| ()).map_err(|error| error.to_string())
 }
 
-fn append(node: &mut Node, id: BufferId, op: BufferOp) -> Result<(), String> {
-    told(node.append_buffer(id, op))
+fn apply(node: &mut Node, id: BufferId, op: BufferOp) -> Result<(), String> {
+    to_message(node.append_buffer(id, op))
 }
 
-fn edit(splices: Vec<Splice>) -> BufferOp {
-    BufferOp::Edit {
-        splices: splices.into(),
-        group: Some(GroupId::new(1)),
-        dot: None,
-    }
-}
-
-/// An entry of so many bytes.
+/// Appends an entry of exactly `len` bytes.
 fn entry_of(node: &mut Node, id: BufferId, len: usize) -> Result<(), String> {
-    let of = |text: usize| edit(vec![Splice::new(Span::at(0), "x".repeat(text))]);
-    let head = node.log().mark(Shard::Buffer(id)).unwrap();
-    let entry = |op| Entry {
-        seq: head.seq.next(),
-        attachment: SERVER,
-        epoch: node.log().lease(Shard::Buffer(id)).unwrap().epoch,
-        origin: None,
-        op: Op::Buffer(op),
-    };
+    let of = |len: usize| edit_op(Span::at(0), &"x".repeat(len), Some(GroupId::new(1)));
+    let entry = |op| next_entry(node.log(), Shard::Buffer(id), Op::Buffer(op));
     let rest = wire::encode_entry(&entry(of(len))).len() - len;
     let op = of(len - rest);
     assert_eq!(wire::encode_entry(&entry(op.clone())).len(), len);
-    append(node, id, op)
+    apply(node, id, op)
 }
 
-fn propose(node: &mut Node, id: BufferId, texts: Vec<String>) -> Result<(), String> {
-    let base = node.state.buffer(id).unwrap().version();
-    let change = |text: String| Change::Edit {
-        buffer: id,
-        base,
-        splices: vec![Splice::new(Span::at(0), text)],
-    };
-    let proposal = Proposal {
-        author: SERVER,
-        id: node.new_proposal(),
-        atomicity: Atomicity::All,
-        changes: texts.into_iter().map(change).collect(),
-    };
-    let outcome = node.decide(&proposal).0;
-    told(outcome)
+fn propose(node: &mut Node, id: BufferId, texts: &[String]) -> Result<(), String> {
+    let base = node.state.buffer(id).unwrap().version().raw();
+    let changes = texts.iter().map(|text| edit(id, base, (0, 0), text));
+    let proposal = proposal(SERVER, node.new_proposal(), changes.collect());
+    to_message(node.decide(&proposal).0)
 }
 
 const ROWS: [Row; 10] = [
     (
         "name of a buffer",
         limits::NAME_LEN_MAX,
-        |node, _, n| told(node.new_buffer(BufferKind::File, &"x".repeat(n))),
+        |node, _, n| to_message(node.new_buffer(BufferKind::File, &"x".repeat(n))),
         "the name: more than 4096",
     ),
     (
@@ -83,7 +51,7 @@ const ROWS: [Row; 10] = [
         limits::NAME_LEN_MAX,
         |node, id, n| {
             let (name, group) = ("x".repeat(n), None);
-            append(node, id, BufferOp::Name { name, group })
+            apply(node, id, BufferOp::Name { name, group })
         },
         "the name: more than 4096",
     ),
@@ -92,28 +60,20 @@ const ROWS: [Row; 10] = [
         limits::NAME_LEN_MAX,
         |node, id, n| {
             let (key, value) = ("x".repeat(n), None);
-            append(node, id, BufferOp::Setting { key, value })
+            apply(node, id, BufferOp::Setting { key, value })
         },
         "the name of the setting: more than 4096",
     ),
     (
         "label",
         limits::NAME_LEN_MAX,
-        |node, _, n| told(node.append_meta(MetaOp::Label("x".repeat(n)))),
+        |node, _, n| to_message(node.append_meta(MetaOp::Label("x".repeat(n)))),
         "the name: more than 4096",
     ),
     (
         "notice",
         limits::MESSAGE_LEN_MAX,
-        |node, _, n| {
-            let notify = MetaOp::Notify {
-                notice: NoticeId::new(1),
-                owner: SERVER,
-                level: 1,
-                text: "x".repeat(n),
-            };
-            told(node.append_meta(notify))
-        },
+        |node, _, n| to_message(node.append_meta(notify(1, &"x".repeat(n)))),
         "the notice: more than 16384",
     ),
     (
@@ -121,7 +81,7 @@ const ROWS: [Row; 10] = [
         limits::PIECE_LEN_MAX,
         |node, id, n| {
             let text = "x".repeat(n);
-            append(node, id, BufferOp::Load { text })
+            apply(node, id, BufferOp::Load { text })
         },
         "the text to load: more than 1048576",
     ),
@@ -134,77 +94,76 @@ const ROWS: [Row; 10] = [
     (
         "splices",
         limits::SPLICE_COUNT_MAX,
-        |node, id, n| append(node, id, edit(vec![Splice::new(Span::at(0), "x"); n])),
+        |node, id, n| {
+            let splices = vec![Splice::new(Span::at(0), "x"); n].into();
+            let (group, dot) = (Some(GroupId::new(1)), None);
+            apply(
+                node,
+                id,
+                BufferOp::Edit {
+                    splices,
+                    group,
+                    dot,
+                },
+            )
+        },
         "too many changes in one edit: 262145 (the limit is 262144)",
     ),
     (
         "annotations",
         limits::ANNOTATION_COUNT_MAX,
         |node, id, n| {
-            let annotation = Annotation {
-                at: Span::at(0),
-                style: String::new(),
-                severity: 0,
-                message: String::new(),
-            };
             let annotate = BufferOp::Annotate {
                 owner: SERVER,
                 layer: "lint".into(),
-                spans: vec![annotation; n],
+                spans: vec![annotation(Span::at(0), ""); n],
             };
-            append(node, id, annotate)
+            apply(node, id, annotate)
         },
         "annotations in one layer: limit reached",
     ),
     (
         "changes of a proposal",
         limits::CHANGE_COUNT_MAX,
-        |node, id, n| propose(node, id, vec!["x".into(); n]),
+        |node, id, n| propose(node, id, &vec!["x".into(); n]),
         "more than 4096 changes",
     ),
 ];
 
 #[test]
-fn each_limit_is_taken_and_one_more_is_refused_whole_and_in_words() {
-    for (what, limit, reach, words) in ROWS {
+fn each_limit_is_accepted_and_one_more_is_refused_atomically() {
+    for (what, limit, reach, message) in ROWS {
         let mut node = Node::authority();
         let id = node.new_buffer(BufferKind::File, "/a").unwrap();
-        node.append_buffer(
-            id,
-            BufferOp::Load {
-                text: "text".into(),
-            },
-        )
-        .unwrap();
+        let text = "text".into();
+        apply(&mut node, id, BufferOp::Load { text }).unwrap();
         for n in [limit - 1, limit] {
             assert_eq!(reach(&mut node, id, n), Ok(()), "{what}: {n} of {limit}");
         }
         let before = (node.state.hash(), node.log.marks());
         let refused = reach(&mut node, id, limit + 1).unwrap_err();
-        assert!(refused.contains(words), "{what}: {refused}");
+        assert!(refused.contains(message), "{what}: {refused}");
         assert!((node.state.hash(), node.log.marks()) == before, "{what}");
-        assert_eq!(
-            reach(&mut node, id, 1 + usize::from(what == "entry") * 99),
-            Ok(())
-        );
+        let small = if what == "entry" { 100 } else { 1 };
+        assert_eq!(reach(&mut node, id, small), Ok(()));
     }
 }
 
 #[test]
-fn a_proposal_of_more_bytes_than_it_may_have_is_refused_whole() {
+fn an_oversized_proposal_is_refused_atomically() {
     let mut node = Node::authority();
     let id = node.new_buffer(BufferKind::File, "/a").unwrap();
     let half = limits::PROPOSAL_LEN_MAX / 2;
     let of = |len: usize| vec!["x".repeat(half), "x".repeat(len)];
-    propose(&mut node, id, of(half - 100)).unwrap();
+    propose(&mut node, id, &of(half - 100)).unwrap();
     let before = (node.state.hash(), node.log.marks());
-    let refused = propose(&mut node, id, of(half + 1)).unwrap_err();
+    let refused = propose(&mut node, id, &of(half + 1)).unwrap_err();
     assert!(refused.contains("more than 3 MiB at once"), "{refused}");
     assert!((node.state.hash(), node.log.marks()) == before);
 }
 
 #[test]
-fn a_session_has_so_many_shards_and_no_more() {
+fn the_number_of_shards_is_limited() {
     let mut node = Node::authority();
     while node.state.shard_count() < limits::SHARD_COUNT_MAX as u64 {
         let id = BufferId::new(node.alloc());
@@ -218,16 +177,10 @@ fn a_session_has_so_many_shards_and_no_more() {
 }
 
 #[test]
-fn what_is_kept_of_notices_and_commands_is_bounded_and_the_oldest_goes() {
+fn the_oldest_notices_and_commands_are_dropped() {
     let mut node = Node::authority();
     for number in 1..=limits::NOTICE_COUNT_MAX + 1 {
-        let notify = MetaOp::Notify {
-            notice: NoticeId::new(number as u64),
-            owner: SERVER,
-            level: 1,
-            text: String::new(),
-        };
-        node.append_meta(notify).unwrap();
+        node.append_meta(notify(number as u64, "")).unwrap();
         let known = &node.state.meta().notices;
         assert_eq!(known.len(), number.min(limits::NOTICE_COUNT_MAX));
     }
@@ -252,31 +205,18 @@ fn what_is_kept_of_notices_and_commands_is_bounded_and_the_oldest_goes() {
 }
 
 #[test]
-fn what_a_peer_appends_is_held_to_the_same_limits() {
-    let mut world = World::new();
-    let ui = world.ui();
-    let (buffer, _) = world.open(ui, "/a");
+fn a_clients_appends_have_the_same_limits() {
+    let (mut world, ui, buffer, _) = opened();
     let shard = Shard::Buffer(buffer);
-    let truth = |world: &World| world.authority.node().log().mark(shard).unwrap();
-    let attachment = world.peer(ui).node().attachment();
-    let epoch = world.authority.node().log().lease(shard).unwrap().epoch;
-    let entry = |seq: Seq, op| {
-        let entry = Entry {
-            seq,
-            attachment,
-            epoch,
-            origin: None,
-            op: Op::Buffer(op),
-        };
-        wire::encode_entry(&entry)
-    };
-    let text = |len: usize| edit(vec![Splice::new(Span::at(0), "x".repeat(len))]);
+    let truth = |world: &World| world.log().mark(shard).unwrap();
+    let attachment = world.id(ui);
+    let text = |len: usize| edit_op(Span::at(0), &"x".repeat(len), Some(GroupId::new(1)));
     let name = |len: usize| BufferOp::Name {
         name: "x".repeat(len),
         group: None,
     };
     let half = limits::APPEND_LEN_MAX / 2;
-    for (ops, words) in [
+    for (ops, message) in [
         (vec![name(limits::NAME_LEN_MAX + 1)], "the name: more than"),
         (
             vec![text(limits::ENTRY_LEN_MAX)],
@@ -290,14 +230,18 @@ fn what_a_peer_appends_is_held_to_the_same_limits() {
     ] {
         let before = truth(&world);
         let seqs = (before.seq.raw() + 1..).map(Seq::new);
-        let entries: Vec<_> = seqs.zip(ops).map(|(seq, op)| entry(seq, op)).collect();
+        let encode = |(seq, op)| {
+            let entry = next_entry(world.log(), shard, Op::Buffer(op));
+            wire::encode_entry(&Entry { seq, ..entry })
+        };
+        let entries: Vec<_> = seqs.zip(ops).map(encode).collect();
         let node = world.authority.node_mut();
         let accepted = node.accept(attachment, &[(shard, entries)]);
         match accepted {
-            Ok(_) => assert_eq!(words, ""),
+            Ok(_) => assert_eq!(message, ""),
             Err(error) => {
                 let error = error.to_string();
-                assert!(!words.is_empty() && error.starts_with(words), "{error}");
+                assert!(!message.is_empty() && error.starts_with(message), "{error}");
                 assert_eq!(truth(&world), before);
             }
         }
@@ -307,39 +251,30 @@ fn what_a_peer_appends_is_held_to_the_same_limits() {
 #[test]
 fn a_pasted_text_of_any_length_arrives_and_is_one_step_of_undo() {
     let mut world = World::new();
-    let (ui, other) = (world.ui(), world.join(AttachmentKind::Ui, Takeover::Watch));
+    let (ui, other) = (world.ui(), world.watcher());
     let (buffer, view) = world.open(ui, "/a");
     world.is_marking = false;
     let text = "é漢\n".repeat(limits::ENTRY_LEN_MAX / 5);
     assert!(text.len() > limits::ENTRY_LEN_MAX);
-    let node = world.peer(ui).node();
+    let node = world.node(ui);
     let group = node.new_group();
     node.type_text(view, "old", group).unwrap();
     node.select(view, Span::new(0, 3)).unwrap();
     let group = node.new_group();
     node.paste(view, &text, group).unwrap();
-    assert_eq!(
-        node.view(view).unwrap().dot,
-        Span::new(0, text.chars().count() as u64)
-    );
-    let peer = world.peer(ui);
-    let mut out = Vec::new();
-    peer.client.flush(&mut out);
-    for message in &out {
+    let all = Span::new(0, text.chars().count() as u64);
+    assert_eq!(node.view(view).unwrap().dot, all);
+    world.peer(ui).flush();
+    for message in &world.peer(ui).to_daemon {
         assert!(encode_client(message).len() <= limits::FRAME_LEN_MAX);
     }
-    peer.to_daemon.extend(out);
     world.run();
     assert!(world.text(buffer) == text);
-    let there = world.peer(other).node().state().buffer(buffer).unwrap();
-    assert!(there.text().to_string() == text);
-    let node = world.peer(ui).node();
+    assert!(world.text_in(other, buffer) == text);
+    let node = world.node(ui);
     node.append_buffer(buffer, BufferOp::Undo { group, view: None })
         .unwrap();
-    assert_eq!(
-        node.state().buffer(buffer).unwrap().text().to_string(),
-        "old"
-    );
+    assert_eq!(world.text_in(ui, buffer), "old");
 }
 
 #[test]
@@ -377,7 +312,7 @@ fn frames_and_noise_have_their_limits() {
 }
 
 #[test]
-fn commands_nest_so_deep_and_no_deeper() {
+fn command_nesting_is_limited() {
     for (depth, is_taken) in [
         (limits::COMMAND_DEPTH_MAX - 1, true),
         (limits::COMMAND_DEPTH_MAX, true),

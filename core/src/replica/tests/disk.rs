@@ -1,4 +1,4 @@
-//! A journal whose owner says when something is written and synced, and when the power fails.
+//! A journal in memory. The test decides when it is written and synced, and when the power fails.
 
 use alloc::boxed::Box;
 use alloc::collections::VecDeque;
@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 use crate::ids::Place;
 use crate::journal::{Checkpoint, Item, Kept, Marks};
 
-/// One thing that was handed over.
 #[derive(Clone, Debug)]
 enum Line {
     Checkpoint(Box<Checkpoint>),
@@ -23,8 +22,7 @@ impl Line {
     }
 }
 
-/// A journal whose owner says when something is written and synced, and when the daemon or the
-/// power fails. Lines go through three hands: handed over, written, synced.
+/// A line is first queued, then written, then synced.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Disk {
     lines: VecDeque<Line>,
@@ -35,12 +33,7 @@ pub(super) struct Disk {
 }
 
 impl Disk {
-    /// Returns an empty disk.
-    pub(super) fn new() -> Self {
-        Self::default()
-    }
-
-    /// Returns how many lines were handed over and not written yet.
+    /// Returns the number of queued lines.
     pub(super) fn unwritten_count(&self) -> usize {
         self.lines.len() - self.written
     }
@@ -51,7 +44,7 @@ impl Disk {
         self.note_marks();
     }
 
-    /// Syncs what is written; what a synced checkpoint stands for is dropped.
+    /// Syncs the written lines, and drops those that a synced checkpoint replaces.
     pub(super) fn sync(&mut self) {
         self.synced = self.written;
         self.note_marks();
@@ -63,13 +56,12 @@ impl Disk {
         self.synced -= newest;
     }
 
-    /// The daemon's process ends: what is written stays.
+    /// Kills the daemon. The written lines remain.
     pub(super) fn kill(&mut self) {
         self.lines.truncate(self.written);
     }
 
-    /// Power fails: what is synced stays, and of what was written beyond that the first `lucky`
-    /// lines.
+    /// Cuts the power. The synced lines remain, and the first `lucky` unsynced ones.
     pub(super) fn cut_power(&mut self, lucky: usize) {
         let kept = self.written.min(self.synced.saturating_add(lucky));
         self.lines.truncate(kept);
@@ -77,9 +69,8 @@ impl Disk {
         self.note_marks();
     }
 
-    /// After a kill or a loss of power: the newest checkpoint was still being made beside the items
-    /// behind it, so that it is not whole, and what it was to replace counts. The first of a run,
-    /// which replaces nothing, and what is synced stays.
+    /// After a crash, removes the newest checkpoint as if it had still been written in parallel
+    /// with the later items. A synced one stays, and so does a run's first, which replaces nothing.
     pub(super) fn lose_checkpoint(&mut self) {
         let is_checkpoint = |line: &Line| matches!(line, Line::Checkpoint(_));
         let newest = self.lines.iter().rposition(is_checkpoint);
@@ -102,22 +93,19 @@ impl Disk {
         };
     }
 
-    /// Begins, or goes on, with a checkpoint. It counts as an item.
     pub(super) fn checkpoint(&mut self, checkpoint: Checkpoint) {
         self.lines.push_back(Line::Checkpoint(Box::new(checkpoint)));
     }
 
-    /// Takes the next item.
     pub(super) fn put(&mut self, place: Place, item: Item) {
         self.lines.push_back(Line::Item(place, item));
     }
 
-    /// Returns how far it has come.
     pub(super) const fn marks(&self) -> Marks {
         self.marks
     }
 
-    /// Returns what is there, as after a restart; none before the first checkpoint is written.
+    /// Returns what a restart would find, or none before the first checkpoint is written.
     pub(super) fn kept(&self) -> Option<Kept> {
         let written = || self.lines.iter().take(self.written);
         let checkpoint = written().rev().find_map(|line| match line {

@@ -1,15 +1,12 @@
-//! Hashes that are kept up: equal to those worked out afresh, whatever led there.
+//! Incremental hashes always equal those computed from scratch.
 
 use super::*;
 use crate::dice::Dice;
-use crate::model::entry::{Annotation, ChainHash, Dot};
-use crate::model::proposal::{Atomicity, Change, Proposal};
-use crate::text::Span;
-use crate::text::edit::Splice;
+use crate::model::entry::ChainHash;
 
 const VIEW: ViewId = ViewId::Top;
 
-/// A leader with a text that has a history of at most 4,000 bytes, and a follower of it.
+/// A leader and a follower of one buffer, whose undo history is limited to 4,000 bytes.
 struct Pair {
     leader: Node,
     follower: Node,
@@ -70,7 +67,7 @@ impl Pair {
                 text: "loaded\n".repeat(50),
             },
             (3, ..) => BufferOp::Name {
-                name: alloc::format!("/{q0}"),
+                name: format!("/{q0}"),
                 group: undo,
             },
             (4, ..) => BufferOp::Select(Dot { view: VIEW, at }),
@@ -78,11 +75,11 @@ impl Pair {
                 let count = self.dice.below(200);
                 self.annotate(count)
             }
-            (6, ..) if self.dice.below(9) == 0 => edit(at, "", None),
-            (7, ..) => edit(at, &"long é ".repeat(70), Some(self.leader.new_group())),
+            (6, ..) if self.dice.below(9) == 0 => edit_op(at, "", None),
+            (7, ..) => edit_op(at, &"long é ".repeat(70), Some(self.leader.new_group())),
             _ => {
                 let group = undo.unwrap_or(self.leader.new_group());
-                edit(at, "x", Some(group))
+                edit_op(at, "x", Some(group))
             }
         };
         self.leader.append_buffer(self.buffer, op).unwrap();
@@ -92,57 +89,35 @@ impl Pair {
     fn annotate(&mut self, count: u64) -> BufferOp {
         let buffer = self.leader.state().buffer(self.buffer).unwrap();
         let len = buffer.text().len();
-        let mut annotation = |number| {
+        let mut anywhere = |number| {
             let q0 = self.dice.below(len + 1);
             let q1 = (q0 + self.dice.below(5)).min(len);
-            Annotation {
-                at: Span::new(q0, q1),
-                style: String::new(),
-                severity: 2,
-                message: alloc::format!("{number}"),
-            }
+            annotation(Span::new(q0, q1), &format!("{number}"))
         };
         BufferOp::Annotate {
             owner: AttachmentId::new(1),
             layer: String::from("check"),
-            spans: (0..count).map(&mut annotation).collect(),
+            spans: (0..count).map(&mut anywhere).collect(),
         }
     }
 
-    /// Proposes two changes of which the second is refused: the first is taken back.
+    /// Proposes two changes. The second is refused, so the first is rolled back.
     fn fail(&mut self) {
-        let base = self.leader.state().buffer(self.buffer).unwrap().version();
-        let change = |at, base| Change::Edit {
-            buffer: self.buffer,
-            base,
-            splices: Vec::from([Splice::new(at, "taken back")]),
-        };
-        let proposal = Proposal {
-            author: AttachmentId::new(1),
-            id: ProposalId::new(1),
-            atomicity: Atomicity::All,
-            changes: Vec::from([
-                change(Span::at(0), base),
-                change(Span::at(u64::MAX), base.next()),
-            ]),
-        };
+        let buffer = self.buffer;
+        let base = self.leader.state().buffer(buffer).unwrap().version().raw();
+        let changes = vec![
+            edit(buffer, base, (0, 0), "rolled back"),
+            edit(buffer, base + 1, (u64::MAX, u64::MAX), "refused"),
+        ];
+        let proposal = proposal(AttachmentId::new(1), ProposalId::new(1), changes);
         let before = self.leader.state().shard_hash(self.shard());
         assert!(self.leader.decide(&proposal).0.is_err());
         assert_eq!(self.leader.state().shard_hash(self.shard()), before);
     }
 }
 
-fn edit(at: Span, text: &str, group: Option<GroupId>) -> BufferOp {
-    let splices = Vec::from([Splice::new(at, text)]);
-    BufferOp::Edit {
-        splices: splices.into(),
-        group,
-        dot: None,
-    }
-}
-
 #[test]
-fn a_hash_that_was_kept_up_is_the_one_worked_out_afresh() {
+fn an_incremental_hash_equals_one_computed_from_scratch() {
     let mut pair = Pair::new();
     let shard = pair.shard();
     for round in 0..300 {
@@ -158,7 +133,7 @@ fn a_hash_that_was_kept_up_is_the_one_worked_out_afresh() {
         }
         let fresh = pair.leader.state().shard_hash(shard);
         assert_eq!(pair.leader.shard_hash(shard), fresh, "round {round}");
-        // The follower hashes at another rhythm, and its rope has other pieces.
+        // The follower hashes at other times, and its rope has other pieces.
         if pair.dice.below(3) == 0 {
             assert_eq!(pair.follower.shard_hash(shard), fresh, "round {round}");
         }
@@ -177,11 +152,7 @@ fn shards_of_all_kinds_are_hashed_again_when_they_have_new_entries() {
     let node = world.authority.node_mut();
     let shards: Vec<Shard> = node.log().shards().collect();
     let hashes = |node: &mut Node| -> Vec<[u8; 32]> {
-        let shards = node.log().shards().collect::<Vec<_>>();
-        shards
-            .into_iter()
-            .map(|shard| node.shard_hash(shard))
-            .collect()
+        shards.iter().map(|shard| node.shard_hash(*shard)).collect()
     };
     let before = hashes(node);
     assert_eq!(hashes(node), before);
@@ -208,7 +179,7 @@ fn a_hash_costs_what_changed_and_a_long_text_is_read_ahead() {
     pair.leader.shard_hash(shard);
     for q in 0..300 {
         let group = Some(GroupId::new(1));
-        let op = edit(Span::at(50_000 + q), "y", group);
+        let op = edit_op(Span::at(50_000 + q), "y", group);
         pair.leader.append_buffer(pair.buffer, op).unwrap();
     }
     let cost = pair.leader.hash_cost(shard);
@@ -219,7 +190,7 @@ fn a_hash_costs_what_changed_and_a_long_text_is_read_ahead() {
 }
 
 #[test]
-fn a_text_with_all_the_annotations_there_may_be_is_marked_while_somebody_types() {
+fn a_buffer_with_the_most_annotations_can_be_marked_during_typing() {
     let mut pair = Pair::new();
     let shard = pair.shard();
     let text = "x".repeat(300_000);
@@ -227,7 +198,7 @@ fn a_text_with_all_the_annotations_there_may_be_is_marked_while_somebody_types()
     pair.leader.append_buffer(pair.buffer, load).unwrap();
     let all = pair.annotate(limits::ANNOTATION_COUNT_MAX as u64);
     pair.leader.append_buffer(pair.buffer, all).unwrap();
-    // What they say is read ahead, a moment at a time.
+    // Their messages are hashed ahead, in slices.
     let mut turns = 1;
     while !pair.leader.prepare_hash(shard, limits::MARK_LEN_MAX) {
         turns += 1;
@@ -237,7 +208,7 @@ fn a_text_with_all_the_annotations_there_may_be_is_marked_while_somebody_types()
     pair.leader.shard_hash(shard);
     let group = Some(GroupId::new(1));
     for q in 0..limits::MARK_COUNT_MIN {
-        let op = edit(Span::at(150_000 + q), "y", group);
+        let op = edit_op(Span::at(150_000 + q), "y", group);
         pair.leader.append_buffer(pair.buffer, op).unwrap();
     }
     let cost = pair.leader.hash_cost(shard);
@@ -248,9 +219,9 @@ fn a_text_with_all_the_annotations_there_may_be_is_marked_while_somebody_types()
         assert_eq!(pair.leader.shard_hash(shard), read.shard_hash(shard));
     };
     same(&mut pair);
-    // Many ends fall into one place, then all.
+    // First many annotations collapse to one position, then all.
     for at in [Span::new(1000, 200_000), Span::new(0, 101_000)] {
-        let op = edit(at, "z", group);
+        let op = edit_op(at, "z", group);
         pair.leader.append_buffer(pair.buffer, op).unwrap();
         same(&mut pair);
     }

@@ -1,51 +1,36 @@
-//! What a party had goes when it leaves, and the log says so.
+//! An attachment's settings and lease requests are removed when it detaches.
 
 use super::*;
-use crate::ids::RequestId;
-use crate::limits::{GRACE_TOOL_MS, GRACE_UI_MS};
 
-/// Has a party set a setting.
 fn set(world: &mut World, index: usize, key: &str, value: &str) {
     let (key, value) = (key.to_string(), Some(value.to_string()));
-    world.peer(index).say(ClientMessage::MetaRequest {
-        request: RequestId::new(1),
-        op: MetaOp::Setting { key, value },
-    });
-    world.run();
+    world.request_meta(index, MetaOp::Setting { key, value });
 }
 
 /// Returns the settings as "key=value", in order.
 fn settings(world: &World) -> Vec<String> {
-    let settings = &world.authority.node().state().meta().settings;
-    let lines = settings
-        .iter()
-        .map(|(key, value)| alloc::format!("{key}={value}"));
+    let settings = &world.state().meta().settings;
+    let lines = settings.iter().map(|(key, value)| format!("{key}={value}"));
     lines.collect()
 }
 
-fn command(world: &mut World) -> usize {
-    let name = SessionName::Label("main".into());
-    let mut hello = ui_hello(name, "apex set".into(), Takeover::Watch);
-    hello.kind = AttachmentKind::Tool;
-    world.join_as(hello)
-}
-
 #[test]
-fn what_a_tool_set_goes_with_it_and_what_the_user_set_stays() {
-    for is_ended in [false, true] {
+fn a_tools_settings_leave_with_it_and_the_users_stay() {
+    for is_restarted in [false, true] {
         let mut world = World::new();
-        let (ui, command) = (world.ui(), command(&mut world));
-        let tool = world.join(AttachmentKind::Tool, Takeover::Watch);
-        set(&mut world, ui, "a", "of a screen");
-        set(&mut world, command, "b", "of a command");
+        let ui = world.ui();
+        let command = world.join_as(tool_hello("apex set", Takeover::Watch));
+        let tool = world.tool();
+        set(&mut world, ui, "a", "ui");
+        set(&mut world, command, "b", "script");
         for key in ["c", "d", "e"] {
-            set(&mut world, tool, key, "of a tool");
+            set(&mut world, tool, key, "tool");
         }
-        // Who sets it last owns it, also to the same value.
-        set(&mut world, ui, "d", "of a tool");
+        // The last to set it owns it, even with the same value.
+        set(&mut world, ui, "d", "tool");
         world.disconnect(command);
-        if is_ended {
-            // The next run of the daemon knows whose they are, and the tool does not come back.
+        if is_restarted {
+            // The restarted daemon knows their owners. The tool does not resume.
             world.crash(Some(0));
             world.rejoin(ui);
             world.peers.remove(&tool);
@@ -54,7 +39,7 @@ fn what_a_tool_set_goes_with_it_and_what_the_user_set_stays() {
         }
         assert_eq!(settings(&world).len(), 5, "it may come back");
         world.pass(GRACE_TOOL_MS);
-        let left = ["a=of a screen", "b=of a command", "d=of a tool"];
+        let left = ["a=ui", "b=script", "d=tool"];
         assert_eq!(settings(&world), left);
         world.pass(GRACE_UI_MS);
         assert_eq!(settings(&world), left);
@@ -63,22 +48,22 @@ fn what_a_tool_set_goes_with_it_and_what_the_user_set_stays() {
 }
 
 #[test]
-fn a_value_that_was_lost_with_the_power_is_not_what_a_tool_takes_back() {
+fn a_tool_does_not_remove_a_setting_whose_value_a_power_failure_has_reverted() {
     let mut world = World::new();
     let ui = world.ui();
-    let tool = world.join(AttachmentKind::Tool, Takeover::Watch);
-    set(&mut world, ui, "a", "of a screen");
-    world.is_slow = true;
-    set(&mut world, tool, "a", "of a tool");
-    // Whose it is comes to the disk first.
-    world.keep(1);
+    let tool = world.tool();
+    set(&mut world, ui, "a", "ui");
+    world.is_disk_paused = true;
+    set(&mut world, tool, "a", "tool");
+    // The owner is journaled before the value.
+    world.sync_items(1);
     world.crash(Some(0));
-    assert_eq!(settings(&world), ["a=of a screen"]);
+    assert_eq!(settings(&world), ["a=ui"]);
     world.pass(GRACE_TOOL_MS);
-    assert_eq!(settings(&world), ["a=of a screen"]);
+    assert_eq!(settings(&world), ["a=ui"]);
 }
 
-/// Returns the shards for which somebody waits, as each replica that is awake knows them.
+/// Returns the shards with a pending request, according to each replica that is awake.
 fn waits(world: &World) -> Vec<Vec<Shard>> {
     let clients = world.peers.values().filter(|peer| !peer.is_asleep);
     let nodes = clients.filter_map(|peer| peer.client.node());
@@ -92,29 +77,20 @@ fn waits(world: &World) -> Vec<Vec<Shard>> {
 }
 
 #[test]
-fn nobody_waits_for_a_lease_who_left() {
-    for is_told in [true, false] {
-        let mut world = World::new();
-        let ui = world.ui();
-        let (buffer, _) = world.open(ui, "/tmp/x");
-        // A tool asks for a text that the user is in.
-        let tool = world.join(AttachmentKind::Tool, Takeover::Watch);
-        let (now, id) = (world.now, world.peer(tool).node().attachment());
-        world.authority.allow_leases(now, id, Some(10_000));
+fn a_lease_request_leaves_with_its_requester() {
+    for is_detached in [true, false] {
+        let (mut world, ui, buffer, _) = opened();
+        // A tool asks for the buffer that the user is in.
+        let tool = world.tool();
+        world.allow_leases(tool, Some(10_000));
         world.peer(ui).client.reserve_buffer(Some(buffer));
-        world.peer(tool).say(ClientMessage::LeaseRequest {
-            shards: Vec::from([Shard::Buffer(buffer)]),
-            steal: false,
-        });
-        world.run();
+        world.request_lease(tool, Shard::Buffer(buffer), false);
         let all = waits(&world);
         assert!(all.iter().all(|waits| *waits == [Shard::Buffer(buffer)]));
-        if is_told {
-            world.peer(tool).say(ClientMessage::Detach);
-            world.run();
-            world.peers.remove(&tool);
+        if is_detached {
+            world.detach(tool);
         } else {
-            // The daemon ends, and with it the deadline.
+            // The restart loses the deadline.
             world.crash(None);
             world.rejoin(ui);
             world.peers.remove(&tool);
@@ -126,24 +102,19 @@ fn nobody_waits_for_a_lease_who_left() {
 }
 
 #[test]
-fn a_ui_that_leaves_before_it_got_the_session_leaves_it_to_the_one_that_has_it() {
+fn the_leader_continues_if_a_ui_leaves_during_its_takeover() {
     let mut world = World::new();
     let ui = world.ui();
     world.peer(ui).is_asleep = true;
     let second = world.ui();
     assert!(waits(&world).iter().all(|waits| !waits.is_empty()));
-    world.peer(second).say(ClientMessage::Detach);
-    world.run();
-    world.peers.remove(&second);
+    world.detach(second);
     assert!(waits(&world).iter().all(Vec::is_empty));
-    world.peer(ui).is_asleep = false;
-    world.run();
-    let me = world.peer(ui).node().attachment();
+    world.wake(ui);
+    let me = world.id(ui);
     assert_eq!(world.authority.leading_ui(), Some(me));
-    // It makes what only a leader makes.
+    // Only the leader can open a window.
     let (buffer, view) = world.open(ui, "/tmp/x");
-    world.type_text(ui, view, "abc");
-    world.run();
-    assert_eq!(world.text(buffer), "abc");
-    world.check();
+    world.type_and_run(ui, view, "abc");
+    world.check_text(buffer, "abc");
 }

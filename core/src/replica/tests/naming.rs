@@ -1,13 +1,10 @@
-//! Tags whose leader is overtaken: what was typed in them is kept, and names that were given.
+//! Typing in tags, and renames, survive a takeover.
 
-use super::asked::{started, wake};
 use super::*;
-use crate::text::Span;
-use crate::text::edit::Splice;
 
-/// A UI that leads "abcdef" as `/tmp/x`; what it says is held back.
+/// A UI that leads "abcdef" as `/tmp/x`, and whose messages are held.
 fn scene() -> (World, usize, BufferId, WindowId) {
-    let (mut world, first, _, buffer, view) = started();
+    let (mut world, first, _, buffer, view) = with_tool();
     world.peer(first).is_held = true;
     (world, first, buffer, view.window().unwrap())
 }
@@ -16,99 +13,88 @@ fn tag(world: &World, window: WindowId) -> String {
     world.authority.node().tag_text(window).unwrap()
 }
 
-/// Types behind a text's end.
-fn append(world: &mut World, index: usize, view: ViewId, text: &str) {
-    let node = world.peer(index).node();
-    node.select(view, Span::at(u64::MAX)).unwrap();
-    world.type_text(index, view, text);
+fn type_at_end(world: &mut World, index: usize, view: ViewId, text: &str) {
+    world.type_at(index, view, Span::at(u64::MAX), text);
 }
 
-/// Puts another name into a tag, without leaving it.
+/// Replaces the name in a tag, without committing the rename.
 fn retype_name(world: &mut World, index: usize, window: WindowId, name: &str) {
     let tag = ViewId::Tag(window);
-    let node = world.peer(index).node();
-    let old = tags::tag_name(&node.tag_text(window).unwrap())
-        .chars()
-        .count();
-    node.select(tag, Span::new(0, old as u64)).unwrap();
-    world.type_text(index, tag, name);
+    let node = world.node(index);
+    let text = node.tag_text(window).unwrap();
+    let old = tags::tag_name(&text).chars().count() as u64;
+    world.type_at(index, tag, Span::new(0, old), name);
 }
 
-fn name(world: &World, buffer: BufferId) -> String {
-    let node = world.authority.node();
-    node.state().buffer(buffer).unwrap().name().into()
-}
-
-fn recovered(world: &World) -> Option<String> {
-    let state = world.authority.node().state();
-    let buffer = state.buffer_named("/tmp/+Recovered")?;
-    Some(world.text(buffer))
+#[track_caller]
+fn check_renamed(world: &World, buffer: BufferId, window: WindowId) {
+    assert_eq!(world.buffer(buffer).name(), "/tmp/new");
+    assert!(tag(world, window).starts_with("/tmp/new Del"));
+    assert_eq!(world.recovered(), None);
+    world.check();
 }
 
 #[test]
-fn what_was_typed_in_a_tag_and_overtaken_lands_in_the_tag() {
+fn a_tail_in_a_tag_is_applied_to_the_tag() {
     let (mut world, first, _, window) = scene();
-    append(&mut world, first, ViewId::Tag(window), "one");
+    type_at_end(&mut world, first, ViewId::Tag(window), "one");
     // The editor's part changes on both sides.
     let body = ViewId::Body(window);
-    append(&mut world, first, body, "1");
-    world.peer(first).node().undo(body).unwrap();
-    world.peer(first).node().refresh_tags().unwrap();
-    append(&mut world, first, ViewId::Tag(window), "two");
-    append(&mut world, first, ViewId::Top, "three");
-    let second = world.join(AttachmentKind::Ui, Takeover::Steal);
-    append(&mut world, second, body, "#");
-    wake(&mut world, first);
+    type_at_end(&mut world, first, body, "1");
+    world.node(first).undo(body).unwrap();
+    world.node(first).refresh_tags().unwrap();
+    type_at_end(&mut world, first, ViewId::Tag(window), "two");
+    type_at_end(&mut world, first, ViewId::Top, "three");
+    let second = world.steal();
+    type_at_end(&mut world, second, body, "#");
+    world.wake(first);
     let want = "/tmp/x Del Snarf Undo Put | Look onetwo";
     assert_eq!(tag(&world, window), want);
-    let top = world.authority.node().state().layout().unwrap().top;
+    let top = world.state().layout().unwrap().top;
     assert!(world.text(top).ends_with("three"));
-    assert_eq!(recovered(&world), None);
+    assert_eq!(world.recovered(), None);
     world.check();
 }
 
 #[test]
-fn what_was_typed_in_the_tag_of_a_window_that_is_gone_is_in_recovered() {
+fn a_tail_in_the_tag_of_a_closed_window_goes_to_recovered() {
     let (mut world, first, _, window) = scene();
-    append(&mut world, first, ViewId::Tag(window), "one");
-    let second = world.join(AttachmentKind::Ui, Takeover::Steal);
-    world.peer(second).node().close_window(window).unwrap();
+    type_at_end(&mut world, first, ViewId::Tag(window), "one");
+    let second = world.steal();
+    world.node(second).close_window(window).unwrap();
     world.peer(second).flush();
-    wake(&mut world, first);
+    world.wake(first);
     let want = "typed in /tmp/x and overtaken:\none\n";
-    assert_eq!(recovered(&world).as_deref(), Some(want));
+    assert_eq!(world.recovered().as_deref(), Some(want));
     world.check();
 }
 
 #[test]
-fn a_tag_that_only_the_editor_has_written_leaves_nothing() {
+fn the_editors_part_of_a_tag_is_not_recovered() {
     let (mut world, first, buffer, window) = scene();
-    append(&mut world, first, ViewId::Body(window), "1");
-    world.join(AttachmentKind::Ui, Takeover::Steal);
-    wake(&mut world, first);
+    type_at_end(&mut world, first, ViewId::Body(window), "1");
+    world.steal();
+    world.wake(first);
     assert_eq!(world.text(buffer), "abcdef1");
-    assert_eq!(recovered(&world), None);
+    assert_eq!(world.recovered(), None);
     world.check();
 }
 
 #[test]
-fn a_name_that_was_given_and_overtaken_is_given() {
+fn an_overtaken_rename_is_applied() {
     let (mut world, first, buffer, window) = scene();
     retype_name(&mut world, first, window, "/tmp/new");
-    world.peer(first).node().commit_rename().unwrap();
+    world.node(first).commit_rename().unwrap();
     world.peer(first).flush();
-    let second = world.join(AttachmentKind::Ui, Takeover::Steal);
-    append(&mut world, second, ViewId::Body(window), "#");
-    wake(&mut world, first);
-    assert_eq!(name(&world, buffer), "/tmp/new");
-    assert!(tag(&world, window).starts_with("/tmp/new Del"));
-    assert_eq!(recovered(&world), None);
-    world.check();
+    let second = world.steal();
+    type_at_end(&mut world, second, ViewId::Body(window), "#");
+    world.wake(first);
+    check_renamed(&world, buffer, window);
 }
 
 #[test]
-fn a_name_that_the_user_was_typing_when_another_took_over_is_given() {
-    // What was typed has arrived, or not; the other has asked, or not.
+fn a_name_being_typed_during_a_takeover_is_applied() {
+    // The typing has arrived or not, and the other UI asks or steals.
     for (is_held, takeover) in [
         (true, Takeover::Steal),
         (false, Takeover::Steal),
@@ -118,66 +104,56 @@ fn a_name_that_the_user_was_typing_when_another_took_over_is_given() {
         world.peer(first).is_held = is_held;
         retype_name(&mut world, first, window, "/tmp/new");
         world.run();
-        assert_eq!(name(&world, buffer), "/tmp/x", "not given yet");
-        let second = world.join(AttachmentKind::Ui, takeover);
-        append(&mut world, second, ViewId::Body(window), "#");
-        wake(&mut world, first);
-        world.peer(first).node().commit_rename().unwrap();
-        assert_eq!(name(&world, buffer), "/tmp/new", "{takeover:?}");
-        assert!(tag(&world, window).starts_with("/tmp/new Del"));
-        assert_eq!(recovered(&world), None);
-        world.check();
+        assert_eq!(world.buffer(buffer).name(), "/tmp/x", "not given yet");
+        let second = world.join_as(hello(takeover));
+        type_at_end(&mut world, second, ViewId::Body(window), "#");
+        world.wake(first);
+        world.node(first).commit_rename().unwrap();
+        check_renamed(&world, buffer, window);
     }
 }
 
 #[test]
-fn a_name_that_is_being_typed_stays_with_whoever_leads_the_tag_over_a_fresh_snapshot() {
+fn a_name_being_typed_survives_a_snapshot() {
     let (mut world, first, buffer, window) = scene();
     world.peer(first).is_held = false;
     retype_name(&mut world, first, window, "/tmp/new");
     world.run();
     world.receive(first, ClientMessage::Resync);
     world.run();
-    append(&mut world, first, ViewId::Body(window), "1");
+    type_at_end(&mut world, first, ViewId::Body(window), "1");
     assert!(tag(&world, window).starts_with("/tmp/new Del"));
-    world.peer(first).node().commit_rename().unwrap();
-    world.peer(first).flush();
-    world.run();
-    assert_eq!(name(&world, buffer), "/tmp/new");
+    world.node(first).commit_rename().unwrap();
+    world.flush(first);
+    assert_eq!(world.buffer(buffer).name(), "/tmp/new");
     world.check();
 }
 
 #[test]
-fn a_name_that_is_given_when_its_text_was_given_back_goes_to_who_gets_it() {
+fn a_rename_after_a_release_goes_to_the_next_leader() {
     let (mut world, first, buffer, window) = scene();
     retype_name(&mut world, first, window, "/tmp/new");
     let second = world.ui();
-    let node = world.peer(first).node();
+    let node = world.node(first);
     assert!(!node.leads(Shard::Buffer(buffer)), "nobody has it yet");
     node.commit_rename().unwrap();
-    assert!(
-        world.peer(first).client.is_recovering(),
-        "it may not leave yet"
-    );
+    assert!(world.client(first).is_recovering(), "it must not exit yet");
     world.peer(first).flush();
-    assert!(
-        !world.peer(first).node().has_overtaken_names(),
-        "it is asked for at once"
-    );
-    wake(&mut world, first);
+    assert!(!world.node(first).has_overtaken_names(), "proposed at once");
+    world.wake(first);
     assert!(world.is_leading(second));
-    assert_eq!(name(&world, buffer), "/tmp/new");
-    assert_eq!(recovered(&world), None);
+    assert_eq!(world.buffer(buffer).name(), "/tmp/new");
+    assert_eq!(world.recovered(), None);
     world.check();
 }
 
 #[test]
-fn typing_in_a_tag_that_has_the_old_name_still_does_not_give_it_back() {
+fn typing_in_a_tag_that_still_has_the_old_name_does_not_rename_again() {
     let (mut world, first, buffer, window) = scene();
     let other = Placement::Active;
-    let other = world.peer(first).node().new_window(buffer, other).unwrap();
+    let other = world.node(first).new_window(buffer, other).unwrap();
     retype_name(&mut world, first, window, "/tmp/new");
-    let node = world.peer(first).node();
+    let node = world.node(first);
     node.commit_rename().unwrap();
     // The tags are rewritten with the next entries that go out.
     let group = node.new_group();
@@ -188,8 +164,8 @@ fn typing_in_a_tag_that_has_the_old_name_still_does_not_give_it_back() {
     node.commit_rename().unwrap();
     node.refresh_tags().unwrap();
     world.peer(first).flush();
-    wake(&mut world, first);
-    assert_eq!(name(&world, buffer), "/tmp/new");
+    world.wake(first);
+    assert_eq!(world.buffer(buffer).name(), "/tmp/new");
     assert!(tag(&world, other).starts_with("/tmp/new Del"));
     world.check();
 }

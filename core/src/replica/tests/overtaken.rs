@@ -1,86 +1,75 @@
-//! Proposals and leaders that are overtaken: each is applied once at most, and nothing is lost.
+//! Across a takeover, each proposal is applied at most once and no typing is lost.
 
-use alloc::vec;
-
-use super::asked::{edit, outcomes, started, wake};
 use super::*;
-use crate::ids::Version;
-use crate::model::proposal::{Atomicity, Change, Outcome, Proposal, Refusal};
-use crate::text::Span;
 
-fn propose(world: &mut World, index: usize, changes: Vec<Change>) -> ProposalId {
-    let peer = world.peer(index);
-    let (id, message) = peer.client.propose(changes).unwrap();
-    peer.say(message);
-    world.run();
-    id
-}
-
-fn outcome(world: &mut World, index: usize, id: ProposalId) -> Option<Outcome> {
-    outcomes(world, index, id).into_iter().next()
-}
-
-/// Another UI comes in place of one that does not answer.
+/// Adds a UI that replaces the one whose messages are held.
 fn takeover(world: &mut World, is_steal: bool) -> usize {
-    world.peers.values_mut().for_each(|peer| {
+    for peer in world.peers.values_mut() {
         peer.is_asleep |= peer.is_held;
-    });
+    }
     if is_steal {
-        return world.join(AttachmentKind::Ui, Takeover::Steal);
+        return world.steal();
     }
     let second = world.ui();
-    let time = world.transfer_time();
-    world.pass(time);
+    world.pass(TRANSFER_MS);
     second
 }
 
+/// Delivers at most `count` of a peer's queued messages that match. Returns how many it delivered.
+fn let_through(
+    world: &mut World,
+    index: usize,
+    count: usize,
+    matches: fn(&ClientMessage) -> bool,
+) -> usize {
+    let queued = world.peer(index).to_daemon.iter().filter(|it| matches(it));
+    let messages: Vec<_> = queued.take(count).cloned().collect();
+    let count = messages.len();
+    messages.into_iter().for_each(|it| world.receive(index, it));
+    count
+}
+
+fn has_empty_shard(world: &World) -> bool {
+    world.state().marks().any(|(_, seq)| seq == Seq::default())
+}
+
 #[test]
-fn a_proposal_in_the_tail_of_a_displaced_leader_lands_once_with_what_was_typed_over_it() {
+fn a_proposal_in_a_tail_is_applied_once_and_the_typing_around_it_is_kept() {
     for is_steal in [false, true] {
-        let (mut world, first, tool, buffer, view) = started();
+        let (mut world, first, tool, buffer, view) = with_tool();
         world.peer(first).is_held = true;
         world.type_text(first, view, "1");
-        let id = propose(&mut world, tool, vec![edit(buffer, 6, (0, 0), "#")]);
-        let node = world.peer(first).node();
-        assert!(
-            node.state().buffer(buffer).unwrap().text().len() == 8,
-            "decided"
-        );
+        let id = world.propose(tool, [edit(buffer, 6, (0, 0), "#")]);
+        assert_eq!(world.text_in(first, buffer).len(), 8, "decided");
         world.type_text(first, view, "2");
         let second = takeover(&mut world, is_steal);
         assert!(world.is_leading(second));
-        assert!(outcome(&mut world, tool, id).unwrap().is_ok());
+        world.assert_accepted(tool, id);
         assert_eq!(world.text(buffer), "#abcdef");
-        wake(&mut world, first);
+        world.wake(first);
         assert_eq!(world.text(buffer), "#abcdef12", "{is_steal}");
-        assert!(!world.peer(first).client.is_recovering());
+        assert!(!world.client(first).is_recovering());
         world.check();
     }
 }
 
 #[test]
-fn what_was_typed_and_undone_leaves_the_text_of_those_who_took_over_alone() {
-    let (mut world, first, _, buffer, view) = started();
+fn undone_typing_does_not_change_the_new_leaders_text() {
+    let (mut world, first, _, buffer, view) = with_tool();
     world.peer(first).is_held = true;
     world.type_text(first, view, "1");
-    world.peer(first).node().undo(view).unwrap();
-    world.peer(first).flush();
+    world.undo(first, view);
     let second = takeover(&mut world, true);
-    assert_eq!(
-        world.peer(second).node().view(view).unwrap().dot,
-        Span::at(6)
-    );
-    world.type_text(second, view, "#");
-    world.run();
+    assert_eq!(world.node(second).view(view).unwrap().dot, Span::at(6));
+    world.type_and_run(second, view, "#");
     takeover(&mut world, true);
-    wake(&mut world, first);
-    assert_eq!(world.text(buffer), "abcdef#");
-    world.check();
+    world.wake(first);
+    world.check_text(buffer, "abcdef#");
 }
 
 #[test]
-fn what_is_typed_before_the_snapshot_that_follows_a_reclaim_is_kept_too() {
-    let (mut world, first, _, buffer, view) = started();
+fn typing_between_a_reclaim_and_its_snapshot_is_kept() {
+    let (mut world, first, _, buffer, view) = with_tool();
     world.peer(first).is_held = true;
     world.type_text(first, view, "1");
     let second = takeover(&mut world, true);
@@ -88,545 +77,389 @@ fn what_is_typed_before_the_snapshot_that_follows_a_reclaim_is_kept_too() {
     let shard = Shard::Buffer(buffer);
     world.peer(first).is_asleep = false;
     while world.step_client(first) {}
-    assert!(world.peer(first).node().leads(shard), "again, over a fork");
+    assert!(world.node(first).leads(shard), "again, over a fork");
     world.receive(second, Client::take_over(true));
     world.type_text(first, view, "2");
-    wake(&mut world, first);
-    assert_eq!(world.text(buffer), "abcdef12");
-    world.check();
+    world.wake(first);
+    world.check_text(buffer, "abcdef12");
 }
 
 #[test]
-fn what_was_typed_into_a_proposal_that_did_not_land_is_in_recovered() {
-    let (mut world, first, tool, buffer, view) = started();
+fn typing_inside_a_rejected_proposal_goes_to_recovered() {
+    let (mut world, first, tool, buffer, view) = with_tool();
     world.peer(first).is_held = true;
-    world.peer(first).node().select(view, Span::at(0)).unwrap();
-    world.type_text(first, view, "1");
-    propose(&mut world, tool, vec![edit(buffer, 6, (3, 3), "##")]);
-    world.peer(first).node().select(view, Span::at(5)).unwrap();
-    world.type_text(first, view, "2");
+    world.type_at(first, view, Span::at(0), "1");
+    world.propose(tool, [edit(buffer, 6, (3, 3), "##")]);
+    world.type_at(first, view, Span::at(5), "2");
     takeover(&mut world, true);
-    wake(&mut world, first);
+    world.wake(first);
     assert_eq!(world.text(buffer), "abc##def");
-    let state = world.authority.node().state();
-    let recovered = state.buffer_named("/tmp/+Recovered").unwrap();
     let want = "typed in /tmp/x and overtaken:\n12\n";
-    assert_eq!(world.text(recovered), want, "and nothing of the proposal");
-    assert!(!world.peer(first).client.is_recovering());
+    assert_eq!(world.recovered().unwrap(), want, "only the typing");
+    assert!(!world.client(first).is_recovering());
     world.check();
 }
 
 #[test]
 fn a_window_that_a_displaced_leader_made_for_a_proposal_is_made_once() {
-    let (mut world, first, tool, _, _) = started();
+    let (mut world, first, tool, ..) = with_tool();
     world.peer(first).is_held = true;
-    let changes = vec![Change::Append {
-        name: "/tmp/+Errors".into(),
-        text: "oops\n".into(),
-    }];
-    let id = propose(&mut world, tool, changes);
+    let id = world.propose(tool, [append("/tmp/+Errors", "oops\n")]);
     takeover(&mut world, true);
-    wake(&mut world, first);
-    assert!(outcome(&mut world, tool, id).unwrap().is_ok());
-    let state = world.authority.node().state();
+    world.wake(first);
+    world.assert_accepted(tool, id);
+    let state = world.state();
     let named = |name: &str| state.buffers().filter(|(_, b)| b.name() == name).count();
     assert_eq!(named("/tmp/+Errors"), 1);
     assert_eq!(named("/tmp/+Recovered"), 0);
-    let errors = state.buffer_named("/tmp/+Errors").unwrap();
-    assert_eq!(world.text(errors), "oops\n");
-    assert!(
-        state.marks().all(|(_, seq)| seq > Seq::default()),
-        "no empty shard"
-    );
+    assert_eq!(world.text_named("/tmp/+Errors").unwrap(), "oops\n");
+    assert!(!has_empty_shard(&world));
     world.check();
 }
 
 #[test]
-fn a_shard_whose_first_entries_did_not_arrive_ends_with_its_leader() {
+fn an_empty_shard_is_deleted_when_it_is_reclaimed() {
     let mut world = World::new();
     let first = world.ui();
     world.peer(first).is_held = true;
     let (_, view) = world.open(first, "/tmp/new");
     world.type_text(first, view, "fresh");
-    let is_made = |message: &ClientMessage| matches!(message, ClientMessage::CreateShard(_));
-    let peer = world.peer(first);
-    let made: Vec<_> = peer
-        .to_daemon
-        .iter()
-        .filter(|m| is_made(m))
-        .cloned()
-        .collect();
-    assert_eq!(made.len(), 3, "a text, a tag and a window");
-    peer.to_daemon.retain(|message| !is_made(message));
-    for message in made {
-        world.receive(first, message);
-    }
+    let is_creation = |it: &ClientMessage| matches!(it, ClientMessage::CreateShard(_));
+    let count = let_through(&mut world, first, usize::MAX, is_creation);
+    assert_eq!(count, 3, "a buffer, a tag and a window");
+    world.peer(first).to_daemon.retain(|it| !is_creation(it));
     takeover(&mut world, true);
-    let state = world.authority.node().state();
-    assert!(state.marks().all(|(_, seq)| seq > Seq::default()));
-    wake(&mut world, first);
-    let state = world.authority.node().state();
-    let recovered = state.buffer_named("/tmp/+Recovered").unwrap();
-    assert!(world.text(recovered).contains("fresh"));
+    assert!(!has_empty_shard(&world));
+    world.wake(first);
+    assert!(world.recovered().unwrap().contains("fresh"));
     world.check();
 }
 
 #[test]
-fn a_window_whose_place_did_not_land_is_placed_by_whoever_leads_the_layout() {
+fn the_layouts_leader_places_a_window_without_a_column() {
     let mut world = World::new();
     let first = world.ui();
-    let second = world.join(AttachmentKind::Ui, Takeover::Watch);
+    let second = world.watcher();
     world.peer(first).is_asleep = true;
-    // The layout alone is taken while the first UI opens a text.
-    world.peer(second).say(ClientMessage::LeaseRequest {
-        shards: vec![Shard::Layout],
-        steal: true,
-    });
-    world.run();
+    // Only the layout is taken, while the first UI opens a file.
+    world.request_lease(second, Shard::Layout, true);
     let (buffer, view) = world.open(first, "/tmp/x");
     world.type_text(first, view, "abc");
-    wake(&mut world, first);
-    let state = world.authority.node().state();
-    assert_eq!(world.text(buffer), "abc");
-    let window = view.window().unwrap();
-    assert!(state.layout().unwrap().place(window).is_some());
-    assert!(
-        state
-            .windows()
-            .all(|(id, _)| state.layout().unwrap().place(id).is_some())
-    );
-    world.check();
-}
-
-/// A layer of annotations on "abcdef".
-fn layer(buffer: BufferId) -> Change {
-    Change::Annotate {
-        buffer,
-        base: Version::new(6),
-        layer: "check".into(),
-        spans: vec![crate::model::entry::Annotation {
-            at: Span::new(2, 4),
-            style: String::new(),
-            severity: 1,
-            message: String::from("old"),
-        }],
-    }
+    world.wake(first);
+    let (state, layout) = (world.state(), world.state().layout().unwrap());
+    assert!(layout.place(view.window().unwrap()).is_some());
+    assert!(state.windows().all(|(id, _)| layout.place(id).is_some()));
+    world.check_text(buffer, "abc");
 }
 
 #[test]
-fn what_a_party_owned_goes_with_it_whenever_its_proposal_is_decided_on() {
-    // The leader decides before it hears that the tool has left, after it, or never hears.
+fn an_authors_data_leaves_with_it_whenever_its_proposal_is_decided() {
+    // The leader decides before it learns that the tool has left, after that, or never learns.
     for case in 0..3 {
-        let (mut world, first, tool, buffer, _) = started();
+        let (mut world, first, tool, buffer, _) = with_tool();
         world.peer(first).is_asleep = case == 1;
         world.peer(first).is_held = case == 2;
-        propose(&mut world, tool, vec![layer(buffer)]);
+        world.propose(tool, [annotate(buffer, Span::new(2, 4))]);
         world.peer(first).is_asleep = true;
-        world.peer(tool).say(ClientMessage::Detach);
-        world.run();
-        world.peers.remove(&tool);
+        world.detach(tool);
         if case == 2 {
             world.peer(first).is_held = false;
             world.run();
             takeover(&mut world, true);
         }
-        wake(&mut world, first);
-        let state = world.authority.node().state();
-        let owners: Vec<_> = state.buffer(buffer).unwrap().owners().collect();
-        assert_eq!(owners, [], "{case}");
+        world.wake(first);
+        assert_eq!(world.buffer(buffer).owners().next(), None, "{case}");
         world.check();
     }
 }
 
 #[test]
 fn a_proposal_is_one_append_and_too_large_a_one_is_refused() {
-    let (mut world, first, tool, buffer, view) = started();
-    let views: Vec<_> = (0..4)
-        .map(|i| world.open(first, &alloc::format!("/tmp/{i}")))
-        .collect();
+    let (mut world, first, tool, buffer, view) = with_tool();
+    let buffers = [0, 1, 2, 3].map(|i| world.open(first, &format!("/tmp/{i}")).0);
     let text = "x".repeat(900 << 10);
-    let changes = |count: usize| -> Vec<Change> {
-        let some = views.iter().take(count);
-        some.map(|(buffer, _)| edit(*buffer, 0, (0, 0), &text))
-            .collect()
-    };
-    let before = world.authority.node().state().hash();
-    let id = propose(&mut world, tool, changes(4));
-    let refusal = outcome(&mut world, tool, id).unwrap().unwrap_err();
+    let changes = buffers.map(|buffer| edit(buffer, 0, (0, 0), &text));
+    let before = world.state().hash();
+    let refusal = world.decide(tool, changes.clone()).unwrap_err();
     assert!(refusal.to_string().contains("3 MiB"), "{refusal}");
-    assert_eq!(world.authority.node().state().hash(), before);
+    assert_eq!(world.state().hash(), before);
     world.check();
-    // What the user typed and was not shipped is in an append of its own.
+    // Typing that was not sent yet gets an append of its own.
     world.peer(first).is_held = true;
-    let node = world.peer(first).node();
+    let node = world.node(first);
     let group = node.new_group();
     node.type_text(view, &text, group).unwrap();
     node.type_text(view, &text, group).unwrap();
-    let id = propose(&mut world, tool, changes(3));
-    let of_it = |message: &&ClientMessage| match message {
-        ClientMessage::Append(appends) => appends
-            .iter()
-            .any(|(shard, _)| *shard == Shard::Buffer(views[0].0)),
-        _ => false,
-    };
-    let peer = world.peer(first);
-    let appends: Vec<_> = peer.to_daemon.iter().filter(of_it).collect();
-    let [ClientMessage::Append(append)] = appends.as_slice() else {
-        panic!("{} appends", appends.len());
-    };
-    for (shard, _) in &views[..3] {
-        assert!(append.iter().any(|(of, _)| of == &Shard::Buffer(*shard)));
-    }
-    assert!(
-        append
-            .iter()
-            .all(|(shard, _)| *shard != Shard::Buffer(buffer))
-    );
-    wake(&mut world, first);
-    assert!(outcome(&mut world, tool, id).unwrap().is_ok());
+    let id = world.propose(tool, &changes[..3]);
+    let appends = world
+        .peer(first)
+        .to_daemon
+        .iter()
+        .filter_map(|it| match it {
+            ClientMessage::Append(appends) => {
+                Some(appends.iter().map(|(shard, _)| *shard).collect())
+            }
+            _ => None,
+        });
+    let shards = buffers.map(Shard::Buffer);
+    let appends: Vec<Vec<_>> = appends
+        .filter(|it: &Vec<_>| it.contains(&shards[0]))
+        .collect();
+    assert_eq!(appends.len(), 1);
+    assert!(shards[..3].iter().all(|shard| appends[0].contains(shard)));
+    assert!(!appends[0].contains(&Shard::Buffer(buffer)));
+    world.wake(first);
+    world.assert_accepted(tool, id);
     world.check();
 }
 
-/// Says a proposal again, with the same id.
-fn propose_again(world: &mut World, index: usize, id: ProposalId, changes: Vec<Change>) {
-    let author = world.peer(index).node().attachment();
-    let proposal = Proposal {
-        author,
-        id,
-        atomicity: Atomicity::All,
-        changes,
-    };
-    world.peer(index).events.clear();
-    world.peer(index).say(ClientMessage::Propose(proposal));
-    world.run();
-}
-
 #[test]
-fn who_was_told_to_try_again_does_not_find_it_done_and_may_try_again() {
+fn a_proposal_that_got_retry_is_not_applied_and_can_be_resent() {
     for is_decided in [false, true] {
-        let (mut world, first, tool, buffer, view) = started();
+        let (mut world, first, tool, buffer, view) = with_tool();
         world.peer(first).is_held = true;
         world.peer(first).is_asleep = !is_decided;
-        let id = propose(&mut world, tool, vec![edit(buffer, 6, (0, 0), "#")]);
+        let id = world.propose(tool, [edit(buffer, 6, (0, 0), "#")]);
         world.peer(first).is_asleep = true;
         world.type_text(first, view, "1");
-        world.pass(limits::PROPOSAL_DECIDE_MS);
-        let told = outcome(&mut world, tool, id).unwrap().unwrap_err();
-        assert!(matches!(told, Refusal::Retry(_)), "{told:?}");
-        wake(&mut world, first);
-        assert_eq!(world.text(buffer), "abcdef1", "as it was told");
+        world.pass(PROPOSAL_DECIDE_MS);
+        assert!(matches!(world.refusal(tool, id), Refusal::Retry(_)));
+        world.wake(first);
+        assert_eq!(world.text(buffer), "abcdef1", "not applied");
         assert!(world.is_leading(first));
         world.check();
-        // The leader began anew, and knows no older version.
-        let changes = vec![edit(buffer, 7, (0, 0), "#")];
-        propose_again(&mut world, tool, id, changes.clone());
-        assert!(outcome(&mut world, tool, id).unwrap().is_ok());
+        // The leader has resynced, so it knows no older version.
+        let change = edit(buffer, 7, (0, 0), "#");
+        world.resend(tool, id, change.clone()).unwrap();
         assert_eq!(world.text(buffer), "#abcdef1");
-        // Once more, as after a lost answer: it is not applied again, and told the same.
-        propose_again(&mut world, tool, id, changes);
-        assert!(outcome(&mut world, tool, id).unwrap().is_ok());
-        assert_eq!(world.text(buffer), "#abcdef1");
-        world.check();
+        // Resent once more, as after a lost outcome, it succeeds but is not applied again.
+        world.resend(tool, id, change).unwrap();
+        world.check_text(buffer, "#abcdef1");
     }
 }
 
 #[test]
-fn what_was_put_off_is_not_said_to_be_done_because_a_later_one_was() {
-    let (mut world, first, tool, buffer, _) = started();
+fn a_superseded_proposal_is_not_reported_as_applied() {
+    let (mut world, first, tool, buffer, _) = with_tool();
     world.peer(first).is_asleep = true;
-    let id = propose(&mut world, tool, vec![edit(buffer, 6, (0, 0), "1")]);
-    world.pass(limits::PROPOSAL_DECIDE_MS);
-    wake(&mut world, first);
-    let later = propose(&mut world, tool, vec![edit(buffer, 6, (0, 0), "2")]);
-    assert!(outcome(&mut world, tool, later).unwrap().is_ok());
-    propose_again(&mut world, tool, id, vec![edit(buffer, 6, (0, 0), "1")]);
-    assert!(outcome(&mut world, tool, id).unwrap().is_err());
-    assert_eq!(world.text(buffer), "2abcdef");
-    world.check();
+    let id = world.propose(tool, [edit(buffer, 6, (0, 0), "1")]);
+    world.pass(PROPOSAL_DECIDE_MS);
+    world.wake(first);
+    world.decide(tool, [edit(buffer, 6, (0, 0), "2")]).unwrap();
+    let outcome = world.resend(tool, id, edit(buffer, 6, (0, 0), "1"));
+    assert!(outcome.is_err());
+    world.check_text(buffer, "2abcdef");
 }
 
 #[test]
-fn what_is_in_the_log_is_told_as_done_though_its_leader_left_before_it_said_so() {
-    let (mut world, first, tool, _, _) = started();
+fn a_proposal_in_the_log_succeeds_without_its_leaders_decision() {
+    let (mut world, first, tool, ..) = with_tool();
     let (_, view) = world.open(first, "/tmp/y");
     let window = view.window().unwrap();
     world.peer(first).is_held = true;
-    let id = propose(&mut world, tool, vec![Change::Close(window)]);
+    let id = world.propose(tool, [Change::Close(window)]);
     let is_append = |message: &ClientMessage| matches!(message, ClientMessage::Append(_));
-    let messages: Vec<_> = world.peer(first).to_daemon.iter().cloned().collect();
-    messages
-        .into_iter()
-        .filter(is_append)
-        .for_each(|message| world.receive(first, message));
+    let_through(&mut world, first, usize::MAX, is_append);
     takeover(&mut world, true);
-    assert!(outcome(&mut world, tool, id).unwrap().is_ok());
+    world.assert_accepted(tool, id);
     world.check();
 }
 
 #[test]
-fn what_was_refused_to_its_author_is_not_in_the_log() {
-    let (mut world, first, tool, buffer, _) = started();
+fn a_refused_proposal_is_not_in_the_log() {
+    let (mut world, first, tool, buffer, _) = with_tool();
     let (other, _) = world.open(first, "/tmp/y");
-    let second = world.join(AttachmentKind::Ui, Takeover::Watch);
+    let second = world.watcher();
     world.peer(first).is_held = true;
     let changes = vec![edit(buffer, 6, (0, 0), "#"), edit(other, 0, (0, 0), "#")];
-    let id = propose(&mut world, tool, changes);
+    let id = world.propose(tool, changes);
     world.peer(first).is_asleep = true;
-    world.peer(second).say(ClientMessage::LeaseRequest {
-        shards: vec![Shard::Buffer(other)],
-        steal: true,
-    });
-    world.run();
-    wake(&mut world, first);
-    let told = outcome(&mut world, tool, id).unwrap();
-    assert_eq!(told, Err(Refusal::SplitLeadership));
-    assert_eq!(
-        (world.text(buffer), world.text(other)),
-        ("abcdef".into(), String::new())
-    );
-    assert!(!world.peer(first).client.is_recovering());
+    world.request_lease(second, Shard::Buffer(other), true);
+    world.wake(first);
+    assert_eq!(world.refusal(tool, id), Refusal::SplitLeadership);
+    assert_eq!([world.text(buffer), world.text(other)], ["abcdef", ""]);
+    assert!(!world.client(first).is_recovering());
     world.check();
 }
 
 #[test]
-fn the_daemon_waits_with_what_a_leader_cannot_decide_now() {
-    let (mut world, first, _, buffer, _) = started();
+fn the_daemon_defers_its_own_proposal_after_a_retry() {
+    let (mut world, first, _, buffer, _) = with_tool();
     world.peer(first).is_asleep = true;
-    let mut out = Vec::new();
-    let changes = vec![edit(buffer, 6, (6, 6), "!")];
-    let id = world
-        .authority
-        .propose_as_server(world.now, changes, &mut out);
-    world.deliver(out);
+    let id = world.propose_as_server(edit(buffer, 6, (6, 6), "!"));
+    let is_proposal = |it: &&ServerMessage| matches!(it, ServerMessage::Propose(_));
     let asked = |world: &mut World| {
-        let messages = world.peer(first).to_client.iter();
-        messages
-            .filter(|m| matches!(m, ServerMessage::Propose(_)))
+        world
+            .peer(first)
+            .to_client
+            .iter()
+            .filter(is_proposal)
             .count()
     };
-    let author = crate::ids::SERVER;
+    let author = SERVER;
     for count in 1..4 {
         assert_eq!(asked(&mut world), count);
         let outcome = Err(Refusal::Retry("not now".into()));
-        world.receive(
-            first,
-            ClientMessage::Decided {
-                author,
-                id,
-                outcome,
-            },
-        );
+        let decision = ClientMessage::Decided {
+            author,
+            id,
+            outcome,
+        };
+        world.receive(first, decision);
         assert_eq!(asked(&mut world), count, "it is not asked at once");
         let next = world.authority.next_deadline().unwrap();
         assert!(next <= world.now.after(limits::PROPOSAL_AGAIN_MS));
         world.pass(limits::PROPOSAL_AGAIN_MS);
     }
-    wake(&mut world, first);
-    assert_eq!(world.text(buffer), "abcdef!");
-    world.check();
+    world.wake(first);
+    world.check_text(buffer, "abcdef!");
 }
 
 #[test]
-fn a_selection_is_decided_on_by_whoever_leads_the_text() {
-    let (mut world, ui, tool, buffer, view) = started();
-    let leader = world.join(AttachmentKind::Tool, Takeover::Watch);
-    let id = world.peer(leader).node().attachment();
-    let now = world.now;
-    world.authority.allow_leases(now, id, Some(60_000));
-    world.peer(leader).say(ClientMessage::LeaseRequest {
-        shards: vec![Shard::Buffer(buffer)],
-        steal: false,
-    });
-    world.run();
-    assert!(world.peer(leader).node().leads(Shard::Buffer(buffer)) && world.is_leading(ui));
-    let select = Change::Select {
-        view,
-        at: Span::new(1, 3),
-    };
+fn a_selection_is_decided_by_the_buffers_leader() {
+    let (mut world, ui, tool, buffer, view) = with_tool();
+    let leader = world.tool();
+    world.allow_leases(leader, Some(60_000));
+    world.request_lease(leader, Shard::Buffer(buffer), false);
+    assert!(world.node(leader).leads(Shard::Buffer(buffer)) && world.is_leading(ui));
+    let at = Span::new(1, 3);
+    let select = Change::Select { view, at };
     let both = vec![select.clone(), edit(buffer, 6, (6, 6), "!")];
     for changes in [vec![select], both] {
-        let id = propose(&mut world, tool, changes);
-        let told = outcome(&mut world, tool, id).unwrap();
-        assert!(told.is_ok(), "{told:?}");
+        world.decide(tool, changes).unwrap();
     }
-    assert_eq!(
-        world.peer(ui).node().view(view).unwrap().dot,
-        Span::new(1, 3)
-    );
-    assert_eq!(world.text(buffer), "abcdef!");
-    world.check();
+    assert_eq!(world.node(ui).view(view).unwrap().dot, at);
+    world.check_text(buffer, "abcdef!");
 }
 
 #[test]
-fn a_watcher_may_show_what_was_overtaken_and_nothing_else() {
-    let (mut world, _, _, _, _) = started();
-    let watcher = world.join(AttachmentKind::Ui, Takeover::Watch);
+fn a_watcher_may_only_append_to_recovered() {
+    let (mut world, ..) = with_tool();
+    let watcher = world.watcher();
     for (name, may) in [("/tmp/+Recovered", true), ("/tmp/+Errors", false)] {
-        let append = Change::Append {
-            name: name.into(),
-            text: "typed".into(),
-        };
-        let id = propose(&mut world, watcher, vec![append]);
-        let told = outcome(&mut world, watcher, id).unwrap();
-        assert_eq!(told.is_ok(), may, "{told:?}");
+        let outcome = world.decide(watcher, [append(name, "typed")]);
+        assert_eq!(outcome.is_ok(), may, "{outcome:?}");
     }
     world.check();
 }
 
 #[test]
-fn a_close_that_lands_half_is_mended_by_whoever_leads_the_layout() {
-    // What arrives: the end of the text, the ends of text and window, or those without the layout.
-    for (is_layout, ends) in [(true, 1), (true, 2), (false, 1), (false, 2), (false, 3)] {
-        let (mut world, first, _, buffer, view) = started();
+fn the_layouts_leader_repairs_a_half_closed_window() {
+    fn is_deletion(message: &ClientMessage) -> bool {
+        matches!(message, ClientMessage::DeleteShard(_))
+    }
+    // The daemon gets only some of the deletions, with or without the layout's entries.
+    for (has_layout, deletions) in [(true, 1), (true, 2), (false, 1), (false, 2), (false, 3)] {
+        let (mut world, first, _, buffer, view) = with_tool();
         world.peer(first).is_held = true;
-        let node = world.peer(first).node();
-        node.close_window(view.window().unwrap()).unwrap();
-        world.peer(first).flush();
-        let messages: Vec<_> = world.peer(first).to_daemon.iter().cloned().collect();
-        let is_end = |message: &&ClientMessage| matches!(message, ClientMessage::DeleteShard(_));
-        let some = messages.iter().filter(is_end).take(ends).cloned();
-        let layout = messages
-            .iter()
-            .filter(|message| !is_end(message) && is_layout)
-            .cloned();
-        let arriving: Vec<_> = layout.chain(some).collect();
-        for message in arriving {
-            world.receive(first, message);
+        world.close(first, view);
+        if has_layout {
+            let_through(&mut world, first, usize::MAX, |it| !is_deletion(it));
         }
+        let_through(&mut world, first, deletions, is_deletion);
         takeover(&mut world, true);
-        wake(&mut world, first);
-        let state = world.authority.node().state();
+        world.wake(first);
+        let state = world.state();
         let layout = state.layout().unwrap();
         assert!(state.buffer(buffer).is_none());
-        assert_eq!(state.windows().count(), 1, "{is_layout} {ends}");
+        assert_eq!(state.windows().count(), 1, "{has_layout} {deletions}");
         assert!(layout.windows().all(|id| state.window(id).is_some()));
-        let tags = state
-            .buffers()
-            .filter(|(_, b)| b.kind() == BufferKind::Tag)
-            .count();
-        assert_eq!(tags, 3, "of the top row, a column and a window");
+        let tags = state.buffers().filter(|(_, b)| b.kind() == BufferKind::Tag);
+        assert_eq!(tags.count(), 3, "of the top row, a column and a window");
         world.check();
     }
 }
 
 #[test]
-fn a_window_that_lost_its_tag_is_made_anew_when_its_text_is_there() {
+fn a_window_without_a_tag_is_replaced_if_its_buffer_exists() {
     for has_text in [false, true] {
-        let (mut world, first, _, buffer, view) = started();
-        let tag = world
-            .peer(first)
-            .node()
-            .buffer_of(ViewId::Tag(view.window().unwrap()))
-            .unwrap();
+        let (mut world, first, _, buffer, view) = with_tool();
+        let tag = world.state().window(view.window().unwrap()).unwrap().tag;
         world.peer(first).is_held = true;
         world.receive(first, ClientMessage::DeleteShard(Shard::Buffer(tag)));
         if !has_text {
             world.receive(first, ClientMessage::DeleteShard(Shard::Buffer(buffer)));
         }
         takeover(&mut world, true);
-        wake(&mut world, first);
-        let state = world.authority.node().state();
+        world.wake(first);
+        let state = world.state();
         assert_eq!(state.windows().count(), 1 + usize::from(has_text));
-        assert!(
-            state
-                .windows()
-                .all(|(_, window)| state.buffer(window.tag).is_some())
-        );
+        let mut tags = state.windows().map(|(_, window)| window.tag);
+        assert!(tags.all(|tag| state.buffer(tag).is_some()));
         assert_eq!(state.windows_of(buffer).count(), usize::from(has_text));
         world.check();
     }
 }
 
 #[test]
-fn who_has_done_what_he_is_told_to_try_again_hears_of_it_when_it_is_taken_back() {
-    let (mut world, first, _, buffer, _) = started();
+fn an_author_that_applied_its_own_proposal_gets_retry_after_the_rollback() {
+    let (mut world, first, _, buffer, _) = with_tool();
     let second = world.ui();
     world.peer(second).is_held = true;
     world.peer(first).is_held = true;
-    // It asks the second UI, takes the lead, and is asked itself; its answer comes too late.
-    let peer = world.peer(first);
-    let (id, message) = peer
-        .client
-        .propose(vec![edit(buffer, 6, (0, 0), "!")])
-        .unwrap();
+    // The first UI proposes, takes over and gets its own proposal, but decides too late.
+    let (id, message) = world.prepare(first, edit(buffer, 6, (0, 0), "!"));
     world.receive(first, message);
     world.receive(first, Client::take_over(true));
     world.run();
-    world.pass(limits::PROPOSAL_DECIDE_MS);
-    let text = |world: &mut World| {
-        let state = world.peer(first).node().state();
-        state.buffer(buffer).unwrap().text().to_string()
-    };
-    assert_eq!(text(&mut world), "!abcdef");
-    assert_eq!(outcome(&mut world, first, id), None, "it is done here");
-    wake(&mut world, first);
-    wake(&mut world, second);
-    assert_eq!(text(&mut world), "abcdef");
-    let told = outcomes(&mut world, first, id);
-    assert!(matches!(told[..], [Err(Refusal::Retry(_))]), "{told:?}");
+    world.pass(PROPOSAL_DECIDE_MS);
+    assert_eq!(world.text_in(first, buffer), "!abcdef");
+    assert_eq!(world.outcome(first, id), None, "withheld");
+    world.wake(first);
+    world.wake(second);
+    assert_eq!(world.text_in(first, buffer), "abcdef");
+    assert!(matches!(world.refusal(first, id), Refusal::Retry(_)));
     world.check();
 }
 
 #[test]
-fn what_was_accepted_in_a_text_that_was_closed_before_it_arrived_is_refused() {
-    let (mut world, first, tool, buffer, view) = started();
+fn a_proposal_is_refused_if_its_buffer_is_closed_before_its_entries_arrive() {
+    let (mut world, first, tool, buffer, view) = with_tool();
     world.peer(first).is_held = true;
-    let id = propose(&mut world, tool, vec![edit(buffer, 6, (0, 0), "#")]);
-    let node = world.peer(first).node();
-    node.close_window(view.window().unwrap()).unwrap();
-    world.cut(first, true);
-    world.peer(first).is_held = false;
-    world.rejoin(first);
-    assert!(world.authority.node().state().buffer(buffer).is_none());
-    let told = outcomes(&mut world, tool, id);
-    assert!(matches!(told[..], [Err(Refusal::NotFound(_))]), "{told:?}");
+    let id = world.propose(tool, [edit(buffer, 6, (0, 0), "#")]);
+    let window = view.window().unwrap();
+    world.node(first).close_window(window).unwrap();
+    world.cut(first);
+    world.wake_and_rejoin(first);
+    assert!(world.state().buffer(buffer).is_none());
+    assert!(matches!(world.refusal(tool, id), Refusal::NotFound(_)));
     world.check();
 }
 
 #[test]
-fn a_leader_whose_entries_are_refused_behind_a_snapshot_is_asked_again() {
-    let (mut world, first, tool, buffer, _) = started();
-    let second = world.join(AttachmentKind::Ui, Takeover::Watch);
+fn a_leader_whose_entries_are_rejected_after_a_snapshot_is_asked_again() {
+    let (mut world, first, tool, buffer, _) = with_tool();
+    let second = world.watcher();
     world.peer(first).is_asleep = true;
     world.peer(second).is_asleep = true;
-    let id = propose(&mut world, tool, vec![edit(buffer, 6, (0, 0), "#")]);
-    // The session goes away and comes back. The daemon has too much for the first UI, forgets it
-    // and sends a snapshot.
+    let id = world.propose(tool, [edit(buffer, 6, (0, 0), "#")]);
+    // The first UI loses and regains the session. It has fallen behind, so it gets a snapshot.
     world.receive(second, Client::take_over(true));
     world.receive(first, Client::take_over(true));
-    let is_entries = |message: &ServerMessage| matches!(message, ServerMessage::Entries(_));
-    let peer = world.peer(first);
-    peer.to_client.retain(|message| !is_entries(message));
-    let connection = peer.connection;
-    let mut out = Vec::new();
-    world.authority.resync(world.now, connection, &mut out);
-    world.deliver(out);
-    wake(&mut world, first);
-    assert!(matches!(outcome(&mut world, tool, id), Some(Ok(_))));
+    world.peer(first).drop_entries();
+    world.push_snapshot(first);
+    world.wake(first);
+    world.assert_accepted(tool, id);
     assert_eq!(world.text(buffer), "#abcdef");
-    wake(&mut world, second);
+    world.wake(second);
     world.check();
 }
 
 #[test]
-fn what_was_taken_back_and_brought_again_of_a_proposal_is_nothing_that_was_typed() {
-    let (mut world, first, tool, buffer, view) = started();
+fn undoing_and_redoing_a_proposal_does_not_make_it_typing() {
+    let (mut world, first, tool, buffer, view) = with_tool();
     world.peer(first).is_held = true;
-    let id = propose(&mut world, tool, vec![edit(buffer, 6, (0, 0), "#")]);
+    let id = world.propose(tool, [edit(buffer, 6, (0, 0), "#")]);
     world.type_text(first, view, "1");
-    let node = world.peer(first).node();
-    for _ in 0..2 {
-        node.undo(view).unwrap();
-    }
-    for _ in 0..2 {
-        node.redo(view).unwrap();
+    let node = world.node(first);
+    for step in [Node::undo, Node::undo, Node::redo, Node::redo] {
+        step(node, view).unwrap();
     }
     world.peer(first).flush();
-    world.pass(limits::PROPOSAL_DECIDE_MS);
-    assert!(matches!(outcome(&mut world, tool, id), Some(Err(_))));
-    wake(&mut world, first);
+    world.pass(PROPOSAL_DECIDE_MS);
+    assert!(world.outcome(tool, id).unwrap().is_err());
+    world.wake(first);
     assert_eq!(world.text(buffer), "abcdef1");
-    let state = world.authority.node().state();
-    assert!(state.buffer_named("/tmp/+Recovered").is_none());
+    assert_eq!(world.recovered(), None);
     world.check();
 }

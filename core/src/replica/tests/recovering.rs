@@ -1,164 +1,84 @@
-//! The daemon ends between any two steps: what is kept, who comes back, what comes again.
-
-use alloc::vec;
+//! The daemon crashes between any two steps, and its clients resume.
 
 use super::*;
-use crate::ids::{Place, SERVER, Version};
-use crate::journal::{Checkpoint, Item, Kept};
-use crate::limits::{GRACE_TOOL_MS, GRACE_UI_MS, RESERVED_ATTACHMENT_COUNT, RESERVED_EPOCH_COUNT};
-use crate::model::entry::AttachmentKind::{Tool, Ui};
-use crate::model::proposal::{Change, Refusal};
+use crate::ids::Place;
+use crate::journal::{Item, Kept};
+use crate::limits::{RESERVED_ATTACHMENT_COUNT, RESERVED_EPOCH_COUNT};
 use crate::protocol::v2::AckMark;
 use crate::replica::authority::RecoverError;
-use crate::text::Span;
-use crate::text::edit::Splice;
 
-/// A UI that leads, one that watches, a tool; a text "ab" that is synced. From here on the disk
-/// does nothing by itself.
-pub(super) struct Scene {
-    pub(super) world: World,
-    pub(super) ui: usize,
-    pub(super) watcher: usize,
-    pub(super) tool: usize,
-    pub(super) buffer: BufferId,
-    pub(super) view: ViewId,
+pub(super) const UI: usize = 1;
+pub(super) const WATCHER: usize = 2;
+pub(super) const TOOL: usize = 3;
+
+/// Returns a session with those three peers and the synced text "ab". Its disk is paused.
+pub(super) fn paused() -> (World, BufferId, ViewId) {
+    let mut world = World::new();
+    let peers = [world.ui(), world.watcher(), world.tool()];
+    assert_eq!(peers, [UI, WATCHER, TOOL]);
+    let (buffer, view) = world.open(UI, "/tmp/x");
+    world.type_and_run(UI, view, "ab");
+    world.is_disk_paused = true;
+    (world, buffer, view)
 }
 
-impl Scene {
-    pub(super) fn new() -> Self {
-        let mut world = World::new();
-        let ui = world.ui();
-        let watcher = world.join(Ui, Takeover::Watch);
-        let tool = world.join(Tool, Takeover::Watch);
-        let (buffer, view) = world.open(ui, "/tmp/x");
-        world.type_text(ui, view, "ab");
+pub(super) fn rejoin_all(world: &mut World) {
+    for index in [TOOL, WATCHER, UI] {
+        world.rejoin(index);
+    }
+    world.sync();
+    world.sync();
+}
+
+/// Lets the tool propose an insertion at the start of the daemon's version.
+pub(super) fn insert(world: &mut World, buffer: BufferId, text: &str) -> ProposalId {
+    let base = world.buffer(buffer).version().raw();
+    world.propose(TOOL, [edit(buffer, base, (0, 0), text)])
+}
+
+/// Returns a shard's acknowledgements that are on their way to the UI, and runs.
+fn take_acks(world: &mut World, shard: Shard) -> Vec<AckMark> {
+    let mut acks = Vec::new();
+    for message in &world.peer(UI).to_client {
+        if let ServerMessage::Acked(marks) = message {
+            acks.extend(marks.iter().filter(|mark| mark.shard == shard));
+        }
+    }
+    world.run();
+    acks
+}
+
+/// A user's work, in steps.
+const STEPS: [fn(&mut World, BufferId, ViewId); 9] = [
+    |world, _, view| world.type_and_run(UI, view, "cd"),
+    |world, buffer, _| _ = insert(world, buffer, "1"),
+    |world, buffer, _| {
+        let node = world.node(UI);
+        let view = ViewId::Body(node.new_window(buffer, Placement::Active).unwrap());
+        node.type_text(view, "W", GroupId::new(7)).unwrap();
+        world.flush(UI);
+    },
+    |world, _, _| {
+        let (_, view) = world.open(UI, "/tmp/y");
+        world.type_and_run(UI, view, "why");
+    },
+    |world, _, view| {
+        world.undo(UI, view);
         world.run();
-        world.is_slow = true;
-        Self {
-            world,
-            ui,
-            watcher,
-            tool,
-            buffer,
-            view,
-        }
-    }
-
-    pub(super) fn text(&self) -> String {
-        self.world.text(self.buffer)
-    }
-
-    pub(super) fn type_text(&mut self, text: &str) {
-        self.world.type_text(self.ui, self.view, text);
-        self.world.run();
-    }
-
-    pub(super) fn come_back(&mut self) {
-        for index in [self.tool, self.watcher, self.ui] {
-            self.world.rejoin(index);
-        }
-        self.world.keep(usize::MAX);
-        self.world.run();
-        self.world.keep(usize::MAX);
-        self.world.run();
-    }
-
-    /// Returns what the UI was told of its text since the last call.
-    fn acks(&mut self) -> Vec<AckMark> {
-        let peer = &self.world.peers[&self.ui];
-        let acked = |message: &ServerMessage| match message {
-            ServerMessage::Acked(marks) => marks.clone(),
-            _ => Vec::new(),
-        };
-        let marks: Vec<AckMark> = peer.to_client.iter().flat_map(acked).collect();
-        self.world.run();
-        let shard = Shard::Buffer(self.buffer);
-        marks
-            .into_iter()
-            .filter(|mark| mark.shard == shard)
-            .collect()
-    }
-
-    pub(super) fn insert(&self, text: &str) -> Change {
-        let state = self.world.authority.node().state();
-        let base = state
-            .buffer(self.buffer)
-            .map(crate::model::buffer::Buffer::version);
-        Change::Edit {
-            buffer: self.buffer,
-            base: base.unwrap_or_default(),
-            splices: vec![Splice::new(Span::at(0), text)],
-        }
-    }
-
-    pub(super) fn propose(&mut self, change: Change) -> ProposalId {
-        let peer = self.world.peer(self.tool);
-        let (id, message) = peer.client.propose(vec![change]).unwrap();
-        peer.say(message);
-        self.world.run();
-        id
-    }
-
-    pub(super) fn outcomes(&self, proposal: ProposalId) -> Vec<crate::model::proposal::Outcome> {
-        let events = self.world.peers[&self.tool].events.iter();
-        let decided = events.filter_map(|event| match event {
-            ClientEvent::Decided { id, outcome } if *id == proposal => Some(outcome.clone()),
-            _ => None,
-        });
-        decided.collect()
-    }
-}
-
-/// What the users do, in steps.
-const STEPS: [fn(&mut Scene); 9] = [
-    |scene| scene.type_text("cd"),
-    |scene| {
-        let change = scene.insert("1");
-        scene.propose(change);
     },
-    |scene| {
-        let node = scene.world.peer(scene.ui).node();
-        let window = node.new_window(scene.buffer, Placement::Active).unwrap();
-        node.type_text(ViewId::Body(window), "W", GroupId::new(7))
-            .unwrap();
-        scene.world.peer(scene.ui).flush();
-        scene.world.run();
+    |world, _, _| _ = world.propose(TOOL, [append("/tmp/+Errors", "oops\n")]),
+    |world, buffer, _| {
+        let second = world.node(UI).state().windows_of(buffer).nth(1).unwrap();
+        world.close(UI, ViewId::Body(second));
+        world.run();
     },
-    |scene| {
-        let (buffer, view) = scene.world.open(scene.ui, "/tmp/y");
-        scene.world.type_text(scene.ui, view, "why");
-        scene.world.run();
-        let _ = buffer;
-    },
-    |scene| {
-        scene.world.peer(scene.ui).node().undo(scene.view).unwrap();
-        scene.world.peer(scene.ui).flush();
-        scene.world.run();
-    },
-    |scene| {
-        let change = Change::Append {
-            name: String::from("/tmp/+Errors"),
-            text: String::from("oops\n"),
-        };
-        scene.propose(change);
-    },
-    |scene| {
-        let node = scene.world.peer(scene.ui).node();
-        let windows: Vec<WindowId> = node.state().windows_of(scene.buffer).collect();
-        node.close_window(windows[1]).unwrap();
-        scene.world.peer(scene.ui).flush();
-        scene.world.run();
-    },
-    |scene| scene.type_text("ef"),
-    |scene| {
-        let change = scene.insert("2");
-        scene.propose(change);
-    },
+    |world, _, view| world.type_and_run(UI, view, "ef"),
+    |world, buffer, _| _ = insert(world, buffer, "2"),
 ];
 
-/// Returns the names and texts of all buffers that are no tags, and how many windows there are.
-fn seen(world: &World) -> (Vec<(String, String)>, usize) {
-    let state = world.authority.node().state();
+/// Returns the names and texts of all buffers except tags, and the number of windows.
+pub(super) fn seen(world: &World) -> (Vec<(String, String)>, usize) {
+    let state = world.state();
     let texts = state
         .buffers()
         .filter(|(_, buffer)| buffer.kind() != BufferKind::Tag);
@@ -167,373 +87,273 @@ fn seen(world: &World) -> (Vec<(String, String)>, usize) {
 }
 
 #[test]
-fn whatever_step_the_daemon_ends_after_everybody_comes_back_and_nothing_is_lost_or_doubled() {
-    let mut whole = Scene::new();
-    STEPS.iter().for_each(|step| step(&mut whole));
-    let want = seen(&whole.world);
+fn a_crash_after_any_step_loses_and_duplicates_nothing() {
+    let (mut whole, buffer, view) = paused();
+    let perform = |world: &mut World, steps: &[fn(&mut World, BufferId, ViewId)]| {
+        steps.iter().for_each(|step| step(world, buffer, view));
+    };
+    perform(&mut whole, &STEPS);
+    let want = seen(&whole);
     assert_eq!(want.0.len(), 4, "{want:?}");
     let mut lost_count = 0;
-    // After which step, how many lines are written then, and synced before that step.
+    // Crash after each step, with each number of its journal items written.
     for (after, step) in STEPS.iter().enumerate() {
-        let mut written = 0;
-        loop {
-            let mut scene = Scene::new();
-            STEPS[..after].iter().for_each(|step| step(&mut scene));
-            scene.world.keep(usize::MAX);
-            scene.world.run();
-            step(&mut scene);
-            let is_all = scene.world.disk.unwritten_count() <= written;
-            scene.world.disk.write(written);
-            scene.world.note_kept();
-            scene.world.run();
-            let before = scene.world.authority.node().log().marks();
-            // Kill the process, or cut the power with one line more than was synced, or none.
+        for written in 0.. {
+            let (mut world, ..) = paused();
+            perform(&mut world, &STEPS[..after]);
+            world.sync();
+            step(&mut world, buffer, view);
+            let is_all = world.disk.unwritten_count() <= written;
+            world.disk.write(written);
+            world.report_journal();
+            world.run();
+            let before = world.log().marks();
+            // Kill the process, or cut the power with no or one unsynced item surviving.
             let lucky = [None, Some(0), Some(1)][(after + written) % 3];
-            scene.world.crash(lucky);
-            let found = scene.world.authority.node().log();
+            world.crash(lucky);
+            let found = world.log();
             let is_lost = |mark: &Mark| found.mark(mark.shard).is_none_or(|m| m.seq < mark.seq);
             lost_count += usize::from(before.iter().any(is_lost));
-            scene.come_back();
-            scene.world.check();
-            STEPS[after + 1..].iter().for_each(|step| step(&mut scene));
-            scene.world.keep(usize::MAX);
-            scene.world.run();
-            let got = seen(&scene.world);
+            rejoin_all(&mut world);
+            world.check();
+            perform(&mut world, &STEPS[after + 1..]);
+            world.sync();
+            let got = seen(&world);
             assert_eq!(got, want, "after {after}, {written} written, {lucky:?}");
-            assert!(scene.world.is_leading(scene.ui));
-            scene.world.is_slow = false;
-            scene.world.check();
+            assert!(world.is_leading(UI));
+            world.is_disk_paused = false;
+            world.check();
             if is_all {
                 break;
             }
-            written += 1;
         }
     }
     assert!(lost_count > 20, "entries were lost {lost_count} times");
 }
 
 #[test]
-fn appends_are_acknowledged_when_written_and_again_when_synced_and_shipped_again_until_then() {
-    let mut scene = Scene::new();
-    scene.type_text("c");
-    assert_eq!(scene.acks(), []);
-    scene.world.disk.write(usize::MAX);
-    scene.world.note_kept();
-    let head = scene
-        .world
-        .authority
-        .node()
-        .log()
-        .mark(Shard::Buffer(scene.buffer))
-        .unwrap()
-        .seq;
-    let none = Seq::default();
-    let acks = scene.acks();
+fn appends_are_acknowledged_when_written_and_retained_until_synced() {
+    let (mut world, buffer, view) = paused();
+    let shard = Shard::Buffer(buffer);
+    world.type_and_run(UI, view, "c");
+    assert_eq!(take_acks(&mut world, shard), []);
+    world.disk.write(usize::MAX);
+    world.report_journal();
+    let (head, none) = (world.log().mark(shard).unwrap().seq, Seq::default());
+    let acks = take_acks(&mut world, shard);
     assert_eq!(acks.len(), 1);
-    assert_eq!(
-        (acks[0].received, acks[0].written, acks[0].synced),
-        (head, head, none)
-    );
-    let kept = |scene: &Scene| {
-        let node = scene.world.peers[&scene.ui].client.node().unwrap();
-        node.log().after(Shard::Buffer(scene.buffer), none).count()
-    };
-    assert_ne!(kept(&scene), 0, "it may be lost still");
-    scene.world.disk.sync();
-    scene.world.note_kept();
-    assert_eq!(scene.acks()[0].synced, head);
-    assert_eq!(kept(&scene), 0);
+    let ack = acks[0];
+    assert_eq!((ack.received, ack.written, ack.synced), (head, head, none));
+    let retained = |world: &mut World| world.node(UI).log().after(shard, none).count();
+    assert_ne!(retained(&mut world), 0, "it can still be lost");
+    world.disk.sync();
+    world.report_journal();
+    assert_eq!(take_acks(&mut world, shard)[0].synced, head);
+    assert_eq!(retained(&mut world), 0);
 }
 
 #[test]
-fn a_fresh_snapshot_does_not_make_a_leader_forget_what_may_be_lost() {
-    let mut scene = Scene::new();
-    scene.type_text("c");
-    scene.world.refuse(scene.ui, Shard::Buffer(scene.buffer));
-    scene.world.run();
-    scene.type_text("d");
-    assert_eq!(scene.text(), "abcd");
-    scene.world.crash(Some(0));
-    assert_eq!(scene.text(), "ab");
-    scene.come_back();
-    assert_eq!(scene.text(), "abcd");
-    scene.world.check();
+fn a_leader_retains_unsynced_entries_across_a_snapshot() {
+    let (mut world, buffer, view) = paused();
+    world.type_and_run(UI, view, "c");
+    world.refuse(UI, Shard::Buffer(buffer));
+    world.run();
+    world.type_and_run(UI, view, "d");
+    assert_eq!(world.text(buffer), "abcd");
+    world.crash(Some(0));
+    assert_eq!(world.text(buffer), "ab");
+    rejoin_all(&mut world);
+    world.check_text(buffer, "abcd");
 }
 
 #[test]
-fn an_outcome_is_told_once_it_is_synced_and_a_lost_one_is_decided_again() {
-    let mut scene = Scene::new();
-    let change = scene.insert("1");
-    let id = scene.propose(change);
-    assert_eq!(scene.text(), "1ab");
-    assert_eq!(scene.outcomes(id), []);
-    scene.world.disk.write(usize::MAX);
-    scene.world.note_kept();
-    scene.world.run();
-    assert_eq!(
-        scene.outcomes(id),
-        [],
-        "it may be lost with the power still"
-    );
-    // Its leader is gone for good, and what it had appended with it.
-    scene.world.crash(Some(0));
-    assert_eq!(scene.text(), "ab");
-    scene.world.peers.remove(&scene.ui);
-    scene.world.rejoin(scene.tool);
-    let new = scene.world.ui();
-    scene.world.keep(usize::MAX);
-    scene.world.run();
-    assert!(scene.world.is_leading(new));
-    assert_eq!(scene.text(), "1ab");
-    let outcomes = scene.outcomes(id);
-    assert!(matches!(outcomes[..], [Ok(_)]), "{outcomes:?}");
+fn an_outcome_waits_for_a_sync_and_a_lost_proposal_is_decided_again() {
+    let (mut world, buffer, _) = paused();
+    let id = insert(&mut world, buffer, "1");
+    assert_eq!(world.text(buffer), "1ab");
+    assert_eq!(world.outcomes(TOOL, id), []);
+    world.disk.write(usize::MAX);
+    world.report_journal();
+    world.run();
+    assert_eq!(world.outcomes(TOOL, id), [], "not synced yet");
+    // The leader never returns, so its entries are lost.
+    world.crash(Some(0));
+    assert_eq!(world.text(buffer), "ab");
+    world.peers.remove(&UI);
+    world.rejoin(TOOL);
+    let new = world.ui();
+    world.sync();
+    assert!(world.is_leading(new));
+    assert_eq!(world.text(buffer), "1ab");
+    world.assert_accepted(TOOL, id);
 }
 
 #[test]
-fn no_id_and_no_epoch_that_was_lost_is_given_again() {
-    let mut scene = Scene::new();
-    let late = scene.world.join(Ui, Takeover::Steal);
-    let lost_id = scene.world.peer(late).node().attachment();
-    let lease = |scene: &Scene| {
-        let log = scene.world.authority.node().log();
-        log.lease(Shard::Buffer(scene.buffer)).unwrap()
-    };
-    let lost = lease(&scene);
-    assert_eq!(lost.holder, lost_id);
-    let lost_notice = scene.world.authority.node_mut().new_notice();
-    let meta_epoch = |scene: &Scene| {
-        scene
-            .world
-            .authority
-            .node()
-            .log()
-            .lease(Shard::Meta)
-            .unwrap()
-    };
-    let pinned = meta_epoch(&scene);
-    scene.world.peers.remove(&late);
-    scene.world.crash(Some(0));
-    let found = lease(&scene);
-    assert_eq!(found.holder, scene.world.peer(scene.ui).node().attachment());
-    assert!(found.epoch > lost.epoch);
-    assert!(meta_epoch(&scene).epoch > pinned.epoch);
-    assert!(scene.world.authority.node_mut().new_notice() > lost_notice);
-    let next = scene.world.join(Ui, Takeover::Steal);
-    assert!(scene.world.peer(next).node().attachment() > lost_id);
-    let head = scene
-        .world
-        .authority
-        .node()
-        .log()
-        .after(Shard::Meta, Seq::default())
-        .last();
-    assert_eq!(head.unwrap().entry.epoch, meta_epoch(&scene).epoch);
-    scene.come_back();
-    scene.world.check();
+fn lost_ids_and_epochs_are_not_reused() {
+    let (mut world, buffer, _) = paused();
+    let (late, shard) = (world.steal(), Shard::Buffer(buffer));
+    let (lost, pinned) = (world.lease(shard), world.lease(Shard::Meta));
+    assert_eq!(lost.holder, world.id(late));
+    let lost_notice = world.authority.node_mut().new_notice();
+    world.peers.remove(&late);
+    world.crash(Some(0));
+    assert_eq!(world.lease(shard).holder, world.id(UI));
+    assert!(world.lease(shard).epoch > lost.epoch);
+    assert!(world.lease(Shard::Meta).epoch > pinned.epoch);
+    assert!(world.authority.node_mut().new_notice() > lost_notice);
+    let next = world.steal();
+    assert!(world.id(next) > lost.holder);
+    let head = world.log().after(Shard::Meta, Seq::default()).last();
+    assert_eq!(head.unwrap().entry.epoch, world.lease(Shard::Meta).epoch);
+    rejoin_all(&mut world);
+    world.check();
 }
 
 #[test]
-fn what_is_not_reserved_on_disk_is_not_used() {
-    let mut scene = Scene::new();
-    let mut joined = 0;
-    loop {
-        let index = scene.world.join(Tool, Takeover::Watch);
-        let peer = scene.world.peers.remove(&index).unwrap();
+fn ids_and_epochs_are_used_only_once_their_reservation_is_synced() {
+    let (mut world, buffer, _) = paused();
+    for joined in 1.. {
+        let index = world.tool();
+        let peer = world.peers.remove(&index).unwrap();
         let Some(node) = peer.client.node() else {
-            let told = |event: &ClientEvent| match event {
-                ClientEvent::Error(error) => error.code == ErrorCode::Retry,
-                _ => false,
-            };
-            assert!(peer.events.iter().any(told));
+            assert!(peer.events.iter().any(|it| is_error(it, ErrorCode::Retry)));
             break;
         };
-        let id = node.attachment().raw();
-        assert!(id < 2 * RESERVED_ATTACHMENT_COUNT);
-        joined += 1;
+        assert!(node.attachment().raw() < 2 * RESERVED_ATTACHMENT_COUNT);
         assert!(joined < 2 * RESERVED_ATTACHMENT_COUNT);
     }
-    scene.world.keep(usize::MAX);
-    let index = scene.world.join(Tool, Takeover::Watch);
-    assert!(scene.world.peer(index).client.node().is_some());
-    // The same of epochs: a text that changes hands too often stays where it is.
-    let shard = Shard::Buffer(scene.buffer);
-    let epoch = |world: &World| world.authority.node().log().lease(shard).unwrap().epoch;
-    let first = epoch(&scene.world).raw();
+    world.sync_items(usize::MAX);
+    let index = world.tool();
+    assert!(world.peer(index).client.node().is_some());
+    // Epochs, too: a lease that moves too often stays where it is.
+    let shard = Shard::Buffer(buffer);
+    let epoch = |world: &World| world.lease(shard).epoch;
+    let first = epoch(&world).raw();
     for _ in 0..2 * RESERVED_EPOCH_COUNT {
-        let index = scene.ui;
-        let id = scene.world.peer(index).node().attachment();
-        scene.world.authority.grant(shard, id);
+        world.authority.grant(shard, world.id(UI));
     }
-    assert!(epoch(&scene.world).raw() <= first + 2 * RESERVED_EPOCH_COUNT);
-    let full = epoch(&scene.world);
-    scene
-        .world
-        .authority
-        .settle(scene.world.now, &mut Vec::new());
-    scene.world.deliver(Vec::new());
-    scene.world.keep(usize::MAX);
-    let id = scene.world.peer(scene.ui).node().attachment();
-    scene.world.authority.grant(shard, id);
-    assert!(epoch(&scene.world) > full);
+    assert!(epoch(&world).raw() <= first + 2 * RESERVED_EPOCH_COUNT);
+    let full = epoch(&world);
+    world.authority.settle(world.now, &mut Vec::new());
+    world.deliver(Vec::new());
+    world.sync_items(usize::MAX);
+    world.authority.grant(shard, world.id(UI));
+    assert!(epoch(&world) > full);
 }
 
 #[test]
-fn a_recovery_that_ends_before_its_checkpoint_is_synced_is_done_again() {
-    let mut scene = Scene::new();
-    scene.type_text("cd");
-    scene.world.disk.write(usize::MAX);
-    scene.world.disk.kill();
-    let kept = scene.world.disk.kept().unwrap();
-    let run = |n: u128| Incarnation(uuid::Uuid::from_u128(n));
-    let now = scene.world.now;
-    let recover = |kept: &Kept, n| Authority::recover(kept.clone(), run(n), now).unwrap();
+fn an_interrupted_recovery_is_repeated() {
+    let (mut world, buffer, view) = paused();
+    world.type_and_run(UI, view, "cd");
+    world.disk.write(usize::MAX);
+    world.disk.kill();
+    let kept = world.disk.kept().unwrap();
+    let now = world.now;
+    let recover = |kept: &Kept, n| Authority::recover(kept.clone(), incarnation(n), now).unwrap();
     let mut first = recover(&kept, 50);
     let hash = |authority: &Authority| authority.node().state().hash();
     assert_eq!(hash(&first), hash(&recover(&kept, 51)), "the same again");
-    // And of what it made of it: nothing but new fences.
-    let checkpoint = first.begin_journal();
-    let again = Kept {
-        checkpoint,
-        items: Vec::new(),
-    };
-    let second = recover(&again, 52);
-    for shard in first
-        .node()
-        .log()
-        .shards()
-        .filter(|shard| *shard != Shard::Meta)
-    {
+    // Recovering the result again only raises the epochs.
+    let (checkpoint, items) = (first.begin_journal(), Vec::new());
+    let second = recover(&Kept { checkpoint, items }, 52);
+    let shards = first.node().log().shards();
+    for shard in shards.filter(|shard| *shard != Shard::Meta) {
         let hash = |of: &Authority| of.node().state().shard_hash(shard);
         assert_eq!(hash(&first), hash(&second), "{shard}");
         let lease = |of: &Authority| of.node().log().lease(shard).unwrap();
         assert_eq!(lease(&first).holder, lease(&second).holder);
         assert!(lease(&first).epoch < lease(&second).epoch);
     }
-    // The disk has the old checkpoint still when the power fails before the new one is synced.
-    scene.world.crash(None);
-    scene.world.crash(Some(0));
-    scene.come_back();
-    assert_eq!(scene.text(), "abcd");
-    scene.world.check();
+    // If the power fails before the new checkpoint is synced, the old one remains.
+    world.crash(None);
+    world.crash(Some(0));
+    rejoin_all(&mut world);
+    world.check_text(buffer, "abcd");
 }
 
 #[test]
-fn a_checkpoint_stands_for_what_was_before_it() {
-    let mut scene = Scene::new();
-    scene.type_text("cd");
-    let checkpoint = scene.world.authority.checkpoint();
-    scene.world.disk.checkpoint(checkpoint);
-    scene.type_text("ef");
-    scene.world.keep(usize::MAX);
-    let kept = scene.world.disk.kept().unwrap();
-    let text = |checkpoint: &Checkpoint| {
-        let buffer = checkpoint.state.buffer(scene.buffer).unwrap();
-        buffer.text().to_string()
-    };
-    assert_eq!(text(&kept.checkpoint), "abcd");
+fn a_checkpoint_replaces_the_items_before_it() {
+    let (mut world, buffer, view) = paused();
+    world.type_and_run(UI, view, "cd");
+    let checkpoint = world.authority.checkpoint();
+    world.disk.checkpoint(checkpoint);
+    world.type_and_run(UI, view, "ef");
+    world.sync_items(usize::MAX);
+    let kept = world.disk.kept().unwrap();
+    let text = kept.checkpoint.state.buffer(buffer).unwrap().text();
+    assert_eq!(text.to_string(), "abcd");
     assert_eq!(kept.items.len(), 1, "{:?}", kept.items);
-    scene.world.crash(Some(0));
-    assert_eq!(scene.text(), "abcdef");
-    scene.come_back();
-    scene.world.check();
+    world.crash(Some(0));
+    assert_eq!(world.text(buffer), "abcdef");
+    rejoin_all(&mut world);
+    world.check();
 }
 
 #[test]
-fn who_does_not_come_back_leaves_after_its_grace_and_who_is_not_known_at_once() {
-    let mut scene = Scene::new();
-    let parties = |scene: &Scene| {
-        scene
-            .world
-            .authority
-            .node()
-            .state()
-            .meta()
-            .attachments
-            .len()
-    };
-    let stranger = scene.world.join(Tool, Takeover::Watch);
-    scene.world.peers.remove(&stranger);
-    // Its attachment is written, and what proves it is not.
-    scene.world.disk.write(1);
-    assert_eq!(parties(&scene), 4);
-    scene.world.crash(None);
-    assert_eq!(parties(&scene), 3);
-    assert_eq!(
-        scene.world.authority.leading_ui(),
-        Some(scene.world.peer(scene.ui).node().attachment())
-    );
-    for gone in [scene.ui, scene.tool] {
-        scene.world.peers.remove(&gone);
+fn recovered_attachments_expire_and_those_without_a_secret_are_detached() {
+    let (mut world, ..) = paused();
+    let attached = |world: &World| world.state().meta().attachments.len();
+    let stranger = world.tool();
+    world.peers.remove(&stranger);
+    // The attachment is written, but its secret is not.
+    world.disk.write(1);
+    assert_eq!(attached(&world), 4);
+    world.crash(None);
+    assert_eq!(attached(&world), 3);
+    assert_eq!(world.authority.leading_ui(), Some(world.id(UI)));
+    for gone in [UI, TOOL] {
+        world.peers.remove(&gone);
     }
-    scene.world.rejoin(scene.watcher);
-    scene.world.pass(GRACE_TOOL_MS);
-    assert_eq!(parties(&scene), 2);
-    scene.world.pass(GRACE_UI_MS);
-    assert_eq!(parties(&scene), 1);
-    assert!(scene.world.authority.node().leads(Shard::Layout));
-    // The watcher takes over, and is no watcher after the next restart.
-    let watcher = scene.watcher;
-    scene.world.peer(watcher).say(Client::take_over(false));
-    scene.world.run();
-    scene.world.keep(usize::MAX);
-    scene.world.crash(Some(0));
-    scene.world.rejoin(watcher);
-    assert!(scene.world.is_leading(watcher));
-    let me = scene.world.peer(watcher).node().attachment();
-    assert!(!scene.world.authority.is_watcher(me));
-    scene.world.check();
+    world.rejoin(WATCHER);
+    world.pass(GRACE_TOOL_MS);
+    assert_eq!(attached(&world), 2);
+    world.pass(GRACE_UI_MS);
+    assert_eq!(attached(&world), 1);
+    assert!(world.authority.node().leads(Shard::Layout));
+    // The watcher takes over, and is not a watcher after the next restart.
+    world.send(WATCHER, Client::take_over(false));
+    world.sync_items(usize::MAX);
+    world.crash(Some(0));
+    world.rejoin(WATCHER);
+    assert!(world.is_leading(WATCHER));
+    assert!(!world.authority.is_watcher(world.id(WATCHER)));
+    world.check();
 }
 
 #[test]
-fn what_a_tool_led_goes_to_the_ui_and_processes_are_gone() {
-    let mut scene = Scene::new();
-    let shard = Shard::Buffer(scene.buffer);
-    let tool = scene.world.peer(scene.tool).node().attachment();
-    let now = scene.world.now;
-    scene.world.authority.allow_leases(now, tool, Some(1000));
-    let shards = vec![shard];
-    let message = ClientMessage::LeaseRequest {
-        shards,
-        steal: false,
-    };
-    scene.world.peer(scene.tool).say(message);
-    scene.world.run();
-    let node = scene.world.authority.node_mut();
-    assert!(node.log().is_held_by(shard, tool));
-    let process = node.new_process();
+fn a_restart_returns_a_tools_leases_and_ends_processes() {
+    let (mut world, buffer, view) = paused();
+    let shard = Shard::Buffer(buffer);
+    world.allow_leases(TOOL, Some(1000));
+    world.request_lease(TOOL, shard, false);
+    assert!(world.log().is_held_by(shard, world.id(TOOL)));
+    let node = world.authority.node_mut();
     let start = MetaOp::ProcStart {
-        process,
+        process: node.new_process(),
         owner: SERVER,
         command: String::from("sleep"),
     };
     node.append_meta(start).unwrap();
-    scene.world.pass(1);
-    scene.world.keep(usize::MAX);
-    scene.world.crash(Some(0));
-    let node = scene.world.authority.node();
-    assert!(node.state().meta().processes.is_empty());
-    let ui = scene.world.peers[&scene.ui]
-        .client
-        .node()
-        .unwrap()
-        .attachment();
-    assert!(node.log().is_held_by(shard, ui));
-    scene.come_back();
-    scene.type_text("c");
-    assert_eq!(scene.text(), "abc");
-    scene.world.check();
+    world.pass(1);
+    world.sync_items(usize::MAX);
+    world.crash(Some(0));
+    assert!(world.state().meta().processes.is_empty());
+    assert!(world.log().is_held_by(shard, world.id(UI)));
+    rejoin_all(&mut world);
+    world.type_and_run(UI, view, "c");
+    world.check_text(buffer, "abc");
 }
 
 #[test]
-fn damage_is_told_and_nothing_is_guessed() {
-    let mut scene = Scene::new();
+fn a_damaged_journal_is_reported_and_not_guessed_at() {
+    let (mut world, _, view) = paused();
     for text in ["c", "d", "e"] {
-        scene.type_text(text);
+        world.type_and_run(UI, view, text);
     }
-    scene.world.disk.write(usize::MAX);
-    let kept = scene.world.disk.kept().unwrap();
+    world.disk.write(usize::MAX);
+    let kept = world.disk.kept().unwrap();
     let (first, _) = kept.items[0];
-    let run = Incarnation(uuid::Uuid::from_u128(50));
+    let run = incarnation(50);
     let error = |damage: &dyn Fn(&mut Kept)| {
         let mut kept = kept.clone();
         damage(&mut kept);
@@ -549,140 +369,92 @@ fn damage_is_told_and_nothing_is_guessed() {
         damage(SharedRecord::make_mut(&mut records[0]));
     };
     let chain = error(&|kept| records(kept, &|record| record.chain = Default::default()));
-    assert!(
-        matches!(chain, Some(RecoverError::Chain(place, ..)) if place == first),
-        "{chain:?}"
-    );
+    assert!(matches!(chain, Some(RecoverError::Chain(place, ..)) if place == first));
     let bytes = error(&|kept| records(kept, &|record| record.bytes = Bytes::from(&[9][..])));
     assert_eq!(bytes, Some(RecoverError::Entry(first, NodeError::Bytes)));
     let shard = Shard::Buffer(BufferId::new(77));
     let unknown = error(&|kept| records(kept, &|record| record.shard = shard));
-    assert!(
-        matches!(unknown, Some(RecoverError::Entry(..))),
-        "{unknown:?}"
-    );
+    assert!(matches!(unknown, Some(RecoverError::Entry(..))));
     let none = error(&|kept| kept.checkpoint.incarnations.clear());
     assert_eq!(none, Some(RecoverError::NoRun));
 }
 
 #[test]
-fn a_connection_that_drops_takes_nothing_with_it() {
-    let mut scene = Scene::new();
-    scene.world.is_slow = false;
-    let (ui, tool) = (scene.ui, scene.tool);
-    // Typing, a window that is closed and one that is made, all on their way.
-    scene.world.peer(ui).is_held = true;
-    scene.type_text("cd");
-    let node = scene.world.peer(ui).node();
-    let windows: Vec<WindowId> = node.state().windows().map(|(id, _)| id).collect();
-    node.close_window(windows[0]).unwrap();
-    scene.world.peer(ui).flush();
-    let (_, view) = scene.world.open(ui, "/tmp/y");
-    scene.world.type_text(ui, view, "why");
-    let id = scene.propose(scene.insert("1"));
-    scene.world.cut(ui, true);
-    scene.world.peer(ui).is_held = false;
-    scene.world.rejoin(ui);
-    assert_eq!(scene.text(), "1abcd");
-    assert!(
-        matches!(scene.outcomes(id)[..], [Ok(_)]),
-        "{:?}",
-        scene.outcomes(id)
-    );
-    assert_eq!(seen(&scene.world).1, 2);
-    assert!(
-        seen(&scene.world)
-            .0
-            .contains(&("/tmp/y".into(), "why".into()))
-    );
-    scene.world.check();
-    // An outcome that was on its way: asked again, told once more, applied once.
-    scene.world.peer(tool).is_asleep = true;
-    let id = scene.propose(scene.insert("2"));
-    scene.world.cut(tool, true);
-    scene.world.peer(tool).is_asleep = false;
-    scene.world.rejoin(tool);
-    assert!(
-        matches!(scene.outcomes(id)[..], [Ok(_)]),
-        "{:?}",
-        scene.outcomes(id)
-    );
-    assert_eq!(scene.text(), "21abcd");
-    scene.world.check();
+fn a_dropped_connection_loses_nothing() {
+    let (mut world, buffer, view) = paused();
+    world.is_disk_paused = false;
+    // In transit are typing, a closed window and a new one.
+    world.peer(UI).is_held = true;
+    world.type_and_run(UI, view, "cd");
+    let (window, _) = world.node(UI).state().windows().next().unwrap();
+    world.close(UI, ViewId::Body(window));
+    let (_, view) = world.open(UI, "/tmp/y");
+    world.type_text(UI, view, "why");
+    let id = insert(&mut world, buffer, "1");
+    world.cut(UI);
+    world.wake_and_rejoin(UI);
+    assert_eq!(world.text(buffer), "1abcd");
+    world.assert_accepted(TOOL, id);
+    assert_eq!(world.state().windows().count(), 2);
+    assert_eq!(world.text_named("/tmp/y").unwrap(), "why");
+    world.check();
+    // A lost outcome is repeated, and the proposal is applied once.
+    world.peer(TOOL).is_asleep = true;
+    let id = insert(&mut world, buffer, "2");
+    world.cut(TOOL);
+    world.wake_and_rejoin(TOOL);
+    world.assert_accepted(TOOL, id);
+    world.check_text(buffer, "21abcd");
 }
 
 #[test]
-fn entries_that_arrived_unacknowledged_are_no_tail_after_somebody_took_over() {
+fn accepted_but_unacknowledged_entries_are_not_a_tail() {
     for is_restarted in [false, true] {
-        let mut scene = Scene::new();
-        scene.world.is_slow = false;
-        let ui = scene.ui;
-        scene.world.peer(ui).is_asleep = true;
-        scene.type_text("cd");
+        let (mut world, buffer, view) = paused();
+        world.is_disk_paused = false;
+        world.peer(UI).is_asleep = true;
+        world.type_and_run(UI, view, "cd");
         if is_restarted {
-            scene.world.crash(None);
+            world.crash(None);
         } else {
-            scene.world.cut(ui, true);
+            world.cut(UI);
         }
-        scene.world.peer(ui).is_asleep = false;
-        let second = scene.world.join(Ui, Takeover::Steal);
-        scene.world.type_text(second, scene.view, "X");
-        scene.world.run();
-        scene.world.rejoin(ui);
-        for index in [scene.watcher, scene.tool]
-            .into_iter()
-            .filter(|_| is_restarted)
-        {
-            scene.world.rejoin(index);
+        world.peer(UI).is_asleep = false;
+        let second = world.steal();
+        world.type_and_run(second, view, "X");
+        world.rejoin(UI);
+        if is_restarted {
+            world.rejoin(WATCHER);
+            world.rejoin(TOOL);
         }
-        assert!(!scene.world.peer(ui).client.is_recovering());
-        let text = scene.text();
-        let state = scene.world.authority.node().state();
-        assert!(state.buffer_named("/tmp/+Recovered").is_none());
+        assert!(!world.client(UI).is_recovering());
+        let text = world.text(buffer);
+        assert_eq!(world.recovered(), None);
         assert_eq!(text.matches("cd").count(), 1, "{text}");
         assert_eq!(text.len(), 5, "{text}");
-        scene.world.check();
+        world.check();
     }
 }
 
 #[test]
-fn who_was_lost_attaches_anew_and_brings_what_it_typed() {
-    let mut scene = Scene::new();
-    let late = scene.world.join(Ui, Takeover::Steal);
-    let (lost, view) = (scene.world.peer(late).node().attachment(), scene.view);
-    scene.world.type_text(late, view, "cd");
-    scene.world.run();
-    let id = {
-        let peer = scene.world.peer(late);
-        let (id, message) = peer.client.propose(vec![scene_close()]).unwrap();
-        peer.is_held = true;
-        peer.say(message);
-        id
-    };
-    scene.world.crash(Some(0));
-    assert_eq!(scene.text(), "ab");
-    scene.world.peer(late).is_held = false;
-    scene.world.rejoin(late);
-    scene.come_back();
-    assert_ne!(scene.world.peer(late).node().attachment(), lost);
-    let text = scene.text();
-    assert!(text.contains("cd") && text.len() == 4, "{text}");
-    let told = scene.world.peers[&late]
-        .events
-        .iter()
-        .any(|event| match event {
-            ClientEvent::Decided { id: of, outcome } => {
-                *of == id && matches!(outcome, Err(Refusal::Refused(_)))
-            }
-            _ => false,
-        });
-    assert!(told);
-    scene.world.check();
-}
-
-fn scene_close() -> Change {
-    Change::Put {
+fn a_ui_whose_attachment_was_lost_joins_again_with_its_typing() {
+    let (mut world, buffer, view) = paused();
+    let late = world.steal();
+    let lost = world.id(late);
+    world.type_and_run(late, view, "cd");
+    let put = Change::Put {
         buffer: BufferId::new(1),
         version: Version::new(0),
-    }
+    };
+    world.peer(late).is_held = true;
+    let id = world.propose(late, [put]);
+    world.crash(Some(0));
+    assert_eq!(world.text(buffer), "ab");
+    world.wake_and_rejoin(late);
+    rejoin_all(&mut world);
+    assert_ne!(world.id(late), lost);
+    let text = world.text(buffer);
+    assert!(text.contains("cd") && text.len() == 4, "{text}");
+    assert!(matches!(world.refusal(late, id), Refusal::Refused(_)));
+    world.check();
 }

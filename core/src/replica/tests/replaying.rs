@@ -1,12 +1,11 @@
-//! Sessions as they were at any entry that a journal has, and copies of them.
+//! Replaying a journal up to any entry, and copying a session from it.
 
-use super::recovering::Scene;
+use super::recovering::{TOOL, UI, paused};
 use super::*;
-use crate::ids::SERVER;
 use crate::journal::{JournalError, Kept, Marks, MemoryFolder, Writer, recover, write_checkpoint};
 use crate::replica::replay::{ReplayError, replay};
 
-/// Writes what one run of the daemon left as the next files of a journal.
+/// Writes one run of the daemon as the next files of a journal.
 fn write(folder: &mut MemoryFolder, number: u64, kept: &Kept) {
     let session = kept.checkpoint.session;
     let at = (number, kept.checkpoint.upto);
@@ -20,22 +19,19 @@ fn write(folder: &mut MemoryFolder, number: u64, kept: &Kept) {
 }
 
 #[test]
-fn every_text_that_was_is_seen_again_also_over_a_restart() {
+fn every_version_can_be_replayed_even_across_a_restart() {
     let mut folder = MemoryFolder::new();
     assert_eq!(
         replay(&folder, None).err(),
         Some(ReplayError::Journal(JournalError::Nothing))
     );
-    let mut world = World::new();
-    let ui = world.ui();
-    let (buffer, view) = world.open(ui, "/tmp/x");
+    let (mut world, ui, buffer, view) = opened();
     let shard = Shard::Buffer(buffer);
-    let applied = |world: &World, shard| world.authority.node().state().applied(shard).unwrap();
+    let applied = |world: &World, shard| world.state().applied(shard).unwrap();
     let mut texts = Vec::new();
     let mut type_some = |world: &mut World, typed: &str| {
         for c in typed.chars() {
-            world.type_text(ui, view, &c.to_string());
-            world.run();
+            world.type_and_run(ui, view, &c.to_string());
             texts.push((applied(world, shard), world.text(buffer)));
         }
     };
@@ -57,7 +53,7 @@ fn every_text_that_was_is_seen_again_also_over_a_restart() {
     let (end, truth) = (replay(&folder, None).unwrap(), world.authority.node());
     assert_eq!(end.log().marks(), truth.log().marks());
     assert_eq!(end.state().hash(), truth.state().hash());
-    // What the daemon did before it served again.
+    // The entries that recovery appends cannot be replayed one by one.
     let between = last.next();
     assert!(between < next);
     let error = replay(&folder, Some((Shard::Meta, between))).err();
@@ -72,34 +68,25 @@ fn every_text_that_was_is_seen_again_also_over_a_restart() {
 }
 
 #[test]
-fn a_copy_is_equal_has_its_undo_and_nobody_in_it() {
-    let mut scene = Scene::new();
-    let setting = MetaOp::Setting {
-        key: "tool.x".into(),
-        value: Some("on".into()),
-    };
-    scene.world.receive(
-        scene.tool,
-        ClientMessage::MetaRequest {
-            request: crate::ids::RequestId::new(1),
-            op: setting,
-        },
-    );
-    scene.type_text("cd");
-    scene.world.keep(usize::MAX);
+fn a_copy_has_the_same_text_and_undo_history_but_no_attachments() {
+    let (mut world, buffer, view) = paused();
+    let (key, value) = ("tool.x".into(), Some("on".into()));
+    world.request_meta(TOOL, MetaOp::Setting { key, value });
+    world.type_and_run(UI, view, "cd");
+    world.sync_items(usize::MAX);
     let mut folder = MemoryFolder::new();
-    write(&mut folder, 1, &scene.world.disk.kept().unwrap());
+    write(&mut folder, 1, &world.disk.kept().unwrap());
     let ids = |id| {
-        let (session, run) = (uuid::Uuid::from_u128(id), uuid::Uuid::from_u128(id + 1));
+        let (session, run) = (Uuid::from_u128(id), Uuid::from_u128(id + 1));
         (SessionId(session), Incarnation(run))
     };
     let kept = || recover(&folder).unwrap().kept;
-    let mut copy = Authority::recover_copy(kept(), ids(70), scene.world.now).unwrap();
-    let other = Authority::recover_copy(kept(), ids(80), scene.world.now).unwrap();
+    let mut copy = Authority::recover_copy(kept(), ids(70), world.now).unwrap();
+    let other = Authority::recover_copy(kept(), ids(80), world.now).unwrap();
     assert_ne!(copy.session(), other.session());
-    let truth = scene.world.authority.node();
+    let truth = world.authority.node();
     assert_eq!(truth.state().meta().settings.len(), 1);
-    let (state, shard) = (copy.node().state(), Shard::Buffer(scene.buffer));
+    let (state, shard) = (copy.node().state(), Shard::Buffer(buffer));
     for (shard, seq) in truth.state().marks().filter(|(s, _)| *s != Shard::Meta) {
         assert_eq!(state.applied(shard), Some(seq), "{shard}");
         let (found, want) = (state.shard_hash(shard), truth.state().shard_hash(shard));
@@ -111,7 +98,7 @@ fn a_copy_is_equal_has_its_undo_and_nobody_in_it() {
     assert_eq!(lease.holder, SERVER);
     assert!(lease.epoch > truth.log().lease(shard).unwrap().epoch);
     assert_eq!(copy.begin_journal().incarnations, [ids(70).1]);
-    copy.node_mut().undo(scene.view).unwrap();
-    let text = copy.node().state().buffer(scene.buffer).unwrap().text();
+    copy.node_mut().undo(view).unwrap();
+    let text = copy.node().state().buffer(buffer).unwrap().text();
     assert_eq!(text.to_string(), "ab");
 }

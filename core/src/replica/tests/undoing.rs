@@ -1,12 +1,7 @@
 //! Undo over several buffers: the cases of edwood#383, and who leads what.
 
-use alloc::vec;
-
 use super::*;
-use crate::model::entry::{SaveCause, Saved};
-use crate::model::proposal::Refusal;
 use crate::replica::node::undoing::{Direction, Undone};
-use crate::text::Span;
 
 /// What the user does in one step of a case.
 #[derive(Clone, Copy, Debug)]
@@ -96,14 +91,14 @@ fn cases() -> Vec<(&'static str, Vec<Row>)> {
 }
 
 #[test]
-fn undo_over_buffers_ends_as_edwood_383_lists_it_and_names_who_cannot_follow() {
+fn undo_across_buffers_follows_edwood_383_and_names_the_diverged_ones() {
     for (case, rows) in cases() {
         let mut world = World::new();
         let ui = world.ui();
         let (a, view_a) = world.open(ui, "a");
         let (b, view_b) = world.open(ui, "b");
         for (row, (act, name, texts, reported)) in rows.into_iter().enumerate() {
-            let node = world.peer(ui).node();
+            let node = world.node(ui);
             let group = node.new_group();
             let undone = match act {
                 Do::Both(text) => {
@@ -127,11 +122,10 @@ fn undo_over_buffers_ends_as_edwood_383_lists_it_and_names_who_cannot_follow() {
                 Do::RedoA => node.redo(view_a).unwrap(),
                 Do::RedoB => node.redo(view_b).unwrap(),
             };
-            world.peer(ui).flush();
-            world.run();
-            let at = alloc::format!("{case}, row {row}: {act:?}");
+            world.flush(ui);
+            let at = format!("{case}, row {row}: {act:?}");
             assert_eq!((&*world.text(a), &*world.text(b)), texts, "{at}");
-            let state = world.authority.node().state();
+            let state = world.state();
             assert_eq!(state.buffer(a).unwrap().name(), name, "{at}");
             let diverged: Vec<_> = undone.diverged.iter().map(|d| d.name.as_str()).collect();
             assert_eq!(diverged, reported, "{at}");
@@ -146,19 +140,14 @@ fn shared() -> (World, [usize; 2], [BufferId; 2], [ViewId; 2]) {
     let first = world.ui();
     let (a, view_a) = world.open(first, "a");
     let (b, view_b) = world.open(first, "b");
-    let node = world.peer(first).node();
+    let node = world.node(first);
     let group = node.new_group();
     node.type_text(view_a, "1", group).unwrap();
     node.type_text(view_b, "1", group).unwrap();
     world.peer(first).flush();
-    let second = world.join(AttachmentKind::Ui, Takeover::Watch);
-    let shards = vec![Shard::Buffer(b)];
-    let steal = false;
-    world
-        .peer(second)
-        .say(ClientMessage::LeaseRequest { shards, steal });
-    world.run();
-    assert!(world.peer(second).node().leads(Shard::Buffer(b)));
+    let second = world.watcher();
+    world.request_lease(second, Shard::Buffer(b), false);
+    assert!(world.node(second).leads(Shard::Buffer(b)));
     (world, [first, second], [a, b], [view_a, view_b])
 }
 
@@ -171,52 +160,33 @@ fn step(world: &mut World, ui: usize, view: ViewId, direction: Direction) -> Und
 }
 
 #[test]
-fn a_member_that_another_party_leads_follows_by_a_proposal() {
+fn a_buffer_with_another_leader_is_undone_by_a_proposal() {
     let (mut world, [first, _], [a, b], [view, _]) = shared();
     for (direction, text) in [(Direction::Back, ""), (Direction::Forth, "1")] {
         let undone = step(&mut world, first, view, direction);
-        assert_eq!(
-            (undone.buffers.clone(), undone.elsewhere.clone()),
-            (vec![a], vec![b])
-        );
+        assert_eq!(undone.buffers, [a]);
+        assert_eq!(undone.elsewhere, [b]);
         world.run();
         assert_eq!((&*world.text(a), &*world.text(b)), (text, text));
-        let id = undone.proposed[0].0;
-        let is_done = |event: &ClientEvent| match event {
-            ClientEvent::Decided { id: of, outcome } => outcome.is_ok() && *of == id,
-            _ => false,
-        };
-        assert!(world.peer(first).events.iter().any(is_done));
+        world.assert_accepted(first, undone.proposed[0].0);
         world.check();
     }
 }
 
 #[test]
-fn a_member_led_elsewhere_that_was_changed_meanwhile_is_refused_by_name() {
+fn a_changed_buffer_with_another_leader_is_refused_by_name() {
     let (mut world, [first, second], [a, b], [view_a, view_b]) = shared();
     world.peer(second).is_held = true;
     world.type_text(second, view_b, "2");
     let undone = step(&mut world, first, view_a, Direction::Back);
     assert_eq!(undone.proposed.len(), 1);
     world.run();
-    world.peer(second).is_held = false;
-    world.run();
-    let id = undone.proposed[0].0;
-    let refusal = world
-        .peer(first)
-        .events
-        .iter()
-        .find_map(|event| match event {
-            ClientEvent::Decided { id: of, outcome } if *of == id => outcome.clone().err(),
-            _ => None,
-        });
-    assert!(
-        matches!(refusal, Some(Refusal::Diverged { buffer, .. }) if buffer == b),
-        "{refusal:?}"
-    );
+    world.wake(second);
+    let refusal = world.refusal(first, undone.proposed[0].0);
+    assert!(matches!(refusal, Refusal::Diverged { buffer, .. } if buffer == b));
     assert_eq!(world.text(a), "");
     assert!(world.text(b).contains('2') && world.text(b).contains('1'));
-    // By now the change has come: it is told at once.
+    // The edit has arrived by now, so the divergence is reported at once.
     step(&mut world, first, view_a, Direction::Forth);
     let undone = step(&mut world, first, view_a, Direction::Back);
     assert_eq!(undone.diverged[0].name, "b");
@@ -226,50 +196,26 @@ fn a_member_led_elsewhere_that_was_changed_meanwhile_is_refused_by_name() {
 
 #[test]
 fn undo_is_kept_over_put_get_rename_takeover_and_a_fresh_replica() {
-    let mut world = World::new();
-    let first = world.ui();
-    let (buffer, view) = world.open(first, "/tmp/x");
+    let (mut world, first, buffer, view) = opened();
     world.type_text(first, view, "one ");
-    let node = world.peer(first).node();
-    let (version, content) = {
-        let known = node.state().buffer(buffer).unwrap();
-        (known.version(), known.content())
-    };
+    let node = world.node(first);
     // Put, rename, and the edit of a Get.
-    let saved = BufferOp::Saved(Saved {
-        version,
-        content,
-        digest: [0; 32],
-        path: "/tmp/x".into(),
-        cause: SaveCause::Put,
-    });
+    let saved = saved(node.state().buffer(buffer).unwrap());
     let group = Some(node.new_group());
     let name = "/tmp/y".into();
     node.append_buffer(buffer, saved).unwrap();
     node.append_buffer(buffer, BufferOp::Name { name, group })
         .unwrap();
-    world.peer(first).flush();
-    world.run();
-    let base = version.next();
-    let splices = vec![crate::text::edit::Splice::new(Span::new(0, 3), "ONE")];
-    let edit = crate::model::proposal::Change::Edit {
-        buffer,
-        base,
-        splices,
-    };
-    let mut out = Vec::new();
-    world
-        .authority
-        .propose_as_server(world.now, vec![edit], &mut out);
-    world.deliver(out);
+    world.flush(first);
+    let base = world.buffer(buffer).version().raw();
+    world.propose_as_server(edit(buffer, base, (0, 3), "ONE"));
     world.run();
     assert_eq!(world.text(buffer), "ONE ");
     // Another UI starts from a snapshot and takes over.
     let second = world.ui();
     assert!(world.is_leading(second));
     let known = |world: &World| {
-        let state = world.authority.node().state();
-        let buffer = state.buffer(buffer).unwrap();
+        let buffer = world.buffer(buffer);
         let name = String::from(buffer.name());
         (buffer.text().to_string(), name, buffer.is_modified())
     };
