@@ -17,7 +17,6 @@ mod splices;
 pub mod tags;
 mod terminals;
 pub mod undoing;
-mod unloading;
 pub mod windows;
 
 use alloc::collections::{BTreeMap, BTreeSet};
@@ -29,10 +28,11 @@ use crate::bytes::Bytes;
 use crate::canary::{self, Canary};
 use crate::ids::{
     AttachmentId, BufferId, ColumnId, Epoch, ExecId, GroupId, NoticeId, ProcessId, ProposalId,
-    RuleId, Seq, Shard, WindowId,
+    RuleId, Seq, Shard, Version, WindowId,
 };
 use crate::limits;
 use crate::log::{Log, LogError, Record, Role, SharedRecord};
+use crate::model::buffer::Buffer;
 use crate::model::buffer::hash::BufferHash;
 use crate::model::entry::{BufferKind, BufferOp, Entry, LayoutOp, MetaOp, Op, Origin, WindowOp};
 use crate::model::mru::MruMap;
@@ -40,6 +40,7 @@ use crate::model::state::{ApplyError, State};
 use crate::protocol::features::Features;
 use crate::protocol::v2::Mark;
 use crate::protocol::wire;
+use crate::text::edit::Splices;
 
 /// Why a node does not do what was asked.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -62,7 +63,7 @@ pub enum NodeError {
         limits::PROPOSAL_LEN_MAX >> 20
     )]
     TooLong,
-    /// Entries of a proposal that their leader is not asked about.
+    /// The entries belong to a proposal that is not assigned to their leader.
     #[error("the entries belong to a withdrawn proposal")]
     Withdrawn,
     /// More of something than there may be: of what, and the most of it.
@@ -184,8 +185,22 @@ impl Node {
         if self.leads(shard) {
             return Ok(());
         }
+        Err(self.not_leader(shard))
+    }
+
+    fn not_leader(&self, shard: Shard) -> NodeError {
         let holder = self.log.lease(shard).unwrap_or_default().holder;
-        Err(LogError::NotLeader { shard, holder }.into())
+        LogError::NotLeader { shard, holder }.into()
+    }
+
+    fn existing(&self, id: BufferId) -> Result<&Buffer, NodeError> {
+        let buffer = self.state.buffer(id);
+        buffer.ok_or(NodeError::Missing("the buffer"))
+    }
+
+    fn version_of(&self, id: BufferId) -> Version {
+        let buffer = self.state.buffer(id);
+        buffer.map_or(Version::default(), Buffer::version)
     }
 
     /// Returns the next counter of this node's ids.
@@ -293,6 +308,22 @@ impl Node {
             self.protect(id, name)?;
         }
         self.append(Shard::Buffer(id), Op::Buffer(op))
+    }
+
+    /// Appends an edit that sets no selection.
+    fn append_edit(
+        &mut self,
+        id: BufferId,
+        splices: impl Into<Splices>,
+        group: Option<GroupId>,
+    ) -> Result<&SharedRecord, NodeError> {
+        let (splices, dot) = (splices.into(), None);
+        let edit = BufferOp::Edit {
+            splices,
+            group,
+            dot,
+        };
+        self.append_buffer(id, edit)
     }
 
     /// Appends to the layout.
@@ -414,12 +445,11 @@ impl Node {
         Ok(Some(self.log.push(record).clone()))
     }
 
-    /// Accepts entries that another leader sequenced: all of them, or none.
-    ///
-    /// Entries that are here already, byte for byte, are a retry and are passed over.
+    /// Accepts a leader's entries, either all or none. An entry that the log already has, byte for
+    /// byte, was resent and is skipped.
     ///
     /// # Errors
-    /// The first entry that is fenced, out of place or does not apply; nothing was changed.
+    /// An entry has an old epoch, is out of sequence or does not apply. Nothing has changed.
     pub fn accept(
         &mut self,
         from: AttachmentId,
@@ -428,7 +458,8 @@ impl Node {
         self.accept_of(from, appends, |_, _| true)
     }
 
-    /// Accepts entries as [`Self::accept`] does, those of proposals only when they may land.
+    /// Like [`Self::accept`], but a new entry of a proposal must also pass `may_apply`. Every entry
+    /// is checked before the first is applied.
     ///
     /// # Errors
     /// As [`Self::accept`].
@@ -436,7 +467,7 @@ impl Node {
         &mut self,
         from: AttachmentId,
         appends: &[(Shard, Vec<Bytes>)],
-        may_land: impl Fn(Origin, Shard) -> bool,
+        may_apply: impl Fn(Origin, Shard) -> bool,
     ) -> Result<Vec<SharedRecord>, NodeError> {
         let mut fresh = Vec::new();
         let mut len = 0;
@@ -448,18 +479,13 @@ impl Node {
                 check_len(bytes)?;
                 check_text(&entry.op)?;
                 if shard.is_pinned() || entry.attachment != from {
-                    let holder = self.log.lease(*shard).unwrap_or_default().holder;
-                    return Err(LogError::NotLeader {
-                        shard: *shard,
-                        holder,
-                    }
-                    .into());
+                    return Err(self.not_leader(*shard));
                 }
-                if self.is_here(*shard, entry.seq, bytes) {
+                if self.has_entry(*shard, entry.seq, bytes) {
                     continue;
                 }
                 self.log.check(*shard, &entry, ahead)?;
-                if entry.origin.is_some_and(|origin| !may_land(origin, *shard)) {
+                if entry.origin.is_some_and(|it| !may_apply(it, *shard)) {
                     return Err(NodeError::Withdrawn);
                 }
                 ahead += 1;
@@ -467,15 +493,13 @@ impl Node {
             }
         }
         if len > limits::APPEND_LEN_MAX {
-            return Err(NodeError::Limit(
-                "bytes in one append",
-                limits::APPEND_LEN_MAX,
-            ));
+            let most = limits::APPEND_LEN_MAX;
+            return Err(NodeError::Limit("bytes in one append", most));
         }
         self.append_all(fresh)
     }
 
-    pub(super) fn is_here(&self, shard: Shard, seq: Seq, bytes: &Bytes) -> bool {
+    pub(super) fn has_entry(&self, shard: Shard, seq: Seq, bytes: &Bytes) -> bool {
         let before = Seq::new(seq.raw().saturating_sub(1));
         let record = self.log.after(shard, before).next();
         record.is_some_and(|record| record.entry.seq == seq && record.bytes == *bytes)
@@ -485,8 +509,8 @@ impl Node {
         &mut self,
         fresh: Vec<(Shard, Entry, Bytes)>,
     ) -> Result<Vec<SharedRecord>, NodeError> {
-        // A clone of the state costs nanoseconds; it is the way back when an operation of the
-        // batch does not apply. A single entry needs none: apply refuses whole.
+        // Cloning the state for a rollback takes nanoseconds. A single entry needs no clone,
+        // because `apply` is atomic.
         let before = (fresh.len() > 1).then(|| self.state.clone());
         let mut records = Vec::with_capacity(fresh.len());
         for (shard, entry, bytes) in fresh {
@@ -502,24 +526,20 @@ impl Node {
             match applied {
                 Ok((record, effect)) => {
                     let record = self.log.push(record).clone();
-                    // At once: what is kept of a change begins at the version that it made.
+                    // This must precede the next entry, because it reads the buffer's version.
                     self.note(&record, effect);
                     records.push(record);
                 }
-                Err(error) => return Err(self.refuse(&records, before, error)),
+                Err(error) => {
+                    self.roll_back_batch(&records, before);
+                    return Err(error);
+                }
             }
         }
         Ok(records)
     }
 
-    /// Takes back the records of a batch of which another one was refused; `before` is the state
-    /// before them.
-    fn refuse(
-        &mut self,
-        records: &[SharedRecord],
-        before: Option<State>,
-        error: NodeError,
-    ) -> NodeError {
+    fn roll_back_batch(&mut self, records: &[SharedRecord], before: Option<State>) {
         for record in records {
             self.log.take_back(record.shard);
             if let Shard::Buffer(id) = record.shard {
@@ -529,10 +549,9 @@ impl Node {
         if let Some(before) = before {
             self.state = before;
         }
-        error
     }
 
-    /// Gives a shard back: nothing more is appended to it. Returns its last entry.
+    /// Stops appending to a shard, before its lease is released. Returns its last entry.
     pub fn release_lease(&mut self, shard: Shard) -> Option<Seq> {
         if !self.leads(shard) || shard.is_pinned() {
             return None;

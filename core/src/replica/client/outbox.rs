@@ -84,7 +84,7 @@ impl Outbox {
     /// client, because the acknowledgement may have been lost with the old connection.
     pub(super) fn acknowledge_echo(&mut self, node: &Node, shard: Shard, bytes: &Bytes) {
         if let Ok(entry) = wire::decode_entry(bytes)
-            && node.is_here(shard, entry.seq, bytes)
+            && node.has_entry(shard, entry.seq, bytes)
         {
             self.advance(shard, entry.seq);
         }

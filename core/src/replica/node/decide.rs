@@ -249,9 +249,7 @@ impl Node {
     }
 
     fn landed(&self, buffer: Option<BufferId>, window: Option<WindowId>) -> Landed {
-        let version = buffer
-            .and_then(|id| self.state.buffer(id))
-            .map(Buffer::version);
+        let version = buffer.map(|id| self.version_of(id));
         Landed {
             buffer,
             version: version.unwrap_or_default(),
@@ -356,12 +354,7 @@ impl Node {
             }
             let kind = self.state.buffer(id).map(Buffer::kind);
             let group = (kind != Some(BufferKind::Tag)).then_some(group);
-            let op = BufferOp::Edit {
-                splices: splices.into(),
-                group,
-                dot: None,
-            };
-            self.append_buffer(id, op).map_err(refused)?;
+            self.append_edit(id, splices, group).map_err(refused)?;
         }
         Ok(())
     }
@@ -372,7 +365,7 @@ impl Node {
         base: Version,
         splices: Vec<Splice>,
     ) -> Result<Vec<Splice>, Refusal> {
-        let buffer = self.state.buffer(id).ok_or_else(|| missing_buffer(id))?;
+        let buffer = self.target(id)?;
         if canary::is_on(Canary::StaleApplied) {
             return Ok(splices);
         }
@@ -387,17 +380,15 @@ impl Node {
         })
     }
 
+    fn target(&self, id: BufferId) -> Result<&Buffer, Refusal> {
+        let missing = || Refusal::NotFound(alloc::format!("buffer {id}"));
+        self.state.buffer(id).ok_or_else(missing)
+    }
+
     /// Returns the refusal for a base that is not a known version of the buffer.
-    pub(in crate::replica) fn stale(&self, id: BufferId) -> Refusal {
-        let version = self
-            .state
-            .buffer(id)
-            .map(Buffer::version)
-            .unwrap_or_default();
-        Refusal::Stale {
-            buffer: id,
-            version,
-        }
+    pub(in crate::replica) fn stale(&self, buffer: BufferId) -> Refusal {
+        let version = self.version_of(buffer);
+        Refusal::Stale { buffer, version }
     }
 
     /// Applies one change. The proposal's edits have been applied already.
@@ -466,7 +457,7 @@ impl Node {
         group: GroupId,
         direction: Direction,
     ) -> Result<Landed, Refusal> {
-        let buffer = self.state.buffer(id).ok_or_else(|| missing_buffer(id))?;
+        let buffer = self.target(id)?;
         if self.next_group(id, direction) != Some(group) {
             return Err(Refusal::Diverged {
                 buffer: id,
@@ -489,10 +480,7 @@ impl Node {
         let mut landed = self.landed(change.buffer(), None);
         match change {
             Change::Put { buffer, version } => {
-                let target = self
-                    .state
-                    .buffer(*buffer)
-                    .ok_or_else(|| missing_buffer(*buffer))?;
+                let target = self.target(*buffer)?;
                 if versions.get(buffer) == Some(version) {
                     let (buffer, version, cause) =
                         (*buffer, target.version(), self.cause_of(author));
@@ -506,10 +494,7 @@ impl Node {
                 }
             }
             Change::GetIfClean(buffer) => {
-                let target = self
-                    .state
-                    .buffer(*buffer)
-                    .ok_or_else(|| missing_buffer(*buffer))?;
+                let target = self.target(*buffer)?;
                 if target.is_modified() {
                     landed.refusal = Some(Refusal::Refused(String::from("the buffer is modified")));
                 } else {
@@ -622,12 +607,7 @@ impl Node {
             .map(|buffer| buffer.text().clone())
             .unwrap_or_default();
         if let Some(splice) = edit::difference(&old, &text.into()) {
-            let op = BufferOp::Edit {
-                splices: splice.into(),
-                group: None,
-                dot: None,
-            };
-            self.append_buffer(id, op).map_err(refused)?;
+            self.append_edit(id, splice, None).map_err(refused)?;
         }
         Ok(self.landed(Some(id), Some(window)))
     }
@@ -652,6 +632,16 @@ impl Node {
         let body = self.state.buffer_of(ViewId::Body(window));
         self.close_window(window).map_err(refused)?;
         Ok(self.landed(body, None))
+    }
+
+    /// Deletes a buffer that was loaded without a window, unless it is in use.
+    fn unload(&mut self, id: BufferId) -> Result<(), NodeError> {
+        // Only the layout's leader knows about every window.
+        let is_hidden = self.leads(Shard::Layout) && self.window_of_buffer(id).is_none();
+        if is_hidden && self.state.buffer(id).is_some_and(|it| !it.is_unsaved()) {
+            self.delete_shard(Shard::Buffer(id))?;
+        }
+        Ok(())
     }
 
     /// Removes a departed attachment's data from the buffers and tags that this node leads.
@@ -699,10 +689,6 @@ impl Node {
 
 fn is_closing(change: &Change) -> bool {
     matches!(change, Change::Close(_))
-}
-
-fn missing_buffer(id: BufferId) -> Refusal {
-    Refusal::NotFound(alloc::format!("buffer {id}"))
 }
 
 /// Converts a node's error into the refusal for the proposal's author.

@@ -26,11 +26,7 @@ impl Node {
     /// # Errors
     /// No such view.
     pub fn view(&self, view: ViewId) -> Result<View, NodeError> {
-        let id = self.buffer_of(view)?;
-        let buffer = self
-            .state
-            .buffer(id)
-            .ok_or(NodeError::Missing("the buffer"))?;
+        let buffer = self.existing(self.buffer_of(view)?)?;
         Ok(buffer.view(view).unwrap_or_default())
     }
 
@@ -48,10 +44,7 @@ impl Node {
         group: GroupId,
     ) -> Result<(), NodeError> {
         let id = self.buffer_of(view)?;
-        let buffer = self
-            .state
-            .buffer(id)
-            .ok_or(NodeError::Missing("the buffer"))?;
+        let buffer = self.existing(id)?;
         let group = (buffer.kind() != BufferKind::Tag).then_some(group);
         let dot = Some(Dot { view, at: dot });
         if buffer.view(view).is_none() {
@@ -143,10 +136,7 @@ impl Node {
     /// As [`Node::append`].
     pub fn select(&mut self, view: ViewId, span: Span) -> Result<(), NodeError> {
         let id = self.buffer_of(view)?;
-        let buffer = self
-            .state
-            .buffer(id)
-            .ok_or(NodeError::Missing("the buffer"))?;
+        let buffer = self.existing(id)?;
         let at = span.clamped(buffer.text().len());
         if buffer.view(view).is_some_and(|view| view.dot == at) {
             return Ok(());
@@ -162,10 +152,7 @@ impl Node {
     /// As [`Node::append`].
     pub fn set_origin(&mut self, view: ViewId, at: u64) -> Result<(), NodeError> {
         let id = self.buffer_of(view)?;
-        let buffer = self
-            .state
-            .buffer(id)
-            .ok_or(NodeError::Missing("the buffer"))?;
+        let buffer = self.existing(id)?;
         let at = at.min(buffer.text().len());
         if buffer.view(view).is_some_and(|view| view.origin == at) {
             return Ok(());
@@ -180,11 +167,7 @@ impl Node {
     /// # Errors
     /// No such view.
     pub fn selected(&self, view: ViewId) -> Result<String, NodeError> {
-        let id = self.buffer_of(view)?;
-        let buffer = self
-            .state
-            .buffer(id)
-            .ok_or(NodeError::Missing("the buffer"))?;
+        let buffer = self.existing(self.buffer_of(view)?)?;
         Ok(buffer
             .view(view)
             .map_or_else(String::new, |view| buffer.text().slice(view.dot)))

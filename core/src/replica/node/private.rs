@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::{Node, NodeError};
-use crate::ids::{BufferId, Secret, Shard, Version, ViewId};
+use crate::ids::{BufferId, Secret, Shard, ViewId};
 use crate::limits;
 use crate::model::buffer::Buffer;
 use crate::model::buffer::private::marker;
@@ -96,10 +96,7 @@ impl Node {
         }
         if let Some(saved) = old.saved() {
             // The digest lets Put detect a file that changed while the daemon was down.
-            let version = self
-                .state
-                .buffer(id)
-                .map_or(Version::default(), Buffer::version);
+            let version = self.version_of(id);
             let saved = Saved {
                 version,
                 content: version,

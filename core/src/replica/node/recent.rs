@@ -7,7 +7,7 @@ use super::Node;
 pub use super::splices::Recent;
 use crate::ids::{BufferId, Seq, Shard, Version};
 use crate::log::{Record, SharedRecord};
-use crate::model::buffer::{Buffer, Effect};
+use crate::model::buffer::Effect;
 use crate::model::entry::{BufferKind, BufferOp, MetaOp, Op, TermOp, WindowOp};
 use crate::protocol::v2::Mark;
 use crate::text::edit::{self, EditError, Overlap, Splice, Splices};
@@ -120,11 +120,6 @@ impl Node {
         if is_tag || old != standing {
             self.touched.insert(id);
         }
-    }
-
-    fn version_of(&self, id: BufferId) -> Version {
-        let buffer = self.state.buffer(id);
-        buffer.map_or(Version::default(), Buffer::version)
     }
 
     /// Begins to remember the changes of a shard's text, before one of them is applied: those that

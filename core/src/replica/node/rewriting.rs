@@ -68,22 +68,12 @@ impl Node {
     /// # Errors
     /// As [`Node::append`].
     pub fn set_scratch_text(&mut self, id: BufferId, text: &str) -> Result<(), NodeError> {
-        let old = self
-            .state
-            .buffer(id)
-            .ok_or(NodeError::Missing("the buffer"))?;
+        let old = self.existing(id)?;
         let Some(splice) = edit::difference(old.text(), &text.into()) else {
             return Ok(());
         };
         for splices in edit::steps(alloc::vec![splice]) {
-            self.append_buffer(
-                id,
-                BufferOp::Edit {
-                    splices: splices.into(),
-                    group: None,
-                    dot: None,
-                },
-            )?;
+            self.append_edit(id, splices, None)?;
         }
         Ok(())
     }

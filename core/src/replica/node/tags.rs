@@ -336,12 +336,7 @@ impl Node {
             return Ok(());
         }
         if let Some(splice) = splice {
-            let op = BufferOp::Edit {
-                splices: splice.into(),
-                group: None,
-                dot: None,
-            };
-            self.append_buffer(tag, op)?;
+            self.append_edit(tag, splice, None)?;
         }
         Ok(())
     }

@@ -9,7 +9,7 @@ use super::{Node, NodeError};
 use crate::ids::{BufferId, ColumnId, Shard, ViewId, WindowId};
 use crate::model::buffer::Buffer;
 use crate::model::entry::{Body, BufferKind, BufferOp, LayoutOp, WindowOp};
-use crate::model::layout::{Column, WEIGHT_DEFAULT};
+use crate::model::layout::{Column, Layout, WEIGHT_DEFAULT};
 use crate::model::records::USER_DIRECTORY;
 use crate::text::Span;
 use crate::text::edit::Splice;
@@ -69,15 +69,7 @@ impl Node {
         let tag = self.new_buffer(BufferKind::Tag, "")?;
         self.append_buffer(tag, BufferOp::ViewAdd(view))?;
         if !text.is_empty() {
-            let splices = vec![Splice::new(Span::at(0), text)];
-            self.append_buffer(
-                tag,
-                BufferOp::Edit {
-                    splices: splices.into(),
-                    group: None,
-                    dot: None,
-                },
-            )?;
+            self.append_edit(tag, Splice::new(Span::at(0), text), None)?;
         }
         Ok(tag)
     }
@@ -129,10 +121,7 @@ impl Node {
     /// # Errors
     /// No such column, or another party leads some of it; nothing was changed.
     pub fn close_column(&mut self, id: ColumnId) -> Result<(), NodeError> {
-        let layout = self
-            .state
-            .layout()
-            .ok_or(NodeError::Missing("the layout"))?;
+        let layout = self.existing_layout()?;
         let column = layout.column(id).ok_or(NodeError::Missing("the column"))?;
         let (tag, weight) = (column.tag, column.weight);
         let windows: Vec<WindowId> = column.windows.iter().map(|slot| slot.window).collect();
@@ -162,6 +151,10 @@ impl Node {
         self.delete_shard(Shard::Buffer(tag))
     }
 
+    fn existing_layout(&self) -> Result<&Layout, NodeError> {
+        self.state.layout().ok_or(NodeError::Missing("the layout"))
+    }
+
     /// Returns which view has the keyboard.
     #[must_use]
     pub fn focus_view(&self) -> Option<ViewId> {
@@ -188,9 +181,7 @@ impl Node {
         body: BufferId,
         placement: Placement,
     ) -> Result<WindowId, NodeError> {
-        if self.state.buffer(body).is_none() {
-            return Err(NodeError::Missing("the buffer"));
-        }
+        self.existing(body)?;
         let place = self.place_for(placement)?;
         let needed_repair = self.is_unmended;
         let id = WindowId::new(self.alloc());
@@ -285,10 +276,7 @@ impl Node {
         {
             self.new_column()?;
         }
-        let layout = self
-            .state
-            .layout()
-            .ok_or(NodeError::Missing("the layout"))?;
+        let layout = self.existing_layout()?;
         let missing = NodeError::Missing("the column");
         let column = match placement {
             Placement::Active => self.active_column(),
@@ -367,10 +355,7 @@ impl Node {
             .window(window)
             .ok_or(NodeError::Missing("the window"))?;
         let (tag, body) = (closed.tag, closed.body);
-        let layout = self
-            .state
-            .layout()
-            .ok_or(NodeError::Missing("the layout"))?;
+        let layout = self.existing_layout()?;
         let heir = layout.place(window).and_then(|(column, index)| {
             let windows = &layout.column(column)?.windows;
             let heir = if index > 0 {
@@ -455,25 +440,14 @@ impl Node {
         text: &str,
     ) -> Result<(BufferId, WindowId), NodeError> {
         let (id, window) = self.scratch_window(name, Placement::LastColumn)?;
-        let buffer = self
-            .state
-            .buffer(id)
-            .ok_or(NodeError::Missing("the buffer"))?;
+        let buffer = self.existing(id)?;
         let end = buffer.text().len();
         let followers: Vec<ViewId> = buffer
             .views()
             .filter(|(_, view)| view.dot == Span::at(end))
             .map(|(view, _)| view)
             .collect();
-        let splices = vec![Splice::new(Span::at(end), text)];
-        self.append_buffer(
-            id,
-            BufferOp::Edit {
-                splices: splices.into(),
-                group: None,
-                dot: None,
-            },
-        )?;
+        self.append_edit(id, Splice::new(Span::at(end), text), None)?;
         for view in followers {
             self.select(view, Span::at(u64::MAX))?;
         }

@@ -6,7 +6,6 @@
 use alloc::string::String;
 
 use crate::ids::{BufferId, GroupId};
-use crate::model::buffer::Buffer;
 use crate::model::entry::{BufferOp, SaveCause, Saved};
 use crate::model::format::Reformat;
 use crate::model::records::{UNDO_VALUE, undoable_keys};
@@ -25,12 +24,7 @@ impl Node {
         let group = self.new_group();
         for splices in edit::steps(change.splices) {
             if !splices.is_empty() {
-                let op = BufferOp::Edit {
-                    splices: splices.into(),
-                    group: Some(group),
-                    dot: None,
-                };
-                self.append_buffer(id, op)?;
+                self.append_edit(id, splices, Some(group))?;
             }
         }
         self.set_in_group(id, group, change.key, change.value)?;
@@ -85,11 +79,5 @@ impl Node {
         let value = self.existing(id)?.setting(key).unwrap_or_default();
         let stored = UNDO_VALUE.at((group, key)).set(value);
         self.append_buffer(id, stored.into()).map(drop)
-    }
-
-    fn existing(&self, id: BufferId) -> Result<&Buffer, NodeError> {
-        self.state
-            .buffer(id)
-            .ok_or(NodeError::Missing("the buffer"))
     }
 }
