@@ -12,11 +12,17 @@
 //! 3. **A resent proposal is not a new one.** [`Proposals::submit`] ignores it while the first
 //!    copy is in flight, and repeats the outcome afterwards.
 //!
-//! They cover the three ways to lose track of a proposal:
+//! They cover the four ways to lose track of a proposal:
 //!
-//! - **Takeover.** The proposal is withdrawn from the old leader when its lease moves. If the
-//!   entries arrived earlier, the new leader is never asked (2). If they arrive later, they are
-//!   rejected (1).
+//! - **Takeover.** When a lease moves, [`Proposals::withdraw`] takes the proposal from the old
+//!   leader and queues it again. The authority handles one message at a time, so the old leader's
+//!   append comes either before that or after it:
+//!   - Before: [`Proposals::note_entry`] has indexed it, so the new leader is never asked (2).
+//!   - After: it is rejected, for its old epoch or for the ended assignment (1), and the new leader
+//!     decides. The old leader replaces its replica. It proposes the user's rejected typing again,
+//!     but never the rejected changes of a proposal (see [`crate::replica::client`]).
+//! - **Timeout.** A slow leader keeps its lease and its epoch. Only rule 1 stops its late entries,
+//!   so `Retry` means that the proposal was not applied and will not be, unless it is resent.
 //! - **Reconnection.** A leader that disconnects loses its assignments, as in a takeover. An author
 //!   that reconnects resends whatever is unanswered (3).
 //! - **Daemon restart.** Assignments are not journaled, so no old entries are accepted (1). The
@@ -75,7 +81,7 @@ pub(super) struct Decision {
 }
 
 impl Proposals {
-    /// Queues a client's proposal. Returns the outcome at once if it is known or a refusal.
+    /// Queues a client's proposal. Returns an outcome instead if it is a repeat or is refused.
     pub(super) fn submit(
         &mut self,
         now: Millis,
@@ -86,6 +92,7 @@ impl Proposals {
         let (author, id) = (from, proposal.id);
         let origin = Origin { author, id };
         if let Some(pending) = self.pending.get_mut(&origin) {
+            // The first copy's outcome will answer this one too (rule 3).
             pending.awaits_resend = false;
             return None;
         }
@@ -136,6 +143,7 @@ impl Proposals {
     pub(super) fn may_apply(&self, leader: AttachmentId, origin: Origin, shard: Shard) -> bool {
         match self.assigned.get(&(origin, leader)) {
             None => false,
+            // After the first append the part is `Applied`, so a second one fails here.
             Some(part) if part.is_atomic() => part.stage() == Stage::Sent,
             // Some buffers may have been changed under an earlier assignment. Side effects on other
             // shards do not count, because two parts can change the same tag.
@@ -166,11 +174,14 @@ impl Proposals {
         let will_never_arrive =
             || decision.were_entries_rejected || self.history.is_buffer_lost(node, part.proposal());
         match decision.outcome {
+            // The log overrules a refusal.
             Err(_) if part.is_fully_applied() => {
                 let items = part.items_from_log(node);
                 return Some((part, Ok(items)));
             }
+            // An acceptance does not count if its entries were lost.
             Ok(_) if part.stage() == Stage::Sent && will_never_arrive() => part.withdraw(now),
+            // The daemon has no client that would resend its own proposal.
             Err(Refusal::Retry(_)) if decision.origin.author == SERVER => part.defer(now),
             outcome => return Some((part, outcome)),
         }

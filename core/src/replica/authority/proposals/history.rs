@@ -76,15 +76,20 @@ impl History {
     /// Corrects the outcome of a proposal that is atomic per buffer. A buffer that has its entries
     /// counts as changed, whatever the last leader said. A buffer whose changes were accepted is
     /// recorded as applied, even if they needed no entries.
-    pub(super) fn reconcile(&mut self, node: &Node, proposal: &Proposal, said: Outcome) -> Outcome {
+    pub(super) fn reconcile(
+        &mut self,
+        node: &Node,
+        proposal: &Proposal,
+        reported: Outcome,
+    ) -> Outcome {
         if proposal.atomicity == Atomicity::All {
-            return said;
+            return reported;
         }
         let mut corrected = Parts::new(proposal.changes.len());
         for (shard, indexes) in node.parts_of(proposal) {
             let places = node.places_of(&proposal.part(&indexes));
             let is_applied = self.is_applied_to(proposal.origin(), shard);
-            let outcome = match &said {
+            let outcome = match &reported {
                 Err(_) if is_applied => Ok(places.clone()),
                 Err(refusal) => Err(refusal.clone()),
                 Ok(items) => {

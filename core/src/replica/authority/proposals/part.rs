@@ -17,6 +17,8 @@ use crate::replica::node::Node;
 ///  ^  ^──withdraw──┘ │
 ///  └─wake─ Deferred <┘ defer
 /// ```
+///
+/// A part that is not atomic is withdrawn to `Queued` even if it is `Applied`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Stage {
     /// Waiting until its shards have a leader that can be asked.

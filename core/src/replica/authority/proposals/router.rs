@@ -61,6 +61,7 @@ impl Router<'_> {
             Stage::Deferred { .. } => Route::Wait,
             Stage::Orphaned => Route::Applied,
             _ if !part.is_atomic() => return self.route_each(part),
+            // Rule 2: never ask a leader about a proposal that is in the log.
             _ if self.history.is_applied(origin) => Route::Applied,
             _ => self.find_leader(origin, &part.shards(self.node).collect()),
         };
