@@ -86,13 +86,20 @@ impl Filter {
         std::mem::take(&mut lock(&self.problems))
     }
 
+    /// A file outside the directory is not named, because the requester may have no access to it.
+    fn report(&self, file: &Path, error: &dyn std::fmt::Display) {
+        lock(&self.problems).push(match file.starts_with(&self.top) {
+            true => format!("{}: {error}", file.display()),
+            false => "cannot use an ignore file or index outside the directory".into(),
+        });
+    }
+
     fn is_tracked(&self, work_tree: &WorkTree, path: &Path, is_directory: bool) -> bool {
         let repository = &work_tree.repository;
         let index = work_tree.index.get_or_init(|| {
             let index = repository.read_index(&mut lock(&self.index_budget_len));
             index.unwrap_or_else(|error| {
-                let path = repository.git_directory.join("index");
-                lock(&self.problems).push(format!("{}: {error}", path.display()));
+                self.report(&repository.git_directory.join("index"), &error);
                 Index::default()
             })
         });
@@ -147,10 +154,8 @@ impl Filter {
 
     /// Reads a file of patterns that are relative to `base`.
     fn patterns(&self, base: &Path, file: &Path, ignores_case: bool) -> Option<Arc<Gitignore>> {
-        let report = |error: &dyn std::error::Error| {
-            lock(&self.problems).push(format!("{}: {error}", file.display()));
-        };
-        let bytes = read_bounded(file, CONFIG_LEN_MAX).inspect_err(|error| report(error));
+        let bytes =
+            read_bounded(file, CONFIG_LEN_MAX).inspect_err(|error| self.report(file, error));
         let bytes = bytes.ok()??;
         let mut builder = GitignoreBuilder::new(base);
         builder.allow_unclosed_class(false);
@@ -159,7 +164,9 @@ impl Filter {
             // As in git, an invalid pattern matches nothing.
             builder.add_line(None, &escape_braces(line)).ok();
         }
-        let patterns = builder.build().inspect_err(|error| report(error));
+        let patterns = builder
+            .build()
+            .inspect_err(|error| self.report(file, error));
         patterns.ok().map(Arc::new)
     }
 }

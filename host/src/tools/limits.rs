@@ -62,10 +62,8 @@ pub const BACKLOG_COUNT_MAX: usize = 16_384;
 pub const BACKLOG_LEN_MAX: usize = 16 << 20;
 /// Most outcomes and answers that a tool is told of in one go.
 pub const MAIL_COUNT_MAX: usize = 256;
-/// What short calls ask for leaves together when they take no longer than this, in microseconds.
-///
-/// Each sending wakes a session, which costs as much as telling some outcomes: with 50 a tool that
-/// proposes without end made a tenth fewer (2026-12-02, medians of four runs each).
+/// How long the requests of consecutive calls are batched, in microseconds. Each send wakes the
+/// session, so with 50 a tool that proposes nonstop was a tenth slower.
 pub const SEND_US: u64 = 150;
 /// Most matches of a regular expression that a tool may ask for at once.
 pub const FIND_COUNT_MAX: usize = 1 << 16;
@@ -80,11 +78,7 @@ pub const UNDECIDED_COUNT_MAX: usize = 256;
 pub const PROPOSAL_LEN_MAX: usize = 4 << 20;
 /// Most proposals in one call.
 pub const PROPOSALS_PER_CALL_MAX: usize = 256;
-/// How long finding the differences of a `replace` may take, in milliseconds; what is left is
-/// replaced as one piece.
-pub const DIFF_MS: u64 = crate::diff::TIME_MS_MAX;
-/// Proposals that a tool may make a second, on and on; what is more waits. Each costs the screen
-/// that leads up to 40 µs (2026-12-21).
+/// A tool's sustained rate of proposals. Each costs the leading UI up to 40 µs.
 pub const PROPOSALS_PER_SECOND: u64 = 1_000;
 /// Proposals that a tool may make at once beyond that.
 pub const PROPOSAL_BURST_COUNT: u32 = 4_096;
@@ -104,8 +98,6 @@ pub const CHILD_OUTPUT_COUNT_MAX: usize = 8;
 pub const CHILD_WORDS_LEN_MAX: usize = 64 << 10;
 /// Most timers of one instance.
 pub const TIMER_COUNT_MAX: usize = 64;
-/// Kept for compatibility. Only the kernel limits how many paths are watched.
-pub const WATCHED_DIR_COUNT_MAX: usize = 1024;
 /// How long nothing may be heard of files before they are looked at, in milliseconds.
 pub const FILE_QUIET_MS: u64 = 100;
 /// Most plumb rules of one tool.
@@ -146,3 +138,7 @@ const _: () = assert!(TICK_MS < CALL_MS_DEFAULT && CALL_MS_DEFAULT <= CALL_MS_MA
 const _: () = assert!(MEMORY_MIB_DEFAULT <= MEMORY_MIB_MAX);
 const _: () = assert!(WASM_STACK_LEN < ASYNC_STACK_LEN);
 const _: () = assert!(BATCH_COUNT_MAX <= BACKLOG_COUNT_MAX && BATCH_LEN_MAX <= BACKLOG_LEN_MAX);
+
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::limits::*;

@@ -15,3 +15,6 @@ pub mod grants;
 pub mod live;
 
 pub(super) mod trust_gate;
+
+#[cfg(test)]
+pub(crate) mod testing;

@@ -2,9 +2,6 @@
 //!
 //! Read in this order; a module imports only modules above it.
 
-#[cfg(test)]
-mod testing;
-
 pub mod clock;
 
 pub mod engine;
@@ -15,15 +12,18 @@ pub mod filter;
 
 pub mod events;
 
+#[cfg(test)]
+mod testing;
+
 mod changes;
 
 mod children;
 
 mod files;
 
-mod callbacks;
+mod exports;
 
-mod deferred;
+mod effects;
 
 mod requests;
 
@@ -47,9 +47,7 @@ pub mod replica;
 
 mod status;
 
-mod membership;
-
-mod restarts;
+mod subscription;
 
 mod starting;
 

@@ -1,6 +1,5 @@
 //! Enforces project trust for one tool in one session, and tracks the questions that it caused.
 
-use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use tokio::sync::watch;
@@ -53,13 +52,11 @@ pub(crate) fn check(
     })
 }
 
-/// The programs and open questions, of type `Q`, that a change of trust affects.
+/// A tool's open questions, of type `Q`, and the changes of trust that answer them.
 pub(crate) struct TrustGate<Q> {
     store: Option<TrustStore>,
     changes: Option<watch::Receiver<()>>,
     questions: Vec<(PathBuf, Q)>,
-    /// The roots of running programs that required trust, by process id.
-    programs: BTreeMap<u64, PathBuf>,
 }
 
 impl<Q> TrustGate<Q> {
@@ -68,7 +65,6 @@ impl<Q> TrustGate<Q> {
             changes: store.as_ref().map(TrustStore::subscribe),
             store,
             questions: Vec::new(),
-            programs: BTreeMap::new(),
         }
     }
 
@@ -92,39 +88,24 @@ impl<Q> TrustGate<Q> {
         (self.questions.len() > QUESTION_COUNT_MAX).then(|| self.questions.remove(0).1)
     }
 
-    /// Records a new program, and the root that must stay trusted while it runs, if any.
-    pub(crate) fn started(&mut self, id: u64, root: Option<PathBuf>) {
-        self.programs.extend(root.map(|root| (id, root)));
-    }
-
-    pub(crate) fn exited(&mut self, id: u64) {
-        self.programs.remove(&id);
-    }
-
-    /// Removes and returns the programs whose projects are no longer trusted.
-    pub(crate) fn take_untrusted(&mut self) -> Vec<u64> {
-        let store = self.store.as_ref();
-        let untrusted = self
-            .programs
-            .extract_if(.., |_, root| status(store, root) != TrustStatus::Trusted);
-        untrusted.map(|(id, _)| id).collect()
+    pub(crate) fn is_trusted(&self, root: &Path) -> bool {
+        self.status(root) == TrustStatus::Trusted
     }
 
     /// Removes and returns the answered questions, each with its root and whether that is trusted.
     pub(crate) fn take_answered(&mut self) -> Vec<(PathBuf, bool, Q)> {
         let mut answered = Vec::new();
         for (root, question) in std::mem::take(&mut self.questions) {
-            match status(self.store.as_ref(), &root) {
+            match self.status(&root) {
                 TrustStatus::Undecided => self.questions.push((root, question)),
                 status => answered.push((root, status == TrustStatus::Trusted, question)),
             }
         }
         answered
     }
-}
 
-fn status(store: Option<&TrustStore>, root: &Path) -> TrustStatus {
-    store
-        .and_then(|store| store.status(root).ok())
-        .unwrap_or(TrustStatus::Undecided)
+    fn status(&self, root: &Path) -> TrustStatus {
+        let status = self.store.as_ref().and_then(|it| it.status(root).ok());
+        status.unwrap_or(TrustStatus::Undecided)
+    }
 }

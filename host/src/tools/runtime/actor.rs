@@ -5,14 +5,17 @@
 //! 3. A call's requests are sent after it returns, together with those of short calls that follow
 //!    at once. Nothing waits for a future call.
 
+mod commands;
 mod config;
 mod connection;
 mod execs;
 mod feed;
 mod pace;
 mod pending;
+mod registrations;
 mod registry;
 mod renewal;
+mod restarts;
 mod worker;
 
 use std::convert::Infallible;
@@ -21,15 +24,15 @@ use std::time::Duration;
 
 use tokio::time::{Instant, sleep, sleep_until};
 
-pub(super) use self::config::Config;
 use self::config::End;
+pub(super) use self::config::{Config, Tool};
 use self::connection::Connection;
 use self::feed::{Attempt, Feed};
 use self::pending::PendingRequests;
-pub(super) use self::registry::{Mail, Registry};
+pub(super) use self::registry::Registry;
+use self::restarts::{Restarts, WINDOW};
 use self::worker::Worker;
-use super::instance::Stop;
-use super::restarts::{Restarts, Verdict, WINDOW};
+use super::instance::Crash;
 use super::starting::Start;
 use super::status::Phase;
 use crate::tools::limits;
@@ -62,13 +65,11 @@ pub(super) async fn run(
         } => Err(End::Stopped),
     };
     if let End::Failed(why) = end {
-        config.log.push_host(&why);
+        config.log(&why);
         config.set_phase(Phase::Failed, why);
     }
-    actor
-        .connection
-        .detach(actor.pending.remove_settings())
-        .await;
+    actor.pending.remove_settings();
+    actor.connection.detach(actor.pending.outgoing).await;
     actor.saved
 }
 
@@ -95,7 +96,7 @@ impl<'a> Actor<'a> {
             connection,
             feed: Feed::start(config).await,
             pending: PendingRequests::new(identity),
-            restarts: Restarts::new(config.restart_wait_ms),
+            restarts: Restarts::default(),
             start,
             note: String::new(),
             saved: None,
@@ -106,11 +107,11 @@ impl<'a> Actor<'a> {
         loop {
             match self.run_instance(&mut inherited).await {
                 Ok(()) => {}
-                Err(End::Crashed(stop)) => {
-                    self.pending.abandon_commands(&self.feed.state);
+                Err(End::Crashed(crash)) => {
+                    self.pending.interrupt_commands(&self.feed.state);
                     // The effects of the calls before the crash remain valid.
                     self.connection.send(&mut self.pending).await?;
-                    let delay = self.plan_restart(&stop)?;
+                    let delay = self.plan_restart(&crash)?;
                     self.wait(delay).await?;
                 }
                 Err(end) => return Err(end),
@@ -120,13 +121,8 @@ impl<'a> Actor<'a> {
 
     /// Runs one instance. Succeeds if it made room for a new one, which gets `inherited`.
     async fn run_instance(&mut self, inherited: &mut Option<Vec<u8>>) -> Result<(), End> {
-        let Self {
-            connection,
-            feed,
-            pending,
-            ..
-        } = self;
-        let config = self.config;
+        let (config, connection) = (self.config, &mut self.connection);
+        let (feed, pending) = (&mut self.feed, &mut self.pending);
         let mut worker = Worker::start(config, connection, feed, pending, inherited).await?;
         config.set_phase(Phase::Running, std::mem::take(&mut self.note));
         self.start = None;
@@ -137,25 +133,25 @@ impl<'a> Actor<'a> {
         }
         let mib = config.status.memory_len.load(Ordering::Relaxed) >> 20;
         self.note = format!("restarted to reclaim {mib} MiB of memory");
-        config.log.push_host(&self.note);
+        config.log(&self.note);
         *inherited = worker.retire().await;
         Ok(())
     }
 
     /// Returns the delay before the next instance, or disables the tool.
-    fn plan_restart(&mut self, stop: &Stop) -> Result<Duration, End> {
+    fn plan_restart(&mut self, crash: &Crash) -> Result<Duration, End> {
         let (config, most, window) = (self.config, limits::RESTART_COUNT_MAX, WINDOW.as_secs());
         if config.trial_end.is_some_and(|end| Instant::now() < end) {
-            return Err(End::Failed(stop.to_string()));
+            return Err(End::Failed(crash.to_string()));
         }
-        let Verdict::Wait { nth, wait } = self.restarts.next(Instant::now()) else {
+        let Some((nth, wait)) = self.restarts.next(Instant::now(), config.restart_wait_ms) else {
             return Err(End::Failed(format!(
-                "{stop}; disabled after {most} restarts within {window} s; retry with `apex tool \
+                "{crash}; disabled after {most} restarts within {window} s; retry with `apex tool \
                  reload {}`",
-                config.name
+                config.tool.name
             )));
         };
-        config.log.push_host(&stop.to_string());
+        config.log(&crash.to_string());
         let batch = match self.feed.attempt() {
             Some(Attempt::Second) => " after the entries on which it crashed twice",
             Some(Attempt::First) => " with the same entries once more",
@@ -163,9 +159,9 @@ impl<'a> Actor<'a> {
         };
         let (seconds, restart) = (wait.as_secs(), format!("restart {nth} of {most}"));
         let note =
-            format!("{stop}; restarting{batch} in {seconds} s ({restart} within {window} s)");
+            format!("{crash}; restarting{batch} in {seconds} s ({restart} within {window} s)");
         config.set_phase(Phase::Restarting, note);
-        self.note = format!("{stop}; restarted{batch} ({restart})");
+        self.note = format!("{crash}; restarted{batch} ({restart})");
         config.status.restarts.fetch_add(1, Ordering::Relaxed);
         Ok(wait)
     }

@@ -1,7 +1,10 @@
-//! The interface of `wit/` as Rust, and the error codes that it documents.
+//! The Rust bindings of `wit/`, its error codes, and conversions from and to the model's types.
 
 use std::sync::Arc;
 
+use apex_core::ids::{AttachmentId, SERVER, Seq, Shard};
+use apex_core::text::Span;
+use apex_core::text::edit::Splice;
 use wasmtime::component::{ComponentType, Lower};
 
 mod generated {
@@ -9,7 +12,7 @@ mod generated {
         // wasmtime matches compatible versions, so these bindings also serve older components.
         path: "../wit/1.2",
         world: "full-tool",
-        // No import waits for anything: what takes time leaves when the call has returned.
+        // Imports never wait. Slow work starts after the call has returned.
         exports: { default: async },
     });
 }
@@ -17,12 +20,70 @@ mod generated {
 pub(super) use generated::FullTool;
 pub(super) use generated::apex::tool as wit;
 pub(super) use generated::exports::apex::tool as exports;
+pub(super) use wit::types::{Error, Event};
 
 use crate::tools::permissions::live::Denial;
-use wit::types::{Error, Event};
 
-/// The interface's `entry`, as it is only ever told: the name of its shard is written once and
-/// shared by all entries of the shard.
+/// The result of an import.
+pub(super) type Result<T = ()> = std::result::Result<T, Error>;
+
+/// The error codes that `wit/types.wit` documents.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Code {
+    NotGranted = 1,
+    PendingGrant = 2,
+    NotFound = 3,
+    OutOfRange = 4,
+    Stale = 5,
+    Limit = 6,
+    Unsupported = 7,
+    Conflict = 8,
+    Split = 9,
+    Refused = 10,
+    Failed = 11,
+    Retry = 12,
+}
+
+impl Code {
+    pub(super) fn error(self, message: impl Into<String>) -> Error {
+        Error {
+            code: self as u32,
+            message: message.into(),
+            retry: matches!(self, Self::Retry | Self::PendingGrant),
+        }
+    }
+}
+
+impl Error {
+    /// Tells the tool that the same call may succeed later.
+    pub(super) const fn retryable(mut self) -> Self {
+        self.retry = true;
+        self
+    }
+}
+
+impl From<Denial> for Error {
+    fn from(denial: Denial) -> Self {
+        match denial.is_pending {
+            true => Code::PendingGrant.error(denial.why),
+            false => Code::NotGranted.error(denial.why),
+        }
+    }
+}
+
+/// Returns the error for an id that does not exist, such as "no buffer 7".
+pub(super) fn missing(kind: &str, id: u64) -> Error {
+    Code::NotFound.error(format!("no {kind} {id}"))
+}
+
+pub(super) fn check_limit(count: usize, most: usize, what: &str) -> Result {
+    if count > most {
+        return Err(Code::Limit.error(format!("the limit is {most} {what}")));
+    }
+    Ok(())
+}
+
+/// The interface's `entry`. Unlike in the generated type, entries can share a shard's name.
 #[derive(Clone, Debug, ComponentType, Lower)]
 #[component(record)]
 pub(super) struct Entry {
@@ -32,42 +93,52 @@ pub(super) struct Entry {
     pub(super) event: Event,
 }
 
-/// The codes of [`Error`], as `wit/types.wit` documents them.
-pub(super) mod code {
-    pub(in super::super) const NOT_GRANTED: u32 = 1;
-    pub(in super::super) const PENDING_GRANT: u32 = 2;
-    pub(in super::super) const NOT_FOUND: u32 = 3;
-    pub(in super::super) const OUT_OF_RANGE: u32 = 4;
-    pub(in super::super) const STALE: u32 = 5;
-    pub(in super::super) const LIMIT: u32 = 6;
-    pub(in super::super) const UNSUPPORTED: u32 = 7;
-    pub(in super::super) const CONFLICT: u32 = 8;
-    pub(in super::super) const SPLIT: u32 = 9;
-    pub(in super::super) const REFUSED: u32 = 10;
-    pub(in super::super) const FAILED: u32 = 11;
-    pub(in super::super) const RETRY: u32 = 12;
-}
+impl Entry {
+    pub(super) fn new(shard: Arc<str>, seq: Seq, author: AttachmentId, event: Event) -> Arc<Self> {
+        Arc::new(Self {
+            shard,
+            seq: seq.raw(),
+            author: author.raw(),
+            event,
+        })
+    }
 
-impl From<Denial> for Error {
-    fn from(denial: Denial) -> Self {
-        let code = if denial.is_pending {
-            code::PENDING_GRANT
-        } else {
-            code::NOT_GRANTED
-        };
-        Self {
-            code,
-            message: denial.why,
-            retry: denial.is_pending,
-        }
+    /// Returns an entry for an event that is not in any log.
+    pub(super) fn unlogged(shard: Shard, event: Event) -> Arc<Self> {
+        Self::new(shard.to_string().into(), Seq::default(), SERVER, event)
     }
 }
 
-/// Returns an error of this code.
-pub(super) fn error(code: u32, message: impl Into<String>) -> Error {
-    Error {
-        code,
-        message: message.into(),
-        retry: code == code::RETRY,
+impl Event {
+    /// Returns an event that has no variant of its own in the interface.
+    pub(super) fn other(kind: &str, body: &serde_json::Value) -> Self {
+        let (kind, schema, body) = (kind.into(), 1, body.to_string());
+        Self::Other(wit::types::Other { kind, schema, body })
+    }
+}
+
+impl From<Span> for wit::types::Span {
+    fn from(Span { q0, q1 }: Span) -> Self {
+        Self { q0, q1 }
+    }
+}
+
+impl From<wit::types::Span> for Span {
+    fn from(at: wit::types::Span) -> Self {
+        Self::new(at.q0, at.q1)
+    }
+}
+
+impl From<wit::types::Splice> for Splice {
+    fn from(splice: wit::types::Splice) -> Self {
+        Self::new(splice.at.into(), splice.text)
+    }
+}
+
+/// Returns the directory of a buffer's name as tools see it: without a final slash, or `/`.
+pub(super) fn directory(name: &str) -> &str {
+    match apex_core::exec::path::directory_of(name).trim_end_matches('/') {
+        "" => "/",
+        directory => directory,
     }
 }

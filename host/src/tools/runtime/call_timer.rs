@@ -10,10 +10,12 @@ use rustix::time::{ClockId, clock_gettime};
 use tokio::time::{Instant, sleep};
 
 /// The limit that a call exceeded.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub(super) enum Overrun {
-    Cpu,
-    Wall,
+    #[error("a call used all of its {0} ms of CPU time (call-ms in the manifest's [limits])")]
+    Cpu(u64),
+    #[error("a call had not returned after {0} ms")]
+    Wall(u64),
 }
 
 /// Runs a call within its limits, and adds the time that it ran to `busy_ns`.
@@ -30,10 +32,8 @@ pub(super) async fn within<F: Future>(
         let began = Instant::now();
         let polled = call.as_mut().poll(context);
         let elapsed = began.elapsed();
-        busy_ns.fetch_add(
-            u64::try_from(elapsed.as_nanos()).unwrap_or(u64::MAX),
-            Ordering::Relaxed,
-        );
+        let elapsed_ns = u64::try_from(elapsed.as_nanos()).unwrap_or(u64::MAX);
+        busy_ns.fetch_add(elapsed_ns, Ordering::Relaxed);
         (polled, elapsed)
     };
     if let Poll::Ready(done) = poll_fn(|context| Poll::Ready(slice(context).0)).await {
@@ -50,14 +50,14 @@ pub(super) async fn within<F: Future>(
         let used = thread_cpu_time().saturating_sub(before);
         cpu_left = cpu_left.saturating_sub(used);
         if cpu_left.is_zero() {
-            return Poll::Ready(Err(Overrun::Cpu));
+            return Poll::Ready(Err(Overrun::Cpu(cpu_ms)));
         }
         let deadline = timer.deadline() + elapsed.saturating_sub(used);
-        if deadline <= Instant::now() {
-            return Poll::Ready(Err(Overrun::Wall));
-        }
         timer.as_mut().reset(deadline);
-        timer.as_mut().poll(context).map(|()| Err(Overrun::Wall))
+        if deadline <= Instant::now() || timer.as_mut().poll(context).is_ready() {
+            return Poll::Ready(Err(Overrun::Wall(wall_ms)));
+        }
+        Poll::Pending
     })
     .await
 }
@@ -86,11 +86,9 @@ mod tests {
             context.waker().wake_by_ref();
             Poll::<()>::Pending
         }));
-        assert_eq!(
-            within(1, 60_000, spinning, &busy_ns).await,
-            Err(Overrun::Cpu)
-        );
-        let waiting = pin!(std::future::pending::<()>());
-        assert_eq!(within(100, 1, waiting, &busy_ns).await, Err(Overrun::Wall));
+        let overrun = within(1, 60_000, spinning, &busy_ns).await;
+        assert_eq!(overrun, Err(Overrun::Cpu(1)));
+        let overrun = within(100, 1, pin!(std::future::pending::<()>()), &busy_ns).await;
+        assert_eq!(overrun, Err(Overrun::Wall(1)));
     }
 }

@@ -5,6 +5,7 @@ use std::path::Path;
 use wasmtime::component::Component;
 use wasmtime::component::types::ComponentItem;
 
+use super::exports;
 use super::loader::Loader;
 use crate::config::Paths;
 use crate::tools::packages::package::Package;
@@ -54,7 +55,7 @@ pub fn check(cache_dir: &Path, component: &Path) -> Result<Vec<String>, String> 
     let manifest = &loaded.manifest;
     let mut lines = prompt::list(manifest.title(), &manifest.wants);
     lines.extend(manifest.clamped.iter().cloned());
-    let is_follower = loaded.exports.apply.is_some();
+    let is_follower = exports::find(&loaded.pre, "follower").is_some();
     lines.extend(compare(&manifest.wants_caps(), &calls, is_follower));
     Ok(lines)
 }
@@ -65,8 +66,8 @@ pub fn check(cache_dir: &Path, component: &Path) -> Result<Vec<String>, String> 
 /// A message that is safe to print on a terminal.
 pub fn share(paths: &Paths, arguments: &Arguments) -> Result<(), String> {
     let check = |bytes: &[u8], package: &Package| {
-        let loader = Loader::new(&paths.cache_dir);
-        let loaded = loader.and_then(|loader| loader.load_package(bytes, package));
+        let (loader, manifest) = (Loader::new(&paths.cache_dir), package.manifest.clone());
+        let loaded = loader.and_then(|loader| loader.load(bytes, &package.sha256, manifest));
         loaded.map(drop).map_err(|error| error.to_string())
     };
     share::execute(paths, arguments, &check)

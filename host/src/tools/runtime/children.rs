@@ -1,19 +1,18 @@
-//! The programs that a tool runs: started without a shell, their output told as it comes, and ended
-//! with the instance that started them.
+//! The child processes of one instance. They start without a shell, and are killed with it.
 //!
-//! Nothing piles up: what a program prints waits in its pipe until the tool has taken what came
-//! before, and what it is to read waits here up to a limit that the tool is told.
+//! Both directions are bounded: output stays in its pipe until the tool has taken the earlier
+//! pieces, and a write reports how much of the input was accepted.
 
 use std::collections::{BTreeMap, VecDeque};
-use std::fmt;
 use std::io;
-use std::os::unix::process::ExitStatusExt;
+use std::os::unix::process::ExitStatusExt as _;
+use std::path::{Path, PathBuf};
 use std::process::{ExitStatus, Stdio};
 use std::sync::{Arc, Mutex};
 
 use tokio::io::AsyncWriteExt as _;
 use tokio::net::unix::pipe;
-use tokio::process::{Child, ChildStdin};
+use tokio::process::{self, ChildStdin};
 use tokio::sync::{Notify, mpsc};
 
 use crate::environment::Environment;
@@ -23,440 +22,366 @@ use crate::storage::files::path_of;
 use crate::tools::limits;
 use crate::tools::permissions::programs::Program;
 
-/// The exit code of a program that could not be started, as shells have it.
+/// A shell's exit code for a program that could not be started.
 const NOT_STARTED: i32 = 127;
 
-/// What a program reads, as far as it was offered and not written.
-#[derive(Debug, Default)]
-pub(super) struct Input {
-    queue: Mutex<Queue>,
-    changed: Notify,
+/// A program that the tool may start.
+#[derive(Debug)]
+pub(super) struct Launch {
+    pub(super) program: Program,
+    pub(super) environment: Environment,
+    /// The project that must stay trusted while it runs.
+    pub(super) trusted_root: Option<PathBuf>,
 }
 
-#[derive(Debug, Default)]
-struct Queue {
-    pieces: VecDeque<Vec<u8>>,
-    len: usize,
-    is_closed: bool,
-    /// Whether the tool was told that there is no more room.
-    is_full: bool,
-}
-
-impl Input {
-    /// Takes bytes for which there is room; returns how many.
-    pub(super) fn offer(&self, bytes: &[u8]) -> usize {
-        let mut queue = lock(&self.queue);
-        let room = limits::CHILD_INPUT_LEN_MAX - queue.len;
-        let taken = &bytes[..bytes.len().min(room)];
-        if queue.is_closed {
-            return 0;
-        }
-        queue.is_full |= taken.len() < bytes.len();
-        if !taken.is_empty() {
-            queue.len += taken.len();
-            queue.pieces.push_back(taken.to_vec());
-            self.changed.notify_one();
-        }
-        taken.len()
-    }
-
-    /// Lets it end behind what was taken.
-    pub(super) fn close(&self) {
-        lock(&self.queue).is_closed = true;
-        self.changed.notify_one();
-    }
-
-    /// Waits for the next piece; none when no more will come.
-    async fn next(&self) -> Option<Vec<u8>> {
-        loop {
-            {
-                let mut queue = lock(&self.queue);
-                if let Some(piece) = queue.pieces.pop_front() {
-                    queue.len -= piece.len();
-                    return Some(piece);
-                }
-                if queue.is_closed {
-                    return None;
-                }
-            }
-            self.changed.notified().await;
-        }
-    }
-
-    /// Returns, once, that there is room again for a tool that was told otherwise.
-    fn has_room_again(&self) -> bool {
-        let mut queue = lock(&self.queue);
-        let has_room = queue.is_full && queue.len <= limits::CHILD_INPUT_LEN_MAX / 2;
-        queue.is_full &= !has_room;
-        has_room
-    }
-}
-
-/// What a program does.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Debug, PartialEq, Eq)]
 pub(super) enum ChildEvent {
-    /// It printed: on channel 1, its standard output, or 2, its errors.
+    /// Bytes from standard output (1) or standard error (2).
     Output(u32, Vec<u8>),
-    /// It takes input again.
+    /// It accepts input again after a short write.
     Writable,
-    /// It ended, with its exit code or a signal.
-    Exited {
-        /// -1 when a signal ended it.
-        code: i32,
-        /// 0 when none did.
-        signal: i32,
-    },
+    /// The exit code or -1, and the signal or 0.
+    Exited(i32, i32),
 }
 
-/// The programs of one instance. They end with it.
+#[derive(Debug)]
 pub(super) struct Children {
-    groups: Arc<Mutex<BTreeMap<u64, Group>>>,
+    /// Each child is here from [`Self::add`] until its exit has been delivered.
+    children: BTreeMap<u64, Arc<Child>>,
     sender: mpsc::Sender<(u64, ChildEvent)>,
-    deeds: mpsc::Receiver<(u64, ChildEvent)>,
-}
-
-impl fmt::Debug for Children {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Children").finish_non_exhaustive()
-    }
+    events: mpsc::Receiver<(u64, ChildEvent)>,
 }
 
 impl Children {
     pub(super) fn new() -> Self {
-        let (sender, deeds) = mpsc::channel(limits::CHILD_OUTPUT_COUNT_MAX);
+        let (sender, events) = mpsc::channel(limits::CHILD_OUTPUT_COUNT_MAX);
         Self {
-            groups: Arc::default(),
+            children: BTreeMap::new(),
             sender,
-            deeds,
+            events,
         }
     }
 
-    /// Starts a program under a number. That it does not start is told as its end.
-    pub(super) fn start(
-        &self,
-        id: u64,
-        program: &Program,
-        environment: &Environment,
-        input: Arc<Input>,
-    ) {
-        let sender = self.sender.clone();
-        match spawn(program, environment) {
-            Ok((child, group, outputs)) => {
-                lock(&self.groups).insert(id, group);
-                let groups = Arc::clone(&self.groups);
-                tokio::spawn(async move {
-                    let deeds = Deeds { id, sender };
-                    let status = attend(child, &outputs, &input, &deeds).await;
-                    // What it left behind would have nobody to print to, and might never end.
-                    if let Some(group) = lock(&groups).remove(&id) {
-                        group.kill();
-                    }
-                    tell_rest(&outputs, &deeds).await;
-                    deeds.tell(exit_of(&status)).await;
-                });
-            }
-            Err(error) => {
-                let words = format!("cannot run {program}: {error}\n");
-                tokio::spawn(async move {
-                    let deeds = Deeds { id, sender };
-                    deeds.tell(ChildEvent::Output(2, words.into_bytes())).await;
-                    let (code, signal) = (NOT_STARTED, 0);
-                    deeds.tell(ChildEvent::Exited { code, signal }).await;
-                });
-            }
-        }
+    pub(super) fn count(&self) -> usize {
+        self.children.len()
     }
 
-    /// Ends a program and all that it started.
+    pub(super) fn get(&self, id: u64) -> Option<&Arc<Child>> {
+        self.children.get(&id)
+    }
+
+    /// Adds a child that accepts input, but has not started yet.
+    pub(super) fn add(&mut self, id: u64, launch: Launch) {
+        let child = Child {
+            id,
+            launch,
+            events: self.sender.clone(),
+            group: Mutex::default(),
+            input: Mutex::default(),
+            input_changed: Notify::new(),
+        };
+        self.children.insert(id, Arc::new(child));
+    }
+
+    /// Kills a child and its descendants.
     pub(super) fn kill(&self, id: u64) {
-        if let Some(group) = lock(&self.groups).get(&id) {
-            group.kill();
+        if let Some(child) = self.get(id) {
+            child.kill();
         }
     }
 
-    /// Waits for what one of them does next.
-    pub(super) async fn next(&mut self) -> (u64, ChildEvent) {
-        match self.deeds.recv().await {
-            Some(deed) => deed,
-            // It holds a sender itself.
-            None => std::future::pending().await,
+    pub(super) fn kill_untrusted(&self, is_trusted: impl Fn(&Path) -> bool) {
+        for child in self.children.values() {
+            if !child.launch.trusted_root.as_deref().is_none_or(&is_trusted) {
+                child.kill();
+            }
         }
+    }
+
+    /// Waits for the next event of any child. Cancel safe.
+    pub(super) async fn next(&mut self) -> (u64, ChildEvent) {
+        let (id, event) = self.events.recv().await.expect("it holds a sender");
+        if matches!(event, ChildEvent::Exited(..)) {
+            self.children.remove(&id);
+        }
+        (id, event)
     }
 }
 
 impl Drop for Children {
     fn drop(&mut self) {
-        lock(&self.groups).values().for_each(|group| group.kill());
+        self.children.values().for_each(|child| child.kill());
     }
 }
 
-/// Where a program's deeds go.
+/// One process, shared by the instance and the task that serves its pipes.
 #[derive(Debug)]
-struct Deeds {
+pub(super) struct Child {
     id: u64,
-    sender: mpsc::Sender<(u64, ChildEvent)>,
+    pub(super) launch: Launch,
+    events: mpsc::Sender<(u64, ChildEvent)>,
+    /// Present only while it runs, because the id may be reused afterwards.
+    group: Mutex<Option<Group>>,
+    input: Mutex<Input>,
+    input_changed: Notify,
 }
 
-impl Deeds {
-    /// Waits until the tool has room for it; one that has ended hears of nothing.
-    async fn tell(&self, deed: ChildEvent) {
-        drop(self.sender.send((self.id, deed)).await);
+/// The bytes that were accepted but not yet written to the pipe.
+#[derive(Debug, Default)]
+struct Input {
+    pieces: VecDeque<Vec<u8>>,
+    len: usize,
+    is_closed: bool,
+    /// A write was short, so the tool waits for [`ChildEvent::Writable`].
+    is_blocked: bool,
+}
+
+impl Child {
+    /// Starts the process. A failure is reported as a shell would: a message and an exit code.
+    pub(super) fn start(self: &Arc<Self>) {
+        let (child, spawned) = (Arc::clone(self), self.spawn());
+        tokio::spawn(async move {
+            let exit = match spawned {
+                Ok((process, outputs)) => child.serve(process, &outputs).await,
+                Err(error) => {
+                    let message = format!("cannot run {}: {error}\n", child.launch.program);
+                    child.send(ChildEvent::Output(2, message.into())).await;
+                    ChildEvent::Exited(NOT_STARTED, 0)
+                }
+            };
+            child.send(exit).await;
+        });
     }
-}
 
-fn spawn(
-    program: &Program,
-    environment: &Environment,
-) -> io::Result<(Child, Group, [pipe::Receiver; 2])> {
-    let file = program.file(environment.path());
-    let file = file.ok_or_else(|| io::Error::other("there is no such program"))?;
-    let mut command = environment.program(&file);
-    command
-        .args(program.words[1..].iter().map(|word| path_of(word)))
-        .current_dir(&program.directory)
-        .env("TERM", "dumb")
-        .envs(
-            program
-                .environment
-                .iter()
-                .map(|(name, value)| (name, value)),
-        )
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .process_group(0);
-    let mut child = command.spawn()?;
-    let gone = || io::Error::other("it exited immediately");
-    let group = Group::of(&child).ok_or_else(gone)?;
-    let stdout = child.stdout.take().ok_or_else(gone)?.into_owned_fd()?;
-    let stderr = child.stderr.take().ok_or_else(gone)?.into_owned_fd()?;
-    let [stdout, stderr] = [stdout, stderr].map(pipe::Receiver::from_owned_fd);
-    Ok((child, group, [stdout?, stderr?]))
-}
-
-/// Feeds a program and tells what it prints, until it ends.
-async fn attend(
-    mut child: Child,
-    outputs: &[pipe::Receiver; 2],
-    input: &Input,
-    deeds: &Deeds,
-) -> io::Result<ExitStatus> {
-    let stdin = child.stdin.take();
-    let feeding = async {
-        if let Some(stdin) = stdin {
-            feed(stdin, input, deeds).await;
+    fn kill(&self) {
+        if let Some(group) = *lock(&self.group) {
+            group.kill();
         }
-        std::future::pending::<()>().await;
-    };
-    tokio::pin!(feeding);
-    let mut is_open = [true; 2];
-    let status = loop {
-        let [stdout, stderr] = outputs;
-        let index = tokio::select! {
-            _ = stdout.readable(), if is_open[0] => 0,
-            _ = stderr.readable(), if is_open[1] => 1,
-            status = child.wait() => break status,
-            () = &mut feeding => continue,
+    }
+
+    /// Queues as much input as fits, and returns its length.
+    pub(super) fn write(&self, bytes: &[u8]) -> usize {
+        let mut input = lock(&self.input);
+        if input.is_closed {
+            return 0;
+        }
+        let len = bytes.len().min(limits::CHILD_INPUT_LEN_MAX - input.len);
+        input.is_blocked |= len < bytes.len();
+        if len > 0 {
+            input.len += len;
+            input.pieces.push_back(bytes[..len].to_vec());
+            self.input_changed.notify_one();
+        }
+        len
+    }
+
+    /// Closes standard input after the queued bytes.
+    pub(super) fn close_input(&self) {
+        lock(&self.input).is_closed = true;
+        self.input_changed.notify_one();
+    }
+
+    fn spawn(&self) -> io::Result<(process::Child, [pipe::Receiver; 2])> {
+        let (program, environment) = (&self.launch.program, &self.launch.environment);
+        let file = program.file(environment.path());
+        let file = file.ok_or_else(|| io::Error::other("there is no such program"))?;
+        let mut process = environment
+            .program(&file)
+            .args(program.words[1..].iter().map(|word| path_of(word)))
+            .current_dir(&program.directory)
+            .env("TERM", "dumb")
+            .envs(program.environment.iter().cloned())
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped())
+            .process_group(0)
+            .spawn()?;
+        let gone = || io::Error::other("it exited immediately");
+        let group = Group::of(&process).ok_or_else(gone)?;
+        let stdout = process.stdout.take().ok_or_else(gone)?.into_owned_fd()?;
+        let stderr = process.stderr.take().ok_or_else(gone)?.into_owned_fd()?;
+        let [stdout, stderr] = [stdout, stderr].map(pipe::Receiver::from_owned_fd);
+        let outputs = [stdout?, stderr?];
+        *lock(&self.group) = Some(group);
+        Ok((process, outputs))
+    }
+
+    /// Serves the pipes until the process exits, and returns that event.
+    async fn serve(&self, mut process: process::Child, pipes: &[pipe::Receiver; 2]) -> ChildEvent {
+        let mut feeding = Box::pin(self.feed(process.stdin.take()));
+        let (mut is_feeding, mut is_open) = (true, [true; 2]);
+        let status = loop {
+            let index = tokio::select! {
+                _ = pipes[0].readable(), if is_open[0] => 0,
+                _ = pipes[1].readable(), if is_open[1] => 1,
+                status = process.wait() => break status.ok(),
+                () = &mut feeding, if is_feeding => {
+                    is_feeding = false;
+                    continue;
+                }
+            };
+            let read = self.forward(index, |bytes| pipes[index].try_read(bytes));
+            is_open[index] = match read.await {
+                Ok(len) => len > 0,
+                Err(error) => error.kind() == io::ErrorKind::WouldBlock,
+            };
         };
-        let mut bytes = vec![0; limits::CHILD_PIECE_LEN_MAX];
-        match outputs[index].try_read(&mut bytes) {
-            Ok(0) => is_open[index] = false,
-            Ok(count) => tell_output(index, (bytes, count), deeds).await,
-            Err(error) => is_open[index] = error.kind() == io::ErrorKind::WouldBlock,
+        drop(feeding);
+        self.close_input();
+        // Its descendants would have no reader, and might never exit.
+        if let Some(group) = lock(&self.group).take() {
+            group.kill();
         }
-    };
-    input.close();
-    status
-}
+        for (index, pipe) in pipes.iter().enumerate() {
+            // Reads directly, because tokio may not have noticed the last output yet.
+            let read = |bytes: &mut [u8]| Ok(rustix::io::read(pipe, bytes)?);
+            while self.forward(index, read).await.is_ok_and(|len| len > 0) {}
+        }
+        let code = status.as_ref().and_then(ExitStatus::code).unwrap_or(-1);
+        ChildEvent::Exited(code, status.and_then(|it| it.signal()).unwrap_or(0))
+    }
 
-/// Tells what a program printed last: it is in the pipes by now, and nobody adds to it.
-async fn tell_rest(outputs: &[pipe::Receiver; 2], deeds: &Deeds) {
-    for (index, output) in outputs.iter().enumerate() {
-        loop {
-            let mut bytes = vec![0; limits::CHILD_PIECE_LEN_MAX];
-            // Not by the runtime, which may not have noticed yet that something is there.
-            match rustix::io::read(output, &mut bytes) {
-                Ok(count) if count > 0 => tell_output(index, (bytes, count), deeds).await,
-                _ => break,
+    /// Sends one piece of output to the tool, and returns its length.
+    async fn forward(
+        &self,
+        index: usize,
+        read: impl FnOnce(&mut [u8]) -> io::Result<usize>,
+    ) -> io::Result<usize> {
+        let mut bytes = vec![0; limits::CHILD_PIECE_LEN_MAX];
+        let len = read(&mut bytes)?;
+        if len > 0 {
+            bytes.truncate(len);
+            self.send(ChildEvent::Output([1, 2][index], bytes)).await;
+        }
+        Ok(len)
+    }
+
+    /// Writes the input. It is not an error if the process stops reading.
+    async fn feed(&self, stdin: Option<ChildStdin>) {
+        let Some(mut stdin) = stdin else { return };
+        while let Some(piece) = self.next_input().await {
+            if stdin.write_all(&piece).await.is_err() {
+                return self.close_input();
+            }
+            let is_unblocked = {
+                let mut input = lock(&self.input);
+                input.len <= limits::CHILD_INPUT_LEN_MAX / 2
+                    && std::mem::take(&mut input.is_blocked)
+            };
+            if is_unblocked {
+                self.send(ChildEvent::Writable).await;
             }
         }
     }
-}
 
-async fn tell_output(index: usize, (mut bytes, count): (Vec<u8>, usize), deeds: &Deeds) {
-    bytes.truncate(count);
-    let channel = if index == 0 { 1 } else { 2 };
-    deeds.tell(ChildEvent::Output(channel, bytes)).await;
-}
-
-/// Writes what it is to read. That it reads no more is no error.
-async fn feed(mut stdin: ChildStdin, input: &Input, deeds: &Deeds) {
-    while let Some(piece) = input.next().await {
-        if stdin.write_all(&piece).await.is_err() {
-            return input.close();
-        }
-        if input.has_room_again() {
-            deeds.tell(ChildEvent::Writable).await;
+    async fn next_input(&self) -> Option<Vec<u8>> {
+        loop {
+            {
+                let mut input = lock(&self.input);
+                let piece = input.pieces.pop_front();
+                if piece.is_some() || input.is_closed {
+                    return piece.inspect(|piece| input.len -= piece.len());
+                }
+            }
+            self.input_changed.notified().await;
         }
     }
-}
 
-fn exit_of(status: &io::Result<ExitStatus>) -> ChildEvent {
-    let status = status.as_ref().ok();
-    ChildEvent::Exited {
-        code: status.and_then(ExitStatus::code).unwrap_or(-1),
-        signal: status.and_then(ExitStatusExt::signal).unwrap_or(0),
+    /// Waits for room in the instance's queue. After the instance has stopped, drops the event.
+    async fn send(&self, event: ChildEvent) {
+        drop(self.events.send((self.id, event)).await);
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use super::ChildEvent::{Exited, Output, Writable};
     use super::*;
 
-    fn program(words: &[&str]) -> Program {
-        Program {
-            words: words.iter().map(|word| (*word).to_owned()).collect(),
-            directory: "/".into(),
-            environment: vec![("SET".into(), "it".into())],
-        }
+    /// Starts a child. Its pipes are not served until the test waits.
+    fn start(words: &[&str]) -> (Children, Arc<Child>) {
+        let launch = Launch {
+            program: Program {
+                words: words.iter().map(|word| (*word).to_owned()).collect(),
+                directory: "/".into(),
+                environment: vec![("SET".into(), "it".into())],
+            },
+            environment: Environment::of_daemon(),
+            trusted_root: None,
+        };
+        let mut children = Children::new();
+        children.add(1, launch);
+        let child = Arc::clone(children.get(1).unwrap());
+        child.start();
+        (children, child)
     }
 
-    /// Returns what a program prints on both channels, and its end.
-    async fn ended(children: &mut Children) -> (String, String, ChildEvent) {
-        let mut printed = [Vec::new(), Vec::new()];
+    /// Returns the standard output, the standard error and the exit.
+    async fn finish(mut children: Children) -> (String, String, ChildEvent) {
+        let (mut output, mut errors) = (String::new(), String::new());
         loop {
             match children.next().await.1 {
-                ChildEvent::Output(1, bytes) => printed[0].extend(bytes),
-                ChildEvent::Output(_, bytes) => printed[1].extend(bytes),
-                ChildEvent::Writable => {}
-                end @ ChildEvent::Exited { .. } => {
-                    let [out, errors] = printed.map(|bytes| String::from_utf8(bytes).unwrap());
-                    return (out, errors, end);
-                }
+                Output(1, bytes) => output += str::from_utf8(&bytes).unwrap(),
+                Output(_, bytes) => errors += str::from_utf8(&bytes).unwrap(),
+                Writable => {}
+                exit @ Exited(..) => return (output, errors, exit),
             }
         }
     }
 
-    fn run(test: impl Future<Output = ()>) {
-        let mut runtime = tokio::runtime::Builder::new_current_thread();
-        runtime.enable_all().build().unwrap().block_on(test);
+    #[tokio::test]
+    async fn a_child_reads_prints_and_exits_with_only_its_own_environment() {
+        let (children, child) = start(&["sh", "-c", "cat; echo $SET $NOTHING >&2; pwd; exit 3"]);
+        assert_eq!(child.write(b"read "), 5);
+        child.close_input();
+        let expected = ("read /\n".into(), "it\n".into(), Exited(3, 0));
+        assert_eq!(finish(children).await, expected);
     }
 
-    #[test]
-    fn a_program_reads_prints_and_ends_and_has_no_more_than_its_environment() {
-        run(async {
-            let (mut children, input) = (Children::new(), Arc::new(Input::default()));
-            let script = "cat; echo $SET $NOTHING >&2; pwd; exit 3";
-            children.start(
-                1,
-                &program(&["sh", "-c", script]),
-                &Environment::of_daemon(),
-                Arc::clone(&input),
-            );
-            assert_eq!(input.offer(b"read "), 5);
-            input.close();
-            let (out, errors, end) = ended(&mut children).await;
-            assert_eq!((out.as_str(), errors.as_str()), ("read /\n", "it\n"));
-            assert_eq!(end, ChildEvent::Exited { code: 3, signal: 0 });
-        });
+    #[tokio::test]
+    async fn descendants_are_killed_at_the_exit_however_much_they_print() {
+        let (output, _, exit) = finish(start(&["sh", "-c", "echo first; yes & exit 0"]).0).await;
+        assert!(output.starts_with("first\n"));
+        assert_eq!(exit, Exited(0, 0));
     }
 
-    #[test]
-    fn what_a_program_leaves_running_ends_with_it_however_much_it_prints() {
-        run(async {
-            let mut children = Children::new();
-            let script = "echo first; yes & exit 0";
-            children.start(
-                1,
-                &program(&["sh", "-c", script]),
-                &Environment::of_daemon(),
-                Arc::default(),
-            );
-            let (out, _, end) = ended(&mut children).await;
-            assert!(out.starts_with("first\n"));
-            assert_eq!(end, ChildEvent::Exited { code: 0, signal: 0 });
-        });
+    #[tokio::test]
+    async fn a_failure_to_start_is_a_message_and_an_exit() {
+        let (_, errors, exit) = finish(start(&["no-such-program"]).0).await;
+        let expected = "no-such-program in /: there is no such";
+        assert!(errors.contains(expected), "{errors}");
+        assert_eq!(exit, Exited(127, 0));
     }
 
-    #[test]
-    fn what_cannot_be_started_says_so_and_ends() {
-        run(async {
-            let mut children = Children::new();
-            children.start(
-                1,
-                &program(&["no-such-program"]),
-                &Environment::of_daemon(),
-                Arc::default(),
-            );
-            let (_, errors, end) = ended(&mut children).await;
-            assert!(
-                errors.contains("no-such-program in /: there is no such"),
-                "{errors}"
-            );
-            assert_eq!(
-                end,
-                ChildEvent::Exited {
-                    code: 127,
-                    signal: 0
-                }
-            );
-        });
+    #[tokio::test]
+    async fn a_short_write_is_followed_by_writable() {
+        let (mut children, child) = start(&["wc", "-c"]);
+        let most = limits::CHILD_INPUT_LEN_MAX;
+        assert_eq!(child.write(&vec![b'x'; most + 1]), most);
+        assert_eq!(child.write(b"x"), 0);
+        assert_eq!(children.next().await, (1, Writable));
+        assert_eq!(child.write(b"x"), 1);
+        child.close_input();
+        assert_eq!(child.write(b"x"), 0);
+        let (output, _, exit) = finish(children).await;
+        assert_eq!((output.trim().parse(), exit), (Ok(most + 1), Exited(0, 0)));
     }
 
-    #[test]
-    fn more_than_there_is_room_for_is_taken_when_there_is_again() {
-        run(async {
-            let (mut children, input) = (Children::new(), Arc::new(Input::default()));
-            let most = limits::CHILD_INPUT_LEN_MAX;
-            assert_eq!(input.offer(&vec![b'x'; most + 1]), most);
-            assert_eq!(input.offer(b"x"), 0);
-            children.start(
-                1,
-                &program(&["wc", "-c"]),
-                &Environment::of_daemon(),
-                Arc::clone(&input),
-            );
-            assert_eq!(children.next().await, (1, ChildEvent::Writable));
-            assert_eq!(input.offer(b"x"), 1);
-            input.close();
-            assert_eq!(input.offer(b"x"), 0);
-            let (out, _, end) = ended(&mut children).await;
-            assert_eq!(out.trim(), (most + 1).to_string());
-            assert_eq!(end, ChildEvent::Exited { code: 0, signal: 0 });
-        });
-    }
-
-    #[test]
-    fn programs_end_with_whoever_started_them_with_all_that_they_started() {
-        run(async {
-            let (mut children, held) = (Children::new(), Arc::new(Input::default()));
-            let script = "sleep 1000 & echo $!; wait";
-            children.start(
-                1,
-                &program(&["sh", "-c", script]),
-                &Environment::of_daemon(),
-                held,
-            );
-            let ChildEvent::Output(1, line) = children.next().await.1 else {
-                panic!("it prints first");
-            };
-            let sleeper: i32 = String::from_utf8(line).unwrap().trim().parse().unwrap();
-            let sleeper = rustix::process::Pid::from_raw(sleeper).unwrap();
-            rustix::process::test_kill_process(sleeper).unwrap();
-            children.kill(1);
-            let (_, _, end) = ended(&mut children).await;
-            assert_eq!(
-                end,
-                ChildEvent::Exited {
-                    code: -1,
-                    signal: 9
-                }
-            );
-            let stat = format!("/proc/{}/stat", sleeper.as_raw_nonzero());
-            // Whoever has its parent's place takes it away at its leisure.
-            while std::fs::read_to_string(&stat).is_ok_and(|stat| !stat.contains(") Z ")) {
-                tokio::task::yield_now().await;
-            }
-        });
+    #[tokio::test]
+    async fn killing_a_child_kills_its_descendants() {
+        let (mut children, child) = start(&["sh", "-c", "sleep 1000 & echo $!; wait"]);
+        let Output(1, line) = children.next().await.1 else {
+            panic!("it prints first");
+        };
+        let sleeper: i32 = String::from_utf8(line).unwrap().trim().parse().unwrap();
+        let stat = format!("/proc/{sleeper}/stat");
+        let sleeper = rustix::process::Pid::from_raw(sleeper).unwrap();
+        rustix::process::test_kill_process(sleeper).unwrap();
+        child.kill();
+        assert_eq!(finish(children).await.2, Exited(-1, 9));
+        // An orphan stays a zombie until its new parent reaps it.
+        while std::fs::read_to_string(&stat).is_ok_and(|stat| !stat.contains(") Z ")) {
+            tokio::task::yield_now().await;
+        }
     }
 }

@@ -3,14 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use apex_core::ids::{AttachmentId, SERVER};
+use apex_core::ids::{AttachmentId, Shard};
 use apex_core::model::decoration::{Layer, LayerId};
 use apex_core::model::state::State;
+use serde_json::json;
 use tokio::sync::{Semaphore, watch};
 
-use super::bindings::wit::types::{Error, Event, Other};
-use super::bindings::{Entry, code, error};
-use super::deferred::Action;
+use super::bindings::{Code, Entry, Event, Result};
+use super::effects::Action;
 use crate::channels::decorations::{
     Change, Exchange, LAYER_LEN_MAX, TOOL_LEN_MAX, Update, Viewports,
 };
@@ -26,8 +26,7 @@ const CHANGE_LEN: usize = 4096;
 #[derive(Debug)]
 pub(super) struct Decorator {
     tool: AttachmentId,
-    /// Leads nowhere until the actor connects it to a session.
-    pub(super) exchange: Arc<Exchange>,
+    exchange: Arc<Exchange>,
     queue: Arc<Semaphore>,
     /// The size of the last change to each layer. The session limits what ranges add up to.
     sizes: BTreeMap<LayerId, usize>,
@@ -35,22 +34,18 @@ pub(super) struct Decorator {
     viewports: Option<watch::Receiver<Viewports>>,
 }
 
-/// Fails with error 6 if `count` exceeds `max`.
-pub(super) fn check_limit(count: usize, max: usize, what: &str) -> Result<(), Error> {
+pub(super) fn check_limit(count: usize, max: usize, what: &str) -> Result {
     if count > max {
-        return Err(error(
-            code::LIMIT,
-            format!("decorations are limited to {max} {what}"),
-        ));
+        return Err(Code::Limit.error(format!("decorations are limited to {max} {what}")));
     }
     Ok(())
 }
 
 impl Decorator {
-    pub(super) fn new(tool: AttachmentId) -> Self {
+    pub(super) fn new(tool: AttachmentId, exchange: Arc<Exchange>) -> Self {
         Self {
             tool,
-            exchange: Arc::default(),
+            exchange,
             queue: Arc::new(Semaphore::new(QUEUE_LEN_MAX)),
             sizes: BTreeMap::new(),
             styles: BTreeSet::new(),
@@ -59,35 +54,23 @@ impl Decorator {
     }
 
     /// Charges a change to the quota, and returns the action that sends it.
-    pub(super) fn admit(&mut self, state: &State, change: Change) -> Result<Action, Error> {
+    pub(super) fn admit(&mut self, state: &State, change: Change) -> Result<Action> {
         let size = change.layer.as_ref().map_or(0, Layer::size);
         check_limit(size, LAYER_LEN_MAX, "bytes per layer")?;
         let cost = u32::try_from(size + CHANGE_LEN).unwrap_or(u32::MAX);
-        let permit = self
-            .queue
-            .clone()
-            .try_acquire_many_owned(cost)
-            .map_err(|_| Error {
-                retry: true,
-                ..error(
-                    code::LIMIT,
-                    "32 MiB of decorations are waiting; retry in a later call",
-                )
-            })?;
+        let Ok(permit) = Arc::clone(&self.queue).try_acquire_many_owned(cost) else {
+            let message = "32 MiB of decorations are waiting; retry in a later call";
+            return Err(Code::Limit.error(message).retryable());
+        };
         self.sizes.retain(|id, _| state.buffer(id.buffer).is_some());
         if let Some(layer) = &change.layer {
-            let others = self.sizes.iter().filter(|(id, _)| **id != change.id);
-            let siblings = others
-                .clone()
-                .filter(|(id, _)| id.buffer == change.id.buffer);
+            let others = || self.sizes.iter().filter(|(id, _)| **id != change.id);
+            let siblings = others().filter(|(id, _)| id.buffer == change.id.buffer);
             check_limit(siblings.count() + 1, LAYER_COUNT_MAX, "layers per buffer")?;
-            let used: usize = others.map(|(_, size)| size).sum();
+            let used: usize = others().map(|(_, size)| size).sum();
             check_limit(used + size, TOOL_LEN_MAX, "bytes per tool")?;
-            let new = layer
-                .styles()
-                .iter()
-                .filter(|name| !self.styles.contains(*name));
-            let new: BTreeSet<_> = new.cloned().collect();
+            let is_new = |name: &&String| !self.styles.contains(*name);
+            let new: BTreeSet<_> = layer.styles().iter().filter(is_new).cloned().collect();
             let count = layer.styles().len().max(self.styles.len() + new.len());
             check_limit(count, STYLE_COUNT_MAX, "style names")?;
             self.styles.extend(new);
@@ -111,23 +94,12 @@ impl Decorator {
 
     /// Waits until the viewports change, and returns the event for the tool.
     pub(super) async fn viewport_event(&mut self) -> Arc<Entry> {
-        match &mut self.viewports {
-            Some(viewports) => viewports
-                .changed()
-                .await
-                .expect("the exchange holds the sender"),
-            None => std::future::pending().await,
-        }
-        Arc::new(Entry {
-            shard: "meta".into(),
-            seq: 0,
-            author: SERVER.raw(),
-            event: Event::Other(Other {
-                kind: "viewports".into(),
-                schema: 1,
-                body: "{}".into(),
-            }),
-        })
+        let Some(viewports) = &mut self.viewports else {
+            return std::future::pending().await;
+        };
+        let changed = viewports.changed().await;
+        changed.expect("the exchange holds the sender");
+        Entry::unlogged(Shard::Meta, Event::other("viewports", &json!({})))
     }
 }
 
@@ -139,13 +111,12 @@ impl Drop for Decorator {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::ids::{BufferId, Incarnation, SessionId, Version};
+    use apex_core::ids::{BufferId, Version};
     use apex_core::model::decoration::{Item, Kind};
-    use apex_core::model::entry::{ApplyLimits, BufferKind};
-    use apex_core::replica::authority::{Authority, Genesis};
     use apex_core::text::Span;
 
     use super::*;
+    use crate::tools::runtime::testing::Script;
 
     const TOOL: AttachmentId = AttachmentId::new(1);
 
@@ -170,22 +141,16 @@ mod tests {
 
     #[test]
     fn all_layers_of_a_tool_share_16_mib() {
-        let mut authority = Authority::new(Genesis {
-            session: SessionId(uuid::Uuid::nil()),
-            incarnation: Incarnation(uuid::Uuid::nil()),
-            label: "main".into(),
-            limits: ApplyLimits::default(),
-        });
-        let node = authority.node_mut();
-        let [last, full @ ..]: [BufferId; 9] =
-            std::array::from_fn(|n| node.new_buffer(BufferKind::File, &format!("/{n}")).unwrap());
-        let mut decorator = Decorator::new(TOOL);
-        let mut set = |buffer, kib| decorator.admit(node.state(), change(buffer, kib));
+        let mut script = Script::new();
+        (1..=9).for_each(|id| script.buffer(id, &format!("/{id}"), ""));
+        let [last, full @ ..] = [1, 2, 3, 4, 5, 6, 7, 8, 9].map(BufferId::new);
+        let mut decorator = Decorator::new(TOOL, Arc::default());
+        let mut set = |buffer, kib| decorator.admit(&script.state, change(buffer, kib));
         for buffer in full {
             set(buffer, 2048).unwrap();
         }
         let error = set(last, 1).unwrap_err();
-        assert_eq!(error.code, code::LIMIT);
+        assert_eq!(error.code, Code::Limit as u32);
         assert!(error.message.ends_with("16777216 bytes per tool"));
         set(full[0], 2048).expect("a replaced layer counts once");
         set(full[0], 0).unwrap();

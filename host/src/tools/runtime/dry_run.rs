@@ -24,15 +24,15 @@ use apex_core::text::edit::Splice;
 use tokio::sync::{mpsc, watch};
 use tokio::time::sleep;
 
-use super::actor::{self, Config, Mail, Registry};
+use super::actor::{self, Config, Registry, Tool};
 use super::loader::Loader;
 use super::replica::{Backlog, Replica};
 use super::status::{Phase, Status};
+use crate::channels::reply::Delivery;
 use crate::channels::session::Input;
 use crate::channels::session_link::SessionLink;
 use crate::channels::tool_host::RESTART_WAIT_MS;
 use crate::storage::journal::directory::Directory;
-use crate::tools::log::ToolLog;
 use crate::tools::permissions::capability::Cap;
 use crate::tools::permissions::grants::GrantStatus;
 use crate::tools::permissions::live::Permissions;
@@ -56,19 +56,20 @@ pub fn run(cache_dir: &Path, component: &Path, session: &Path) -> Result<String,
     let (link, inputs) = SessionLink::detached();
     let (stop, stop_receiver) = watch::channel(false);
     let config = Config {
-        name: name.as_ref().into(),
-        permissions: Permissions::of(&loaded.manifest.wants, GrantStatus::GrantedDev),
-        loaded: Arc::new(loaded),
-        log: Arc::new(ToolLog::new()),
+        tool: Tool {
+            name: name.as_ref().into(),
+            permissions: Permissions::of(&loaded.manifest.wants, GrantStatus::GrantedDev),
+            loaded: Arc::new(loaded),
+            log: Arc::default(),
+        },
         session: SessionId(uuid::Uuid::nil()),
         link,
         backlog: Arc::new(Backlog::default()),
-        status: Arc::new(Status::new()),
+        status: Arc::default(),
         registry: Registry::default(),
         restart_wait_ms: RESTART_WAIT_MS,
         trust: None,
         trial_end: None,
-        is_dry_run: true,
         stop: stop_receiver,
     };
     let stage = Stage {
@@ -212,8 +213,8 @@ impl Stage {
             }
             _ => return,
         };
-        let mails = vec![Mail::Message(answer)];
-        self.registry.post(vec![(connection, mails)]);
+        let mails = vec![Delivery::Message(answer)];
+        self.registry.post(connection, mails);
     }
 
     fn landed(&self, change: &Change) -> Landed {

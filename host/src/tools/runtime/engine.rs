@@ -1,17 +1,9 @@
-//! The wasmtime engine, and what one store may use.
-//!
-//! 1. Epochs advance while a call runs, whatever the runtime does: see [`Clock`].
-//! 2. A guest that runs past its slice yields through tokio's queue: wasmtime's own yield wakes
-//!    itself into tokio's last-in slot and starves everybody else (wasmtime issue 10667).
-//! 3. Memory is counted over all memories of a store and refused, not trapped, at the cap.
+//! The wasmtime engine, and the limits on a store's memory.
 
-use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use wasmtime::{
-    Config, Engine, ResourceLimiter, Store, StoreContextMut, UpdateDeadline, WasmBacktraceDetails,
-};
+use wasmtime::{Config, Engine, ResourceLimiter, WasmBacktraceDetails};
 
 use super::clock::Clock;
 use crate::tools::limits;
@@ -54,16 +46,12 @@ impl ToolEngine {
     }
 }
 
-/// Returns an engine as tools have it; whether its epochs advance is the caller's choice.
+/// Returns an engine with the settings for tools. The caller must advance its epoch.
 ///
 /// # Errors
 /// When this machine cannot run WebAssembly.
 pub fn engine() -> wasmtime::Result<Engine> {
-    Engine::new(&config())
-}
-
-/// Returns what is on and off: everything that no tool needs is off.
-fn config() -> Config {
+    // Every feature that no tool needs is off.
     let mut config = Config::new();
     config
         .epoch_interruption(true)
@@ -76,70 +64,10 @@ fn config() -> Config {
         .wasm_tail_call(true)
         .wasm_custom_page_sizes(false)
         .wasm_wide_arithmetic(false);
-    config
+    Engine::new(&config)
 }
 
-/// What one call may use.
-#[derive(Debug)]
-pub struct Budget {
-    slices_left: u64,
-}
-
-/// The guest has used its CPU time; an error of the call, never seen by the guest.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct OverBudget;
-
-impl fmt::Display for OverBudget {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("the call used all of its CPU time")
-    }
-}
-
-impl std::error::Error for OverBudget {}
-
-impl Budget {
-    /// Returns the budget of a call of so many milliseconds of CPU time.
-    #[must_use]
-    pub fn of_ms(call_ms: u64) -> Self {
-        Self {
-            slices_left: call_ms.div_ceil(limits::TICK_MS).max(1),
-        }
-    }
-
-    /// Takes one slice, and says what comes next.
-    fn next_slice(&mut self) -> wasmtime::Result<UpdateDeadline> {
-        if self.slices_left == 0 {
-            return Err(OverBudget.into());
-        }
-        self.slices_left -= 1;
-        Ok(UpdateDeadline::YieldCustom(
-            1,
-            Box::pin(tokio::task::yield_now()),
-        ))
-    }
-}
-
-/// What the store of a tool holds for this module.
-pub trait Metered: 'static {
-    /// Returns the budget of the call that runs.
-    fn budget(&mut self) -> &mut Budget;
-    /// Returns what counts its memory.
-    fn meter(&mut self) -> &mut Meter;
-}
-
-/// Sets all limits of a new store; a call still needs a [`Budget`].
-pub fn limit_store<T: Metered>(store: &mut Store<T>) {
-    store.limiter(|data| data.meter());
-    store.set_hostcall_fuel(limits::HOSTCALL_LEN_MAX);
-    store.set_max_component_handles(limits::HANDLE_COUNT_MAX);
-    // A new store's deadline has passed already; start functions run under one of their own.
-    store.set_epoch_deadline(1);
-    store.epoch_deadline_callback(|mut store: StoreContextMut<'_, T>| {
-        store.data_mut().budget().next_slice()
-    });
-}
-
-/// Counts the memory of a store over all its linear memories, and refuses at the cap.
+/// Sums the linear memories of a store. At the limit, growth fails instead of trapping.
 #[derive(Debug)]
 pub struct Meter {
     len: u64,
@@ -147,7 +75,7 @@ pub struct Meter {
     /// What the last accepted growth added, in case the operating system refuses it.
     last_growth: u64,
     refused: u64,
-    /// The same figure as `len`, for those who list tools.
+    /// A copy of `len`, for `apex tools`.
     shown_len: Arc<AtomicU64>,
     log: Arc<ToolLog>,
 }
@@ -216,9 +144,7 @@ impl ResourceLimiter for Meter {
     }
 
     fn memory_grow_failed(&mut self, _error: wasmtime::Error) -> wasmtime::Result<()> {
-        self.len = self
-            .len
-            .saturating_sub(std::mem::take(&mut self.last_growth));
+        self.len -= std::mem::take(&mut self.last_growth);
         self.shown_len.store(self.len, Ordering::Relaxed);
         Ok(())
     }
@@ -245,18 +171,18 @@ impl ResourceLimiter for Meter {
     }
 }
 
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::engine::*;
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     fn meter(len_max: u64) -> (Meter, Arc<AtomicU64>, Arc<ToolLog>) {
-        let shown = Arc::new(AtomicU64::new(0));
-        let log = Arc::new(ToolLog::new());
-        (
-            Meter::new(len_max, Arc::clone(&shown), Arc::clone(&log)),
-            shown,
-            log,
-        )
+        let (shown, log) = (Arc::default(), Arc::default());
+        let meter = Meter::new(len_max, Arc::clone(&shown), Arc::clone(&log));
+        (meter, shown, log)
     }
 
     #[test]
@@ -277,24 +203,10 @@ mod tests {
     fn memory_that_the_system_refuses_is_not_counted() {
         let (mut meter, shown, _) = meter(4 << 16);
         assert!(meter.memory_growing(0, 3 << 16, None).unwrap());
-        meter
-            .memory_grow_failed(wasmtime::Error::msg("no memory"))
-            .unwrap();
+        let error = wasmtime::Error::msg("no memory");
+        meter.memory_grow_failed(error).unwrap();
         assert_eq!(shown.load(Ordering::Relaxed), 0);
         assert!(meter.memory_growing(0, 4 << 16, None).unwrap());
-    }
-
-    #[test]
-    fn a_budget_yields_and_then_interrupts() {
-        let mut budget = Budget::of_ms(2 * limits::TICK_MS);
-        for _ in 0..2 {
-            assert!(matches!(
-                budget.next_slice(),
-                Ok(UpdateDeadline::YieldCustom(1, _))
-            ));
-        }
-        let error = budget.next_slice().err().unwrap();
-        assert!(error.is::<OverBudget>());
     }
 
     #[test]
@@ -303,11 +215,9 @@ mod tests {
         let _running = engine.clock().run();
         // A module that loops for ever ends only if the epochs advance.
         let module = wasmtime::Module::new(engine.engine(), LOOP).unwrap();
-        let mut store = Store::new(engine.engine(), ());
+        let mut store = wasmtime::Store::new(engine.engine(), ());
         store.set_epoch_deadline(1);
-        let error = wasmtime::Instance::new(&mut store, &module, &[])
-            .err()
-            .unwrap();
+        let error = wasmtime::Instance::new(&mut store, &module, &[]).unwrap_err();
         assert_eq!(error.downcast_ref(), Some(&wasmtime::Trap::Interrupt));
     }
 

@@ -11,9 +11,10 @@ mod probe;
 mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::Duration;
 
-use apex_core::ids::{BufferId, Version};
+use apex_core::ids::{BufferId, Shard, Version};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 use apex_core::model::state::State;
@@ -21,6 +22,7 @@ use apex_sys::watch::{Depth, Watch, Watcher};
 use tokio::time::{Instant, sleep_until};
 
 use self::probe::{OnDisk, listing_digest};
+use super::bindings::{Entry, Event, wit};
 use crate::storage::disk::Digest;
 use crate::storage::files::known::KnownFiles;
 use crate::storage::files::{self, Known};
@@ -52,13 +54,27 @@ pub(super) struct Files {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Changed {
     pub(super) buffer: BufferId,
-    pub(super) path: String,
-    pub(super) status: Status,
+    path: String,
+    status: Status,
+}
+
+impl Changed {
+    pub(super) fn into_entry(self) -> Arc<Entry> {
+        let event = match self.status {
+            Status::Restored => Event::other("file-restored", &serde_json::json!({})),
+            Status::Differs | Status::Missing => Event::File(wit::types::FileChanged {
+                buffer: self.buffer.raw(),
+                path: self.path,
+                exists: self.status == Status::Differs,
+            }),
+        };
+        Entry::unlogged(Shard::Buffer(self.buffer), event)
+    }
 }
 
 /// A file's state relative to what apex last read or wrote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Status {
+enum Status {
     Differs,
     Missing,
     /// It was reported before, and has its old contents again.
@@ -152,19 +168,8 @@ impl Files {
             };
             let now = Instant::now();
             for id in affected {
-                let first = self
-                    .due
-                    .get(&id)
-                    .and_then(|due| due.first_event)
-                    .unwrap_or(now);
-                let at = (now + QUIET).min(first + POLL);
-                self.due.insert(
-                    id,
-                    Due {
-                        at,
-                        first_event: Some(first),
-                    },
-                );
+                let due = self.schedule(id, now);
+                due.at = (now + QUIET).min(*due.first_event.get_or_insert(now) + POLL);
             }
         }
     }
@@ -179,13 +184,13 @@ impl Files {
             let Some(buffer) = state.buffer(id) else {
                 continue;
             };
-            self.read(id, buffer, due, known.get(id, buffer.name()))
-                .await;
+            let own = || known.get(id, buffer.name());
+            self.read(id, buffer, due, own()).await;
             if known.is_being_written(id) {
                 self.schedule(id, Instant::now() + QUIET);
                 continue;
             }
-            if let Some(status) = self.compare(id, buffer, known.get(id, buffer.name())) {
+            if let Some(status) = self.compare(id, buffer, own()) {
                 changed.push(Changed {
                     buffer: id,
                     path: buffer.name().to_owned(),
@@ -204,12 +209,12 @@ impl Files {
         (self.is_limited && !std::mem::replace(&mut self.has_warned, true)).then_some(LIMIT_WARNING)
     }
 
-    fn schedule(&mut self, id: BufferId, at: Instant) {
-        let due = self.due.entry(id).or_insert(Due {
-            at,
-            first_event: None,
-        });
+    /// Schedules a check, unless an earlier one is due.
+    fn schedule(&mut self, id: BufferId, at: Instant) -> &mut Due {
+        let first_event = None;
+        let due = self.due.entry(id).or_insert(Due { at, first_event });
         due.at = due.at.min(at);
+        due
     }
 
     /// Renews a buffer's watches and then reads its path, so that no change falls between.
@@ -220,11 +225,8 @@ impl Files {
         let path = files::path_of(&watched.name);
         let is_directory = buffer.kind() == BufferKind::Directory;
         // Two writes in one clock tick leave the same stamp, so an event overrides the stamp.
-        let cached = watched
-            .on_disk
-            .known()
-            .or(own)
-            .filter(|_| due.first_event.is_none());
+        let cached = watched.on_disk.known().or(own);
+        let cached = cached.filter(|_| due.first_event.is_none());
         let is_loading = !is_directory && watched.saved.is_none() && !watched.was_missing;
         let watcher = self.watcher.clone();
         let read = move || {
@@ -248,10 +250,8 @@ impl Files {
 
     /// Returns the status to report for a buffer whose path has just been read, if any.
     fn compare(&mut self, id: BufferId, buffer: &Buffer, own: Option<Known>) -> Option<Status> {
-        let watched = self
-            .watched
-            .get(&id)
-            .filter(|watched| watched.on_disk != OnDisk::Unknown)?;
+        let is_read = |it: &&Watched| it.on_disk != OnDisk::Unknown;
+        let watched = self.watched.get(&id).filter(is_read)?;
         let digest = watched.on_disk.known().map(|known| known.digest);
         let is_directory = buffer.kind() == BufferKind::Directory;
         let expected = if is_directory {
@@ -260,11 +260,8 @@ impl Files {
             watched.saved
         };
         if digest == expected {
-            return self
-                .reports
-                .remove(&id)
-                .filter(|_| !is_directory)
-                .map(|_| Status::Restored);
+            let was_reported = self.reports.remove(&id).is_some();
+            return (was_reported && !is_directory).then_some(Status::Restored);
         }
         if own.is_some_and(|own| Some(own.digest) == digest) {
             return None;
@@ -280,18 +277,14 @@ impl Files {
             last.repeat_at.filter(|at| *at <= Instant::now())?;
         }
         let delay = Duration::from_secs(REPEAT_SECONDS[repeat_count.min(REPEAT_SECONDS.len() - 1)]);
-        let repeat_at = (digest.is_some() && !is_modified).then(|| Instant::now() + delay);
-        let version = buffer.version();
-        self.reports.insert(
-            id,
-            Report {
-                digest,
-                is_modified,
-                version,
-                repeat_count,
-                repeat_at,
-            },
-        );
+        let report = Report {
+            digest,
+            is_modified,
+            version: buffer.version(),
+            repeat_count,
+            repeat_at: (digest.is_some() && !is_modified).then(|| Instant::now() + delay),
+        };
+        self.reports.insert(id, report);
         Some(digest.map_or(Status::Missing, |_| Status::Differs))
     }
 }

@@ -1,294 +1,231 @@
 //! The state in one instance's store: its view of the session, and the effects of the current call.
-//!
-//! Effects are performed only after the call returns, so a call that traps has none.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use apex_core::ids::{AttachmentId, BufferId, ProposalId, TermId, Version};
-use apex_core::model::meta::Rule;
-use apex_core::model::proposal::Change;
-use apex_core::model::records::Setting;
+use apex_core::ids::{AttachmentId, BufferId, Version, ViewId, WindowId};
+use apex_core::model::buffer::Buffer;
 use apex_core::model::state::State;
+use apex_core::protocol::request::Request;
 use apex_wasi::data::Data;
+use tokio::time::Instant;
 use wasmtime_wasi::WasiCtxBuilder;
 
-use super::bindings::wit::types::Error;
-use super::bindings::{code, error};
-use super::children::Input;
+use super::bindings::{Code, Result, check_limit, missing};
+use super::children::Children;
 use super::decorator::Decorator;
-use super::deferred::Action;
-use super::engine::{Budget, Meter, Metered};
+use super::effects::{Action, Effect};
+use super::engine::Meter;
 use super::overlays::Overlays;
 use super::repositories::RepositoryWatches;
-use super::requests::Requests;
+use super::requests::{Pending, REQUEST_COUNT_MAX, Requests};
+use crate::channels::session_link::SessionLink;
 use crate::channels::tool_port::ToolPort;
-use crate::environment::{Environment, Environments};
-use crate::tools::interface;
-use crate::tools::log::{Printed, ToolLog};
-use crate::tools::permissions::follow::Patterns;
+use crate::tools::log::{Printed, ToolLog, visible};
+use crate::tools::permissions::capability::Cap;
 use crate::tools::permissions::live::Permissions;
-use crate::tools::permissions::programs::Program;
 use crate::tools::permissions::trust_gate::{self, TrustError};
+use crate::tools::{interface, limits};
 use crate::trust::TrustStore;
 
-/// A request that is performed after the call returns. Notices and rules have numbers of the
-/// tool's own, because the session assigns their ids later.
-#[derive(Debug)]
-pub(super) enum Effect {
-    Propose {
-        id: ProposalId,
-        changes: Vec<Change>,
-    },
-    /// Shows a notice, with a level from 0 (debug) to 3 (error).
-    Notify {
-        number: u64,
-        level: u8,
-        text: String,
-    },
-    /// Removes a notice.
-    Clear(u64),
-    AddRule {
-        number: u64,
-        rule: Rule,
-    },
-    RemoveRule(u64),
-    Set(Setting),
-    /// Finishes a command.
-    Done {
-        call: u64,
-        outcome: Result<(), Error>,
-    },
-    Follow(Patterns),
-    Timer {
-        tag: u64,
-        after_ms: u64,
-    },
-    /// Cancels a timer.
-    Cancel(u64),
-    Type {
-        term: TermId,
-        bytes: Vec<u8>,
-    },
-    Start {
-        id: u64,
-        program: Program,
-        environment: Environment,
-        input: Arc<Input>,
-        /// The project that must stay trusted while it runs.
-        trusted_root: Option<PathBuf>,
-    },
-    /// Asks the user whether a program may run a project's code.
-    AskTrust {
-        root: PathBuf,
-        program: String,
-    },
-    Kill(u64),
-    /// Runs an action. The import that queues it must limit how many there are.
-    Run(Action),
-    /// Like `Run`, once the tool's earlier proposals are decided.
-    Defer(Action),
-    /// Adds to the output of a command.
-    Print(u64, String),
-    /// Adds a warning to the result of a command.
-    Warn(u64, String),
-}
-
-impl Effect {
-    /// Returns whether it counts towards the limit of requests in one call.
-    pub(super) const fn is_request(&self) -> bool {
-        !self.is_end()
-            && !matches!(
-                self,
-                Self::Propose { .. }
-                    | Self::Run(_)
-                    | Self::Defer(_)
-                    | Self::Print(..)
-                    | Self::Warn(..)
-            )
-    }
-
-    /// Returns whether it ends something and asks for nothing.
-    pub(super) const fn is_end(&self) -> bool {
-        matches!(
-            self,
-            Self::Clear(_)
-                | Self::RemoveRule(_)
-                | Self::Done { .. }
-                | Self::Cancel(_)
-                | Self::Kill(_)
-        )
-    }
-}
-
-/// Numbers that go on over the restarts of a tool in one session.
+/// Hands out the numbers from 1.
 #[derive(Debug, Default)]
-pub(super) struct Counters {
-    proposals: AtomicU64,
-    notices: AtomicU64,
-    rules: AtomicU64,
-    programs: AtomicU64,
-}
+pub(super) struct Counter(AtomicU64);
 
-impl Counters {
-    pub(super) fn next_proposal(&self) -> ProposalId {
-        ProposalId::new(self.proposals.fetch_add(1, Ordering::Relaxed) + 1)
-    }
-
-    pub(super) fn next_program(&self) -> u64 {
-        self.programs.fetch_add(1, Ordering::Relaxed) + 1
-    }
-
-    pub(super) fn next_rule(&self) -> u64 {
-        self.rules.fetch_add(1, Ordering::Relaxed) + 1
-    }
-
-    pub(super) fn next_notice(&self) -> u64 {
-        self.notices.fetch_add(1, Ordering::Relaxed) + 1
+impl Counter {
+    pub(super) fn next(&self) -> u64 {
+        self.0.fetch_add(1, Ordering::Relaxed) + 1
     }
 }
 
-/// Who a tool is in a session; the same for all of its instances there.
-#[derive(Clone, Debug)]
+/// A tool in one session. All its instances there share this, so numbers are never reused.
+#[derive(Debug)]
 pub(super) struct Identity {
     pub(super) tool: Arc<str>,
-    /// Its attachment.
     pub(super) me: AttachmentId,
     pub(super) permissions: Permissions,
     pub(super) log: Arc<ToolLog>,
-    pub(super) counters: Arc<Counters>,
-    /// The trust decisions; `None` in a replay.
+    /// `None` in a dry run, which must not depend on this machine's files.
     pub(super) trust: Option<TrustStore>,
-    pub(super) environments: Environments,
-    /// Sends requests to its session.
+    pub(super) link: SessionLink,
     pub(super) port: ToolPort,
+    pub(super) counters: Counters,
 }
 
-impl Identity {
-    /// Like [`trust_gate::check`]. If the user has not decided, adds a question to `effects`.
-    pub(super) fn require_trust(
-        &self,
-        directory: &Path,
-        given: &Path,
-        program: &str,
-        effects: &mut Vec<Effect>,
-    ) -> Result<PathBuf, Error> {
-        trust_gate::check(self.trust.as_ref(), directory, given, program).map_err(|why| {
-            let message = why.to_string();
-            match why {
-                TrustError::InvalidFile => error(code::FAILED, message),
-                TrustError::Untrusted {
-                    undecided: Some(root),
-                    program,
-                    ..
-                } => {
-                    effects.push(Effect::AskTrust { root, program });
-                    Error {
-                        retry: true,
-                        ..error(code::PENDING_GRANT, message)
-                    }
-                }
-                TrustError::Untrusted { .. } => error(code::NOT_GRANTED, message),
-            }
-        })
-    }
+#[derive(Debug, Default)]
+pub(super) struct Counters {
+    pub(super) proposals: Counter,
+    pub(super) notices: Counter,
+    pub(super) rules: Counter,
+    pub(super) children: Counter,
 }
 
-/// What is kept of one instance in its store.
+/// The host's side of one instance. It implements the imports.
+#[derive(Debug)]
 pub struct Guest {
-    budget: Budget,
-    meter: Meter,
-    pub(super) identity: Identity,
-    /// What the call sees.
+    pub(super) identity: Arc<Identity>,
+    /// The version of the interface that the component was built for.
+    pub(super) interface: interface::Version,
+    pub(super) meter: Meter,
+    /// The state that the current call sees.
     pub(super) state: Arc<State>,
     pub(super) effects: Vec<Effect>,
-    /// The last warning that it logged in this call, for the command that the call finishes next.
+    /// The last warning logged in this call, for the command that the call finishes next.
     pub(super) warning: Option<String>,
-    /// Proposals not decided yet, those of this call among them.
+    /// The number of undecided proposals, including those of this call.
     pub(super) undecided: usize,
-    /// The tags of timers that run, those of this call among them.
-    pub(super) timers: BTreeSet<u64>,
-    /// The programs that run, those of this call among them, with what they read.
-    pub(super) inputs: BTreeMap<u64, Arc<Input>>,
-    /// How the lines of a text end, at which version of it.
+    /// Deadlines by tag. A timer has none until the call that set it has returned.
+    pub(super) timers: BTreeMap<u64, Option<Instant>>,
+    /// Caches each buffer's kind of line ending for one version.
     pub(super) line_ends: BTreeMap<BufferId, (Version, u32)>,
-    /// Its unfinished requests and commands, and its queue of callbacks.
+    pub(super) children: Children,
     pub(super) requests: Requests,
     pub(super) decorator: Decorator,
-    /// The version of the interface that it was built for.
-    pub(super) interface: interface::Version,
     pub(super) repositories: RepositoryWatches,
-    /// Its prompts, pickers and completions.
     pub(super) overlays: Overlays,
 }
 
-impl fmt::Debug for Guest {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Guest")
-            .field("identity", &self.identity)
-            .finish_non_exhaustive()
-    }
-}
-
 impl Guest {
-    /// Returns the data of a new instance's store, with the guest in it. Of WASI it has what its
-    /// rights give it; what the tool prints goes to its log.
-    ///
-    /// # Errors
-    /// A directory that it asks for cannot be opened.
-    pub(super) fn data(
-        identity: Identity,
-        state: Arc<State>,
-        meter: Meter,
-    ) -> Result<Data, String> {
-        let printed = Printed::new(Arc::clone(&identity.log));
-        let mut wasi = WasiCtxBuilder::new();
-        wasi.stdout(printed.clone()).stderr(printed);
-        identity.permissions.admit(&mut wasi, false)?;
-        let endpoints = identity.permissions.live_endpoints();
-        let guest = Self {
-            budget: Budget::of_ms(0),
-            meter,
-            decorator: Decorator::new(identity.me),
-            requests: Requests::new(identity.port.clone()),
+    pub(super) fn new(identity: Arc<Identity>, state: Arc<State>, meter: Meter) -> Self {
+        Self {
             interface: interface::FIRST,
-            repositories: RepositoryWatches::default(),
-            overlays: Overlays::default(),
-            identity,
+            meter,
             state,
             effects: Vec::new(),
             warning: None,
             undecided: 0,
-            timers: BTreeSet::new(),
-            inputs: BTreeMap::new(),
+            timers: BTreeMap::new(),
             line_ends: BTreeMap::new(),
-        };
-        Ok(Data::new(wasi.build(), endpoints, guest))
+            children: Children::new(),
+            requests: Requests::new(identity.port.clone()),
+            decorator: Decorator::new(identity.me, identity.link.channel.decorations()),
+            repositories: RepositoryWatches::default(),
+            overlays: Overlays::default(),
+            identity,
+        }
     }
 
-    /// Begins a call that may use this much.
-    pub(super) fn begin_call(&mut self, budget: Budget) {
-        self.budget = budget;
+    /// Adds the parts of WASI that the tool's permissions allow. What it prints goes to its log.
+    /// Fails if a required directory cannot be opened.
+    pub(super) fn into_store_data(self) -> std::result::Result<Data, String> {
+        let printed = Printed::new(Arc::clone(&self.identity.log));
+        let mut wasi = WasiCtxBuilder::new();
+        wasi.stdout(printed.clone()).stderr(printed);
+        self.identity.permissions.admit(&mut wasi, false)?;
+        let endpoints = self.identity.permissions.live_endpoints();
+        Ok(Data::new(wasi.build(), endpoints, self))
+    }
+
+    pub(super) fn begin_call(&mut self) {
         self.effects.clear();
         self.warning = None;
         self.identity.log.begin_call();
     }
 
-    /// Returns how often memory was refused, and the cap in bytes.
-    pub(super) const fn memory(&self) -> (u64, u64) {
-        (self.meter.refused(), self.meter.len_max())
-    }
-}
-
-impl Metered for Data {
-    fn budget(&mut self) -> &mut Budget {
-        &mut self.own_mut::<Guest>().budget
+    pub(super) fn check(&self, cap: Cap, subject: &str) -> Result {
+        Ok(self.identity.permissions.check(cap, subject)?)
     }
 
-    fn meter(&mut self) -> &mut Meter {
-        &mut self.own_mut::<Guest>().meter
+    /// Checks a permission for the buffer with this name.
+    pub(super) fn check_buffer(&self, cap: Cap, name: &str) -> Result {
+        self.check(cap, &format!("buffer:{name}"))
+    }
+
+    /// Checks that the tool has a capability, with any scope.
+    pub(super) fn check_any(&self, cap: Cap) -> Result {
+        if self.identity.permissions.granted(cap).is_empty() {
+            let message = format!("this call requires a {} permission", cap.name());
+            return Err(Code::NotGranted.error(message));
+        }
+        Ok(())
+    }
+
+    /// Returns a buffer that exists and may be read. Terminals need a different permission.
+    pub(super) fn readable(&self, raw: u64) -> Result<&Buffer> {
+        let id = BufferId::new(raw);
+        let is_buffer = self.state.term(id.term()).is_none();
+        let buffer = self.state.buffer(id).filter(|_| is_buffer);
+        let buffer = buffer.ok_or_else(|| missing("buffer", raw))?;
+        let permissions = &self.identity.permissions;
+        permissions.check_buffer(Cap::Follow, id, buffer.name())?;
+        Ok(buffer)
+    }
+
+    pub(super) fn body_of(&self, window: u64) -> Result<BufferId> {
+        let body = self.state.buffer_of(ViewId::Body(WindowId::new(window)));
+        body.ok_or_else(|| missing("window", window))
+    }
+
+    /// Like [`trust_gate::check`]. If the user has not decided, queues a question.
+    pub(super) fn check_trust(&mut self, dir: &Path, given: &Path, name: &str) -> Result<PathBuf> {
+        trust_gate::check(self.identity.trust.as_ref(), dir, given, name).map_err(|why| {
+            let message = why.to_string();
+            match why {
+                TrustError::InvalidFile => Code::Failed.error(message),
+                TrustError::Untrusted {
+                    undecided: Some(root),
+                    program,
+                    ..
+                } => {
+                    // At the limit the tool gets the same error, and asks when it retries.
+                    drop(self.request(Effect::AskTrust(root, program)));
+                    Code::PendingGrant.error(message)
+                }
+                TrustError::Untrusted { .. } => Code::NotGranted.error(message),
+            }
+        })
+    }
+
+    pub(super) fn count_effects(&self, is_counted: impl Fn(&Effect) -> bool) -> usize {
+        self.effects.iter().filter(|it| is_counted(it)).count()
+    }
+
+    /// Checks that this call may make another request.
+    pub(super) fn check_request(&self) -> Result {
+        let most = limits::REQUESTS_PER_CALL_MAX;
+        if self.count_effects(Effect::is_request) >= most {
+            return Err(Code::Limit.error(format!("at most {most} such requests in one call")));
+        }
+        Ok(())
+    }
+
+    /// Queues an effect that counts as a request.
+    pub(super) fn request(&mut self, effect: Effect) -> Result {
+        self.check_request().map(|()| self.effects.push(effect))
+    }
+
+    /// Queues a cancellation. It cannot return an error, so its limit covers everything that a
+    /// tool can have open.
+    pub(super) fn queue_cancellation(&mut self, effect: Effect) {
+        let most = limits::ENDS_PER_CALL_MAX;
+        if self.count_effects(Effect::is_cancellation) < most {
+            return self.effects.push(effect);
+        }
+        let line = format!("more than {most} cancellations in one call: {effect:?}");
+        self.identity.log.push_host(&visible(&line, 200));
+    }
+
+    /// Registers an operation that finishes with a callback, and returns its id.
+    pub(super) fn begin(&mut self, pending: Pending) -> Result<u64> {
+        let earlier = self.count_effects(|it| matches!(it, Effect::Run(_) | Effect::Defer(_)));
+        check_limit(earlier + 1, REQUEST_COUNT_MAX, "requests in one call")?;
+        self.requests.begin(pending)
+    }
+
+    /// Sends a request to the session once the tool's earlier proposals are decided.
+    pub(super) fn ask(&mut self, pending: Pending, request: Request) -> Result<u64> {
+        let (id, port) = (self.begin(pending)?, self.identity.port.clone());
+        let send = Action::new(move || port.ask(id, request));
+        self.effects.push(Effect::Defer(send));
+        Ok(id)
+    }
+
+    /// Like [`Self::ask`], for a request without a reply.
+    pub(super) fn post(&mut self, request: Request) {
+        let port = self.identity.port.clone();
+        let send = Action::new(move || port.notify(request));
+        self.effects.push(Effect::Defer(send));
     }
 }

@@ -1,4 +1,4 @@
-//! From bytes to a tool that can be instantiated: checked, compiled, linked, its exports found.
+//! Checks, compiles and links a component, so that it can be instantiated.
 
 use std::fmt;
 use std::path::Path;
@@ -7,19 +7,19 @@ use std::sync::Arc;
 use apex_wasi::data::{self, Data};
 use tokio::sync::Semaphore;
 use wasmtime::Engine;
-use wasmtime::component::{Component, ComponentExportIndex, HasSelf, InstancePre, Linker};
+use wasmtime::component::{Component, HasSelf, InstancePre, Linker};
 
 use super::bindings::{FullTool, exports};
 use super::clock::Clock;
 use super::engine::ToolEngine;
+use super::exports::find;
 use super::guest::Guest;
-use crate::tools::interface;
 use crate::tools::packages::cache::Cache;
 use crate::tools::packages::manifest::Manifest;
 use crate::tools::packages::package::Package;
 use crate::tools::packages::watch;
 
-/// Compiles and links tools, as many at once as leave one core for everybody else.
+/// Compiles and links tools, on all cores but one.
 pub struct Loader {
     engine: ToolEngine,
     linker: Linker<Data>,
@@ -37,13 +37,11 @@ impl fmt::Debug for Loader {
 
 /// A component with its manifest, ready to be instantiated any number of times.
 pub struct Loaded {
-    /// What its author says of it.
+    /// Its manifest.
     pub manifest: Manifest,
-    /// Of its bytes, in hex.
+    /// The hash of the component, in hex.
     pub sha256: String,
     pub(super) pre: InstancePre<Data>,
-    pub(super) exports: Exports,
-    /// Runs while a call of it does.
     pub(super) clock: Clock,
 }
 
@@ -53,19 +51,6 @@ impl fmt::Debug for Loaded {
             .field("id", &self.manifest.id)
             .finish_non_exhaustive()
     }
-}
-
-/// Where the parts of the interface are that a component exports.
-pub(super) struct Exports {
-    pub(super) lifecycle: exports::lifecycle::GuestIndices,
-    /// `follower.apply`, which takes entries that several tools share.
-    pub(super) apply: Option<ComponentExportIndex>,
-    pub(super) outcomes: Option<exports::outcomes::GuestIndices>,
-    pub(super) commands: Option<exports::commands::GuestIndices>,
-    pub(super) plumber: Option<exports::plumber::GuestIndices>,
-    pub(super) alarms: Option<exports::alarms::GuestIndices>,
-    pub(super) children: Option<exports::children::GuestIndices>,
-    pub(super) transfer: Option<exports::transfer::GuestIndices>,
 }
 
 /// Why a file cannot be loaded as a tool.
@@ -133,16 +118,16 @@ impl Loader {
         self.engine.engine()
     }
 
-    /// Returns what bounds how many tools compile at once.
+    /// Returns the semaphore that limits concurrent compilations.
     #[must_use]
     pub fn permits(&self) -> Arc<Semaphore> {
         Arc::clone(&self.permits)
     }
 
-    /// Returns the tool that these bytes are. Takes seconds: call it off the async threads.
+    /// Loads a component. This can block for seconds.
     ///
     /// # Errors
-    /// What is wrong with the bytes and what to do.
+    /// The bytes are not a tool for this version of apex.
     pub fn load(
         &self,
         bytes: &[u8],
@@ -152,42 +137,31 @@ impl Loader {
         check_kind(bytes)?;
         let component: wasmtime::Result<Component> = self.cache.image(self.engine(), bytes, sha256);
         let component = component.map_err(LoadError::Compile)?;
-        let pre = self
-            .linker
-            .instantiate_pre(&component)
-            .map_err(LoadError::Link)?;
-        let exports = Exports::find(&component, &pre)?;
+        let pre = self.linker.instantiate_pre(&component);
+        let pre = pre.map_err(LoadError::Link)?;
+        check_exports(&pre)?;
         Ok(Loaded {
             manifest,
             sha256: sha256.to_owned(),
             pre,
-            exports,
             clock: self.engine.clock().clone(),
         })
     }
 
-    pub(super) fn load_package(
-        &self,
-        bytes: &[u8],
-        package: &Package,
-    ) -> Result<Loaded, LoadError> {
-        self.load(bytes, &package.sha256, package.manifest.clone())
-    }
-
     /// Loads one tool outside the daemon. The loader must live for as long as the tool runs.
-    pub(super) fn load_file(cache_dir: &Path, file: &Path) -> Result<(Self, Loaded), String> {
+    pub(super) fn load_file(cache: &Path, file: &Path) -> Result<(Self, Loaded), String> {
         let load = || -> Result<_, Box<dyn std::error::Error>> {
             let contents = watch::read(file)?;
             let package = Package::of(&contents)?;
-            let loader = Self::new(cache_dir)?;
-            let loaded = loader.load_package(&contents.bytes, &package)?;
+            let loader = Self::new(cache)?;
+            let loaded = loader.load(&contents.bytes, &package.sha256, package.manifest)?;
             Ok((loader, loaded))
         };
         load().map_err(|error| format!("{}: {error}", file.display()))
     }
 }
 
-/// Refuses what only looks like a component before anything is compiled.
+/// Refuses other kinds of file before anything is compiled.
 fn check_kind(bytes: &[u8]) -> Result<(), LoadError> {
     if Engine::detect_precompiled(bytes).is_some() {
         return Err(LoadError::Precompiled);
@@ -205,38 +179,29 @@ fn linker(engine: &Engine) -> wasmtime::Result<Linker<Data>> {
     Ok(linker)
 }
 
-impl Exports {
-    fn find(component: &Component, pre: &InstancePre<Data>) -> Result<Self, LoadError> {
-        let index = |name| component.get_export_index(None, interface::export_name(name).as_str());
-        let has = |name| index(name).is_some();
-        let follower = index("follower");
-        macro_rules! optional {
-            ($name:ident) => {
-                has(stringify!($name))
-                    .then(|| exports::$name::GuestIndices::new(pre))
-                    .transpose()
-                    .map_err(|error| LoadError::Export(stringify!($name), error))?
-            };
-        }
-        Ok(Self {
-            lifecycle: optional!(lifecycle).ok_or(LoadError::NoLifecycle)?,
-            apply: match optional!(follower) {
-                Some(_) => component.get_export_index(follower.as_ref(), "apply"),
-                None => None,
-            },
-            outcomes: optional!(outcomes),
-            commands: optional!(commands),
-            plumber: optional!(plumber),
-            alarms: optional!(alarms),
-            children: optional!(children),
-            transfer: optional!(transfer),
-        })
+/// Checks the types of the exports of interface 1.0, which needs no instance.
+fn check_exports(pre: &InstancePre<Data>) -> Result<(), LoadError> {
+    find(pre, "lifecycle").ok_or(LoadError::NoLifecycle)?;
+    macro_rules! errors {
+        ($($name:ident),*) => {
+            [$((stringify!($name), exports::$name::GuestIndices::new(pre).err())),*]
+        };
     }
+    let errors = errors![
+        lifecycle, follower, outcomes, commands, plumber, alarms, children, transfer
+    ];
+    for (name, error) in errors {
+        if let Some(error) = error.filter(|_| find(pre, name).is_some()) {
+            return Err(LoadError::Export(name, error));
+        }
+    }
+    Ok(())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::tools::permissions::testing::manifest;
     use crate::tools::runtime::testing::UNKNOWN_IMPORT;
 
     fn loader() -> Loader {
@@ -244,12 +209,8 @@ mod tests {
     }
 
     fn refusal(bytes: &[u8]) -> String {
-        let manifest = "id = \"a.b\"\nversion = \"1\"\nsummary = \"\"\n";
-        let manifest = Manifest::parse(manifest).unwrap();
-        loader()
-            .load(bytes, "00", manifest)
-            .unwrap_err()
-            .to_string()
+        let error = loader().load(bytes, "00", manifest("")).unwrap_err();
+        error.to_string()
     }
 
     #[test]

@@ -8,8 +8,7 @@ use apex_core::model::entry::Exec;
 use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
 use apex_core::protocol::v2::extension::overlay::{CompletionRequest, Event, Update};
 
-use super::bindings::wit::types::Error;
-use super::bindings::{code, error};
+use super::bindings::{Code, Result};
 use crate::channels::tool_channel::Channel;
 
 /// How many commands, and how many completion requests, a tool can still respond to.
@@ -75,14 +74,11 @@ impl Overlays {
     }
 
     pub(super) fn end_command(&mut self, call: u64) {
-        if let Some(command) = self
-            .commands
-            .iter_mut()
-            .find(|command| command.call == call)
+        if let Some(command) = self.commands.iter_mut().find(|it| it.call == call)
             && let Some(name) = command.name.take()
         {
-            self.outbox
-                .push((Some(command.ui), Update::CommandFinished(name)));
+            let finished = Update::CommandFinished(name);
+            self.outbox.push((Some(command.ui), finished));
         }
     }
 
@@ -92,53 +88,39 @@ impl Overlays {
         call: u64,
         directory: Option<String>,
         update: impl FnOnce(u64) -> Update,
-    ) -> Result<u64, Error> {
-        let command = self.commands.iter().find(|command| command.call == call);
-        let ui = command
-            .ok_or_else(|| error(code::NOT_FOUND, "this needs a command that was run in a UI"))?
-            .ui;
-        let id = next_id();
+    ) -> Result<u64> {
+        let Some(&Command { ui, .. }) = self.commands.iter().find(|it| it.call == call) else {
+            return Err(Code::NotFound.error("this needs a command that was run in a UI"));
+        };
+        let (id, mut dialog) = (next_id(), Dialog::default());
+        (dialog.id, dialog.directory) = (id, directory);
         self.push(Some(ui), update(id))?;
-        self.dialogs.insert(
-            ui,
-            Dialog {
-                id,
-                directory,
-                ..Dialog::default()
-            },
-        );
+        self.dialogs.insert(ui, dialog);
         Ok(id)
     }
 
-    pub(super) fn dialog(&self, id: u64) -> Result<(AttachmentId, Dialog), Error> {
+    pub(super) fn dialog(&self, id: u64) -> Result<(AttachmentId, Dialog)> {
         let found = self.dialogs.iter().find(|(_, dialog)| dialog.id == id);
         let (ui, dialog) =
-            found.ok_or_else(|| error(code::NOT_FOUND, format!("overlay {id} is not open")))?;
+            found.ok_or_else(|| Code::NotFound.error(format!("overlay {id} is not open")))?;
         Ok((*ui, dialog.clone()))
     }
 
-    pub(super) fn request(&self, id: u64) -> Result<Completing, Error> {
+    pub(super) fn request(&self, id: u64) -> Result<Completing> {
         let found = self.requests.iter().find(|request| request.id == id);
-        found.copied().ok_or_else(|| {
-            error(
-                code::STALE,
-                format!("completion request {id} is out of date"),
-            )
-        })
+        let stale = || Code::Stale.error(format!("completion request {id} is out of date"));
+        found.copied().ok_or_else(stale)
     }
 
     /// Queues an update until the tool's call has returned.
-    pub(super) fn push(&mut self, ui: Option<AttachmentId>, update: Update) -> Result<(), Error> {
+    pub(super) fn push(&mut self, ui: Option<AttachmentId>, update: Update) -> Result {
         let len = postcard::serialize_with_flavor(&update, postcard::ser_flavors::Size::default())
             .unwrap_or(usize::MAX);
         if len > UPDATE_LEN_MAX {
-            return Err(error(code::LIMIT, "at most 3 MiB of items at once"));
+            return Err(Code::Limit.error("at most 3 MiB of items at once"));
         }
         if self.outbox.len() >= UPDATES_PER_CALL_MAX || self.outbox_len + len > TOTAL_LEN_MAX {
-            return Err(error(
-                code::LIMIT,
-                "at most 1024 overlay updates or 24 MiB in one call",
-            ));
+            return Err(Code::Limit.error("at most 1024 overlay updates or 24 MiB in one call"));
         }
         self.outbox_len += len;
         self.outbox.push((ui, update));
@@ -164,32 +146,22 @@ impl Overlays {
         };
         match &mut event {
             Event::Query { id, generation, .. } => {
-                let dialog = self
-                    .dialogs
-                    .get_mut(&ui)
-                    .filter(|dialog| dialog.id == *id)?;
+                let dialog = self.dialogs.get_mut(&ui).filter(|it| it.id == *id)?;
                 (dialog.generation, dialog.item_count, dialog.items_len) = (*generation, 0, 0);
             }
             Event::Picked(id, _) | Event::Submitted(id, _) | Event::Cancelled(id) => {
                 self.dialogs.get(&ui).filter(|dialog| dialog.id == *id)?;
                 self.dialogs.remove(&ui);
             }
-            Event::Complete(request) => {
-                let id = next_id();
-                self.requests.push_front(Completing {
-                    id,
-                    ui,
-                    request: *request,
-                });
+            Event::Complete(for_tool) => {
+                let (id, request) = (next_id(), *for_tool);
+                self.requests.push_front(Completing { id, ui, request });
                 self.requests.truncate(RECENT_COUNT_MAX);
-                request.id = id;
+                for_tool.id = id;
             }
             Event::Selected { request, .. } => {
-                *request = self
-                    .requests
-                    .iter()
-                    .find(|known| (known.ui, known.request.id) == (ui, *request))?
-                    .id;
+                let is_same = |it: &&Completing| (it.ui, it.request.id) == (ui, *request);
+                *request = self.requests.iter().find(is_same)?.id;
             }
             _ => return None,
         }

@@ -1,15 +1,13 @@
 //! The tool host's own replica of a session, and the backlog of each tool that follows it.
 //!
-//! 1. The replica replays the published records through the core itself: its hash is computed
-//!    from nothing that the daemon computed.
-//! 2. It cuts what it applied into chunks, each with the state after it, so that a tool that is
-//!    slower than its neighbours still reads exactly the state of what it was told.
-//! 3. A backlog never makes the replica wait. At its cap everything in it is forgotten, and the
-//!    tool goes on from the newest state with a `reset`.
+//! 1. The replica replays the published records itself, so its hash is an independent check.
+//! 2. It groups entries into chunks, each with the state after it, so that a slow tool still reads
+//!    the state that matches its events.
+//! 3. A backlog never makes the replica wait. When it overflows it is emptied, and the tool
+//!    continues from the newest state with a `reset`.
 
 use std::borrow::Borrow;
 use std::collections::{BTreeMap, VecDeque};
-use std::fmt;
 use std::sync::{Arc, Mutex};
 
 use apex_core::ids::{Seq, Shard};
@@ -19,7 +17,7 @@ use apex_core::model::state::{ApplyError, State};
 use apex_core::protocol::v2::{Mark, ShardHash};
 use tokio::sync::Notify;
 
-use super::events::Told;
+use super::events::ToolEvent;
 use crate::lock::lock;
 use crate::tools::limits;
 
@@ -28,7 +26,7 @@ use crate::tools::limits;
 pub struct Replica {
     state: State,
     chains: BTreeMap<Shard, ChainHash>,
-    /// Entries applied since the session came to be known.
+    /// The entries applied by this and earlier replicas of the session.
     count: u64,
 }
 
@@ -36,35 +34,24 @@ pub struct Replica {
 #[derive(Debug)]
 pub struct Chunk {
     /// The entries, in order.
-    pub told: Vec<Told>,
+    pub told: Vec<ToolEvent>,
     /// The state after them.
     pub state: Arc<State>,
-    /// How many entries came until here.
+    /// The count of entries up to this point.
     pub upto: u64,
     len: usize,
 }
 
-/// Why a replica cannot go on.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// A record that does not follow from the previous ones.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ReplicaError {
     /// An entry does not apply.
+    #[error("entry {1} of {0}: {2}")]
     Apply(Shard, Seq, ApplyError),
-    /// The chain hash of the record is not the one computed here.
+    /// The record's chain hash differs from the one computed here.
+    #[error("entry {1} of {0}: chain hash mismatch")]
     Chain(Shard, Seq),
 }
-
-impl fmt::Display for ReplicaError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Apply(shard, seq, error) => write!(f, "entry {seq} of {shard}: {error}"),
-            Self::Chain(shard, seq) => {
-                write!(f, "entry {seq} of {shard}: chain hash mismatch")
-            }
-        }
-    }
-}
-
-impl std::error::Error for ReplicaError {}
 
 impl Replica {
     /// Returns a replica that begins with a snapshot.
@@ -77,7 +64,7 @@ impl Replica {
         }
     }
 
-    /// Counts entries on from those that were applied to an earlier replica of the session.
+    /// Continues the count of an earlier replica of the session.
     pub const fn count_from(&mut self, count: u64) {
         self.count = count;
     }
@@ -94,12 +81,10 @@ impl Replica {
         self.count
     }
 
-    /// Applies records in order and returns them as tools are told of them, in chunks of one batch
-    /// at most.
+    /// Applies records in order, and returns their events in chunks of at most one batch.
     ///
     /// # Errors
-    /// The first record that does not follow from what came before. What came before it is lost to
-    /// the tools: the replica must begin again.
+    /// A record does not apply. The earlier events are lost, so the replica must be replaced.
     pub fn apply(
         &mut self,
         records: impl IntoIterator<Item: Borrow<SharedRecord>>,
@@ -120,7 +105,7 @@ impl Replica {
         Ok(chunks)
     }
 
-    fn chunk(&mut self, told: Vec<Told>, len: usize) -> Arc<Chunk> {
+    fn chunk(&mut self, told: Vec<ToolEvent>, len: usize) -> Arc<Chunk> {
         self.count += told.len() as u64;
         Arc::new(Chunk {
             told,
@@ -130,7 +115,7 @@ impl Replica {
         })
     }
 
-    fn apply_one(&mut self, record: &SharedRecord) -> Result<Told, ReplicaError> {
+    fn apply_one(&mut self, record: &SharedRecord) -> Result<ToolEvent, ReplicaError> {
         let (shard, seq) = (record.shard, record.entry.seq);
         let effect = self.state.apply(shard, &record.entry);
         let effect = effect.map_err(|error| ReplicaError::Apply(shard, seq, error))?;
@@ -139,7 +124,7 @@ impl Replica {
         if *chain != record.chain {
             return Err(ReplicaError::Chain(shard, seq));
         }
-        let told = Told::new(record, (&effect, &self.state));
+        let told = ToolEvent::new(record, (&effect, &self.state));
         if let Some(gone) = told.gone() {
             self.chains.remove(&gone);
         }
@@ -159,12 +144,12 @@ impl Replica {
     }
 }
 
-/// What waits for one tool in one session.
+/// The chunks that wait for one tool in one session.
 #[derive(Debug, Default)]
 pub struct Backlog {
     inner: Mutex<Waiting>,
-    bell: Notify,
-    /// Rung once, when the replica is there.
+    changed: Notify,
+    /// Notified when the first state is available.
     begun: Notify,
 }
 
@@ -173,51 +158,42 @@ struct Waiting {
     chunks: VecDeque<Arc<Chunk>>,
     count: usize,
     len: usize,
-    /// Where it began, once it did.
+    /// The state before the first entry, and the count of entries there.
     start: Option<(Arc<State>, u64)>,
     newest: Option<(Arc<State>, u64)>,
-    /// Something was forgotten since the last look.
+    /// Chunks were dropped since the last `take`.
     is_lost: bool,
-    /// Nobody takes anything any more.
     is_closed: bool,
 }
 
-/// What comes next for a tool.
+/// The next item of a backlog.
 #[derive(Clone, Debug)]
 pub enum Next {
     /// These entries, and the state after them.
     Entries(Batch),
-    /// Entries were forgotten: go on from this state.
+    /// Entries were dropped, so the tool continues from this state.
     Lost {
         /// The newest state.
         state: Arc<State>,
-        /// How many entries came until here.
+        /// The count of entries up to this point.
         upto: u64,
     },
 }
 
-/// Entries to tell in one call.
+/// The entries for one call.
 #[derive(Clone, Debug)]
 pub struct Batch {
     /// The entries, in order; never empty.
     chunks: Vec<Arc<Chunk>>,
     /// The state after them.
     pub state: Arc<State>,
-    /// How many entries came until here.
+    /// The count of entries up to this point.
     pub upto: u64,
 }
 
 impl Batch {
-    fn new(first: Arc<Chunk>) -> Self {
-        Self {
-            state: Arc::clone(&first.state),
-            upto: first.upto,
-            chunks: vec![first],
-        }
-    }
-
     /// Returns the entries, in order.
-    pub fn told(&self) -> impl Iterator<Item = &Told> {
+    pub fn events(&self) -> impl Iterator<Item = &ToolEvent> {
         self.chunks.iter().flat_map(|chunk| &chunk.told)
     }
 
@@ -229,7 +205,7 @@ impl Batch {
 }
 
 impl Backlog {
-    /// Begins here, or forgets everything and goes on here: the replica began again.
+    /// Starts at a replica's state. If it had started before, that counts as an overflow.
     pub fn begin(&self, replica: &Replica) {
         let mut waiting = lock(&self.inner);
         let here = (Arc::new(replica.state().clone()), replica.count());
@@ -237,15 +213,14 @@ impl Backlog {
         if waiting.start.is_none() {
             waiting.start = Some(here);
         } else {
-            waiting.forget();
+            waiting.overflow();
         }
         drop(waiting);
         self.begun.notify_one();
-        self.bell.notify_one();
+        self.changed.notify_one();
     }
 
-    /// Waits until it begins; returns the state before its first entry and the count of entries
-    /// there. For the one who takes from it.
+    /// Waits for [`Self::begin`], and returns the state and the count of entries at that point.
     pub async fn start(&self) -> (Arc<State>, u64) {
         loop {
             if let Some(start) = lock(&self.inner).start.clone() {
@@ -255,7 +230,7 @@ impl Backlog {
         }
     }
 
-    /// Adds chunks. Never waits; at the cap everything that waits is forgotten.
+    /// Adds chunks without waiting. At the limit, all of them are dropped.
     pub fn push(&self, chunks: &[Arc<Chunk>]) {
         let mut waiting = lock(&self.inner);
         if waiting.start.is_none() || waiting.is_closed {
@@ -265,19 +240,18 @@ impl Backlog {
             waiting.push(chunk);
         }
         drop(waiting);
-        self.bell.notify_one();
+        self.changed.notify_one();
     }
 
-    /// Takes no more: the tool has left or is given up.
+    /// Drops all chunks and refuses new ones, because the tool has stopped.
     pub fn close(&self) {
-        let mut waiting = lock(&self.inner);
-        *waiting = Waiting {
+        *lock(&self.inner) = Waiting {
             is_closed: true,
             ..Waiting::default()
         };
     }
 
-    /// Returns whether it takes no more.
+    /// Returns whether [`Self::close`] was called.
     #[must_use]
     pub fn is_closed(&self) -> bool {
         lock(&self.inner).is_closed
@@ -289,34 +263,35 @@ impl Backlog {
         lock(&self.inner).count
     }
 
-    /// Takes what comes next, at most one batch.
+    /// Takes at most one batch.
     #[must_use]
     pub fn take(&self) -> Option<Next> {
         let mut waiting = lock(&self.inner);
-        if waiting.is_lost {
-            waiting.is_lost = false;
+        if std::mem::take(&mut waiting.is_lost) {
             let (state, upto) = waiting.newest.clone()?;
             return Some(Next::Lost { state, upto });
         }
-        let first = waiting.pop()?;
-        let (mut count, mut len) = (first.told.len(), first.len);
-        let mut batch = Batch::new(first);
+        let (mut count, mut len, mut chunks) = (0, 0, Vec::new());
         while let Some(next) = waiting.chunks.front() {
-            count += next.told.len();
-            len += next.len;
-            if count > limits::BATCH_COUNT_MAX || len > limits::BATCH_LEN_MAX {
+            let fits = count + next.told.len() <= limits::BATCH_COUNT_MAX
+                && len + next.len <= limits::BATCH_LEN_MAX;
+            if !fits && !chunks.is_empty() {
                 break;
             }
-            let Some(next) = waiting.pop() else { break };
-            (batch.state, batch.upto) = (Arc::clone(&next.state), next.upto);
-            batch.chunks.push(next);
+            (count, len) = (count + next.told.len(), len + next.len);
+            chunks.extend(waiting.chunks.pop_front());
         }
-        Some(Next::Entries(batch))
+        (waiting.count, waiting.len) = (waiting.count - count, waiting.len - len);
+        Some(Next::Entries(Batch {
+            state: Arc::clone(&chunks.last()?.state),
+            upto: chunks.last()?.upto,
+            chunks,
+        }))
     }
 
-    /// Waits until something is there that was not there at the last call.
+    /// Waits until something has been added since the last call.
     pub async fn wait(&self) {
-        self.bell.notified().await;
+        self.changed.notified().await;
     }
 }
 
@@ -329,23 +304,16 @@ impl Waiting {
         self.count += chunk.told.len();
         self.len += chunk.len;
         if self.count > limits::BACKLOG_COUNT_MAX || self.len > limits::BACKLOG_LEN_MAX {
-            self.forget();
+            self.overflow();
         } else {
             self.chunks.push_back(Arc::clone(chunk));
         }
     }
 
-    fn forget(&mut self) {
+    fn overflow(&mut self) {
         self.chunks.clear();
         (self.count, self.len) = (0, 0);
         self.is_lost = true;
-    }
-
-    fn pop(&mut self) -> Option<Arc<Chunk>> {
-        let chunk = self.chunks.pop_front()?;
-        self.count -= chunk.told.len();
-        self.len -= chunk.len;
-        Some(chunk)
     }
 }
 

@@ -4,11 +4,10 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use apex_core::ids::{BufferId, SERVER, Shard};
+use apex_core::ids::{BufferId, Shard};
 use apex_sys::watch::{Depth, Watch, Watcher};
 
-use super::bindings::wit::types::{Error, Event, Other};
-use super::bindings::{Entry, code, error};
+use super::bindings::{Code, Entry, Event, Result};
 
 const WATCH_COUNT_MAX: usize = 1024;
 
@@ -20,10 +19,10 @@ pub(super) struct RepositoryWatches {
 
 impl RepositoryWatches {
     /// Replaces a buffer's watch by one for these paths, which need not exist.
-    pub(super) fn insert(&mut self, buffer: BufferId, paths: &[PathBuf]) -> Result<(), Error> {
+    pub(super) fn insert(&mut self, buffer: BufferId, paths: &[PathBuf]) -> Result {
         if self.watches.len() >= WATCH_COUNT_MAX && !self.watches.contains_key(&buffer) {
             let message = format!("a tool can have at most {WATCH_COUNT_MAX} repository watches");
-            return Err(error(code::LIMIT, message));
+            return Err(Code::Limit.error(message));
         }
         let watch = |path: &PathBuf| self.watcher.path(buffer, path, Depth::Entries);
         let watches: Vec<Watch> = paths.iter().map(watch).collect();
@@ -31,10 +30,7 @@ impl RepositoryWatches {
         let is_limited = watches.iter().any(Watch::is_limited);
         self.watches.insert(buffer, watches);
         if is_limited {
-            return Err(error(
-                code::LIMIT,
-                "cannot watch files; raise the fs.inotify limits",
-            ));
+            return Err(Code::Limit.error("cannot watch files; raise the fs.inotify limits"));
         }
         Ok(())
     }
@@ -56,14 +52,34 @@ impl RepositoryWatches {
 }
 
 fn event(buffer: BufferId) -> Arc<Entry> {
-    Arc::new(Entry {
-        shard: Shard::Buffer(buffer).to_string().into(),
-        seq: 0,
-        author: SERVER.raw(),
-        event: Event::Other(Other {
-            kind: "repository".into(),
-            schema: 1,
-            body: "{}".into(),
-        }),
-    })
+    let event = Event::other("repository", &serde_json::json!({}));
+    Entry::unlogged(Shard::Buffer(buffer), event)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::storage::disk::testing::TempDir;
+
+    #[tokio::test]
+    async fn a_tool_has_at_most_1024_watches_at_once() {
+        let (dir, mut watches) = (TempDir::new(), RepositoryWatches::default());
+        let [changing, quiet] = ["changing", "quiet"].map(|name| [dir.path().join(name)]);
+        let id = BufferId::new;
+        for buffer in 1..=1024 {
+            watches.insert(id(buffer), &quiet).unwrap();
+        }
+        let error = watches.insert(id(1025), &quiet).unwrap_err();
+        assert_eq!(error.code, Code::Limit as u32);
+        assert!(error.message.contains("at most 1024 repository watches"));
+
+        // Replacing a watch needs no room. Removing one, or its event, makes room for one.
+        watches.insert(id(1), &changing).unwrap();
+        watches.remove(id(2));
+        watches.insert(id(1025), &quiet).unwrap();
+        assert!(watches.insert(id(1026), &quiet).is_err());
+        std::fs::write(&changing[0], "").unwrap();
+        assert_eq!(&*watches.events().await[0].shard, "buffer/1");
+        watches.insert(id(1026), &quiet).unwrap();
+    }
 }

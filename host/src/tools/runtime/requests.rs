@@ -1,9 +1,11 @@
 //! Tracks an instance's unfinished requests, and turns the session's replies into callbacks.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::mem::discriminant;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
+use apex_core::exec::ToolAccess;
 use apex_core::ids::RequestId;
 use apex_core::protocol::request::{Request, ToolRequest};
 use apex_core::protocol::v2::extension::exec::Packet;
@@ -12,13 +14,15 @@ use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use tokio::sync::{Notify, Semaphore, mpsc};
 
 use super::bindings::exports::responses::Response;
-use super::bindings::wit::types::Error;
-use super::bindings::{code, error};
-use super::callbacks::{Callback, QUEUE_COUNT_MAX};
+use super::bindings::{Code, Error, Result};
+use super::exports::Callback;
+use crate::channels::reply;
 use crate::channels::tool_port::ToolPort;
 
 /// The most unfinished requests, and the most that one call can make.
 pub(super) const REQUEST_COUNT_MAX: usize = 1024;
+/// How many callbacks can wait for one instance before their senders have to wait.
+const QUEUE_COUNT_MAX: usize = 64;
 const LOADED_COUNT_MAX: usize = 4096;
 /// How many lists and searches of one instance run at once. The others wait.
 const WALK_COUNT_MAX: usize = 2;
@@ -52,14 +56,17 @@ pub(super) enum Pending {
     Scan(Scan),
     Load,
     FileOperation,
-    Command,
+    Command(ToolAccess),
     Setting,
-    Lease {
-        buffer: u64,
-        is_held: bool,
-        is_released: bool,
-    },
+    /// A lease of this buffer. It is pending until it ends.
+    Lease(u64, Lease),
     Hook,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Lease {
+    is_held: bool,
+    pub(super) is_released: bool,
 }
 
 impl Pending {
@@ -69,9 +76,9 @@ impl Pending {
             Self::Scan(_) => (16, "lists, searches and watches"),
             Self::Load => (REQUEST_COUNT_MAX, "loads"),
             Self::FileOperation => (64, "file operations"),
-            Self::Command => (16, "built-in commands"),
+            Self::Command(_) => (16, "built-in commands"),
             Self::Setting => (64, "setting changes"),
-            Self::Lease { .. } => (16, "leases"),
+            Self::Lease(..) => (16, "leases"),
             Self::Hook => (1, "save hook"),
         }
     }
@@ -116,9 +123,14 @@ impl Requests {
 
     /// Returns whether the instance can be replaced without losing a result.
     pub(super) fn is_idle(&self) -> bool {
-        self.pending
-            .values()
-            .all(|pending| matches!(pending, Pending::Hook))
+        self.pending.values().all(|it| matches!(it, Pending::Hook))
+    }
+
+    pub(super) fn lease(&mut self, buffer: u64) -> Option<&mut Lease> {
+        self.pending.values_mut().find_map(|pending| match pending {
+            Pending::Lease(of, lease) if *of == buffer => Some(lease),
+            _ => None,
+        })
     }
 
     pub(super) fn begin_command(&mut self, call: u64) {
@@ -129,19 +141,12 @@ impl Requests {
     }
 
     /// Registers a request within the limits, and returns its id.
-    pub(super) fn begin(&mut self, request: Pending) -> Result<u64, Error> {
+    pub(super) fn begin(&mut self, request: Pending) -> Result<u64> {
         if !self.port.is_live() {
-            return Err(error(
-                code::UNSUPPORTED,
-                "this call is not available in a replay",
-            ));
+            return Err(Code::Unsupported.error("this call is not available in a replay"));
         }
-        let kind = std::mem::discriminant(&request);
-        let count = self
-            .pending
-            .values()
-            .filter(|other| std::mem::discriminant(*other) == kind)
-            .count();
+        let is_same_kind = |other: &&Pending| discriminant(*other) == discriminant(&request);
+        let count = self.pending.values().filter(is_same_kind).count();
         let (most, what) = match request {
             _ if count >= request.limit().0 => request.limit(),
             _ if self.pending.len() >= REQUEST_COUNT_MAX => (REQUEST_COUNT_MAX, "requests"),
@@ -154,50 +159,30 @@ impl Requests {
                 return Ok(id);
             }
         };
-        Err(error(
-            code::LIMIT,
-            format!("a tool can have at most {most} {what} at once"),
-        ))
+        Err(Code::Limit.error(format!("a tool can have at most {most} {what} at once")))
     }
 
     /// Returns the callback for a reply from the session.
-    pub(super) fn replied(
-        &mut self,
-        request: RequestId,
-        answer: Result<Answer, ErrorMessage>,
-    ) -> Option<Callback> {
-        let id = ToolPort::number(request);
+    pub(super) fn replied(&mut self, id: RequestId, answer: reply::Response) -> Option<Callback> {
+        let id = ToolPort::number(id);
         match self.pending.get_mut(&id)? {
-            Pending::Hook => {
-                let (put, buffer, version) = payload::decode(&answer.ok()?).ok()?;
-                return Some(Callback::BeforePut {
-                    put,
-                    buffer,
-                    version,
-                });
-            }
+            Pending::Hook => return payload::decode(&answer.ok()?).ok().map(Callback::BeforePut),
             Pending::Setting => {
                 self.pending.remove(&id);
                 return None;
             }
-            &mut Pending::Lease {
-                buffer,
-                is_held: true,
-                ..
-            } => {
+            &mut Pending::Lease(buffer, Lease { is_held: true, .. }) => {
                 self.pending.remove(&id);
                 return Some(Callback::LeaseEnded(buffer));
             }
-            Pending::Lease { is_held, .. } => *is_held = answer.is_ok(),
+            Pending::Lease(_, lease) => lease.is_held = answer.is_ok(),
             _ => {}
         }
         if let Ok(Answer::Opened { buffer, .. }) = &answer {
             self.loaded.insert(buffer.raw());
         }
-        Some(Callback::Finished(
-            id,
-            answer.and_then(|answer| response(&answer)).map_err(convert),
-        ))
+        let result = answer.map_err(convert).and_then(|it| response(&it));
+        Some(Callback::Finished(id, result))
     }
 
     /// Records a callback that is about to be made. Returns false if its request was cancelled.
@@ -206,17 +191,15 @@ impl Requests {
             Callback::Listed(id, _) | Callback::Matched(id, _) | Callback::Changed(id, _) => {
                 self.pending.contains_key(id)
             }
-            Callback::Finished(id, _) => {
-                matches!(
-                    self.pending.get(id),
-                    Some(Pending::Lease { is_held: true, .. })
-                ) || self.pending.remove(id).is_some()
-            }
-            Callback::BeforePut { put, .. } => {
+            Callback::Finished(id, _) => match self.pending.get(id) {
+                Some(Pending::Lease(_, lease)) if lease.is_held => true,
+                _ => self.pending.remove(id).is_some(),
+            },
+            Callback::BeforePut(put) => {
                 if self.puts.len() >= REQUEST_COUNT_MAX {
                     self.puts.pop_first();
                 }
-                self.puts.insert(*put)
+                self.puts.insert(put.id)
             }
             _ => true,
         }
@@ -229,7 +212,7 @@ impl Drop for Requests {
     }
 }
 
-fn response(answer: &Answer) -> Result<Response, ErrorMessage> {
+fn response(answer: &Answer) -> Result<Response> {
     let mut response = Response {
         buffer: 0,
         output: String::new(),
@@ -238,18 +221,18 @@ fn response(answer: &Answer) -> Result<Response, ErrorMessage> {
     if let Answer::Opened { buffer, .. } = answer {
         response.buffer = buffer.raw();
     } else if let Some(Packet::Finished(report)) = Packet::from_answer(answer) {
-        response.output = report.error.map_or(Ok(report.output), Err)?;
+        response.output = report.error.map(convert).map_or(Ok(report.output), Err)?;
     }
     Ok(response)
 }
 
 fn convert(failure: ErrorMessage) -> Error {
     let code = match failure.code {
-        ErrorCode::NotFound => code::NOT_FOUND,
-        ErrorCode::Limit => code::LIMIT,
-        ErrorCode::Denied => code::REFUSED,
-        ErrorCode::Retry => code::RETRY,
-        _ => code::FAILED,
+        ErrorCode::NotFound => Code::NotFound,
+        ErrorCode::Limit => Code::Limit,
+        ErrorCode::Denied => Code::Refused,
+        ErrorCode::Retry => Code::Retry,
+        _ => Code::Failed,
     };
-    error(code, failure.message)
+    code.error(failure.message)
 }

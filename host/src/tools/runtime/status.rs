@@ -1,27 +1,23 @@
-//! How one tool does in one session, for those who list tools.
+//! The phase and statistics of one tool in one session. Its actor writes them, for `apex tools`.
 
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex};
+use std::sync::atomic::AtomicU64;
+use std::sync::{Arc, Mutex, OnceLock};
 
 use apex_core::ids::AttachmentId;
 
 use crate::lock::lock;
 
-/// What a tool is doing in a session. Later ones are more worth telling.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+/// In rising order of importance, for a tool that runs in several sessions.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Phase {
-    /// It serves.
     Running,
-    /// It joins the session, or its first call runs.
+    #[default]
     Starting,
-    /// It failed and waits for its next start.
     Restarting,
-    /// It was given up.
     Failed,
 }
 
 impl Phase {
-    /// Returns its word in a list of tools.
     pub(super) const fn name(self) -> &'static str {
         match self {
             Self::Running => "running",
@@ -32,55 +28,29 @@ impl Phase {
     }
 }
 
-/// The figures of a tool in a session, written by its actor.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Status {
+    /// With a note on what happened and what comes next.
     phase: Mutex<(Phase, String)>,
-    /// Its attachment; 0 before it has one.
-    attachment: AtomicU64,
-    /// Starts after a failure.
+    pub(super) attachment: OnceLock<AttachmentId>,
     pub(super) restarts: AtomicU64,
-    /// Calls into it.
     pub(super) calls: AtomicU64,
-    /// Entries handed to it.
+    /// The entries delivered to the tool.
     pub(super) entries: AtomicU64,
-    /// How many entries of the session are behind it.
+    /// The entries of the session that the tool has passed, whether it follows them or not.
     pub(super) cursor: AtomicU64,
-    /// Bytes of its linear memories.
+    /// The bytes in its linear memories.
     pub(super) memory_len: Arc<AtomicU64>,
-    /// How long calls into it ran, in nanoseconds.
+    /// The time spent in its calls.
     pub(super) busy_ns: Arc<AtomicU64>,
 }
 
 impl Status {
-    pub(super) fn new() -> Self {
-        Self {
-            phase: Mutex::new((Phase::Starting, String::new())),
-            attachment: AtomicU64::new(0),
-            restarts: AtomicU64::new(0),
-            calls: AtomicU64::new(0),
-            entries: AtomicU64::new(0),
-            cursor: AtomicU64::new(0),
-            memory_len: Arc::default(),
-            busy_ns: Arc::default(),
-        }
-    }
-
-    /// Says what it is doing and what comes next.
     pub(super) fn set(&self, phase: Phase, note: impl Into<String>) {
         *lock(&self.phase) = (phase, note.into());
     }
 
     pub(super) fn phase(&self) -> (Phase, String) {
         lock(&self.phase).clone()
-    }
-
-    pub(super) fn attach(&self, id: AttachmentId) {
-        self.attachment.store(id.raw(), Ordering::Relaxed);
-    }
-
-    pub(super) fn attachment(&self) -> Option<AttachmentId> {
-        let id = self.attachment.load(Ordering::Relaxed);
-        (id != 0).then(|| AttachmentId::new(id))
     }
 }

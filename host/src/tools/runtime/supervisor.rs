@@ -26,10 +26,11 @@ use self::catalog::Catalog;
 use self::compiler::{Compiled, Compiler, Queue};
 use self::report::Report;
 use self::runner::{Runner, RunnerEvent, Spawner};
-use super::actor::{Mail, Registry};
+use super::actor::Registry;
 use super::allocator;
 use super::loader::Loader;
 use super::starting::Starts;
+use crate::channels::reply::Delivery;
 use crate::channels::tool_host::{Grants, SessionRecords, ToolConfig, ToolHandle, ToolHostMessage};
 use crate::tools::limits;
 use crate::tools::packages::filters::Scripts;
@@ -119,7 +120,7 @@ struct Inputs {
 #[derive(Default)]
 struct Batch {
     records: Vec<SessionRecords>,
-    mails: Vec<(ConnectionId, Vec<Mail>)>,
+    mails: Vec<(ConnectionId, Vec<Delivery>)>,
 }
 
 impl Batch {
@@ -130,7 +131,7 @@ impl Batch {
         count < limits::BATCH_COUNT_MAX / 2 && session == Some(new.session)
     }
 
-    fn add_mail(&mut self, connection: ConnectionId, mail: Mail) {
+    fn add_mail(&mut self, connection: ConnectionId, mail: Delivery) {
         match self.mails.last_mut() {
             Some((to, mails)) if *to == connection => mails.push(mail),
             _ => self.mails.push((connection, vec![mail])),
@@ -299,10 +300,10 @@ impl Supervisor {
                     connection,
                     message,
                     ..
-                } => batch.add_mail(connection, Mail::Message(message)),
+                } => batch.add_mail(connection, Delivery::Message(message)),
                 ToolHostMessage::ConnectionClosed {
                     connection, reason, ..
-                } => batch.add_mail(connection, Mail::Closed(reason.message)),
+                } => batch.add_mail(connection, Delivery::Closed(reason)),
                 ToolHostMessage::Shutdown { reply } => {
                     self.flush(&mut batch);
                     return Some(reply);
@@ -322,8 +323,8 @@ impl Supervisor {
         if let Some(first) = records.first() {
             self.runner.replay(first.session, &records);
         }
-        if !mails.is_empty() {
-            self.registry.post(mails);
+        for (connection, deliveries) in mails {
+            self.registry.post(connection, deliveries);
         }
     }
 

@@ -6,35 +6,35 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use apex_core::ids::{
-    AttachmentId, BufferId, ConnectionId, Incarnation, RequestId, Secret, SessionId, Version,
+    AttachmentId, ConnectionId, Incarnation, RequestId, Secret, SessionId, Version,
 };
-use apex_core::model::entry::{BufferOp, SaveCause, Saved};
+use apex_core::model::entry::SaveCause;
 use apex_core::model::proposal::{Change, Landed, Proposal};
-use apex_core::protocol::v2::{
-    Answer, ClientMessage, ErrorMessage, ServerMessage, ToolInfo, ToolOrder, Welcome,
-};
+use apex_core::protocol::v2::{ClientMessage, ServerMessage, ToolInfo, ToolOrder, Welcome};
 use apex_core::text::Span;
+use apex_core::text::edit::Splice;
 use tokio::sync::{Semaphore, mpsc, oneshot};
 
 use super::testing::{Script, UNKNOWN_IMPORT};
+use crate::channels::reply::Response;
 use crate::channels::session::Input;
 use crate::channels::session_link::SessionLink;
 use crate::channels::tool_host::{
     RESTART_WAIT_MS, SessionOpened, SessionRecords, SessionSnapshot, ToolConfig, ToolHandle,
     ToolHostMessage,
 };
+use crate::storage::disk::testing::TempDir;
 use crate::tools::ToolHost;
 
 const SESSION: SessionId = SessionId(uuid::Uuid::nil());
 
 /// A tool host, its directories, and one scripted session.
 struct Bench {
-    dir: PathBuf,
+    dir: TempDir,
     handle: ToolHandle,
     script: Script,
     inputs: mpsc::UnboundedReceiver<Input>,
-    /// The wish that is being served.
-    wish: Option<u64>,
+    subscription: Option<u64>,
     /// Attachments given so far.
     attached: Vec<(ConnectionId, String)>,
     /// Proposals that came and were not taken.
@@ -47,7 +47,6 @@ impl Drop for Bench {
     fn drop(&mut self) {
         let (reply, _answer) = oneshot::channel();
         self.handle.send(ToolHostMessage::Shutdown { reply });
-        drop(fs::remove_dir_all(&self.dir));
     }
 }
 
@@ -58,7 +57,8 @@ impl Bench {
 
     /// Returns one whose tools are started again after this wait.
     async fn with_restart_wait(restart_wait_ms: u64) -> Self {
-        let dir = std::env::temp_dir().join(format!("apex-tools-{}", uuid::Uuid::new_v4()));
+        let temp = TempDir::new();
+        let dir = temp.path();
         fs::create_dir_all(dir.join("plugins")).unwrap();
         let handle = ToolHost::start(ToolConfig {
             plugin_dirs: vec![dir.join("plugins"), dir.join("data/plugins")],
@@ -80,11 +80,11 @@ impl Bench {
             link,
         }));
         Self {
-            dir,
+            dir: temp,
             handle,
             script,
             inputs,
-            wish: None,
+            subscription: None,
             attached: Vec::new(),
             proposals: Vec::new(),
             detached: Vec::new(),
@@ -92,8 +92,21 @@ impl Bench {
         }
     }
 
+    async fn with_tidy() -> Self {
+        let mut bench = Self::new().await;
+        bench.install("tidy").await;
+        bench
+    }
+
+    /// Adds a tool, grants it and waits until it runs.
+    async fn install(&mut self, name: &str) {
+        self.drop_in(name);
+        self.until_state(name, "waiting").await;
+        self.grant(name).await;
+    }
+
     fn plugin(&self, file: &str) -> PathBuf {
-        self.dir.join("plugins").join(file)
+        self.dir.path().join("plugins").join(file)
     }
 
     /// Puts a built tool into the plugin directory, manifest first.
@@ -103,10 +116,10 @@ impl Bench {
         }
     }
 
-    /// Serves what the tool host wishes now.
+    /// Sends a snapshot if the tool host has subscribed.
     fn serve(&mut self, wish: Option<u64>) {
-        self.wish = wish;
-        if let Some(wish) = self.wish {
+        self.subscription = wish;
+        if let Some(wish) = self.subscription {
             self.handle.send(ToolHostMessage::Snapshot(SessionSnapshot {
                 session: SESSION,
                 wish,
@@ -116,9 +129,8 @@ impl Bench {
         }
     }
 
-    /// Waits until the tool host wishes so, and serves it.
-    async fn until_wished(&mut self, wish: Option<u64>) {
-        while self.wish != wish {
+    async fn until_subscription(&mut self, wish: Option<u64>) {
+        while self.subscription != wish {
             self.step().await;
         }
     }
@@ -133,7 +145,7 @@ impl Bench {
 
     fn publish(&mut self) {
         let records: Arc<[_]> = self.script.take().into();
-        if self.wish.is_none() {
+        if self.subscription.is_none() {
             return;
         }
         let permit = Arc::new(Semaphore::new(1)).try_acquire_owned().unwrap();
@@ -147,20 +159,7 @@ impl Bench {
 
     /// The user puts buffer 7.
     fn put(&mut self) {
-        let version = self
-            .script
-            .state
-            .buffer(BufferId::new(7))
-            .unwrap()
-            .version();
-        let saved = Saved {
-            version,
-            content: version,
-            digest: [0; 32],
-            path: "/src/x.rs".to_owned(),
-            cause: SaveCause::Put,
-        };
-        self.script.buffer_op(7, BufferOp::Saved(saved));
+        self.script.save(7, SaveCause::Put, [0; 32]);
         self.publish();
     }
 
@@ -212,10 +211,9 @@ impl Bench {
     }
 
     async fn log(&self, name: &str) -> Vec<String> {
-        let (reply, answer) = oneshot::channel();
         let tool = name.to_owned();
-        self.handle.send(ToolHostMessage::Log { tool, reply });
-        answer.await.unwrap().unwrap()
+        let log = |reply| ToolHostMessage::Log { tool, reply };
+        self.handle.ask(log).await.unwrap().unwrap()
     }
 
     /// Asks a tool for its hashes and checks that they are the session's.
@@ -236,28 +234,33 @@ impl Bench {
         }
     }
 
-    async fn order(&self, order: ToolOrder) -> Result<Answer, ErrorMessage> {
-        let (reply, answer) = oneshot::channel();
-        self.handle.send(ToolHostMessage::Order { order, reply });
-        answer.await.unwrap()
+    async fn order(&self, kind: fn(String) -> ToolOrder, name: &str) -> Response {
+        let order = kind(name.to_owned());
+        let message = |reply| ToolHostMessage::Order { order, reply };
+        self.handle.ask(message).await.unwrap()
     }
 
     async fn grant(&mut self, name: &str) {
-        self.order(ToolOrder::Grant(name.to_owned())).await.unwrap();
+        self.order(ToolOrder::Grant, name).await.unwrap();
         while !self.attached.iter().any(|(_, attached)| attached == name) {
             self.step().await;
         }
-        self.until(name, |tool| tool.state == "running").await;
+        self.until_state(name, "running").await;
+    }
+
+    async fn until_state(&mut self, name: &str, state: &str) -> ToolInfo {
+        self.until(name, |tool| tool.state == state).await
+    }
+
+    async fn until_note(&mut self, name: &str, part: &str) -> ToolInfo {
+        self.until(name, |tool| tool.note.contains(part)).await
     }
 
     /// Asks for the list until a tool is as it should be; each question is an event of its own.
     async fn until(&mut self, name: &str, is_so: impl Fn(&ToolInfo) -> bool) -> ToolInfo {
         loop {
             let tools = self.handle.list().await;
-            if let Some(tool) = tools
-                .into_iter()
-                .find(|tool| tool.name == name && is_so(tool))
-            {
+            if let Some(tool) = tools.into_iter().find(|it| it.name == name && is_so(it)) {
                 return tool;
             }
             // What the tools say meanwhile is heard, so that none waits for the session.
@@ -274,6 +277,15 @@ impl Bench {
         }
         self.proposals.remove(0)
     }
+}
+
+fn is_well(tool: &ToolInfo) -> bool {
+    tool.state == "running" && tool.note.is_empty()
+}
+
+#[track_caller]
+fn assert_note(tool: &ToolInfo, part: &str) {
+    assert!(tool.note.contains(part), "{}: {}", tool.name, tool.note);
 }
 
 /// Returns where a built tool's file is.
@@ -295,61 +307,34 @@ fn built(name: &str, end: &str) -> PathBuf {
 async fn a_tool_waits_for_its_grant_and_then_answers_a_put_by_a_proposal() {
     let mut bench = Bench::new().await;
     bench.drop_in("tidy");
-    let tool = bench.until("tidy", |tool| tool.state == "waiting").await;
-    assert!(tool.note.contains("shard.propose"), "{}", tool.note);
-    assert!(tool.note.contains("apex tool grant tidy"), "{}", tool.note);
+    let tool = bench.until_state("tidy", "waiting").await;
+    assert_note(&tool, "shard.propose");
+    assert_note(&tool, "apex tool grant tidy");
     assert!(bench.attached.is_empty(), "nothing runs without a grant");
     bench.grant("tidy").await;
     bench.put();
     let (connection, proposal) = bench.proposal().await;
-    let base = bench
-        .script
-        .state
-        .buffer(BufferId::new(7))
-        .unwrap()
-        .version();
-    let [
-        Change::Edit {
-            base: of, splices, ..
-        },
-        Change::Put { .. },
-    ] = proposal.changes.as_slice()
-    else {
+    let [Change::Edit { base, splices, .. }, Change::Put { .. }] = &proposal.changes[..] else {
         panic!("{proposal:?}")
     };
-    assert_eq!(*of, base);
+    assert_eq!(*base, bench.script.version(7));
     assert_eq!(splices[0].at, Span::new(9, 11));
-    assert_eq!(
-        (splices[1].at, splices[1].text.as_str()),
-        (Span::at(16), "\n")
-    );
+    assert_eq!(splices[1], Splice::new(Span::at(16), "\n"));
     let landed = Landed {
         version: Version::new(9),
         ..Landed::default()
     };
-    let outcome = Ok(vec![landed.clone(), landed]);
+    let (id, outcome) = (proposal.id, Ok(vec![landed.clone(), landed]));
     let calls = bench.until("tidy", |tool| tool.entries >= 2).await.calls;
-    bench.say(
-        connection,
-        ServerMessage::ProposeResult {
-            id: proposal.id,
-            outcome,
-        },
-    );
+    bench.say(connection, ServerMessage::ProposeResult { id, outcome });
     bench.until("tidy", |tool| tool.calls > calls).await;
     let list = bench.handle.list().await;
-    assert_eq!(
-        list[0].attachments[0].1,
-        AttachmentId::new(connection.raw() + 100)
-    );
+    assert_eq!(list[0].attachments[0].1.raw(), connection.raw() + 100);
 }
 
 #[tokio::test]
 async fn a_tool_reports_the_hash_of_the_tool_hosts_own_replica() {
-    let mut bench = Bench::new().await;
-    bench.drop_in("tidy");
-    bench.until("tidy", |tool| tool.state == "waiting").await;
-    bench.grant("tidy").await;
+    let mut bench = Bench::with_tidy().await;
     bench.script.edit(7, Span::at(0), "// é\n");
     bench.publish();
     bench.check_hashes().await;
@@ -359,9 +344,7 @@ async fn a_tool_reports_the_hash_of_the_tool_hosts_own_replica() {
 async fn a_trapping_a_looping_and_a_hoarding_tool_leave_their_neighbour_alone() {
     let mut bench = Bench::new().await;
     for name in ["tidy", "trap", "loop", "alloc"] {
-        bench.drop_in(name);
-        bench.until(name, |tool| tool.state == "waiting").await;
-        bench.grant(name).await;
+        bench.install(name).await;
     }
     bench.put();
     let (_, proposal) = bench.proposal().await;
@@ -386,54 +369,32 @@ async fn a_trapping_a_looping_and_a_hoarding_tool_leave_their_neighbour_alone() 
         let is_over = |tool: &ToolInfo| tool.state == "running" && tool.note.contains("skipped");
         let tool = bench.until(name, is_over).await;
         assert_eq!(tool.restarts, 2, "{name}: {}", tool.note);
-        assert!(tool.note.contains(what), "{name}: {}", tool.note);
+        assert_note(&tool, what);
     }
     assert_eq!(bench.until("tidy", |_| true).await.restarts, 0);
 }
 
 #[tokio::test]
 async fn a_replaced_file_waits_and_a_broken_one_is_listed_while_the_old_one_runs() {
-    let mut bench = Bench::new().await;
-    bench.drop_in("tidy");
-    bench.until("tidy", |tool| tool.state == "waiting").await;
-    bench.grant("tidy").await;
+    let mut bench = Bench::with_tidy().await;
     let good = fs::read(built("tidy", "wasm")).unwrap();
     let path = bench.plugin("tidy.wasm");
     fs::write(&path, b"garbage").unwrap();
     let is_kept =
         |tool: &ToolInfo| tool.state == "running" && tool.note.contains("cannot be loaded");
     let tool = bench.until("tidy", is_kept).await;
-    assert!(
-        tool.note.contains("not a WebAssembly component"),
-        "{}",
-        tool.note
-    );
+    assert_note(&tool, "not a WebAssembly component");
     fs::write(&path, &good[..good.len() / 2]).unwrap();
-    bench
-        .until("tidy", |tool| tool.note.contains("does not compile"))
-        .await;
+    bench.until_note("tidy", "does not compile").await;
     fs::write(&path, &good).unwrap();
-    bench
-        .until("tidy", |tool| {
-            tool.state == "running" && tool.note.is_empty()
-        })
-        .await;
+    bench.until("tidy", is_well).await;
     assert_eq!(bench.attached.len(), 1, "the same bytes start nothing");
     // The same component with an empty custom section behind it: other bytes.
     fs::write(&path, [good.as_slice(), &[0, 2, 1, b'x']].concat()).unwrap();
-    let tool = bench
-        .until("tidy", |tool| tool.note.contains("changed since the grant"))
-        .await;
+    let tool = bench.until_note("tidy", "changed since the grant").await;
     assert_eq!(tool.state, "running");
-    bench
-        .order(ToolOrder::Grant("tidy".to_owned()))
-        .await
-        .unwrap();
-    bench
-        .until("tidy", |tool| {
-            tool.state == "running" && tool.note.is_empty()
-        })
-        .await;
+    bench.order(ToolOrder::Grant, "tidy").await.unwrap();
+    bench.until("tidy", is_well).await;
     while bench.attached.len() < 2 || bench.detached.is_empty() {
         bench.step().await;
     }
@@ -444,25 +405,13 @@ async fn a_replaced_file_waits_and_a_broken_one_is_listed_while_the_old_one_runs
 
 #[tokio::test]
 async fn a_revoked_tool_leaves_and_waits() {
-    let mut bench = Bench::new().await;
-    bench.drop_in("tidy");
-    bench.until("tidy", |tool| tool.state == "waiting").await;
-    bench.grant("tidy").await;
-    bench
-        .order(ToolOrder::Revoke("tidy".to_owned()))
-        .await
-        .unwrap();
+    let mut bench = Bench::with_tidy().await;
+    bench.order(ToolOrder::Revoke, "tidy").await.unwrap();
     bench.until_left(1).await;
-    bench.until("tidy", |tool| tool.state == "waiting").await;
-    let error = bench
-        .order(ToolOrder::Reload("tidy".to_owned()))
-        .await
-        .unwrap_err();
+    bench.until_state("tidy", "waiting").await;
+    let error = bench.order(ToolOrder::Reload, "tidy").await.unwrap_err();
     assert!(error.message.contains("apex tool grant tidy"), "{error}");
-    let error = bench
-        .order(ToolOrder::Grant("tydi".to_owned()))
-        .await
-        .unwrap_err();
+    let error = bench.order(ToolOrder::Grant, "tydi").await.unwrap_err();
     assert!(error.message.contains("there are tidy"), "{error}");
 }
 
@@ -470,19 +419,21 @@ async fn a_revoked_tool_leaves_and_waits() {
 async fn a_session_is_followed_only_while_a_tool_is_there() {
     let mut bench = Bench::new().await;
     bench.drop_in("tidy");
-    bench.until("tidy", |tool| tool.state == "waiting").await;
-    assert_eq!(bench.wish, None, "no tool, no second copy of the texts");
+    bench.until_state("tidy", "waiting").await;
+    assert_eq!(
+        bench.subscription, None,
+        "no tool, no second copy of the texts"
+    );
     bench.grant("tidy").await;
-    assert_eq!(bench.wish, Some(1));
+    assert_eq!(bench.subscription, Some(1));
     bench.check_hashes().await;
-    let revoked = bench.order(ToolOrder::Revoke("tidy".to_owned())).await;
-    revoked.unwrap();
-    bench.until_wished(None).await;
+    bench.order(ToolOrder::Revoke, "tidy").await.unwrap();
+    bench.until_subscription(None).await;
     bench.script.edit(7, Span::at(0), "meanwhile\n");
     bench.publish();
     bench.attached.clear();
     bench.grant("tidy").await;
-    assert_eq!(bench.wish, Some(2));
+    assert_eq!(bench.subscription, Some(2));
     bench.script.edit(7, Span::at(0), "and on\n");
     bench.publish();
     bench.check_hashes().await;
@@ -490,22 +441,17 @@ async fn a_session_is_followed_only_while_a_tool_is_there() {
 
 #[tokio::test]
 async fn a_replica_that_stands_still_says_what_helps_and_that_helps() {
-    let mut bench = Bench::new().await;
-    bench.drop_in("tidy");
-    bench.until("tidy", |tool| tool.state == "waiting").await;
-    bench.grant("tidy").await;
+    let mut bench = Bench::with_tidy().await;
     bench.script.edit(7, Span::at(0), "lost on the way\n");
     bench.script.take();
     bench.script.edit(7, Span::at(0), "and another\n");
     bench.publish();
-    let tool = bench.until("tidy", |tool| tool.state == "failed").await;
-    assert!(tool.note.contains("out of sync"), "{}", tool.note);
+    let tool = bench.until_state("tidy", "failed").await;
+    assert_note(&tool, "out of sync");
     let advice = "run `apex tool reload tidy`";
-    assert!(tool.note.contains(advice), "{}", tool.note);
-    let reloaded = bench.order(ToolOrder::Reload("tidy".to_owned())).await;
-    reloaded.unwrap();
-    bench.until_wished(Some(2)).await;
-    let is_well = |tool: &ToolInfo| tool.state == "running" && tool.note.is_empty();
+    assert_note(&tool, advice);
+    bench.order(ToolOrder::Reload, "tidy").await.unwrap();
+    bench.until_subscription(Some(2)).await;
     bench.until("tidy", is_well).await;
     bench.check_hashes().await;
     bench.put();
@@ -515,9 +461,7 @@ async fn a_replica_that_stands_still_says_what_helps_and_that_helps() {
 #[tokio::test]
 async fn a_tool_that_ends_six_times_is_given_up_and_followed_no_more() {
     let mut bench = Bench::with_restart_wait(1).await;
-    bench.drop_in("trap");
-    bench.until("trap", |tool| tool.state == "waiting").await;
-    bench.grant("trap").await;
+    bench.install("trap").await;
     // It ends twice on each put, whose entry is skipped then.
     for restarts in [2, 4] {
         bench.put();
@@ -525,21 +469,20 @@ async fn a_tool_that_ends_six_times_is_given_up_and_followed_no_more() {
         bench.until("trap", is_back).await;
     }
     bench.put();
-    let tool = bench.until("trap", |tool| tool.state == "failed").await;
+    let tool = bench.until_state("trap", "failed").await;
     assert_eq!(tool.restarts, 5);
     for words in [
         "trapped",
         "disabled after 5 restarts within 60 s",
         "`apex tool reload trap`",
     ] {
-        assert!(tool.note.contains(words), "{}", tool.note);
+        assert_note(&tool, words);
     }
-    bench.until_wished(None).await;
+    bench.until_subscription(None).await;
     assert_eq!(bench.attached.len(), 1, "it was attached once");
     bench.until_left(1).await;
-    let reloaded = bench.order(ToolOrder::Reload("trap".to_owned())).await;
-    reloaded.unwrap();
-    bench.until_wished(Some(2)).await;
+    bench.order(ToolOrder::Reload, "trap").await.unwrap();
+    bench.until_subscription(Some(2)).await;
     let is_anew = |tool: &ToolInfo| tool.state == "running" && tool.restarts == 0;
     bench.until("trap", is_anew).await;
 }
@@ -569,17 +512,17 @@ async fn what_is_no_tool_is_listed_with_the_reason_and_looked_at_once() {
     }
     bench.drop_in("tidy");
     for (name, _, why) in cases {
-        let tool = bench.until(name, |tool| tool.state == "invalid").await;
-        assert!(tool.note.contains(why), "{name}: {}", tool.note);
+        let tool = bench.until_state(name, "invalid").await;
+        assert_note(&tool, why);
         let next = "checked again when the file changes";
-        assert!(tool.note.contains(next), "{name}: {}", tool.note);
-        let error = bench.order(ToolOrder::Grant(name.to_owned())).await;
+        assert_note(&tool, next);
+        let error = bench.order(ToolOrder::Grant, name).await;
         let error = error.unwrap_err().to_string();
         assert!(error.contains(why), "{name}: {error}");
     }
     let tool = bench.until("import", |_| true).await;
-    assert!(tool.note.contains("launch"), "{}", tool.note);
-    bench.until("tidy", |tool| tool.state == "waiting").await;
+    assert_note(&tool, "launch");
+    bench.until_state("tidy", "waiting").await;
     bench.grant("tidy").await;
     // Each list and each order was a look at the directories.
     for (name, ..) in cases {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use apex_core::ids::{AttachmentId, SessionId};
+use apex_core::ids::SessionId;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
@@ -11,19 +11,25 @@ use crate::channels::session::SessionGone;
 use crate::channels::session_link::SessionLink;
 use crate::tools::log::ToolLog;
 use crate::tools::permissions::live::Permissions;
-use crate::tools::runtime::instance::Stop;
+use crate::tools::runtime::instance::Crash;
 use crate::tools::runtime::loader::Loaded;
 use crate::tools::runtime::replica::Backlog;
 use crate::tools::runtime::status::{Phase, Status};
 use crate::trust::TrustStore;
 
-pub(in crate::tools::runtime) struct Config {
+/// A compiled and granted version of a tool.
+#[derive(Clone)]
+pub(crate) struct Tool {
     pub(crate) name: Arc<str>,
     pub(crate) loaded: Arc<Loaded>,
     pub(crate) permissions: Permissions,
+    pub(crate) log: Arc<ToolLog>,
+}
+
+pub(in crate::tools::runtime) struct Config {
+    pub(crate) tool: Tool,
     /// `None` in a dry run.
     pub(crate) trust: Option<TrustStore>,
-    pub(crate) log: Arc<ToolLog>,
     pub(crate) session: SessionId,
     pub(crate) link: SessionLink,
     pub(crate) backlog: Arc<Backlog>,
@@ -33,17 +39,23 @@ pub(in crate::tools::runtime) struct Config {
     pub(crate) restart_wait_ms: u64,
     /// A crash before this time is final, and the previous version runs again.
     pub(crate) trial_end: Option<Instant>,
-    /// The session is a recording, so no files are watched.
-    pub(crate) is_dry_run: bool,
     /// Becomes true, or closes, when the actor must stop.
     pub(crate) stop: watch::Receiver<bool>,
 }
 
 impl Config {
+    pub(super) const fn is_dry_run(&self) -> bool {
+        self.trust.is_none()
+    }
+
+    pub(super) fn log(&self, line: &str) {
+        self.tool.log.push_host(line);
+    }
+
     /// Updates the status. The daemon's log omits the note, which may quote a buffer.
     pub(super) fn set_phase(&self, phase: Phase, note: impl Into<String>) {
-        let attachment = self.status.attachment().map(AttachmentId::raw);
-        let (id, tool) = (self.session, &*self.name);
+        let attachment = self.status.attachment.get().map(|id| id.raw());
+        let (id, tool) = (self.session, &*self.tool.name);
         tracing::info!(tool, attachment, %id, "is {}", phase.name());
         self.status.set(phase, note);
     }
@@ -62,7 +74,7 @@ pub(super) enum End {
     /// The tool is disabled in this session.
     Failed(String),
     /// Another instance may follow.
-    Crashed(Stop),
+    Crashed(Crash),
     /// Its memory is nearly full, so a new instance takes over.
     Renewed,
 }
@@ -73,8 +85,8 @@ impl From<SessionGone> for End {
     }
 }
 
-impl From<Stop> for End {
-    fn from(stop: Stop) -> Self {
-        Self::Crashed(stop)
+impl From<Crash> for End {
+    fn from(crash: Crash) -> Self {
+        Self::Crashed(crash)
     }
 }

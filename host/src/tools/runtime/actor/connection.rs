@@ -12,29 +12,29 @@ use tokio::time::{Instant, sleep_until};
 use super::config::{Config, End};
 use super::pace::Pace;
 use super::pending::PendingRequests;
-use super::registry::Mail;
+use crate::channels::reply::Delivery;
 use crate::channels::tool_port::ToolPort;
 use crate::tools::limits;
-use crate::tools::runtime::guest::Identity;
+use crate::tools::runtime::guest::{Counters, Identity};
 
 pub(super) struct Connection<'a> {
     config: &'a Config,
     id: ConnectionId,
-    mailbox: mpsc::UnboundedReceiver<Vec<Mail>>,
+    mailbox: mpsc::UnboundedReceiver<Vec<Delivery>>,
     /// Mail that was received but not handled.
-    inbox: VecDeque<Mail>,
+    inbox: VecDeque<Delivery>,
     pace: Pace,
+    was_throttled: bool,
 }
 
 impl<'a> Connection<'a> {
     pub(super) async fn attach(config: &'a Config) -> Result<(Self, Identity), End> {
         let id = config.link.connect().await?;
-        let (sender, mailbox) = mpsc::unbounded_channel();
-        config.registry.add(id, sender);
+        let (tool, mailbox) = (&config.tool, config.registry.add(id));
         let hello = ClientMessage::Hello(Hello {
             session: SessionName::Id(config.session),
             kind: AttachmentKind::Tool,
-            name: config.name.to_string(),
+            name: tool.name.to_string(),
             takeover: Takeover::Watch,
             is_follower: false,
             resume: None,
@@ -45,29 +45,32 @@ impl<'a> Connection<'a> {
             id,
             mailbox,
             inbox: VecDeque::new(),
-            pace: Pace::new(Instant::now()),
+            pace: Pace(Instant::now()),
+            was_throttled: false,
         };
         let refused = |why| End::Failed(format!("the session refused it: {why}"));
         let me = loop {
             match this.pop() {
-                Some(Mail::Message(ServerMessage::Welcome(welcome))) => break welcome.attachment,
-                Some(Mail::Message(ServerMessage::Error { error, .. })) => {
+                Some(Delivery::Message(ServerMessage::Welcome(welcome))) => {
+                    break welcome.attachment;
+                }
+                Some(Delivery::Message(ServerMessage::Error { error, .. })) => {
                     return Err(refused(error.to_string()));
                 }
-                Some(Mail::Closed(why)) => return Err(refused(why)),
-                Some(Mail::Message(_)) => {}
+                Some(Delivery::Closed(why)) => return Err(refused(why.message)),
+                Some(Delivery::Message(_)) => {}
                 None => this.receive().await?,
             }
         };
-        config.status.attach(me);
+        config.status.attachment.get_or_init(|| me);
         let identity = Identity {
-            tool: Arc::clone(&config.name),
+            tool: Arc::clone(&tool.name),
             me,
-            permissions: config.permissions.clone(),
-            log: Arc::clone(&config.log),
-            counters: Arc::default(),
+            permissions: tool.permissions.clone(),
+            log: Arc::clone(&tool.log),
+            counters: Counters::default(),
             trust: config.trust.clone(),
-            environments: config.link.environments.clone(),
+            link: config.link.clone(),
             port: ToolPort::new(&config.link, id),
         };
         Ok((this, identity))
@@ -85,22 +88,21 @@ impl<'a> Connection<'a> {
         Ok(())
     }
 
-    pub(super) fn pop(&mut self) -> Option<Mail> {
+    pub(super) fn pop(&mut self) -> Option<Delivery> {
         self.inbox.pop_front()
     }
 
     /// Sends the queued messages within the rate limit, then runs deferred actions that are due.
     pub(super) async fn send(&mut self, pending: &mut PendingRequests) -> Result<(), End> {
-        let messages = pending.messages();
+        let messages = std::mem::take(&mut pending.outgoing);
         if !messages.is_empty() {
-            let proposals = messages
-                .iter()
-                .filter(|it| matches!(it, ClientMessage::Propose(_)));
+            let is_proposal = |it: &&ClientMessage| matches!(it, ClientMessage::Propose(_));
+            let proposals = messages.iter().filter(is_proposal);
             if let Some(until) = self.pace.take(proposals.count(), Instant::now()) {
-                if !std::mem::replace(&mut self.pace.has_waited, true) {
+                if !std::mem::replace(&mut self.was_throttled, true) {
                     let most = limits::PROPOSALS_PER_SECOND;
                     let line = format!("throttled for making more than {most} proposals a second");
-                    self.config.log.push_host(&line);
+                    self.config.log(&line);
                 }
                 tokio::select! {
                     // Requests made before the stop are still sent.

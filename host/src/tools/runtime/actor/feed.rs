@@ -45,29 +45,22 @@ impl<'a> Feed<'a> {
     }
 
     pub(super) fn step(&mut self) -> Option<Step> {
-        let Config {
-            log,
-            status,
-            backlog,
-            ..
-        } = self.config;
+        let (config, status) = (self.config, &self.config.status);
         let (batch, attempt) = match self.in_flight.take() {
             Some((batch, Attempt::First)) => (batch, Attempt::Second),
             Some((batch, Attempt::Second)) => {
-                let first = batch.upto.saturating_sub(batch.count() as u64) + 1;
-                let note = format!(
-                    "skipped entries {first} to {}, on which it crashed twice",
-                    batch.upto
-                );
-                log.push_host(&note);
+                let last = batch.upto;
+                let first = last.saturating_sub(batch.count() as u64) + 1;
+                let note = format!("skipped entries {first} to {last}, on which it crashed twice");
+                config.log(&note);
                 status.set(Phase::Running, format!("{}; {note}", status.phase().1));
                 self.commit(batch.state, batch.upto);
                 return Some(Step::Reset);
             }
-            None => match backlog.take()? {
+            None => match config.backlog.take()? {
                 Next::Entries(batch) => (batch, Attempt::First),
                 Next::Lost { state, upto } => {
-                    log.push_host(
+                    config.log(
                         "the tool fell behind; the entries that it missed were \
                          replaced by a reset",
                     );

@@ -1,25 +1,20 @@
-//! A new instance for a tool whose memory is nearly full: what leaks goes with the old one.
+//! Decides when to replace an instance whose memory is nearly full.
 //!
-//! Linear memory never shrinks, so a tool that leaks a little in each call would end in the middle
-//! of one. It makes room between two calls instead, and leaves what it knows to the next instance
-//! by `transfer`. That is no failure, and is not counted as one.
+//! Linear memory never shrinks, so a tool that leaks would eventually trap in a call. It is
+//! replaced between two calls instead, and passes its state on through `transfer`.
 
 use std::sync::atomic::Ordering;
 
 use crate::tools::limits;
 use crate::tools::runtime::status::Status;
 
-/// How an instance began.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Wear {
-    /// Calls into the tool before.
+pub(super) struct Usage {
     calls: u64,
-    /// Bytes of its memories after its start.
     memory_len: u64,
 }
 
-impl Wear {
-    /// Returns that it begins now.
+impl Usage {
     pub(super) fn of(status: &Status) -> Self {
         Self {
             calls: status.calls.load(Ordering::Relaxed),
@@ -27,14 +22,13 @@ impl Wear {
         }
     }
 
-    /// Returns whether the memory of an instance that began so has filled up since. `cap` is in
-    /// bytes; `is_busy`: it waits for what became of proposals, which the next one would hear of.
-    pub(super) fn is_worn(self, now: Self, cap: u64, is_busy: bool) -> bool {
+    /// A busy instance stays longer, because its successor would receive its proposals' outcomes.
+    pub(super) fn needs_renewal(self, at_start: Self, len_max: u64, is_busy: bool) -> bool {
         let eighths = if is_busy { 7 } else { 6 };
-        now.memory_len >= cap / 8 * eighths
-            // One that needs as much from the start gains nothing.
-            && now.memory_len >= 2 * self.memory_len
-            && now.calls - self.calls >= limits::RENEWAL_CALL_COUNT_MIN
+        self.memory_len >= len_max / 8 * eighths
+            // A tool that needs this much from the start would gain nothing.
+            && self.memory_len >= 2 * at_start.memory_len
+            && self.calls - at_start.calls >= limits::RENEWAL_CALL_COUNT_MIN
     }
 }
 
@@ -42,36 +36,19 @@ impl Wear {
 mod tests {
     use super::*;
 
-    /// Returns whether an instance that began with 4 MiB of 32 makes room after these calls with
-    /// this many MiB.
-    fn is_worn(calls: u64, mib: u64, is_busy: bool) -> bool {
-        let of = |calls, mib| Wear {
-            calls,
-            memory_len: mib << 20,
-        };
-        of(7, 4).is_worn(of(7 + calls, mib), 32 << 20, is_busy)
-    }
-
     #[test]
-    fn an_instance_makes_room_once_most_of_its_memory_is_full() {
+    fn an_instance_is_renewed_once_it_has_filled_most_of_its_memory() {
+        let renews = |first_mib: u64, calls: u64, mib: u64, is_busy| {
+            let usage = |calls, memory_len| Usage { calls, memory_len };
+            let at_start = usage(7, first_mib << 20);
+            usage(7 + calls, mib << 20).needs_renewal(at_start, 32 << 20, is_busy)
+        };
         let long = limits::RENEWAL_CALL_COUNT_MIN;
-        assert!(!is_worn(long, 23, false));
-        assert!(is_worn(long, 24, false));
-        assert!(!is_worn(long - 1, 32, false), "not again at once");
-        assert!(!is_worn(long, 27, true), "outcomes come first");
-        assert!(is_worn(long, 28, true));
-    }
-
-    #[test]
-    fn one_that_needs_its_memory_from_the_start_stays() {
-        let began = Wear {
-            calls: 0,
-            memory_len: 20 << 20,
-        };
-        let now = Wear {
-            calls: u64::MAX,
-            memory_len: 32 << 20,
-        };
-        assert!(!began.is_worn(now, 32 << 20, false));
+        assert!(!renews(4, long, 23, false));
+        assert!(renews(4, long, 24, false));
+        assert!(!renews(4, long - 1, 32, false), "not again at once");
+        assert!(!renews(4, long, 27, true), "outcomes come first");
+        assert!(renews(4, long, 28, true));
+        assert!(!renews(20, u64::MAX - 7, 32, false), "it began nearly full");
     }
 }

@@ -1,56 +1,46 @@
 //! The event loop of one instance: it makes one call at a time, and commits each call's effects.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use apex_core::ids::{AttachmentId, BufferId, ProposalId, RequestId};
-use apex_core::model::entry::{BufferKind, Exec};
-use apex_core::model::proposal::Outcome;
+use apex_core::ids::{AttachmentId, BufferId, RequestId, Shard};
+use apex_core::model::entry::Exec;
 use apex_core::protocol::request::CommandRequest;
 use apex_core::protocol::v2::extension::channel::ToTool;
-use apex_core::protocol::v2::{Answer, ErrorMessage, ServerMessage};
+use apex_core::protocol::v2::{ClientMessage, ServerMessage};
 use tokio::time::{Instant, sleep_until};
 
+use super::commands::{RunningCommands, errors_window};
 use super::config::{Config, End};
 use super::connection::Connection;
 use super::execs::Execs;
 use super::feed::{Attempt, Feed, Step};
 use super::pending::PendingRequests;
-use super::registry::Mail;
-use super::renewal::Wear;
+use super::renewal::Usage;
+use crate::channels::reply::{Delivery, Response};
 use crate::channels::tool_channel::Port;
 use crate::channels::tool_port::ToolPort;
-use crate::storage::files::path_of;
-use crate::tools::interface;
-use crate::tools::limits;
 use crate::tools::log::visible;
 use crate::tools::permissions::capability::Cap;
 use crate::tools::runtime::bindings::wit::editor::Host as _;
-use crate::tools::runtime::bindings::wit::files;
-use crate::tools::runtime::bindings::wit::types::Error;
-use crate::tools::runtime::bindings::{Entry, code, error};
-use crate::tools::runtime::callbacks::Callback;
-use crate::tools::runtime::changes;
-use crate::tools::runtime::children::{ChildEvent, Children};
-use crate::tools::runtime::deferred::Action;
+use crate::tools::runtime::bindings::{Entry, Error};
+use crate::tools::runtime::effects::{Action, CommandResult, Effect};
 use crate::tools::runtime::engine::Meter;
-use crate::tools::runtime::events::{self, Told};
-use crate::tools::runtime::files::Files;
+use crate::tools::runtime::events::{self, ToolEvent};
+use crate::tools::runtime::exports::{Callback, HeldPut};
+use crate::tools::runtime::files::{Changed, Files};
 use crate::tools::runtime::guest::Guest;
-use crate::tools::runtime::imports::{followable, overlays};
 use crate::tools::runtime::instance::Instance;
-use crate::tools::runtime::membership::{Membership, reset};
 use crate::tools::runtime::replica::Batch;
-use crate::tools::runtime::requests::Pending;
+use crate::tools::runtime::subscription::Subscription;
+use crate::tools::runtime::{changes, imports};
+use crate::tools::{interface, limits};
 
 enum Event {
     Stop,
     Mail,
     Entries,
-    Timer(u64),
-    Child(u64, ChildEvent),
     Files,
     Trust,
     /// Events for the tool that are not log entries.
@@ -66,15 +56,13 @@ pub(super) struct Worker<'w, 'a> {
     feed: &'w mut Feed<'a>,
     pending: &'w mut PendingRequests,
     instance: Instance,
-    membership: Membership,
-    commands: Vec<String>,
-    /// Deadlines by tag.
-    timers: BTreeMap<u64, Instant>,
-    children: Children,
+    subscription: Subscription,
+    command_names: Vec<String>,
     execs: Execs,
+    running: RunningCommands,
     /// Watches the open files, for a tool that may reload them.
     files: Option<Files>,
-    wear: Wear,
+    usage_at_start: Usage,
     /// Receives messages from UIs.
     port: Port,
 }
@@ -88,52 +76,44 @@ impl<'w, 'a> Worker<'w, 'a> {
         pending: &'w mut PendingRequests,
         saved: &mut Option<Vec<u8>>,
     ) -> Result<Self, End> {
-        let Config {
-            name,
-            loaded,
-            status,
-            ..
-        } = config;
-        let (len_max, memory_len) = (loaded.manifest.memory_len, Arc::clone(&status.memory_len));
-        let meter = Meter::new(len_max, memory_len, Arc::clone(&config.log));
-        let guest = Guest::data(pending.identity.clone(), Arc::clone(&feed.state), meter);
-        let guest = guest.map_err(End::Failed)?;
-        let own = format!("tool.{name}.");
-        let settings = feed.state.meta().settings.iter();
-        let settings: Vec<(String, String)> = settings
-            .filter(|(key, _)| key.starts_with(&own))
+        let (tool, status) = (&config.tool, &config.status);
+        let (name, manifest) = (&tool.name, &tool.loaded.manifest);
+        let memory_len = Arc::clone(&status.memory_len);
+        let meter = Meter::new(manifest.memory_len, memory_len, Arc::clone(&tool.log));
+        let identity = Arc::clone(&pending.identity);
+        let guest = Guest::new(identity, Arc::clone(&feed.state), meter);
+        let data = guest.into_store_data().map_err(End::Failed)?;
+        let prefix = format!("tool.{name}.");
+        let settings: Vec<(String, String)> = (feed.state.meta().settings.iter())
+            .filter(|(key, _)| key.starts_with(&prefix))
             .map(|(key, value)| (key.clone(), value.clone()))
             .collect();
-        pending.forget_rules();
+        pending.remove_all_rules();
         status.calls.fetch_add(1, Ordering::Relaxed);
-        let mut instance = Instance::new(loaded, guest, Arc::clone(&status.busy_ns)).await?;
-        instance.guest().decorator.exchange = config.link.channel.decorations();
+        let mut instance = Instance::new(&tool.loaded, data, Arc::clone(&status.busy_ns)).await?;
         let refused = |error: Error| {
-            let why = visible(&error.message, 500);
-            End::Failed(format!(
-                "failed to start: {why}; retry with `apex tool reload {name}`"
-            ))
+            let (why, advice) = (visible(&error.message, 500), "retry with `apex tool reload");
+            End::Failed(format!("failed to start: {why}; {advice} {name}`"))
         };
         let interest = instance.start(&settings).await?.map_err(refused)?;
         // Each call discards the effects that were not taken after the one before.
-        let mut effects: Vec<_> = instance.take_effects().collect();
+        let mut effects = std::mem::take(&mut instance.guest().effects);
         if let Some(saved) = saved.take() {
             instance.resume(&saved).await?;
-            effects.extend(instance.take_effects());
+            effects.append(&mut instance.guest().effects);
         }
-        let patterns = followable(&interest.follow, instance.guest()).map_err(refused)?;
+        let patterns = imports::followable(instance.guest(), &interest.follow).map_err(refused)?;
         let commands = instance.list_commands().await?;
         instance.guest().effects.splice(..0, effects);
-        pending.offer(&commands);
-        let may_reload = loaded.manifest.wants_caps().contains(&Cap::Get) && !config.is_dry_run;
+        pending.register_commands(&commands);
+        let may_reload = manifest.wants_caps().contains(&Cap::Get) && !config.is_dry_run();
         let mut worker = Self {
-            membership: Membership::new(patterns, config.permissions.clone(), &feed.state),
-            commands: commands.into_iter().map(|command| command.name).collect(),
-            timers: BTreeMap::new(),
-            children: Children::new(),
+            subscription: Subscription::new(patterns, tool.permissions.clone(), &feed.state),
+            command_names: commands.into_iter().map(|command| command.name).collect(),
             execs: Execs::default(),
+            running: RunningCommands::default(),
             files: may_reload.then(|| Files::new(&feed.state)),
-            wear: Wear::default(),
+            usage_at_start: Usage::default(),
             port: config.link.channel.connect(pending.identity.me),
             config,
             connection,
@@ -143,7 +123,7 @@ impl<'w, 'a> Worker<'w, 'a> {
         };
         worker.commit().await?;
         worker.apply_reset().await?;
-        worker.wear = Wear::of(status);
+        worker.usage_at_start = Usage::of(status);
         Ok(worker)
     }
 
@@ -151,7 +131,7 @@ impl<'w, 'a> Worker<'w, 'a> {
     pub(super) async fn run(&mut self) -> Result<End, End> {
         loop {
             self.catch_up().await?;
-            self.send().await?;
+            self.connection.send(self.pending).await?;
             if self.needs_renewal() {
                 return Ok(End::Renewed);
             }
@@ -159,52 +139,39 @@ impl<'w, 'a> Worker<'w, 'a> {
                 Event::Stop => return Ok(End::Stopped),
                 Event::Mail => self.read_mail().await?,
                 Event::Entries => {}
-                Event::Timer(tag) => {
-                    self.timers.remove(&tag);
-                    self.enter();
-                    self.instance.fired(tag).await?;
-                    self.commit().await?;
-                }
                 Event::Files => self.report_files().await?,
                 Event::Callback(callback) => self.callback(callback).await?,
+                Event::Unlogged(events) => self.apply(events).await?,
                 Event::Ui(ui, message) => {
                     let guest = self.instance.guest();
                     guest.state.clone_from(&self.feed.state);
-                    if let Some(event) = overlays::event(guest, ui, &message) {
+                    if let Some(event) = imports::overlay_event(guest, ui, &message) {
                         self.callback(Callback::Overlay(event)).await?;
                     }
                     self.flush_overlays();
                 }
-                Event::Unlogged(events) => self.apply(events).await?,
                 Event::Trust => {
-                    let answers = self.pending.review_trust(&self.children);
+                    let children = &self.instance.guest().children;
+                    children.kill_untrusted(|root| self.pending.trust.is_trusted(root));
+                    let answers = self.pending.take_trust_answers();
                     self.apply(answers).await?;
-                }
-                Event::Child(id, event) => {
-                    if matches!(event, ChildEvent::Exited { .. }) {
-                        self.instance.guest().inputs.remove(&id);
-                        self.pending.trust.exited(id);
-                    }
-                    self.enter();
-                    self.instance.child(id, &event).await?;
-                    self.commit().await?;
                 }
             }
         }
     }
 
     async fn next_event(&mut self) -> Result<Event, End> {
-        let timer = self.timers.iter().map(|(tag, at)| (*at, *tag)).min();
+        let guest = self.instance.guest();
         let timer = async {
-            let (at, tag) = timer?;
+            let started = guest.timers.iter();
+            let (at, tag) = started.filter_map(|(tag, at)| at.zip(Some(*tag))).min()?;
             sleep_until(at).await;
-            Some(tag)
+            guest.timers.remove(&tag).map(|_| tag)
         };
         let files = async {
             self.files.as_mut()?.wait().await;
             Some(())
         };
-        let guest = self.instance.guest();
         Ok(tokio::select! {
             biased;
             () = self.config.stopped() => Event::Stop,
@@ -214,8 +181,8 @@ impl<'w, 'a> Worker<'w, 'a> {
             (ui, message) = self.port.receive(&self.feed.state) => Event::Ui(ui, message),
             event = guest.decorator.viewport_event() => Event::Unlogged(vec![event]),
             events = guest.repositories.events() => Event::Unlogged(events),
-            Some(tag) = timer => Event::Timer(tag),
-            (id, event) = self.children.next() => Event::Child(id, event),
+            Some(tag) = timer => Event::Callback(Callback::Timer(tag)),
+            (id, event) = guest.children.next() => Event::Callback(Callback::Child(id, event)),
             Some(()) = files => Event::Files,
             Some(callback) = guest.requests.next() => Event::Callback(callback),
         })
@@ -226,30 +193,55 @@ impl<'w, 'a> Worker<'w, 'a> {
         self.config.status.calls.fetch_add(1, Ordering::Relaxed);
         let guest = self.instance.guest();
         guest.state = Arc::clone(&self.feed.state);
-        guest.undecided = self.pending.undecided();
-        guest.timers = self.timers.keys().copied().collect();
+        guest.undecided = self.pending.undecided_count();
     }
 
-    /// Performs the effects of the call that returned. Its messages wait for [`Self::send`].
+    /// Performs the effects of the call that returned. Its messages wait in `pending`.
     async fn commit(&mut self) -> Result<(), End> {
         self.flush_overlays();
-        let effects = self.instance.take_effects();
-        if let Some(patterns) = self.pending.take(effects, &mut self.timers, &self.children) {
-            let added = self.membership.change(patterns, &self.feed.state);
-            if let Some(entry) = reset(added.into_iter(), &self.feed.state) {
-                return Box::pin(self.apply(vec![Arc::new(entry)])).await;
+        let (guest, pending, mut patterns) = (self.instance.guest(), &mut *self.pending, None);
+        for effect in guest.effects.drain(..) {
+            if effect.needs_grant() && self.config.tool.permissions.is_revoked() {
+                continue;
+            }
+            match effect {
+                Effect::Propose(id, changes) => pending.propose(id, changes),
+                Effect::Notify(number, level, text) => pending.notify(number, level, text),
+                Effect::ClearNotice(number) => pending.clear_notice(number),
+                Effect::AddRule(number, op) => pending.add_rule(number, op),
+                Effect::RemoveRule(number) => pending.remove_rule(number),
+                Effect::Set(setting) => pending.set(setting),
+                Effect::AskTrust(root, program) => pending.ask_trust(root, &program),
+                Effect::Print(call, text) => self.running.print(call, text, pending),
+                Effect::Finish(call, result) => self.running.finish(call, result, pending),
+                Effect::Follow(new) => patterns = Some(new),
+                Effect::StartTimer(tag, delay) => {
+                    let timer = guest.timers.entry(tag);
+                    timer.and_modify(|at| *at = Some(Instant::now() + delay));
+                }
+                Effect::Type(term, bytes) => {
+                    let (bytes, outgoing) = (bytes.into(), &mut pending.outgoing);
+                    outgoing.push(ClientMessage::TermInput { term, bytes });
+                }
+                Effect::StartChild(id) => {
+                    let child = guest.children.get(id).expect("the import has added it");
+                    self.config.log(&format!("runs {}", child.launch.program));
+                    child.start();
+                }
+                Effect::KillChild(id) => guest.children.kill(id),
+                Effect::Run(action) => action.run(),
+                Effect::Defer(action) => pending.defer(action),
             }
         }
-        Ok(())
+        match patterns.and_then(|new| self.subscription.change(new, &self.feed.state)) {
+            Some(reset) => Box::pin(self.apply(vec![reset])).await,
+            None => Ok(()),
+        }
     }
 
     fn flush_overlays(&mut self) {
         let overlays = &mut self.instance.guest().overlays;
         overlays.flush(&self.config.link.channel, self.pending.identity.me);
-    }
-
-    async fn send(&mut self) -> Result<(), End> {
-        self.connection.send(self.pending).await
     }
 
     /// Delivers the backlog, batch by batch.
@@ -258,14 +250,15 @@ impl<'w, 'a> Worker<'w, 'a> {
             match step {
                 Step::Apply(batch, attempt) => {
                     if attempt == Attempt::First {
-                        batch.told().for_each(|event| self.pending.note(event));
+                        let ops = batch.events().filter_map(ToolEvent::meta_op);
+                        ops.for_each(|op| self.pending.observe(op));
                     }
                     self.apply_batch(batch).await?;
-                    self.send().await?;
+                    self.connection.send(self.pending).await?;
                 }
                 Step::Reset => {
                     self.pending.interrupt_commands(&self.feed.state);
-                    self.membership.renew(&self.feed.state);
+                    self.subscription.rematch(&self.feed.state);
                     if let Some(files) = &mut self.files {
                         files.follow(&self.feed.state);
                     }
@@ -281,8 +274,8 @@ impl<'w, 'a> Worker<'w, 'a> {
 
     async fn apply_batch(&mut self, batch: Batch) -> Result<(), End> {
         let mut entries = Vec::with_capacity(batch.count());
-        for event in batch.told() {
-            self.membership.tell(event, &mut entries);
+        for event in batch.events() {
+            self.subscription.filter(event, &mut entries);
             if let Some((exec, is_lookup)) = event.exec() {
                 self.execs.push(exec.clone(), is_lookup);
             }
@@ -290,32 +283,28 @@ impl<'w, 'a> Worker<'w, 'a> {
         // The call sees the new state. After a crash, the next instance starts from the old one.
         let before = std::mem::replace(&mut self.feed.state, Arc::clone(&batch.state));
         if let Some(files) = &mut self.files {
-            if batch.told().any(Told::is_of_files) {
+            if batch.events().any(ToolEvent::affects_files) {
                 files.follow(&batch.state);
             }
             files.follow_edits(&batch.state);
         }
-        self.apply(entries)
-            .await
-            .inspect_err(|_| self.feed.state = before)?;
+        let applied = self.apply(entries).await;
+        applied.inspect_err(|_| self.feed.state = before)?;
         self.feed.commit(batch.state, batch.upto);
         while let Some(exec) = self.execs.next_command(&self.feed.state) {
             self.dispatch_command(&exec).await?;
         }
         let me = self.pending.identity.me;
         while let Some((exec, ports)) = self.execs.next_lookup(&self.feed.state, me) {
-            let is_taken = self.offer_look(&exec, &ports).await?;
-            self.pending.claim(exec.id, me, is_taken);
+            let is_handled = self.offer_lookup(&exec, &ports).await?;
+            self.pending.claim(exec.id, is_handled);
         }
         Ok(())
     }
 
-    /// Makes the instance read everything that it follows again.
     async fn apply_reset(&mut self) -> Result<(), End> {
-        let Some(entry) = reset(self.membership.shards(), &self.feed.state) else {
-            return Ok(());
-        };
-        self.apply(vec![Arc::new(entry)]).await
+        let reset = self.subscription.reset(&self.feed.state);
+        self.apply(Vec::from_iter(reset)).await
     }
 
     /// Calls `follower.apply` unless there are no entries.
@@ -324,18 +313,13 @@ impl<'w, 'a> Worker<'w, 'a> {
             return Ok(());
         }
         self.enter();
-        let count = entries.len() as u64;
+        let (config, count) = (self.config, entries.len() as u64);
         let answer = self.instance.apply(entries).await?;
-        self.config
-            .status
-            .entries
-            .fetch_add(count, Ordering::Relaxed);
+        config.status.entries.fetch_add(count, Ordering::Relaxed);
         if let Err(error) = answer {
-            let message = visible(&error.message, 500);
-            self.config
-                .log
-                .push_host(&format!("failed to process events: {message}"));
-            self.pending.notify_user(&message);
+            let (name, message) = (&config.tool.name, visible(&error.message, 500));
+            config.log(&format!("failed to process events: {message}"));
+            self.pending.warn(format!("{name}: {message}"));
         }
         self.commit().await
     }
@@ -344,19 +328,16 @@ impl<'w, 'a> Worker<'w, 'a> {
     async fn report_files(&mut self) -> Result<(), End> {
         // The events for apex's own writes must come first.
         self.catch_up().await?;
-        let Some(files) = &mut self.files else {
+        let (config, Some(files)) = (self.config, &mut self.files) else {
             return Ok(());
         };
-        let changed = files
-            .changed(&self.feed.state, &self.config.link.known)
-            .await;
+        let mut changed = files.changed(&self.feed.state, &config.link.known).await;
         if let Some(warning) = files.take_warning() {
-            self.pending.notify_user(warning);
+            let name = &config.tool.name;
+            self.pending.warn(format!("{name}: {warning}"));
         }
-        let followed = changed
-            .into_iter()
-            .filter(|changed| self.membership.has(changed.buffer));
-        let entries = followed.map(events::file_changed).map(Arc::new).collect();
+        changed.retain(|it| self.subscription.contains(Shard::Buffer(it.buffer)));
+        let entries = changed.into_iter().map(Changed::into_entry).collect();
         self.apply(entries).await
     }
 
@@ -364,127 +345,81 @@ impl<'w, 'a> Worker<'w, 'a> {
         // Entries that preceded an outcome are delivered before it.
         self.catch_up().await?;
         let mut sent = Instant::now();
-        while let Some(mail) = self.connection.pop() {
-            match mail {
-                Mail::Message(ServerMessage::ProposeResult { id, outcome }) => {
-                    self.decide(id, outcome).await?;
+        while let Some(delivery) = self.connection.pop() {
+            match delivery {
+                Delivery::Message(ServerMessage::ProposeResult { id, outcome }) => {
+                    if let Some(kinds) = self.pending.decided(id) {
+                        let outcome = changes::decided(outcome, &kinds);
+                        self.call(&Callback::Decided(id.raw(), outcome)).await?;
+                    }
                 }
-                Mail::Message(ServerMessage::Reply { request, answer })
+                Delivery::Message(ServerMessage::Reply { request, answer })
                     if ToolPort::issued(request) =>
                 {
                     self.take_response(request, answer).await?;
                 }
-                mail => {
-                    log_error(self.config, &mail);
-                    self.pending.receive(mail)?;
+                delivery => {
+                    log_error(self.config, &delivery);
+                    self.pending.receive(delivery)?;
                 }
             }
             if sent.elapsed() > Duration::from_micros(limits::SEND_US) {
-                self.send().await?;
+                self.connection.send(self.pending).await?;
                 sent = Instant::now();
             }
         }
         Ok(())
     }
 
-    async fn decide(&mut self, id: ProposalId, outcome: Outcome) -> Result<(), End> {
-        let Some(kinds) = self.pending.decided(id) else {
-            return Ok(());
-        };
-        self.enter();
-        let outcome = changes::decided(outcome, &kinds);
-        self.instance.decided(id.raw(), outcome.as_deref()).await?;
-        self.commit().await
-    }
-
-    async fn take_response(
-        &mut self,
-        request: RequestId,
-        answer: Result<Answer, ErrorMessage>,
-    ) -> Result<(), End> {
+    async fn take_response(&mut self, request: RequestId, answer: Response) -> Result<(), End> {
         let requests = &mut self.instance.guest().requests;
         match requests.replied(request, answer) {
             // Otherwise a hook could propose the same fix again while its first is undecided.
-            Some(callback @ Callback::BeforePut { .. }) => {
+            Some(callback @ Callback::BeforePut(_)) => {
                 let queue = requests.callbacks();
                 self.pending.defer(Action::new(move || {
                     tokio::spawn(async move { drop(queue.send(callback).await) });
                 }));
                 Ok(())
             }
-            Some(Callback::Finished(id, Err(mut error)))
-                if matches!(requests.pending.get(&id), Some(Pending::Command)) =>
-            {
-                if self.names_unreadable_file(&error.message) {
-                    error.message =
-                        "the command failed for a file that the tool cannot read".into();
-                }
-                self.callback(Callback::Finished(id, Err(error))).await
-            }
             Some(callback) => self.callback(callback).await,
             None => Ok(()),
         }
     }
 
+    /// Makes a callback, unless the grant was revoked or its request was cancelled.
     async fn callback(&mut self, callback: Callback) -> Result<(), End> {
-        let callback = recheck_watch(self.instance.guest(), callback);
-        if self.config.permissions.is_revoked() || !self.instance.guest().requests.accept(&callback)
-        {
+        let guest = self.instance.guest();
+        let callback = imports::screen(guest, callback);
+        if self.config.tool.permissions.is_revoked() || !guest.requests.accept(&callback) {
             return Ok(());
         }
+        let Callback::BeforePut(put) = callback else {
+            return self.call(&callback).await;
+        };
         self.enter();
-        if let Callback::BeforePut {
-            put,
-            buffer,
-            version,
-        } = callback
-        {
-            if !self.may_hook(buffer, version) || self.instance.callback(&callback).await? {
-                self.instance.guest().continue_put(put);
-            }
-        } else {
-            self.instance.callback(&callback).await?;
+        if !may_hook(self.instance.guest(), put) || self.instance.callback(&callback).await? {
+            self.instance.guest().continue_put(put.id);
         }
         self.commit().await
     }
 
-    /// Built-in commands word their errors for the user, and `Putall` or `Undo` can name any file.
-    fn names_unreadable_file(&self, message: &str) -> bool {
-        // The tool's own replica lacks the private buffers.
-        self.pending.identity.port.state().is_none_or(|state| {
-            state.buffers().any(|(id, buffer)| {
-                let name = buffer.name();
-                let is_named = buffer.kind() == BufferKind::File
-                    && !name.is_empty()
-                    && (message.contains(name)
-                        || message.contains(&*path_of(name).to_string_lossy()));
-                let check = || self.config.permissions.check_buffer(Cap::Follow, id, name);
-                is_named && (buffer.is_private() || check().is_err())
-            })
-        })
-    }
-
-    fn may_hook(&self, buffer: u64, version: u64) -> bool {
-        self.feed
-            .state
-            .buffer(BufferId::new(buffer))
-            .is_some_and(|buffer| {
-                let subject = format!("buffer:{}", buffer.name());
-                let has = |cap| self.config.permissions.check(cap, &subject).is_ok();
-                buffer.version().raw() == version && has(Cap::Follow) && has(Cap::Propose)
-            })
+    async fn call(&mut self, callback: &Callback) -> Result<(), End> {
+        self.enter();
+        self.instance.callback(callback).await?;
+        self.commit().await
     }
 
     async fn dispatch_command(&mut self, exec: &Exec) -> Result<(), End> {
         let word = exec.text.split_whitespace().next().unwrap_or_default();
         // If two tools offer a command, the later one owns it.
         let owner = self.feed.state.meta().tool_of(word);
-        let is_own = owner.is_none_or(|owner| owner == &*self.config.name);
-        if is_own && self.commands.iter().any(|command| command == word) {
+        let is_own = owner.is_none_or(|owner| owner == &*self.config.tool.name);
+        if is_own && self.command_names.iter().any(|name| name == word) {
             self.run_command(word, exec).await?;
         } else if is_own && owner.is_some() {
-            self.pending
-                .notify_script(CommandRequest::ToolInterrupted(exec.id));
+            let interrupted = CommandRequest::ToolInterrupted(exec.id);
+            self.pending.notify_script(interrupted);
         }
         Ok(())
     }
@@ -492,57 +427,52 @@ impl<'w, 'a> Worker<'w, 'a> {
     async fn run_command(&mut self, name: &str, exec: &Exec) -> Result<(), End> {
         let call = exec.id.raw();
         self.enter();
-        self.pending.begin_command(call, exec, &self.feed.state);
+        self.running.begin(exec, &self.feed.state);
         self.instance.guest().requests.begin_command(call);
         if self.config.link.channel.is_subscribed(exec.asked_by) {
             self.instance.guest().overlays.begin_command(name, exec);
         }
         let executed = events::executed(exec, &self.feed.state);
-        let answer = match self.instance.run(name, &executed).await {
-            Ok(answer) => answer,
-            Err(stop) => {
-                let log = format!("see `apex tool log {}` for its output", self.config.name);
-                let why = error(code::FAILED, format!("{stop}; {log}"));
-                self.pending.done(call, Err(why));
-                return Err(stop.into());
-            }
-        };
+        let answer = self.instance.run(name, &executed).await;
+        let answer = answer.inspect_err(|crash| {
+            let tool = &self.config.tool.name;
+            let error = format!("{crash}; see `apex tool log {tool}` for its output");
+            let result = CommandResult::new(Some(error));
+            self.running.finish(call, result, self.pending);
+        })?;
         self.commit().await?;
         let guest = self.instance.guest();
         if !matches!(answer, Ok(false)) {
             guest.requests.output_lens.remove(&call);
-            self.pending.done(call, answer.map(drop));
+            let result = CommandResult::new(answer.err().map(|error| error.message));
+            self.running.finish(call, result, self.pending);
             guest.overlays.end_command(call);
             self.flush_overlays();
         } else if guest.interface == interface::FIRST {
-            self.pending
-                .notify_script(CommandRequest::ToolDetached(exec.id));
+            let detached = CommandRequest::ToolDetached(exec.id);
+            self.pending.notify_script(detached);
         }
         Ok(())
     }
 
     /// Offers a lookup to each port in turn, and returns whether one handled it.
-    async fn offer_look(&mut self, look: &Exec, ports: &[String]) -> Result<bool, End> {
-        let Some(buffer) = self.feed.state.buffer(look.buffer) else {
-            return Ok(false);
-        };
+    async fn offer_lookup(&mut self, lookup: &Exec, ports: &[String]) -> Result<bool, End> {
         // A lookup must not reveal a buffer that the tool may not read.
-        let name = format!("buffer:{}", buffer.name());
-        if self.config.permissions.check(Cap::Follow, &name).is_err() {
+        let (buffer, guest) = (self.feed.state.buffer(lookup.buffer), self.instance.guest());
+        if buffer.is_none_or(|it| guest.check_buffer(Cap::Follow, it.name()).is_err()) {
             return Ok(false);
         }
         for port in ports {
             self.enter();
-            let message = events::executed(look, &self.feed.state);
+            let message = events::executed(lookup, &self.feed.state);
             let answer = self.instance.plumb(port, &message).await?;
             self.commit().await?;
-            match answer {
-                Ok(false) => {}
-                Ok(true) => return Ok(true),
-                Err(error) => {
-                    self.pending.command_failed(look, &self.feed.state, &error);
-                    return Ok(true);
-                }
+            if let Err(error) = &answer {
+                let window = errors_window(lookup, &self.feed.state);
+                self.pending.show_error(window, &error.message);
+            }
+            if !matches!(answer, Ok(false)) {
+                return Ok(true);
             }
         }
         Ok(false)
@@ -551,50 +481,42 @@ impl<'w, 'a> Worker<'w, 'a> {
     /// An instance with unfinished programs or commands stays, since its successor could not finish
     /// them.
     fn needs_renewal(&mut self) -> bool {
-        let cap = self.config.loaded.manifest.memory_len;
-        let is_busy = self.pending.undecided() > 0;
-        self.wear
-            .is_worn(Wear::of(&self.config.status), cap, is_busy)
+        let (guest, usage) = (self.instance.guest(), Usage::of(&self.config.status));
+        let is_busy = self.pending.undecided_count() > 0;
+        usage.needs_renewal(self.usage_at_start, guest.meter.len_max(), is_busy)
             && self.execs.is_empty()
-            && self.instance.guest().inputs.is_empty()
-            && self.instance.guest().requests.is_idle()
-            && !self.pending.has_running()
+            && self.running.is_empty()
+            && guest.children.count() == 0
+            && guest.requests.is_idle()
     }
 
     /// Stops the instance, and returns its saved state.
     pub(super) async fn retire(mut self) -> Option<Vec<u8>> {
-        // Tools cannot rely on either call, so failures are ignored.
-        let saved = self.instance.suspend().await.unwrap_or_default();
-        drop(self.instance.stop().await);
-        let (len, most) = (saved.as_ref()?.len(), limits::KNOWN_LEN_MAX);
+        let saved = self.instance.stop().await?;
+        let (len, most) = (saved.len(), limits::KNOWN_LEN_MAX);
         if len > most {
             let line = format!("dropped {len} bytes of saved state; the limit is {most}");
-            self.config.log.push_host(&line);
+            self.config.log(&line);
             return None;
         }
-        saved
+        Some(saved)
     }
 }
 
-fn log_error(config: &Config, mail: &Mail) {
-    config.log.push_host(&match mail {
-        Mail::Message(ServerMessage::Reply {
-            answer: Err(error), ..
-        }) => format!("a request was refused: {error}"),
-        Mail::Message(ServerMessage::Error { error, .. }) => format!("session error: {error}"),
-        _ => return,
-    });
+fn may_hook(guest: &Guest, put: HeldPut) -> bool {
+    let buffer = guest.state.buffer(BufferId::new(put.buffer));
+    buffer.is_some_and(|buffer| {
+        let has = |cap| guest.check_buffer(cap, buffer.name()).is_ok();
+        buffer.version().raw() == put.version && has(Cap::Follow) && has(Cap::Propose)
+    })
 }
 
-/// Ends a watch whose directory the tool may no longer read.
-fn recheck_watch(guest: &mut Guest, callback: Callback) -> Callback {
-    let Callback::Changed(id, _) = callback else {
-        return callback;
-    };
-    let Some(Pending::Scan(scan)) = guest.requests.pending.get(&id) else {
-        return callback;
-    };
-    let directory = scan.directory.clone();
-    files::Host::kind(guest, directory)
-        .map_or_else(|why| Callback::Finished(id, Err(why)), |_| callback)
+fn log_error(config: &Config, delivery: &Delivery) {
+    config.log(&match delivery {
+        Delivery::Message(ServerMessage::Reply {
+            answer: Err(error), ..
+        }) => format!("a request was refused: {error}"),
+        Delivery::Message(ServerMessage::Error { error, .. }) => format!("session error: {error}"),
+        _ => return,
+    });
 }

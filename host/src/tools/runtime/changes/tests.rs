@@ -1,8 +1,8 @@
 use apex_core::model::proposal::Landed as CoreLanded;
 
+use super::proposals::Change as Wit;
 use super::*;
-use crate::tools::packages::manifest::Manifest;
-use crate::tools::permissions::grants::GrantStatus;
+use crate::tools::permissions::testing::granted;
 use crate::tools::runtime::testing::Script;
 
 fn applied(old: &str, new: &str) -> Vec<Splice> {
@@ -17,54 +17,46 @@ fn applied(old: &str, new: &str) -> Vec<Splice> {
     splices
 }
 
-fn permissions(wants: &str) -> Permissions {
-    let head = "id = \"a.b\"\nversion = \"1\"\nsummary = \"\"\n";
-    Permissions::new(
-        &Manifest::parse(&format!("{head}{wants}")).unwrap(),
-        GrantStatus::GrantedDev,
-    )
+const PROPOSE: &str = "{ cap = 'shard.propose', scope = 'buffer:*' }";
+/// The version of buffer 7.
+const VERSION: u64 = 1;
+
+fn all_permissions() -> Permissions {
+    let others = "{ cap = 'file.put', scope = 'buffer:*' }, { cap = 'file.open', scope = '/a/*' }";
+    granted(&format!("{PROPOSE}, {others}"))
 }
 
-fn all_rights() -> Permissions {
-    let want = |cap: &str, scope: &str| format!("[[want]]\ncap = \"{cap}\"\nscope = \"{scope}\"\n");
-    permissions(&format!(
-        "{}{}{}",
-        want("shard.propose", "buffer:*"),
-        want("file.put", "buffer:*"),
-        want("file.open", "/a/*")
-    ))
-}
-
-fn session() -> State {
+/// Converts changes in a session with buffer 7 in window 9.
+fn propose_as(permissions: &Permissions, changes: Vec<Wit>) -> Result<Vec<Change>> {
     let mut script = Script::new();
     script.buffer(7, "/a/x.rs", "one\ntwo\n");
     script.window(9, 7);
-    script.state
+    convert(changes, &script.state, permissions)
 }
 
-fn edit_of(q0: u64, q1: u64, base: u64) -> proposals::Change {
-    let splice = types::Splice {
-        at: types::Span { q0, q1 },
-        text: "x".to_owned(),
-    };
-    proposals::Change::Edit(proposals::Edit {
-        buffer: 7,
-        base,
-        splices: vec![splice],
+fn propose(changes: Vec<Wit>) -> Result<Vec<Change>> {
+    propose_as(&all_permissions(), changes)
+}
+
+#[track_caller]
+fn assert_fails(result: Result<Vec<Change>>, code: Code) {
+    assert_eq!(result.unwrap_err().code, code as u32);
+}
+
+fn edit_of(buffer: u64, q0: u64, q1: u64) -> Wit {
+    let (at, text) = (types::Span { q0, q1 }, "x".into());
+    Wit::Edit(proposals::Edit {
+        buffer,
+        base: VERSION,
+        splices: vec![types::Splice { at, text }],
     })
 }
 
 #[test]
 fn a_replaced_text_becomes_the_smallest_splices_that_make_it() {
     assert_eq!(applied("a\nb\nc\n", "a\nb\nc\n"), []);
-    let splices = applied("a  \nb\nc \n", "a\nb\nc\n");
-    assert_eq!(
-        splices,
-        [
-            Splice::new(Span::new(1, 3), ""),
-            Splice::new(Span::new(7, 8), "")
-        ]
-    );
+    let deletions = [Span::new(1, 3), Span::new(7, 8)].map(|at| Splice::new(at, ""));
+    assert_eq!(applied("a  \nb\nc \n", "a\nb\nc\n"), deletions);
     let splices = applied("é漢 one\n", "é漢 öne\n");
     assert_eq!(splices, [Splice::new(Span::new(3, 4), "ö")]);
 }
@@ -94,136 +86,73 @@ fn differences_of_any_shape_lead_to_the_new_text() {
 }
 
 #[test]
-fn an_edit_needs_the_right_a_buffer_and_a_place_in_it() {
-    let state = session();
-    let permissions = all_rights();
-    let drafter = Drafter {
-        state: &state,
-        permissions: &permissions,
-    };
-    let version = state.buffer(BufferId::new(7)).unwrap().version().raw();
-    assert!(drafter.draft(vec![edit_of(0, 8, version)]).is_ok());
-    let code = |wish| drafter.draft(vec![wish]).unwrap_err().code;
-    assert_eq!(code(edit_of(0, 9, version)), code::OUT_OF_RANGE);
-    assert_eq!(code(edit_of(3, 2, version)), code::OUT_OF_RANGE);
-    let proposals::Change::Edit(mut edit) = edit_of(0, 0, version) else {
-        panic!()
-    };
-    edit.buffer = 8;
-    assert_eq!(code(proposals::Change::Edit(edit)), code::NOT_FOUND);
-    assert_eq!(drafter.draft(Vec::new()).unwrap_err().code, code::LIMIT);
-    permissions.revoke();
-    assert_eq!(code(edit_of(0, 1, version)), code::NOT_GRANTED);
+fn an_edit_needs_a_permission_a_buffer_and_a_position_in_it() {
+    assert!(propose(vec![edit_of(7, 0, 8)]).is_ok());
+    assert_fails(propose(vec![edit_of(7, 0, 9)]), Code::OutOfRange);
+    assert_fails(propose(vec![edit_of(7, 3, 2)]), Code::OutOfRange);
+    assert_fails(propose(vec![edit_of(8, 0, 0)]), Code::NotFound);
+    assert_fails(propose(Vec::new()), Code::Limit);
+    let (revoked, edit) = (all_permissions(), edit_of(7, 0, 1));
+    revoked.revoke();
+    assert_fails(propose_as(&revoked, vec![edit]), Code::NotGranted);
 }
 
 #[test]
 fn a_second_edit_of_a_buffer_is_checked_by_the_leader() {
     // Its positions are those after the first edit, which only the leader computes.
-    let state = session();
-    let permissions = all_rights();
-    let drafter = Drafter {
-        state: &state,
-        permissions: &permissions,
-    };
-    let version = state.buffer(BufferId::new(7)).unwrap().version().raw();
-    let twice = vec![edit_of(8, 8, version), edit_of(9, 9, version)];
-    assert_eq!(drafter.draft(twice).unwrap().len(), 2);
+    let twice = vec![edit_of(7, 8, 8), edit_of(7, 9, 9)];
+    assert_eq!(propose(twice).unwrap().len(), 2);
 }
 
 #[test]
-fn a_put_and_an_open_need_their_own_rights() {
-    let state = session();
-    let permissions = permissions("[[want]]\ncap = \"shard.propose\"\nscope = \"buffer:*\"\n");
-    let drafter = Drafter {
-        state: &state,
-        permissions: &permissions,
-    };
-    for wish in [
-        proposals::Change::Put((7, 1)),
-        proposals::Change::GetIfClean((7, 1)),
-        proposals::Change::Open("/a/y".to_owned()),
-        proposals::Change::Look((9, "y".to_owned())),
-    ] {
-        assert_eq!(
-            drafter.draft(vec![wish]).unwrap_err().code,
-            code::NOT_GRANTED
-        );
+fn a_put_and_an_open_need_their_own_permissions() {
+    let propose = |change| propose_as(&granted(PROPOSE), vec![change]);
+    let (open, look) = (Wit::Open("/a/y".into()), Wit::Look((9, "y".into())));
+    for change in [Wit::Put((7, 1)), Wit::GetIfClean((7, 1)), open, look] {
+        assert_fails(propose(change), Code::NotGranted);
     }
-    assert!(drafter.draft(vec![proposals::Change::Close(9)]).is_ok());
+    assert!(propose(Wit::Close(9)).is_ok());
 }
 
 #[test]
 fn a_path_to_open_is_absolute_plain_and_granted() {
-    let state = session();
-    let permissions = all_rights();
-    let drafter = Drafter {
-        state: &state,
-        permissions: &permissions,
-    };
-    let open = |place: &str| drafter.draft(vec![proposals::Change::Open(place.to_owned())]);
-    assert_eq!(
-        open("/a/y.rs:12").unwrap(),
-        [Change::Open {
-            path: "/a/y.rs".to_owned(),
-            address: "12".to_owned()
-        }]
-    );
-    assert_eq!(open("/etc/passwd").unwrap_err().code, code::NOT_GRANTED);
-    assert_eq!(
-        open("/a/../etc/passwd").unwrap_err().code,
-        code::OUT_OF_RANGE
-    );
-    assert_eq!(open("y.rs").unwrap_err().code, code::OUT_OF_RANGE);
+    let open = |place: &str| propose(vec![Wit::Open(place.into())]);
+    let (path, address) = ("/a/y.rs".into(), "12".into());
+    let expected = [Change::Open { path, address }];
+    assert_eq!(open("/a/y.rs:12").unwrap(), expected);
+    assert_fails(open("/etc/passwd"), Code::NotGranted);
+    assert_fails(open("/a/../etc/passwd"), Code::OutOfRange);
+    assert_fails(open("y.rs"), Code::OutOfRange);
 }
 
 #[test]
 fn a_replacement_of_an_older_text_is_stale() {
-    let state = session();
-    let permissions = all_rights();
-    let drafter = Drafter {
-        state: &state,
-        permissions: &permissions,
+    let replace = |base| {
+        let (buffer, text) = (7, "one\n".into());
+        let replacement = proposals::Replacement { buffer, base, text };
+        propose(vec![Wit::Replace(replacement)])
     };
-    let wish = |base| {
-        let text = "one\n".to_owned();
-        vec![proposals::Change::Replace(proposals::Replacement {
-            buffer: 7,
-            base,
-            text,
-        })]
-    };
-    let version = state.buffer(BufferId::new(7)).unwrap().version().raw();
-    let drafted = drafter.draft(wish(version)).unwrap();
-    let [Change::Edit { splices, .. }] = drafted.as_slice() else {
-        panic!("{drafted:?}")
+    let changes = replace(VERSION).unwrap();
+    let [Change::Edit { splices, .. }] = changes.as_slice() else {
+        panic!("{changes:?}")
     };
     assert_eq!(*splices, [Splice::new(Span::new(4, 8), "")]);
-    let stale = drafter.draft(wish(version - 1)).unwrap_err();
-    assert_eq!((stale.code, stale.retry), (code::STALE, false));
+    let stale = replace(VERSION - 1).unwrap_err();
+    assert_eq!((stale.code, stale.retry), (Code::Stale as u32, false));
 }
 
 #[test]
 fn a_proposal_has_a_size() {
-    let state = session();
-    let permissions = all_rights();
-    let drafter = Drafter {
-        state: &state,
-        permissions: &permissions,
-    };
-    let text = "x".repeat(limits::PROPOSAL_LEN_MAX + 1);
     let board = proposals::Board {
-        name: "/a/+T".to_owned(),
-        text,
+        name: "/a/+T".into(),
+        text: "x".repeat(limits::PROPOSAL_LEN_MAX + 1),
         column: 0,
     };
-    let error = drafter
-        .draft(vec![proposals::Change::Board(board)])
-        .unwrap_err();
-    assert_eq!(error.code, code::LIMIT);
+    assert_fails(propose(vec![Wit::Board(board)]), Code::Limit);
 }
 
 #[test]
-fn a_deed_that_went_wrong_is_an_error_that_names_it() {
+fn a_failed_action_is_an_error_that_names_it() {
     let landed = CoreLanded {
         version: Version::new(3),
         ..CoreLanded::default()
@@ -235,31 +164,20 @@ fn a_deed_that_went_wrong_is_an_error_that_names_it() {
     let good = decided(Ok(vec![landed.clone()]), &["edit"]).unwrap();
     assert_eq!(good[0].version, 3);
     let error = decided(Ok(vec![landed, failed]), &["edit", "put"]).unwrap_err();
-    assert_eq!(error.code, code::REFUSED);
+    assert_eq!(error.code, Code::Refused as u32);
     assert_eq!(error.message, "put: the disk is full; the edits stand");
     let retry = decided(Err(Refusal::Retry("the leader is away".to_owned())), &[]).unwrap_err();
-    assert_eq!((retry.code, retry.retry), (code::RETRY, true));
+    assert_eq!((retry.code, retry.retry), (Code::Retry as u32, true));
 }
 
 #[test]
 fn a_refusal_names_a_buffer_only_to_a_tool_that_may_read_it() {
-    use proposals::Change::{Close, GetIfClean, Put, Show};
-    let state = session();
+    use Wit::{Close, GetIfClean, Put, Show};
     for (scope, expected) in [("*.rs", "on buffer:/a/x.rs"), ("*.md", "on buffer 7")] {
-        let want = format!("[[want]]\ncap = 'shard.follow'\nscope = 'buffer:{scope}'");
-        let drafter = Drafter {
-            state: &state,
-            permissions: &permissions(&want),
-        };
-        let show = Show((7, String::new()));
-        for change in [
-            edit_of(0, 1, 1),
-            show,
-            Put((7, 1)),
-            GetIfClean((7, 1)),
-            Close(9),
-        ] {
-            let refusal = drafter.draft(vec![change]).unwrap_err();
+        let want = format!("{{ cap = 'shard.follow', scope = 'buffer:{scope}' }}");
+        let (edit, show) = (edit_of(7, 0, 1), Show((7, String::new())));
+        for change in [edit, show, Put((7, 1)), GetIfClean((7, 1)), Close(9)] {
+            let refusal = propose_as(&granted(&want), vec![change]).unwrap_err();
             assert!(refusal.message.ends_with(expected), "{}", refusal.message);
         }
     }

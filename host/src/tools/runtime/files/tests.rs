@@ -1,7 +1,7 @@
 use std::fs;
 use std::path::PathBuf;
 
-use apex_core::model::entry::{BufferOp, SaveCause, Saved};
+use apex_core::model::entry::SaveCause;
 
 use super::*;
 use crate::storage::disk::testing::TempDir;
@@ -25,14 +25,7 @@ impl Open {
         fs::write(&path, "old").unwrap();
         let mut script = Script::new();
         script.buffer(BUFFER.raw(), &files::name_of(&path), "old");
-        let saved = Saved {
-            version: Version::default(),
-            content: script.state.buffer(BUFFER).unwrap().content(),
-            digest: listing_digest("old"),
-            path: files::name_of(&path),
-            cause: SaveCause::Load,
-        };
-        script.buffer_op(BUFFER.raw(), BufferOp::Saved(saved));
+        script.save(BUFFER.raw(), SaveCause::Load, listing_digest("old"));
         let mut files = Files {
             watcher,
             ..Files::default()

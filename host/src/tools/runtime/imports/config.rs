@@ -6,22 +6,21 @@ use crate::project;
 use crate::storage::files::name_of;
 use crate::tools::permissions::programs::Program;
 use crate::tools::runtime::bindings::wit::config::{Host, UserFile};
-use crate::tools::runtime::bindings::wit::types::Error;
-use crate::tools::runtime::bindings::{code, error};
+use crate::tools::runtime::bindings::{Code, Result};
 use crate::tools::runtime::guest::{Guest, Identity};
 
 /// The `process.run` scope that stands for the user's command lines.
 const CONFIGURED: &str = "@configured";
 
 impl Host for Guest {
-    fn read(&mut self) -> Result<UserFile, Error> {
+    fn read(&mut self) -> Result<UserFile> {
         read(&self.identity)
     }
 }
 
-fn read(identity: &Identity) -> Result<UserFile, Error> {
+fn read(identity: &Identity) -> Result<UserFile> {
     let name = format!("tools/{}.toml", identity.tool);
-    // A replay has no trust store, and must not depend on this machine's files.
+    // A dry run has no trust store, and must not depend on this machine's files.
     let Some(store) = &identity.trust else {
         return Ok(UserFile {
             path: name,
@@ -29,7 +28,7 @@ fn read(identity: &Identity) -> Result<UserFile, Error> {
         });
     };
     let path = store.path().with_file_name(name);
-    let text = project::read_config(&path).map_err(|why| error(code::FAILED, why.to_string()))?;
+    let text = project::read_config(&path).map_err(|why| Code::Failed.error(why.to_string()))?;
     Ok(UserFile {
         path: name_of(&path),
         text: text.unwrap_or_default(),

@@ -6,11 +6,12 @@ use apex_core::text::Span;
 
 use crate::channels::decorations::{Change, ITEM_COUNT_MAX};
 use crate::tools::runtime::bindings::wit::decorations::{self, Decoration};
-use crate::tools::runtime::bindings::wit::types::{self, Error};
+use crate::tools::runtime::bindings::wit::types;
 use crate::tools::runtime::bindings::wit::viewports::{self, Viewport};
-use crate::tools::runtime::bindings::{code, error};
+use crate::tools::runtime::bindings::{Code, Result};
 use crate::tools::runtime::decorator::check_limit;
-use crate::tools::runtime::guest::{Effect, Guest};
+use crate::tools::runtime::effects::Effect;
+use crate::tools::runtime::guest::Guest;
 
 const NAME_LEN_MAX: usize = 64;
 const TEXT_LEN_MAX: usize = 4096;
@@ -28,7 +29,7 @@ impl decorations::Host for Guest {
         within: Option<types::Span>,
         styles: Vec<String>,
         items: Vec<Decoration>,
-    ) -> Result<(), Error> {
+    ) -> Result {
         let target = self.readable(buffer)?;
         check_limit(items.len(), ITEM_COUNT_MAX, "items per layer")?;
         let longest = styles.iter().map(String::len).max().unwrap_or(0);
@@ -36,46 +37,23 @@ impl decorations::Host for Guest {
         let len = match target.version().raw().checked_sub(base) {
             Some(0) => target.text().len(),
             Some(age) if age.saturating_mul(items.len() as u64) <= MOVE_COUNT_MAX => POSITION_MAX,
-            _ => {
-                return Err(error(
-                    code::STALE,
-                    format!("version {base} is unknown or too old"),
-                ));
-            }
+            _ => return Err(Code::Stale.error(format!("version {base} is unknown or too old"))),
         };
-        let items: Result<_, _> = items
-            .into_iter()
-            .map(|one| item(one, styles.len(), len))
-            .collect();
-        let mut new = Layer::new(Version::new(base), styles, items?);
+        let items = items.into_iter().map(|it| item(it, styles.len(), len));
+        let items = items.collect::<Result<_>>()?;
+        let mut new = Layer::new(Version::new(base), styles, items);
         let mut within = within.map(|at| span(at, len)).transpose()?;
         if let Some(at) = &mut within {
             // A range that reaches the end of the text includes the items there.
             at.q1 += u64::from(at.q1 == len);
             new.restrict(*at);
         }
-        let id = layer_id(self, buffer, layer)?;
-        submit(
-            self,
-            Change {
-                id,
-                within,
-                layer: Some(new),
-            },
-        )
+        submit(self, (buffer, layer), within, Some(new))
     }
 
-    fn clear(&mut self, buffer: u64, layer: String) -> Result<(), Error> {
+    fn clear(&mut self, buffer: u64, layer: String) -> Result {
         self.readable(buffer)?;
-        let id = layer_id(self, buffer, layer)?;
-        submit(
-            self,
-            Change {
-                id,
-                within: None,
-                layer: None,
-            },
-        )
+        submit(self, (buffer, layer), None, None)
     }
 }
 
@@ -85,14 +63,12 @@ impl viewports::Host for Guest {
         for (ui, viewports) in self.decorator.viewports() {
             found.extend(viewports.into_iter().filter_map(|viewport| {
                 let buffer = viewport.buffer.raw();
-                let Span { q0, q1 } = viewport
-                    .at
-                    .clamped(self.readable(buffer).ok()?.text().len());
+                let len = self.readable(buffer).ok()?.text().len();
                 Some(Viewport {
                     ui: ui.raw(),
                     window: viewport.window.raw(),
                     buffer,
-                    at: types::Span { q0, q1 },
+                    at: viewport.at.clamped(len).into(),
                 })
             }));
         }
@@ -100,32 +76,29 @@ impl viewports::Host for Guest {
     }
 }
 
-fn layer_id(guest: &Guest, buffer: u64, name: String) -> Result<LayerId, Error> {
+fn submit(
+    guest: &mut Guest,
+    (buffer, name): (u64, String),
+    within: Option<Span>,
+    layer: Option<Layer>,
+) -> Result {
     check_limit(name.len(), NAME_LEN_MAX, "bytes per name")?;
-    Ok(LayerId {
-        buffer: BufferId::new(buffer),
-        tool: guest.identity.me,
-        name,
-    })
-}
-
-fn submit(guest: &mut Guest, change: Change) -> Result<(), Error> {
+    let (buffer, tool) = (BufferId::new(buffer), guest.identity.me);
+    let id = LayerId { buffer, tool, name };
+    let change = Change { id, within, layer };
     let action = guest.decorator.admit(&guest.state, change)?;
     guest.effects.push(Effect::Run(action));
     Ok(())
 }
 
-fn span(at: types::Span, len: u64) -> Result<Span, Error> {
+fn span(at: types::Span, len: u64) -> Result<Span> {
     if at.q0 > at.q1 {
-        return Err(error(
-            code::OUT_OF_RANGE,
-            format!("span {}..{} is reversed", at.q0, at.q1),
-        ));
+        return Err(Code::OutOfRange.error(format!("span {}..{} is reversed", at.q0, at.q1)));
     }
     Ok(Span::new(at.q0, at.q1).clamped(len))
 }
 
-fn item(decoration: Decoration, style_count: usize, len: u64) -> Result<Item, Error> {
+fn item(decoration: Decoration, style_count: usize, len: u64) -> Result<Item> {
     let kind = match decoration.kind {
         0 => Kind::Style,
         1 => Kind::Sign,
@@ -134,29 +107,18 @@ fn item(decoration: Decoration, style_count: usize, len: u64) -> Result<Item, Er
         4 => Kind::Diagnostic(Severity::Information),
         5 => Kind::Diagnostic(Severity::Warning),
         6 => Kind::Diagnostic(Severity::Error),
-        other => {
-            return Err(error(
-                code::UNSUPPORTED,
-                format!("unknown decoration kind {other}"),
-            ));
-        }
+        other => return Err(Code::Unsupported.error(format!("unknown decoration kind {other}"))),
     };
     let style = decoration.style as usize;
     if style >= style_count && !matches!(kind, Kind::Diagnostic(_)) {
-        return Err(error(
-            code::OUT_OF_RANGE,
-            format!("`styles` has no index {style}"),
-        ));
+        return Err(Code::OutOfRange.error(format!("`styles` has no index {style}")));
     }
-    check_limit(
-        decoration.text.len(),
-        TEXT_LEN_MAX,
-        "bytes of text per item",
-    )?;
+    let text = decoration.text;
+    check_limit(text.len(), TEXT_LEN_MAX, "bytes of text per item")?;
     Ok(Item {
         at: span(decoration.at, len)?,
         kind,
         style,
-        text: decoration.text,
+        text,
     })
 }

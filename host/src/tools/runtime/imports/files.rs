@@ -4,22 +4,21 @@ mod access;
 mod jobs;
 
 use std::sync::Arc;
+use std::time::UNIX_EPOCH;
 
 use apex_core::ids::BufferId;
 use apex_core::protocol::request::{FileRequest, Request};
 
 use self::jobs::{Job, Work};
-use super::editor::{ask, begin, check_limit, notify};
 use crate::project::buffers::Buffers;
 use crate::project::{self, search};
 use crate::storage::files::decoding::TextFile;
 use crate::storage::files::{self, Found, name_of};
 use crate::tools::permissions::capability::Cap;
 use crate::tools::runtime::bindings::wit::files::{Host, Query};
-use crate::tools::runtime::bindings::wit::types::Error;
-use crate::tools::runtime::bindings::{code, error};
-use crate::tools::runtime::deferred::Action;
-use crate::tools::runtime::guest::{Effect, Guest};
+use crate::tools::runtime::bindings::{Code, Result, check_limit};
+use crate::tools::runtime::effects::{Action, Effect};
+use crate::tools::runtime::guest::Guest;
 use crate::tools::runtime::requests::{Pending, Scan};
 
 const READ_LEN_MAX: usize = 8 << 20;
@@ -28,73 +27,60 @@ const PATTERN_LEN_MAX: usize = 4096;
 const MATCH_COUNT_MAX: usize = 100_000;
 
 impl Host for Guest {
-    fn root(&mut self, path: String) -> Result<String, Error> {
+    fn root(&mut self, path: String) -> Result<String> {
         let resolved = access::resolve(self, &path, Cap::ReadDir)?;
         let root = project::root(access::enclosing_directory(&resolved));
         root.map(name_of)
-            .ok_or_else(|| error(code::NOT_FOUND, format!("{path} is not in a project")))
+            .ok_or_else(|| Code::NotFound.error(format!("{path} is not in a project")))
     }
 
-    fn kind(&mut self, path: String) -> Result<u32, Error> {
-        Ok(
-            match access::resolve(self, &path, Cap::ReadDir)?.metadata() {
-                Err(_) => 0,
-                Ok(data) if data.is_file() => 1,
-                Ok(data) if data.is_dir() => 2,
-                Ok(_) => 3,
-            },
-        )
+    fn kind(&mut self, path: String) -> Result<u32> {
+        let metadata = access::resolve(self, &path, Cap::ReadDir)?.metadata();
+        Ok(match metadata {
+            Err(_) => 0,
+            Ok(data) if data.is_file() => 1,
+            Ok(data) if data.is_dir() => 2,
+            Ok(_) => 3,
+        })
     }
 
-    fn modified(&mut self, name: String) -> Result<u64, Error> {
-        let time = access::resolve(self, &name, Cap::ReadDir)?
-            .metadata()
-            .and_then(|data| data.modified());
-        let time = time.map_err(|why| error(code::NOT_FOUND, format!("{name}: {why}")))?;
-        let since = time
-            .duration_since(std::time::UNIX_EPOCH)
-            .unwrap_or_default();
+    fn modified(&mut self, name: String) -> Result<u64> {
+        let metadata = access::resolve(self, &name, Cap::ReadDir)?.metadata();
+        let time = metadata.and_then(|data| data.modified());
+        let time = time.map_err(|why| Code::NotFound.error(format!("{name}: {why}")))?;
+        let since = time.duration_since(UNIX_EPOCH).unwrap_or_default();
         Ok(u64::try_from(since.as_millis()).unwrap_or(u64::MAX))
     }
 
-    fn read(&mut self, name: String) -> Result<String, Error> {
+    fn read(&mut self, name: String) -> Result<String> {
         let path = access::readable(self, &name)?;
         if Buffers::of(&access::daemon_state(&self.identity)?, |_| false).is_private(&path) {
-            return Err(error(code::REFUSED, format!("{name} is private")));
+            return Err(Code::Refused.error(format!("{name} is private")));
         }
-        let failed = |why: crate::storage::disk::DiskError| error(code::FAILED, why.to_string());
+        let failed = |why: crate::storage::disk::DiskError| Code::Failed.error(why.to_string());
         let Found::File(reader) = files::find(&path).map_err(failed)? else {
-            return Err(error(code::NOT_FOUND, format!("{name} is not a file")));
+            return Err(Code::NotFound.error(format!("{name} is not a file")));
         };
         let len = path.metadata().map_or(0, |data| data.len());
-        check_limit(
-            usize::try_from(len).unwrap_or(usize::MAX),
-            READ_LEN_MAX,
-            "bytes in a file",
-        )?;
-        let (text, _) = TextFile::detect(reader, None)
-            .and_then(TextFile::read_all)
-            .map_err(failed)?;
+        let len = usize::try_from(len).unwrap_or(usize::MAX);
+        check_limit(len, READ_LEN_MAX, "bytes in a file")?;
+        let file = TextFile::detect(reader, None).map_err(failed)?;
+        let (text, _) = file.read_all().map_err(failed)?;
         Ok(text.to_string())
     }
 
-    fn list_files(&mut self, directory: String) -> Result<u64, Error> {
+    fn list_files(&mut self, directory: String) -> Result<u64> {
         start(self, directory, Work::List)
     }
 
-    fn search(&mut self, directory: String, query: Query) -> Result<u64, Error> {
+    fn search(&mut self, directory: String, query: Query) -> Result<u64> {
         check_limit(query.pattern.len(), PATTERN_LEN_MAX, "bytes in a pattern")?;
         check_limit(query.limit as usize, MATCH_COUNT_MAX, "matches")?;
         let case = match query.case_mode {
             0 => search::Case::Smart,
             1 => search::Case::Sensitive,
             2 => search::Case::Insensitive,
-            mode => {
-                return Err(error(
-                    code::UNSUPPORTED,
-                    format!("unknown case mode {mode}"),
-                ));
-            }
+            mode => return Err(Code::Unsupported.error(format!("unknown case mode {mode}"))),
         };
         let query = search::Query {
             pattern: query.pattern,
@@ -105,7 +91,7 @@ impl Host for Guest {
         start(self, directory, Work::Search(query))
     }
 
-    fn watch(&mut self, directory: String) -> Result<u64, Error> {
+    fn watch(&mut self, directory: String) -> Result<u64> {
         start(self, directory, Work::Watch)
     }
 
@@ -115,68 +101,59 @@ impl Host for Guest {
         }
     }
 
-    fn load(&mut self, path: String) -> Result<u64, Error> {
+    fn load(&mut self, path: String) -> Result<u64> {
         let name = name_of(&access::readable(self, &path)?);
-        self.check(Cap::Follow, &format!("buffer:{name}"))?;
-        ask(self, Pending::Load, Request::File(FileRequest::Load(name)))
+        self.check_buffer(Cap::Follow, &name)?;
+        self.ask(Pending::Load, Request::File(FileRequest::Load(name)))
     }
 
     fn unload(&mut self, buffer: u64) {
         if self.requests.loaded.remove(&buffer) {
-            notify(
-                self,
-                Request::File(FileRequest::Unload(BufferId::new(buffer))),
-            );
+            self.post(Request::File(FileRequest::Unload(BufferId::new(buffer))));
         }
     }
 
-    fn create(&mut self, path: String, text: String) -> Result<u64, Error> {
+    fn create(&mut self, path: String, text: String) -> Result<u64> {
         let path = access::writable(self, &path)?;
         check_limit(text.len(), CREATE_LEN_MAX, "bytes in a new file")?;
         operate(self, FileRequest::Create(name_of(&path), text))
     }
 
-    fn rename(&mut self, old_path: String, new_path: String) -> Result<u64, Error> {
-        let (from, to) = (
-            access::writable(self, &old_path)?,
-            access::writable(self, &new_path)?,
-        );
+    fn rename(&mut self, old_path: String, new_path: String) -> Result<u64> {
+        let from = access::writable(self, &old_path)?;
+        let to = access::writable(self, &new_path)?;
         operate(self, FileRequest::Rename(name_of(&from), name_of(&to)))
     }
 
-    fn delete(&mut self, path: String) -> Result<u64, Error> {
+    fn delete(&mut self, path: String) -> Result<u64> {
         let path = access::writable(self, &path)?;
         operate(self, FileRequest::Delete(name_of(&path)))
     }
 }
 
-fn operate(guest: &mut Guest, operation: FileRequest) -> Result<u64, Error> {
-    ask(guest, Pending::FileOperation, Request::File(operation))
+fn operate(guest: &mut Guest, operation: FileRequest) -> Result<u64> {
+    guest.ask(Pending::FileOperation, Request::File(operation))
 }
 
-fn start(guest: &mut Guest, name: String, work: Work) -> Result<u64, Error> {
+fn start(guest: &mut Guest, name: String, work: Work) -> Result<u64> {
     let directory = access::readable(guest, &name)?;
     if !directory.is_dir() {
-        return Err(error(code::NOT_FOUND, format!("{name} is not a directory")));
+        return Err(Code::NotFound.error(format!("{name} is not a directory")));
     }
     let cancel = Arc::default();
-    let id = begin(
-        guest,
-        Pending::Scan(Scan {
-            directory: name,
-            cancel: Arc::clone(&cancel),
-        }),
-    )?;
+    let id = guest.begin(Pending::Scan(Scan {
+        directory: name,
+        cancel: Arc::clone(&cancel),
+    }))?;
     let job = Job {
         id,
         directory,
-        identity: guest.identity.clone(),
+        identity: Arc::clone(&guest.identity),
         cancel,
         walks: Arc::clone(&guest.requests.walks),
         callbacks: guest.requests.callbacks(),
     };
-    guest.effects.push(Effect::Run(Action::new(move || {
-        drop(tokio::spawn(job.run(work)));
-    })));
+    let spawn = Action::new(move || drop(tokio::spawn(job.run(work))));
+    guest.effects.push(Effect::Run(spawn));
     Ok(id)
 }

@@ -1,19 +1,20 @@
 //! The `overlays` interface: permissions, limits and conversion to the wire format.
 
-use apex_core::ids::{AttachmentId, BufferId, Version, ViewId, WindowId};
+use apex_core::ids::{AttachmentId, BufferId, Version, WindowId};
 use apex_core::limits::NAME_LEN_MAX;
-use apex_core::model::records::{self, Setting};
+use apex_core::model::records;
 use apex_core::protocol::v2::extension::channel::ToTool;
 use apex_core::protocol::v2::extension::overlay::{self, Event, Update};
+use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 
-use super::editor::check_limit;
-use super::span;
 use crate::tools::permissions::capability::Cap;
 use crate::tools::runtime::bindings::wit::overlays::{Completion, Host, Item, Picker, Popup};
-use crate::tools::runtime::bindings::wit::types::{self, Error};
-use crate::tools::runtime::bindings::{code, error};
-use crate::tools::runtime::guest::{Effect, Guest};
+use crate::tools::runtime::bindings::wit::types;
+use crate::tools::runtime::bindings::{Code, Result, check_limit};
+use crate::tools::runtime::changes::has_parent_step;
+use crate::tools::runtime::effects::Effect;
+use crate::tools::runtime::guest::Guest;
 use crate::tools::runtime::overlays::{TOTAL_LEN_MAX, next_id};
 
 const LINE_LEN_MAX: usize = 1024;
@@ -24,61 +25,45 @@ const EXTRA_COUNT_MAX: usize = 256;
 const COMMAND_COUNT_MAX: usize = 64;
 
 impl Host for Guest {
-    fn declare_commands(&mut self, names: Vec<String>) -> Result<(), Error> {
+    fn declare_commands(&mut self, names: Vec<String>) -> Result {
         check_limit(names.len(), COMMAND_COUNT_MAX, "commands")?;
-        check_limit(
-            names.join(" ").len(),
-            NAME_LEN_MAX,
-            "bytes of command names",
-        )?;
+        let len = names.join(" ").len();
+        check_limit(len, NAME_LEN_MAX, "bytes of command names")?;
         let names = names.iter().map(String::as_str).collect();
-        set(
-            self,
-            records::DIALOG_COMMANDS.at(&self.identity.tool).set(names),
-        )
+        let setting = records::DIALOG_COMMANDS.at(&self.identity.tool).set(names);
+        self.request(Effect::Set(setting))
     }
 
-    fn show_popup(&mut self, options: Popup) -> Result<u64, Error> {
-        let window = WindowId::new(options.window);
-        let buffer = self.state.buffer_of(ViewId::Body(window));
-        let buffer = buffer.ok_or_else(|| error(code::NOT_FOUND, format!("no window {window}")))?;
-        let buffer = self.readable(buffer.raw())?;
+    fn show_popup(&mut self, options: Popup) -> Result<u64> {
+        let buffer = self.readable(self.body_of(options.window)?.raw())?;
+        let at = Span::from(options.at);
         // An older version may have been longer than this one, so only absurd spans are known bad.
-        if options.version > buffer.version().raw() || !span(options.at).fits(u64::MAX / 2) {
-            return Err(error(
-                code::OUT_OF_RANGE,
-                "the popup's span or version does not exist",
-            ));
+        if options.version > buffer.version().raw() || !at.fits(u64::MAX / 2) {
+            return Err(Code::OutOfRange.error("the popup's span or version does not exist"));
         }
         let popup = overlay::Popup {
-            window,
+            window: WindowId::new(options.window),
             version: Version::new(options.version),
-            at: span(options.at),
+            at,
             text: cut(options.text, TEXT_LEN_MAX),
-            emphasis: span(options.emphasis),
+            emphasis: options.emphasis.into(),
             is_sticky: options.sticky,
         };
         let id = next_id();
-        self.overlays
-            .push(None, Update::Popup(id, popup))
-            .map(|()| id)
+        self.overlays.push(None, Update::Popup(id, popup))?;
+        Ok(id)
     }
 
-    fn prompt(&mut self, call: u64, title: String, text: String) -> Result<u64, Error> {
+    fn prompt(&mut self, call: u64, title: String, text: String) -> Result<u64> {
         check_limit(text.len(), NAME_LEN_MAX, "bytes in a prompt")?;
-        self.overlays.open(call, None, |id| Update::Prompt {
-            id,
-            title: line(title),
-            text,
-        })
+        let title = line(title);
+        let prompt = |id| Update::Prompt { id, title, text };
+        self.overlays.open(call, None, prompt)
     }
 
-    fn pick(&mut self, call: u64, options: Picker) -> Result<u64, Error> {
-        check_limit(
-            options.query.len().max(options.directory.len()),
-            NAME_LEN_MAX,
-            "bytes in a query or directory",
-        )?;
+    fn pick(&mut self, call: u64, options: Picker) -> Result<u64> {
+        let len = options.query.len().max(options.directory.len());
+        check_limit(len, NAME_LEN_MAX, "bytes in a query or directory")?;
         let picker = overlay::Picker {
             title: line(options.title),
             query: options.query,
@@ -86,25 +71,15 @@ impl Host for Guest {
             is_live: options.live,
             alternate: line(options.alternate),
         };
-        self.overlays.open(call, Some(options.directory), |id| {
-            Update::Picker(id, picker)
-        })
+        let picker = |id| Update::Picker(id, picker);
+        self.overlays.open(call, Some(options.directory), picker)
     }
 
-    fn add_items(
-        &mut self,
-        id: u64,
-        generation: u64,
-        items: Vec<Item>,
-        is_done: bool,
-    ) -> Result<(), Error> {
+    fn add_items(&mut self, id: u64, generation: u64, items: Vec<Item>, is_done: bool) -> Result {
         check_limit(items.len(), BATCH_COUNT_MAX, "items at once")?;
         let (ui, mut dialog) = self.overlays.dialog(id)?;
         let Some(directory) = &dialog.directory else {
-            return Err(error(
-                code::NOT_FOUND,
-                format!("overlay {id} is not a picker"),
-            ));
+            return Err(Code::NotFound.error(format!("overlay {id} is not a picker")));
         };
         if generation != dialog.generation {
             return Ok(());
@@ -117,33 +92,26 @@ impl Host for Guest {
         }
         check_limit(dialog.item_count, ITEM_COUNT_MAX, "items in a picker")?;
         check_limit(dialog.items_len, TOTAL_LEN_MAX, "bytes in a picker")?;
-        let items = items
-            .into_iter()
-            .map(|item| checked_item(self, directory, item))
-            .collect::<Result<_, _>>()?;
-        self.overlays.push(
-            Some(ui),
-            Update::Items {
-                id,
-                generation,
-                items,
-                is_done,
-            },
-        )?;
+        let check = |item| checked_item(self, directory, item);
+        let update = Update::Items {
+            id,
+            generation,
+            items: items.into_iter().map(check).collect::<Result<_>>()?,
+            is_done,
+        };
+        self.overlays.push(Some(ui), update)?;
         self.overlays.dialogs.insert(ui, dialog);
         Ok(())
     }
 
-    fn set_status(&mut self, id: u64, text: String) -> Result<(), Error> {
+    fn set_status(&mut self, id: u64, text: String) -> Result {
         let (ui, dialog) = self.overlays.dialog(id)?;
-        self.overlays.push(
-            Some(ui),
-            Update::Status {
-                id,
-                generation: dialog.generation,
-                text: line(text),
-            },
-        )
+        let update = Update::Status {
+            id,
+            generation: dialog.generation,
+            text: line(text),
+        };
+        self.overlays.push(Some(ui), update)
     }
 
     fn close(&mut self, id: u64) {
@@ -152,31 +120,22 @@ impl Host for Guest {
         }
     }
 
-    fn provide_completions(&mut self) -> Result<(), Error> {
-        set(self, records::COMPLETER.at(&self.identity.tool).set("on"))
+    fn provide_completions(&mut self) -> Result {
+        let setting = records::COMPLETER.at(&self.identity.tool).set("on");
+        self.request(Effect::Set(setting))
     }
 
-    fn complete(
-        &mut self,
-        request: u64,
-        items: Vec<Completion>,
-        is_incomplete: bool,
-    ) -> Result<(), Error> {
+    fn complete(&mut self, request: u64, items: Vec<Completion>, is_incomplete: bool) -> Result {
         check_limit(items.len(), BATCH_COUNT_MAX, "completions")?;
-        let items = items
-            .into_iter()
-            .map(completion)
-            .collect::<Result<_, _>>()?;
+        let items = items.into_iter().map(completion).collect::<Result<_>>()?;
         let asked = self.overlays.request(request)?;
         check_editable(self, asked.request.buffer)?;
-        self.overlays.push(
-            Some(asked.ui),
-            Update::Completions {
-                request: asked.request.id,
-                items,
-                is_incomplete,
-            },
-        )
+        let update = Update::Completions {
+            request: asked.request.id,
+            items,
+            is_incomplete,
+        };
+        self.overlays.push(Some(asked.ui), update)
     }
 
     fn resolve_completion(
@@ -186,28 +145,23 @@ impl Host for Guest {
         documentation: String,
         base: u64,
         extra: Vec<types::Splice>,
-    ) -> Result<(), Error> {
+    ) -> Result {
         let extra = splices(extra)?;
         let asked = self.overlays.request(request)?;
         check_editable(self, asked.request.buffer)?;
-        let resolution = overlay::Resolution {
+        let update = Update::Resolved(overlay::Resolution {
             request: asked.request.id,
             index,
             documentation: cut(documentation, TEXT_LEN_MAX),
             base: Version::new(base),
             extra,
-        };
-        self.overlays
-            .push(Some(asked.ui), Update::Resolved(resolution))
+        });
+        self.overlays.push(Some(asked.ui), update)
     }
 }
 
 /// Returns the event in a UI's message, if the tool may see it.
-pub(in crate::tools) fn event(
-    guest: &mut Guest,
-    ui: AttachmentId,
-    message: &ToTool,
-) -> Option<Event> {
+pub(crate) fn event(guest: &mut Guest, ui: AttachmentId, message: &ToTool) -> Option<Event> {
     if let ToTool::Overlay(_, Event::Complete(request)) = message
         && check_editable(guest, request.buffer).is_err()
     {
@@ -222,20 +176,11 @@ pub(in crate::tools) fn event(
     guest.overlays.receive(ui, message)
 }
 
-fn check_editable(guest: &Guest, id: BufferId) -> Result<(), Error> {
-    guest.check(
-        Cap::Propose,
-        &format!("buffer:{}", guest.readable(id.raw())?.name()),
-    )
+fn check_editable(guest: &Guest, id: BufferId) -> Result {
+    guest.check_buffer(Cap::Propose, guest.readable(id.raw())?.name())
 }
 
-fn set(guest: &mut Guest, setting: Setting) -> Result<(), Error> {
-    guest.check_request()?;
-    guest.effects.push(Effect::Set(setting));
-    Ok(())
-}
-
-fn checked_item(guest: &Guest, directory: &str, item: Item) -> Result<overlay::Item, Error> {
+fn checked_item(guest: &Guest, directory: &str, item: Item) -> Result<overlay::Item> {
     let location = item.location.map(|at| overlay::Location {
         path: at.path,
         line: at.line,
@@ -248,11 +193,9 @@ fn checked_item(guest: &Guest, directory: &str, item: Item) -> Result<overlay::I
     };
     if let Some(at) = item.resolve(directory) {
         check_limit(at.path.len(), NAME_LEN_MAX, "bytes in a path")?;
-        if !at.path.starts_with('/') || at.path.split('/').any(|part| part == "..") {
-            return Err(error(
-                code::OUT_OF_RANGE,
-                "a location must resolve to an absolute path without `..`",
-            ));
+        if !at.path.starts_with('/') || has_parent_step(&at.path) {
+            let message = "a location must resolve to an absolute path without `..`";
+            return Err(Code::OutOfRange.error(message));
         }
         guest.check(Cap::Open, &at.path)?;
         if item.label.len() > LINE_LEN_MAX {
@@ -263,26 +206,23 @@ fn checked_item(guest: &Guest, directory: &str, item: Item) -> Result<overlay::I
     Ok(item)
 }
 
-fn completion(item: Completion) -> Result<overlay::Completion, Error> {
+fn completion(item: Completion) -> Result<overlay::Completion> {
     Ok(overlay::Completion {
         label: line(item.label),
         kind: line(item.kind),
         detail: line(item.detail),
         documentation: cut(item.documentation, TEXT_LEN_MAX),
         filter: line(item.filter),
-        replace: item.replace.map(span),
+        replace: item.replace.map(Span::from),
         text: item.text,
         is_snippet: item.snippet,
         extra: splices(item.extra)?,
     })
 }
 
-fn splices(extra: Vec<types::Splice>) -> Result<Vec<Splice>, Error> {
+fn splices(extra: Vec<types::Splice>) -> Result<Vec<Splice>> {
     check_limit(extra.len(), EXTRA_COUNT_MAX, "extra edits")?;
-    Ok(extra
-        .into_iter()
-        .map(|splice| Splice::new(span(splice.at), splice.text))
-        .collect())
+    Ok(extra.into_iter().map(Splice::from).collect())
 }
 
 fn line(text: String) -> String {

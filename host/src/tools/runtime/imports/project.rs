@@ -11,8 +11,7 @@ use crate::project;
 use crate::storage::files::{name_of, path_of};
 use crate::tools::permissions::capability::Cap;
 use crate::tools::runtime::bindings::wit::project::{ConfigFile, Host};
-use crate::tools::runtime::bindings::wit::types::Error;
-use crate::tools::runtime::bindings::{code, error};
+use crate::tools::runtime::bindings::{Code, Result};
 use crate::tools::runtime::guest::Guest;
 
 /// The files that a tool may read without `dir.read`. None of these formats is for credentials.
@@ -30,14 +29,14 @@ const CONFIG_NAMES: &[&str] = &[
 ];
 
 impl Host for Guest {
-    fn buffer_settings(&mut self, buffer: u64) -> Result<Vec<(String, String)>, Error> {
+    fn buffer_settings(&mut self, buffer: u64) -> Result<Vec<(String, String)>> {
         let buffer = self.readable(buffer)?;
         let stored = buffer
             .settings()
             .map(|(key, value)| (key.to_owned(), value.to_owned()));
         let mut settings: BTreeMap<_, _> = stored.collect();
         let path = path_of(buffer.name());
-        // A replay has no trust store, and must not depend on this machine's files.
+        // A dry run has no trust store, and must not depend on this machine's files.
         let is_live = self.identity.trust.is_some();
         if is_live && buffer.kind() == BufferKind::File && path.is_absolute() {
             // The stored properties date from when the file was opened.
@@ -56,58 +55,46 @@ impl Host for Guest {
         Ok(settings.into_iter().collect())
     }
 
-    fn config_files(&mut self, buffer: u64, name: String) -> Result<Vec<ConfigFile>, Error> {
+    fn config_files(&mut self, buffer: u64, name: String) -> Result<Vec<ConfigFile>> {
         let start = program_directory(self, buffer)?;
         if !CONFIG_NAMES.contains(&name.as_str()) {
             let message = format!("only these files can be read: {}", CONFIG_NAMES.join(", "));
-            return Err(error(code::NOT_GRANTED, message));
+            return Err(Code::NotGranted.error(message));
         }
         let (mut files, mut total_len) = (Vec::new(), 0);
         for directory in start.ancestors() {
             let text = project::read_config(&directory.join(&name));
-            let Some(text) = text.map_err(|why| error(code::FAILED, why.to_string()))? else {
+            let Some(text) = text.map_err(|why| Code::Failed.error(why.to_string()))? else {
                 continue;
             };
             total_len += text.len() as u64;
             if total_len > project::CONFIG_LEN_MAX {
-                return Err(error(
-                    code::LIMIT,
-                    format!("the {name} files exceed 1 MiB in total"),
-                ));
+                return Err(Code::Limit.error(format!("the {name} files exceed 1 MiB in total")));
             }
-            files.push(ConfigFile {
-                directory: name_of(directory),
-                text,
-            });
+            let directory = name_of(directory);
+            files.push(ConfigFile { directory, text });
         }
         Ok(files)
     }
 
-    fn check_program(&mut self, argv: Vec<String>, directory: String) -> Result<(), Error> {
+    fn check_program(&mut self, argv: Vec<String>, directory: String) -> Result {
         super::process::authorize(self, argv, &directory, Vec::new()).map(drop)
     }
 
-    fn require_trust(&mut self, buffer: u64, program: String) -> Result<(), Error> {
+    fn require_trust(&mut self, buffer: u64, program: String) -> Result {
         let directory = program_directory(self, buffer)?;
         self.check_request()?;
-        self.identity
-            .require_trust(&directory, &directory, &program, &mut self.effects)
-            .map(drop)
+        self.check_trust(&directory, &directory, &program).map(drop)
     }
 }
 
 /// Returns the canonical directory of a buffer's file, if the tool may read it and run programs.
-pub(super) fn program_directory(guest: &Guest, id: u64) -> Result<PathBuf, Error> {
+pub(super) fn program_directory(guest: &Guest, id: u64) -> Result<PathBuf> {
     let buffer = guest.readable(id)?;
-    if guest.identity.permissions.granted(Cap::Run).is_empty() {
-        return Err(error(
-            code::NOT_GRANTED,
-            "this call requires a process.run permission",
-        ));
-    }
+    guest.check_any(Cap::Run)?;
     let path = path_of(buffer.name());
     if buffer.kind() != BufferKind::File || !path.is_absolute() {
-        return Err(error(code::NOT_FOUND, format!("buffer {id} is not a file")));
+        return Err(Code::NotFound.error(format!("buffer {id} is not a file")));
     }
     let mut directory = project::resolve(&path);
     directory.pop();

@@ -12,25 +12,18 @@ use crate::project;
 use crate::tools::permissions::capability::{Cap, Permission, TRUSTED_PROJECT};
 use crate::tools::permissions::programs;
 use crate::tools::runtime::bindings::wit::repository::Host;
-use crate::tools::runtime::bindings::wit::types::Error;
-use crate::tools::runtime::bindings::{code, error};
+use crate::tools::runtime::bindings::{Code, Result};
 use crate::tools::runtime::guest::Guest;
 use crate::trust::{TrustStatus, TrustStore};
 
 impl Host for Guest {
-    fn watch(&mut self, buffer: u64) -> Result<(), Error> {
+    fn watch(&mut self, buffer: u64) -> Result {
         let directory = program_directory(self, buffer)?;
         let Some(trust) = &self.identity.trust else {
-            return Err(error(
-                code::UNSUPPORTED,
-                "this call is not available in a replay",
-            ));
+            return Err(Code::Unsupported.error("this call is not available in a replay"));
         };
-        let paths = permitted_paths(
-            self.identity.permissions.granted(Cap::Run),
-            trust,
-            &directory,
-        )?;
+        let granted = self.identity.permissions.granted(Cap::Run);
+        let paths = permitted_paths(granted, trust, &directory)?;
         self.repositories.insert(BufferId::new(buffer), &paths)
     }
 
@@ -44,7 +37,7 @@ fn permitted_paths(
     mut granted: Vec<Permission>,
     trust: &TrustStore,
     directory: &Path,
-) -> Result<Vec<PathBuf>, Error> {
+) -> Result<Vec<PathBuf>> {
     granted.retain(|it| programs::allows_program(&it.scope, "git"));
     if granted.iter().any(|it| it.directory == TRUSTED_PROJECT) {
         let status = trust.status(project::root(directory).unwrap_or(directory));
@@ -57,7 +50,7 @@ fn permitted_paths(
     let covers = |it: &Permission| programs::covers_directory(&it.directory, directory);
     if !granted.iter().any(covers) {
         let message = "this call requires a process.run permission for git in the file's directory";
-        return Err(error(code::NOT_GRANTED, message));
+        return Err(Code::NotGranted.error(message));
     }
     Ok(project::git::state_files(directory))
 }

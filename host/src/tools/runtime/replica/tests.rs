@@ -34,14 +34,11 @@ fn begun(replica: &Replica) -> Backlog {
 fn a_replica_computes_the_hash_of_the_session_by_itself() {
     let (mut script, mut replica) = session();
     script.edit(7, Span::at(0), "héllo");
-    let last = script.records.last().unwrap().clone();
-    replica.apply(script.take()).unwrap();
+    let last = script.take().remove(0);
+    replica.apply([&last]).unwrap();
     let shard = Shard::Buffer(BufferId::new(7));
-    let hash = replica
-        .hashes()
-        .into_iter()
-        .find(|hash| hash.shard == shard)
-        .unwrap();
+    let hashes = replica.hashes();
+    let hash = hashes.iter().find(|hash| hash.shard == shard).unwrap();
     assert_eq!(hash.state, script.state.shard_hash(shard));
     assert_eq!((hash.seq, hash.chain), (last.entry.seq, last.chain));
 }
@@ -53,13 +50,9 @@ fn a_dropped_entry_is_found_out() {
     script.edit(7, Span::at(1), "b");
     let records = script.take();
     let error = replica.apply(&records[1..]).unwrap_err();
-    assert!(
-        matches!(
-            error,
-            ReplicaError::Apply(_, _, ApplyError::WrongSeq { .. })
-        ),
-        "{error}"
-    );
+    let ReplicaError::Apply(_, _, ApplyError::WrongSeq { .. }) = error else {
+        panic!("{error}")
+    };
 }
 
 #[test]
@@ -115,19 +108,12 @@ fn a_backlog_at_its_cap_is_forgotten_for_the_newest_state() {
     let Some(Next::Lost { state, upto }) = backlog.take() else {
         panic!("nothing was lost")
     };
-    assert_eq!(
-        text(&state).len(),
-        count * long.len(),
-        "the newest state, not that of the loss"
-    );
+    // It has the newest state, not the one at the overflow.
+    assert_eq!(text(&state).len(), count * long.len());
     assert_eq!(upto, replica.count());
     script.edit(7, Span::at(0), "y");
     backlog.push(&replica.apply(script.take()).unwrap());
-    assert_eq!(
-        entries(backlog.take()).count(),
-        1,
-        "it goes on after the loss"
-    );
+    assert_eq!(entries(backlog.take()).count(), 1, "it continues");
 }
 
 #[test]

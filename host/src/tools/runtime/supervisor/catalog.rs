@@ -12,6 +12,7 @@ use crate::tools::packages::package::Package;
 use crate::tools::packages::watch::{Contents, Found};
 use crate::tools::permissions::grants::{GrantStatus, Grants};
 use crate::tools::permissions::live::Permissions;
+use crate::tools::runtime::actor::Tool;
 use crate::tools::runtime::loader::Loaded;
 use crate::tools::runtime::starting::Starts;
 
@@ -104,11 +105,13 @@ impl Slot {
         };
         self.status.is_granted().then(|| Version {
             path: self.path.clone(),
-            name: Arc::clone(&self.name),
-            log: Arc::clone(&self.log),
             package: Arc::clone(package),
-            loaded: Arc::clone(loaded),
-            permissions: Permissions::of(&package.manifest.wants, self.status),
+            tool: Tool {
+                name: Arc::clone(&self.name),
+                loaded: Arc::clone(loaded),
+                permissions: Permissions::of(&package.manifest.wants, self.status),
+                log: Arc::clone(&self.log),
+            },
         })
     }
 }
@@ -183,7 +186,7 @@ impl Catalog {
                         slot.log.push_host(warning);
                     }
                     if let Some(running) = running.filter(|it| it.package == package) {
-                        slot.replace(FileState::Ready(package, Arc::clone(&running.loaded)));
+                        slot.replace(FileState::Ready(package, Arc::clone(&running.tool.loaded)));
                     } else if self.starts.is_held(&package.sha256) {
                         let why = "apexd crashed twice while starting this tool; it is disabled";
                         slot.log.push_host(why);
@@ -221,16 +224,10 @@ impl Catalog {
     }
 
     pub(super) fn rolled_back(&mut self, failed: Version, why: String) {
-        let Version {
-            path,
-            package,
-            loaded,
-            ..
-        } = failed;
-        if let Some(slot) = self.slots.get_mut(&path) {
+        if let Some(slot) = self.slots.get_mut(&failed.path) {
             slot.file = FileState::RolledBack {
-                package,
-                loaded,
+                package: failed.package,
+                loaded: failed.tool.loaded,
                 why,
             };
         }

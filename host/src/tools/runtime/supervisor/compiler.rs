@@ -45,7 +45,8 @@ impl Compiler {
             let permit = loader.permits().acquire_owned().await;
             let job = queue.pop().expect("each task has queued a job");
             let load = tokio::task::spawn_blocking(move || {
-                let result = loader.load_package(&job.bytes, &job.package);
+                let manifest = job.package.manifest.clone();
+                let result = loader.load(&job.bytes, &job.package.sha256, manifest);
                 drop(job.bytes);
                 allocator::release_free_memory();
                 result

@@ -76,7 +76,7 @@ impl<'a> Report<'a> {
             attachments: actors()
                 .filter_map(|(session, actor)| {
                     let cursor = actor.status.cursor.load(Ordering::Relaxed);
-                    Some((*session, actor.status.attachment()?, cursor))
+                    Some((*session, *actor.status.attachment.get()?, cursor))
                 })
                 .collect(),
         }

@@ -14,12 +14,9 @@ use tokio::time::{Instant, sleep_until};
 use super::mirror::Mirror;
 use crate::channels::tool_host::{SessionOpened, SessionRecords, SessionSnapshot};
 use crate::tools::limits;
-use crate::tools::log::ToolLog;
 use crate::tools::packages::package::Package;
 use crate::tools::permissions::grants::GrantStatus;
-use crate::tools::permissions::live::Permissions;
-use crate::tools::runtime::actor::{self, Config, Registry};
-use crate::tools::runtime::loader::Loaded;
+use crate::tools::runtime::actor::{self, Config, Registry, Tool};
 use crate::tools::runtime::replica::Backlog;
 use crate::tools::runtime::starting::Starts;
 use crate::tools::runtime::status::{Phase, Status};
@@ -28,15 +25,12 @@ use crate::trust::TrustStore;
 /// How long tools have to stop when the daemon exits.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// A compiled and granted version of a tool.
+/// A runnable tool, with the file that it came from.
 #[derive(Clone)]
 pub(super) struct Version {
     pub(super) path: PathBuf,
-    pub(super) name: Arc<str>,
-    pub(super) log: Arc<ToolLog>,
     pub(super) package: Arc<Package>,
-    pub(super) loaded: Arc<Loaded>,
-    pub(super) permissions: Permissions,
+    pub(super) tool: Tool,
 }
 
 /// What to stop and run after the catalog has changed. Tools that it does not mention continue, so
@@ -113,15 +107,12 @@ impl Spawner {
         mirror: &mut Mirror,
         predecessor: Option<Task>,
     ) {
-        let (backlog, status) = (Arc::new(Backlog::default()), Arc::new(Status::new()));
+        let (backlog, status) = (Arc::<Backlog>::default(), Arc::<Status>::default());
         mirror.subscribe(&backlog);
         let (stop, stop_receiver) = watch::channel(false);
         let version = &tool.version;
         let config = Config {
-            name: Arc::clone(&version.name),
-            loaded: Arc::clone(&version.loaded),
-            permissions: version.permissions.clone(),
-            log: Arc::clone(&version.log),
+            tool: version.tool.clone(),
             session,
             link: mirror.link.clone(),
             backlog: Arc::clone(&backlog),
@@ -130,7 +121,6 @@ impl Spawner {
             restart_wait_ms: self.restart_wait_ms,
             trust: Some(self.trust.clone()),
             trial_end: tool.fallback.as_ref().map(|(_, end)| *end),
-            is_dry_run: false,
             stop: stop_receiver,
         };
         let (start, events) = (
@@ -194,7 +184,8 @@ impl Runner {
         };
         match self.get(&new.path).map(|running| running.version.clone()) {
             Some(old) if old.package == new.package => {
-                old.permissions.set(&old.package.manifest.wants, status);
+                let wants = &old.package.manifest.wants;
+                old.tool.permissions.set(wants, status);
             }
             old => self.start(new, old),
         }
@@ -210,7 +201,7 @@ impl Runner {
             "starts {} {} (sha256 {sha256})",
             manifest.id, manifest.version
         );
-        version.log.push_host(&line);
+        version.tool.log.push_host(&line);
         let trial_end = Instant::now() + Duration::from_millis(limits::TRIAL_MS);
         if fallback.is_some() {
             let events = self.spawner.events.clone();
@@ -245,8 +236,8 @@ impl Runner {
         if let Some(Running { version, .. }) = self.get(path)
             && *version.package == *package
         {
-            version.permissions.revoke();
-            version.log.push_host("the user revoked the grant");
+            version.tool.permissions.revoke();
+            version.tool.log.push_host("the user revoked the grant");
             self.stop(path);
         }
     }
@@ -258,9 +249,8 @@ impl Runner {
             if let Some(why) = tool.failure()
                 && let Some((fallback, _)) = tool.fallback.take()
             {
-                fallback
-                    .log
-                    .push_host("rolled back to the previous version");
+                let log = &fallback.tool.log;
+                log.push_host("rolled back to the previous version");
                 failed.push((tool.version.clone(), why));
                 fallbacks.push(fallback);
             }
@@ -332,9 +322,9 @@ impl Runner {
                     let why = format!(
                         "the tool host is out of sync with the session ({error}) and receives no \
                          events; run `apex tool reload {}`",
-                        version.name
+                        version.tool.name
                     );
-                    version.log.push_host(&why);
+                    version.tool.log.push_host(&why);
                     actor.status.set(Phase::Failed, why);
                 }
             }

@@ -9,69 +9,56 @@ use apex_core::model::entry::BufferKind;
 use apex_core::model::state::State;
 
 use crate::project;
-use crate::storage::files::{path_of, paths};
+use crate::storage::files::{name_of, path_of, paths};
 use crate::tools::permissions::capability::{Cap, OPEN_PROJECT, TRUSTED_PROJECT};
-use crate::tools::runtime::bindings::wit::types::Error;
-use crate::tools::runtime::bindings::{code, error};
+use crate::tools::permissions::trust_gate;
+use crate::tools::runtime::bindings::{Code, Result, directory};
+use crate::tools::runtime::changes::has_parent_step;
 use crate::tools::runtime::guest::{Guest, Identity};
-use crate::tools::runtime::imports::directory;
 
 /// Resolves the links in a name, and checks that the tool has access to the result.
-pub(super) fn resolve(guest: &mut Guest, name: &str, cap: Cap) -> Result<PathBuf, Error> {
+pub(super) fn resolve(guest: &mut Guest, name: &str, cap: Cap) -> Result<PathBuf> {
     let path = canonical(name)?;
     check(guest, name, &path, cap)?;
     Ok(path)
 }
 
-fn canonical(name: &str) -> Result<PathBuf, Error> {
+fn canonical(name: &str) -> Result<PathBuf> {
     if name.len() > NAME_LEN_MAX {
-        return Err(error(
-            code::LIMIT,
-            format!("a path can have at most {NAME_LEN_MAX} bytes"),
-        ));
+        return Err(Code::Limit.error(format!("a path can have at most {NAME_LEN_MAX} bytes")));
     }
-    if !name.starts_with('/') || name.contains('\0') || name.split('/').any(|part| part == "..") {
-        return Err(error(
-            code::OUT_OF_RANGE,
-            "the path must be absolute, without `..` or NUL",
-        ));
+    if !name.starts_with('/') || name.contains('\0') || has_parent_step(name) {
+        return Err(Code::OutOfRange.error("the path must be absolute, without `..` or NUL"));
     }
     let path = paths::canonical(name);
     // Resolution gives up on a loop, or on a link through a missing directory.
     if path.components().any(|part| part == Component::ParentDir)
         || path.ancestors().any(Path::is_symlink)
     {
-        return Err(error(code::NOT_FOUND, format!("{name} is a broken link")));
+        return Err(Code::NotFound.error(format!("{name} is a broken link")));
     }
     Ok(path)
 }
 
 /// Like [`resolve`] for reading, but refuses version control metadata.
-pub(super) fn readable(guest: &mut Guest, name: &str) -> Result<PathBuf, Error> {
+pub(super) fn readable(guest: &mut Guest, name: &str) -> Result<PathBuf> {
     resolve(guest, name, Cap::ReadDir).and_then(outside_metadata)
 }
 
 /// Returns a directory entry that the tool may change. If it is a link, it is not followed.
-pub(super) fn writable(guest: &mut Guest, name: &str) -> Result<PathBuf, Error> {
+pub(super) fn writable(guest: &mut Guest, name: &str) -> Result<PathBuf> {
     canonical(name)?;
     let path = path_of(name);
     let (Some(parent), Some(last)) = (path.parent(), path.file_name()) else {
-        return Err(error(code::OUT_OF_RANGE, "the path must name a file"));
+        return Err(Code::OutOfRange.error("the path must name a file"));
     };
-    let parent = resolve(
-        guest,
-        &crate::storage::files::name_of(parent),
-        Cap::WriteDir,
-    )?;
+    let parent = resolve(guest, &name_of(parent), Cap::WriteDir)?;
     outside_metadata(parent.join(last))
 }
 
-fn outside_metadata(path: PathBuf) -> Result<PathBuf, Error> {
+fn outside_metadata(path: PathBuf) -> Result<PathBuf> {
     if project::is_vcs_metadata(&path) {
-        return Err(error(
-            code::NOT_GRANTED,
-            "tools cannot access version control metadata",
-        ));
+        return Err(Code::NotGranted.error("tools cannot access version control metadata"));
     }
     Ok(path)
 }
@@ -82,12 +69,9 @@ pub(super) fn enclosing_directory(path: &Path) -> &Path {
 }
 
 /// An error repeats `name`, because its canonical `path` would reveal the target of a link.
-fn check(guest: &mut Guest, name: &str, path: &Path, cap: Cap) -> Result<(), Error> {
+fn check(guest: &mut Guest, name: &str, path: &Path, cap: Cap) -> Result {
     if !guest.identity.port.is_live() {
-        return Err(error(
-            code::UNSUPPORTED,
-            "files are not available in a replay",
-        ));
+        return Err(Code::Unsupported.error("files are not available in a replay"));
     }
     let mut wants = guest.identity.permissions.granted(Cap::WriteDir);
     if cap == Cap::ReadDir {
@@ -101,26 +85,20 @@ fn check(guest: &mut Guest, name: &str, path: &Path, cap: Cap) -> Result<(), Err
         return Ok(());
     }
     if wants.iter().any(|want| want.scope == TRUSTED_PROJECT) {
+        let (directory, tool) = (enclosing_directory(path), guest.identity.tool.clone());
+        if trust_gate::check(guest.identity.trust.as_ref(), directory, directory, &tool).is_ok() {
+            return Ok(());
+        }
         // Only the projects that the user works in are worth a question.
-        let mut questions = Vec::new();
-        let result = guest.identity.require_trust(
-            enclosing_directory(path),
-            enclosing_directory(&path_of(name)),
-            &guest.identity.tool,
-            &mut questions,
-        );
-        if result.is_ok() || is_in_open_project(&guest.state, path) {
-            if guest.check_request().is_ok() {
-                guest.effects.append(&mut questions);
-            }
-            return result.map(drop);
+        if is_in_open_project(&guest.state, path) {
+            let given = path_of(name);
+            let given = enclosing_directory(&given);
+            return guest.check_trust(directory, given, &tool).map(drop);
         }
     }
-    let message = format!(
-        "{name} is outside the projects and directories granted by {}",
-        cap.name()
-    );
-    Err(error(code::NOT_GRANTED, message))
+    let cap = cap.name();
+    let message = format!("{name} is outside the projects and directories granted by {cap}");
+    Err(Code::NotGranted.error(message))
 }
 
 /// Scratch windows do not count, because a tool can give them any name.
@@ -139,9 +117,7 @@ fn is_in_open_project(state: &State, path: &Path) -> bool {
 }
 
 /// The tool's own replica lacks the private buffers.
-pub(super) fn daemon_state(identity: &Identity) -> Result<State, Error> {
-    identity
-        .port
-        .state()
-        .ok_or_else(|| error(code::RETRY, "the session is busy; try again"))
+pub(super) fn daemon_state(identity: &Identity) -> Result<State> {
+    let state = identity.port.state();
+    state.ok_or_else(|| Code::Retry.error("the session is busy; try again"))
 }

@@ -14,10 +14,8 @@ use crate::project::watch::{WatchError, Watcher};
 use crate::storage::files::name_of;
 use crate::tools::permissions::capability::Cap;
 use crate::tools::runtime::bindings::exports::responses::{FileChange, LineMatch, Response};
-use crate::tools::runtime::bindings::wit::types::Error;
-use crate::tools::runtime::bindings::{code, error};
-use crate::tools::runtime::callbacks::Callback;
-use crate::tools::runtime::events;
+use crate::tools::runtime::bindings::{Code, Error, Result};
+use crate::tools::runtime::exports::Callback;
 use crate::tools::runtime::guest::Identity;
 use crate::tools::runtime::requests::Cancel;
 
@@ -33,7 +31,7 @@ pub(super) enum Work {
 pub(super) struct Job {
     pub(super) id: u64,
     pub(super) directory: PathBuf,
-    pub(super) identity: Identity,
+    pub(super) identity: Arc<Identity>,
     pub(super) cancel: Arc<Cancel>,
     pub(super) walks: Arc<Semaphore>,
     pub(super) callbacks: mpsc::Sender<Callback>,
@@ -56,84 +54,62 @@ impl Job {
         };
         let response = result.map(|summary| Response {
             buffer: 0,
-            output: summary
-                .problem
-                .map(|it| job.confined(it))
-                .unwrap_or_default(),
+            output: summary.problem.unwrap_or_default(),
             truncated: summary.is_truncated,
         });
-        // Sending fails only after the instance has stopped, which cancels the job.
-        drop(
-            job.callbacks
-                .send(Callback::Finished(job.id, response))
-                .await,
-        );
+        job.send(Callback::Finished(job.id, response)).await;
     }
 
-    /// A problem starts with its path, which may be an ignore file that the tool cannot read.
-    fn confined(&self, problem: String) -> String {
-        if problem.starts_with(&*self.directory.join("").to_string_lossy())
-            || problem.starts_with(&format!("{}:", self.directory.display()))
-        {
-            return problem;
-        }
-        "cannot use an ignore file or index outside the directory".into()
+    /// Sending fails only after the instance has stopped, which cancels the job.
+    async fn send(&self, callback: Callback) {
+        drop(self.callbacks.send(callback).await);
+    }
+
+    fn send_blocking(&self, callback: Callback) {
+        drop(self.callbacks.blocking_send(callback));
     }
 
     async fn on_thread<T: Send + 'static>(
         self: &Arc<Self>,
         work: impl FnOnce(&Self) -> T + Send + 'static,
-    ) -> Result<T, Error> {
-        let (job, permit) = (
-            Arc::clone(self),
-            Arc::clone(&self.walks).acquire_owned().await,
-        );
+    ) -> Result<T> {
+        let permit = Arc::clone(&self.walks).acquire_owned().await;
+        let job = Arc::clone(self);
         let thread = spawn_blocking(move || {
             let _permit = permit;
             work(&job)
         });
-        thread
-            .await
-            .map_err(|why| error(code::FAILED, why.to_string()))
+        let result = thread.await;
+        result.map_err(|why| Code::Failed.error(why.to_string()))
     }
 
     fn list(&self) -> Summary {
-        let emit = |paths| {
-            drop(
-                self.callbacks
-                    .blocking_send(Callback::Listed(self.id, paths)),
-            );
-        };
+        let emit = |paths| self.send_blocking(Callback::Listed(self.id, paths));
         walk::list(&self.directory, FILE_COUNT_MAX, &self.cancel.flag, &emit)
     }
 
-    fn search(&self, query: &Query) -> Result<Summary, Error> {
-        let search =
-            Search::new(query).map_err(|why| error(code::OUT_OF_RANGE, why.to_string()))?;
+    fn search(&self, query: &Query) -> Result<Summary> {
+        let search = Search::new(query).map_err(|why| Code::OutOfRange.error(why.to_string()))?;
+        let permissions = &self.identity.permissions;
         let may_read = |name: &str| {
-            self.identity
-                .permissions
-                .check(Cap::Follow, &format!("buffer:{name}"))
-                .is_ok()
+            let subject = format!("buffer:{name}");
+            permissions.check(Cap::Follow, &subject).is_ok()
         };
         let buffers = Buffers::of(&daemon_state(&self.identity)?, may_read);
         let emit = |matches: Vec<search::LineMatch>| {
             let matches = matches.into_iter().map(|found| LineMatch {
                 path: found.path,
                 line: found.line,
-                at: events::span(found.at),
+                at: found.at.into(),
                 text: found.text,
                 partial: found.is_partial,
             });
-            drop(
-                self.callbacks
-                    .blocking_send(Callback::Matched(self.id, matches.collect())),
-            );
+            self.send_blocking(Callback::Matched(self.id, matches.collect()));
         };
         Ok(search.run(&self.directory, &buffers, &self.cancel.flag, &emit))
     }
 
-    async fn watch(self: &Arc<Self>) -> Result<Summary, Error> {
+    async fn watch(self: &Arc<Self>) -> Result<Summary> {
         let mut watcher = Watcher::new(self.directory.clone());
         let mut is_first = true;
         loop {
@@ -142,21 +118,14 @@ impl Job {
             let mut changes = changes.map_err(watch_error)?;
             if std::mem::take(&mut is_first) {
                 changes = Vec::new();
-                drop(
-                    self.callbacks
-                        .send(Callback::Changed(self.id, Vec::new()))
-                        .await,
-                );
+                self.send(Callback::Changed(self.id, Vec::new())).await;
             }
             for chunk in changes.chunks(CHANGE_BATCH_COUNT) {
-                let batch = chunk
-                    .iter()
-                    .map(|(path, change)| FileChange {
-                        path: name_of(path),
-                        kind: *change as u32,
-                    })
-                    .collect();
-                drop(self.callbacks.send(Callback::Changed(self.id, batch)).await);
+                let batch = chunk.iter().map(|(path, change)| FileChange {
+                    path: name_of(path),
+                    kind: *change as u32,
+                });
+                self.send(Callback::Changed(self.id, batch.collect())).await;
             }
             watcher.wait().await;
         }
@@ -165,7 +134,7 @@ impl Job {
 
 fn watch_error(why: WatchError) -> Error {
     match why {
-        why @ WatchError::TooLarge => error(code::LIMIT, why.to_string()),
-        why @ WatchError::System(_) => error(code::FAILED, why.to_string()),
+        why @ WatchError::TooLarge => Code::Limit.error(why.to_string()),
+        why @ WatchError::System(_) => Code::Failed.error(why.to_string()),
     }
 }
