@@ -19,7 +19,8 @@ const SEQUENCE_LEN_MAX: usize = 4;
 pub struct Charset(&'static Encoding);
 
 /// A character that an encoding cannot represent.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{charset} cannot represent {} on line {line}", describe(*.character))]
 pub struct EncodeError {
     charset: Charset,
     character: char,
@@ -27,23 +28,12 @@ pub struct EncodeError {
     line: u64,
 }
 
-impl fmt::Display for EncodeError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} cannot represent ", self.charset)?;
-        match escaped_byte(self.character) {
-            Some(byte) => write!(f, "the raw byte {byte:#04X}")?,
-            None => write!(
-                f,
-                "{:?} (U+{:04X})",
-                self.character,
-                u32::from(self.character)
-            )?,
-        }
-        write!(f, " on line {}", self.line)
+fn describe(character: char) -> String {
+    match escaped_byte(character) {
+        Some(byte) => alloc::format!("the raw byte {byte:#04X}"),
+        None => alloc::format!("{character:?} (U+{:04X})", u32::from(character)),
     }
 }
-
-impl core::error::Error for EncodeError {}
 
 impl fmt::Display for Charset {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -151,9 +151,10 @@ impl<'de> Deserialize<'de> for Splices {
 }
 
 /// Why a list of splices is not an edit of a text.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum EditError {
     /// A span is reversed or ends past the text.
+    #[error("#{},#{} is outside the text of {len} code points", .at.q0, .at.q1)]
     OutOfRange {
         /// The span.
         at: Span,
@@ -161,42 +162,21 @@ pub enum EditError {
         len: u64,
     },
     /// A splice begins before the one before it ended.
+    #[error("changes not in sequence at #{},#{}", .at.q0, .at.q1)]
     OutOfOrder {
         /// The span that comes too late.
         at: Span,
     },
     /// More splices than one edit may have.
+    #[error(
+        "too many changes in one edit: {count} (the limit is {})",
+        limits::SPLICE_COUNT_MAX
+    )]
     TooMany {
         /// How many there were.
         count: u64,
     },
 }
-
-impl fmt::Display for EditError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::OutOfRange { at, len } => {
-                write!(
-                    f,
-                    "#{},#{} is outside the text of {len} code points",
-                    at.q0, at.q1
-                )
-            }
-            Self::OutOfOrder { at } => {
-                write!(f, "changes not in sequence at #{},#{}", at.q0, at.q1)
-            }
-            Self::TooMany { count } => {
-                write!(
-                    f,
-                    "too many changes in one edit: {count} (the limit is {})",
-                    limits::SPLICE_COUNT_MAX
-                )
-            }
-        }
-    }
-}
-
-impl core::error::Error for EditError {}
 
 /// Where a position goes when text is inserted right at it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,26 +1,36 @@
 //! The errors of addresses.
 
+use alloc::format;
 use alloc::string::String;
-use core::fmt;
 
 use crate::sam::regexp::RegexpError;
 
 /// Why an address stands for nothing.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum AddressError {
     /// It is outside the text.
+    #[error("address out of range")]
     OutOfRange,
     /// Its second part ends before its first part begins, or is in another file.
+    #[error("addresses out of order")]
     OutOfOrder,
     /// Its parts do not go together.
+    #[error("bad address")]
     Malformed,
     /// A pattern matches nowhere.
+    #[error("no match for the pattern")]
     NoMatch,
     /// An empty pattern, and none before it to repeat.
+    #[error("empty pattern, and no earlier pattern to repeat")]
     NoPattern,
     /// A pattern is no regular expression.
+    #[error(transparent)]
     Regexp(RegexpError),
     /// No file, or more than one, matches the pattern of a name.
+    #[error("{}", match .count {
+        0 => format!("no file matches \"{pattern}\""),
+        _ => format!("{count} files match \"{pattern}\"; use a more specific pattern"),
+    })]
     Files {
         /// The pattern.
         pattern: String,
@@ -28,25 +38,3 @@ pub enum AddressError {
         count: usize,
     },
 }
-
-impl fmt::Display for AddressError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::OutOfRange => f.write_str("address out of range"),
-            Self::OutOfOrder => f.write_str("addresses out of order"),
-            Self::Malformed => f.write_str("bad address"),
-            Self::NoMatch => f.write_str("no match for the pattern"),
-            Self::NoPattern => f.write_str("empty pattern, and no earlier pattern to repeat"),
-            Self::Regexp(error) => error.fmt(f),
-            Self::Files { pattern, count: 0 } => write!(f, "no file matches \"{pattern}\""),
-            Self::Files { pattern, count } => {
-                write!(
-                    f,
-                    "{count} files match \"{pattern}\"; use a more specific pattern"
-                )
-            }
-        }
-    }
-}
-
-impl core::error::Error for AddressError {}

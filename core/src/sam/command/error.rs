@@ -1,116 +1,80 @@
 //! The errors of commands.
 
+use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::fmt;
 
 use crate::sam::address::AddressError;
 use crate::sam::regexp::RegexpError;
 
 /// Why a command did nothing.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CommandError {
     /// An address stands for nothing.
-    Address(AddressError),
+    #[error(transparent)]
+    Address(#[from] AddressError),
     /// `m` into the range that it moves.
+    #[error("addresses overlap: m cannot move text into itself")]
     Overlap,
     /// A change before the end of the one before it.
+    #[error("changes not in sequence: nothing was changed")]
     OutOfSequence,
     /// `s` replaced nothing.
+    #[error("no substitution: the pattern does not match")]
     NoSubstitution,
     /// What is written is no command.
-    Syntax(SyntaxError),
+    #[error(transparent)]
+    Syntax(#[from] SyntaxError),
     /// No character that may delimit a pattern or a text.
+    #[error("bad delimiter {0:?}: use a punctuation character")]
     BadDelimiter(char),
     /// No command has this name.
+    #[error("unknown command {0:?}")]
     Unknown(char),
     /// No shell command was given, and none before.
+    #[error("empty shell command, and no earlier one to repeat")]
     NoShellCommand,
     /// `X` or `Y` inside another.
+    #[error("X and Y can't be nested")]
     Nested,
     /// `D` or `e` would discard the changes of these files, one on each line. Repeating it does.
+    #[error("{}", has_changes(.0))]
     FileHasChanges(String),
     /// `w` behind changes of the same command.
+    #[error("w must come before any change in its command")]
     PendingChanges,
     /// There is no text to work on.
+    #[error("no current file")]
     NoFile,
     /// No open file has this name.
+    #[error("no open file is named {0:?}")]
     NoSuchFile(String),
 }
 
 /// What is wrong with the words of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SyntaxError {
     /// Something follows where the line should end.
+    #[error("newline expected: extra text after the command")]
     NewlineExpected,
     /// The command needs a pattern.
+    #[error("pattern expected")]
     PatternExpected,
     /// A `}` without its `{`.
+    #[error("unmatched }}")]
     UnmatchedClose,
     /// A `{` without its `}`.
+    #[error("unmatched {{")]
     UnmatchedOpen,
     /// The command takes no address.
+    #[error("this command takes no address")]
     TakesNoAddress,
     /// The command needs an address behind it.
+    #[error("m and t need a destination address")]
     AddressExpected,
     /// Commands inside each other, deeper than [`crate::limits::COMMAND_DEPTH_MAX`].
+    #[error("commands are nested too deeply")]
     TooDeep,
-}
-
-impl fmt::Display for CommandError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Address(error) => error.fmt(f),
-            Self::Overlap => f.write_str("addresses overlap: m cannot move text into itself"),
-            Self::OutOfSequence => f.write_str("changes not in sequence: nothing was changed"),
-            Self::NoSubstitution => f.write_str("no substitution: the pattern does not match"),
-            Self::Syntax(error) => error.fmt(f),
-            Self::BadDelimiter(c) => write!(f, "bad delimiter {c:?}: use a punctuation character"),
-            Self::Unknown(c) => write!(f, "unknown command {c:?}"),
-            Self::NoShellCommand => {
-                f.write_str("empty shell command, and no earlier one to repeat")
-            }
-            Self::Nested => f.write_str("X and Y can't be nested"),
-            Self::FileHasChanges(names) if names.contains('\n') => {
-                let names = crate::text::name::list(&names.split('\n').collect::<Vec<_>>());
-                write!(
-                    f,
-                    "{names} have changes; Put them, or repeat the command to discard them"
-                )
-            }
-            Self::FileHasChanges(name) => {
-                write!(
-                    f,
-                    "{name:?} has changes; Put it, or repeat the command to discard them"
-                )
-            }
-            Self::PendingChanges => f.write_str("w must come before any change in its command"),
-            Self::NoFile => f.write_str("no current file"),
-            Self::NoSuchFile(name) => write!(f, "no open file is named {name:?}"),
-        }
-    }
-}
-
-impl fmt::Display for SyntaxError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::NewlineExpected => "newline expected: extra text after the command",
-            Self::PatternExpected => "pattern expected",
-            Self::UnmatchedClose => "unmatched }",
-            Self::UnmatchedOpen => "unmatched {",
-            Self::TakesNoAddress => "this command takes no address",
-            Self::AddressExpected => "m and t need a destination address",
-            Self::TooDeep => "commands are nested too deeply",
-        })
-    }
-}
-
-impl core::error::Error for CommandError {}
-
-impl From<AddressError> for CommandError {
-    fn from(error: AddressError) -> Self {
-        Self::Address(error)
-    }
 }
 
 impl From<RegexpError> for CommandError {
@@ -119,8 +83,11 @@ impl From<RegexpError> for CommandError {
     }
 }
 
-impl From<SyntaxError> for CommandError {
-    fn from(error: SyntaxError) -> Self {
-        Self::Syntax(error)
+fn has_changes(names: &str) -> String {
+    if names.contains('\n') {
+        let names = crate::text::name::list(&names.split('\n').collect::<Vec<_>>());
+        format!("{names} have changes; Put them, or repeat the command to discard them")
+    } else {
+        format!("{names:?} has changes; Put it, or repeat the command to discard them")
     }
 }
