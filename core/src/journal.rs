@@ -1,15 +1,14 @@
-//! What outlives the daemon: what an authority hands to a journal, and what it wants back.
+//! The stored form of a session.
 //!
-//! 1. A journal begins with a [`Checkpoint`] and goes on with numbered [`Item`]s. What is kept is a
-//!    checkpoint and the items behind it up to some place: never one without all before it.
-//! 2. The authority does no I/O and waits for nothing: whoever drives it takes its items, gives
-//!    them to a [`Writer`], and tells it how far they have come. Entries go to followers
-//!    meanwhile; what promises that something is kept is said when it is.
-//! 3. Numbers that may never be used twice are reserved ahead of their use, so that a journal that
-//!    lost its last items still knows which are free.
-//! 4. Files hold it: those of items one after another, and checkpoints beside them. What a
-//!    [`Folder`] is, whoever drives it says; what its files mean after a crash, [`recover`] does.
-//!    [`salvage()`] also reads damaged journals.
+//! 1. A journal is a [`Checkpoint`] followed by numbered [`Item`]s. What survives a crash is a
+//!    checkpoint and a prefix of the items after it, never an item without its predecessors.
+//! 2. The authority does no I/O and never waits. Its driver passes the items to a [`Writer`] and
+//!    reports the progress back. Followers get entries at once, but a message that promises
+//!    durability waits for that report.
+//! 3. Numbers that must never be reused are reserved before their use, so a journal that lost its
+//!    last items still knows which are free.
+//! 4. Items go into segment files, with checkpoint files beside them, in a [`Folder`] that the
+//!    driver provides. [`recover`] reads them after a crash, and [`salvage()`] also after damage.
 
 mod checkpoints;
 mod export;

@@ -1,4 +1,4 @@
-//! Checkpoints as files: written beside the items, read back, and only then named.
+//! Checkpoint files. Each is written under a temporary name, read back, and only then renamed.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -15,16 +15,16 @@ use crate::model::state::SnapshotError;
 use crate::model::state::snapshot::{Snapshot, SnapshotReader};
 use crate::protocol::v2::Mark;
 
-/// Name of a checkpoint that is not whole yet.
+/// The name of a checkpoint while it is written.
 pub(super) const UNFINISHED: &str = "checkpoint.new";
 /// Bytes of the hash at the end.
 const HASH_LEN: usize = 32;
-/// Largest checkpoint whose state is made again to compare it, in bytes: it is there twice then.
+/// The largest checkpoint that is verified by decoding it, which doubles its state in memory.
 const COMPARED_LEN_MAX: u64 = 64 << 20;
-/// Bytes in front of the head: what the file is, and how long the head is.
+/// The length of the magic bytes and the header's length field.
 const FRONT_LEN: usize = MAGIC.len() + 8;
 
-/// What a checkpoint has beside its state.
+/// A checkpoint without its state.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Head {
     session: SessionId,
@@ -37,20 +37,19 @@ struct Head {
     marks: Vec<Mark>,
 }
 
-/// Why a journal cannot be written, or gives nothing back.
+/// Why a journal cannot be written, or read.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum JournalError<E> {
     /// The disk fails, or is full.
     #[error("{0}")]
     Disk(E),
-    /// A file is damaged otherwise than a loss of power damages it; at which byte. It is left as
-    /// it is.
+    /// A file has damage at this offset that a power loss cannot explain. It is left as it is.
     #[error("{0} is damaged at byte {1}")]
     Damaged(String, u64),
     /// A checkpoint was made by another version of `apply`.
     #[error("{0} was written by apply version {1}")]
     Version(String, u32),
-    /// There is no whole checkpoint: nothing was promised yet.
+    /// No checkpoint was finished, so nothing was promised yet.
     #[error("there is no complete checkpoint")]
     Nothing,
 }
@@ -69,12 +68,11 @@ pub(super) fn numbers(names: &[String], ending: &str) -> Vec<u64> {
     numbers
 }
 
-/// Writes a checkpoint, reads it back, and drops what nobody needs any more: the checkpoint before
-/// it stays, with the items behind that. Returns its length in bytes.
+/// Writes a checkpoint, reads it back, and removes the files that are older than the previous
+/// checkpoint. Returns its length in bytes.
 ///
 /// # Errors
-/// The disk fails, or is full, or gives back something else: what was there before is there still,
-/// and nothing else is.
+/// The disk fails, is full, or returns other bytes. The earlier files are still valid.
 ///
 /// # Panics
 /// Never: a checkpoint always encodes.
@@ -85,7 +83,7 @@ pub fn write_checkpoint<F: Folder>(
 ) -> Result<u64, JournalError<F::Error>> {
     let written = write_unfinished(folder, checkpoint);
     if written.is_err() {
-        // A part of one would take the room that everybody waits for.
+        // A partial file would use up the space that the user frees.
         drop(folder.remove(UNFINISHED));
     }
     let len = written?;
@@ -131,7 +129,7 @@ fn write_unfinished<F: Folder>(
     Ok(len)
 }
 
-/// Returns the hash of the first `len` bytes of a file; none when it is shorter.
+/// Returns the hash of the first `len` bytes of a file, or `None` if it is shorter.
 pub(super) fn hash_of<S: Source>(
     source: &S,
     name: &str,
@@ -154,24 +152,18 @@ pub(super) fn hash_of<S: Source>(
 /// Removes what is older than the checkpoint before this one.
 fn drop_old<F: Folder>(folder: &mut F, number: u64) -> Result<(), JournalError<F::Error>> {
     let names = folder.names()?;
-    let older = numbers(&names, CHECKPOINT).into_iter();
-    let Some(before) = older.rev().find(|older| *older < number) else {
+    let (checkpoints, segments) = (numbers(&names, CHECKPOINT), numbers(&names, SEGMENT));
+    let Some(&previous) = checkpoints.iter().rfind(|older| **older < number) else {
         return Ok(());
     };
-    let checkpoints = numbers(&names, CHECKPOINT).into_iter();
-    let segments = numbers(&names, SEGMENT).into_iter();
-    let is_old = |number: &u64| *number < before;
-    let old = checkpoints.filter(is_old).map(checkpoint_name);
-    for name in old.chain(segments.filter(is_old).map(segment_name)) {
+    let is_old = |number: &u64| *number < previous;
+    let old = checkpoints.into_iter().filter(is_old).map(checkpoint_name);
+    for name in old.chain(segments.into_iter().filter(is_old).map(segment_name)) {
         folder.remove(&name)?;
     }
     Ok(())
 }
 
-/// Reads a whole checkpoint.
-///
-/// # Errors
-/// The disk fails, or it is damaged, or of another version.
 pub(super) fn read_checkpoint<F: Source>(
     folder: &F,
     number: u64,
@@ -192,7 +184,7 @@ fn head_of(checkpoint: &Checkpoint) -> Head {
     }
 }
 
-/// Reads a file piece by piece: its texts go into their ropes as they come.
+/// Reads a checkpoint in pieces, so that its buffers are not in memory twice.
 fn read_file<F: Source>(folder: &F, name: &str) -> Result<Checkpoint, JournalError<F::Error>> {
     let damaged = |offset: u64| JournalError::Damaged(String::from(name), offset);
     let front = folder.read(name, 0, FRONT_LEN)?;
@@ -215,7 +207,7 @@ fn read_file<F: Source>(folder: &F, name: &str) -> Result<Checkpoint, JournalErr
     }
     hasher.update(&encoded);
     let mut reader = SnapshotReader::new();
-    // The last bytes that were read: the end of them may be the hash.
+    // The last bytes that were read, which may turn out to be the hash.
     let mut last = Vec::new();
     let mut is_sound = Ok(());
     loop {

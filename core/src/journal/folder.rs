@@ -1,11 +1,11 @@
-//! A directory of plain files: all that a journal asks of a disk, and less where it is only read.
+//! The file operations that a journal needs.
 
 use alloc::string::String;
 use alloc::vec::Vec;
 
 /// Files that a journal is read from.
 pub trait Source {
-    /// Why something was not done. What was asked for may have been done in part.
+    /// A failed operation, which may have been done in part.
     type Error: core::error::Error;
 
     /// Returns the names of the files that are there, in any order.
@@ -27,29 +27,27 @@ pub trait Source {
     fn read(&self, name: &str, offset: u64, len: usize) -> Result<Vec<u8>, Self::Error>;
 }
 
-/// A directory that one journal has for itself. Nothing survives a loss of power before it is
-/// synced: neither bytes nor names.
+/// One journal's directory. Neither bytes nor names are durable until they are synced.
 pub trait Folder: Source {
-    /// Makes an empty file, in place of one of that name.
+    /// Creates an empty file, replacing any other of that name.
     ///
     /// # Errors
     /// It cannot be made.
     fn create(&mut self, name: &str) -> Result<(), Self::Error>;
 
-    /// Writes behind the end of a file.
+    /// Appends to a file.
     ///
     /// # Errors
     /// There is no room, or the disk fails; some of the bytes may be there.
     fn append(&mut self, name: &str, bytes: &[u8]) -> Result<(), Self::Error>;
 
-    /// Waits until the bytes of a file survive a loss of power. After an error nobody knows which
-    /// of them do, and asking again says nothing about these.
+    /// Makes a file's bytes durable. After an error, a later success says nothing about them.
     ///
     /// # Errors
     /// The disk fails.
     fn sync(&mut self, name: &str) -> Result<(), Self::Error>;
 
-    /// Gives a file another name, in place of one that has it.
+    /// Renames a file, replacing any other.
     ///
     /// # Errors
     /// It is not there, or the disk fails.
@@ -61,7 +59,7 @@ pub trait Folder: Source {
     /// It is not there, or the disk fails.
     fn remove(&mut self, name: &str) -> Result<(), Self::Error>;
 
-    /// Waits until what was made, renamed and removed survives a loss of power.
+    /// Makes creations, renames and removals durable.
     ///
     /// # Errors
     /// The disk fails.

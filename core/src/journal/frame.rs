@@ -1,21 +1,20 @@
-//! How items lie in a file: frames that say where they belong and what was synced before them.
+//! Frames: the checksummed envelope of each item in a segment.
 //!
-//! 1. A check covers the session, the number of the file and the place in it: what an earlier file
-//!    left on the disk is no frame here.
-//! 2. The head has a check of its own, so that frames are found behind bytes that are damaged.
-//! 3. Each frame says up to where items were synced when it was made. A disk that loses power may
-//!    keep later bytes and lose earlier ones, but never such that were synced: so a hole is the end
-//!    of what was kept, or damage, and it can be told which.
+//! 1. Checksums cover the session, the segment's number and the offset, so stale blocks of another
+//!    file are never valid frames.
+//! 2. The header has its own checksum, so frames can be found after damaged bytes.
+//! 3. Each frame names the last item that was synced when it was written. A power loss may keep
+//!    later blocks and lose earlier ones, but never synced ones. That tells a torn end from damage.
 
 use alloc::vec::Vec;
 
 use crate::canary::{self, Canary};
 use crate::ids::{Place, SessionId};
 
-/// Bytes of a head: length of the body, place, synced place, check of the body, check of the head.
+/// A header holds the body's length, the place, the synced place, and two checksums.
 const HEAD_LEN: usize = 4 + 8 + 8 + 4 + 4;
 
-/// What all checks of a file begin with.
+/// The initial value of all checksums in one segment.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Seed(u32);
 
@@ -27,7 +26,7 @@ impl Seed {
         Self(hasher.finalize())
     }
 
-    /// Returns the check of bytes at an offset of the file.
+    /// Returns the checksum of bytes at an offset of the file.
     pub(super) fn check(self, offset: usize, bytes: &[u8]) -> u32 {
         let mut hasher = crc32fast::Hasher::new_with_initial(self.0);
         hasher.update(&(offset as u64).to_le_bytes());
@@ -36,7 +35,6 @@ impl Seed {
     }
 }
 
-/// One frame, as it was read.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Frame<'a> {
     pub(super) place: Place,
@@ -45,7 +43,7 @@ pub(super) struct Frame<'a> {
     pub(super) end: usize,
 }
 
-/// The head of a frame whose check is right.
+/// A header with a valid checksum.
 #[derive(Clone, Copy, Debug)]
 struct Head {
     len: usize,
@@ -73,7 +71,7 @@ pub(super) fn write(
     out.extend_from_slice(body);
 }
 
-/// Returns the frame at `offset` of a file's bytes, if there is a whole one.
+/// Returns the frame at `offset` of a file's bytes, if it is valid.
 pub(super) fn read(seed: Seed, bytes: &[u8], offset: usize) -> Option<Frame<'_>> {
     let head = head_at(seed, bytes, offset)?;
     let start = offset + HEAD_LEN;
@@ -87,11 +85,11 @@ pub(super) fn read(seed: Seed, bytes: &[u8], offset: usize) -> Option<Frame<'_>>
     })
 }
 
-/// Returns whether a frame behind `offset`, where none is, says that the item `place` was synced.
+/// Returns whether a header at or after `offset` says that the item `place` was synced.
 pub(super) fn was_synced(seed: Seed, bytes: &[u8], offset: usize, place: Place) -> bool {
     (offset..bytes.len()).any(|at| {
         let head = head_at(seed, bytes, at);
-        // Chance alone makes a check right once in 2^32: the numbers must make sense as well.
+        // One in 2^32 offsets has a valid checksum by chance, so check the numbers too.
         head.is_some_and(|head| head.synced >= place && head.synced < head.place)
     })
 }

@@ -12,33 +12,33 @@ use crate::model::entry::Origin;
 use crate::model::state::State;
 use crate::protocol::v2::Mark;
 
-/// Something to keep, in one piece.
+/// The unit that is stored atomically.
 #[derive(Clone, Debug)]
 pub enum Item {
     /// Entries that were appended in one step, those of Meta first; at least one.
     Entries(Vec<SharedRecord>),
-    /// An attachment that may come back, as it is by now.
+    /// The current record of an attachment that may resume.
     Party(KeptParty),
     /// Numbers that may be used from now on.
     Reserved(Reserved),
 }
 
-/// What is to be known of an attachment beside the metalog: the metalog is for everybody.
+/// The part of an attachment's record that is not in the metalog, which every client can read.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeptParty {
-    /// Which.
+    /// The attachment that this describes.
     pub attachment: AttachmentId,
-    /// Of what it shows to resume.
+    /// The hash of the secret that it presents to resume.
     pub secret_hash: SecretHash,
     /// Whether it watches only.
     pub is_watcher: bool,
     /// The first counter that its process may use for ids.
     pub counter_floor: u64,
-    /// The settings that go when it leaves, with their values.
+    /// The settings that are removed when it detaches.
     pub settings: BTreeMap<String, String>,
 }
 
-/// The first numbers that were never used, nor will be before a later item says so.
+/// The first unused numbers. They stay unused until a later item reserves them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Reserved {
     /// First attachment.
@@ -61,44 +61,51 @@ impl Reserved {
     }
 }
 
-/// A session as a value, in place of all items before it.
+/// A snapshot of a session, which replaces all items before it.
 #[derive(Clone, Debug)]
 pub struct Checkpoint {
     /// Its identity.
     pub session: SessionId,
-    /// The runs of its authority that a client may come back to, oldest first; the last is the one
-    /// that made this.
+    /// The runs of the authority that a client may resume from. The last and newest wrote this.
     pub incarnations: Vec<Incarnation>,
-    /// The last item that it stands for.
+    /// The last item that it includes.
     pub upto: Place,
     /// Which numbers are free.
     pub reserved: Reserved,
-    /// Who may come back.
+    /// The attachments that may resume.
     pub parties: Vec<KeptParty>,
-    /// Which of the newest proposals are in the logs, and where: their authors may ask again.
+    /// The recent proposals that were applied, and to which shard. Their authors may resend them.
     pub landed: Vec<(Origin, Shard)>,
-    /// Up to where the entries of each party arrived that may come back: it may not know.
+    /// The last entry received from each attachment that may resume, which it may not know.
     pub arrived: Vec<(Shard, AttachmentId, Seq)>,
-    /// Where the logs stand.
+    /// The end of each log.
     pub marks: Vec<Mark>,
-    /// The state there: a clone, which is encoded by whoever writes it.
+    /// The state at that point. The writer encodes it.
     pub state: State,
 }
 
-/// How far items are kept; the items up to and including these places.
+/// The last items that are stored.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Marks {
-    /// What survives the end of the daemon's process, however it comes.
+    /// The last item that survives a crash of the daemon.
     pub written: Place,
-    /// What survives loss of power; never behind `written`.
+    /// The last item that survives a power loss. It is never after `written`.
     pub synced: Place,
 }
 
-/// What a journal has after a restart.
+/// The contents of a journal after a restart.
 #[derive(Clone, Debug)]
 pub struct Kept {
-    /// The newest whole checkpoint.
+    /// The newest valid checkpoint.
     pub checkpoint: Checkpoint,
-    /// The items behind it, in order and without gaps, as far as they are there.
+    /// The items after it, in order and without gaps.
     pub items: Vec<(Place, Item)>,
+}
+
+impl Kept {
+    pub(super) fn last(&self) -> Place {
+        self.items
+            .last()
+            .map_or(self.checkpoint.upto, |item| item.0)
+    }
 }

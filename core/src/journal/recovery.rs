@@ -1,17 +1,14 @@
-//! What a journal has after the daemon ended, however it did.
+//! Reads a journal after a crash, and refuses one that is damaged. No file is changed.
 //!
-//! | what is there | what is done |
+//! | On disk | Result |
 //! |---|---|
-//! | a whole checkpoint, its items and the files that follow | all of it is taken |
-//! | a checkpoint without its name | it is passed over: nothing was promised with it |
-//! | a damaged checkpoint, and whole files from the one before it on | these are taken |
-//! | a damaged checkpoint that its items need, or whose own file is damaged too | refused |
-//! | a file that does not follow, without its checkpoint | the end: nothing in it was promised |
-//! | a file whose last bytes are no frame | the end: what was behind was not synced |
-//! | the same, and later bytes or a later file say that it was synced | refused |
-//!
-//! Nothing is changed on the disk: a run of the daemon begins files of its own, which do not
-//! follow, and old ones go when two checkpoints have come since.
+//! | a valid checkpoint, its segment and the segments that follow | all of it is read |
+//! | a checkpoint that was never renamed | ignored: no promise depended on it |
+//! | a damaged checkpoint, with valid files from the previous one on | those are read |
+//! | a damaged checkpoint that its segment needs, or whose segment is damaged too | refused |
+//! | a segment that does not follow, without its checkpoint | the end: nothing in it was promised |
+//! | a segment whose last bytes are not a frame | the end: the rest was not synced |
+//! | the same, but a later frame or segment says that they were synced | refused |
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -19,211 +16,166 @@ use alloc::vec::Vec;
 use super::checkpoints::{JournalError, numbers, read_checkpoint};
 use super::folder::Source;
 use super::frame::{self, Seed};
-use super::item::{Checkpoint, Item, Kept};
+use super::item::{Item, Kept};
 use super::segment::{CHECKPOINT, ItemForm, SEGMENT, SegmentHead, checkpoint_name, segment_name};
 use crate::bytes::Bytes;
-use crate::ids::{Place, Shard};
+use crate::ids::Shard;
 use crate::limits;
 use crate::log::{Record, SharedRecord};
 use crate::model::entry::ChainHash;
 use crate::protocol::wire;
 
-/// What was found.
+/// The result of [`recover`].
 #[derive(Clone, Debug)]
 pub struct Found {
-    /// The session.
+    /// The newest valid checkpoint and the items after it.
     pub kept: Kept,
-    /// The number of the next checkpoint, and of the file behind it.
+    /// The number for the next checkpoint and its segment.
     pub number: u64,
-    /// A checkpoint that was damaged and not needed.
+    /// The name of a checkpoint that was damaged but not needed.
     pub damaged: Option<String>,
 }
 
-/// Reads what is there.
-///
-/// # Errors
-/// The disk fails, or what is there is damaged.
-pub fn recover<F: Source>(folder: &F) -> Result<Found, JournalError<F::Error>> {
-    let names = folder.names()?;
-    let (checkpoints, segments) = (numbers(&names, CHECKPOINT), numbers(&names, SEGMENT));
-    let (first, checkpoint, damaged) = newest(folder, &checkpoints)?;
-    let mut reading = Reading::behind(&checkpoint);
-    for number in segments.iter().filter(|number| **number >= first) {
-        let has_checkpoint = *number > first && checkpoints.contains(number);
-        if !reading.take_file(folder, *number, (*number == first, has_checkpoint))? {
-            break;
-        }
-    }
-    if let Some((number, offset)) = damaged.filter(|(number, _)| *number > reading.joined) {
-        // What it had that is in no file before it, nobody knows.
-        return Err(JournalError::Damaged(checkpoint_name(number), offset));
-    }
-    let items = reading.items;
-    let last = segments.last().max(checkpoints.last());
-    Ok(Found {
-        kept: Kept { checkpoint, items },
-        number: last.map_or(first, |last| *last) + 1,
-        damaged: damaged.map(|(number, _)| checkpoint_name(number)),
-    })
-}
-
-/// What follows without a gap, and where the next begins that does.
+/// A checkpoint and the unbroken run of items after it.
 #[derive(Clone, Debug)]
 pub struct Stretch {
-    /// A state, and all that was appended to it.
+    /// The checkpoint and the items.
     pub kept: Kept,
-    /// The number of the first file that does not follow: of another run of the daemon, or one that
-    /// went on after the disk had failed. None when this is the last.
+    /// The first segment that does not follow, because of a restart or a disk failure.
     pub next: Option<u64>,
 }
 
-/// Reads from the oldest whole checkpoint on that has this number at least, as far as files follow.
-/// None when there is none.
+/// Reads the latest state of a journal.
 ///
 /// # Errors
-/// The disk fails, or what is there is damaged.
+/// A file cannot be read, or is damaged.
+pub fn recover<F: Source>(folder: &F) -> Result<Found, JournalError<F::Error>> {
+    let names = folder.names()?;
+    let (checkpoints, segments) = (numbers(&names, CHECKPOINT), numbers(&names, SEGMENT));
+    let reader = Reader::at_first_valid(folder, checkpoints.iter().copied().rev())?;
+    let mut reader = reader.ok_or(JournalError::Nothing)?;
+    reader.read_segments(folder, &segments, &checkpoints)?;
+    if let Some((number, offset)) = reader.skipped.filter(|(number, _)| *number > reader.linked) {
+        // That checkpoint may have held something that no earlier file has.
+        return Err(JournalError::Damaged(checkpoint_name(number), offset));
+    }
+    let last = segments.last().max(checkpoints.last());
+    Ok(Found {
+        kept: reader.kept,
+        number: last.unwrap_or(&reader.first) + 1,
+        damaged: reader.skipped.map(|(number, _)| checkpoint_name(number)),
+    })
+}
+
+/// Reads from the oldest valid checkpoint whose number is at least `first`, if there is one.
+///
+/// # Errors
+/// A file cannot be read, or is damaged.
 pub fn read_from<F: Source>(
     folder: &F,
     first: u64,
 ) -> Result<Option<Stretch>, JournalError<F::Error>> {
     let names = folder.names()?;
     let checkpoints = numbers(&names, CHECKPOINT).into_iter();
-    let mut damaged = None;
-    for first in checkpoints.filter(|number| *number >= first) {
-        match read_checkpoint(folder, first) {
-            Ok(checkpoint) => {
-                let segments = numbers(&names, SEGMENT);
-                return stretch(folder, (first, checkpoint), &segments).map(Some);
+    let candidates = checkpoints.filter(|number| *number >= first);
+    let Some(mut reader) = Reader::at_first_valid(folder, candidates)? else {
+        return Ok(None);
+    };
+    let next = reader.read_segments(folder, &numbers(&names, SEGMENT), &[])?;
+    let kept = reader.kept;
+    Ok(Some(Stretch { kept, next }))
+}
+
+/// Collects the items after one checkpoint.
+struct Reader {
+    /// The checkpoint's number.
+    first: u64,
+    /// The number of the first damaged checkpoint that was tried before, and the damage's offset.
+    skipped: Option<(u64, u64)>,
+    kept: Kept,
+    /// The number of the last segment that is known to follow.
+    linked: u64,
+}
+
+impl Reader {
+    /// Tries these checkpoints in order. If all are damaged, returns the error of the first.
+    fn at_first_valid<F: Source>(
+        folder: &F,
+        checkpoints: impl Iterator<Item = u64>,
+    ) -> Result<Option<Self>, JournalError<F::Error>> {
+        let mut skipped = None;
+        for first in checkpoints {
+            match read_checkpoint(folder, first) {
+                Ok(checkpoint) => {
+                    let items = Vec::new();
+                    return Ok(Some(Self {
+                        first,
+                        skipped,
+                        kept: Kept { checkpoint, items },
+                        linked: 0,
+                    }));
+                }
+                Err(JournalError::Damaged(_, offset)) => _ = skipped.get_or_insert((first, offset)),
+                Err(error) => return Err(error),
             }
-            // The next one may do.
-            Err(JournalError::Damaged(name, offset)) => {
-                damaged.get_or_insert((name, offset));
-            }
-            Err(error) => return Err(error),
         }
-    }
-    damaged.map_or(Ok(None), |(name, offset)| {
-        Err(JournalError::Damaged(name, offset))
-    })
-}
-
-fn stretch<F: Source>(
-    folder: &F,
-    (first, checkpoint): (u64, Checkpoint),
-    segments: &[u64],
-) -> Result<Stretch, JournalError<F::Error>> {
-    let mut reading = Reading::behind(&checkpoint);
-    let mut next = None;
-    for number in segments.iter().filter(|number| **number >= first) {
-        if !reading.take_file(folder, *number, (*number == first, false))? {
-            next = Some(*number);
-            break;
-        }
-    }
-    let items = reading.items;
-    let kept = Kept { checkpoint, items };
-    Ok(Stretch { kept, next })
-}
-
-/// The number of a damaged file, and the byte where it is damaged.
-type Damage = (u64, u64);
-
-/// Returns the newest checkpoint that is whole, with its number, and a newer one that is not.
-fn newest<F: Source>(
-    folder: &F,
-    numbers: &[u64],
-) -> Result<(u64, Checkpoint, Option<Damage>), JournalError<F::Error>> {
-    let mut damaged = None;
-    for number in numbers.iter().rev() {
-        match read_checkpoint(folder, *number) {
-            Ok(checkpoint) => return Ok((*number, checkpoint, damaged)),
-            Err(JournalError::Damaged(_, offset)) => {
-                damaged.get_or_insert((*number, offset));
-            }
-            Err(error) => return Err(error),
-        }
-    }
-    let damaged =
-        damaged.map(|(number, offset)| JournalError::Damaged(checkpoint_name(number), offset));
-    Err(damaged.unwrap_or(JournalError::Nothing))
-}
-
-/// The items behind a checkpoint, as far as they are read.
-struct Reading<'a> {
-    checkpoint: &'a Checkpoint,
-    last: Place,
-    items: Vec<(Place, Item)>,
-    /// The number of the last file that follows for sure.
-    joined: u64,
-    /// Where the items ended in the middle of a file: nothing may follow.
-    end: Option<(String, u64)>,
-}
-
-impl<'a> Reading<'a> {
-    const fn behind(checkpoint: &'a Checkpoint) -> Self {
-        Self {
-            checkpoint,
-            last: checkpoint.upto,
-            items: Vec::new(),
-            joined: 0,
-            end: None,
-        }
+        skipped.map_or(Ok(None), |(number, offset)| {
+            Err(JournalError::Damaged(checkpoint_name(number), offset))
+        })
     }
 
-    /// Takes the items of the next file. Returns whether others may follow.
-    fn take_file<F: Source>(
+    /// Reads segments up to the first that does not follow, and returns its number. That is an
+    /// error if `checkpoints` has the number: its checkpoint was finished, and is damaged.
+    fn read_segments<F: Source>(
         &mut self,
         folder: &F,
-        number: u64,
-        (is_first, has_checkpoint): (bool, bool),
-    ) -> Result<bool, JournalError<F::Error>> {
-        let name = segment_name(number);
-        let bytes = read_whole(folder, &name)?;
-        let session = self.checkpoint.session;
-        let head = SegmentHead::decode(&bytes);
-        let head = head.filter(|head| (head.session, head.number) == (session, number));
-        let Some(head) = head else {
-            // It was not synced, so nothing behind it was.
-            self.end.get_or_insert((name, 0));
-            return Ok(true);
-        };
-        if !is_first && !head.is_following {
-            // Its checkpoint is not whole: it never was, or it is damaged.
-            return match has_checkpoint {
-                true => Err(JournalError::Damaged(checkpoint_name(number), 0)),
-                false => Ok(false),
+        segments: &[u64],
+        checkpoints: &[u64],
+    ) -> Result<Option<u64>, JournalError<F::Error>> {
+        let (first, session) = (self.first, self.kept.checkpoint.session);
+        // Where the items ended before the end of a file. No segment may follow that.
+        let mut torn = None;
+        for &number in segments.iter().filter(|number| **number >= first) {
+            let name = segment_name(number);
+            let bytes = read_whole(folder, &name)?;
+            let head = SegmentHead::decode(&bytes);
+            let Some(head) = head.filter(|it| (it.session, it.number) == (session, number)) else {
+                // The header was not synced, so nothing after it was.
+                torn.get_or_insert((name, 0));
+                continue;
             };
+            if number != first && !head.is_following {
+                if checkpoints.contains(&number) {
+                    return Err(JournalError::Damaged(checkpoint_name(number), 0));
+                }
+                return Ok(Some(number));
+            }
+            if let Some((name, offset)) = torn {
+                return Err(JournalError::Damaged(name, offset));
+            }
+            if head.after != self.kept.last() {
+                return Err(JournalError::Damaged(name, 0));
+            }
+            self.linked = number;
+            match self.read_frames(Seed::new(session, number), &bytes) {
+                Ok(end) => torn = (end < bytes.len()).then_some((name, end as u64)),
+                Err(offset) => return Err(JournalError::Damaged(name, offset as u64)),
+            }
         }
-        if let Some((name, offset)) = self.end.take() {
-            return Err(JournalError::Damaged(name, offset));
-        }
-        if head.after != self.last {
-            return Err(JournalError::Damaged(name, 0));
-        }
-        self.joined = number;
-        let end = self.take_frames((&name, &bytes), Seed::new(session, number))?;
-        self.end = (end < bytes.len()).then_some((name, end as u64));
-        Ok(true)
+        Ok(None)
     }
 
-    /// Takes the items of a file's bytes. Returns where they end.
-    fn take_frames<E>(
-        &mut self,
-        (name, bytes): (&str, &[u8]),
-        seed: Seed,
-    ) -> Result<usize, JournalError<E>> {
+    /// Returns the offset where a segment's frames end, or as an error that of the damage.
+    fn read_frames(&mut self, seed: Seed, bytes: &[u8]) -> Result<usize, usize> {
         let mut offset = SegmentHead::LEN;
         while let Some(frame) = frame::read(seed, bytes, offset) {
-            let item = (frame.place == self.last.next()).then(|| decode(frame.body));
-            let Some(item) = item.flatten() else {
-                return Err(JournalError::Damaged(name.into(), offset as u64));
-            };
-            self.items.push((frame.place, item));
-            self.last = frame.place;
+            let is_next = frame.place == self.kept.last().next();
+            let item = decode(frame.body).filter(|_| is_next).ok_or(offset)?;
+            self.kept.items.push((frame.place, item));
             offset = frame.end;
         }
-        if frame::was_synced(seed, bytes, offset, self.last.next()) {
-            return Err(JournalError::Damaged(name.into(), offset as u64));
+        if frame::was_synced(seed, bytes, offset, self.kept.last().next()) {
+            return Err(offset);
         }
         Ok(offset)
     }
@@ -243,7 +195,7 @@ pub(super) fn read_whole<F: Source>(
     }
 }
 
-/// Returns the item of a frame's body, if it is one.
+/// Decodes a frame's body.
 pub(super) fn decode(body: &[u8]) -> Option<Item> {
     let record = |(shard, chain, bytes): (Shard, ChainHash, Bytes)| {
         let entry = wire::decode_entry(&bytes).ok()?;

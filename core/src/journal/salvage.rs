@@ -7,7 +7,6 @@
 
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::fmt;
 
 use super::checkpoints::{JournalError, UNFINISHED, numbers, read_checkpoint};
 use super::folder::Source;
@@ -35,30 +34,23 @@ pub struct Salvage {
 }
 
 /// A problem with one file of a journal.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{file} is {problem}")]
 pub struct Damage {
     file: String,
     problem: Problem,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 enum Problem {
+    #[error("missing")]
     Missing,
+    #[error("damaged")]
     Corrupt,
+    #[error("damaged at byte {0}")]
     CorruptAt(usize),
+    #[error("truncated at byte {0}")]
     TruncatedAt(usize),
-}
-
-impl fmt::Display for Damage {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let file = &self.file;
-        match self.problem {
-            Problem::Missing => write!(f, "{file} is missing"),
-            Problem::Corrupt => write!(f, "{file} is damaged"),
-            Problem::CorruptAt(offset) => write!(f, "{file} is damaged at byte {offset}"),
-            Problem::TruncatedAt(offset) => write!(f, "{file} is truncated at byte {offset}"),
-        }
-    }
 }
 
 /// Reads a journal.
@@ -220,12 +212,8 @@ impl Reader {
     }
 
     fn push(&mut self, place: Place, item: Item) {
-        let follows = |prefix: &Kept| {
-            let last = prefix.items.last().map(|(place, _)| *place);
-            last.unwrap_or(prefix.checkpoint.upto).next() == place
-        };
         match &mut self.result.prefix {
-            Some(prefix) if self.result.stranded.is_empty() && follows(prefix) => {
+            Some(prefix) if self.result.stranded.is_empty() && prefix.last().next() == place => {
                 prefix.items.push((place, item));
             }
             _ => self.result.stranded.push(item),

@@ -1,10 +1,9 @@
-//! The files that items go to, one after another.
+//! Segments: the files that items are appended to.
 //!
-//! 1. With each checkpoint a new file begins. Its head says whether it follows: all before it was
-//!    synced in the files before. One that does not follow counts only with its own checkpoint:
-//!    that of a new run of the daemon, or of one that went on after the disk had failed. Until then
-//!    nothing in it is promised.
-//! 2. Nothing is written behind damage: who comes back begins a new file.
+//! 1. Each checkpoint starts a segment. Its header says whether it *follows*: whether every earlier
+//!    item was synced in the earlier segments. After a restart or a disk failure it does not. It is
+//!    then valid only with its own checkpoint, and nothing in it is promised until that exists.
+//! 2. Nothing is appended after damage, because recovery always starts a new segment.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -21,28 +20,25 @@ use crate::ids::{Place, SessionId, Shard};
 use crate::limits;
 use crate::model::entry::ChainHash;
 
-/// What the files of a journal begin with: its format is the last byte.
+/// The first bytes of a journal's files. The last one is the format's version.
 pub(super) const MAGIC: [u8; 8] = *b"apexlog\x01";
 
-/// How the names of whole checkpoints end.
 pub(super) const CHECKPOINT: &str = ".checkpoint";
-
-/// How the names of files of items end.
 pub(super) const SEGMENT: &str = ".log";
 
-/// What a file of items begins with, before a check.
+/// A segment's header. A checksum follows it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct SegmentHead {
     pub(super) session: SessionId,
     pub(super) number: u64,
-    /// The items in it are those behind this one.
+    /// The last item before this segment.
     pub(super) after: Place,
-    /// Whether all before it was synced in the files before.
+    /// Whether every earlier item was synced in the earlier segments.
     pub(super) is_following: bool,
 }
 
 impl SegmentHead {
-    /// Bytes with the check.
+    /// The encoded length, including the checksum.
     pub(super) const LEN: usize = 8 + 16 + 8 + 8 + 1 + 4;
 
     fn encode(self) -> Vec<u8> {
@@ -56,7 +52,7 @@ impl SegmentHead {
         bytes
     }
 
-    /// Returns the head of a file's bytes, if it is whole.
+    /// Returns the header at the start of a file, if it is valid.
     pub(super) fn decode(bytes: &[u8]) -> Option<Self> {
         let rest = bytes.strip_prefix(&MAGIC)?;
         let (session, rest) = rest.split_first_chunk::<16>()?;
@@ -72,20 +68,18 @@ impl SegmentHead {
     }
 }
 
-/// Returns the name of a whole checkpoint.
 pub(super) fn checkpoint_name(number: u64) -> String {
     alloc::format!("{number:012}{CHECKPOINT}")
 }
 
-/// Returns the name of a file of items.
 pub(super) fn segment_name(number: u64) -> String {
     alloc::format!("{number:012}{SEGMENT}")
 }
 
-/// An item as it lies in a frame. New forms come at the end.
+/// The stored form of an item. New variants go at the end.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum ItemForm {
-    /// The entries of one step: shard, chain hash behind it, and the entry's own bytes.
+    /// The entries of one step: shard, chain hash after the entry, and its bytes.
     Entries(Vec<(Shard, ChainHash, Bytes)>),
     Party(KeptParty),
     Reserved(Reserved),
@@ -95,11 +89,10 @@ impl From<&Item> for ItemForm {
     fn from(item: &Item) -> Self {
         match item {
             Item::Entries(records) => {
-                let forms = records.iter();
-                let form = |record: &crate::log::SharedRecord| {
-                    (record.shard, record.chain, record.bytes.clone())
-                };
-                Self::Entries(forms.map(form).collect())
+                let forms = records
+                    .iter()
+                    .map(|it| (it.shard, it.chain, it.bytes.clone()));
+                Self::Entries(forms.collect())
             }
             Item::Party(party) => Self::Party(party.clone()),
             Item::Reserved(reserved) => Self::Reserved(*reserved),
@@ -107,33 +100,30 @@ impl From<&Item> for ItemForm {
     }
 }
 
-/// The file that items go to now. After an error it is done with: another one begins, with a fresh
-/// checkpoint.
+/// Appends to the current segment. After an error, start a new one with a fresh checkpoint.
 #[derive(Debug)]
 pub struct Writer<F> {
     folder: F,
     session: SessionId,
     number: u64,
-    /// Bytes of the file.
+    /// The file's length in bytes.
     len: usize,
     /// Frames that are not written.
     unwritten: Vec<u8>,
-    /// The last item that was handed over, the last that is written, the last that is synced.
+    /// The last items that were buffered, written and synced.
     last: Place,
     written: Place,
     synced: Place,
-    /// Whether the file's name is synced.
-    is_named: bool,
+    is_name_synced: bool,
     /// The number of the newest finished checkpoint.
     checkpoint: Option<u64>,
-    /// The checkpoint without which nothing here counts, and what is promised until it is whole.
+    /// The checkpoint that this segment needs to be valid, and the marks to report until then.
     promised: Option<(u64, Marks)>,
 }
 
 impl<F: Folder> Writer<F> {
-    /// Begins the file `number`, which counts only with the checkpoint of that number; `after` is
-    /// the last item in that. `promised` is what is kept already: no more is, until the checkpoint
-    /// is whole.
+    /// Starts segment `number`, which is valid only with the checkpoint of that number. `after` is
+    /// the checkpoint's last item. The marks stay at `promised` until the checkpoint is finished.
     ///
     /// # Errors
     /// The disk fails, or is full.
@@ -152,24 +142,22 @@ impl<F: Folder> Writer<F> {
             last: after,
             written: after,
             synced: after,
-            is_named: false,
+            is_name_synced: false,
             checkpoint: None,
             promised: Some((number, promised)),
         };
-        match writer.begin_file(canary::is_on(Canary::TornFollowed)) {
-            Ok(()) => Ok(writer),
-            Err(error) => {
-                writer.fail();
-                Err(error)
-            }
+        if let Err(error) = writer.begin_file(canary::is_on(Canary::TornFollowed)) {
+            writer.fail();
+            return Err(error);
         }
+        Ok(writer)
     }
 
-    /// Ends it after an error, and returns how far items are kept. Its file goes if nothing in it
-    /// counts: a disk that stays full is tried again and again.
+    /// Gives up after an error, and returns the final marks. A segment that never became valid is
+    /// removed, because a full disk is retried again and again.
     pub fn fail(mut self) -> Marks {
         if self.promised.is_some() {
-            // One that stays does not count either.
+            // If it stays, recovery ignores it.
             drop(self.folder.remove(&segment_name(self.number)));
         }
         self.marks()
@@ -186,11 +174,11 @@ impl<F: Folder> Writer<F> {
         self.folder.create(&name)?;
         self.folder.append(&name, &head.encode())?;
         self.len = SegmentHead::LEN;
-        self.is_named = false;
+        self.is_name_synced = false;
         Ok(())
     }
 
-    /// Takes the next item, which is to be written.
+    /// Buffers the next item.
     ///
     /// # Panics
     /// Never: an item always encodes.
@@ -198,17 +186,12 @@ impl<F: Folder> Writer<F> {
         let body = postcard::to_allocvec(&ItemForm::from(item)).expect("an item always encodes");
         let offset = self.len + self.unwritten.len();
         let seed = Seed::new(self.session, self.number);
-        frame::write(
-            seed,
-            offset,
-            (place, self.synced),
-            &body,
-            &mut self.unwritten,
-        );
+        let places = (place, self.synced);
+        frame::write(seed, offset, places, &body, &mut self.unwritten);
         self.last = place;
     }
 
-    /// Writes what was taken.
+    /// Writes the buffered items.
     ///
     /// # Errors
     /// The disk fails, or is full.
@@ -218,29 +201,28 @@ impl<F: Folder> Writer<F> {
             self.folder.append(&name, &self.unwritten)?;
             self.len += self.unwritten.len();
             self.unwritten.clear();
-            // What one long text needed is not held for ever.
+            // Release the memory that a large item needed.
             self.unwritten.shrink_to(limits::PIECE_LEN_MAX);
         }
         self.written = self.last;
         Ok(())
     }
 
-    /// Waits until what is written survives a loss of power.
+    /// Makes the written items durable.
     ///
     /// # Errors
-    /// The disk fails: nobody knows what of it does.
+    /// The disk fails. It is then unknown which items are durable.
     pub fn sync(&mut self) -> Result<(), F::Error> {
         self.folder.sync(&segment_name(self.number))?;
-        if !self.is_named && !canary::is_on(Canary::NamesUnsynced) {
+        if !self.is_name_synced && !canary::is_on(Canary::NamesUnsynced) {
             self.folder.sync_names()?;
         }
-        self.is_named = true;
+        self.is_name_synced = true;
         self.synced = self.written;
         Ok(())
     }
 
-    /// Goes on in the next file, behind all that was taken: a checkpoint of that place is about to
-    /// be made. Returns the number of both.
+    /// Syncs and starts the next segment. Returns its number, for the checkpoint to be written.
     ///
     /// # Errors
     /// The disk fails, or is full.
@@ -252,7 +234,7 @@ impl<F: Folder> Writer<F> {
         Ok(self.number)
     }
 
-    /// The checkpoint of this number is whole.
+    /// Records that a checkpoint is finished.
     pub fn note_checkpoint(&mut self, number: u64) {
         self.promised = self.promised.filter(|(needed, _)| number < *needed);
         self.checkpoint = Some(number);
@@ -278,7 +260,7 @@ impl<F: Folder> Writer<F> {
         marker.write(&mut self.folder)
     }
 
-    /// Returns how far items are kept.
+    /// Returns the last items that recovery would find.
     #[must_use]
     pub fn marks(&self) -> Marks {
         let (written, synced) = (self.written, self.synced);
@@ -292,7 +274,7 @@ impl<F: Folder> Writer<F> {
         self.unwritten.len()
     }
 
-    /// Returns whether something that was taken is not written yet.
+    /// Returns whether every item is written.
     #[must_use]
     pub const fn is_written(&self) -> bool {
         self.unwritten.is_empty()
@@ -301,10 +283,10 @@ impl<F: Folder> Writer<F> {
     /// Returns whether all that is written is synced.
     #[must_use]
     pub fn is_synced(&self) -> bool {
-        self.synced == self.written && self.is_named
+        self.synced == self.written && self.is_name_synced
     }
 
-    /// Returns whether all that was taken survives a loss of power.
+    /// Returns whether every item would survive a power loss.
     #[must_use]
     pub fn is_whole(&self) -> bool {
         self.promised.is_none() && self.is_written() && self.is_synced()

@@ -1,4 +1,4 @@
-//! What is there after the daemon ended: each row of the table in `recovery.rs`, and chance.
+//! Recovery after a crash: each row of the table in `recovery.rs`, and random power losses.
 
 mod exporting;
 mod salvaging;
@@ -9,6 +9,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::*;
+use crate::dice::Dice;
 use crate::ids::{AttachmentId, Incarnation, Place, Seq, SessionId, Shard};
 use crate::model::state::State;
 
@@ -36,19 +37,54 @@ fn checkpoint(upto: u64) -> Checkpoint {
     }
 }
 
+/// Returns a copy of a folder with one file changed.
+fn changed(folder: &MemoryFolder, file: &str, change: impl Fn(&mut Vec<u8>)) -> MemoryFolder {
+    let mut copy = MemoryFolder::new();
+    for name in folder.names().unwrap() {
+        let mut bytes = folder.read(&name, 0, usize::MAX).unwrap();
+        if name == file {
+            change(&mut bytes);
+        }
+        copy.create(&name).unwrap();
+        copy.append(&name, &bytes).unwrap();
+    }
+    copy
+}
+
+fn hex(bytes: &[u8]) -> String {
+    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
 impl Scene {
-    fn new() -> Self {
-        let mut folder = MemoryFolder::new();
-        let at = (1, Place::default());
-        let mut writer = Writer::begin(folder.clone(), SESSION, at, Marks::default()).unwrap();
-        write_checkpoint(&mut folder, 1, &checkpoint(0)).unwrap();
-        writer.note_checkpoint(1);
-        let last = Place::default();
-        Self {
+    /// Returns a journal with its first checkpoint and, unless `count` is 0, some synced items.
+    fn new(count: u64) -> Self {
+        let (folder, last) = (MemoryFolder::new(), Place::default());
+        let writer = Writer::begin(folder.clone(), SESSION, (1, last), Marks::default()).unwrap();
+        let mut scene = Self {
             folder,
             writer,
             last,
+        };
+        scene.checkpoint(1);
+        if count > 0 {
+            scene.keep(count);
         }
+        scene
+    }
+
+    fn checkpoint(&mut self, number: u64) {
+        write_checkpoint(&mut self.folder, number, &checkpoint(self.last.raw())).unwrap();
+        self.writer.note_checkpoint(number);
+    }
+
+    /// Starts a segment that does not follow, as after a restart or a disk failure.
+    fn restart(&self, number: u64, after: Place) -> Result<Writer<MemoryFolder>, MemoryError> {
+        Writer::begin(
+            self.folder.clone(),
+            SESSION,
+            (number, after),
+            self.writer.marks(),
+        )
     }
 
     fn put(&mut self, count: u64) {
@@ -63,22 +99,22 @@ impl Scene {
         }
     }
 
-    fn keep(&mut self, count: u64) {
+    /// Adds and syncs items. Returns the length of the first segment.
+    fn keep(&mut self, count: u64) -> usize {
         self.put(count);
         self.writer.write().unwrap();
         self.writer.sync().unwrap();
+        self.folder.file_len(FIRST)
     }
 
-    /// Goes on in the next file, and writes its checkpoint if it `is_whole`.
-    fn rotate(&mut self, is_whole: bool) {
+    fn rotate(&mut self, has_checkpoint: bool) {
         let number = self.writer.rotate().unwrap();
-        if is_whole {
-            write_checkpoint(&mut self.folder, number, &checkpoint(self.last.raw())).unwrap();
-            self.writer.note_checkpoint(number);
+        if has_checkpoint {
+            self.checkpoint(number);
         }
     }
 
-    /// Returns the last item that is there, or what is wrong.
+    /// Returns the last item that is recovered, or the error.
     fn found(&self) -> Result<u64, String> {
         let found = recover(&self.folder).map_err(|error| error.to_string())?;
         let upto = found.kept.checkpoint.upto;
@@ -86,15 +122,13 @@ impl Scene {
             assert_eq!(place.raw(), upto.raw() + index as u64 + 1);
             assert!(matches!(item, Item::Reserved(of) if of.counter == place.raw()));
         }
-        let last = found.kept.items.last();
-        Ok(last.map_or(upto, |(place, _)| *place).raw())
+        Ok(found.kept.last().raw())
     }
 }
 
 #[test]
-fn what_is_written_is_found_over_several_files() {
-    let mut scene = Scene::new();
-    scene.keep(3);
+fn written_items_are_recovered_across_segments() {
+    let mut scene = Scene::new(3);
     scene.rotate(false);
     scene.put(2);
     assert_eq!(scene.found(), Ok(3));
@@ -110,72 +144,49 @@ fn what_is_written_is_found_over_several_files() {
 }
 
 #[test]
-fn an_interrupted_write_ends_what_is_kept_at_every_byte() {
-    let mut scene = Scene::new();
-    scene.keep(2);
+fn a_write_may_be_interrupted_at_every_byte() {
+    let mut scene = Scene::new(2);
     let synced_len = scene.folder.file_len(FIRST);
     scene.put(1);
     scene.writer.write().unwrap();
     let len = scene.folder.file_len(FIRST);
     for cut in synced_len..=len {
-        let folder = MemoryFolder::new();
-        let mut copy = folder.clone();
-        for name in scene.folder.names().unwrap() {
-            let bytes = scene.folder.read(&name, 0, usize::MAX).unwrap();
-            let kept = if name == FIRST { cut } else { bytes.len() };
-            copy.create(&name).unwrap();
-            copy.append(&name, &bytes[..kept]).unwrap();
-        }
-        let found = recover(&folder).unwrap().kept.items.len();
-        assert_eq!(
-            found,
-            if cut == len { 3 } else { 2 },
-            "{cut} of {len} bytes"
-        );
+        let copy = changed(&scene.folder, FIRST, |bytes| bytes.truncate(cut));
+        let (found, expected) = (recover(&copy).unwrap().kept, if cut == len { 3 } else { 2 });
+        assert_eq!(found.items.len(), expected, "{cut} of {len} bytes");
     }
 }
 
 #[test]
-fn damage_within_what_was_synced_is_refused_and_said() {
-    let mut scene = Scene::new();
-    scene.keep(1);
+fn damage_to_synced_items_is_an_error() {
+    let mut scene = Scene::new(1);
     let offset = scene.folder.file_len(FIRST);
     scene.keep(1);
     scene.folder.flip(FIRST, offset + 30);
-    assert_eq!(
-        scene.found(),
-        Ok(1),
-        "nothing says that the last one was synced"
-    );
+    assert_eq!(scene.found(), Ok(1), "no frame says it was synced");
     scene.keep(1);
-    let told = format!("{FIRST} is damaged at byte {offset}");
-    assert_eq!(scene.found(), Err(told.clone()), "the third says so");
-    let mut scene = Scene::new();
-    scene.keep(1);
+    let error = format!("{FIRST} is damaged at byte {offset}");
+    assert_eq!(scene.found(), Err(error.clone()), "the third says so");
+    let mut scene = Scene::new(1);
     scene.keep(1);
     scene.folder.flip(FIRST, offset + 30);
     scene.rotate(false);
-    assert_eq!(scene.found(), Err(told), "the next file says so");
+    assert_eq!(scene.found(), Err(error), "the next file says so");
 }
 
 #[test]
 fn a_damaged_checkpoint_costs_nothing_where_the_one_before_it_will_do() {
     let name = "000000000002.checkpoint";
-    let mut scene = Scene::new();
-    scene.keep(2);
+    let mut scene = Scene::new(2);
     scene.rotate(true);
     scene.keep(2);
     scene.folder.flip(name, 60);
     assert_eq!(scene.found(), Ok(4));
-    assert_eq!(
-        recover(&scene.folder).unwrap().damaged.as_deref(),
-        Some(name)
-    );
-    // Another run of the daemon begins a file that does not follow.
-    let number = recover(&scene.folder).unwrap().number;
-    let at = (number, Place::new(5));
-    let marks = scene.writer.marks();
-    scene.writer = Writer::begin(scene.folder.clone(), SESSION, at, marks).unwrap();
+    let Found {
+        damaged, number, ..
+    } = recover(&scene.folder).unwrap();
+    assert_eq!(damaged.as_deref(), Some(name));
+    scene.writer = scene.restart(number, Place::new(5)).unwrap();
     assert_eq!(scene.found(), Ok(4), "it counts with its checkpoint only");
     write_checkpoint(&mut scene.folder, number, &checkpoint(5)).unwrap();
     assert_eq!(scene.found(), Ok(5));
@@ -186,16 +197,15 @@ fn a_damaged_checkpoint_costs_nothing_where_the_one_before_it_will_do() {
 
 #[test]
 fn a_damaged_checkpoint_whose_file_is_lost_is_refused() {
-    let mut scene = Scene::new();
-    scene.keep(2);
+    let mut scene = Scene::new(2);
     scene.rotate(true);
     let (checkpoint, file) = ("000000000002.checkpoint", "000000000002.log");
     assert!(scene.folder.file_len(file) > 0);
     scene.folder.flip(checkpoint, 60);
     assert_eq!(scene.found(), Ok(2));
     scene.folder.flip(file, 0);
-    let told = format!("{checkpoint} is damaged at byte 0");
-    assert_eq!(scene.found(), Err(told), "nobody knows what it had");
+    let error = format!("{checkpoint} is damaged at byte 0");
+    assert_eq!(scene.found(), Err(error), "nobody knows what it had");
 }
 
 #[test]
@@ -218,10 +228,9 @@ fn nothing_is_promised_of_a_file_whose_checkpoint_is_not_whole() {
 }
 
 #[test]
-fn a_full_disk_and_a_failed_sync_are_told_and_a_fresh_checkpoint_goes_on() {
+fn a_full_disk_and_a_failed_sync_are_errors_and_a_fresh_checkpoint_recovers() {
     for fault in [Fault::Full, Fault::Sync] {
-        let mut scene = Scene::new();
-        scene.keep(2);
+        let mut scene = Scene::new(2);
         scene.put(1);
         if fault == Fault::Full {
             scene.folder.set_room(Some(9));
@@ -229,32 +238,26 @@ fn a_full_disk_and_a_failed_sync_are_told_and_a_fresh_checkpoint_goes_on() {
             scene.folder.fail_sync();
         }
         let written = scene.writer.write();
-        let told = written.and_then(|()| scene.writer.sync());
-        assert_eq!(told, Err(MemoryError::Fault(fault)));
+        let synced = written.and_then(|()| scene.writer.sync());
+        assert_eq!(synced, Err(MemoryError::Fault(fault)));
         assert_eq!(scene.writer.marks().synced, Place::new(2));
-        let marks = scene.writer.marks();
-        let at = (2, scene.last);
-        let failed = Writer::begin(scene.folder.clone(), SESSION, at, marks);
-        assert_eq!(failed.is_err(), fault == Fault::Full);
+        assert_eq!(scene.restart(2, scene.last).is_err(), fault == Fault::Full);
         scene.folder.set_room(None);
-        scene.writer = Writer::begin(scene.folder.clone(), SESSION, at, marks).unwrap();
-        write_checkpoint(&mut scene.folder, 2, &checkpoint(3)).unwrap();
-        scene.writer.note_checkpoint(2);
+        scene.writer = scene.restart(2, scene.last).unwrap();
+        scene.checkpoint(2);
         scene.keep(1);
         assert_eq!(scene.found(), Ok(4));
     }
 }
 
 #[test]
-fn what_is_tried_in_vain_on_a_full_disk_leaves_nothing_there() {
-    let mut scene = Scene::new();
-    scene.keep(2);
+fn failed_attempts_on_a_full_disk_leave_no_files() {
+    let mut scene = Scene::new(2);
     let (names, marks) = (scene.folder.names(), scene.writer.marks());
-    // For no head of a file, for that, and for a part of its checkpoint.
+    // Room for nothing, for the segment's header, and for part of the checkpoint.
     for room in [0, 50, 100] {
         scene.folder.set_room(Some(room));
-        let at = (2, scene.last);
-        let begun = Writer::begin(scene.folder.clone(), SESSION, at, marks);
+        let begun = scene.restart(2, scene.last);
         assert_eq!(begun.is_ok(), room > 0);
         if let Ok(writer) = begun {
             assert!(write_checkpoint(&mut scene.folder, 2, &checkpoint(2)).is_err());
@@ -267,20 +270,15 @@ fn what_is_tried_in_vain_on_a_full_disk_leaves_nothing_there() {
 }
 
 #[test]
-fn whatever_a_loss_of_power_leaves_has_all_that_was_synced() {
-    let mut random = 1_u64;
-    let mut luck = |below: usize| {
-        random = random
-            .wrapping_mul(6_364_136_223_846_793_005)
-            .wrapping_add(1);
-        usize::try_from(random >> 33).unwrap() % below
-    };
+fn synced_items_survive_any_power_loss() {
+    let mut dice = Dice(1);
+    let mut luck = |end: usize| usize::try_from(dice.below(end as u64)).unwrap();
     for _ in 0..2_000 {
-        let mut scene = Scene::new();
+        let mut scene = Scene::new(0);
         for _ in 0..luck(12) {
             match luck(5) {
                 0 => scene.rotate(luck(2) == 0),
-                1 => scene.keep(1),
+                1 => _ = scene.keep(1),
                 _ => {
                     scene.put(1 + luck(30) as u64);
                     scene.writer.write().unwrap();
@@ -290,10 +288,8 @@ fn whatever_a_loss_of_power_leaves_has_all_that_was_synced() {
         let synced = scene.writer.marks().synced.raw();
         scene.folder.cut_power(&mut luck);
         let found = scene.found().unwrap();
-        assert!(
-            (synced..=scene.last.raw()).contains(&found),
-            "{synced}, {found}"
-        );
+        let possible = synced..=scene.last.raw();
+        assert!(possible.contains(&found), "{synced}, {found}");
         assert_eq!(scene.found(), Ok(found));
     }
 }
@@ -317,12 +313,10 @@ const GOLDEN: [[(&str, &str); 2]; 1] = [[
 
 #[test]
 fn files_of_each_version_are_read_and_those_of_the_newest_are_written() {
-    let mut scene = Scene::new();
-    scene.keep(1);
-    for (name, hex) in GOLDEN[GOLDEN.len() - 1] {
+    let mut scene = Scene::new(1);
+    for (name, golden) in GOLDEN[GOLDEN.len() - 1] {
         let bytes = scene.folder.read(name, 0, usize::MAX).unwrap();
-        let written: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
-        assert_eq!(written, hex, "{name}");
+        assert_eq!(hex(&bytes), golden, "{name}");
     }
     for files in GOLDEN {
         let mut old = MemoryFolder::new();

@@ -31,8 +31,7 @@ fn open(bytes: &[u8]) -> Result<Exported<MemoryFolder>, ExportError<MemoryError>
     Exported::open(folder, NAME)
 }
 
-/// Returns what is wrong with a file, if its hash is made right.
-fn wrong_of(mut bytes: Vec<u8>) -> Option<ExportError<MemoryError>> {
+fn error_after_rehashing(mut bytes: Vec<u8>) -> Option<ExportError<MemoryError>> {
     bytes.truncate(bytes.len() - 32);
     let hash = blake3::hash(&bytes);
     bytes.extend(hash.as_bytes());
@@ -41,8 +40,7 @@ fn wrong_of(mut bytes: Vec<u8>) -> Option<ExportError<MemoryError>> {
 
 #[test]
 fn what_is_kept_is_found_in_the_file_too_and_nothing_else() {
-    let mut scene = Scene::new();
-    scene.keep(3);
+    let mut scene = Scene::new(3);
     scene.rotate(true);
     scene.keep(2);
     scene.folder.create("checkpoint.new").unwrap();
@@ -68,24 +66,18 @@ fn what_is_kept_is_found_in_the_file_too_and_nothing_else() {
 
 #[test]
 fn the_bytes_of_the_first_version_stay() {
-    let mut scene = Scene::new();
-    scene.keep(1);
-    let apply = APPLY_VERSION.to_le_bytes();
-    let apply: String = apply.iter().map(|byte| format!("{byte:02x}")).collect();
+    let apply = hex(&APPLY_VERSION.to_le_bytes());
     let files = GOLDEN[GOLDEN.len() - 1].map(|(_, hex)| hex).concat();
     let golden = [GOLDEN_HEAD[0], &apply, GOLDEN_HEAD[1], &files].concat();
-    let bytes = exported(&scene);
+    let bytes = exported(&Scene::new(1));
     let (before, hash) = bytes.split_at(bytes.len() - 32);
-    let written: String = before.iter().map(|byte| format!("{byte:02x}")).collect();
-    assert_eq!(written, golden);
+    assert_eq!(hex(before), golden);
     assert_eq!(hash, blake3::hash(before).as_bytes());
 }
 
 #[test]
 fn a_file_that_was_cut_or_changed_anywhere_is_refused() {
-    let mut scene = Scene::new();
-    scene.keep(1);
-    let bytes = exported(&scene);
+    let bytes = exported(&Scene::new(1));
     for len in 0..bytes.len() {
         let error = open(&bytes[..len]).err();
         assert_eq!(error, Some(ExportError::Damaged), "{len} bytes of it");
@@ -107,26 +99,22 @@ fn a_file_that_was_cut_or_changed_anywhere_is_refused() {
 fn other_files_and_other_versions_are_told_apart() {
     let foreign = open(b"fn main() {}\n").err();
     assert_eq!(foreign, Some(ExportError::Foreign));
-    let bytes = exported(&Scene::new());
-    assert_eq!(wrong_of(bytes.clone()), None);
-    let mut later = bytes.clone();
-    later[8] = 2;
-    assert_eq!(wrong_of(later), Some(ExportError::Format(2)));
-    let mut other = bytes.clone();
-    other[15] = 1;
+    let bytes = exported(&Scene::new(0));
+    assert_eq!(error_after_rehashing(bytes.clone()), None);
     let version = APPLY_VERSION + (1 << 24);
-    let error = wrong_of(other).unwrap();
-    assert_eq!(error, ExportError::Apply(version));
-    let told = error.to_string();
-    assert!(told.contains(&version.to_string()), "{told}");
-    assert!(
-        told.contains(&format!("this apex has {APPLY_VERSION};")),
-        "{told}"
-    );
-    // A head that claims more than there is.
-    for at in [16, 19, 86 - 1] {
+    for (at, mask, expected) in [
+        (8, 1 ^ 2, ExportError::Format(2)),
+        (15, 1, ExportError::Apply(version)),
+        // A header that claims more than there is.
+        (16, 0x41, ExportError::Damaged),
+        (19, 0x41, ExportError::Damaged),
+        (85, 0x41, ExportError::Damaged),
+    ] {
         let mut wrong = bytes.clone();
-        wrong[at] ^= 0x41;
-        assert_eq!(wrong_of(wrong), Some(ExportError::Damaged), "byte {at}");
+        wrong[at] ^= mask;
+        assert_eq!(error_after_rehashing(wrong), Some(expected), "byte {at}");
     }
+    let message = ExportError::<MemoryError>::Apply(version).to_string();
+    let versions = format!("{version}, and this apex has {APPLY_VERSION};");
+    assert!(message.contains(&versions), "{message}");
 }

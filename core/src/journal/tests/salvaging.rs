@@ -10,25 +10,10 @@ fn read(folder: &MemoryFolder) -> (Option<u64>, String) {
     (salvage.prefix.map(last), damage.join(", "))
 }
 
-/// Returns a copy of a folder with one file changed.
-fn changed(folder: &MemoryFolder, file: &str, change: impl Fn(&mut Vec<u8>)) -> MemoryFolder {
-    let mut copy = MemoryFolder::new();
-    for name in folder.names().unwrap() {
-        let mut bytes = folder.read(&name, 0, usize::MAX).unwrap();
-        if name == file {
-            change(&mut bytes);
-        }
-        copy.create(&name).unwrap();
-        copy.append(&name, &bytes).unwrap();
-    }
-    copy
-}
-
 #[test]
 fn after_a_clean_stop_every_flip_cut_and_removal_is_harmless_or_reported() {
     for rotation in [None, Some(false), Some(true)] {
-        let mut scene = Scene::new();
-        scene.keep(2);
+        let mut scene = Scene::new(2);
         if let Some(has_checkpoint) = rotation {
             scene.rotate(has_checkpoint);
         }
@@ -57,11 +42,9 @@ fn after_a_clean_stop_every_flip_cut_and_removal_is_harmless_or_reported() {
 
 #[test]
 fn the_prefix_ends_at_the_damaged_frame_and_later_frames_are_stranded() {
-    let mut scene = Scene::new();
-    scene.keep(2);
+    let mut scene = Scene::new(2);
     let start = scene.folder.file_len(FIRST);
-    scene.keep(1);
-    let end = scene.folder.file_len(FIRST);
+    let end = scene.keep(1);
     scene.keep(4);
     for at in start..end {
         let copy = changed(&scene.folder, FIRST, |bytes| bytes[at] ^= 1);
@@ -73,8 +56,7 @@ fn the_prefix_ends_at_the_damaged_frame_and_later_frames_are_stranded() {
 
 #[test]
 fn a_damaged_header_is_reported_and_loses_nothing() {
-    let mut scene = Scene::new();
-    scene.keep(3);
+    let scene = Scene::new(3);
     scene.folder.flip(FIRST, 20);
     let damage = format!("{FIRST} is damaged at byte 0");
     assert_eq!(read(&scene.folder), (Some(3), damage));
@@ -83,11 +65,9 @@ fn a_damaged_header_is_reported_and_loses_nothing() {
 
 #[test]
 fn after_a_crash_a_short_or_zeroed_tail_is_normal_and_a_changed_body_is_damage() {
-    let mut scene = Scene::new();
-    scene.keep(2);
+    let mut scene = Scene::new(2);
     let start = scene.folder.file_len(FIRST);
-    scene.keep(1);
-    let end = scene.folder.file_len(FIRST);
+    let end = scene.keep(1);
     // The last byte of the item is zero already.
     for at in start..end - 1 {
         let cut = changed(&scene.folder, FIRST, |bytes| bytes.truncate(at));
@@ -102,8 +82,7 @@ fn after_a_crash_a_short_or_zeroed_tail_is_normal_and_a_changed_body_is_damage()
 
 #[test]
 fn an_unfinished_checkpoint_is_normal_and_a_missing_one_is_damage() {
-    let mut scene = Scene::new();
-    scene.keep(2);
+    let mut scene = Scene::new(2);
     let name = "000000000001.checkpoint";
     scene.folder.rename(name, "checkpoint.new").unwrap();
     assert_eq!(read(&scene.folder), (None, String::new()));
@@ -113,8 +92,7 @@ fn an_unfinished_checkpoint_is_normal_and_a_missing_one_is_damage() {
 
 #[test]
 fn the_name_of_the_stop_marker_is_stable() {
-    let mut scene = Scene::new();
-    scene.keep(3);
+    let scene = Scene::new(3);
     scene.writer.close().unwrap();
     assert_eq!(scene.folder.len("000000000001-3.stopped"), Ok(0));
 }
