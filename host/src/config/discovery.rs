@@ -8,7 +8,6 @@ use std::ffi::OsString;
 use std::fs;
 use std::io::{self, Write as _};
 use std::os::unix::ffi::OsStringExt as _;
-use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
 use super::Paths;
@@ -21,11 +20,13 @@ fn read(pointer: &Path) -> Option<PathBuf> {
 }
 
 fn write(pointer: &Path, target: &Path) -> io::Result<()> {
-    let mut options = fs::File::options();
-    options.write(true).create(true).truncate(true).mode(0o600);
-    options
-        .open(pointer)?
-        .write_all(target.as_os_str().as_encoded_bytes())
+    let mut options = apex_sys::private::options();
+    let mut file = options
+        .write(true)
+        .create(true)
+        .truncate(true)
+        .open(pointer)?;
+    file.write_all(target.as_os_str().as_encoded_bytes())
 }
 
 impl Paths {

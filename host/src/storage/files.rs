@@ -1,12 +1,11 @@
-//! Files as texts: names and paths, directories as listings, reading in pieces, and the guard
-//! against overwriting what somebody else wrote.
+//! Files as buffers: names and paths, directory listings, reading in pieces, and the check against
+//! overwriting another program's changes.
 
 pub(crate) mod decoding;
 pub mod known;
 pub(crate) mod paths;
 
 use std::ffi::OsString;
-use std::fmt;
 use std::os::unix::ffi::{OsStrExt as _, OsStringExt as _};
 use std::path::{Path, PathBuf};
 
@@ -16,7 +15,7 @@ use apex_core::text::{Decoder, Text, encode};
 use crate::config::HASH_ALWAYS_LEN_MAX;
 use crate::storage::disk::{self, Digest, DiskError, Source, Stamp};
 
-/// Bytes of a file that become one piece: each may become four bytes of UTF-8, when none is valid.
+/// The bytes of a file that become one piece. An invalid byte becomes four bytes of UTF-8.
 const PIECE_BYTES_LEN: usize = limits::PIECE_LEN_MAX / 4;
 
 /// Returns the path that a name means. Escapes in a name stand for bytes that are not UTF-8.
@@ -31,7 +30,7 @@ pub fn name_of(path: &Path) -> String {
     decode(path.as_os_str().as_bytes())
 }
 
-/// Returns those of these names at which there is something.
+/// Returns the names that exist, counting dangling links.
 #[must_use]
 pub fn existing(mut names: Vec<String>) -> Vec<String> {
     names.retain(|name| path_of(name).symlink_metadata().is_ok());
@@ -45,39 +44,28 @@ fn decode(bytes: &[u8]) -> String {
     text
 }
 
-/// Why a name is no path.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// Why a name is not a path.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NameError {
-    /// It is empty.
+    /// The name is empty.
+    #[error("no file name; name the window first")]
     Empty,
-    /// It holds a zero byte.
+    /// The name or its directory contains a zero byte.
+    #[error("a file name cannot contain a zero byte")]
     Zero,
-    /// It is relative, and so is the directory it should start from.
+    /// Both the name and its directory are relative.
+    #[error("cannot resolve {0}; use an absolute path")]
     Relative(String),
-    /// It is longer than a name may be.
+    /// The absolute name exceeds the limit.
+    #[error("a file name has at most {} bytes", limits::NAME_LEN_MAX)]
     TooLong,
 }
-
-impl fmt::Display for NameError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Empty => f.write_str("no file name; name the window first"),
-            Self::Zero => f.write_str("a file name cannot contain a zero byte"),
-            Self::Relative(name) => write!(f, "cannot resolve {name}; use an absolute path"),
-            Self::TooLong => {
-                write!(f, "a file name has at most {} bytes", limits::NAME_LEN_MAX)
-            }
-        }
-    }
-}
-
-impl std::error::Error for NameError {}
 
 /// Returns the absolute name of `name`, seen from `directory`, without `.`, `..` and doubled
 /// slashes. Purely textual, as in acme: what `..` means does not depend on symbolic links.
 ///
 /// # Errors
-/// When the result would be no absolute path.
+/// The result would not be a valid absolute path.
 pub fn absolute(directory: &str, name: &str) -> Result<String, NameError> {
     if name.is_empty() {
         return Err(NameError::Empty);
@@ -102,24 +90,23 @@ pub fn absolute(directory: &str, name: &str) -> Result<String, NameError> {
     }
     let name = format!("/{}", parts.join("/"));
     if name.len() > limits::NAME_LEN_MAX {
-        Err(NameError::TooLong)
-    } else {
-        Ok(name)
+        return Err(NameError::TooLong);
     }
+    Ok(name)
 }
 
-/// What is at a path.
+/// The result of opening a path.
 #[derive(Debug)]
 pub enum Found {
-    /// A file; its text comes in pieces.
+    /// A regular file.
     File(Reader),
     /// A directory: one name a line, sorted by code point, directories with a slash at the end.
     Directory(String),
-    /// Nothing: a file that a Put would make.
+    /// Nothing exists there. Put would create the file.
     New,
 }
 
-/// Looks what is at a path.
+/// Opens a file or lists a directory.
 ///
 /// # Errors
 /// When it cannot be read, or is neither a file nor a directory.
@@ -168,16 +155,16 @@ pub struct Reader {
 pub struct Loaded {
     /// Digest of its bytes.
     pub digest: Digest,
-    /// What the system said about it before it was read.
+    /// Its metadata before it was read.
     pub stamp: Stamp,
 }
 
 impl Reader {
-    /// Hands the text to `take` in pieces of at most [`limits::PIECE_LEN_MAX`] bytes, until that
-    /// says false; returns none then.
+    /// Passes the text to `take` in pieces of at most [`limits::PIECE_LEN_MAX`] bytes. Returns
+    /// `None` as soon as `take` returns false.
     ///
     /// # Errors
-    /// When the system refuses; pieces may have been handed over by then.
+    /// Reading fails, possibly after some pieces.
     pub fn read(
         mut self,
         mut take: impl FnMut(String) -> bool,
@@ -202,7 +189,7 @@ impl Reader {
     /// Reads the whole text.
     ///
     /// # Errors
-    /// When the system refuses.
+    /// Reading fails.
     ///
     /// # Panics
     /// Never: nothing stops the reading.
@@ -217,21 +204,29 @@ impl Reader {
     }
 }
 
-/// What is known of the file that a buffer was read from or written to last.
+/// A buffer's file as it was last read or written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Known {
     /// Digest of its bytes.
     pub digest: Digest,
-    /// What the system said about it, when this daemon read or wrote it itself.
+    /// Its metadata, if it was this daemon that read or wrote it.
     pub stamp: Option<Stamp>,
 }
 
-/// Why a put is refused unless it is forced.
-#[derive(Debug)]
+/// Why a save is refused unless it is forced.
+#[derive(Debug, thiserror::Error)]
 pub enum GuardError {
-    /// The file holds something else than what was read or written last.
+    /// The file has changed since it was last read or written.
+    #[error(
+        "{path} changed on disk since it was read ({}, {len} bytes now) and was not written; Get \
+         reads it, Put! overwrites it",
+        match .old_len {
+            Some(old_len) if old_len != .len => format!("{old_len} bytes then"),
+            Some(_) | None => "its bytes differ".into(),
+        }
+    )]
     Changed {
-        /// Which.
+        /// The file that was not written.
         path: PathBuf,
         /// Its length in bytes when it was read or written, if that is known.
         old_len: Option<u64>,
@@ -239,52 +234,30 @@ pub enum GuardError {
         len: u64,
     },
     /// The file exists and was never read into the buffer.
+    #[error(
+        "{0} already exists and was not written, because this window has not loaded it; Put! \
+         overwrites it"
+    )]
     Exists(PathBuf),
-    /// It could not be looked at.
+    /// The file could not be checked.
+    #[error("{0}")]
     Disk(DiskError),
 }
 
-impl fmt::Display for GuardError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Changed { path, old_len, len } => {
-                write!(f, "{} changed on disk since it was read (", path.display())?;
-                match old_len {
-                    Some(old_len) if old_len != len => write!(f, "{old_len} bytes then, ")?,
-                    Some(_) | None => f.write_str("its bytes differ, ")?,
-                }
-                write!(
-                    f,
-                    "{len} bytes now) and was not written; Get reads it, Put! overwrites it"
-                )
-            }
-            Self::Exists(path) => write!(
-                f,
-                "{} already exists and was not written, because this window has not loaded it; \
-                 Put! overwrites it",
-                path.display()
-            ),
-            Self::Disk(error) => error.fmt(f),
-        }
-    }
-}
-
-impl std::error::Error for GuardError {}
-
-/// Checks that writing to `path` overwrites nothing but what is `known`. Costs reading the file.
+/// Checks that writing to `path` would overwrite only the `known` contents. Reads the file.
 ///
 /// # Errors
-/// What stands in the way.
+/// The file has other contents, or cannot be read.
 pub fn guard(path: &Path, known: Option<&Known>) -> Result<(), GuardError> {
     let Some(now) = disk::stamp(path).map_err(GuardError::Disk)? else {
-        // A file that somebody removed has nothing left to lose.
+        // A file that was removed has nothing to lose.
         return Ok(());
     };
     let Some(known) = known else {
         return Err(GuardError::Exists(path.to_owned()));
     };
-    // Two writes within one tick of the file system's clock leave the same stamp, so that it is
-    // trusted only where hashing would be felt.
+    // Two writes within one tick of the file system's clock leave the same stamp, so the stamp is
+    // trusted only where hashing would be slow.
     if now.len > HASH_ALWAYS_LEN_MAX && known.stamp == Some(now) {
         return Ok(());
     }
@@ -301,12 +274,15 @@ pub fn guard(path: &Path, known: Option<&Known>) -> Result<(), GuardError> {
 
 #[cfg(test)]
 mod tests {
+    use std::fs::{self, File};
+
     use super::*;
-    use crate::storage::disk::testing::TempDir;
+    use crate::storage::disk::testing::{TempDir, assert_fails};
 
     #[test]
     fn a_name_becomes_absolute_by_its_text_alone() {
-        for (directory, name, expect) in [
+        let long = "x".repeat(limits::NAME_LEN_MAX);
+        for (directory, name, expected) in [
             ("/a/b", "c", Ok("/a/b/c")),
             ("/a/b/", "../c/./d//e", Ok("/a/c/d/e")),
             ("/a", "/x/../y/", Ok("/y")),
@@ -314,17 +290,11 @@ mod tests {
             ("a", "b", Err(NameError::Relative("b".into()))),
             ("/a", "", Err(NameError::Empty)),
             ("/a", "b\0", Err(NameError::Zero)),
+            ("/", &long, Err(NameError::TooLong)),
         ] {
-            assert_eq!(
-                absolute(directory, name),
-                expect.map(str::to_owned),
-                "{directory} {name}"
-            );
+            let expected = expected.map(str::to_owned);
+            assert_eq!(absolute(directory, name), expected, "{directory} {name}");
         }
-        assert_eq!(
-            absolute("/", &"x".repeat(limits::NAME_LEN_MAX)),
-            Err(NameError::TooLong)
-        );
     }
 
     #[test]
@@ -336,13 +306,12 @@ mod tests {
     #[test]
     fn a_directory_is_a_sorted_list() {
         let dir = TempDir::new();
-        for name in ["b", "Z", "a b", ".x"] {
-            std::fs::write(dir.path().join(name), "").unwrap();
+        for name in ["b", "Z", "a b", ".x", "d/inner"] {
+            dir.write(name, "");
         }
-        std::fs::create_dir(dir.path().join("d")).unwrap();
-        std::os::unix::fs::symlink("d", dir.path().join("link")).unwrap();
+        std::os::unix::fs::symlink("d", dir.join("link")).unwrap();
         let Found::Directory(text) = find(dir.path()).unwrap() else {
-            panic!("no directory")
+            panic!("not a directory")
         };
         assert_eq!(text, ".x\nZ\na b\nb\nd/\nlink/\n");
     }
@@ -350,66 +319,47 @@ mod tests {
     #[test]
     fn a_file_is_read_in_pieces_and_byte_for_byte() {
         let dir = TempDir::new();
-        let path = dir.path().join("a");
         let mut bytes = "é漢🙂\r\n".repeat(100_000).into_bytes();
         bytes.extend([0xFF, 0x00, 0xC3]);
-        std::fs::write(&path, &bytes).unwrap();
-        let Found::File(reader) = find(&path).unwrap() else {
-            panic!("no file")
+        let path = dir.write("a", &bytes);
+        let reader = || match find(&path).unwrap() {
+            Found::File(reader) => reader,
+            other => panic!("not a file: {other:?}"),
         };
-        let mut count = 0;
-        let mut read = Vec::new();
-        let loaded = reader.read(|piece| {
+        let mut pieces = Vec::new();
+        let loaded = reader().read(|piece| {
             assert!(piece.len() <= limits::PIECE_LEN_MAX);
-            count += 1;
-            read.extend(encode(&piece));
+            pieces.push(encode(&piece));
             true
         });
-        assert_eq!(
-            loaded.unwrap().unwrap().digest,
-            *blake3::hash(&bytes).as_bytes()
-        );
-        assert_eq!(read, bytes);
-        assert!(count > 1);
-        let Found::File(reader) = find(&path).unwrap() else {
-            panic!("no file")
-        };
-        assert_eq!(reader.read(|_| false).unwrap(), None);
+        let digest = loaded.unwrap().unwrap().digest;
+        assert_eq!(digest, *blake3::hash(&bytes).as_bytes());
+        assert_eq!(pieces.concat(), bytes);
+        assert!(pieces.len() > 1);
+        assert_eq!(reader().read(|_| false).unwrap(), None);
     }
 
     #[test]
     fn the_guard_sees_another_text_of_the_same_length_and_time() {
         let dir = TempDir::new();
-        let path = dir.path().join("a");
+        let path = dir.join("a");
         guard(&path, None).unwrap();
         let written = disk::write(&path, std::iter::once(b"one\n".to_vec())).unwrap();
         assert!(matches!(guard(&path, None), Err(GuardError::Exists(_))));
-        let known = Known {
-            digest: written.digest,
-            stamp: Some(written.stamp),
-        };
-        guard(&path, Some(&known)).unwrap();
+        let (digest, stamp) = (written.digest, Some(written.stamp));
+        let check = || guard(&path, Some(&Known { digest, stamp }));
+        check().unwrap();
 
-        let times = std::fs::metadata(&path).unwrap().modified().unwrap();
-        std::fs::write(&path, "two\n").unwrap();
-        std::fs::File::options()
-            .write(true)
-            .open(&path)
-            .unwrap()
-            .set_modified(times)
-            .unwrap();
-        let error = guard(&path, Some(&known)).unwrap_err();
-        assert!(error.to_string().contains("Put! overwrites"), "{error}");
+        let time = path.metadata().unwrap().modified().unwrap();
+        let file = File::options().write(true).open(dir.write("a", "two\n"));
+        file.unwrap().set_modified(time).unwrap();
+        assert_fails(check(), "Put! overwrites");
 
-        std::fs::write(&path, "one\n").unwrap();
-        guard(&path, Some(&known)).unwrap();
-        std::fs::write(&path, "three\n").unwrap();
-        let error = guard(&path, Some(&known)).unwrap_err();
-        assert!(
-            error.to_string().contains("4 bytes then, 6 bytes now"),
-            "{error}"
-        );
-        std::fs::remove_file(&path).unwrap();
-        guard(&path, Some(&known)).unwrap();
+        dir.write("a", "one\n");
+        check().unwrap();
+        dir.write("a", "three\n");
+        assert_fails(check(), "4 bytes then, 6 bytes now");
+        fs::remove_file(&path).unwrap();
+        check().unwrap();
     }
 }

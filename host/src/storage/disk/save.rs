@@ -13,8 +13,8 @@ use apex_sys::attributes::Attributes;
 use super::backup::{Backup, copy_all};
 use super::temporary::{self, Temporary};
 use super::{
-    Digest, DiskError, READ_LEN, Stamp, Written, check_writable, follow_links, sync_dir, system,
-    words,
+    Digest, DiskError, READ_LEN, Stamp, WRITE, Written, check_writable, describe, follow_links,
+    sync_dir, system,
 };
 
 /// Writes a file. A backup, if one is needed, goes into `backups`, or else stays in memory.
@@ -24,7 +24,7 @@ pub(crate) fn save(
     backups: Option<&Path>,
 ) -> Result<Written, DiskError> {
     let target = follow_links(path)?;
-    let fail = system("write", &target);
+    let fail = system(WRITE, &target);
     temporary::remove_abandoned(std::slice::from_ref(&target));
     let (copy, attributes) = match fs::metadata(&target) {
         Ok(old) => {
@@ -92,14 +92,14 @@ fn in_place(
     backups: Option<&Path>,
     write: impl FnOnce(&File) -> io::Result<Digest>,
 ) -> Result<Written, DiskError> {
-    let fail = system("write", target);
+    let fail = system(WRITE, target);
     let file = File::options().write(true).open(target).map_err(&fail)?;
     let attributes = Attributes::of(&file);
     let backup = Backup::create(target, backups).map_err(|error| {
         let place = backups.map_or("memory".into(), Path::to_string_lossy);
         fail(io::Error::other(format!(
             "cannot back it up in {place}: {}",
-            words(&error)
+            describe(&error)
         )))
     })?;
     let written = overwrite(&file, write);
@@ -108,7 +108,7 @@ fn in_place(
     {
         let mut message = format!(
             "{}; the file may be damaged, so save it with Put!",
-            words(error)
+            describe(error)
         );
         if let Some(path) = &backup.path {
             message.push_str(&format!(" or restore it from {}", path.display()));
@@ -159,8 +159,7 @@ mod tests {
     #[test]
     fn a_failed_write_in_place_is_rolled_back_from_disk_or_memory() {
         let dir = TempDir::new();
-        let (path, backups) = (dir.path().join("a"), dir.path().join("backups"));
-        fs::write(&path, "old").unwrap();
+        let (path, backups) = (dir.write("a", "old"), dir.join("backups"));
         for place in [Some(backups.as_path()), None] {
             let result = in_place(&path, place, |mut file| {
                 assert!(
@@ -179,8 +178,7 @@ mod tests {
     #[test]
     fn an_interrupted_write_in_place_leaves_a_backup_that_only_the_user_can_read() {
         let dir = TempDir::new();
-        let (path, backups) = (dir.path().join("a"), dir.path().join("backups"));
-        fs::write(&path, "old").unwrap();
+        let (path, backups) = (dir.write("a", "old"), dir.join("backups"));
         let crash = || in_place(&path, Some(&backups), |_| panic!("interrupted"));
         std::panic::catch_unwind(crash).unwrap_err();
         let backup = fs::read_dir(&backups).unwrap().next().unwrap().unwrap();
@@ -195,10 +193,7 @@ mod tests {
         let live = Temporary::beside(&path, 0o600).unwrap();
         // Linux process ids are below 2^22.
         let others = [".apex-9999999-0-a", ".apex-9999999-0-b", ".apex-my-notes-a"];
-        let others = others.map(|name| dir.path().join(name));
-        for other in &others {
-            fs::write(other, "").unwrap();
-        }
+        let others = others.map(|name| dir.write(name, ""));
         save(&path, std::iter::empty(), None).unwrap();
         assert_eq!(others.map(|other| other.exists()), [false, true, true]);
         assert!(live.path.exists());

@@ -1,7 +1,7 @@
-//! What a session has read of its files and written to them last.
+//! The files that a session has last read or written.
 //!
-//! Its log says the same later: it is the leader of a text who notes that there, and he may be far
-//! away. Until then nobody is to take for another program's what apex did itself.
+//! The log records this only later, through the buffer's leader, which may be remote. Until then,
+//! apex's own write must not be mistaken for another program's.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
@@ -11,20 +11,19 @@ use apex_core::ids::BufferId;
 use super::Known;
 use crate::lock::lock;
 
-/// That knowledge, shared between the session and its tools. Cloning shares it.
+/// The table that a session shares with its tools. Clones share their state.
 #[derive(Clone, Debug, Default)]
 pub struct KnownFiles(Arc<Mutex<Files>>);
 
 #[derive(Debug, Default)]
 struct Files {
-    /// The path of each buffer's file, and what it is.
+    /// The path and contents of each buffer's file.
     known: BTreeMap<BufferId, (String, Known)>,
-    /// The buffers whose files are being written.
-    under_way: BTreeSet<BufferId>,
+    being_written: BTreeSet<BufferId>,
 }
 
 impl KnownFiles {
-    /// Returns what is known of a buffer's file, if it is this one.
+    /// Returns the record for a buffer, if it is about this path.
     #[must_use]
     pub fn get(&self, buffer: BufferId, path: &str) -> Option<Known> {
         let files = lock(&self.0);
@@ -32,24 +31,24 @@ impl KnownFiles {
         (of == path).then_some(*known)
     }
 
-    /// Notes what was read or written.
+    /// Records a read or a write.
     pub fn insert(&self, buffer: BufferId, path: String, known: Known) {
         lock(&self.0).known.insert(buffer, (path, known));
     }
 
-    /// Notes that a buffer's file begins to be written.
+    /// Marks a buffer's file as being written.
     pub fn begin_write(&self, buffer: BufferId) {
-        lock(&self.0).under_way.insert(buffer);
+        lock(&self.0).being_written.insert(buffer);
     }
 
-    /// Notes that nobody writes it any more.
+    /// Clears that mark.
     pub fn end_write(&self, buffer: BufferId) {
-        lock(&self.0).under_way.remove(&buffer);
+        lock(&self.0).being_written.remove(&buffer);
     }
 
-    /// Returns whether a buffer's file is being written: what it holds now says nothing.
+    /// Returns whether a buffer's file is being written, so that its contents mean nothing yet.
     #[must_use]
     pub fn is_being_written(&self, buffer: BufferId) -> bool {
-        lock(&self.0).under_way.contains(&buffer)
+        lock(&self.0).being_written.contains(&buffer)
     }
 }

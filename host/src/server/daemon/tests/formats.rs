@@ -1,17 +1,11 @@
 //! Opening, editing and saving files in every line ending and several encodings.
 
-use std::fs;
-use std::path::PathBuf;
-
-use apex_core::ids::{BufferId, Shard, ViewId};
-use apex_core::model::buffer::Buffer;
 use apex_core::model::format::{Eol, FormatError, Reformat};
-use apex_core::protocol::v2::{ClientMessage, Query};
+use apex_core::protocol::v2::Query;
 use apex_core::text::Span;
 
-use super::files::{is_modified, put, type_at, window_on};
-use super::reloads::request_get;
-use super::{Party, TestDaemon, test};
+use super::harness::{Editor, TestDaemon};
+use crate::storage::disk::testing::assert_fails;
 
 /// A character with its bytes, written out so that the tests do not depend on the encoder.
 type Symbol = (char, &'static [u8]);
@@ -34,51 +28,9 @@ const SAMPLES: [Sample; 7] = [
 const CR: Symbol = ('\r', b"\r");
 const LF: Symbol = ('\n', b"\n");
 
-/// A file that is open in a leading UI.
-struct Editor {
-    daemon: TestDaemon,
-    ui: Party,
-    path: PathBuf,
-    id: BufferId,
-    view: ViewId,
-}
-
 impl Editor {
-    async fn open(bytes: &[u8]) -> Self {
-        let daemon = TestDaemon::start();
-        let path = daemon.path("file");
-        fs::write(&path, bytes).unwrap();
-        let mut ui = daemon.ui().await;
-        let (id, view) = window_on(&mut ui, path.to_str().unwrap()).await;
-        Self {
-            daemon,
-            ui,
-            path,
-            id,
-            view,
-        }
-    }
-
-    fn buffer(&self) -> &Buffer {
-        self.ui
-            .client
-            .node()
-            .unwrap()
-            .state()
-            .buffer(self.id)
-            .unwrap()
-    }
-
     fn format(&self) -> [Option<&str>; 2] {
         ["encoding", "eol"].map(|key| self.buffer().setting(key))
-    }
-
-    fn text(&self) -> String {
-        self.ui.text_of(self.id)
-    }
-
-    fn insert(&mut self, at: usize, text: &str) {
-        type_at(&mut self.ui, self.view, at as u64, text);
     }
 
     fn encoding(&mut self, name: &str) -> Result<(), FormatError> {
@@ -86,28 +38,13 @@ impl Editor {
         self.ui.node().reformat(self.id, change).unwrap();
         Ok(())
     }
-
-    async fn reload(&mut self, bytes: &[u8]) {
-        fs::write(&self.path, bytes).unwrap();
-        let request = request_get(&mut self.ui, self.id).await;
-        self.ui.reply(request).await.unwrap();
-    }
-
-    /// Returns the file's bytes, or the error message.
-    async fn put(&mut self) -> Result<Vec<u8>, String> {
-        put(&mut self.ui, self.id, false)
-            .await
-            .map_err(|error| error.message)?;
-        self.ui.until(|ui| !is_modified(ui, self.id)).await;
-        Ok(fs::read(&self.path).unwrap())
-    }
 }
 
-#[test]
-fn random_edits_change_only_the_edited_bytes_in_every_format() {
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn random_edits_change_only_the_edited_bytes_in_every_format() {
     for seed in 0..SAMPLES.len() * 6 {
         println!("seed {seed}");
-        test(edit_at_random(seed));
+        edit_at_random(seed).await;
     }
 }
 
@@ -158,133 +95,94 @@ async fn edit_at_random(seed: usize) {
         assert_eq!(editor.put().await.unwrap(), bytes(&model));
     }
     let query = Query::Text(editor.id.to_string());
-    assert_eq!(
-        editor.daemon.peer().await.bytes(query).await.unwrap(),
-        bytes(&model)
-    );
+    let text = editor.daemon.peer().await.bytes(query).await;
+    assert_eq!(text.unwrap(), bytes(&model));
+    editor.daemon.stop().await;
 }
 
-#[test]
-fn malformed_utf16_and_utf32_open_as_bytes_and_round_trip() {
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn malformed_utf16_and_utf32_open_as_bytes_and_round_trip() {
     for bytes in [
         &b"\xFF\xFEa\0b"[..],
         b"\xFE\xFF\xD8=\0a",
         b"\xFF\xFE\0\0a\0\0\0",
     ] {
-        test(async {
-            let mut editor = Editor::open(bytes).await;
-            assert_eq!(editor.format(), [None, None]);
-            assert_eq!(editor.put().await.unwrap(), bytes);
-        });
+        let mut editor = Editor::open(bytes).await;
+        assert_eq!(editor.format(), [None, None]);
+        assert_eq!(editor.put().await.unwrap(), bytes);
+        editor.daemon.stop().await;
     }
 }
 
-#[test]
-fn put_refuses_to_mix_encodings_until_the_user_names_one() {
-    test(async {
-        let mut editor = Editor::open(b"caf\xE9\n").await;
-        editor.insert(0, "é");
-        assert!(editor.put().await.unwrap_err().contains("would mix"));
-        assert_eq!(editor.encoding("gbk"), Err(FormatError::Modified));
-        editor.encoding("latin1").unwrap();
-        assert_eq!(editor.put().await.unwrap(), b"\xE9caf\xE9\n");
-        editor.insert(6, "日");
-        assert!(
-            editor
-                .put()
-                .await
-                .unwrap_err()
-                .contains("(U+65E5) on line 2")
-        );
-        editor.encoding("utf-8").unwrap();
-        assert_eq!(editor.put().await.unwrap(), "écafé\n日".as_bytes());
-        assert!(matches!(
-            editor.encoding("latin1"),
-            Err(FormatError::Encode(_))
-        ));
-    });
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn put_refuses_to_mix_encodings_until_the_user_names_one() {
+    let mut editor = Editor::open(b"caf\xE9\n").await;
+    editor.insert(0, "é");
+    assert_fails(editor.put().await, "would mix");
+    assert_eq!(editor.encoding("gbk"), Err(FormatError::Modified));
+    editor.encoding("latin1").unwrap();
+    assert_eq!(editor.put().await.unwrap(), b"\xE9caf\xE9\n");
+    editor.insert(6, "日");
+    assert_fails(editor.put().await, "(U+65E5) on line 2");
+    editor.encoding("utf-8").unwrap();
+    assert_eq!(editor.put().await.unwrap(), "écafé\n日".as_bytes());
+    let result = editor.encoding("latin1");
+    assert!(matches!(result, Err(FormatError::Encode(_))));
 }
 
-#[test]
-fn a_conversion_is_one_undo_step_that_includes_its_setting() {
-    test(async {
-        let mut editor = Editor::open("é\n".as_bytes()).await;
-        for (name, expected) in [
-            ("latin1", &b"\xE9\n"[..]),
-            ("utf-16be", b"\xFE\xFF\0\xE9\0\n"),
-            ("utf-8-bom", b"\xEF\xBB\xBF\xC3\xA9\n"),
-            ("utf-8", b"\xC3\xA9\n"),
-        ] {
-            let before = fs::read(&editor.path).unwrap();
-            editor.encoding(name).unwrap();
-            assert!(editor.buffer().is_modified());
-            editor.ui.node().undo(editor.view).unwrap();
-            assert_eq!(editor.put().await.unwrap(), before);
-            editor.ui.node().redo(editor.view).unwrap();
-            assert_eq!(editor.put().await.unwrap(), expected);
-        }
-        let change = Reformat::eol(editor.buffer().text(), Eol::Crlf);
-        editor.ui.node().reformat(editor.id, change).unwrap();
-        assert_eq!(
-            (editor.text(), editor.format()),
-            ("é\r\n".into(), [None, Some("crlf")])
-        );
-        editor.ui.node().undo(editor.view).unwrap();
-        assert_eq!(
-            (editor.text(), editor.format()),
-            ("é\n".into(), [None, None])
-        );
-    });
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_conversion_is_one_undo_step_that_includes_its_setting() {
+    let mut editor = Editor::open("é\n".as_bytes()).await;
+    for (name, expected) in [
+        ("latin1", &b"\xE9\n"[..]),
+        ("utf-16be", b"\xFE\xFF\0\xE9\0\n"),
+        ("utf-8-bom", b"\xEF\xBB\xBF\xC3\xA9\n"),
+        ("utf-8", b"\xC3\xA9\n"),
+    ] {
+        let before = editor.on_disk();
+        editor.encoding(name).unwrap();
+        assert!(editor.buffer().is_modified());
+        editor.undo();
+        assert_eq!(editor.put().await.unwrap(), before);
+        editor.ui.node().redo(editor.view).unwrap();
+        assert_eq!(editor.put().await.unwrap(), expected);
+    }
+    let change = Reformat::eol(editor.buffer().text(), Eol::Crlf);
+    editor.ui.node().reformat(editor.id, change).unwrap();
+    assert_eq!(editor.text(), "é\r\n");
+    assert_eq!(editor.format(), [None, Some("crlf")]);
+    editor.undo();
+    assert_eq!(editor.text(), "é\n");
+    assert_eq!(editor.format(), [None, None]);
 }
 
-#[test]
-fn a_reload_keeps_a_chosen_encoding_and_follows_conversions_on_disk() {
-    test(async {
-        let mut editor = Editor::open(b"\xE9\n").await;
-        editor.encoding("koi8-r").unwrap();
-        editor.encoding("latin1").unwrap();
-        for (bytes, text, format) in [
-            (
-                &b"\xE8\r\n"[..],
-                "è\r\n",
-                [Some("windows-1252"), Some("crlf")],
-            ),
-            (b"\xC3\xA9\n", "é\n", [None, None]),
-            (b"\xFF\xFEa\0", "\u{FEFF}a", [Some("UTF-16LE"), None]),
-            (b"ab", "ab", [None, None]),
-        ] {
-            editor.reload(bytes).await;
-            assert_eq!((editor.text(), editor.format()), (text.into(), format));
-        }
-        editor.ui.node().undo(editor.view).unwrap();
-        assert_eq!(editor.put().await.unwrap(), b"\xFF\xFEa\0");
-    });
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_reload_keeps_a_chosen_encoding_and_follows_conversions_on_disk() {
+    let mut editor = Editor::open(b"\xE9\n").await;
+    editor.encoding("koi8-r").unwrap();
+    editor.encoding("latin1").unwrap();
+    let latin1 = [Some("windows-1252"), Some("crlf")];
+    for (bytes, text, format) in [
+        (&b"\xE8\r\n"[..], "è\r\n", latin1),
+        (b"\xC3\xA9\n", "é\n", [None, None]),
+        (b"\xFF\xFEa\0", "\u{FEFF}a", [Some("UTF-16LE"), None]),
+        (b"ab", "ab", [None, None]),
+    ] {
+        editor.daemon.write("file", bytes);
+        editor.get().await.unwrap();
+        assert_eq!((editor.text(), editor.format()), (text.into(), format));
+    }
+    editor.undo();
+    assert_eq!(editor.put().await.unwrap(), b"\xFF\xFEa\0");
 }
 
-#[test]
-fn utf16_applies_to_partial_writes_and_survives_a_restart() {
-    test(async {
-        let mut editor = Editor::open(b"\xFF\xFEa\0b\0").await;
-        let (buffer, version) = (editor.id, editor.buffer().version());
-        let epoch = editor.ui.node().log().epoch(Shard::Buffer(buffer));
-        let (at, path) = (Span::new(2, 3), "part".into());
-        let write = |request| ClientMessage::FileWrite {
-            request,
-            buffer,
-            version,
-            epoch,
-            at,
-            path,
-        };
-        editor.ui.ask(write).await.unwrap();
-        assert_eq!(
-            fs::read(editor.daemon.path("part")).unwrap(),
-            b"\xFF\xFEb\0"
-        );
-        editor.daemon = TestDaemon::start_in(editor.daemon.end().await, |_| {});
-        editor.ui = editor.daemon.ui().await;
-        (editor.id, editor.view) = window_on(&mut editor.ui, editor.path.to_str().unwrap()).await;
-        editor.insert(3, "c");
-        assert_eq!(editor.put().await.unwrap(), b"\xFF\xFEa\0b\0c\0");
-    });
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn utf16_applies_to_partial_writes_and_survives_a_restart() {
+    let mut editor = Editor::open(b"\xFF\xFEa\0b\0").await;
+    let written = editor.write_part(Span::new(2, 3), "part".into()).await;
+    assert!(written.is_ok(), "{written:?}");
+    assert_eq!(editor.daemon.read("part"), b"\xFF\xFEb\0");
+    let mut editor = Editor::attach(TestDaemon::start_in(editor.daemon.stop().await)).await;
+    editor.insert(3, "c");
+    assert_eq!(editor.put().await.unwrap(), b"\xFF\xFEa\0b\0c\0");
 }

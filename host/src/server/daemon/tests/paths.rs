@@ -4,137 +4,101 @@ use std::fs;
 use std::os::unix::fs::symlink;
 
 use apex_core::model::entry::BufferOp;
-use apex_core::protocol::v2::ClientMessage;
 
-use super::files::{put, type_at, window_on};
-use super::{TestDaemon, test};
+use super::harness::TestDaemon;
+use crate::storage::disk::testing::assert_fails;
 
-/// Creates `real/x`, `x` and `link`, which points to `real/sub`. Returns their directory.
-fn linked_tree(daemon: &TestDaemon) -> String {
-    fs::create_dir_all(daemon.path("real/sub")).unwrap();
-    fs::write(daemon.path("real/x"), "meant").unwrap();
-    fs::write(daemon.path("x"), "other").unwrap();
+/// Starts a daemon with `real/x`, `x` and `link`, which points to `real/sub`.
+fn with_linked_tree() -> TestDaemon {
+    let daemon = TestDaemon::start_with("real/x", "meant");
+    daemon.write("x", "other");
+    fs::create_dir(daemon.path("real/sub")).unwrap();
     symlink("real/sub", daemon.path("link")).unwrap();
-    daemon.dir.path().to_str().unwrap().into()
+    daemon
 }
 
-#[test]
-fn every_path_to_a_file_opens_one_buffer_even_at_the_same_time() {
-    test(async {
-        let daemon = TestDaemon::start();
-        let root = linked_tree(&daemon);
-        symlink("real/x", daemon.path("alias")).unwrap();
-        symlink("link/new", daemon.path("dangling")).unwrap();
-        let mut ui = daemon.ui().await;
-        for names in [
-            ["alias", "real/x", "link/../x"],
-            ["link", "real/sub/", "real//sub/."],
-            ["dangling", "link/new", "real/sub/new"],
-        ] {
-            let requests = names.map(|_| ui.client.next_request());
-            for (name, request) in names.into_iter().zip(requests) {
-                let (directory, path) = (root.clone(), name.into());
-                ui.send(ClientMessage::FileOpen {
-                    request,
-                    directory,
-                    path,
-                })
-                .await;
-            }
-            let first = ui.reply(requests[0]).await.unwrap();
-            for request in &requests[1..] {
-                assert_eq!(ui.reply(*request).await.unwrap(), first, "{names:?}");
-            }
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn every_path_to_a_file_opens_one_buffer_even_at_the_same_time() {
+    let daemon = with_linked_tree();
+    symlink("real/x", daemon.path("alias")).unwrap();
+    symlink("link/new", daemon.path("dangling")).unwrap();
+    let mut ui = daemon.ui().await;
+    for names in [
+        ["alias", "real/x", "link/../x"],
+        ["link", "real/sub/", "real//sub/."],
+        ["dangling", "link/new", "real/sub/new"],
+    ] {
+        let mut requests = Vec::new();
+        for name in names {
+            requests.push(ui.request_open(&daemon.root(), name).await);
         }
-        for name in ["missing/../x", "x/../x", "x/"] {
-            ui.open(&format!("{root}/{name}")).await.unwrap_err();
+        let first = ui.reply(requests[0]).await.unwrap();
+        for request in &requests[1..] {
+            assert_eq!(ui.reply(*request).await.unwrap(), first, "{names:?}");
         }
-    });
+    }
+    for name in ["missing/../x", "x/../x", "x/"] {
+        ui.open(&daemon.path(name)).await.unwrap_err();
+    }
 }
 
-#[test]
-fn a_renamed_buffer_can_save_its_own_file_but_not_another_open_one() {
-    test(async {
-        let daemon = TestDaemon::start();
-        let root = linked_tree(&daemon);
-        let mut ui = daemon.ui().await;
-        let (own, view) = window_on(&mut ui, &format!("{root}/real/x")).await;
-        let (other, _) = window_on(&mut ui, &format!("{root}/x")).await;
-        let rename = BufferOp::Name {
-            name: format!("{root}/link/../x"),
-            group: None,
-        };
-        ui.node().append_buffer(other, rename.clone()).unwrap();
-        let error = put(&mut ui, other, false).await.unwrap_err();
-        assert!(error.message.contains("already open"), "{error}");
-        ui.node().append_buffer(own, rename).unwrap();
-        type_at(&mut ui, view, 0, "well ");
-        put(&mut ui, own, false).await.unwrap();
-        assert_eq!(fs::read(daemon.path("real/x")).unwrap(), b"well meant");
-        assert_eq!(fs::read(daemon.path("x")).unwrap(), b"other");
-    });
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_renamed_buffer_can_save_its_own_file_but_not_another_open_one() {
+    let daemon = with_linked_tree();
+    let mut ui = daemon.ui().await;
+    let (own, view) = ui.open_window(&daemon.path("real/x")).await;
+    let (other, _) = ui.open_window(&daemon.path("x")).await;
+    let name = daemon.path("link/../x");
+    let rename = BufferOp::Name { name, group: None };
+    ui.node().append_buffer(other, rename.clone()).unwrap();
+    assert_fails(ui.put(other, false).await, "already open");
+    ui.node().append_buffer(own, rename).unwrap();
+    ui.insert(view, 0, "well ");
+    ui.put(own, false).await.unwrap();
+    assert_eq!(daemon.read("real/x"), b"well meant");
+    assert_eq!(daemon.read("x"), b"other");
 }
 
-#[test]
-fn only_a_forced_put_creates_missing_directories() {
-    test(async {
-        let daemon = TestDaemon::start();
-        let path = daemon.path("a/b/c");
-        let mut ui = daemon.ui().await;
-        let (buffer, view) = window_on(&mut ui, path.to_str().unwrap()).await;
-        type_at(&mut ui, view, 0, "new");
-        let error = put(&mut ui, buffer, false).await.unwrap_err();
-        let advice = format!("Put! creates {}", daemon.path("a/b").display());
-        assert!(error.message.ends_with(&advice), "{error}");
-        assert!(!daemon.path("a").exists());
-        put(&mut ui, buffer, true).await.unwrap();
-        assert_eq!(fs::read(path).unwrap(), b"new");
-    });
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn only_a_forced_put_creates_missing_directories() {
+    let daemon = TestDaemon::start();
+    let mut ui = daemon.ui().await;
+    let (buffer, view) = ui.open_window(&daemon.path("a/b/c")).await;
+    ui.insert(view, 0, "new");
+    let error = ui.put(buffer, false).await.unwrap_err();
+    let advice = format!("Put! creates {}", daemon.path("a/b"));
+    assert!(error.message.ends_with(&advice), "{error}");
+    assert!(!fs::exists(daemon.path("a")).unwrap());
+    ui.put(buffer, true).await.unwrap();
+    assert_eq!(daemon.read("a/b/c"), b"new");
 }
 
-#[test]
-fn a_put_reaches_all_hard_links_and_backs_up_only_files_that_are_not_private() {
-    test(async {
-        let daemon = TestDaemon::start();
-        let backups = daemon.paths.state_dir.join("backups");
-        let mut ui = daemon.ui().await;
-        for (name, private) in [("secret", Some("yes")), ("plain", None)] {
-            let (path, link) = (daemon.path(name), daemon.path(&format!("{name}.link")));
-            fs::write(&path, "old").unwrap();
-            fs::hard_link(&path, &link).unwrap();
-            let (buffer, view) = window_on(&mut ui, path.to_str().unwrap()).await;
-            ui.node().set_buffer(buffer, "private", private).unwrap();
-            type_at(&mut ui, view, 0, "c");
-            put(&mut ui, buffer, false).await.unwrap();
-            assert_eq!(fs::read(link).unwrap(), b"cold");
-            assert_eq!(backups.exists(), private.is_none());
-        }
-        assert_eq!(fs::read_dir(backups).unwrap().count(), 0);
-    });
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_put_reaches_all_hard_links_and_backs_up_only_files_that_are_not_private() {
+    let daemon = TestDaemon::start();
+    let backups = daemon.paths.state_dir.join("backups");
+    let mut ui = daemon.ui().await;
+    for (name, private) in [("secret", Some("yes")), ("plain", None)] {
+        let (path, link) = (daemon.write(name, "old"), format!("{name}.link"));
+        fs::hard_link(&path, daemon.path(&link)).unwrap();
+        let (buffer, view) = ui.open_window(&path).await;
+        ui.node().set_buffer(buffer, "private", private).unwrap();
+        ui.insert(view, 0, "c");
+        ui.put(buffer, false).await.unwrap();
+        assert_eq!(daemon.read(&link), b"cold");
+        assert_eq!(backups.exists(), private.is_none());
+    }
+    assert_eq!(fs::read_dir(backups).unwrap().count(), 0);
 }
 
-#[test]
-fn a_restart_removes_temporary_files_and_reports_backups() {
-    test(async {
-        let daemon = TestDaemon::start();
-        daemon
-            .tool()
-            .await
-            .open(daemon.path("a").to_str().unwrap())
-            .await
-            .unwrap();
-        let leftover = daemon.path(".apex-9999999-0-a");
-        let backup = daemon.paths.state_dir.join("backups/0123-a");
-        fs::create_dir_all(backup.parent().unwrap()).unwrap();
-        fs::write(&backup, "old").unwrap();
-        fs::write(&leftover, "ne").unwrap();
-        let daemon = TestDaemon::start_in(daemon.end().await, |_| {});
-        let mut ui = daemon.ui().await;
-        ui.until(|ui| {
-            let mut notices = ui.client.node().unwrap().state().meta().notices.values();
-            notices.any(|notice| notice.text.contains(backup.to_str().unwrap()))
-        })
-        .await;
-        assert!(backup.exists() && !leftover.exists());
-    });
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_restart_removes_temporary_files_and_reports_backups() {
+    let daemon = TestDaemon::start();
+    daemon.tool().await.open(&daemon.path("a")).await.unwrap();
+    let backup = daemon.write("XDG_STATE_HOME/apex/backups/0123-a", "old");
+    let leftover = daemon.write(".apex-9999999-0-a", "ne");
+    let daemon = TestDaemon::start_in(daemon.stop().await);
+    let mut ui = daemon.ui().await;
+    ui.until(|ui| ui.has_notice(&[&backup])).await;
+    assert!(fs::exists(backup).unwrap() && !fs::exists(leftover).unwrap());
 }

@@ -1,255 +1,180 @@
-//! Commands for edits: what they read and print, how they end, what becomes of it meanwhile.
+//! Commands that read part of a buffer or return their output, and files used without a window.
 
-use std::fmt::Write as _;
-
-use apex_core::ids::{BufferId, ProcessId, RequestId, Shard, Version, ViewId};
+use apex_core::ids::{ProcessId, RequestId, Version};
 use apex_core::limits::YIELD_LEN_MAX;
 use apex_core::protocol::v2::{
     Answer, ClientMessage, ErrorCode, ErrorMessage, Pipe, PipeInput, PipeOutput,
 };
-use apex_core::replica::node::windows::Placement;
 use apex_core::text::Span;
 
-use super::{Party, TestDaemon, test};
+use super::harness::Editor;
+use crate::storage::disk::testing::assert_fails;
 
-/// A UI with a text of its own in the directory of the daemon.
-async fn with_text(daemon: &TestDaemon, text: &str) -> (Party, BufferId, ViewId) {
-    let path = daemon.path("file");
-    std::fs::write(&path, text).unwrap();
-    let mut ui = daemon.ui().await;
-    let (buffer, _) = ui.open(path.to_str().unwrap()).await.unwrap();
-    ui.until(|ui| {
-        let node = ui.client.node().unwrap();
-        node.leads(Shard::Buffer(buffer))
-    })
-    .await;
-    let window = ui.node().new_window(buffer, Placement::Active).unwrap();
-    (ui, buffer, ViewId::Body(window))
+/// The text that a request returned, and its last reply.
+type Output = Result<(String, Answer), ErrorMessage>;
+
+fn exited(text: &str, code: i32) -> Output {
+    Ok((text.into(), Answer::Exited(code)))
 }
 
-fn pipe(daemon: &TestDaemon, command: &str, input: Option<PipeInput>) -> Pipe {
-    Pipe {
-        directory: daemon.dir.path().to_str().unwrap().into(),
-        command: command.into(),
-        environment: vec![("samfile".into(), "/the file".into())],
-        input,
-        output: PipeOutput::Answer,
+impl Editor {
+    fn part(&self, q0: u64, q1: u64) -> Option<PipeInput> {
+        Some(PipeInput {
+            buffer: self.id,
+            version: self.buffer().version(),
+            at: Span::new(q0, q1),
+        })
     }
-}
 
-fn part(ui: &mut Party, buffer: BufferId, at: Span) -> PipeInput {
-    let version = ui.node().state().buffer(buffer).unwrap().version();
-    PipeInput {
-        buffer,
-        version,
-        at,
+    fn type_over(&mut self, at: Span, text: &str) {
+        let node = self.ui.node();
+        let group = node.new_group();
+        node.select(self.view, at).unwrap();
+        node.type_text(self.view, text, group).unwrap();
     }
-}
 
-/// Begins a command, and returns its request and its process.
-async fn begin(ui: &mut Party, pipe: Pipe) -> Result<(RequestId, ProcessId), ErrorMessage> {
-    let request = ui.client.next_request();
-    ui.send(ClientMessage::Pipe { request, pipe }).await;
-    match ui.reply(request).await? {
-        Answer::Started(process) => Ok((request, process)),
-        other => panic!("{other:?}"),
-    }
-}
-
-/// Returns what a command printed, and its exit code.
-async fn end(ui: &mut Party, request: RequestId) -> Result<(String, i32), ErrorMessage> {
-    let mut text = String::new();
-    loop {
-        match ui.reply(request).await? {
-            Answer::Text(piece) => text.push_str(&piece),
-            Answer::Exited(code) => return Ok((text, code)),
+    async fn start(
+        &mut self,
+        command: &str,
+        input: Option<PipeInput>,
+        output: PipeOutput,
+    ) -> Result<(RequestId, ProcessId), ErrorMessage> {
+        let pipe = Pipe {
+            directory: self.daemon.root(),
+            command: command.into(),
+            environment: vec![("samfile".into(), "/the file".into())],
+            input,
+            output,
+        };
+        let message = |request| ClientMessage::Pipe { request, pipe };
+        let request = self.ui.request(message).await;
+        match self.ui.reply(request).await? {
+            Answer::Started(process) => Ok((request, process)),
             other => panic!("{other:?}"),
         }
     }
-}
 
-async fn run(ui: &mut Party, pipe: Pipe) -> Result<(String, i32), ErrorMessage> {
-    let (request, _) = begin(ui, pipe).await?;
-    end(ui, request).await
-}
-
-fn errors(ui: &Party, daemon: &TestDaemon) -> String {
-    let name = format!("{}/+Errors", daemon.dir.path().to_str().unwrap());
-    let state = ui.client.node().unwrap().state();
-    let id = state.buffer_named(&name);
-    id.map(|id| ui.text_of(id)).unwrap_or_default()
-}
-
-#[test]
-fn a_command_reads_a_part_and_its_output_comes_back_apart_from_its_errors() {
-    test(async {
-        let daemon = TestDaemon::start();
-        let (mut ui, buffer, _) = with_text(&daemon, "x\nc\nb\na\nx\n").await;
-        let input = part(&mut ui, buffer, Span::new(2, 8));
-        let sorted = run(&mut ui, pipe(&daemon, "sort", Some(input))).await;
-        assert_eq!(sorted, Ok(("a\nb\nc\n".into(), 0)));
-        let command = "wc -l; echo \"$samfile\" >&2; exit 3";
-        let failed = run(&mut ui, pipe(&daemon, command, Some(input)))
-            .await
-            .unwrap();
-        assert_eq!((failed.0.trim(), failed.1), ("3", 3));
-        ui.until(|ui| errors(ui, &daemon).contains("exit status 3"))
-            .await;
-        assert!(errors(&ui, &daemon).starts_with("/the file\n"));
-        let nothing = run(&mut ui, pipe(&daemon, "cat; nosuchcommand", None)).await;
-        assert_eq!(nothing, Ok((String::new(), 127)));
-    });
-}
-
-#[test]
-fn output_may_be_long_but_not_endless() {
-    test(async {
-        let daemon = TestDaemon::start();
-        let mut line = String::new();
-        for number in 0..200_000 {
-            let _infallible = writeln!(line, "line {number} é");
-        }
-        let (mut ui, buffer, _) = with_text(&daemon, &line).await;
-        let len = ui.node().state().buffer(buffer).unwrap().text().len();
-        let input = part(&mut ui, buffer, Span::new(0, len));
-        let copied = run(&mut ui, pipe(&daemon, "cat", Some(input)))
-            .await
-            .unwrap();
-        assert!(copied == (line, 0));
-        let endless = run(&mut ui, pipe(&daemon, "yes", None)).await.unwrap_err();
-        assert_eq!(endless.code, ErrorCode::Limit);
-        assert!(endless.message.contains(&YIELD_LEN_MAX.to_string()));
-        ui.until(|ui| errors(ui, &daemon).contains("killed by signal 9"))
-            .await;
-    });
-}
-
-#[test]
-fn a_command_that_never_ends_is_killed_while_typing_goes_on() {
-    test(async {
-        let daemon = TestDaemon::start();
-        let (mut ui, buffer, view) = with_text(&daemon, "one two").await;
-        let input = part(&mut ui, buffer, Span::new(0, 3));
-        let endless = pipe(&daemon, "cat; echo half; sleep 1000", Some(input));
-        let (request, process) = begin(&mut ui, endless).await.unwrap();
-        let mut printed = String::new();
-        while printed != "onehalf\n" {
-            match ui.reply(request).await {
-                Ok(Answer::Text(piece)) => printed.push_str(&piece),
-                other => panic!("{other:?}"),
+    async fn output(&mut self, request: RequestId) -> Output {
+        let mut text = String::new();
+        loop {
+            match self.ui.reply(request).await? {
+                Answer::Text(piece) => text.push_str(&piece),
+                last => return Ok((text, last)),
             }
         }
-        let group = ui.node().new_group();
-        ui.node().select(view, Span::at(7)).unwrap();
-        ui.node().type_text(view, " three", group).unwrap();
-        let answer = ui
-            .ask(|request| ClientMessage::Kill { request, process })
-            .await;
-        assert_eq!(answer, Ok(Answer::Done));
-        assert_eq!(end(&mut ui, request).await, Ok((String::new(), 143)));
-        assert_eq!(ui.text_of(buffer), "one two three");
-    });
-}
+    }
 
-#[test]
-fn a_part_is_found_in_a_newer_version_or_refused_as_changed() {
-    test(async {
-        let daemon = TestDaemon::start();
-        let (mut ui, buffer, view) = with_text(&daemon, "one two").await;
-        let input = part(&mut ui, buffer, Span::new(4, 7));
-        let group = ui.node().new_group();
-        ui.node().select(view, Span::at(0)).unwrap();
-        ui.node().type_text(view, "zero ", group).unwrap();
-        let two = run(&mut ui, pipe(&daemon, "cat", Some(input))).await;
-        assert_eq!(two, Ok(("two".into(), 0)));
-        ui.node().select(view, Span::new(10, 11)).unwrap();
-        ui.node().type_text(view, "-", group).unwrap();
-        for (version, at, code) in [
-            (input.version, input.at, ErrorCode::Retry),
-            (Version::new(99), input.at, ErrorCode::Retry),
-        ] {
-            let input = PipeInput {
-                version,
-                at,
-                ..input
-            };
-            let refused = run(&mut ui, pipe(&daemon, "cat", Some(input))).await;
-            assert_eq!(refused.unwrap_err().code, code);
-        }
-        let past = part(&mut ui, buffer, Span::new(4, 70));
-        let refused = run(&mut ui, pipe(&daemon, "cat", Some(past))).await;
-        assert_eq!(refused.unwrap_err().code, ErrorCode::BadOp);
-    });
-}
+    async fn pipe(&mut self, command: &str, input: Option<PipeInput>) -> Output {
+        let (request, _) = self.start(command, input, PipeOutput::Answer).await?;
+        self.output(request).await
+    }
 
-#[test]
-fn what_a_command_prints_may_go_to_the_error_window() {
-    test(async {
-        let daemon = TestDaemon::start();
-        let (mut ui, buffer, _) = with_text(&daemon, "b\na\n").await;
-        let input = part(&mut ui, buffer, Span::new(0, 4));
-        let mut sort = pipe(&daemon, "sort; echo err >&2", Some(input));
-        sort.output = PipeOutput::Errors;
-        begin(&mut ui, sort).await.unwrap();
-        ui.until(|ui| errors(ui, &daemon) == "a\nb\nerr\n").await;
-    });
-}
-
-#[test]
-fn files_are_read_and_parts_written_without_a_window() {
-    test(async {
-        let daemon = TestDaemon::start();
-        let (mut ui, buffer, _) = with_text(&daemon, "one\ntwo\nthree\n").await;
-        std::fs::write(daemon.path("other"), b"\xc3\xa9\xff\n").unwrap();
-        let directory = daemon.dir.path().to_str().unwrap().to_owned();
-        let read = async |ui: &mut Party, path: &str| {
-            let request = ui.client.next_request();
-            let (directory, path) = (directory.clone(), path.into());
-            ui.send(ClientMessage::FileRead {
-                request,
-                directory,
-                path,
-            })
-            .await;
-            let mut text = String::new();
-            loop {
-                match ui.reply(request).await {
-                    Ok(Answer::Text(piece)) => text.push_str(&piece),
-                    Ok(_) => return Ok(text),
-                    Err(error) => return Err(error),
-                }
-            }
+    async fn read(&mut self, path: &str) -> Result<String, ErrorMessage> {
+        let message = |request| ClientMessage::FileRead {
+            request,
+            directory: self.daemon.root(),
+            path: path.into(),
         };
-        assert_eq!(read(&mut ui, "file").await.unwrap(), "one\ntwo\nthree\n");
-        assert!(read(&mut ui, "other").await.unwrap().starts_with('é'));
-        assert_eq!(
-            read(&mut ui, "none").await.unwrap_err().code,
-            ErrorCode::NotFound
-        );
-        let version = ui.node().state().buffer(buffer).unwrap().version();
-        let epoch = ui.node().log().lease(Shard::Buffer(buffer)).unwrap().epoch;
-        for (path, code) in [
-            ("part", None),
-            ("other", Some(ErrorCode::ChangedOnDisk)),
-            ("file", Some(ErrorCode::BadOp)),
-        ] {
-            let path = format!("{directory}/{path}");
-            let at = Span::new(4, 8);
-            let answer = ui
-                .ask(|request| ClientMessage::FileWrite {
-                    request,
-                    buffer,
-                    version,
-                    epoch,
-                    at,
-                    path,
-                })
-                .await;
-            assert_eq!(answer.err().map(|error| error.code), code);
+        let request = self.ui.request(message).await;
+        Ok(self.output(request).await?.0)
+    }
+
+    /// Waits until the error window contains `part`, and returns its text.
+    async fn errors_with(&mut self, part: &str) -> String {
+        let daemon = &self.daemon;
+        self.ui.until(|ui| ui.errors(daemon).contains(part)).await;
+        self.ui.errors(daemon)
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_command_reads_a_part_and_its_output_is_separate_from_its_errors() {
+    let mut editor = Editor::open("x\nc\nb\na\nx\n").await;
+    let input = editor.part(2, 8);
+    assert_eq!(editor.pipe("sort", input).await, exited("a\nb\nc\n", 0));
+    let command = "wc -l; echo \"$samfile\" >&2; exit 3";
+    let (count, last) = editor.pipe(command, input).await.unwrap();
+    assert_eq!((count.trim(), last), ("3", Answer::Exited(3)));
+    let errors = editor.errors_with("exit status 3").await;
+    assert!(errors.starts_with("/the file\n"));
+    let missing = editor.pipe("cat; nosuchcommand", None).await;
+    assert_eq!(missing, exited("", 127));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn output_may_be_long_but_not_endless() {
+    let text: String = (0..200_000).map(|n| format!("line {n} é\n")).collect();
+    let mut editor = Editor::open(&text).await;
+    let input = editor.part(0, editor.buffer().text().len());
+    assert!(editor.pipe("cat", input).await == exited(&text, 0));
+    let error = assert_fails(editor.pipe("yes", None).await, &YIELD_LEN_MAX.to_string());
+    assert_eq!(error.code, ErrorCode::Limit);
+    editor.errors_with("killed by signal 9").await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_command_that_never_exits_is_killed_while_typing_continues() {
+    let mut editor = Editor::open("one two").await;
+    let (command, input) = ("cat; echo half; sleep 1000", editor.part(0, 3));
+    let started = editor.start(command, input, PipeOutput::Answer).await;
+    let (request, process) = started.unwrap();
+    let mut printed = String::new();
+    while printed != "onehalf\n" {
+        match editor.ui.reply(request).await {
+            Ok(Answer::Text(piece)) => printed.push_str(&piece),
+            other => panic!("{other:?}"),
         }
-        assert_eq!(
-            std::fs::read_to_string(daemon.path("part")).unwrap(),
-            "two\n"
-        );
-    });
+    }
+    editor.type_over(Span::at(7), " three");
+    let kill = |request| ClientMessage::Kill { request, process };
+    assert_eq!(editor.ui.ask(kill).await, Ok(Answer::Done));
+    assert_eq!(editor.output(request).await, exited("", 143));
+    assert_eq!(editor.text(), "one two three");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_part_is_found_in_a_newer_version_or_refused_as_changed() {
+    let mut editor = Editor::open("one two").await;
+    let input = editor.part(4, 7);
+    editor.type_over(Span::at(0), "zero ");
+    assert_eq!(editor.pipe("cat", input).await, exited("two", 0));
+    editor.type_over(Span::new(10, 11), "-");
+    let version = Version::new(99);
+    for (input, code) in [
+        (input, ErrorCode::Retry),
+        (
+            input.map(|it| PipeInput { version, ..it }),
+            ErrorCode::Retry,
+        ),
+        (editor.part(4, 70), ErrorCode::BadOp),
+    ] {
+        assert_eq!(editor.pipe("cat", input).await.unwrap_err().code, code);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn output_may_go_to_the_error_window() {
+    let mut editor = Editor::open("b\na\n").await;
+    let sort = editor.start("sort; echo err >&2", editor.part(0, 4), PipeOutput::Errors);
+    sort.await.unwrap();
+    assert_eq!(editor.errors_with("err\n").await, "a\nb\nerr\n");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn files_are_read_and_parts_written_without_a_window() {
+    let mut editor = Editor::open("one\ntwo\nthree\n").await;
+    editor.daemon.write("other", b"\xc3\xa9\xff\n");
+    assert_eq!(editor.read("file").await.unwrap(), "one\ntwo\nthree\n");
+    assert!(editor.read("other").await.unwrap().starts_with('é'));
+    let error = editor.read("none").await.unwrap_err();
+    assert_eq!(error.code, ErrorCode::NotFound);
+    for (name, code) in [
+        ("part", None),
+        ("other", Some(ErrorCode::ChangedOnDisk)),
+        ("file", Some(ErrorCode::BadOp)),
+    ] {
+        let writing = editor.write_part(Span::new(4, 8), editor.daemon.path(name));
+        assert_eq!(writing.await.err().map(|error| error.code), code);
+    }
+    assert_eq!(editor.daemon.read("part"), b"two\n");
 }

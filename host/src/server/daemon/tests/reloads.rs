@@ -1,83 +1,56 @@
 //! Reloads that overlap with each other, with typing and with Put.
 
-use std::fs;
+use apex_core::protocol::v2::{Answer, ErrorCode};
 
-use apex_core::ids::{BufferId, RequestId};
-use apex_core::protocol::v2::{Answer, ClientMessage, ErrorCode};
+use super::harness::{Editor, TestDaemon};
 
-use super::files::{is_modified, put, type_at, window_on};
-use super::{Party, TestDaemon, test};
-
-/// Requests a reload. The client decides on nothing until it waits for a reply.
-pub(super) async fn request_get(ui: &mut Party, buffer: BufferId) -> RequestId {
-    let request = ui.client.next_request();
-    ui.send(ClientMessage::FileGet { request, buffer }).await;
-    request
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn overlapping_reloads_of_a_file_and_a_directory_add_each_line_once() {
+    let mut text = String::from("a\n");
+    let daemon = TestDaemon::start_with("d/a", &text);
+    let mut ui = daemon.ui().await;
+    let (file, _) = ui.open_window(&daemon.path("d/a")).await;
+    let (listing, _) = ui.open_window(&daemon.path("d")).await;
+    let mut requests = Vec::new();
+    for name in ["b", "c", "d"] {
+        text.extend([name, "\n"]);
+        daemon.write("d/a", &text);
+        daemon.write(&format!("d/{name}"), "");
+        requests.push(ui.request_get(file).await);
+        requests.push(ui.request_get(listing).await);
+    }
+    for request in requests {
+        assert_eq!(ui.reply(request).await, Ok(Answer::Done));
+    }
+    assert_eq!(ui.text(file), text);
+    assert_eq!(ui.text(listing), text);
+    assert!(!ui.buffer(file).is_modified());
 }
 
-#[test]
-fn overlapping_reloads_of_a_file_and_a_directory_add_each_line_once() {
-    test(async {
-        let daemon = TestDaemon::start();
-        let (directory, path) = (daemon.path("d"), daemon.path("d/a"));
-        fs::create_dir(&directory).unwrap();
-        let mut text = String::from("a\n");
-        fs::write(&path, &text).unwrap();
-        let mut ui = daemon.ui().await;
-        let (file, _) = window_on(&mut ui, path.to_str().unwrap()).await;
-        let (listing, _) = window_on(&mut ui, directory.to_str().unwrap()).await;
-        let mut requests = Vec::new();
-        for name in ["b", "c", "d"] {
-            text.extend([name, "\n"]);
-            fs::write(&path, &text).unwrap();
-            fs::write(directory.join(name), "").unwrap();
-            requests.push(request_get(&mut ui, file).await);
-            requests.push(request_get(&mut ui, listing).await);
-        }
-        for request in requests {
-            assert_eq!(ui.reply(request).await, Ok(Answer::Done));
-        }
-        assert_eq!(ui.text_of(file), text);
-        assert_eq!(ui.text_of(listing), text);
-        assert!(!is_modified(&ui, file));
-    });
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn text_typed_after_a_reload_was_requested_survives_and_counts_as_modified() {
+    let mut editor = Editor::open("old\n").await;
+    editor.daemon.write("file", "old\nnew\n");
+    editor.ui.request_get(editor.id).await;
+    let second = editor.ui.request_get(editor.id).await;
+    editor.insert(0, "mine ");
+    let error = editor.ui.reply(second).await.unwrap_err();
+    assert_eq!(error.code, ErrorCode::Retry);
+    assert_eq!(editor.text(), "mine old\nnew\n");
+    assert!(editor.buffer().is_modified());
+    editor.undo();
+    assert_eq!(editor.text(), "mine old\n");
+    assert!(editor.buffer().is_modified());
 }
 
-#[test]
-fn text_typed_after_a_reload_was_requested_survives_and_counts_as_modified() {
-    test(async {
-        let daemon = TestDaemon::start();
-        let path = daemon.path("a");
-        fs::write(&path, "old\n").unwrap();
-        let mut ui = daemon.ui().await;
-        let (buffer, view) = window_on(&mut ui, path.to_str().unwrap()).await;
-        fs::write(&path, "old\nnew\n").unwrap();
-        request_get(&mut ui, buffer).await;
-        let second = request_get(&mut ui, buffer).await;
-        type_at(&mut ui, view, 0, "mine ");
-        assert_eq!(ui.reply(second).await.unwrap_err().code, ErrorCode::Retry);
-        assert_eq!(ui.text_of(buffer), "mine old\nnew\n");
-        assert!(is_modified(&ui, buffer));
-        ui.node().undo(view).unwrap();
-        assert_eq!(ui.text_of(buffer), "mine old\n");
-        assert!(is_modified(&ui, buffer));
-    });
-}
-
-#[test]
-fn a_put_during_a_reload_does_not_overwrite_the_newer_file() {
-    test(async {
-        let daemon = TestDaemon::start();
-        let path = daemon.path("a");
-        fs::write(&path, "old\n").unwrap();
-        let mut ui = daemon.ui().await;
-        let (buffer, _) = window_on(&mut ui, path.to_str().unwrap()).await;
-        fs::write(&path, "new\n").unwrap();
-        let get = request_get(&mut ui, buffer).await;
-        let error = put(&mut ui, buffer, false).await.unwrap_err();
-        assert_eq!(error.code, ErrorCode::ChangedOnDisk);
-        ui.reply(get).await.unwrap();
-        assert_eq!(ui.text_of(buffer), "new\n");
-        assert_eq!(fs::read(&path).unwrap(), b"new\n");
-    });
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_put_during_a_reload_does_not_overwrite_the_newer_file() {
+    let mut editor = Editor::open("old\n").await;
+    editor.daemon.write("file", "new\n");
+    let get = editor.ui.request_get(editor.id).await;
+    let error = editor.put().await.unwrap_err();
+    assert_eq!(error.code, ErrorCode::ChangedOnDisk);
+    editor.ui.reply(get).await.unwrap();
+    assert_eq!(editor.text(), "new\n");
+    assert_eq!(editor.on_disk(), b"new\n");
 }
