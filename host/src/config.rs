@@ -1,10 +1,9 @@
-//! Where the daemon finds and keeps its things, its settings file, and its own bounds.
+//! The daemon's limits, directories and settings file.
 
 mod discovery;
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
-use std::fmt;
 use std::io;
 use std::path::{Path, PathBuf};
 
@@ -13,15 +12,13 @@ use apex_sys::xdg::{self, Base};
 
 /// How long a new connection may take to introduce itself, in milliseconds.
 pub const HANDSHAKE_TIMEOUT_MS: u64 = 5_000;
-/// Most bytes of entries that wait for one connection; past it they are forgotten and a fresh
-/// snapshot is sent when there is room.
+/// The most bytes queued for one connection. Past that, a snapshot replaces the queued entries.
 pub const OUTLET_LEN_MAX: usize = 4 << 20;
 /// Bytes that one read of a connection takes.
 pub const READ_LEN: usize = 64 << 10;
-/// How often the daemon looks whether its socket is still there when nothing told it to, in
-/// milliseconds.
+/// How often the daemon checks that its socket exists, in case no watch reports a removal.
 pub const SOCKET_CHECK_MS: u64 = 60_000;
-/// How soon it tries again to make it when it could not, in milliseconds.
+/// The delay before another attempt to recreate the socket.
 pub const SOCKET_RETRY_MS: u64 = 1_000;
 /// How long a loading file waits for the slowest follower before its next piece, in milliseconds.
 pub const LOAD_PACE_MS: u64 = 250;
@@ -29,7 +26,7 @@ pub const LOAD_PACE_MS: u64 = 250;
 pub const LOAD_AHEAD_LEN: usize = 64 << 10;
 /// How long an attachment may take to answer a hash query, in milliseconds.
 pub const HASH_QUERY_MS: u64 = 5_000;
-/// Most files of what replicas computed differently.
+/// The most diagnostic dumps of diverged replicas.
 pub const DIVERGED_FILE_COUNT_MAX: usize = 16;
 /// How long a put waits for the version that it names, in milliseconds.
 pub const PUT_WAIT_MS: u64 = 10_000;
@@ -37,11 +34,11 @@ pub const PUT_WAIT_MS: u64 = 10_000;
 pub const OUTPUT_PIECE_LEN_MAX: usize = 64 << 10;
 /// Most bytes of one command's output that are kept.
 pub const OUTPUT_LEN_MAX: usize = 16 << 20;
-/// How long a killed command has before it is killed for good, in milliseconds.
+/// The time between SIGTERM and SIGKILL for a command, in milliseconds.
 pub const KILL_WAIT_MS: u64 = 1_000;
-/// How long a session may take to say what it is or how it does, in milliseconds.
+/// How long a session may take to report its status, in milliseconds.
 pub const INFO_WAIT_MS: u64 = 2_000;
-/// How long sessions and tools may take to end with the daemon, in milliseconds.
+/// How long sessions and tools may take to stop when the daemon exits, in milliseconds.
 pub const END_WAIT_MS: u64 = 30_000;
 /// Most commands of one session that run at once.
 pub const PROCESS_COUNT_MAX: usize = 256;
@@ -49,8 +46,7 @@ pub const PROCESS_COUNT_MAX: usize = 256;
 pub const CONNECTION_COUNT_MAX: usize = 1024;
 /// Most sessions at once.
 pub const SESSION_COUNT_MAX: usize = 1024;
-/// Files up to this length are always hashed before they are overwritten, in bytes; for longer
-/// ones an unchanged inode, length and time is proof enough.
+/// Files up to this length are hashed before they are overwritten. Longer ones trust the stamp.
 pub const HASH_ALWAYS_LEN_MAX: u64 = 16 << 20;
 /// Largest settings file, in bytes.
 pub const SETTINGS_LEN_MAX: u64 = 1 << 20;
@@ -63,13 +59,13 @@ const _: () = assert!(OUTLET_LEN_MAX >= limits::APPEND_LEN_MAX);
 /// The daemon's directories.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Paths {
-    /// Socket, lock and diary.
+    /// The socket, lock and log.
     pub runtime_dir: PathBuf,
     /// The user's settings and grants.
     pub config_dir: PathBuf,
     /// The user's tools.
     pub data_dir: PathBuf,
-    /// Texts rescued at the end, and what replicas computed differently.
+    /// Journals, rescued buffers and diagnostic dumps.
     pub state_dir: PathBuf,
     /// Compiled components.
     pub cache_dir: PathBuf,
@@ -77,52 +73,31 @@ pub struct Paths {
     pub home_dir: PathBuf,
 }
 
-/// Why a setting could not be used.
-#[derive(Debug)]
+/// Why the daemon's directories or settings are unusable.
+#[derive(Debug, thiserror::Error)]
 pub enum ConfigError {
-    /// `HOME` is missing or not absolute, and no other variable says where things are.
+    /// `HOME` is unset or relative, and no other variable names the directory.
+    #[error("HOME must be set to an absolute path")]
     NoHome,
     /// The socket's path is too long for the system.
+    #[error(
+        "the socket path {0} is longer than {SOCKET_PATH_LEN_MAX} bytes; set APEX_RUNTIME_DIR to a \
+         shorter directory"
+    )]
     SocketPathTooLong(PathBuf),
     /// The settings file cannot be read.
+    #[error("cannot read {0}: {1}")]
     Unreadable(PathBuf, io::Error),
     /// The settings file is larger than [`SETTINGS_LEN_MAX`].
+    #[error("{0} is larger than {SETTINGS_LEN_MAX} bytes")]
     TooLarge(PathBuf),
     /// The settings file is not TOML.
+    #[error("{0}: {1}")]
     Syntax(PathBuf, String),
-    /// A setting is not a string, number or truth value.
+    /// A setting has an unsupported type.
+    #[error("{0}: the value of \"{1}\" must be a string, number or boolean")]
     Value(PathBuf, String),
 }
-
-impl fmt::Display for ConfigError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::NoHome => f.write_str("HOME must be set to an absolute path"),
-            Self::SocketPathTooLong(path) => write!(
-                f,
-                "the socket path {} is longer than {SOCKET_PATH_LEN_MAX} bytes; set \
-                 APEX_RUNTIME_DIR to a shorter directory",
-                path.display()
-            ),
-            Self::Unreadable(path, error) => write!(f, "cannot read {}: {error}", path.display()),
-            Self::TooLarge(path) => {
-                write!(
-                    f,
-                    "{} is larger than {SETTINGS_LEN_MAX} bytes",
-                    path.display()
-                )
-            }
-            Self::Syntax(path, why) => write!(f, "{}: {why}", path.display()),
-            Self::Value(path, key) => write!(
-                f,
-                "{}: the value of \"{key}\" must be a string, number or boolean",
-                path.display()
-            ),
-        }
-    }
-}
-
-impl std::error::Error for ConfigError {}
 
 impl Paths {
     /// Returns the directories that the variables of `environment` name for user `uid`.
@@ -161,7 +136,7 @@ impl Paths {
         self.runtime_dir.join("apexd.lock")
     }
 
-    /// Returns the file of the diary, where the daemon was started in the background.
+    /// Returns the log of a daemon that was started in the background.
     #[must_use]
     pub fn diary(&self) -> PathBuf {
         self.runtime_dir.join("apexd.log")
@@ -185,7 +160,7 @@ impl Paths {
         self.data_dir.join("plugins")
     }
 
-    /// Returns where it is kept what replicas computed differently.
+    /// Returns the directory for diagnostic dumps of diverged replicas.
     #[must_use]
     pub fn diverged(&self) -> PathBuf {
         self.state_dir.join("diverged")
@@ -197,20 +172,20 @@ impl Paths {
         self.state_dir.join("sessions")
     }
 
-    /// Returns where commands find filters, behind the user's `$PATH`.
+    /// Returns where commands find filters, after the user's `$PATH`.
     #[must_use]
     pub fn filters(&self) -> PathBuf {
         self.runtime_dir.join("filters")
     }
 
-    /// Returns where it is kept which tools are starting.
+    /// Returns the directory that records which tools are starting.
     #[must_use]
     pub fn starts(&self) -> PathBuf {
         self.runtime_dir.join("starting")
     }
 
-    /// Returns where texts go that a session could not keep when it ended: the first place that
-    /// has room. The second is no disk in most systems, and gone when the user logs out.
+    /// Returns the directories for buffers that could not be journaled, in the order to try them.
+    /// The second is usually in memory, and is deleted when the user logs out.
     #[must_use]
     pub fn rescued(&self) -> [PathBuf; 2] {
         [&self.state_dir, &self.runtime_dir].map(|dir| dir.join("rescued"))
@@ -242,12 +217,8 @@ pub fn read_settings(path: &Path) -> Result<BTreeMap<String, String>, ConfigErro
 }
 
 fn syntax(path: &Path, text: &str, error: &toml::de::Error) -> ConfigError {
-    let line = error.span().map_or(1, |span| {
-        1 + text.as_bytes()[..span.start.min(text.len())]
-            .iter()
-            .filter(|b| **b == b'\n')
-            .count()
-    });
+    let start = error.span().map_or(0, |span| span.start);
+    let line = 1 + text.bytes().take(start).filter(|b| *b == b'\n').count();
     ConfigError::Syntax(path.to_owned(), format!("line {line}: {}", error.message()))
 }
 
@@ -286,15 +257,11 @@ fn flatten(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::storage::disk::testing::{TempDir, assert_fails};
 
     fn paths(variables: &[(&str, &str)]) -> Result<Paths, ConfigError> {
-        let find = |name: &str| {
-            variables
-                .iter()
-                .find(|(key, _)| *key == name)
-                .map(|(_, value)| value.into())
-        };
-        Paths::new(find, 7)
+        let variables = BTreeMap::from_iter(variables.iter().copied());
+        Paths::new(|name| variables.get(name).map(OsString::from), 7)
     }
 
     #[test]
@@ -316,53 +283,32 @@ mod tests {
 
     #[test]
     fn without_a_runtime_dir_the_uid_names_one() {
-        assert_eq!(
-            paths(&[("HOME", "/h")]).unwrap().runtime_dir,
-            Path::new("/tmp/apex-7")
-        );
+        let default = paths(&[("HOME", "/h")]).unwrap();
+        assert_eq!(default.runtime_dir, Path::new("/tmp/apex-7"));
         let own = paths(&[("HOME", "/h"), ("APEX_RUNTIME_DIR", "/x")]).unwrap();
         assert_eq!(own.runtime_dir, Path::new("/x"));
     }
 
     #[test]
-    fn a_missing_home_and_a_long_socket_path_are_said() {
-        assert!(matches!(paths(&[]), Err(ConfigError::NoHome)));
-        assert!(matches!(
-            paths(&[("HOME", "relative")]),
-            Err(ConfigError::NoHome)
-        ));
+    fn a_missing_home_and_a_long_socket_path_are_errors() {
+        for variables in [&[][..], &[("HOME", "relative")]] {
+            assert!(matches!(paths(variables), Err(ConfigError::NoHome)));
+        }
         let long = format!("/{}", "x".repeat(SOCKET_PATH_LEN_MAX));
-        let error = paths(&[("HOME", "/h"), ("XDG_RUNTIME_DIR", &long)]).unwrap_err();
-        assert!(error.to_string().contains("APEX_RUNTIME_DIR"), "{error}");
+        let result = paths(&[("HOME", "/h"), ("XDG_RUNTIME_DIR", &long)]);
+        assert_fails(result, "APEX_RUNTIME_DIR");
     }
 
     #[test]
     fn settings_read_flat_and_nested_and_say_what_is_wrong() {
-        let dir = crate::storage::disk::testing::TempDir::new();
-        let path = dir.path().join("settings.toml");
-        assert_eq!(read_settings(&path).unwrap(), BTreeMap::new());
-        std::fs::write(
-            &path,
-            "tab = 8\n\"tool.tidy.off\" = \"*.md\"\n[tool.x]\ny = true\n",
-        )
-        .unwrap();
-        let settings = read_settings(&path).unwrap();
+        let dir = TempDir::new();
+        assert_eq!(read_settings(&dir.join("none")).unwrap(), BTreeMap::new());
+        let read = |text: &str| read_settings(&dir.write("settings.toml", text));
+        let settings = read("tab = 8\n\"tool.tidy.off\" = \"*.md\"\n[tool.x]\ny = true\n").unwrap();
         assert_eq!(settings["tab"], "8");
         assert_eq!(settings["tool.tidy.off"], "*.md");
         assert_eq!(settings["tool.x.y"], "true");
-        std::fs::write(&path, "a = 1\nb = \n").unwrap();
-        assert!(
-            read_settings(&path)
-                .unwrap_err()
-                .to_string()
-                .contains("line 2")
-        );
-        std::fs::write(&path, "a = [1]\n").unwrap();
-        assert!(
-            read_settings(&path)
-                .unwrap_err()
-                .to_string()
-                .contains("\"a\"")
-        );
+        assert_fails(read("a = 1\nb = \n"), "line 2");
+        assert_fails(read("a = [1]\n"), "\"a\"");
     }
 }

@@ -1,17 +1,15 @@
-//! What the daemon tells whoever looks after it: lines with a level and fields, on standard error.
+//! Structured logging to standard error.
 //!
-//! 1. `tracing` makes the lines, and a thread of its own writes them: a disk that is full or slow
-//!    keeps no session waiting. Lines that wait for too long are dropped and counted.
-//! 2. Who starts the daemon in the background sends standard error to `apexd.log` in the runtime
-//!    directory. That file is kept short, and is made again when something removed it.
-//! 3. Nothing that a user typed is in a line: names, ids, and what the system says. The words of a
-//!    panic may quote a text; so only those are told that the program has itself.
-//!
-//! (The word "log" stays with the logs of sessions.)
+//! 1. `tracing` formats the lines and a separate thread writes them, so a slow or full disk delays
+//!    no session. When the queue is full, lines are dropped and counted.
+//! 2. A daemon started in the background has `apexd.log` in the runtime directory as its standard
+//!    error. That file is rotated, and recreated if it is removed.
+//! 3. The log never contains buffer text, only names, ids and system errors. A formatted panic
+//!    message may quote a buffer, so only literal ones are logged.
 
-use std::fs::{self, OpenOptions};
+use std::fs;
 use std::io::{self, Write};
-use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _};
+use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -25,32 +23,30 @@ use tracing_subscriber::filter::Targets;
 use tracing_subscriber::layer::SubscriberExt as _;
 use tracing_subscriber::util::SubscriberInitExt as _;
 
-/// Length of the file at which another one begins, in bytes. The one before stays, so that both
-/// have twice as much at most, and a line.
+/// The length at which the log is rotated, in bytes. One older file is retained.
 pub const FILE_LEN_MAX: u64 = 1 << 20;
 /// Most lines that wait to be written.
 const LINE_COUNT_MAX: usize = 1024;
 /// How long the last lines may take to be written, in milliseconds.
 const END_WAIT_MS: u64 = 1_000;
 
-/// What the thread that writes hears.
 #[derive(Debug)]
 enum Line {
     Text(Vec<u8>),
-    /// Nothing more comes; answered when all before it is written.
+    /// Stops the thread, which replies when the earlier lines are written.
     End(SyncSender<()>),
 }
 
-/// The way to the thread that writes.
+/// The sending end of the logging thread's queue.
 #[derive(Clone, Debug)]
-struct Pen {
+struct Queue {
     lines: SyncSender<Line>,
-    /// Lines that were dropped and not told of.
+    /// The dropped lines that have not been reported yet.
     lost_count: Arc<AtomicU64>,
 }
 
-impl Write for Pen {
-    /// Takes a whole line, or drops it.
+impl Write for Queue {
+    /// Queues a whole line, or drops it.
     fn write(&mut self, line: &[u8]) -> io::Result<usize> {
         if self.lines.try_send(Line::Text(line.to_vec())).is_err() {
             self.lost_count.fetch_add(1, Ordering::Relaxed);
@@ -63,42 +59,41 @@ impl Write for Pen {
     }
 }
 
-/// The diary of this process. Dropped, it waits until the last lines are written.
+/// The process's logger. Dropping it waits for the last lines to be written.
 #[derive(Debug)]
 pub struct Diary {
     lines: SyncSender<Line>,
 }
 
 impl Diary {
-    /// Begins to write what is said up to a level, panics included. `file` is kept short if
-    /// standard error goes there.
+    /// Starts logging, including panics. `file` is rotated if it is standard error.
     ///
     /// # Errors
-    /// The system has no thread left.
+    /// The thread cannot be started.
     ///
     /// # Panics
-    /// When the process has a diary already.
+    /// The process already has a logger.
     pub fn begin(level: LevelFilter, file: Option<PathBuf>) -> io::Result<Self> {
         let (lines, received) = sync_channel(LINE_COUNT_MAX);
-        let pen = Pen {
+        let queue = Queue {
             lines: lines.clone(),
             lost_count: Arc::default(),
         };
-        let lost_count = Arc::clone(&pen.lost_count);
+        let lost_count = Arc::clone(&queue.lost_count);
         let file = file.filter(|file| is_stderr(file));
-        let writer = thread::Builder::new().name("diary".into());
+        let writer = thread::Builder::new().name("logger".into());
         writer.spawn(move || write(&received, &lost_count, file.as_deref()))?;
         let layer = tracing_subscriber::fmt::layer()
             .with_target(false)
-            .with_writer(move || pen.clone());
-        // Only what apex says itself: nobody has looked at what other packages quote.
+            .with_writer(move || queue.clone());
+        // Other crates' messages might quote buffer text.
         let ours = Targets::new().with_target("apex", level);
         tracing_subscriber::registry().with(ours).with(layer).init();
         std::panic::set_hook(Box::new(|panic| {
             let place = panic.location().map(ToString::to_string);
-            let words = panic.payload().downcast_ref::<&str>().copied();
-            let words = words.unwrap_or("message omitted because it may contain buffer text");
-            tracing::error!(place, "panic: {words}");
+            let message = panic.payload().downcast_ref::<&str>().copied();
+            let message = message.unwrap_or("message omitted because it may contain buffer text");
+            tracing::error!(place, "panic: {message}");
         }));
         Ok(Self { lines })
     }
@@ -108,7 +103,7 @@ impl Drop for Diary {
     fn drop(&mut self) {
         let (reply, written) = sync_channel(1);
         if self.lines.try_send(Line::End(reply)).is_ok() {
-            // A disk that hangs keeps nobody from ending.
+            // A hung disk must not prevent the exit.
             let _ = written.recv_timeout(Duration::from_millis(END_WAIT_MS));
         }
     }
@@ -120,16 +115,16 @@ fn write(lines: &Receiver<Line>, lost_count: &AtomicU64, file: Option<&Path>) {
         let text = match line {
             Line::Text(text) => text,
             Line::End(reply) => {
-                // Who asked may have stopped waiting.
+                // The logger may have stopped waiting.
                 let _ = reply.send(());
                 return;
             }
         };
         if let Some(file) = file {
-            // Where that fails, lines go on as before.
-            drop(renew(file));
+            // If this fails, the current file stays in use.
+            drop(rotate(file));
         }
-        // Nobody can be told when standard error is gone, or its disk is full.
+        // There is nowhere to report a failure of standard error.
         let mut stderr = io::stderr().lock();
         let count = lost_count.swap(0, Ordering::Relaxed);
         if count > 0 {
@@ -142,7 +137,7 @@ fn write(lines: &Receiver<Line>, lost_count: &AtomicU64, file: Option<&Path>) {
     }
 }
 
-/// Returns whether standard error goes to a file; only its user may read that from now on.
+/// Returns whether a file is standard error, and if so makes it private.
 fn is_stderr(file: &Path) -> bool {
     let (Ok(stderr), Ok(there)) = (rustix::fs::fstat(io::stderr()), fs::metadata(file)) else {
         return false;
@@ -151,16 +146,16 @@ fn is_stderr(file: &Path) -> bool {
     is_same && rustix::fs::fchmod(io::stderr(), Mode::from_raw_mode(0o600)).is_ok()
 }
 
-/// Lets standard error go on in another file when this one is long, or was removed.
-fn renew(file: &Path) -> io::Result<()> {
+/// Redirects standard error to a new file if the log is too long or was removed.
+fn rotate(file: &Path) -> io::Result<()> {
     match fs::metadata(file) {
         Ok(metadata) if metadata.len() < FILE_LEN_MAX => return Ok(()),
         Ok(_) => fs::rename(file, file.with_extension("log.old"))?,
         Err(error) if error.kind() == io::ErrorKind::NotFound => {}
         Err(error) => return Err(error),
     }
-    let mut options = OpenOptions::new();
-    let fresh = options.create(true).append(true).mode(0o600).open(file)?;
+    let mut options = apex_sys::private::options();
+    let fresh = options.create(true).append(true).open(file)?;
     Ok(rustix::stdio::dup2_stderr(fresh)?)
 }
 
@@ -169,17 +164,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_has_something_to_say_waits_for_no_disk() {
+    fn logging_never_waits_for_the_disk() {
         let (lines, received) = sync_channel(2);
-        let mut pen = Pen {
+        let mut queue = Queue {
             lines,
             lost_count: Arc::default(),
         };
-        // Nobody reads: it is as if the disk hung.
+        // Nothing reads the queue, as if the disk hung.
         for number in 0..5 {
-            pen.write_all(format!("{number}\n").as_bytes()).unwrap();
+            queue.write_all(format!("{number}\n").as_bytes()).unwrap();
         }
-        assert_eq!(pen.lost_count.load(Ordering::Relaxed), 3);
+        assert_eq!(queue.lost_count.load(Ordering::Relaxed), 3);
         assert!(matches!(received.recv(), Ok(Line::Text(text)) if text == b"0\n"));
     }
 }

@@ -1,12 +1,11 @@
-//! Commands that run outside the editor: started in a process group of their own, read through one
-//! pipe for both outputs (so that their order is kept) or through one for each, and killed with all
-//! their children.
+//! Shell commands, each in a process group of its own so that it can be killed with its children.
+//!
+//! Standard output and standard error share one pipe, which preserves their order, unless the
+//! requester wants the output for itself.
 
 use std::ffi::OsStr;
-use std::fmt;
 use std::io;
-use std::os::fd::OwnedFd;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::{ExitStatus, Stdio};
 
 use apex_core::limits::YIELD_LEN_MAX;
@@ -21,68 +20,49 @@ use crate::config::{OUTPUT_LEN_MAX, OUTPUT_PIECE_LEN_MAX};
 use crate::environment::Environment;
 use crate::storage::files;
 
-/// Code points of its input that a command is given at once.
+/// The code points written to a command's input at once.
 const INPUT_PIECE_COUNT: u64 = 16 << 10;
 
 /// Why a command did not start.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum ProcessError {
-    /// Its directory is not there, or cannot be entered.
+    /// The working directory is missing or unreadable.
+    #[error("cannot run a command in {0}: {1}; create the directory or rename the window")]
     Directory(PathBuf, io::Error),
-    /// A name in its environment, or its command, holds a zero byte or an equals sign.
+    /// The command or a variable contains a zero byte, or a variable's name is invalid.
+    #[error("{0} cannot be passed to a command")]
     BadText(String),
-    /// The system refused.
+    /// A system call failed.
+    #[error("cannot start sh: {0}")]
     System(io::Error),
 }
-
-impl fmt::Display for ProcessError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Directory(path, error) => write!(
-                f,
-                "cannot run a command in {}: {error}; create the directory or rename the window",
-                path.display()
-            ),
-            Self::BadText(what) => write!(f, "{what} cannot be passed to a command"),
-            Self::System(error) => write!(f, "cannot start sh: {error}"),
-        }
-    }
-}
-
-impl std::error::Error for ProcessError {}
 
 /// The processes of one command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Group(Pid);
 
 impl Group {
-    /// Returns the processes of a command that was started in a group of its own; none when it was
-    /// waited for already.
+    /// Returns the group that a child leads, or `None` if the child has been reaped.
     #[must_use]
     pub fn of(child: &Child) -> Option<Self> {
-        child
-            .id()
-            .and_then(|id| Pid::from_raw(id.cast_signed()))
-            .map(Self)
+        Pid::from_raw(child.id()?.cast_signed()).map(Self)
     }
 
-    /// Asks all of them to end.
+    /// Sends SIGTERM to every process.
     pub fn terminate(self) {
         self.signal(Signal::TERM);
     }
 
-    /// Ends all of them.
+    /// Sends SIGKILL to every process.
     pub fn kill(self) {
         self.signal(Signal::KILL);
     }
 
     fn signal(self, signal: Signal) {
         match rustix::process::kill_process_group(self.0, signal) {
-            // None of them is left.
+            // The group may be empty by now.
             Ok(()) | Err(rustix::io::Errno::SRCH) => {}
-            Err(error) => {
-                tracing::warn!("cannot signal process group {:?}: {error}", self.0);
-            }
+            Err(error) => tracing::warn!("cannot signal process group {:?}: {error}", self.0),
         }
     }
 }
@@ -94,47 +74,45 @@ pub struct Job {
     pub directory: String,
     /// The command line, for the shell.
     pub command: String,
-    /// Further environment.
+    /// Additional variables.
     pub environment: Vec<(String, String)>,
-    /// What it reads: a part of a text.
+    /// The text for its standard input.
     pub input: Option<(Text, Span)>,
-    /// Whether what it prints goes to whoever asked, and only its errors to the error window.
+    /// Whether standard output goes to the requester instead of the error window.
     pub is_answered: bool,
 }
 
 impl From<Run> for Job {
     fn from(run: Run) -> Self {
-        let text = (!run.input.is_empty()).then(|| Text::from(run.input.as_str()));
+        let text = Text::from(run.input.as_str());
+        let whole = Span::new(0, text.len());
         Self {
             directory: run.directory,
             command: run.command,
             environment: run.environment,
-            input: text.map(|text| {
-                let whole = Span::new(0, text.len());
-                (text, whole)
-            }),
+            input: (!run.input.is_empty()).then_some((text, whole)),
             is_answered: false,
         }
     }
 }
 
-/// Where goes what a command writes.
+/// The destination of a command's output.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Way {
     /// To the error window.
     Window,
-    /// To whoever asked.
+    /// To the requester.
     Answer,
 }
 
-/// What a running command does next.
+/// An event of a running command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Event {
     /// It wrote something.
     Output(Way, String),
-    /// It wrote more than is kept; what follows is read and dropped.
+    /// It exceeded the output limit. The rest is read and dropped.
     Cut(Way),
-    /// It ended, with its exit code or 128 plus the signal.
+    /// It exited, with its exit code or 128 plus the signal.
     Exited(i32),
 }
 
@@ -150,17 +128,17 @@ pub struct Running {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Stage {
     Running,
-    /// It ended with this code; what it wrote before is read first.
+    /// The shell has exited with this code. Its remaining output is reported first.
     Draining(i32),
-    /// Its end was told; children that it left may still write.
-    Ended,
+    /// The exit has been reported, but background processes may still write.
+    Exited,
 }
 
-/// One of its outputs.
+/// The reading end of an output pipe.
 #[derive(Debug)]
 struct Stream {
     way: Way,
-    /// None when nobody holds the other end any more.
+    /// `None` once every writer has closed it.
     pipe: Option<pipe::Receiver>,
     decoder: Decoder,
     kept_len: usize,
@@ -183,35 +161,33 @@ pub fn start(job: &Job, environment: &[(&str, &OsStr)]) -> Result<Running, Proce
 pub(crate) fn start_in(job: &Job, environment: &Environment) -> Result<Running, ProcessError> {
     let directory = check_directory(&job.directory)?;
     check(job)?;
-    let mut command = environment.shell(os_string(&job.command));
-    command.current_dir(&directory).process_group(0);
-    // Programs ask this before they colour or page their output.
+    spawn(job, &directory, environment).map_err(ProcessError::System)
+}
+
+fn spawn(job: &Job, directory: &Path, environment: &Environment) -> io::Result<Running> {
+    let mut command = environment.shell(files::path_of(&job.command));
+    command.current_dir(directory).process_group(0);
+    // Programs check this before they colour or page their output.
     command.env("TERM", "dumb");
-    command.envs(
-        job.environment
-            .iter()
-            .map(|(name, value)| (os_string(name), os_string(value))),
+    for (name, value) in &job.environment {
+        command.env(files::path_of(name), files::path_of(value));
+    }
+    command.stdin(
+        job.input
+            .as_ref()
+            .map_or_else(Stdio::null, |_| Stdio::piped()),
     );
-    command.stdin(if job.input.is_none() {
-        Stdio::null()
+    let [mut answer, mut window] = [Way::Answer, Way::Window].map(Stream::closed);
+    let stderr = window.open()?;
+    let stdout = if job.is_answered {
+        answer.open()?
     } else {
-        Stdio::piped()
-    });
-    let (window, writer) = Stream::open(Way::Window)?;
-    let answer = if job.is_answered {
-        let (answer, writer) = Stream::open(Way::Answer)?;
-        command.stdout(writer);
-        answer
-    } else {
-        command.stdout(writer.try_clone().map_err(ProcessError::System)?);
-        Stream::closed(Way::Answer)
+        stderr.try_clone()?
     };
-    command.stderr(writer);
-    let mut child = command.spawn().map_err(ProcessError::System)?;
-    // The command holds the writing ends too; the outputs would never end.
+    let mut child = command.stdout(stdout).stderr(stderr).spawn()?;
+    // `command` holds the writing ends too, which would keep the pipes open for ever.
     drop(command);
-    let gone = || ProcessError::System(io::Error::other("the process has no id"));
-    let group = Group::of(&child).ok_or_else(gone)?;
+    let group = Group::of(&child).ok_or_else(|| io::Error::other("the process has no id"))?;
     if let (Some(stdin), Some((text, at))) = (child.stdin.take(), &job.input) {
         tokio::spawn(feed(stdin, text.clone(), *at));
     }
@@ -233,10 +209,6 @@ pub(crate) fn check_directory(name: &str) -> Result<PathBuf, ProcessError> {
     }
 }
 
-fn system(error: rustix::io::Errno) -> ProcessError {
-    ProcessError::System(error.into())
-}
-
 fn check(job: &Job) -> Result<(), ProcessError> {
     if job.command.contains('\0') {
         return Err(ProcessError::BadText("text containing a NUL byte".into()));
@@ -249,11 +221,7 @@ fn check(job: &Job) -> Result<(), ProcessError> {
     Ok(())
 }
 
-fn os_string(text: &str) -> std::ffi::OsString {
-    files::path_of(text).into_os_string()
-}
-
-/// Writes a command's input. A command that reads none of it is no error.
+/// Writes a command's input. The command need not read it.
 async fn feed(mut stdin: ChildStdin, text: Text, at: Span) {
     let mut from = at.q0;
     while from < at.q1 {
@@ -276,22 +244,13 @@ impl Running {
         self.group
     }
 
-    /// Waits for what happens next; none when it has ended and nobody holds its outputs any more.
+    /// Waits for the next event. Returns `None` after the exit, once the pipes are closed.
     pub async fn next(&mut self) -> Option<Event> {
         loop {
             let event = match self.stage {
-                Stage::Running => self.step().await,
                 Stage::Draining(code) => Some(self.drain(code)),
-                Stage::Ended if self.streams.iter().all(|s| s.pipe.is_none()) => return None,
-                Stage::Ended => {
-                    let [answer, window] = &self.streams;
-                    let index = tokio::select! {
-                        biased;
-                        () = answer.readable() => 0,
-                        () = window.readable() => 1,
-                    };
-                    self.streams[index].read().await
-                }
+                Stage::Exited if self.streams.iter().all(|s| s.pipe.is_none()) => return None,
+                Stage::Running | Stage::Exited => self.step().await,
             };
             if event.is_some() {
                 return event;
@@ -300,43 +259,29 @@ impl Running {
     }
 
     async fn step(&mut self) -> Option<Event> {
-        let [answer, window] = &self.streams;
-        let index = tokio::select! {
+        let [answer, window] = &mut self.streams;
+        tokio::select! {
             biased;
-            () = answer.readable() => 0,
-            () = window.readable() => 1,
-            status = self.child.wait() => {
+            () = answer.readable() => answer.read().await,
+            () = window.readable() => window.read().await,
+            status = self.child.wait(), if self.stage == Stage::Running => {
                 self.stage = Stage::Draining(exit_code(&status));
-                return None;
-            }
-        };
-        self.streams[index].read().await
-    }
-
-    /// Reads what is in the pipes now, and then tells the end.
-    fn drain(&mut self, code: i32) -> Event {
-        for stream in &mut self.streams {
-            if let Some(event) = stream.drain() {
-                return event;
+                None
             }
         }
-        self.stage = Stage::Ended;
-        Event::Exited(code)
+    }
+
+    /// Returns the output that is in the pipes now, and then the exit.
+    fn drain(&mut self, code: i32) -> Event {
+        let output = self.streams.iter_mut().find_map(Stream::drain);
+        output.unwrap_or_else(|| {
+            self.stage = Stage::Exited;
+            Event::Exited(code)
+        })
     }
 }
 
 impl Stream {
-    /// Returns a stream and the end that a command writes to.
-    fn open(way: Way) -> Result<(Self, OwnedFd), ProcessError> {
-        let (reader, writer) = io::pipe().map_err(ProcessError::System)?;
-        let (reader, writer) = (OwnedFd::from(reader), OwnedFd::from(writer));
-        rustix::io::ioctl_fionbio(&reader, true).map_err(system)?;
-        let pipe = pipe::Receiver::from_owned_fd(reader).map_err(ProcessError::System)?;
-        let mut stream = Self::closed(way);
-        stream.pipe = Some(pipe);
-        Ok((stream, writer))
-    }
-
     fn closed(way: Way) -> Self {
         Self {
             way,
@@ -346,6 +291,13 @@ impl Stream {
         }
     }
 
+    /// Creates the pipe, and returns its writing end.
+    fn open(&mut self) -> io::Result<io::PipeWriter> {
+        let (reader, writer) = io::pipe()?;
+        self.pipe = Some(pipe::Receiver::from_owned_fd(reader.into())?);
+        Ok(writer)
+    }
+
     const fn len_max(&self) -> usize {
         match self.way {
             Way::Window => OUTPUT_LEN_MAX,
@@ -353,7 +305,7 @@ impl Stream {
         }
     }
 
-    /// Waits until there is something to read, or its end.
+    /// Waits for output or the end of the pipe.
     async fn readable(&self) {
         match &self.pipe {
             Some(pipe) => drop(pipe.readable().await),
@@ -366,19 +318,19 @@ impl Stream {
         let mut bytes = vec![0; OUTPUT_PIECE_LEN_MAX];
         match pipe.read(&mut bytes).await {
             Ok(0) | Err(_) => self.end(),
-            Ok(count) => self.keep(&bytes[..count]),
+            Ok(count) => self.decode(&bytes[..count]),
         }
     }
 
-    /// Reads until there is something to tell, or nothing more in the pipe.
+    /// Reads until there is an event or the pipe is empty.
     fn drain(&mut self) -> Option<Event> {
         let mut bytes = vec![0; OUTPUT_PIECE_LEN_MAX];
         loop {
             let pipe = self.pipe.as_ref()?;
-            // Not by the runtime, which may not have noticed yet that something is there.
+            // Bypass the runtime, which may not have seen yet that the pipe is readable.
             let event = match rustix::io::read(pipe, &mut bytes) {
                 Ok(0) => return self.end(),
-                Ok(count) => self.keep(&bytes[..count]),
+                Ok(count) => self.decode(&bytes[..count]),
                 Err(_) => return None,
             };
             if event.is_some() {
@@ -394,7 +346,7 @@ impl Stream {
         is_kept.then_some(Event::Output(self.way, rest))
     }
 
-    fn keep(&mut self, bytes: &[u8]) -> Option<Event> {
+    fn decode(&mut self, bytes: &[u8]) -> Option<Event> {
         if self.kept_len >= self.len_max() {
             return None;
         }
@@ -402,69 +354,64 @@ impl Stream {
         if self.kept_len >= self.len_max() {
             return Some(Event::Cut(self.way));
         }
-        Some(self.decoder.decode(bytes))
-            .filter(|text| !text.is_empty())
-            .map(|text| Event::Output(self.way, text))
+        let text = self.decoder.decode(bytes);
+        (!text.is_empty()).then_some(Event::Output(self.way, text))
     }
 }
 
 pub(crate) fn exit_code(status: &io::Result<ExitStatus>) -> i32 {
     use std::os::unix::process::ExitStatusExt as _;
     let Ok(status) = status else { return -1 };
-    status
-        .code()
-        .or_else(|| status.signal().map(|signal| 128 + signal))
-        .unwrap_or(-1)
+    let signal = status.signal().map(|signal| 128 + signal);
+    status.code().or(signal).unwrap_or(-1)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::storage::disk::testing::TempDir;
+    use crate::storage::disk::testing::{TempDir, assert_fails};
 
-    fn events(job: impl Into<Job>) -> Vec<Event> {
-        let runtime = tokio::runtime::Builder::new_current_thread()
-            .enable_all()
-            .build()
-            .unwrap();
-        runtime.block_on(async {
-            let mut running = start(&job.into(), &[("APEX_SESSION", OsStr::new("main"))]).unwrap();
-            let mut events: Vec<Event> = Vec::new();
-            while let Some(event) = running.next().await {
-                match (events.last_mut(), event) {
-                    (Some(Event::Output(way, text)), Event::Output(of, more)) if *way == of => {
-                        text.push_str(&more);
-                    }
-                    (_, event) => events.push(event),
-                }
-            }
-            events
-        })
-    }
-
-    fn command(command: &str) -> Run {
-        Run {
+    fn job(command: &str) -> Job {
+        Job::from(Run {
             directory: "/".into(),
             command: command.into(),
             input: String::new(),
             environment: Vec::new(),
+        })
+    }
+
+    fn start(job: &Job) -> Result<Running, ProcessError> {
+        let mut environment = Environment::of_daemon();
+        environment.set("APEX_SESSION", "main");
+        start_in(job, &environment)
+    }
+
+    /// Checks all of a job's output, with adjacent pieces joined, and then its exit code.
+    async fn check(job: &Job, output: &[(Way, &str)], code: i32) {
+        let (mut running, mut events) = (start(job).unwrap(), Vec::new());
+        while let Some(event) = running.next().await {
+            match (events.last_mut(), event) {
+                (Some(Event::Output(way, text)), Event::Output(of, more)) if *way == of => {
+                    text.push_str(&more);
+                }
+                (_, event) => events.push(event),
+            }
         }
+        assert_eq!(events.pop(), Some(Event::Exited(code)), "{}", job.command);
+        let event = |&(way, text): &(Way, &str)| Event::Output(way, text.into());
+        assert_eq!(events, Vec::from_iter(output.iter().map(event)));
     }
 
-    fn output(text: &str) -> Event {
-        Event::Output(Way::Window, text.into())
+    #[tokio::test]
+    async fn both_outputs_come_in_order_and_then_the_exit_code() {
+        let mixed = job("echo a; echo b >&2; echo c; exit 3");
+        check(&mixed, &[(Way::Window, "a\nb\nc\n")], 3).await;
+        check(&job("true"), &[], 0).await;
+        check(&job("kill -9 $$"), &[], 137).await;
     }
 
-    #[test]
-    fn both_outputs_come_in_order_and_then_the_exit_code() {
-        let run = command("echo a; echo b >&2; echo c; exit 3");
-        assert_eq!(events(run), [output("a\nb\nc\n"), Event::Exited(3)]);
-        assert_eq!(events(command("true")), [Event::Exited(0)]);
-        assert_eq!(events(command("kill -9 $$")), [Event::Exited(137)]);
-    }
-
-    #[test]
-    fn a_command_has_its_input_directory_and_environment() {
+    #[tokio::test]
+    async fn a_command_has_its_input_directory_and_environment() {
         let dir = TempDir::new();
         let run = Run {
             directory: files::name_of(dir.path()),
@@ -472,74 +419,55 @@ mod tests {
             input: "in\u{10FEFF}\n".into(),
             environment: vec![("samfile".into(), "/x y".into())],
         };
-        let expect = format!("{}\nin\u{10FEFF}\n/x y main\n", dir.path().display());
-        assert_eq!(events(run), [output(&expect), Event::Exited(0)]);
+        let expected = format!("{}\nin\u{10FEFF}\n/x y main\n", dir.path().display());
+        check(&run.into(), &[(Way::Window, &expected)], 0).await;
     }
 
-    #[test]
-    fn an_answer_comes_apart_from_the_errors() {
-        let text = Text::from("3\n1\n2\nrest");
-        let job = |command: &str, input| Job {
-            directory: "/".into(),
-            command: command.into(),
-            environment: Vec::new(),
-            input,
-            is_answered: true,
-        };
-        let answer = |text: &str| Event::Output(Way::Answer, text.into());
-        let sorting = job("sort", Some((text.clone(), Span::new(0, 6))));
-        assert_eq!(events(sorting), [answer("1\n2\n3\n"), Event::Exited(0)]);
-        let telling = job("cat >&2; exit 4", Some((text, Span::new(6, 10))));
-        assert_eq!(events(telling), [output("rest"), Event::Exited(4)]);
-        let both = events(job("echo a; sleep 0.2; echo b >&2", None));
-        assert_eq!(both, [answer("a\n"), output("b\n"), Event::Exited(0)]);
-        // Longer than what pipes hold, and the command prints before it has read all of it.
-        let long = Text::from("0123456789abcde\n".repeat(40_000).as_str());
-        let whole = Span::new(0, long.len());
-        let copied = events(job("cat", Some((long.clone(), whole))));
-        assert_eq!(copied, [answer(&long.to_string()), Event::Exited(0)]);
-        let unread = events(job("echo a", Some((long, whole))));
-        assert_eq!(unread, [answer("a\n"), Event::Exited(0)]);
+    #[tokio::test]
+    async fn an_answer_is_separate_from_the_errors() {
+        let part = |text: &str, q0, q1| Some((Text::from(text), Span::new(q0, q1)));
+        // More than a pipe holds, so `cat` writes before it has read all of it.
+        let long = "0123456789abcde\n".repeat(40_000);
+        let (short, whole) = ("3\n1\n2\nrest", part(&long, 0, long.len() as u64));
+        let answer = |text| vec![(Way::Answer, text)];
+        let error = |text| vec![(Way::Window, text)];
+        let both = [answer("a\n"), error("b\n")].concat();
+        for (command, input, output, code) in [
+            ("sort", part(short, 0, 6), answer("1\n2\n3\n"), 0),
+            ("cat >&2; exit 4", part(short, 6, 10), error("rest"), 4),
+            ("echo a; sleep 0.2; echo b >&2", None, both, 0),
+            ("cat", whole.clone(), answer(&long), 0),
+            ("echo a", whole, answer("a\n"), 0),
+        ] {
+            let mut job = job(command);
+            (job.input, job.is_answered) = (input, true);
+            check(&job, &output, code).await;
+        }
     }
 
-    #[test]
-    fn endless_output_is_cut_and_the_command_can_be_killed_with_its_children() {
-        let runtime = tokio::runtime::Builder::new_current_thread()
-            .enable_all()
-            .build()
-            .unwrap();
-        runtime.block_on(async {
-            let mut running = start(&command("yes & sleep 1000; wait").into(), &[]).unwrap();
-            let mut is_cut = false;
-            while let Some(event) = running.next().await {
-                match event {
-                    Event::Cut(_) => {
-                        is_cut = true;
-                        running.group().kill();
-                    }
-                    Event::Exited(code) => assert_eq!(code, 137),
-                    Event::Output(..) => assert!(!is_cut),
+    #[tokio::test]
+    async fn endless_output_is_cut_and_the_command_can_be_killed_with_its_children() {
+        let mut running = start(&job("yes & sleep 1000; wait")).unwrap();
+        let mut is_cut = false;
+        while let Some(event) = running.next().await {
+            match event {
+                Event::Cut(_) => {
+                    is_cut = true;
+                    running.group().kill();
                 }
+                Event::Exited(code) => assert_eq!(code, 137),
+                Event::Output(..) => assert!(!is_cut),
             }
-            assert!(is_cut);
-        });
+        }
+        assert!(is_cut);
     }
 
     #[test]
-    fn what_cannot_be_started_says_why() {
-        let missing = Run {
-            directory: "/no/such".into(),
-            ..command("true")
-        };
-        let error = start(&missing.into(), &[]).unwrap_err();
-        assert!(error.to_string().contains("/no/such"), "{error}");
-        let bad = Run {
-            environment: vec![("a=b".into(), String::new())],
-            ..command("true")
-        };
-        assert!(matches!(
-            start(&bad.into(), &[]),
-            Err(ProcessError::BadText(_))
-        ));
+    fn a_failure_to_start_says_why() {
+        let (mut missing, mut bad) = (job("true"), job("true"));
+        missing.directory = "/no/such".into();
+        assert_fails(start(&missing), "/no/such");
+        bad.environment.push(("a=b".into(), String::new()));
+        assert!(matches!(start(&bad), Err(ProcessError::BadText(_))));
     }
 }

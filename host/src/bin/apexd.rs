@@ -1,7 +1,7 @@
-//! apexd: keeps sessions, files, commands and tools, and serves them on a socket of its user.
+//! The `apexd` program: serves sessions on a Unix socket, or runs one of its subcommands.
 
 use std::ffi::OsString;
-use std::io::Write as _;
+use std::io::{self, Write as _};
 use std::os::unix::net::UnixListener;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -11,7 +11,7 @@ use apex_host::channels::tool_host::{RESTART_WAIT_MS, ToolConfig, ToolHandle};
 use apex_host::config::{ConfigError, Paths};
 use apex_host::logging::Diary;
 use apex_host::server::daemon::{self, DaemonConfig};
-use apex_host::server::socket::{LinkError, Listener};
+use apex_host::server::socket::{Listener, SocketError};
 use apex_host::storage::journal;
 use apex_host::systemd;
 use apex_host::terminal;
@@ -55,11 +55,11 @@ struct Arguments {
     #[arg(long, value_name = "LEVEL", env = "APEX_LOG", default_value = "info")]
     log: LevelFilter,
     #[command(subcommand)]
-    order: Option<Order>,
+    command: Option<Command>,
 }
 
 #[derive(Debug, Subcommand)]
-enum Order {
+enum Command {
     /// Runs a WebAssembly filter; used by `|NAME` in apex.
     Filter {
         /// The component or module, with its manifest beside it if it needs permissions.
@@ -85,30 +85,27 @@ enum Order {
     },
 }
 
-fn main() -> std::io::Result<ExitCode> {
-    if std::env::args_os()
-        .next()
-        .is_some_and(|name| name == terminal::HOLDER_NAME)
-    {
+fn main() -> io::Result<ExitCode> {
+    if std::env::args_os().next() == Some(terminal::HOLDER_NAME.into()) {
         match terminal::run_holder()? {}
     }
     // Before the first thread.
-    let handed_over = systemd::handed_over();
+    let inherited = systemd::handed_over();
     let arguments = Arguments::parse();
     let uid = rustix::process::geteuid().as_raw();
     let mut paths = Paths::new(|name| std::env::var_os(name), uid);
     let has_socket =
-        matches!(handed_over, Ok(Some(_))) || std::env::var_os("APEX_RUNTIME_DIR").is_some();
+        matches!(inherited, Ok(Some(_))) || std::env::var_os("APEX_RUNTIME_DIR").is_some();
     if arguments.replace && !has_socket {
         paths = paths.map(Paths::of_owner);
     }
-    if let Some(order) = &arguments.order {
-        return carry_out(paths, order);
+    if let Some(command) = &arguments.command {
+        return run_command(paths, command);
     }
-    let _diary = Diary::begin(arguments.log, paths.as_ref().ok().map(Paths::diary))?;
+    let _logger = Diary::begin(arguments.log, paths.as_ref().ok().map(Paths::diary))?;
     let served = paths
         .map_err(ServeError::Config)
-        .and_then(|paths| serve(&arguments, paths, handed_over));
+        .and_then(|paths| serve(&arguments, paths, inherited));
     Ok(match served {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
@@ -118,115 +115,83 @@ fn main() -> std::io::Result<ExitCode> {
     })
 }
 
-/// Does something else than to serve.
-fn carry_out(paths: Result<Paths, ConfigError>, order: &Order) -> std::io::Result<ExitCode> {
-    let cache_dir = |paths: Result<Paths, ConfigError>| {
-        let paths = paths.map_err(|error| error.to_string())?;
-        Ok::<PathBuf, String>(paths.cache_dir)
-    };
-    let done = match order {
-        Order::Filter { file, arguments } => return run_filter(paths, file, arguments),
-        Order::Check { file } => cache_dir(paths)
-            .and_then(|cache| check::check(&cache, file))
+fn run_command(paths: Result<Paths, ConfigError>, command: &Command) -> io::Result<ExitCode> {
+    let paths = paths.map_err(|error| error.to_string());
+    let output = match command {
+        Command::Filter { file, arguments } => return run_filter(paths, file, arguments),
+        Command::Check { file } => paths
+            .and_then(|paths| check::check(&paths.cache_dir, file))
             .map(|lines| lines.into_iter().map(|line| line + "\n").collect()),
-        Order::Share(arguments) => paths
-            .map_err(|error| error.to_string())
+        Command::Share(arguments) => paths
             .and_then(|paths| check::share(&paths, arguments))
             .map(|()| String::new()),
-        Order::Rehearse { file, session } => {
-            cache_dir(paths).and_then(|cache| dry_run::run(&cache, file, session))
+        Command::Rehearse { file, session } => {
+            paths.and_then(|paths| dry_run::run(&paths.cache_dir, file, session))
         }
     };
-    match done {
-        Ok(text) => {
-            std::io::stdout().write_all(text.as_bytes())?;
-            Ok(ExitCode::SUCCESS)
-        }
-        Err(why) => {
-            writeln!(std::io::stderr(), "{why}")?;
-            Ok(ExitCode::FAILURE)
-        }
+    match output {
+        Ok(text) => io::stdout()
+            .write_all(text.as_bytes())
+            .map(|()| ExitCode::SUCCESS),
+        Err(message) => writeln!(io::stderr(), "{message}").map(|()| ExitCode::FAILURE),
     }
 }
 
-/// Runs a filter in this process. What goes wrong is said where commands say it.
+/// Runs a filter in this process, and reports a failure as a shell would.
 fn run_filter(
-    paths: Result<Paths, ConfigError>,
+    paths: Result<Paths, String>,
     file: &Path,
     arguments: &[OsString],
-) -> std::io::Result<ExitCode> {
-    /// What shells say of a program that is there and cannot run.
+) -> io::Result<ExitCode> {
+    /// The shell's exit code for a program that exists but cannot run.
     const NOT_RUN: u8 = 126;
-    let arguments = arguments.iter().map(|argument| argument.to_str());
-    let arguments: Option<Vec<&str>> = arguments.collect();
-    let arguments = arguments.ok_or("a filter's arguments must be valid UTF-8");
-    let ended = paths.map_err(|error| error.to_string()).and_then(|paths| {
-        let arguments = arguments.map_err(str::to_owned)?;
+    let arguments: Option<Vec<&str>> = arguments.iter().map(|it| it.to_str()).collect();
+    let result = paths.and_then(|paths| {
+        let arguments = arguments.ok_or("a filter's arguments must be valid UTF-8")?;
         filter::run(&paths, file, &arguments)
     });
-    match ended {
+    match result {
         Ok(code) => Ok(u8::try_from(code).unwrap_or(u8::MAX).into()),
-        Err(why) => {
-            writeln!(std::io::stderr(), "{}: {why}", file.display())?;
+        Err(message) => {
+            writeln!(io::stderr(), "{}: {message}", file.display())?;
             Ok(NOT_RUN.into())
         }
     }
 }
 
-/// Why apexd does not serve.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 enum ServeError {
+    #[error(transparent)]
     Config(ConfigError),
-    Link(LinkError),
-    System(std::io::Error),
-}
-
-impl std::fmt::Display for ServeError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            Self::Config(error) => error.fmt(f),
-            Self::Link(error) => error.fmt(f),
-            Self::System(error) => write!(f, "cannot start: {error}"),
-        }
-    }
-}
-
-impl From<LinkError> for ServeError {
-    fn from(error: LinkError) -> Self {
-        Self::Link(error)
-    }
-}
-
-impl From<std::io::Error> for ServeError {
-    fn from(error: std::io::Error) -> Self {
-        Self::System(error)
-    }
+    #[error(transparent)]
+    Socket(#[from] SocketError),
+    #[error("cannot start: {0}")]
+    System(#[from] io::Error),
 }
 
 fn serve(
     arguments: &Arguments,
     paths: Paths,
-    handed_over: std::io::Result<Option<UnixListener>>,
+    inherited: io::Result<Option<UnixListener>>,
 ) -> Result<(), ServeError> {
     raise_file_limit();
     leave_terminal();
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .worker_threads(2)
         .thread_name("apexd")
-        // A session that loads a large file is always ready to run; the default (61 such steps
-        // before the sockets are looked at again) would keep everybody else waiting.
+        // A session that loads a large file is always ready to run. The default of 61 task polls
+        // between two polls of the sockets would delay every other client.
         .event_interval(4)
         .enable_all()
         .build()?;
     runtime.block_on(async {
-        // Before the socket, so that a signal is never met by the default action once it is there.
+        // Install the handlers first: a signal may come as soon as the socket exists.
         let mut terminate = signal(SignalKind::terminate())?;
         let mut interrupt = signal(SignalKind::interrupt())?;
         let mut handover = signal(SignalKind::user_defined1())?;
-        // A file that grows past the user's limit is an error where it is written, not the end of
-        // everything: that is the default action.
+        // Exceeding the file size limit must fail the write instead of killing the daemon.
         let _too_long = signal(SignalKind::from_raw(Signal::XFSZ.as_raw()))?;
-        let listener = listen(&paths, handed_over, arguments.replace).await?;
+        let listener = listen(&paths, inherited, arguments.replace).await?;
         // Held until the end.
         let _journals = match journal::lock(&paths.sessions()).await {
             Ok(journals) => journals,
@@ -235,7 +200,7 @@ fn serve(
                 return Err(error.into());
             }
         };
-        // Who waits for it has something to do meanwhile.
+        // Announce first, so that the waiting client starts up while the tools do.
         announce(&paths)?;
         let tools = start_tools(arguments, &paths);
         let shutdown = async {
@@ -246,30 +211,25 @@ fn serve(
             tracing::info!("received a signal; shutting down");
         };
         let idle_exit = arguments.idle_exit.map(Duration::from_secs);
-        daemon::run_with_holders(
-            DaemonConfig {
-                paths,
-                tools,
-                idle_exit,
-            },
-            listener,
-            shutdown,
-            handover.recv(),
-        )
-        .await;
+        let config = DaemonConfig {
+            paths,
+            tools,
+            idle_exit,
+        };
+        daemon::run_with_holders(config, listener, shutdown, handover.recv()).await;
         Ok(())
     })
 }
 
 async fn listen(
     paths: &Paths,
-    handed_over: std::io::Result<Option<UnixListener>>,
+    inherited: io::Result<Option<UnixListener>>,
     is_replacing: bool,
-) -> Result<Listener, LinkError> {
-    let handed_over =
-        handed_over.map_err(|error| LinkError::HandedOver(paths.socket(), error.to_string()))?;
-    match handed_over {
-        handed_over if is_replacing => Listener::replace(paths, handed_over).await,
+) -> Result<Listener, SocketError> {
+    let inherited =
+        inherited.map_err(|error| SocketError::HandedOver(paths.socket(), error.to_string()))?;
+    match inherited {
+        inherited if is_replacing => Listener::replace(paths, inherited).await,
         Some(socket) => Listener::adopt(paths, socket),
         None => Listener::bind(paths),
     }
@@ -277,7 +237,7 @@ async fn listen(
 
 fn start_tools(arguments: &Arguments, paths: &Paths) -> ToolHandle {
     if arguments.no_tools {
-        // Its receiver is gone: whoever asks hears at once that no tools run.
+        // The receiver is dropped, so every request fails at once.
         return ToolHandle::new().0;
     }
     let mut plugin_dirs = arguments.plugins.clone();
@@ -313,9 +273,9 @@ fn bundled_directories(apexd: &Path) -> Vec<PathBuf> {
     }
 }
 
-/// Tells whoever started the daemon that it serves.
-fn announce(paths: &Paths) -> std::io::Result<()> {
-    let mut stdout = std::io::stdout().lock();
+/// Tells the parent process and the service manager that the daemon is ready.
+fn announce(paths: &Paths) -> io::Result<()> {
+    let mut stdout = io::stdout().lock();
     writeln!(stdout, "ready {}", paths.socket().display())?;
     stdout.flush()?;
     if let Some(manager) = std::env::var_os(systemd::NOTIFY_VARIABLE)
@@ -327,16 +287,15 @@ fn announce(paths: &Paths) -> std::io::Result<()> {
     Ok(())
 }
 
-/// Begins a process session of its own, so that the terminal in which `apex` started the daemon can
-/// close. Only here can that be done by safe code. Who leads a process group cannot: a daemon that
-/// a shell started by hand, which stays in the foreground.
+/// Starts a process session, so that the terminal in which `apex` started the daemon can close.
+/// The parent could do this only with unsafe code. It fails for a process group leader, so a daemon
+/// started from a shell stays in the foreground.
 fn leave_terminal() {
     if let Err(error) = rustix::process::setsid() {
         tracing::debug!("cannot detach from the terminal: {error}");
     }
 }
 
-/// Lets the daemon have as many files open as the system allows it.
 fn raise_file_limit() {
     use rustix::process::{Resource, getrlimit, setrlimit};
     let mut limit = getrlimit(Resource::Nofile);

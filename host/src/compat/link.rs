@@ -1,7 +1,15 @@
 //! The released `link` module.
 
 pub use crate::server::gate;
-pub use crate::server::socket::*;
+pub use crate::server::socket::{Accepted, Listener, SocketError as LinkError};
+
+impl Listener {
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_awaited(&self) -> bool {
+        self.has_backlog()
+    }
+}
 
 /// One connection.
 pub mod connection {

@@ -13,6 +13,7 @@ use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, Figures, SessionN
 use apex_core::replica::authority::Authority;
 use tokio::sync::mpsc;
 use tokio::task::{JoinError, JoinSet, spawn_blocking};
+use tokio::time::{sleep_until, timeout};
 
 use self::state_watch::StateWatch;
 use super::connection::{self, BUILD};
@@ -48,17 +49,6 @@ pub struct DaemonConfig {
     pub tools: ToolHandle,
     /// Exits after this long without a connection, a running program or a message from a tool.
     pub idle_exit: Option<Duration>,
-}
-
-enum Wake {
-    Connection(io::Result<Accepted>),
-    ConnectionClosed,
-    Input(Input),
-    Task(Finished),
-    CheckSocket,
-    CheckJournals,
-    Idle,
-    Shutdown,
 }
 
 /// The result of one of the daemon's tasks.
@@ -139,66 +129,52 @@ async fn serve(
     };
     let journals = journal::list(&daemon.config.paths.sessions());
     daemon.restore(journals).await;
-    daemon.note_idle();
-    tokio::pin!(shutdown);
-    loop {
-        let wake = tokio::select! {
-            () = &mut shutdown => Wake::Shutdown,
-            wake = daemon.wake(&mut inputs) => wake,
-        };
-        match wake {
-            Wake::Connection(accepted) => daemon.accept(accepted),
-            Wake::ConnectionClosed => {}
-            Wake::Input(input) => daemon.input(input),
-            Wake::Task(result) => daemon.finished(result).await,
-            Wake::CheckSocket => {
-                let is_there = daemon.listener.renew();
-                daemon.config.paths.publish();
-                let wait_ms = if is_there {
-                    SOCKET_CHECK_MS
-                } else {
-                    SOCKET_RETRY_MS
-                };
-                daemon.next_check = clock.now().after(wait_ms);
-            }
-            Wake::CheckJournals => daemon.check_journals().await,
-            Wake::Idle => {
-                if daemon.is_idle().await {
-                    tracing::info!("idle with no clients: exiting");
-                    break;
-                }
-            }
-            Wake::Shutdown => break,
-        }
-        daemon.note_idle();
-    }
+    daemon.run(&mut inputs, shutdown).await;
     drop(inputs);
     daemon.config.paths.unpublish();
     daemon.stop().await;
 }
 
 impl Daemon {
-    async fn wake(&mut self, inputs: &mut mpsc::Receiver<Input>) -> Wake {
-        let idle_end = self.idle_end();
-        let idle_at = self.clock.instant_of(idle_end.unwrap_or_default());
-        let check_at = self.clock.instant_of(self.next_check);
-        let (gate, listener) = (&self.gate, &self.listener);
-        let accepting = async {
-            gate.open().await;
-            listener.accept().await
-        };
-        tokio::select! {
-            accepted = accepting => Wake::Connection(accepted),
-            input = inputs.recv() => {
-                Wake::Input(input.expect("the daemon holds a sender of its own queue"))
+    /// Handles events until `shutdown` is done or the daemon has been idle for long enough.
+    async fn run(&mut self, inputs: &mut mpsc::Receiver<Input>, shutdown: impl Future) {
+        tokio::pin!(shutdown);
+        loop {
+            self.note_idle();
+            let idle_end = self.idle_end();
+            let idle_at = self.clock.instant_of(idle_end.unwrap_or_default());
+            let check_at = self.clock.instant_of(self.next_check);
+            let accepting = async {
+                self.gate.open().await;
+                self.listener.accept().await
+            };
+            tokio::select! {
+                _ = &mut shutdown => return,
+                accepted = accepting => self.accept(accepted),
+                Some(input) = inputs.recv() => self.input(input),
+                Some(_) = self.connections.join_next() => {}
+                Some(Ok(result)) = self.tasks.join_next() => self.finished(result).await,
+                () = sleep_until(check_at) => self.check_socket(),
+                () = self.listener.removal() => self.check_socket(),
+                () = self.state_watch.removal() => self.check_journals().await,
+                () = sleep_until(idle_at), if idle_end.is_some() => {
+                    if self.is_idle().await {
+                        return tracing::info!("idle with no clients: exiting");
+                    }
+                }
             }
-            Some(_) = self.connections.join_next() => Wake::ConnectionClosed,
-            Some(Ok(result)) = self.tasks.join_next() => Wake::Task(result),
-            () = tokio::time::sleep_until(idle_at), if idle_end.is_some() => Wake::Idle,
-            () = tokio::time::sleep_until(check_at) => Wake::CheckSocket,
-            () = listener.removal() => Wake::CheckSocket,
-            () = self.state_watch.removal() => Wake::CheckJournals,
         }
+    }
+
+    fn check_socket(&mut self) {
+        let exists = self.listener.renew();
+        self.config.paths.publish();
+        let wait_ms = if exists {
+            SOCKET_CHECK_MS
+        } else {
+            SOCKET_RETRY_MS
+        };
+        self.next_check = self.clock.now().after(wait_ms);
     }
 
     fn idle_end(&self) -> Option<Millis> {
@@ -220,7 +196,7 @@ impl Daemon {
         let statuses = self.sessions.statuses(self.clock).await;
         let now = self.clock.now();
         // A session that does not answer is busy, and a client may be waiting to be accepted.
-        let is_busy = statuses.len() < self.sessions.count() || self.listener.is_awaited();
+        let is_busy = statuses.len() < self.sessions.count() || self.listener.has_backlog();
         let active_at = statuses.iter().map(|status| status.active_at).max();
         self.idle_since = self.idle_since.max(is_busy.then_some(now)).max(active_at);
         self.idle_end().is_some_and(|end| end <= now)
@@ -545,12 +521,12 @@ impl Daemon {
             }
         };
         let wait = Duration::from_millis(END_WAIT_MS);
-        if tokio::time::timeout(wait, stopping).await.is_err() {
+        if timeout(wait, stopping).await.is_err() {
             tracing::error!("shutdown did not finish within {END_WAIT_MS} ms");
         }
         self.listener.close();
         let draining = async { while self.connections.join_next().await.is_some() {} };
-        drop(tokio::time::timeout(DRAIN_WAIT, draining).await);
+        drop(timeout(DRAIN_WAIT, draining).await);
     }
 }
 

@@ -1,110 +1,80 @@
-//! The socket: binding it so that one daemon serves, and taking connections from its own user.
+//! The daemon's socket, and the lock that ensures that only one daemon serves it.
 
 mod replace;
 
-use std::fmt;
-use std::fs::{DirBuilder, File, OpenOptions};
+use std::fs::{self, DirBuilder, File, Permissions};
 use std::io::{self, Read as _, Seek as _, Write as _};
-use std::os::unix::fs::{
-    DirBuilderExt as _, MetadataExt as _, OpenOptionsExt as _, PermissionsExt as _,
-};
+use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, PermissionsExt as _};
 use std::os::unix::net::UnixListener as StdListener;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use apex_sys::private;
 use apex_sys::watch::{Watch, Watcher};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
+use rustix::fs::{AtFlags, CWD, Mode, Timestamps, UTIME_NOW, futimens, utimensat};
 use rustix::net::sockopt::socket_acceptconn;
-use rustix::process::{Pid, umask};
+use rustix::process::{Pid, geteuid, umask};
 use tokio::net::{UnixListener, UnixStream};
 use tokio::time::Instant;
 
 use crate::config::{END_WAIT_MS, Paths};
 
-/// How long another daemon may take to make room, in milliseconds: longer than its sessions may
-/// take to end.
-const REPLACE_WAIT_MS: u64 = END_WAIT_MS + 5_000;
-
-/// What stands behind the process id in the lock when the socket was handed over.
+/// How long to wait for a daemon that is being replaced: longer than its shutdown may take.
+const REPLACE_WAIT: Duration = Duration::from_millis(END_WAIT_MS + 5_000);
+/// Follows the process id in the lock file if the socket belongs to a service manager.
 const MANAGED: &str = " of a service manager";
 
 /// Why the daemon cannot serve.
-#[derive(Debug)]
-pub enum LinkError {
-    /// Another daemon does; its process id, if it can be read.
+#[derive(Debug, thiserror::Error)]
+pub enum SocketError {
+    /// Another daemon holds the lock.
+    #[error("apexd (process {pid}) is already serving {socket}")]
     Serving {
-        /// Whose socket.
+        /// The socket that it serves.
         socket: PathBuf,
-        /// Its process.
+        /// Its process id, or `unknown`.
         pid: String,
-        /// Whether a service manager handed the socket over to it.
+        /// Whether it inherited the socket from a service manager.
         is_managed: bool,
     },
-    /// The daemon that is to make room has its socket of a service manager; its process id.
+    /// The daemon to replace, with this process id, is run by a service manager.
+    #[error(
+        "apexd (process {0}) is run by a service manager; restart it with `systemctl --user \
+         restart apexd`"
+    )]
     Managed(String),
-    /// The runtime directory is not safe to use; says why.
+    /// The runtime directory is unsafe, for this reason.
+    #[error("{0} {1}; make it a directory of your own (chmod 700), or set APEX_RUNTIME_DIR")]
     Directory(PathBuf, String),
-    /// The socket that was handed over is not one to serve on; says where that is, and why.
+    /// The inherited socket is not the expected one, for this reason.
+    #[error("cannot use the inherited socket: {1}; expected one stream socket listening at {0}")]
     HandedOver(PathBuf, String),
-    /// The system refused.
+    /// A system call failed.
+    #[error("cannot use {0}: {1}")]
     System(PathBuf, io::Error),
 }
 
-impl fmt::Display for LinkError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Serving { socket, pid, .. } => {
-                write!(
-                    f,
-                    "apexd (process {pid}) is already serving {}",
-                    socket.display()
-                )
-            }
-            Self::Managed(pid) => write!(
-                f,
-                "apexd (process {pid}) is run by a service manager; restart it with `systemctl \
-                 --user restart apexd`"
-            ),
-            Self::Directory(path, why) => write!(
-                f,
-                "{} {why}; make it a directory of your own (chmod 700), or set APEX_RUNTIME_DIR",
-                path.display()
-            ),
-            Self::HandedOver(path, why) => write!(
-                f,
-                "cannot use the inherited socket: {why}; expected one stream socket listening at \
-                 {}",
-                path.display()
-            ),
-            Self::System(path, error) => write!(f, "cannot use {}: {error}", path.display()),
-        }
-    }
-}
-
-impl std::error::Error for LinkError {}
-
-/// The bound socket, and the lock that says so.
+/// The bound socket and its lock.
 #[derive(Debug)]
 pub struct Listener {
     paths: Paths,
     listener: UnixListener,
-    /// The socket's file, by its number; none when it has none.
-    file: Option<u64>,
-    /// Whether a service manager has the socket too, and keeps it.
-    is_handed_over: bool,
-    /// Held as long as the daemon serves.
+    /// The inode of the socket's file, if it has one.
+    inode: Option<u64>,
+    /// Whether the socket belongs to a service manager, which keeps it open.
+    is_inherited: bool,
     lock: File,
-    uid: u32,
     /// If the kernel refuses the watch, only the daemon's periodic check finds a removal.
     removals: (Watcher, Watch),
 }
 
-/// A connection that was taken, or refused because of who it is.
+/// A new connection.
 #[derive(Debug)]
 pub enum Accepted {
-    /// A peer of our own user.
+    /// From the daemon's own user.
     Peer(UnixStream),
-    /// Another user's, who is told so.
+    /// From the user with this id, who must be refused.
     Stranger(UnixStream, u32),
 }
 
@@ -112,282 +82,251 @@ impl Listener {
     /// Takes the lock and binds the socket.
     ///
     /// # Errors
-    /// Another daemon serves, the directory is not safe, or the system refuses.
-    pub fn bind(paths: &Paths) -> Result<Self, LinkError> {
+    /// Another daemon is serving, the directory is unsafe, or a system call fails.
+    pub fn bind(paths: &Paths) -> Result<Self, SocketError> {
         let removals = prepare(paths)?;
-        let lock = take_lock(paths)?;
-        Self::begin(paths, lock, removals, None)
+        Self::new(paths, take_lock(paths)?, removals, None)
     }
 
-    /// Takes the lock and a socket that was handed over.
+    /// Takes the lock and uses a socket from a service manager.
     ///
     /// # Errors
-    /// As [`Self::bind`], or the socket is another one than clients look for.
-    pub fn adopt(paths: &Paths, socket: StdListener) -> Result<Self, LinkError> {
+    /// As [`Self::bind`], or clients would not find this socket.
+    pub fn adopt(paths: &Paths, socket: StdListener) -> Result<Self, SocketError> {
         let removals = prepare(paths)?;
-        let lock = take_lock(paths)?;
-        Self::begin(paths, lock, removals, Some(socket))
+        Self::new(paths, take_lock(paths)?, removals, Some(socket))
     }
 
-    fn begin(
-        paths: &Paths,
-        mut lock: File,
-        removals: (Watcher, Watch),
-        handed_over: Option<StdListener>,
-    ) -> Result<Self, LinkError> {
-        let socket = paths.socket();
-        let is_handed_over = handed_over.is_some();
-        let listener = match handed_over {
-            Some(listener) => check_socket(listener, &socket)?,
-            None => bind_socket(&socket)?,
-        };
-        if is_handed_over {
-            say_managed(&mut lock, paths)?;
-        }
-        Ok(Self {
-            paths: paths.clone(),
-            listener,
-            file: number_of(&socket),
-            is_handed_over,
-            lock,
-            uid: own_uid(),
-            removals,
-        })
-    }
-
-    /// Takes the place of the daemon that serves, once that has kept its sessions and ended. Takes
-    /// it at once when none serves.
+    /// Stops the running daemon, if there is one, and takes its place once it has exited.
     ///
     /// # Errors
-    /// As [`Self::bind`], or with a socket as [`Self::adopt`]; also when the other one does not
-    /// end, or has a socket that only its service manager can give to another one.
+    /// As [`Self::bind`] or [`Self::adopt`], or the other daemon does not exit, or only its service
+    /// manager can pass its socket on.
     pub async fn replace(
         paths: &Paths,
-        handed_over: Option<StdListener>,
-    ) -> Result<Self, LinkError> {
+        inherited: Option<StdListener>,
+    ) -> Result<Self, SocketError> {
         let removals = prepare(paths)?;
-        let mut until = Instant::now() + Duration::from_millis(REPLACE_WAIT_MS);
-        let mut asked = String::new();
+        let mut deadline = Instant::now() + REPLACE_WAIT;
+        let mut signalled = String::new();
         loop {
             let pid = match take_lock(paths) {
-                Err(LinkError::Serving {
+                Err(SocketError::Serving {
                     pid,
                     is_managed: true,
                     ..
-                }) if handed_over.is_none() => return Err(LinkError::Managed(pid)),
-                Err(LinkError::Serving { pid, .. }) if Instant::now() < until => pid,
-                lock => return Self::begin(paths, lock?, removals, handed_over),
+                }) if inherited.is_none() => return Err(SocketError::Managed(pid)),
+                Err(SocketError::Serving { pid, .. }) if Instant::now() < deadline => pid,
+                lock => return Self::new(paths, lock?, removals, inherited),
             };
-            let process = pid.parse().ok().filter(|_| pid != asked);
+            let process = pid.parse().ok().filter(|_| pid != signalled);
             if let Some(process) = process.and_then(Pid::from_raw) {
-                replace::stop(process, &paths.socket())
+                let socket = paths.socket();
+                replace::stop(process, &socket)
                     .await
-                    .map_err(|error| LinkError::System(paths.socket(), error))?;
-                until = Instant::now() + Duration::from_millis(REPLACE_WAIT_MS);
-                asked = pid;
+                    .map_err(system(&socket))?;
+                deadline = Instant::now() + REPLACE_WAIT;
+                signalled = pid;
             }
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
 
+    fn new(
+        paths: &Paths,
+        mut lock: File,
+        removals: (Watcher, Watch),
+        inherited: Option<StdListener>,
+    ) -> Result<Self, SocketError> {
+        let socket = paths.socket();
+        let is_inherited = inherited.is_some();
+        let listener = match inherited {
+            Some(listener) => check_socket(listener, &socket)?,
+            None => bind_socket(&socket).map_err(system(&socket))?,
+        };
+        if is_inherited {
+            mark_managed(&mut lock, paths)?;
+        }
+        Ok(Self {
+            paths: paths.clone(),
+            listener,
+            inode: inode(&socket),
+            is_inherited,
+            lock,
+            removals,
+        })
+    }
+
     /// Waits for a connection.
     ///
     /// # Errors
-    /// The system refuses (no file descriptors left, say); the next call may succeed.
+    /// A system call fails, for example for lack of descriptors. The next call may succeed.
     pub async fn accept(&self) -> io::Result<Accepted> {
         let (stream, _) = self.listener.accept().await?;
-        let uid = stream.peer_cred()?.uid();
-        if uid == self.uid {
-            Ok(Accepted::Peer(stream))
-        } else {
-            Ok(Accepted::Stranger(stream, uid))
+        match stream.peer_cred()?.uid() {
+            uid if uid == geteuid().as_raw() => Ok(Accepted::Peer(stream)),
+            uid => Ok(Accepted::Stranger(stream, uid)),
         }
     }
 
-    /// Returns whether somebody waits to be let in.
-    #[must_use]
-    pub fn is_awaited(&self) -> bool {
+    /// Returns whether a client is waiting to be accepted.
+    pub(crate) fn has_backlog(&self) -> bool {
         let mut listener = [PollFd::new(&self.listener, PollFlags::IN)];
         poll(&mut listener, Some(&Timespec::default())).is_ok_and(|count| count > 0)
     }
 
-    /// Waits until something is removed from the runtime directory, or that itself.
+    /// Waits until the runtime directory or one of its files is removed.
     pub async fn removal(&self) {
         self.removals.0.changed().await;
     }
 
-    /// Makes socket and lock again when something removed them, and renews their times, so that
-    /// cleaners of old files leave them alone. Returns whether they are there.
+    /// Recreates the socket and the lock if they were removed, and updates their timestamps so that
+    /// cleaners of old files leave them alone. Returns whether they exist.
     pub fn renew(&mut self) -> bool {
         let socket = self.paths.socket();
+        let name = socket.display();
         if !self.has_lock() || !self.has_socket() {
-            if let Err(error) = self.put_back() {
-                tracing::error!(
-                    "{} was removed and cannot be recreated: {error}",
-                    socket.display()
-                );
+            if let Err(error) = self.recreate() {
+                tracing::error!("{name} was removed and cannot be recreated: {error}");
                 return false;
             }
-            tracing::warn!("{} was removed and has been recreated", socket.display());
+            tracing::warn!("{name} was removed and has been recreated");
         }
         // A rename ends a watch, even if the directory is renamed back.
         self.removals.1 = self.removals.0.removals((), &self.paths.runtime_dir);
-        self.renew_times(&socket);
+        if self.touch().is_err() {
+            tracing::debug!("cannot update the timestamps of {name}");
+        }
         true
     }
 
     /// Returns whether the lock is the one that another daemon would try to take.
     fn has_lock(&self) -> bool {
-        let ours = self.lock.metadata().map(|metadata| metadata.ino()).ok();
-        number_of(&self.paths.lock()) == ours
+        inode(&self.paths.lock()) == self.lock.metadata().map(|it| it.ino()).ok()
     }
 
     fn has_socket(&self) -> bool {
-        self.file.is_some() && number_of(&self.paths.socket()) == self.file
+        self.inode.is_some() && inode(&self.paths.socket()) == self.inode
     }
 
-    fn put_back(&mut self) -> Result<(), LinkError> {
-        // It may be another directory.
+    fn recreate(&mut self) -> Result<(), SocketError> {
+        // The directory itself may have been replaced.
         self.removals = prepare(&self.paths)?;
-        let is_locked = self.has_lock();
-        if !is_locked {
+        let had_lock = self.has_lock();
+        if !had_lock {
             self.lock = take_lock(&self.paths)?;
         }
-        if self.has_socket() {
-            if self.is_handed_over && !is_locked {
-                say_managed(&mut self.lock, &self.paths)?;
-            }
-        } else {
+        if !self.has_socket() {
             let socket = self.paths.socket();
-            self.listener = bind_socket(&socket)?;
-            self.file = number_of(&socket);
-            self.is_handed_over = false;
+            self.listener = bind_socket(&socket).map_err(system(&socket))?;
+            self.inode = inode(&socket);
+            self.is_inherited = false;
+        } else if self.is_inherited && !had_lock {
+            mark_managed(&mut self.lock, &self.paths)?;
         }
         Ok(())
     }
 
-    fn renew_times(&self, socket: &Path) {
+    fn touch(&self) -> rustix::io::Result<()> {
         let now = Timespec {
             tv_sec: 0,
-            tv_nsec: rustix::fs::UTIME_NOW,
+            tv_nsec: UTIME_NOW,
         };
-        let now = rustix::fs::Timestamps {
+        let now = Timestamps {
             last_access: now,
             last_modification: now,
         };
-        let flags = rustix::fs::AtFlags::SYMLINK_NOFOLLOW;
-        if rustix::fs::utimensat(rustix::fs::CWD, socket, &now, flags).is_err()
-            || rustix::fs::futimens(&self.lock, &now).is_err()
-        {
-            tracing::debug!("cannot update the timestamps of {}", socket.display());
-        }
+        utimensat(CWD, self.paths.socket(), &now, AtFlags::SYMLINK_NOFOLLOW)?;
+        futimens(&self.lock, &now)
     }
 
-    /// Removes the socket, unless a service manager goes on listening there, and gives the lock
-    /// back.
+    /// Removes the socket, unless it belongs to a service manager, and releases the lock.
     pub fn close(self) {
-        if !self.is_handed_over {
-            drop(std::fs::remove_file(self.paths.socket()));
+        if !self.is_inherited {
+            drop(fs::remove_file(self.paths.socket()));
         }
     }
 }
 
-/// Returns the number of the file at a path, which another file there would not have.
-fn number_of(path: &Path) -> Option<u64> {
-    std::fs::symlink_metadata(path)
-        .ok()
-        .map(|metadata| metadata.ino())
+fn system(path: &Path) -> impl Fn(io::Error) -> SocketError {
+    move |error| SocketError::System(path.to_owned(), error)
 }
 
-fn own_uid() -> u32 {
-    rustix::process::geteuid().as_raw()
+fn inode(path: &Path) -> Option<u64> {
+    Some(path.symlink_metadata().ok()?.ino())
 }
 
-/// Makes the runtime directory if need be, and hears of removals in it from then on: before its
-/// files are made, so that none of theirs is missed.
-fn prepare(paths: &Paths) -> Result<(Watcher, Watch), LinkError> {
-    prepare_dir(&paths.runtime_dir, own_uid())?;
+/// Prepares the runtime directory and watches it. This comes before its files are created, so that
+/// no removal is missed.
+fn prepare(paths: &Paths) -> Result<(Watcher, Watch), SocketError> {
+    prepare_dir(&paths.runtime_dir)?;
     let watcher = Watcher::default();
     let watch = watcher.removals((), &paths.runtime_dir);
     Ok((watcher, watch))
 }
 
-/// Makes the runtime directory, or checks that nobody else can get at it.
-fn prepare_dir(dir: &Path, uid: u32) -> Result<(), LinkError> {
-    let fail = |error| LinkError::System(dir.to_owned(), error);
+/// Creates the runtime directory, or checks that no other user can have changed it.
+fn prepare_dir(dir: &Path) -> Result<(), SocketError> {
+    let fail = system(dir);
     if let Some(parent) = dir.parent() {
-        let mut private = DirBuilder::new();
-        private.recursive(true).mode(0o700);
-        private.create(parent).map_err(fail)?;
+        private::create_dir(parent).map_err(&fail)?;
     }
     match DirBuilder::new().mode(0o700).create(dir) {
         Err(error) if error.kind() != io::ErrorKind::AlreadyExists => return Err(fail(error)),
         Ok(()) | Err(_) => {}
     }
-    // Not followed: a link here would be somebody's trick.
-    let metadata = std::fs::symlink_metadata(dir).map_err(fail)?;
-    let refuse = |why: &str| Err(LinkError::Directory(dir.to_owned(), why.to_owned()));
-    if !metadata.is_dir() {
-        return refuse("is not a directory");
-    }
-    if metadata.uid() != uid {
-        return refuse("belongs to another user");
-    }
-    if metadata.mode() & 0o022 != 0 {
-        return refuse("can be written by other users");
-    }
-    // Others could look but not change anything so far; from here on they cannot look either.
-    let private = std::fs::Permissions::from_mode(0o700);
-    std::fs::set_permissions(dir, private).map_err(fail)
+    // Do not follow a link, which another user may have planted.
+    let metadata = dir.symlink_metadata().map_err(&fail)?;
+    let problem = if !metadata.is_dir() {
+        "is not a directory"
+    } else if metadata.uid() != geteuid().as_raw() {
+        "belongs to another user"
+    } else if metadata.mode() & 0o022 != 0 {
+        "can be written by other users"
+    } else {
+        // Other users could at most read it so far.
+        return fs::set_permissions(dir, Permissions::from_mode(0o700)).map_err(fail);
+    };
+    Err(SocketError::Directory(dir.to_owned(), problem.into()))
 }
 
-fn take_lock(paths: &Paths) -> Result<File, LinkError> {
+/// Locks the lock file and writes this process's id to it.
+fn take_lock(paths: &Paths) -> Result<File, SocketError> {
     let path = paths.lock();
-    let fail = |error| LinkError::System(path.clone(), error);
+    let fail = system(&path);
+    let mut options = private::options();
+    options.read(true).write(true).create(true).truncate(false);
     loop {
-        let mut options = OpenOptions::new();
-        options
-            .read(true)
-            .write(true)
-            .create(true)
-            .truncate(false)
-            .mode(0o600);
-        let mut file = options.open(&path).map_err(fail)?;
+        let mut file = options.open(&path).map_err(&fail)?;
         if file.try_lock().is_err() {
-            let mut said = String::new();
-            drop(file.read_to_string(&mut said));
-            let (pid, is_managed) = match said.strip_suffix(MANAGED) {
-                Some(pid) => (pid, true),
-                None => (said.as_str(), false),
-            };
-            let pid = if pid.is_empty() { "unknown" } else { pid };
-            return Err(LinkError::Serving {
+            let mut holder = String::new();
+            drop(file.read_to_string(&mut holder));
+            let pid = holder.strip_suffix(MANAGED).unwrap_or(&holder);
+            return Err(SocketError::Serving {
                 socket: paths.socket(),
-                pid: pid.to_owned(),
-                is_managed,
+                pid: if pid.is_empty() { "unknown" } else { pid }.to_owned(),
+                is_managed: holder.ends_with(MANAGED),
             });
         }
-        // Whoever removed the file meanwhile would let another daemon lock a new one.
-        let ours = file.metadata().map_err(fail)?;
-        if std::fs::symlink_metadata(&path).is_ok_and(|now| now.ino() == ours.ino()) {
-            file.set_len(0).map_err(fail)?;
-            file.rewind().map_err(fail)?;
-            file.write_all(std::process::id().to_string().as_bytes())
-                .map_err(fail)?;
+        // If the file was removed meanwhile, another daemon could lock a new one.
+        if Some(file.metadata().map_err(&fail)?.ino()) == inode(&path) {
+            let pid = std::process::id().to_string();
+            file.set_len(0).map_err(&fail)?;
+            file.rewind().map_err(&fail)?;
+            file.write_all(pid.as_bytes()).map_err(&fail)?;
             return Ok(file);
         }
     }
 }
 
-/// Says in the lock that the socket was handed over.
-fn say_managed(lock: &mut File, paths: &Paths) -> Result<(), LinkError> {
-    let said = lock.write_all(MANAGED.as_bytes());
-    said.map_err(|error| LinkError::System(paths.lock(), error))
+fn mark_managed(lock: &mut File, paths: &Paths) -> Result<(), SocketError> {
+    lock.write_all(MANAGED.as_bytes())
+        .map_err(system(&paths.lock()))
 }
 
-/// Returns a socket that was handed over, if it is the one that clients look for.
-fn check_socket(listener: StdListener, socket: &Path) -> Result<UnixListener, LinkError> {
-    let refuse = |why: &str| Err(LinkError::HandedOver(socket.to_owned(), why.to_owned()));
+/// Accepts an inherited socket if it is the one that clients connect to.
+fn check_socket(listener: StdListener, socket: &Path) -> Result<UnixListener, SocketError> {
+    let refuse = |why: &str| Err(SocketError::HandedOver(socket.to_owned(), why.to_owned()));
     let address = listener.local_addr();
     if !address.is_ok_and(|address| address.as_pathname() == Some(socket)) {
         return refuse("it has a different address");
@@ -395,142 +334,98 @@ fn check_socket(listener: StdListener, socket: &Path) -> Result<UnixListener, Li
     if !socket_acceptconn(&listener).unwrap_or(false) {
         return refuse("it is not listening");
     }
-    let fail = |error| LinkError::System(socket.to_owned(), error);
-    listener.set_nonblocking(true).map_err(fail)?;
-    UnixListener::from_std(listener).map_err(fail)
+    listener.set_nonblocking(true).map_err(system(socket))?;
+    UnixListener::from_std(listener).map_err(system(socket))
 }
 
-/// Binds the socket; called with the lock held, so that one left behind is nobody's.
-fn bind_socket(socket: &Path) -> Result<UnixListener, LinkError> {
-    let fail = |error| LinkError::System(socket.to_owned(), error);
-    match std::fs::remove_file(socket) {
-        Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(fail(error)),
+/// The caller holds the lock, so an existing socket is stale.
+fn bind_socket(socket: &Path) -> io::Result<UnixListener> {
+    match fs::remove_file(socket) {
+        Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
         Ok(()) | Err(_) => {}
     }
-    // Before the bind, so that there is no moment at which others may connect. The mask is the
-    // process's: a directory that another thread makes meanwhile must stay usable.
-    let mask = umask(rustix::fs::Mode::from_raw_mode(0o077));
-    let bound = std::os::unix::net::UnixListener::bind(socket);
+    // Set the mask first, so that other users can never connect. It applies to all threads, so it
+    // must leave a directory usable that one of them creates meanwhile.
+    let mask = umask(Mode::from_raw_mode(0o077));
+    let bound = StdListener::bind(socket);
     umask(mask);
-    let listener = bound.map_err(fail)?;
-    let private = std::fs::Permissions::from_mode(0o600);
-    std::fs::set_permissions(socket, private).map_err(fail)?;
-    listener.set_nonblocking(true).map_err(fail)?;
-    UnixListener::from_std(listener).map_err(fail)
+    let listener = bound?;
+    fs::set_permissions(socket, Permissions::from_mode(0o600))?;
+    listener.set_nonblocking(true)?;
+    UnixListener::from_std(listener)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::storage::disk::testing::TempDir;
+    use crate::storage::disk::testing::{TempDir, assert_fails, mode};
 
-    fn paths(dir: &TempDir) -> Paths {
-        let home = dir.path().to_owned();
-        let find =
-            |name: &str| (name == "HOME" || name == "XDG_RUNTIME_DIR").then(|| home.clone().into());
-        Paths::new(find, 0).unwrap()
-    }
-
-    fn run<F: Future>(future: F) -> F::Output {
-        tokio::runtime::Builder::new_current_thread()
-            .enable_all()
-            .build()
-            .unwrap()
-            .block_on(future)
-    }
-
-    #[test]
-    fn one_daemon_serves_and_the_second_says_who() {
-        run(async {
-            let dir = TempDir::new();
-            let paths = paths(&dir);
-            let first = Listener::bind(&paths).unwrap();
-            let error = Listener::bind(&paths).unwrap_err();
-            assert!(
-                error.to_string().contains(&std::process::id().to_string()),
-                "{error}"
-            );
-            let mode = |path: &Path| std::fs::metadata(path).unwrap().mode() & 0o777;
-            assert_eq!(mode(&paths.runtime_dir), 0o700);
-            assert_eq!(mode(&paths.socket()), 0o600);
-            drop(first);
-            // The socket that was left behind is nobody's.
-            assert!(paths.socket().exists());
-            Listener::bind(&paths).unwrap().close();
-            assert!(!paths.socket().exists());
-        });
-    }
-
-    #[test]
-    fn a_runtime_directory_that_others_can_change_is_refused() {
+    fn paths() -> (TempDir, Paths) {
         let dir = TempDir::new();
-        let paths = paths(&dir);
-        std::fs::create_dir(&paths.runtime_dir).unwrap();
-        let chmod = |mode| {
-            let mode = std::fs::Permissions::from_mode(mode);
-            std::fs::set_permissions(&paths.runtime_dir, mode).unwrap();
-        };
-        chmod(0o775);
-        let error = run(async { Listener::bind(&paths).unwrap_err() });
-        assert!(
-            error.to_string().contains("written by other users"),
-            "{error}"
-        );
-        chmod(0o755);
-        run(async { Listener::bind(&paths).unwrap().close() });
-        assert_eq!(
-            std::fs::metadata(&paths.runtime_dir).unwrap().mode() & 0o777,
-            0o700
-        );
-        std::fs::remove_dir_all(&paths.runtime_dir).unwrap();
-        std::os::unix::fs::symlink(dir.path(), &paths.runtime_dir).unwrap();
-        let error = run(async { Listener::bind(&paths).unwrap_err() });
-        assert!(error.to_string().contains("not a directory"), "{error}");
+        let is_set = |name: &str| name == "HOME" || name == "XDG_RUNTIME_DIR";
+        let paths = Paths::new(|name| is_set(name).then(|| dir.path().into()), 0);
+        (dir, paths.unwrap())
     }
 
-    #[test]
-    fn what_was_removed_is_told_and_comes_back() {
-        run(async {
-            let dir = TempDir::new();
-            let paths = paths(&dir);
-            let mut listener = Listener::bind(&paths).unwrap();
-            let removals: [fn(&Paths); 3] = [
-                |paths| std::fs::remove_file(paths.socket()).unwrap(),
-                |paths| std::fs::remove_file(paths.lock()).unwrap(),
-                |paths| std::fs::remove_dir_all(&paths.runtime_dir).unwrap(),
-            ];
-            // Twice, because the second directory is another one.
-            for remove in removals.into_iter().chain(removals) {
-                remove(&paths);
-                listener.removal().await;
-                assert!(listener.renew());
-                assert!(
-                    Listener::bind(&paths).is_err(),
-                    "another daemon hears of this one"
-                );
-                assert!(!listener.is_awaited());
-                let connected = UnixStream::connect(paths.socket()).await.unwrap();
-                assert!(listener.is_awaited());
-                assert!(matches!(listener.accept().await, Ok(Accepted::Peer(_))));
-                drop(connected);
-            }
-        });
+    #[tokio::test]
+    async fn one_daemon_serves_and_the_second_names_it() {
+        let (_dir, paths) = paths();
+        let first = Listener::bind(&paths).unwrap();
+        assert_fails(Listener::bind(&paths), &std::process::id().to_string());
+        assert_eq!(mode(&paths.runtime_dir), 0o700);
+        assert_eq!(mode(&paths.socket()), 0o600);
+        drop(first);
+        assert!(paths.socket().exists(), "a stale socket is left");
+        Listener::bind(&paths).unwrap().close();
+        assert!(!paths.socket().exists());
     }
 
-    #[test]
-    fn a_socket_that_is_handed_over_must_be_the_one_that_clients_look_for() {
-        run(async {
-            let dir = TempDir::new();
-            let paths = paths(&dir);
-            std::fs::create_dir(&paths.runtime_dir).unwrap();
-            let other = StdListener::bind(dir.path().join("other")).unwrap();
-            let error = Listener::adopt(&paths, other).unwrap_err().to_string();
-            assert!(error.contains("a different address"), "{error}");
-            assert!(error.contains("apexd.sock"), "{error}");
-            let socket = StdListener::bind(paths.socket()).unwrap();
-            let listener = Listener::adopt(&paths, socket).unwrap();
-            listener.close();
-            assert!(paths.socket().exists(), "whoever handed it over keeps it");
-        });
+    #[tokio::test]
+    async fn a_runtime_directory_that_others_can_change_is_refused() {
+        let (dir, paths) = paths();
+        let runtime = &paths.runtime_dir;
+        fs::create_dir(runtime).unwrap();
+        fs::set_permissions(runtime, Permissions::from_mode(0o775)).unwrap();
+        assert_fails(Listener::bind(&paths), "written by other users");
+        fs::set_permissions(runtime, Permissions::from_mode(0o755)).unwrap();
+        Listener::bind(&paths).unwrap().close();
+        assert_eq!(mode(runtime), 0o700);
+        fs::remove_dir_all(runtime).unwrap();
+        std::os::unix::fs::symlink(dir.path(), runtime).unwrap();
+        assert_fails(Listener::bind(&paths), "not a directory");
+    }
+
+    #[tokio::test]
+    async fn removed_files_are_noticed_and_recreated() {
+        let (_dir, paths) = paths();
+        let mut listener = Listener::bind(&paths).unwrap();
+        let removals: [fn(&Paths); 3] = [
+            |paths| fs::remove_file(paths.socket()).unwrap(),
+            |paths| fs::remove_file(paths.lock()).unwrap(),
+            |paths| fs::remove_dir_all(&paths.runtime_dir).unwrap(),
+        ];
+        // The second round tests the recreated directory.
+        for remove in removals.repeat(2) {
+            remove(&paths);
+            listener.removal().await;
+            assert!(listener.renew());
+            assert_fails(Listener::bind(&paths), "already serving");
+            assert!(!listener.has_backlog());
+            let _client = UnixStream::connect(paths.socket()).await.unwrap();
+            assert!(listener.has_backlog());
+            assert!(matches!(listener.accept().await, Ok(Accepted::Peer(_))));
+        }
+    }
+
+    #[tokio::test]
+    async fn an_inherited_socket_must_be_the_one_that_clients_connect_to() {
+        let (dir, paths) = paths();
+        fs::create_dir(&paths.runtime_dir).unwrap();
+        let other = StdListener::bind(dir.join("other")).unwrap();
+        let error = assert_fails(Listener::adopt(&paths, other), "a different address");
+        assert!(error.to_string().contains("apexd.sock"), "{error}");
+        let socket = StdListener::bind(paths.socket()).unwrap();
+        Listener::adopt(&paths, socket).unwrap().close();
+        assert!(paths.socket().exists(), "the service manager keeps it");
     }
 }
