@@ -4,13 +4,15 @@ pub(crate) mod engine;
 pub(crate) mod events;
 pub(crate) mod follow;
 pub(crate) mod limits;
+pub(crate) mod process;
 pub(crate) mod tools;
 
-pub use crate::logging as diary;
 pub use crate::server::daemon;
-pub use crate::storage::{disk, files, journal};
+pub use crate::storage::{disk, files};
 
 pub mod desk;
+pub mod diary;
+pub mod journal;
 pub mod link;
 pub mod registry;
 mod requests;

@@ -138,7 +138,7 @@ impl Paths {
 
     /// Returns the log of a daemon that was started in the background.
     #[must_use]
-    pub fn diary(&self) -> PathBuf {
+    pub fn log(&self) -> PathBuf {
         self.runtime_dir.join("apexd.log")
     }
 

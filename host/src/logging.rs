@@ -61,11 +61,11 @@ impl Write for Queue {
 
 /// The process's logger. Dropping it waits for the last lines to be written.
 #[derive(Debug)]
-pub struct Diary {
+pub struct Logger {
     lines: SyncSender<Line>,
 }
 
-impl Diary {
+impl Logger {
     /// Starts logging, including panics. `file` is rotated if it is standard error.
     ///
     /// # Errors
@@ -99,7 +99,7 @@ impl Diary {
     }
 }
 
-impl Drop for Diary {
+impl Drop for Logger {
     fn drop(&mut self) {
         let (reply, written) = sync_channel(1);
         if self.lines.try_send(Line::End(reply)).is_ok() {

@@ -3,7 +3,6 @@
 //! Standard output and standard error share one pipe, which preserves their order, unless the
 //! requester wants the output for itself.
 
-use std::ffi::OsStr;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::process::{ExitStatus, Stdio};
@@ -145,19 +144,6 @@ struct Stream {
 }
 
 /// Starts a command with `sh -c`.
-///
-/// # Errors
-/// When its directory is missing or the system refuses.
-pub fn start(job: &Job, environment: &[(&str, &OsStr)]) -> Result<Running, ProcessError> {
-    let mut job = job.clone();
-    let added = environment
-        .iter()
-        .map(|(name, value)| ((*name).to_owned(), files::name_of(value.as_ref())));
-    job.environment.splice(..0, added);
-    start_in(&job, &Environment::of_daemon())
-}
-
-/// As [`start`], in a complete environment instead of the daemon's.
 pub(crate) fn start_in(job: &Job, environment: &Environment) -> Result<Running, ProcessError> {
     let directory = check_directory(&job.directory)?;
     check(job)?;
@@ -365,6 +351,10 @@ pub(crate) fn exit_code(status: &io::Result<ExitStatus>) -> i32 {
     let signal = status.signal().map(|signal| 128 + signal);
     status.code().or(signal).unwrap_or(-1)
 }
+
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::process::*;
 
 #[cfg(test)]
 mod tests {

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use apex_host::channels::tool_host::{RESTART_WAIT_MS, ToolConfig, ToolHandle};
 use apex_host::config::{ConfigError, Paths};
-use apex_host::logging::Diary;
+use apex_host::logging::Logger;
 use apex_host::server::daemon::{self, DaemonConfig};
 use apex_host::server::socket::{Listener, SocketError};
 use apex_host::storage::journal;
@@ -102,7 +102,7 @@ fn main() -> io::Result<ExitCode> {
     if let Some(command) = &arguments.command {
         return run_command(paths, command);
     }
-    let _logger = Diary::begin(arguments.log, paths.as_ref().ok().map(Paths::diary))?;
+    let _logger = Logger::begin(arguments.log, paths.as_ref().ok().map(Paths::log))?;
     let served = paths
         .map_err(ServeError::Config)
         .and_then(|paths| serve(&arguments, paths, inherited));

@@ -12,7 +12,6 @@ use super::seam::{self, SESSION_QUEUE_COUNT_MAX, ToolHandle};
 use crate::clock::Clock;
 use crate::lock::lock;
 use crate::session::{self, Config, Source};
-use crate::storage::journal;
 
 /// What a session is made with.
 #[derive(Clone, Debug)]
@@ -73,7 +72,7 @@ pub fn start(config: SessionConfig) -> Started {
 /// The journal does not hold a session.
 pub fn start_kept(
     config: SessionConfig,
-    found: journal::Found,
+    found: apex_core::journal::Found,
 ) -> Result<(String, Started), RecoverError> {
     let incarnation = Incarnation(uuid::Uuid::new_v4());
     let authority = Authority::recover(found.kept, incarnation, config.clock.now())?;

@@ -14,9 +14,10 @@ use crate::clock::Clock;
 use crate::durations::Durations;
 use crate::mailbox::Mailbox;
 use crate::session::context::{Context, Level};
+use crate::storage::journal;
 use crate::storage::journal::quarantine::Quarantine;
 use crate::storage::journal::usage::Usage;
-use crate::storage::journal::{self, Keeper};
+use crate::storage::journal::writer::JournalWriter;
 
 /// The delay before a journal that has failed is tried again, in milliseconds.
 const RETRY_MS: u64 = 1_000;
@@ -55,7 +56,7 @@ enum Phase {
 pub(in crate::session) struct Journal {
     mailbox: Mailbox<()>,
     journals_dir: PathBuf,
-    writer: Option<Keeper>,
+    writer: Option<JournalWriter>,
     phase: Phase,
     /// The number of this run's first file.
     first_file: u64,
@@ -113,7 +114,7 @@ impl Journal {
         (self.first, self.sent) = (checkpoint.upto, checkpoint.upto);
         self.usage = Usage::new(&checkpoint.state);
         let (dir, mailbox) = (self.dir(ctx), self.mailbox.clone());
-        match Keeper::begin_with(&dir, self.first_file, checkpoint, mailbox) {
+        match JournalWriter::start(&dir, self.first_file, checkpoint, mailbox) {
             Ok(writer) => self.writer = Some(writer),
             Err(error) => return self.failed(ctx, &error.to_string()),
         }
@@ -136,7 +137,7 @@ impl Journal {
 
     /// Returns the size of the newest checkpoint and the items after it, in bytes.
     pub(in crate::session) fn len(&self) -> u64 {
-        self.writer.as_ref().map_or(0, Keeper::file_len)
+        self.writer.as_ref().map_or(0, JournalWriter::file_len)
     }
 
     /// Returns how long items took to be written, and to be synced.
@@ -190,7 +191,7 @@ impl Journal {
 
     /// Acts on the writer's latest report.
     pub(in crate::session) fn poll(&mut self, ctx: &mut Context) -> Vec<Change> {
-        let Some(progress) = self.writer.as_mut().and_then(Keeper::take_progress) else {
+        let Some(progress) = self.writer.as_mut().and_then(JournalWriter::take_progress) else {
             return Vec::new();
         };
         self.marks = progress.marks;
@@ -259,7 +260,7 @@ impl Journal {
 
     /// Makes the journal fail, and so be rewritten, if its files have been removed.
     pub(in crate::session) fn verify(&self) {
-        self.writer.iter().for_each(Keeper::verify);
+        self.writer.iter().for_each(JournalWriter::verify);
     }
 
     /// Makes the session's notices match the reports that are in the quarantine now.
@@ -272,7 +273,7 @@ impl Journal {
     pub(in crate::session) fn export(&mut self, ctx: &mut Context, reply: Reply) {
         self.flush(ctx);
         let source = self.writer.as_ref().map(|writer| ExportSource {
-            files: writer.hold(),
+            files: writer.open_files(),
             last: self.sent,
             rewriter: writer.rewriter(),
         });
@@ -290,7 +291,7 @@ impl Journal {
         self.flush(ctx);
         let last = is_intact.then(|| ctx.authority.checkpoint());
         match self.writer.take() {
-            Some(writer) => writer.end_with(last).await,
+            Some(writer) => writer.close(last).await,
             None => false,
         }
     }

@@ -13,7 +13,7 @@ use apex_core::model::state::State;
 use apex_core::replica::authority::{Authority, RecoverError};
 use apex_core::replica::node::{Node, NodeError};
 
-use super::KeepError;
+use super::DiskJournalError;
 use super::directory::{Directory, DirectoryError};
 use super::quarantine::Quarantine;
 use super::stranded::{self, StrandedText};
@@ -38,7 +38,7 @@ pub(crate) struct Restored {
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum RestoreError {
     #[error(transparent)]
-    Read(#[from] KeepError),
+    Read(#[from] DiskJournalError),
     #[error("it is damaged and cannot be quarantined: {0}")]
     Quarantine(#[from] DirectoryError),
     #[error("it is damaged and cannot be salvaged: {0}")]

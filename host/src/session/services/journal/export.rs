@@ -10,14 +10,14 @@ use tokio::sync::oneshot;
 use tokio::task::spawn_blocking;
 
 use crate::channels::reply::Reply;
-use crate::storage::journal::directory::Held;
-use crate::storage::journal::{Holding, Rewriter};
+use crate::storage::journal::directory::OpenFiles;
+use crate::storage::journal::writer::{FilesResult, Rewriter};
 
 const CLOSED: &str = "the session's journal is closed; try again";
 
 /// The journal files to export.
 pub(super) struct ExportSource {
-    pub(super) files: oneshot::Receiver<Holding>,
+    pub(super) files: oneshot::Receiver<FilesResult>,
     /// The last item that they must contain.
     pub(super) last: Place,
     pub(super) rewriter: Rewriter,
@@ -25,7 +25,7 @@ pub(super) struct ExportSource {
 
 impl ExportSource {
     /// Returns files that hold the whole session.
-    async fn verified(self) -> Result<Held, String> {
+    async fn verified(self) -> Result<OpenFiles, String> {
         match read_back(self.files, self.last).await {
             Ok(files) => return Ok(files),
             Err(error) => tracing::warn!("rewriting a journal before its export: {error}"),
@@ -58,7 +58,10 @@ pub(super) async fn send(
     Ok(())
 }
 
-async fn read_back(files: oneshot::Receiver<Holding>, last: Place) -> Result<Held, String> {
+async fn read_back(
+    files: oneshot::Receiver<FilesResult>,
+    last: Place,
+) -> Result<OpenFiles, String> {
     let files = files.await.map_err(|_| CLOSED)?.map_err(|error| {
         format!("cannot write the session to disk: {error}; make room, then export it again")
     })?;
@@ -68,7 +71,7 @@ async fn read_back(files: oneshot::Receiver<Holding>, last: Place) -> Result<Hel
 }
 
 /// Reads the files as `apex replay` and `apex import` do.
-fn check(files: &Held, last: Place) -> Result<(), String> {
+fn check(files: &OpenFiles, last: Place) -> Result<(), String> {
     replay(files, None).map_err(|error| error.to_string())?;
     let salvage = salvage(files).map_err(|error| error.to_string())?;
     if let Some(damage) = salvage.damage.first() {
