@@ -13,6 +13,8 @@ use crate::error::Error;
 const DOCKER_HUB: &str = "index.docker.io";
 /// Docker stores its login for Docker Hub under this key.
 const DOCKER_HUB_KEY: &str = "https://index.docker.io/v1/";
+/// A credential helper exits with 1 for every failure, so only this text means "no login".
+const NOT_FOUND: &str = "credentials not found";
 
 /// A login. Without any part, it is anonymous.
 #[derive(Default)]
@@ -81,7 +83,7 @@ impl Credentials {
             _ => format!("cannot run the helper {program}: {error}"),
         })?;
         let reply = String::from_utf8_lossy(&output.stdout);
-        if !output.status.success() && reply.contains("credentials not found") {
+        if !output.status.success() && reply.contains(NOT_FOUND) {
             return Ok(Self::default());
         }
         let reply = parse(&reply).ok().filter(|_| output.status.success());

@@ -118,9 +118,7 @@ impl Run {
                 "{program} exited with code {code}, signal {signal}\n"
             ));
         }
-        // rustup installs a `rustfmt` that only reports that the real one is missing. Its exit code
-        // is the same as for a syntax error.
-        if program == "rustfmt" && errors.contains("is not installed for") {
+        if program == "rustfmt" && is_missing_from_toolchain(&errors) {
             return Outcome::Missing(errors.trim_end().into());
         }
         // The user can follow a location only if it has the file's name.
@@ -130,4 +128,10 @@ impl Run {
                 .replace("<standard input>", path),
         )
     }
+}
+
+/// Recognizes rustup's proxy for a `rustfmt` that is not installed. Its exit code is the same as
+/// for a syntax error, so its message is the only signal. If that changes, the user still sees it.
+fn is_missing_from_toolchain(errors: &str) -> bool {
+    errors.contains("is not installed for")
 }
