@@ -6,6 +6,7 @@ pub(crate) mod follow;
 pub(crate) mod limits;
 pub(crate) mod process;
 pub(crate) mod tools;
+pub(crate) mod watch;
 
 pub use crate::server::daemon;
 pub use crate::storage::{disk, files};

@@ -6,8 +6,9 @@ use crate::tools::packages::install::{InstallError, Installed, Pin};
 use crate::tools::packages::manifest::Manifest;
 use crate::tools::packages::package::Package;
 pub use crate::tools::packages::{cache, install, watch};
+use crate::tools::permissions::capability::Cap;
 use crate::tools::permissions::grants::{Extent, GrantStatus, Grants, GrantsError};
-use crate::tools::permissions::live::Permissions;
+use crate::tools::permissions::live::{Denial, Permissions};
 pub use crate::tools::permissions::{follow, programs, prompt};
 pub use crate::tools::runtime::{check, clock, engine, events, guest, loader, replica};
 
@@ -76,6 +77,10 @@ impl Permissions {
 
     pub fn change(&self, manifest: &Manifest, standing: GrantStatus) {
         self.set(&manifest.wants, standing);
+    }
+
+    pub fn check_run(&self, program: &programs::Program) -> Result<(), Denial> {
+        self.check_by(Cap::Run, &program.to_string(), |it| it.covers_run(program))
     }
 }
 

@@ -45,7 +45,7 @@ pub const MEMORY_COUNT_MAX: usize = 8;
 pub const COMPONENT_LEN_MAX: u64 = 64 << 20;
 /// Longest manifest, in bytes.
 pub const MANIFEST_LEN_MAX: u64 = 64 << 10;
-/// Most rights that one manifest may ask for.
+/// Most permissions that one manifest may ask for.
 pub const WANT_COUNT_MAX: usize = 64;
 /// Longest string in a manifest, in bytes.
 pub const MANIFEST_STRING_LEN_MAX: usize = 1024;
@@ -60,7 +60,7 @@ pub const BATCH_LEN_MAX: usize = 2 << 20;
 pub const BACKLOG_COUNT_MAX: usize = 16_384;
 /// Most text that waits for one tool before it is dropped for a `reset`, in bytes.
 pub const BACKLOG_LEN_MAX: usize = 16 << 20;
-/// Most outcomes and answers that a tool is told of in one go.
+/// Most outcomes and replies that an actor handles before it looks at other events.
 pub const MAIL_COUNT_MAX: usize = 256;
 /// How long the requests of consecutive calls are batched, in microseconds. Each send wakes the
 /// session, so with 50 a tool that proposes nonstop was a tenth slower.
@@ -84,13 +84,13 @@ pub const PROPOSALS_PER_SECOND: u64 = 1_000;
 pub const PROPOSAL_BURST_COUNT: u32 = 4_096;
 /// Most notices, settings and rules that one call may ask for.
 pub const REQUESTS_PER_CALL_MAX: usize = 32;
-/// Most commands, notices, rules and other things that one call may end.
+/// Most commands, notices, rules and programs that one call may finish or cancel.
 pub const ENDS_PER_CALL_MAX: usize = 2048;
 /// Most programs that one instance runs at once.
 pub const CHILD_COUNT_MAX: usize = 16;
 /// Most bytes that wait for a program to read them.
 pub const CHILD_INPUT_LEN_MAX: usize = 1 << 20;
-/// Most bytes of a program's output that a tool is told at once.
+/// Most bytes of a program's output in one event.
 pub const CHILD_PIECE_LEN_MAX: usize = 64 << 10;
 /// Pieces of output that wait for a tool; what more is printed waits in the pipes.
 pub const CHILD_OUTPUT_COUNT_MAX: usize = 8;
@@ -98,7 +98,7 @@ pub const CHILD_OUTPUT_COUNT_MAX: usize = 8;
 pub const CHILD_WORDS_LEN_MAX: usize = 64 << 10;
 /// Most timers of one instance.
 pub const TIMER_COUNT_MAX: usize = 64;
-/// How long nothing may be heard of files before they are looked at, in milliseconds.
+/// The delay between the last event for a file and its check, in milliseconds.
 pub const FILE_QUIET_MS: u64 = 100;
 /// Most plumb rules of one tool.
 pub const RULE_COUNT_MAX: usize = 64;
@@ -114,7 +114,7 @@ pub const LOG_PER_CALL_MAX: usize = 100;
 /// costs some hundred calls.
 pub const RENEWAL_CALL_COUNT_MIN: u64 = 1_000;
 
-/// Restarts within [`RESTART_WINDOW_MS`] after which a tool is given up.
+/// Restarts within [`RESTART_WINDOW_MS`] after which a tool is disabled.
 pub const RESTART_COUNT_MAX: usize = 5;
 /// The time in which restarts are counted, in milliseconds.
 pub const RESTART_WINDOW_MS: u64 = 60_000;
@@ -122,14 +122,14 @@ pub const RESTART_WINDOW_MS: u64 = 60_000;
 /// How long a new version is on trial: when it ends in this time, the one before it takes its place
 /// again, in milliseconds.
 pub const TRIAL_MS: u64 = 10_000;
-/// Most that a version may leave to the next one, in bytes.
+/// The longest state that an instance can pass to the next one, in bytes.
 pub const KNOWN_LEN_MAX: usize = 1 << 20;
 
 /// How long a plugin directory must be quiet before it is read, in milliseconds.
 pub const DEBOUNCE_MS: u64 = 200;
-/// Between two looks at a file that must not differ, in milliseconds.
+/// The time between two scans that must agree, in milliseconds.
 pub const STABLE_MS: u64 = 100;
-/// Between two looks at a directory that cannot be watched, in milliseconds.
+/// The interval for polling a directory that cannot be watched, in milliseconds.
 pub const POLL_MS: u64 = 2_000;
 /// Most tools in all directories together.
 pub const TOOL_COUNT_MAX: usize = 256;

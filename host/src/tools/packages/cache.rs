@@ -5,7 +5,7 @@
 //! 2. Files are written aside, synced, renamed and never rewritten. The daemon maps an unlinked
 //!    copy of the verified bytes: unused code takes no memory, and changes to the cache cannot
 //!    reach running code.
-//! 3. Any failure is a miss. An image that does not serve is deleted and compiled again.
+//! 3. Any failure is a miss. An invalid image is deleted and compiled again.
 
 use std::fs;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
@@ -23,31 +23,28 @@ const MAC_LEN: usize = 32;
 /// Smaller images are not worth a file.
 const MAPPED_LEN_MIN: usize = 256 << 10;
 
-/// What is compiled: a component, or a module by itself.
+/// Compiled code: a component or a core module.
 pub trait Image: Sized {
     /// Compiles it.
     ///
     /// # Errors
-    /// When the bytes are no such thing that the engine takes.
+    /// The engine rejects the bytes.
     fn compile(engine: &Engine, bytes: &[u8]) -> wasmtime::Result<Self>;
 
-    /// Returns it as it is kept.
+    /// Returns the image to store.
     ///
     /// # Errors
-    /// When the engine cannot.
+    /// The engine cannot serialize it.
     fn serialize(&self) -> wasmtime::Result<Vec<u8>>;
 
-    /// Returns what is kept as it was.
+    /// Loads a stored image.
     ///
     /// # Safety
     /// The bytes are what [`Self::serialize`] gave.
     ///
     /// # Errors
-    /// When they are of another engine.
-    #[expect(
-        unsafe_code,
-        reason = "wasmtime cannot check that an image is its own; the MAC does"
-    )]
+    /// The image is from another engine.
+    #[expect(unsafe_code, reason = "wasmtime cannot verify an image; a MAC does")]
     unsafe fn deserialize(engine: &Engine, image: &[u8]) -> wasmtime::Result<Self>;
 
     /// Like [`Self::deserialize`], but may map the file instead of reading it.
@@ -75,10 +72,7 @@ macro_rules! image {
                 self.serialize()
             }
 
-            #[expect(
-                unsafe_code,
-                reason = "wasmtime cannot check that an image is its own; the MAC does"
-            )]
+            #[expect(unsafe_code, reason = "wasmtime cannot verify an image; a MAC does")]
             unsafe fn deserialize(engine: &Engine, image: &[u8]) -> wasmtime::Result<Self> {
                 // SAFETY: as the trait says.
                 unsafe { <$kind>::deserialize(engine, image) }
@@ -104,7 +98,7 @@ pub struct Cache {
 }
 
 impl Cache {
-    /// Returns the cache in a directory of its own; one that cannot be used misses always.
+    /// Opens the cache under a directory. If that is unusable, every lookup misses.
     #[must_use]
     pub fn open(dir: &Path) -> Self {
         let dir = dir.join("components");
@@ -112,20 +106,18 @@ impl Cache {
         Self { dir, key }
     }
 
-    /// Returns the component, or the module, of these bytes, from disk or compiled. Takes seconds
-    /// for large ones.
+    /// Loads compiled code from disk, or else compiles it, which can take seconds.
     ///
     /// # Errors
-    /// When the bytes are no such thing that the engine takes.
+    /// The engine rejects the bytes.
     pub fn image<T: Image>(
         &self,
         engine: &Engine,
         bytes: &[u8],
         sha256: &str,
     ) -> wasmtime::Result<T> {
-        let path = self
-            .dir
-            .join(format!("{sha256}-{:016x}.image", compatibility(engine)));
+        let name = format!("{sha256}-{:016x}.image", compatibility(engine));
+        let path = self.dir.join(name);
         if let Some(compiled) = self.load(engine, &path) {
             return Ok(compiled);
         }
@@ -154,26 +146,17 @@ impl Cache {
     }
 
     /// Loads a trusted image. A large one is mapped, unless the disk is full or forbids execution.
-    #[expect(
-        unsafe_code,
-        reason = "wasmtime cannot check that an image is its own; the MAC does"
-    )]
+    #[expect(unsafe_code, reason = "wasmtime cannot verify an image; a MAC does")]
     fn deserialize<T: Image>(&self, engine: &Engine, image: &[u8]) -> Option<T> {
         if image.len() >= MAPPED_LEN_MIN {
             // If the daemon crashes before removing the copy, `trim` does.
             let path = self.dir.join(format!("{}.image", uuid::Uuid::new_v4()));
-            let file = apex_sys::private::options()
-                .write(true)
-                .create_new(true)
-                .open(&path);
-            let mapped = file
-                .and_then(|mut file| file.write_all(image))
-                .ok()
-                .and_then(|()| {
-                    // SAFETY: the file holds the trusted bytes. Only this user, who can also read
-                    // the key, could replace it, and only until it is unlinked below.
-                    unsafe { T::deserialize_file(engine, &path) }.ok()
-                });
+            let mut options = apex_sys::private::options();
+            let file = options.write(true).create_new(true).open(&path);
+            let written = file.and_then(|mut file| file.write_all(image)).ok();
+            // SAFETY: the file holds the trusted bytes. Only this user, who can also read the key,
+            // could replace it, and only until it is unlinked below.
+            let mapped = written.and_then(|()| unsafe { T::deserialize_file(engine, &path) }.ok());
             if fs::remove_file(path).is_ok() && mapped.is_some() {
                 return mapped;
             }
@@ -269,87 +252,61 @@ fn read_or_make_key(path: &Path) -> io::Result<[u8; MAC_LEN]> {
 mod tests {
     use super::*;
     use crate::storage::disk::testing::TempDir;
-    use crate::tools::runtime::engine::ToolEngine;
+    use crate::tools::runtime::engine::engine;
 
     /// The smallest component: its header.
     const EMPTY: &[u8] = b"\0asm\x0d\0\x01\0";
 
-    fn image_in(dir: &TempDir) -> PathBuf {
-        let images = fs::read_dir(dir.path().join("components"))
-            .unwrap()
-            .flatten();
-        let mut images = images.map(|entry| entry.path());
-        images
-            .find(|path| path.extension().is_some_and(|end| end == "image"))
-            .unwrap()
+    fn compile(dir: &Path, bytes: &[u8], sha256: &str) -> wasmtime::Result<Component> {
+        Cache::open(dir).image(&engine().unwrap(), bytes, sha256)
+    }
+
+    fn is_hit(dir: &TempDir, image: &Path) -> bool {
+        let loaded = Cache::open(dir.path()).load::<Component>(&engine().unwrap(), image);
+        loaded.is_some()
+    }
+
+    /// Returns a cache directory with one image, and the image's path.
+    fn filled() -> (TempDir, PathBuf) {
+        let dir = TempDir::new();
+        compile(dir.path(), EMPTY, "aa").unwrap();
+        let name = format!("aa-{:016x}.image", compatibility(&engine().unwrap()));
+        let image = dir.path().join("components").join(name);
+        (dir, image)
     }
 
     #[test]
     fn a_second_start_takes_the_image_and_any_changed_byte_is_a_miss() {
-        let dir = TempDir::new();
-        let engine = ToolEngine::new().unwrap();
-        Cache::open(dir.path())
-            .image::<Component>(engine.engine(), EMPTY, "aa")
-            .unwrap();
-        let image = image_in(&dir);
-        let cache = Cache::open(dir.path());
-        assert!(cache.load::<Component>(engine.engine(), &image).is_some());
+        let (dir, image) = filled();
+        assert!(is_hit(&dir, &image));
         let good = fs::read(&image).unwrap();
         for at in [0, MAC_LEN, good.len() / 2, good.len() - 1] {
             let mut bad = good.clone();
             bad[at] ^= 1;
             apex_sys::private::replace(&image, &[&bad]).unwrap();
-            assert!(
-                cache.load::<Component>(engine.engine(), &image).is_none(),
-                "byte {at}"
-            );
+            assert!(!is_hit(&dir, &image), "byte {at}");
             assert!(!image.exists(), "a bad image is deleted");
         }
         apex_sys::private::replace(&image, &[&good[..good.len() - 1]]).unwrap();
-        assert!(
-            cache.load::<Component>(engine.engine(), &image).is_none(),
-            "a truncated image"
-        );
-        cache
-            .image::<Component>(engine.engine(), EMPTY, "aa")
-            .unwrap();
-        assert!(cache.load::<Component>(engine.engine(), &image).is_some());
+        assert!(!is_hit(&dir, &image), "a truncated image");
+        compile(dir.path(), EMPTY, "aa").unwrap();
+        assert!(is_hit(&dir, &image));
     }
 
     #[test]
     fn an_image_of_another_component_or_key_is_a_miss() {
-        let dir = TempDir::new();
-        let engine = ToolEngine::new().unwrap();
-        let cache = Cache::open(dir.path());
-        cache
-            .image::<Component>(engine.engine(), EMPTY, "aa")
-            .unwrap();
-        let image = image_in(&dir);
-        let bytes = fs::read(&image).unwrap();
+        let (dir, image) = filled();
         let other = image.with_file_name("bb-0000000000000000.image");
-        apex_sys::private::replace(&other, &[&bytes]).unwrap();
-        assert!(cache.load::<Component>(engine.engine(), &other).is_none());
+        apex_sys::private::replace(&other, &[&fs::read(&image).unwrap()]).unwrap();
+        assert!(!is_hit(&dir, &other));
         fs::remove_file(dir.path().join("components/key")).unwrap();
-        assert!(
-            Cache::open(dir.path())
-                .load::<Component>(engine.engine(), &image)
-                .is_none()
-        );
+        assert!(!is_hit(&dir, &image));
     }
 
     #[test]
     fn a_cache_that_cannot_be_written_compiles() {
-        let engine = ToolEngine::new().unwrap();
-        let cache = Cache::open(Path::new("/dev/null/cache"));
-        assert!(
-            cache
-                .image::<Component>(engine.engine(), EMPTY, "aa")
-                .is_ok()
-        );
-        assert!(
-            cache
-                .image::<Component>(engine.engine(), b"\0asm\x0d\0\x01\0\xff", "bb")
-                .is_err()
-        );
+        let dir = Path::new("/dev/null/cache");
+        assert!(compile(dir, EMPTY, "aa").is_ok());
+        assert!(compile(dir, b"\0asm\x0d\0\x01\0\xff", "bb").is_err());
     }
 }

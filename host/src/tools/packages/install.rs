@@ -1,8 +1,6 @@
-//! Tools that were installed: copies in the user's own plugin directory, each with the hash that
-//! it had, in `plugins.lock`.
+//! Installed tools: copies in the user's plugin directory, pinned by hash in `plugins.lock`.
 //!
-//! A copy does not change when its author builds again, and what stands in the lock says where it
-//! came from. Rights are another matter: they are granted as to any tool.
+//! Installing grants nothing. Permissions are granted as for any other tool.
 
 use std::fs;
 use std::io;
@@ -16,7 +14,7 @@ use super::manifest::Manifest;
 use super::package::Package;
 use super::watch;
 
-/// The file that names what was installed, in the directory of the tools.
+/// The lock file, in the plugin directory.
 const LOCK: &str = "plugins.lock";
 
 /// The tools that were installed into a directory.
@@ -37,7 +35,7 @@ struct Lock {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Pin {
-    /// Its name, that of its file.
+    /// The component's file name without its extension.
     pub name: String,
     /// The id in its manifest; none for a filter without one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -45,7 +43,7 @@ pub struct Pin {
     /// The version in its manifest.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub version: Option<String>,
-    /// Of the component, in hex; empty for a link, behind which the file changes.
+    /// The hash of the component, in hex. It is empty for a link, whose target changes.
     pub sha256: String,
     /// The file or address that it was copied from, or the file that the link leads to.
     pub from: PathBuf,
@@ -91,6 +89,18 @@ pub enum InstallError {
     },
 }
 
+impl InstallError {
+    fn invalid(path: &Path, why: impl Into<String>) -> Self {
+        let (path, why) = (path.to_owned(), why.into());
+        Self::NoTool { path, why }
+    }
+
+    fn io(path: &Path) -> impl FnOnce(io::Error) -> Self {
+        let path = path.to_owned();
+        |source| Self::Io { path, source }
+    }
+}
+
 impl Installed {
     /// Returns what was installed into a directory, which need not exist.
     ///
@@ -98,11 +108,9 @@ impl Installed {
     /// Its lock cannot be read.
     pub fn read(dir: &Path) -> Result<Self, InstallError> {
         let path = dir.join(LOCK);
-        let is_missing = matches!(path.try_exists(), Ok(false));
-        let tools = if is_missing {
-            Vec::new()
-        } else {
-            pins_in(&path)?
+        let tools = match path.try_exists() {
+            Ok(false) => Vec::new(),
+            _ => pins_in(&path)?,
         };
         let (dir, lock) = (dir.to_owned(), Lock { tools });
         Ok(Self { dir, lock })
@@ -110,11 +118,10 @@ impl Installed {
 
     /// Makes other downloads into the directory wait until the returned file is closed.
     pub(crate) fn lock_directory(dir: &Path) -> Result<fs::File, InstallError> {
-        let path = dir.to_owned();
         apex_sys::private::create_dir(dir)
             .and_then(|()| fs::File::open(dir))
             .and_then(|file| file.lock().map(|()| file))
-            .map_err(|source| InstallError::Io { path, source })
+            .map_err(InstallError::io(dir))
     }
 
     pub(crate) fn pins(&self) -> &[Pin] {
@@ -132,25 +139,22 @@ impl Installed {
     /// [`InstallError`]; the tool that was there stays.
     pub(crate) fn copy(&mut self, from: &Path) -> Result<(Pin, Option<Package>), InstallError> {
         let from = component_in(from)?;
-        let no_tool = |why: String| InstallError::NoTool {
-            path: from.clone(),
-            why,
-        };
+        let invalid = |why: String| InstallError::invalid(&from, why);
         let name = from.file_stem().and_then(|name| name.to_str());
-        let name = name.ok_or_else(|| no_tool("its name is not UTF-8".into()))?;
+        let name = name.ok_or_else(|| invalid("its name is not UTF-8".into()))?;
         if from.parent() == Some(&self.dir) {
-            return Err(no_tool("it is already in the plugin directory".into()));
+            return Err(invalid("it is already in the plugin directory".into()));
         }
-        let contents = watch::read(&from).map_err(no_tool)?;
+        let contents = watch::read(&from).map_err(invalid)?;
         let package = if is_filter(&contents.bytes) {
             Package::of_filter(&from, &contents)
         } else {
             Package::of(&contents).map(Some)
         };
-        let package = package.map_err(no_tool)?;
+        let package = package.map_err(invalid)?;
         let manifest = package.as_ref().map(|package| &package.manifest);
         if !contents.bytes.starts_with(b"\0asm") {
-            return Err(no_tool("not a WebAssembly file".into()));
+            return Err(invalid("not a WebAssembly file".into()));
         }
         let pin = Pin {
             name: name.to_owned(),
@@ -159,10 +163,8 @@ impl Installed {
             sha256: contents.sha256,
             from: from.clone(),
         };
-        let beside = contents
-            .manifest
-            .ok()
-            .filter(|_| from.with_extension("toml").exists());
+        let has_file = from.with_extension("toml").exists();
+        let beside = contents.manifest.ok().filter(|_| has_file);
         self.store(pin.clone(), &contents.bytes, beside.as_deref())?;
         Ok((pin, package))
     }
@@ -175,7 +177,7 @@ impl Installed {
         manifest: Option<&str>,
     ) -> Result<(), InstallError> {
         let component = self.path_of(&pin.name);
-        // The manifest first: with another one in between, the old component could not run.
+        // The manifest comes first, so that the new component never has the old one.
         if let Some(text) = manifest {
             write(&component.with_extension("toml"), text.as_bytes())?;
         }
@@ -183,38 +185,35 @@ impl Installed {
         if manifest.is_none() {
             remove_file(component.with_extension("toml"))?;
         }
-        self.keep(pin)
+        self.pin(pin)
     }
 
-    fn keep(&mut self, pin: Pin) -> Result<(), InstallError> {
+    fn pin(&mut self, pin: Pin) -> Result<(), InstallError> {
         self.lock.tools.retain(|tool| tool.name != pin.name);
         self.lock.tools.push(pin);
         self.lock.tools.sort_by(|a, b| a.name.cmp(&b.name));
         self.write_lock()
     }
 
-    /// Puts links to a component and its manifest into the directory, for a tool in the making, in
-    /// place of one that was installed; returns that of the component.
+    /// Links a tool under development into the directory, in place of an installed one. Returns the
+    /// path of the link to the component.
     ///
     /// # Errors
-    /// [`InstallError`]: it is not there, or something has its name that was not installed.
+    /// The tool does not exist, or a file that was not installed has its name.
     pub fn link(&mut self, component: &Path) -> Result<PathBuf, InstallError> {
-        let no_tool = |why: &str| InstallError::NoTool {
-            path: component.to_owned(),
-            why: why.into(),
-        };
+        let invalid = |why: &str| InstallError::invalid(component, why);
         let name = component
             .file_name()
             .filter(|_| component.extension().is_some_and(|ending| ending == "wasm"))
-            .ok_or_else(|| no_tool("the file name must end in .wasm"))?;
+            .ok_or_else(|| invalid("the file name must end in .wasm"))?;
         if !component.is_file() {
-            return Err(no_tool("there is no such file; build it first"));
+            return Err(invalid("there is no such file; build it first"));
         }
         let manifest = component.with_extension("toml");
         let text = watch::read(component).and_then(|contents| contents.manifest);
         if text.is_err() && !manifest.is_file() {
             let why = format!("there is no manifest {} beside it", manifest.display());
-            return Err(no_tool(&why));
+            return Err(invalid(&why));
         }
         let link = self.dir.join(name);
         let name = component.file_stem().unwrap_or_default().to_string_lossy();
@@ -225,10 +224,10 @@ impl Installed {
             let path = link.with_extension(end);
             fs::create_dir_all(&self.dir)
                 .and_then(|()| symlink(component.with_extension(end), &path))
-                .map_err(|source| InstallError::Io { path, source })?;
+                .map_err(InstallError::io(&path))?;
         }
         let manifest = text.ok().and_then(|text| Manifest::parse(&text).ok());
-        self.keep(Pin {
+        self.pin(Pin {
             name: name.into_owned(),
             id: manifest.map(|manifest| manifest.id),
             version: None,
@@ -238,7 +237,7 @@ impl Installed {
         Ok(link)
     }
 
-    /// Removes a tool that was installed; returns what the lock said of it and where it was.
+    /// Removes an installed tool, and returns its pin and its path.
     ///
     /// # Errors
     /// [`InstallError`].
@@ -257,10 +256,8 @@ impl Installed {
 
     fn write_lock(&self) -> Result<(), InstallError> {
         let path = self.dir.join(LOCK);
-        let text = toml::to_string(&self.lock).map_err(|error| InstallError::NoTool {
-            path: path.clone(),
-            why: error.to_string(),
-        })?;
+        let text = toml::to_string(&self.lock);
+        let text = text.map_err(|error| InstallError::invalid(&path, error.to_string()))?;
         let head = "# What `apex tool install` put here. Written by apex.\n\n";
         write(&path, format!("{head}{text}").as_bytes())
     }
@@ -268,41 +265,30 @@ impl Installed {
 
 /// Reads a lock file.
 pub(crate) fn pins_in(path: &Path) -> Result<Vec<Pin>, InstallError> {
-    let unreadable = |why: String| InstallError::NoTool {
-        path: path.to_owned(),
-        why,
-    };
+    let unreadable = |why: String| InstallError::invalid(path, why);
     let invalid = |why: &str| unreadable(format!("invalid lock file: {why}; fix or remove it"));
     let text = fs::read_to_string(path).map_err(|error| unreadable(error.to_string()))?;
     let lock: Lock = toml::from_str(&text).map_err(|error| invalid(error.message()))?;
-    match lock.tools.iter().find(|pin| pin.name.contains('/')) {
-        Some(pin) => Err(invalid(&format!(
-            "the name {:?} leaves the plugin directory",
-            pin.name
-        ))),
-        None => Ok(lock.tools),
+    if let Some(Pin { name, .. }) = lock.tools.iter().find(|pin| pin.name.contains('/')) {
+        let why = format!("the name {name:?} leaves the plugin directory");
+        return Err(invalid(&why));
     }
+    Ok(lock.tools)
 }
 
-/// Returns the component that a path means: itself, or the one in a folder that has a manifest.
+/// Returns a path itself, or the only component in it if it is a directory.
 pub(crate) fn component_in(place: &Path) -> Result<PathBuf, InstallError> {
     if !place.is_dir() {
         return Ok(place.to_owned());
     }
-    let no_tool = |why: &str| InstallError::NoTool {
-        path: place.to_owned(),
-        why: why.into(),
-    };
-    let files = fs::read_dir(place).map_err(|source| InstallError::Io {
-        path: place.to_owned(),
-        source,
-    })?;
+    let invalid = |why: &str| InstallError::invalid(place, why);
+    let files = fs::read_dir(place).map_err(InstallError::io(place))?;
     let paths = files.filter_map(|file| Some(file.ok()?.path()));
     let mut found = paths.filter(|path| path.extension().is_some_and(|ending| ending == "wasm"));
     match (found.next(), found.next()) {
         (Some(path), None) => Ok(path),
-        (None, _) => Err(no_tool("it has no component NAME.wasm; build it first")),
-        (Some(_), Some(_)) => Err(no_tool(
+        (None, _) => Err(invalid("it has no component NAME.wasm; build it first")),
+        (Some(_), Some(_)) => Err(invalid(
             "it has several components; specify which one to install",
         )),
     }
@@ -324,18 +310,14 @@ fn remove_file(path: PathBuf) -> Result<(), InstallError> {
 }
 
 fn write(path: &Path, bytes: &[u8]) -> Result<(), InstallError> {
-    apex_sys::private::replace(path, &[bytes]).map_err(|source| InstallError::Io {
-        path: path.to_owned(),
-        source,
-    })
+    apex_sys::private::replace(path, &[bytes]).map_err(InstallError::io(path))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::storage::disk::testing::TempDir;
-
-    const MANIFEST: &str = "id = \"a.b\"\nversion = \"1\"\nsummary = \"\"\n";
+    use crate::tools::permissions::testing::MANIFEST;
 
     #[test]
     fn a_tool_is_copied_pinned_replaced_and_removed() {
@@ -368,10 +350,8 @@ mod tests {
         let link = installed.link(&from.join("x.wasm")).unwrap();
         assert!(link.is_symlink(), "in place of the copy");
         assert_eq!(fs::read(&link).unwrap(), b"\0asm 2");
-        assert_eq!(
-            fs::read_to_string(link.with_extension("toml")).unwrap(),
-            MANIFEST
-        );
+        let manifest = fs::read_to_string(link.with_extension("toml"));
+        assert_eq!(manifest.unwrap(), MANIFEST);
         assert_eq!(installed.remove("x").unwrap().0.from, from.join("x.wasm"));
         assert!(!link.exists() && from.join("x.wasm").exists());
         fs::write(&link, b"put there by hand").unwrap();

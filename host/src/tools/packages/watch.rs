@@ -1,10 +1,8 @@
-//! The plugin directories: which tools lie there, told when they have come to rest.
+//! Watches the plugin directories, and reports each component once its files are stable.
 //!
-//! 1. The kernel says that something happened, never what: after every burst of events the
-//!    directories are looked at as they are, so that no event can be missed or misread.
-//! 2. A file counts once two looks in a row found the same length, time and inode; one that goes
-//!    away counts as gone likewise. A slow copy is seen when it is done.
-//! 3. Each state of a file is read and told once; a broken file is left until it changes.
+//! 1. A kernel event only triggers a scan of the directories, so no event can be missed or misread.
+//! 2. A file is stable, or gone, once two scans in a row agree. A slow copy is reported at its end.
+//! 3. Each state of a file is read and reported once, so a broken file is left until it changes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -16,127 +14,85 @@ use std::time::Duration;
 
 use apex_sys::watch::{Depth, Watch, Watcher};
 use tokio::sync::{mpsc, watch};
+use tokio::time::timeout;
 
 use super::sections;
 use crate::tools::{hash, limits};
 
-/// What the watch tells.
+/// The result of a scan.
 #[derive(Clone, Debug)]
-pub enum Sighting {
+pub enum WatchEvent {
     /// A component is new or has changed, or its manifest has.
     Found(Found),
-    /// It is no longer there.
+    /// A component was removed.
     Gone(PathBuf),
-    /// Everything that was there when this look was asked for has been told.
+    /// Everything that existed when the scan with this number was requested has been reported.
     Settled(u64),
 }
 
-/// A component at rest.
+/// A component whose files are stable.
 #[derive(Clone, Debug)]
 pub struct Found {
-    /// Where.
+    /// The path of the component.
     pub path: PathBuf,
-    /// Which of the directories it is in, the first being 0.
+    /// The index of its directory.
     pub rank: usize,
-    /// Its bytes and its manifest, or why they cannot be had.
+    /// Its bytes and its manifest, or why they cannot be read.
     pub contents: Result<Contents, String>,
 }
 
-/// What stands in a component's file and beside it.
+/// A component with its manifest.
 #[derive(Clone, Debug)]
 pub struct Contents {
     /// The component.
     pub bytes: Arc<[u8]>,
-    /// Of those bytes, in hex.
+    /// The hash of the bytes, in hex.
     pub sha256: String,
-    /// The text of the manifest, or why it cannot be had.
+    /// The text of the manifest, or why it cannot be read.
     pub manifest: Result<String, String>,
 }
 
-/// Tells of everything in the directories, then of every change, until nobody listens.
+/// Reports everything in the directories, and then every change, until `events` is closed.
 ///
-/// `asked` counts the looks that somebody wants at once; each is answered by [`Sighting::Settled`].
+/// A new number in `requests` starts a scan at once, which ends with [`WatchEvent::Settled`].
 pub async fn watch(
     dirs: Vec<PathBuf>,
-    mut asked: watch::Receiver<u64>,
-    sightings: mpsc::UnboundedSender<Sighting>,
+    mut requests: watch::Receiver<u64>,
+    events: mpsc::UnboundedSender<WatchEvent>,
 ) {
-    let watcher = Watcher::default();
-    let mut looks = Looks::default();
-    let mut look_asked = *asked.borrow_and_update();
+    let mut scanner = Scanner::new(dirs);
+    let mut request = *requests.borrow_and_update();
     let mut start = Some(crate::clock::unix_time());
-    while !sightings.is_closed() {
-        let looked = tokio::task::spawn_blocking({
-            let (dirs, watcher) = (dirs.clone(), watcher.clone());
-            let start = start.take();
-            move || {
-                if let Some(now) = start {
-                    looks.accept_old_files(&dirs, now);
-                }
-                looks.renew_watches(&dirs, &watcher);
-                let told = looks.look(&dirs);
-                (looks, told)
+    while !events.is_closed() {
+        let (start, sender) = (start.take(), events.clone());
+        let scan = tokio::task::spawn_blocking(move || {
+            if let Some(now) = start {
+                scanner.accept_old_files(now);
             }
+            scanner.renew_watches();
+            let (found, is_stable) = scanner.scan();
+            found.into_iter().for_each(|it| drop(sender.send(it)));
+            (scanner, is_stable)
         });
-        let Ok((next_looks, (mut told, is_at_rest))) = looked.await else {
+        let Ok((returned, is_stable)) = scan.await else {
             return;
         };
-        looks = next_looks;
-        // The first component starts compiling before the others are queued.
-        told.sort_by_key(|sighting| match sighting {
-            Sighting::Found(found) => found.contents.as_ref().map_or(0, |file| file.bytes.len()),
-            Sighting::Gone(_) | Sighting::Settled(_) => 0,
-        });
-        for sighting in told {
-            if sightings.send(sighting).is_err() {
-                return;
-            }
-        }
-        if !is_at_rest {
+        scanner = returned;
+        if !is_stable {
             tokio::time::sleep(Duration::from_millis(limits::STABLE_MS)).await;
             continue;
         }
-        if sightings.send(Sighting::Settled(look_asked)).is_err() {
-            return;
-        }
-        let is_told_all = looks.watches.iter().all(|watch| watch.check().is_ok());
+        drop(events.send(WatchEvent::Settled(request)));
         tokio::select! {
-            () = event(&watcher, is_told_all) => {}
-            changed = asked.changed() => if changed.is_err() { return },
-            () = sightings.closed() => return,
+            () = scanner.changed() => {}
+            changed = requests.changed() => if changed.is_err() { return },
+            () = events.closed() => return,
         }
-        look_asked = *asked.borrow_and_update();
+        request = *requests.borrow_and_update();
     }
 }
 
-/// Waits for an event and the end of its burst; for a moment only where events may be missed.
-async fn event(watcher: &Watcher, is_told_all: bool) {
-    if is_told_all {
-        watcher.changed().await;
-        return quiet(watcher).await;
-    }
-    let poll = Duration::from_millis(limits::POLL_MS);
-    if tokio::time::timeout(poll, watcher.changed()).await.is_ok() {
-        quiet(watcher).await;
-    }
-}
-
-/// Waits until there has been no event for a moment, but not for ever.
-async fn quiet(watcher: &Watcher) {
-    /// A directory that is written to all the time is looked at this often.
-    const BURSTS: u32 = 10;
-    let moment = Duration::from_millis(limits::DEBOUNCE_MS);
-    for _ in 0..BURSTS {
-        if tokio::time::timeout(moment, watcher.changed())
-            .await
-            .is_err()
-        {
-            return;
-        }
-    }
-}
-
-/// What tells one state of a file from another without reading it.
+/// Distinguishes the states of a file without reading it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Stamp {
     len: u64,
@@ -157,103 +113,112 @@ impl Stamp {
     }
 }
 
-/// A component and its manifest, as a look finds them.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Pair {
-    rank: usize,
-    component: Option<Stamp>,
-    manifest: Option<Stamp>,
-}
+/// The index of a component's directory, and the stamps of the component and its manifest.
+type Stamps = (usize, [Option<Stamp>; 2]);
 
-/// All looks so far.
 #[derive(Debug, Default)]
-struct Looks {
-    last: BTreeMap<PathBuf, Pair>,
-    told: BTreeMap<PathBuf, Pair>,
+struct Scanner {
+    dirs: Vec<PathBuf>,
+    previous: BTreeMap<PathBuf, Stamps>,
+    reported: BTreeMap<PathBuf, Stamps>,
     /// The components and manifests that are symbolic links. Their targets need watches too.
     links: BTreeSet<PathBuf>,
+    watcher: Watcher,
     watches: Vec<Watch>,
 }
 
-impl Looks {
-    fn renew_watches(&mut self, dirs: &[PathBuf], watcher: &Watcher) {
-        let watch = |path: &PathBuf| watcher.path((), path, Depth::Contents);
-        self.watches = dirs.iter().chain(&self.links).map(watch).collect();
-    }
-
-    /// Lets files that have not changed lately count at the first look, which speeds up the start.
-    fn accept_old_files(&mut self, dirs: &[PathBuf], now: Duration) {
-        let cutoff = now.saturating_sub(Duration::from_millis(limits::DEBOUNCE_MS));
-        let cutoff = (
-            cutoff.as_secs().cast_signed(),
-            i64::from(cutoff.subsec_nanos()),
-        );
-        self.look(dirs);
-        self.last.retain(|_, pair| {
-            let mut stamps = pair.component.iter().chain(&pair.manifest);
-            stamps.all(|stamp| stamp.changed < cutoff)
-        });
-    }
-
-    /// Looks at the directories; returns what is to be told and whether everything is at rest.
-    fn look(&mut self, dirs: &[PathBuf]) -> (Vec<Sighting>, bool) {
-        let watched_links = std::mem::take(&mut self.links);
-        let mut now = BTreeMap::new();
-        for (rank, dir) in dirs.iter().enumerate() {
-            self.look_at(dir, rank, &mut now);
+impl Scanner {
+    fn new(dirs: Vec<PathBuf>) -> Self {
+        Self {
+            dirs,
+            ..Self::default()
         }
-        let mut is_at_rest = now == self.last && self.links == watched_links;
-        let mut sightings = Vec::new();
-        for (path, pair) in &now {
-            if self.last.get(path) != Some(pair) || self.told.get(path) == Some(pair) {
-                continue;
-            }
-            let contents = read(path);
-            if self.pair(path, pair.rank) == *pair {
-                self.told.insert(path.clone(), *pair);
-                let found = Found {
-                    path: path.clone(),
-                    rank: pair.rank,
-                    contents,
-                };
-                sightings.push(Sighting::Found(found));
-            } else {
-                is_at_rest = false;
-            }
-        }
-        let is_gone = |path: &&PathBuf| !now.contains_key(*path) && !self.last.contains_key(*path);
-        let gone: BTreeSet<PathBuf> = self.told.keys().filter(is_gone).cloned().collect();
-        self.told.retain(|path, _| !gone.contains(path));
-        sightings.extend(gone.into_iter().map(Sighting::Gone));
-        self.last = now;
-        (sightings, is_at_rest)
     }
 
-    fn look_at(&mut self, dir: &Path, rank: usize, now: &mut BTreeMap<PathBuf, Pair>) {
-        let Ok(entries) = fs::read_dir(dir) else {
+    fn renew_watches(&mut self) {
+        let watch = |path: &PathBuf| self.watcher.path((), path, Depth::Contents);
+        self.watches = self.dirs.iter().chain(&self.links).map(watch).collect();
+    }
+
+    /// Waits for the end of a burst of events. If a path cannot be watched, polls as well.
+    async fn changed(&self) {
+        /// A directory that never gets quiet is scanned after this many events.
+        const EVENT_COUNT_MAX: u32 = 10;
+        let event_within = |ms| timeout(Duration::from_millis(ms), self.watcher.changed());
+        if self.watches.iter().all(|watch| watch.check().is_ok()) {
+            self.watcher.changed().await;
+        } else if event_within(limits::POLL_MS).await.is_err() {
             return;
-        };
-        let paths = entries.flatten().map(|entry| entry.path());
-        for path in paths.filter(|path| is_component(path)) {
-            if now.len() >= limits::TOOL_COUNT_MAX {
+        }
+        for _ in 0..EVENT_COUNT_MAX {
+            if event_within(limits::DEBOUNCE_MS).await.is_err() {
                 return;
             }
-            let pair = self.pair(&path, rank);
-            now.entry(path).or_insert(pair);
         }
     }
 
-    fn pair(&mut self, path: &Path, rank: usize) -> Pair {
-        let manifest = path.with_extension("toml");
-        let links = [path, &manifest]
-            .into_iter()
-            .filter(|path| path.is_symlink());
-        self.links.extend(links.map(Path::to_owned));
-        Pair {
-            rank,
-            component: Stamp::of(path),
-            manifest: Stamp::of(&manifest),
+    /// Treats files that have not changed lately as stable at the first scan, for a faster start.
+    fn accept_old_files(&mut self, now: Duration) {
+        let time = now.saturating_sub(Duration::from_millis(limits::DEBOUNCE_MS));
+        let cutoff = (time.as_secs().cast_signed(), time.subsec_nanos().into());
+        let is_old = |stamp: &Stamp| stamp.changed < cutoff;
+        let mut old = self.list();
+        old.retain(|_, (_, stamps)| stamps.iter().flatten().all(is_old));
+        self.previous = old;
+    }
+
+    /// Returns the events since the last scan, and whether all files are stable.
+    fn scan(&mut self) -> (Vec<WatchEvent>, bool) {
+        let watched_links = std::mem::take(&mut self.links);
+        let now = self.list();
+        let mut is_stable = now == self.previous && self.links == watched_links;
+        let mut found = Vec::new();
+        for (path, &stamps) in &now {
+            if self.previous.get(path) != Some(&stamps) || self.reported.get(path) == Some(&stamps)
+            {
+                continue;
+            }
+            let (path, rank, contents) = (path.clone(), stamps.0, read(path));
+            if self.stamps(&path, rank) != stamps {
+                is_stable = false;
+                continue;
+            }
+            self.reported.insert(path.clone(), stamps);
+            found.push(Found {
+                path,
+                rank,
+                contents,
+            });
         }
+        // The first component starts compiling before the others are queued.
+        found.sort_by_key(|it| it.contents.as_ref().map_or(0, |file| file.bytes.len()));
+        let is_gone = |path: &PathBuf| !now.contains_key(path) && !self.previous.contains_key(path);
+        let gone = self.reported.extract_if(.., |path, _| is_gone(path));
+        let mut events: Vec<_> = gone.map(|(path, _)| WatchEvent::Gone(path)).collect();
+        events.extend(found.into_iter().map(WatchEvent::Found));
+        self.previous = now;
+        (events, is_stable)
+    }
+
+    fn list(&mut self) -> BTreeMap<PathBuf, Stamps> {
+        let mut components = BTreeMap::new();
+        for (rank, dir) in self.dirs.clone().iter().enumerate() {
+            let entries = fs::read_dir(dir).into_iter().flatten().flatten();
+            for path in entries.map(|it| it.path()).filter(|it| is_component(it)) {
+                if components.len() < limits::TOOL_COUNT_MAX {
+                    let stamps = self.stamps(&path, rank);
+                    components.entry(path).or_insert(stamps);
+                }
+            }
+        }
+        components
+    }
+
+    fn stamps(&mut self, component: &Path, rank: usize) -> Stamps {
+        let paths = [component.to_owned(), component.with_extension("toml")];
+        let links = paths.iter().filter(|path| path.is_symlink());
+        self.links.extend(links.cloned());
+        (rank, paths.map(|path| Stamp::of(&path)))
     }
 }
 
@@ -313,75 +278,60 @@ fn read_regular(path: &Path, len_max: u64) -> io::Result<Vec<u8>> {
     if !found.is_file() {
         return Err(io::Error::other("it is not a regular file"));
     }
-    if found.len() > len_max {
-        return Err(io::Error::other(format!(
-            "it is longer than {len_max} bytes"
-        )));
-    }
-    let mut bytes = Vec::with_capacity(usize::try_from(found.len()).unwrap_or(0));
-    file.take(len_max + 1).read_to_end(&mut bytes)?;
-    if bytes.len() as u64 > len_max {
-        return Err(io::Error::other(format!(
-            "it is longer than {len_max} bytes"
-        )));
+    let mut bytes = Vec::with_capacity(usize::try_from(found.len().min(len_max)).unwrap_or(0));
+    if found.len() > len_max || file.take(len_max + 1).read_to_end(&mut bytes)? as u64 > len_max {
+        let message = format!("it is longer than {len_max} bytes");
+        return Err(io::Error::other(message));
     }
     Ok(bytes)
 }
 
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::watch::*;
+
 #[cfg(test)]
 mod tests {
+    use super::WatchEvent::{Found, Gone, Settled};
     use super::*;
+    use crate::storage::disk::testing::TempDir;
 
-    struct Dir(PathBuf);
-
-    impl Dir {
-        fn new() -> Self {
-            let dir = std::env::temp_dir().join(format!("apex-watch-{}", uuid::Uuid::new_v4()));
-            fs::create_dir(&dir).unwrap();
-            Self(dir)
-        }
-
-        fn write(&self, name: &str, text: &str) -> PathBuf {
-            let path = self.0.join(name);
-            fs::write(&path, text).unwrap();
-            path
-        }
+    fn write(dir: &TempDir, name: &str, text: &str) -> PathBuf {
+        let path = dir.path().join(name);
+        fs::write(&path, text).unwrap();
+        path
     }
 
-    impl Drop for Dir {
-        fn drop(&mut self) {
-            drop(fs::remove_dir_all(&self.0));
-        }
+    fn scanner() -> (TempDir, Scanner) {
+        let dir = TempDir::new();
+        let scanner = Scanner::new(vec![dir.path().into()]);
+        (dir, scanner)
     }
 
-    /// Looks until everything is at rest, and returns all that was told.
-    fn settle(looks: &mut Looks, dir: &Dir) -> Vec<Sighting> {
+    /// Scans until the files are stable, and returns all events.
+    fn settle(scanner: &mut Scanner) -> Vec<WatchEvent> {
         let mut all = Vec::new();
         for _ in 0..9 {
-            let (told, is_at_rest) = looks.look(std::slice::from_ref(&dir.0));
-            all.extend(told);
-            if is_at_rest {
+            let (events, is_stable) = scanner.scan();
+            all.extend(events);
+            if is_stable {
                 return all;
             }
         }
-        panic!("never at rest");
+        panic!("never stable");
     }
 
     #[test]
-    fn a_file_counts_when_two_looks_agree() {
-        let dir = Dir::new();
-        let mut looks = Looks::default();
-        assert!(settle(&mut looks, &dir).is_empty());
-        let path = dir.write("t.wasm", "half");
-        assert!(looks.look(std::slice::from_ref(&dir.0)).0.is_empty());
-        dir.write("t.wasm", "half and the rest");
-        assert!(
-            looks.look(std::slice::from_ref(&dir.0)).0.is_empty(),
-            "it still grows"
-        );
-        let told = settle(&mut looks, &dir);
-        let [Sighting::Found(found)] = told.as_slice() else {
-            panic!("{told:?}")
+    fn a_file_counts_when_two_scans_agree() {
+        let (dir, mut scanner) = scanner();
+        assert!(settle(&mut scanner).is_empty());
+        let path = write(&dir, "t.wasm", "half");
+        assert!(scanner.scan().0.is_empty());
+        write(&dir, "t.wasm", "half and the rest");
+        assert!(scanner.scan().0.is_empty(), "it still grows");
+        let events = settle(&mut scanner);
+        let [Found(found)] = events.as_slice() else {
+            panic!("{events:?}")
         };
         assert_eq!(found.path, path);
         let contents = found.contents.as_ref().unwrap();
@@ -390,72 +340,60 @@ mod tests {
     }
 
     #[test]
-    fn only_an_old_file_counts_at_the_first_look() {
-        let dir = Dir::new();
-        dir.write("t.wasm", "x");
-        let dirs = std::slice::from_ref(&dir.0);
+    fn only_an_old_file_counts_at_the_first_scan() {
         for (now, expected) in [(0, 0), (1 << 40, 1)] {
-            let mut looks = Looks::default();
-            looks.accept_old_files(dirs, Duration::from_secs(now));
-            assert_eq!(looks.look(dirs).0.len(), expected);
+            let (dir, mut scanner) = scanner();
+            write(&dir, "t.wasm", "x");
+            scanner.accept_old_files(Duration::from_secs(now));
+            assert_eq!(scanner.scan().0.len(), expected);
         }
     }
 
     #[test]
-    fn each_state_is_told_once() {
-        let dir = Dir::new();
-        let mut looks = Looks::default();
-        dir.write("t.wasm", "x");
-        dir.write("t.toml", "y");
-        dir.write("other.txt", "z");
-        dir.write(".apex-temp.wasm", "z");
-        assert_eq!(settle(&mut looks, &dir).len(), 1);
-        assert!(settle(&mut looks, &dir).is_empty());
-        dir.write("t.toml", "another manifest");
-        assert_eq!(settle(&mut looks, &dir).len(), 1);
-        fs::remove_file(dir.0.join("t.wasm")).unwrap();
-        let told = settle(&mut looks, &dir);
-        assert!(told.is_empty() || matches!(told.as_slice(), [Sighting::Gone(_)]));
-        let told = [told, settle(&mut looks, &dir)].concat();
-        assert!(matches!(told.as_slice(), [Sighting::Gone(_)]), "{told:?}");
-        assert!(settle(&mut looks, &dir).is_empty());
+    fn each_state_is_reported_once() {
+        let (dir, mut scanner) = scanner();
+        for name in ["t.wasm", "t.toml", "other.txt", ".apex-temp.wasm"] {
+            write(&dir, name, "x");
+        }
+        assert_eq!(settle(&mut scanner).len(), 1);
+        assert!(settle(&mut scanner).is_empty());
+        write(&dir, "t.toml", "another manifest");
+        assert_eq!(settle(&mut scanner).len(), 1);
+        fs::remove_file(dir.path().join("t.wasm")).unwrap();
+        let events = [settle(&mut scanner), settle(&mut scanner)].concat();
+        assert!(matches!(events.as_slice(), [Gone(_)]), "{events:?}");
+        assert!(settle(&mut scanner).is_empty());
     }
 
     #[test]
-    fn what_is_no_file_is_told_with_the_reason() {
-        let dir = Dir::new();
-        let mut looks = Looks::default();
-        fs::create_dir(dir.0.join("d.wasm")).unwrap();
-        std::os::unix::fs::symlink("/nowhere", dir.0.join("l.wasm")).unwrap();
-        let told = settle(&mut looks, &dir);
-        assert_eq!(told.len(), 2);
-        for sighting in told {
-            let Sighting::Found(found) = sighting else {
-                panic!()
-            };
+    fn an_unreadable_path_is_reported_with_the_reason() {
+        let (dir, mut scanner) = scanner();
+        fs::create_dir(dir.path().join("d.wasm")).unwrap();
+        std::os::unix::fs::symlink("/nowhere", dir.path().join("l.wasm")).unwrap();
+        let events = settle(&mut scanner);
+        assert_eq!(events.len(), 2);
+        for event in events {
+            let Found(found) = event else { panic!() };
             assert!(found.contents.unwrap_err().contains("cannot be read"));
         }
-        assert_eq!(looks.links.len(), 1);
+        assert_eq!(scanner.links.len(), 1);
     }
 
     #[tokio::test]
-    async fn a_dropped_file_is_told_by_the_kernel() {
-        let dir = Dir::new();
-        let (sender, mut sightings) = mpsc::unbounded_channel();
-        let (asked, asked_receiver) = watch::channel(0);
-        let task = tokio::spawn(watch(vec![dir.0.clone()], asked_receiver, sender));
-        assert!(matches!(sightings.recv().await, Some(Sighting::Settled(0))));
-        let path = dir.write("t.wasm", "x");
-        let Some(Sighting::Found(found)) = sightings.recv().await else {
-            panic!()
-        };
-        assert_eq!(found.path, path);
-        assert!(matches!(sightings.recv().await, Some(Sighting::Settled(0))));
+    async fn a_kernel_event_starts_a_scan() {
+        let dir = TempDir::new();
+        let (sender, mut events) = mpsc::unbounded_channel();
+        let (requests, receiver) = watch::channel(0);
+        let task = tokio::spawn(watch(vec![dir.path().into()], receiver, sender));
+        assert!(matches!(events.recv().await, Some(Settled(0))));
+        let path = write(&dir, "t.wasm", "x");
+        assert!(matches!(events.recv().await, Some(Found(found)) if found.path == path));
+        assert!(matches!(events.recv().await, Some(Settled(0))));
         fs::remove_file(&path).unwrap();
-        assert!(matches!(sightings.recv().await, Some(Sighting::Gone(gone)) if gone == path));
-        asked.send(1).unwrap();
-        while !matches!(sightings.recv().await, Some(Sighting::Settled(1))) {}
-        drop(sightings);
+        assert!(matches!(events.recv().await, Some(Gone(gone)) if gone == path));
+        requests.send(1).unwrap();
+        while !matches!(events.recv().await, Some(Settled(1))) {}
+        drop(events);
         task.await.unwrap();
     }
 }

@@ -9,102 +9,71 @@ use apex_core::text::wildcard;
 
 use crate::tools::limits;
 
-/// The patterns of one tool: `meta`, `layout`, `buffer:GLOB`, `term:GLOB`.
+/// The patterns of one tool: `meta`, `layout`, `buffer:GLOB` or `term:GLOB`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Patterns(Vec<Pattern>);
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-enum Pattern {
-    Meta,
-    Layout,
-    Buffer(String),
-    Term(String),
-}
+pub struct Patterns(Vec<String>);
 
 impl Patterns {
-    /// Reads patterns.
+    /// Checks the syntax of patterns.
     ///
     /// # Errors
-    /// The first that is none, in words.
+    /// There are too many, or one is invalid.
     pub fn parse(texts: &[String]) -> Result<Self, String> {
         if texts.len() > limits::PATTERN_COUNT_MAX {
             return Err(format!("more than {} patterns", limits::PATTERN_COUNT_MAX));
         }
-        texts
-            .iter()
-            .map(|text| Pattern::parse(text))
-            .collect::<Result<_, _>>()
-            .map(Self)
+        let is_valid = |text: &str| match text.split_once(':') {
+            Some(("buffer" | "term", glob)) => glob.len() <= limits::MANIFEST_STRING_LEN_MAX,
+            _ => matches!(text, "meta" | "layout"),
+        };
+        if let Some(text) = texts.iter().find(|text| !is_valid(text)) {
+            let advice = "use meta, layout, buffer:GLOB or term:GLOB";
+            return Err(format!("{text:?} is no pattern: {advice}"));
+        }
+        Ok(Self(texts.to_vec()))
     }
 
     /// Returns the patterns as they are written.
     pub fn texts(&self) -> impl Iterator<Item = String> + '_ {
-        self.0.iter().map(|pattern| match pattern {
-            Pattern::Meta => "meta".to_owned(),
-            Pattern::Layout => "layout".to_owned(),
-            Pattern::Buffer(glob) => format!("buffer:{glob}"),
-            Pattern::Term(glob) => format!("term:{glob}"),
-        })
+        self.0.iter().cloned()
     }
 
-    /// Returns whether a shard of this name is followed; the name counts for buffers and terms.
+    /// Returns whether a shard is followed. The name matters only for buffers and terminals.
     #[must_use]
     pub fn matches(&self, shard: Shard, name: &str) -> bool {
-        self.0.iter().any(|pattern| match (pattern, shard) {
-            (Pattern::Meta, Shard::Meta) | (Pattern::Layout, Shard::Layout) => true,
-            (Pattern::Buffer(pattern), Shard::Buffer(_))
-            | (Pattern::Term(pattern), Shard::Term(_)) => wildcard::matches(pattern, name),
-            (_, Shard::Meta | Shard::Layout | Shard::Buffer(_) | Shard::Window(_))
-            | (_, Shard::Term(_)) => false,
-        })
+        let matches = |pattern: &String| match (shard, pattern.split_once(':')) {
+            (Shard::Meta, _) => pattern == "meta",
+            (Shard::Layout, _) => pattern == "layout",
+            (Shard::Buffer(_), Some(("buffer", glob))) | (Shard::Term(_), Some(("term", glob))) => {
+                wildcard::matches(glob, name)
+            }
+            _ => false,
+        };
+        self.0.iter().any(matches)
     }
 
-    /// Returns the shards of a state that are followed.
+    /// Returns the followed shards of a state.
     #[must_use]
     pub fn shards_of(&self, state: &State) -> BTreeSet<Shard> {
         let is_followed = |shard: &Shard| {
             followed_name(state, *shard).is_some_and(|name| self.matches(*shard, &name))
         };
-        state
-            .marks()
-            .map(|(shard, _)| shard)
-            .filter(is_followed)
-            .collect()
+        let shards = state.marks().map(|(shard, _)| shard);
+        shards.filter(is_followed).collect()
     }
 }
 
-/// Returns the name by which patterns match a shard; none for what tools never follow: tags, which
-/// apex writes itself, and windows.
+/// Returns the name by which patterns match a shard. Tags and windows cannot be followed.
 #[must_use]
 pub fn followed_name(state: &State, shard: Shard) -> Option<String> {
     match shard {
         Shard::Meta | Shard::Layout => Some(String::new()),
         Shard::Buffer(id) => {
-            let buffer = state
-                .buffer(id)
-                .filter(|buffer| buffer.kind() != BufferKind::Tag)?;
-            Some(buffer.name().to_owned())
+            let buffer = state.buffer(id)?;
+            (buffer.kind() != BufferKind::Tag).then(|| buffer.name().to_owned())
         }
         Shard::Term(id) => state.term(id).map(|term| term.command.clone()),
         Shard::Window(_) => None,
-    }
-}
-
-impl Pattern {
-    fn parse(text: &str) -> Result<Self, String> {
-        match (text, text.split_once(':')) {
-            ("meta", _) => Ok(Self::Meta),
-            ("layout", _) => Ok(Self::Layout),
-            (_, Some(("buffer", glob))) if glob.len() <= limits::MANIFEST_STRING_LEN_MAX => {
-                Ok(Self::Buffer(glob.to_owned()))
-            }
-            (_, Some(("term", glob))) if glob.len() <= limits::MANIFEST_STRING_LEN_MAX => {
-                Ok(Self::Term(glob.to_owned()))
-            }
-            _ => Err(format!(
-                "{text:?} is no pattern: use meta, layout, buffer:GLOB or term:GLOB"
-            )),
-        }
     }
 }
 
@@ -124,10 +93,7 @@ mod tests {
         let buffer = Shard::Buffer(BufferId::new(1));
         assert!(patterns.matches(buffer, "/src/x") && patterns.matches(Shard::Meta, ""));
         assert!(!patterns.matches(buffer, "/etc/x") && !patterns.matches(Shard::Layout, ""));
-        assert_eq!(
-            patterns.texts().collect::<Vec<_>>(),
-            ["buffer:/src/*", "meta"]
-        );
+        assert_eq!(Vec::from_iter(patterns.texts()), ["buffer:/src/*", "meta"]);
     }
 
     #[test]

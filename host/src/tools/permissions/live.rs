@@ -119,15 +119,6 @@ impl Permissions {
         self.check_by(cap, label, |want| want.covers(cap, subject))
     }
 
-    /// Checks the permission to run a program.
-    ///
-    /// # Errors
-    /// No granted permission covers it.
-    pub fn check_run(&self, program: &Program) -> Result<(), Denial> {
-        let subject = program.to_string();
-        self.check_by(Cap::Run, &subject, |want| want.covers_run(program))
-    }
-
     /// Checks the permission to run a program, and returns whether the manifest marks it as running
     /// project code. A marked permission takes precedence over an unmarked one. A denial says
     /// `label` for the program.
@@ -138,25 +129,18 @@ impl Permissions {
         Ok(self.granted(Cap::Run).iter().any(is_marked))
     }
 
-    fn check_by(
+    pub(crate) fn check_by(
         &self,
         cap: Cap,
         subject: &str,
         is_covered: impl Fn(&Permission) -> bool,
     ) -> Result<(), Denial> {
         let answers = lock(&self.answers);
-        let Some(Answers {
-            granted,
-            pending,
-            denied,
-        }) = &*answers
-        else {
-            return Err(Denial {
-                is_pending: false,
-                why: "the user revoked the grant".to_owned(),
-            });
+        let Some(answers) = &*answers else {
+            let (is_pending, why) = (false, "the user revoked the grant".into());
+            return Err(Denial { is_pending, why });
         };
-        if granted.iter().any(&is_covered) {
+        if answers.granted.iter().any(&is_covered) {
             return Ok(());
         }
         let on = match subject {
@@ -164,10 +148,10 @@ impl Permissions {
             subject => format!(" on {subject}"),
         };
         let cap = cap.name();
-        let is_pending = pending.iter().any(&is_covered);
+        let is_pending = answers.pending.iter().any(&is_covered);
         let why = if is_pending {
             format!("the user has not yet granted the permission {cap}{on}")
-        } else if denied.iter().any(is_covered) {
+        } else if answers.denied.iter().any(is_covered) {
             format!("the user denied the permission {cap}{on}")
         } else {
             format!("the manifest asks for no right {cap}{on}")
@@ -239,24 +223,15 @@ impl Permissions {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tools::packages::manifest::Manifest;
-
-    fn requested(items: &str) -> Vec<Permission> {
-        let text = format!("id = 'a.b'\nversion = '1'\nsummary = ''\nwant = [{items}]");
-        Manifest::parse(&text).unwrap().wants
-    }
+    use crate::tools::permissions::testing::{granted, manifest};
 
     #[test]
     fn an_unanswered_permission_differs_from_a_denied_one() {
-        let requested = requested(
-            "{ cap = 'notify', optional = true }, { cap = 'shard.follow', scope = 'meta' }",
-        );
+        let wants = "{ cap = 'notify', optional = true }, { cap = 'shard.follow', scope = 'meta' }";
+        let requested = manifest(wants).wants;
         let permissions = Permissions::of(&requested, GrantStatus::Answered(Extent::Needed));
         let held = permissions.clone();
-        let pending = || {
-            held.check(Cap::Notify, "")
-                .map_err(|denial| denial.is_pending)
-        };
+        let pending = || held.check(Cap::Notify, "").map_err(|it| it.is_pending);
         assert_eq!(held.check(Cap::Follow, "meta"), Ok(()));
         assert_eq!(pending(), Err(true));
         permissions.set(&requested, GrantStatus::Answered(Extent::Least));
@@ -269,25 +244,13 @@ mod tests {
 
     #[test]
     fn a_revocation_reaches_every_clone() {
-        let permissions = Permissions::of(
-            &requested("{ cap = 'shard.propose', scope = 'buffer:/a/*' }"),
-            GrantStatus::GrantedDev,
-        );
+        let permissions = granted("{ cap = 'shard.propose', scope = 'buffer:/a/*' }");
         let held = permissions.clone();
+        let denial = |subject| held.check(Cap::Propose, subject).unwrap_err().why;
         assert_eq!(held.check(Cap::Propose, "buffer:/a/x"), Ok(()));
-        assert!(
-            held.check(Cap::Propose, "buffer:/b/x")
-                .unwrap_err()
-                .why
-                .contains("shard.propose")
-        );
+        assert!(denial("buffer:/b/x").contains("shard.propose"));
         assert!(held.check(Cap::Put, "buffer:/a/x").is_err());
         permissions.revoke();
-        assert!(
-            held.check(Cap::Propose, "buffer:/a/x")
-                .unwrap_err()
-                .why
-                .contains("revoked")
-        );
+        assert!(denial("buffer:/a/x").contains("revoked"));
     }
 }

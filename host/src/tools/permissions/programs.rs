@@ -164,15 +164,11 @@ fn is_program(path: &Path) -> bool {
 
 impl std::fmt::Display for Program {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let set = self.environment.iter();
-        set.clone()
-            .try_for_each(|(name, value)| write!(f, "{name}={value} "))?;
-        write!(
-            f,
-            "{} in {}",
-            self.words.join(" "),
-            self.directory.display()
-        )
+        for (name, value) in &self.environment {
+            write!(f, "{name}={value} ")?;
+        }
+        let (line, directory) = (self.words.join(" "), self.directory.display());
+        write!(f, "{line} in {directory}")
     }
 }
 

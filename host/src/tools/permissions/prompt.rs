@@ -87,27 +87,18 @@ fn subjects(scope: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tools::packages::manifest::Manifest;
+    use crate::tools::permissions::testing::manifest;
 
     #[test]
     fn a_description_names_the_action_and_its_whole_scope() {
-        let manifest = r#"
-            id = "a.b"
-            version = "1"
-            summary = ""
-            want = [
-                { cap = "shard.follow", scope = "buffer:*" },
-                { cap = "file.put", scope = "buffer:*.rs", optional = true, reason = "why" },
-                { cap = "terminal.input", scope = "term:gdb" },
-                { cap = "process.run", scope = "make *", directory = "trusted-project" },
-                { cap = "dir.read", scope = "." },
-            ]"#;
-        let lines: Vec<_> = Manifest::parse(manifest)
-            .unwrap()
-            .wants
-            .iter()
-            .map(describe)
-            .collect();
+        let wants = r#"
+            { cap = "shard.follow", scope = "buffer:*" },
+            { cap = "file.put", scope = "buffer:*.rs", optional = true, reason = "why" },
+            { cap = "terminal.input", scope = "term:gdb" },
+            { cap = "process.run", scope = "make *", directory = "trusted-project" },
+            { cap = "dir.read", scope = "." },
+        "#;
+        let lines: Vec<_> = manifest(wants).wants.iter().map(describe).collect();
         assert_eq!(
             lines,
             [

@@ -1,20 +1,17 @@
-//! A tool against a session that was recorded: what it asks for is written down, line by line.
+//! Runs a tool against a recorded session, and lists its requests.
 //!
-//! It is told what happened, entry for entry, as it would have been then. The texts go on as they
-//! were recorded: nothing of what it asks for lands in them, though each proposal is told as
-//! accepted. Time is virtual. Each step of the session takes a moment, and a timer of the tool
-//! fires when nothing else is left to do, so the same recording gives the same lines on any
-//! machine. No program runs, and no file is watched.
+//! The tool receives the recorded entries. Its proposals are reported as accepted, but never
+//! applied. Time is virtual, no program runs and no file is watched, so a recording gives the same
+//! lines on any machine.
 
 use std::fmt::Write as _;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use apex_core::ids::{
-    AttachmentId, ConnectionId, Incarnation, Secret, Seq, SessionId, Shard, ViewId,
-};
+use apex_core::ids::{AttachmentId, ConnectionId, Incarnation, Secret, SessionId, ViewId};
 use apex_core::journal::{Exported, Item, read_from};
+use apex_core::log::SharedRecord;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{AttachmentKind, MetaOp};
 use apex_core::model::proposal::{Change, Landed};
@@ -26,8 +23,8 @@ use tokio::time::sleep;
 
 use super::actor::{self, Config, Registry, Tool};
 use super::loader::Loader;
-use super::replica::{Backlog, Replica};
-use super::status::{Phase, Status};
+use super::replica::Replica;
+use super::status::Phase;
 use crate::channels::reply::Delivery;
 use crate::channels::session::Input;
 use crate::channels::session_link::SessionLink;
@@ -39,15 +36,15 @@ use crate::tools::permissions::live::Permissions;
 
 /// How long each step of the session takes.
 const STEP: Duration = Duration::from_millis(100);
-/// How long the tool goes on behind the last step.
-const REST: Duration = Duration::from_secs(10);
-/// The attachment of a tool that was not in the session then.
-const STRANGER: AttachmentId = AttachmentId::new(1 << 40);
+/// How long the tool runs after the last step.
+const FINAL_WAIT: Duration = Duration::from_secs(10);
+/// The attachment of a tool that is not in the recording.
+const NEW_ATTACHMENT: AttachmentId = AttachmentId::new(1 << 40);
 
-/// Returns what a tool asks for while it is told of a recorded session.
+/// Replays a recorded session to a tool, and returns a line for each of its requests.
 ///
 /// # Errors
-/// Why it cannot be done, or how the tool ended, in words.
+/// A file is invalid, or the tool failed.
 pub fn run(cache_dir: &Path, component: &Path, session: &Path) -> Result<String, String> {
     let (_loader, mut loaded) = Loader::load_file(cache_dir, component)?;
     // The output of programs depends on the machine.
@@ -64,7 +61,7 @@ pub fn run(cache_dir: &Path, component: &Path, session: &Path) -> Result<String,
         },
         session: SessionId(uuid::Uuid::nil()),
         link,
-        backlog: Arc::new(Backlog::default()),
+        backlog: Arc::default(),
         status: Arc::default(),
         registry: Registry::default(),
         restart_wait_ms: RESTART_WAIT_MS,
@@ -72,15 +69,11 @@ pub fn run(cache_dir: &Path, component: &Path, session: &Path) -> Result<String,
         trial_end: None,
         stop: stop_receiver,
     };
-    let stage = Stage {
-        registry: config.registry.clone(),
-        backlog: Arc::clone(&config.backlog),
-        status: Arc::clone(&config.status),
-        tool: name.into_owned(),
-        me: STRANGER,
+    let player = Player {
+        config: Arc::new(config),
+        me: NEW_ATTACHMENT,
         state: State::new(),
-        place: None,
-        is_placed: false,
+        heading: Some("start".into()),
         inputs,
         lines: String::new(),
     };
@@ -89,37 +82,32 @@ pub fn run(cache_dir: &Path, component: &Path, session: &Path) -> Result<String,
         .start_paused(true)
         .build()
         .map_err(|error| error.to_string())?;
-    let played = runtime.block_on(stage.play(config, session));
-    // They are the tool's side of what it is told, and end with it.
+    let played = runtime.block_on(player.play(session));
+    // Dropping this earlier would stop the actor.
     drop(stop);
     played
 }
 
-/// The session as the tool meets it.
-struct Stage {
-    registry: Registry,
-    backlog: Arc<Backlog>,
-    status: Arc<Status>,
-    tool: String,
-    /// The tool's attachment: the one that it had then, if it was there.
+/// Plays the session's part.
+struct Player {
+    config: Arc<Config>,
+    /// The tool's attachment in the recording, if it had one.
     me: AttachmentId,
-    /// What the tool was told of.
     state: State,
-    /// The newest entry that it was told of, and whether a line says so.
-    place: Option<(Shard, Seq)>,
-    is_placed: bool,
+    /// Names the newest entry. It is printed before the first request after that entry.
+    heading: Option<String>,
     inputs: mpsc::UnboundedReceiver<Input>,
     lines: String,
 }
 
-impl Stage {
-    async fn play(mut self, config: Config, session: &Path) -> Result<String, String> {
+impl Player {
+    async fn play(mut self, session: &Path) -> Result<String, String> {
         let failed = |error: &dyn std::fmt::Display| format!("{}: {error}", session.display());
         let dir = session.parent().unwrap_or(Path::new("."));
         let name = session.file_name().and_then(|name| name.to_str());
         let name = name.ok_or_else(|| failed(&"not a file"))?;
         let exported = Exported::open(Directory::at(dir), name).map_err(|error| failed(&error))?;
-        let mut config = Some(config);
+        let mut config = Some(Arc::clone(&self.config));
         let (mut number, mut count) = (Some(0), 0);
         while let Some(first) = number
             && let Some(stretch) = read_from(&exported, first).map_err(|error| failed(&error))?
@@ -129,42 +117,42 @@ impl Stage {
             let mut replica = Replica::new(checkpoint.state, &checkpoint.marks);
             replica.count_from(count);
             self.state = replica.state().clone();
-            self.backlog.begin(&replica);
+            self.config.backlog.begin(&replica);
             if let Some(config) = config.take() {
                 self.me = self.own_attachment();
                 tokio::spawn(async move { actor::run(&config, None, None).await });
             }
-            self.listen(STEP).await;
+            self.serve(STEP).await;
             for (_, item) in stretch.kept.items {
                 let Item::Entries(records) = item else {
                     continue;
                 };
                 let chunks = replica.apply(&records).map_err(|error| failed(&error))?;
                 self.state = replica.state().clone();
-                let last = records.last();
-                self.place = last.map(|record| (record.shard, record.entry.seq));
-                self.is_placed = false;
-                self.backlog.push(&chunks);
-                self.listen(STEP).await;
+                let name = |last: &SharedRecord| format!("{}:{}", last.shard, last.entry.seq);
+                self.heading = Some(records.last().map_or_else(|| "start".into(), name));
+                self.config.backlog.push(&chunks);
+                self.serve(STEP).await;
             }
             count = replica.count();
         }
-        self.listen(REST).await;
-        match self.status.phase() {
-            (Phase::Failed, why) => Err(format!("{}{}: {why}", self.lines, self.tool)),
+        self.serve(FINAL_WAIT).await;
+        let tool = &self.config.tool.name;
+        match self.config.status.phase() {
+            (Phase::Failed, why) => Err(format!("{}{tool}: {why}", self.lines)),
             _ => Ok(self.lines),
         }
     }
 
     fn own_attachment(&self) -> AttachmentId {
-        let parties = self.state.meta().attachments.iter();
-        let mut own = parties
-            .filter(|(_, party)| party.kind == AttachmentKind::Tool && party.name == self.tool);
-        own.next().map_or(STRANGER, |(id, _)| *id)
+        let (all, name) = (&self.state.meta().attachments, &*self.config.tool.name);
+        let mut tools = all.iter().filter(|(_, it)| it.kind == AttachmentKind::Tool);
+        let own = tools.find(|(_, it)| it.name == name);
+        own.map_or(NEW_ATTACHMENT, |(id, _)| *id)
     }
 
-    /// Plays the session until the tool has nothing more to do for so long.
-    async fn listen(&mut self, time: Duration) {
+    /// Answers the tool until this much virtual time has passed.
+    async fn serve(&mut self, time: Duration) {
         let end = sleep(time);
         tokio::pin!(end);
         loop {
@@ -172,7 +160,7 @@ impl Stage {
                 biased;
                 input = self.inputs.recv() => match input {
                     Some(Input::Messages(connection, messages)) => {
-                        messages.into_iter().for_each(|message| self.hear(connection, message));
+                        messages.into_iter().for_each(|message| self.receive(connection, message));
                     }
                     Some(_) => {}
                     None => return,
@@ -182,7 +170,7 @@ impl Stage {
         }
     }
 
-    fn hear(&mut self, connection: ConnectionId, message: ClientMessage) {
+    fn receive(&mut self, connection: ConnectionId, message: ClientMessage) {
         let answer = match message {
             ClientMessage::Hello(_) => ServerMessage::Welcome(Welcome {
                 attachment: self.me,
@@ -198,8 +186,8 @@ impl Stage {
                 let landed = proposal.changes.iter().map(|change| self.landed(change));
                 let outcome = Ok(landed.collect());
                 for change in &proposal.changes {
-                    let line = self.line(change);
-                    self.say(&line);
+                    let line = self.describe(change);
+                    self.print(&line);
                 }
                 ServerMessage::ProposeResult {
                     id: proposal.id,
@@ -207,14 +195,14 @@ impl Stage {
                 }
             }
             ClientMessage::MetaRequest { request, op } => {
-                self.say(&asked(&op));
+                self.print(&describe_op(&op));
                 let answer = Ok(Answer::Done);
                 ServerMessage::Reply { request, answer }
             }
             _ => return,
         };
         let mails = vec![Delivery::Message(answer)];
-        self.registry.post(connection, mails);
+        self.config.registry.post(connection, mails);
     }
 
     fn landed(&self, change: &Change) -> Landed {
@@ -227,18 +215,12 @@ impl Stage {
         }
     }
 
-    /// Adds a line, behind one that says where the session was.
-    fn say(&mut self, line: &str) {
-        if !std::mem::replace(&mut self.is_placed, true) {
-            let place = self.place.map(|(shard, seq)| format!("{shard}:{seq}"));
-            let place = place.unwrap_or_else(|| "start".into());
-            self.lines.push_str(&format!("{place}\n"));
-        }
+    fn print(&mut self, line: &str) {
+        self.lines.extend(self.heading.take().map(|it| it + "\n"));
         self.lines.push_str(&format!("  {line}\n"));
     }
 
-    /// Returns a change as a line.
-    fn line(&self, change: &Change) -> String {
+    fn describe(&self, change: &Change) -> String {
         let named = |id| {
             let buffer = self.state.buffer(id).map(Buffer::name);
             buffer.map_or_else(|| format!("buffer/{id}"), str::to_owned)
@@ -246,7 +228,7 @@ impl Stage {
         match change {
             Change::Edit {
                 buffer, splices, ..
-            } => format!("edit {}{}", named(*buffer), spliced(splices)),
+            } => format!("edit {}{}", named(*buffer), describe_splices(splices)),
             Change::Annotate {
                 buffer,
                 layer,
@@ -276,15 +258,14 @@ impl Stage {
     }
 }
 
-fn spliced(splices: &[Splice]) -> String {
+fn describe_splices(splices: &[Splice]) -> String {
     let splices = splices.iter();
     let each =
         splices.map(|splice| format!(" #{},#{} {:?}", splice.at.q0, splice.at.q1, splice.text));
     each.collect()
 }
 
-/// Returns what is asked of the metalog, as a line.
-fn asked(op: &MetaOp) -> String {
+fn describe_op(op: &MetaOp) -> String {
     match op {
         MetaOp::Setting {
             key,

@@ -23,7 +23,7 @@ use super::guest::Guest;
 use super::requests::Pending;
 
 /// Removes from a callback what the tool may not see now.
-pub(super) fn screen(guest: &mut Guest, mut callback: Callback) -> Callback {
+pub(super) fn redact(guest: &mut Guest, mut callback: Callback) -> Callback {
     let (Callback::Changed(id, _) | Callback::Finished(id, _)) = callback else {
         return callback;
     };

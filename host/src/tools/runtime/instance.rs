@@ -192,7 +192,8 @@ fn describe_trap(trap: &wasmtime::Error) -> String {
     const FRAME_COUNT_MAX: usize = 8;
     const PANIC_MACHINERY: [&str; 5] = ["panic", "abort", "rust_", "__rust", "unreachable"];
     let backtrace = trap.downcast_ref::<WasmBacktrace>();
-    let names: Vec<&str> = (backtrace.into_iter().flat_map(WasmBacktrace::frames))
+    let frames = backtrace.into_iter().flat_map(WasmBacktrace::frames);
+    let names: Vec<&str> = frames
         .filter_map(|frame| frame.func_name()?.split("::h").next())
         .filter(|name| !PANIC_MACHINERY.iter().any(|part| name.contains(part)))
         .take(FRAME_COUNT_MAX)

@@ -34,7 +34,7 @@ use crate::channels::reply::Delivery;
 use crate::channels::tool_host::{Grants, SessionRecords, ToolConfig, ToolHandle, ToolHostMessage};
 use crate::tools::limits;
 use crate::tools::packages::filters::Scripts;
-use crate::tools::packages::watch::{Sighting, watch as watch_dirs};
+use crate::tools::packages::watch::{WatchEvent, watch as watch_dirs};
 use crate::trust::TrustStore;
 
 /// The threads that run guests. With two, one busy guest does not delay the others.
@@ -111,7 +111,7 @@ struct Published {
 
 /// The events of the supervisor's own background tasks.
 struct Inputs {
-    files: mpsc::UnboundedReceiver<Sighting>,
+    files: mpsc::UnboundedReceiver<WatchEvent>,
     compiled: mpsc::UnboundedReceiver<Compiled>,
     runner: mpsc::UnboundedReceiver<RunnerEvent>,
 }
@@ -257,15 +257,15 @@ impl Supervisor {
         reply.map(|reply| reply.send(()));
     }
 
-    fn file_event(&mut self, event: Sighting) {
+    fn file_event(&mut self, event: WatchEvent) {
         match event {
-            Sighting::Found(found) => {
+            WatchEvent::Found(found) => {
                 let running = self.runner.get(&found.path).map(|it| &it.version);
                 self.runner.apply(self.catalog.found(found, running));
                 allocator::release_free_memory();
             }
-            Sighting::Gone(path) => self.runner.apply(self.catalog.removed(path)),
-            Sighting::Settled(scan) => {
+            WatchEvent::Gone(path) => self.runner.apply(self.catalog.removed(path)),
+            WatchEvent::Settled(scan) => {
                 self.publish();
                 self.answer_queries(scan);
             }

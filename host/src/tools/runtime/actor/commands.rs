@@ -54,20 +54,25 @@ impl RunningCommands {
     }
 
     /// Shows the command's error, if any, and sends its result to the script that ran it.
-    pub(super) fn finish(&mut self, call: u64, result: CommandResult, to: &mut PendingRequests) {
+    pub(super) fn finish(
+        &mut self,
+        call: u64,
+        result: CommandResult,
+        pending: &mut PendingRequests,
+    ) {
         let Some(command) = self.0.remove(&call) else {
             return;
         };
-        let show = |error: String| to.show_error(command.errors_window, &error);
+        let show = |error: String| pending.show_error(command.errors_window, &error);
         let error = result.error.map(show);
         if let Some(output) = command.script_output {
             let warning = result
                 .warning
-                .map(|it| format!("{}: {it}", to.identity.tool));
+                .map(|it| format!("{}: {it}", pending.identity.tool));
             let mut report = Report::default();
             (report.output, report.warnings) = (output, Vec::from_iter(warning));
             report.error = error.map(|message| ErrorMessage::new(ErrorCode::BadOp, message));
-            to.notify_script(CommandRequest::ToolFinished(ExecId::new(call), report));
+            pending.notify_script(CommandRequest::ToolFinished(ExecId::new(call), report));
         }
     }
 }

@@ -84,7 +84,8 @@ impl<'w, 'a> Worker<'w, 'a> {
         let guest = Guest::new(identity, Arc::clone(&feed.state), meter);
         let data = guest.into_store_data().map_err(End::Failed)?;
         let prefix = format!("tool.{name}.");
-        let settings: Vec<(String, String)> = (feed.state.meta().settings.iter())
+        let settings = feed.state.meta().settings.iter();
+        let settings: Vec<(String, String)> = settings
             .filter(|(key, _)| key.starts_with(&prefix))
             .map(|(key, value)| (key.clone(), value.clone()))
             .collect();
@@ -92,8 +93,9 @@ impl<'w, 'a> Worker<'w, 'a> {
         status.calls.fetch_add(1, Ordering::Relaxed);
         let mut instance = Instance::new(&tool.loaded, data, Arc::clone(&status.busy_ns)).await?;
         let refused = |error: Error| {
-            let (why, advice) = (visible(&error.message, 500), "retry with `apex tool reload");
-            End::Failed(format!("failed to start: {why}; {advice} {name}`"))
+            let why = visible(&error.message, 500);
+            let why = format!("failed to start: {why}; retry with `apex tool reload {name}`");
+            End::Failed(why)
         };
         let interest = instance.start(&settings).await?.map_err(refused)?;
         // Each call discards the effects that were not taken after the one before.
@@ -220,8 +222,9 @@ impl<'w, 'a> Worker<'w, 'a> {
                     timer.and_modify(|at| *at = Some(Instant::now() + delay));
                 }
                 Effect::Type(term, bytes) => {
-                    let (bytes, outgoing) = (bytes.into(), &mut pending.outgoing);
-                    outgoing.push(ClientMessage::TermInput { term, bytes });
+                    let bytes = bytes.into();
+                    let input = ClientMessage::TermInput { term, bytes };
+                    pending.outgoing.push(input);
                 }
                 Effect::StartChild(id) => {
                     let child = guest.children.get(id).expect("the import has added it");
@@ -390,7 +393,7 @@ impl<'w, 'a> Worker<'w, 'a> {
     /// Makes a callback, unless the grant was revoked or its request was cancelled.
     async fn callback(&mut self, callback: Callback) -> Result<(), End> {
         let guest = self.instance.guest();
-        let callback = imports::screen(guest, callback);
+        let callback = imports::redact(guest, callback);
         if self.config.tool.permissions.is_revoked() || !guest.requests.accept(&callback) {
             return Ok(());
         }

@@ -106,8 +106,9 @@ impl wit::desk::Host for Guest {
 
     fn done(&mut self, call: u64, outcome: Result) {
         let is_running = self.requests.output_lens.remove(&call).is_some();
+        let error = outcome.err();
         let result = CommandResult {
-            error: (outcome.err()).map(|why| visible(&why.message, MESSAGE_LEN_MAX)),
+            error: error.map(|why| visible(&why.message, MESSAGE_LEN_MAX)),
             warning: self.warning.take_if(|_| is_running),
         };
         self.overlays.end_command(call);

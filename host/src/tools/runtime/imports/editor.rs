@@ -132,7 +132,8 @@ pub(super) fn may_name_unreadable_file(guest: &Guest, access: ToolAccess) -> boo
     }
     // The tool's own replica lacks the private buffers.
     guest.identity.port.state().is_none_or(|state| {
-        (state.buffers().map(|(_, buffer)| buffer))
+        let buffers = state.buffers().map(|(_, buffer)| buffer);
+        buffers
             .filter(|it| it.kind() == BufferKind::File && !it.name().is_empty())
             // A file that could not be saved is still modified.
             .filter(|it| access != ToolAccess::PutAll || it.is_modified())

@@ -183,7 +183,9 @@ pub(crate) fn followable(guest: &Guest, patterns: &[String]) -> Result<Patterns>
     check_limit(len, EXPRESSION_LEN_MAX, "bytes of patterns")?;
     let parsed = Patterns::parse(patterns).map_err(|why| Code::OutOfRange.error(why))?;
     // The grant's glob must match the pattern as if it were a name. Each shard is checked again.
-    (patterns.iter()).try_for_each(|pattern| guest.check(Cap::Follow, pattern))?;
+    for pattern in parsed.texts() {
+        guest.check(Cap::Follow, &pattern)?;
+    }
     Ok(parsed)
 }
 

@@ -4,8 +4,7 @@ use super::catalog::FileState;
 use super::*;
 use crate::storage::disk::testing::TempDir;
 use crate::tools::packages::watch::{Contents, Found};
-
-const MANIFEST: &str = "id = \"a.b\"\nversion = \"1\"\nsummary = \"\"\n";
+use crate::tools::permissions::testing::MANIFEST;
 
 /// Returns a catalog with its loader, its compile queue and the results.
 fn catalog(
