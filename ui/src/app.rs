@@ -506,7 +506,7 @@ impl App {
         let offline = self
             .connection
             .status(|| self.router.pending.text(&self.ws));
-        self.router.status(&self.ws, offline)
+        self.router.status(&self.ws, offline).status
     }
 
     fn paint(&self, is_incremental: bool) -> Frame {

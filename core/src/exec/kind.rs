@@ -1,6 +1,6 @@
 //! The properties of built-in commands on which the engine, UIs and the tool host depend.
 
-/// What a command does, as far as code other than the command needs to know.
+/// The effect of a command, as far as code other than the command needs to know.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Kind {
@@ -29,8 +29,10 @@ pub enum Kind {
     Layout,
     /// Opens the list of commands.
     Palette,
-    /// Opens a list of windows or sessions.
-    Switcher,
+    /// Opens the list of windows.
+    Windows,
+    /// Switches to another session, or opens the list of them.
+    Sessions,
     /// May set variables, whose values must stay out of the journal.
     Variables,
 }

@@ -53,7 +53,7 @@ pub struct Command {
     pub help: &'static str,
     /// How its arguments are completed.
     pub completion: Completion,
-    /// What a tool needs to execute it.
+    /// The capability that a tool needs to execute it.
     pub tool_access: ToolAccess,
     kind: Kind,
     /// Whether it runs without waiting for a long command in the same buffer.
@@ -367,7 +367,7 @@ const COMMANDS: &[Command] = &[
     })
     .taking("[NAME]", Completion::None)
     .immediate()
-    .kind(Kind::Switcher),
+    .kind(Kind::Sessions),
     Command::new(
         "Snarf",
         "copy the selection to the clipboard",
@@ -411,7 +411,7 @@ const COMMANDS: &[Command] = &[
         cx.in_ui(call.view, UiCommand::Windows)
     })
     .immediate()
-    .kind(Kind::Switcher),
+    .kind(Kind::Windows),
     Command::new(
         "Zerox",
         "open a second window on the same buffer",

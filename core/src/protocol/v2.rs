@@ -19,7 +19,7 @@ pub mod adapter;
 pub(crate) mod change;
 pub mod extension;
 mod figures;
-mod wording;
+pub mod wording;
 
 pub use self::figures::{
     AttachmentFigures, Figures, Latencies, QueueFigures, SessionFigures, ToolInfo, ToolLoad,

@@ -9,6 +9,7 @@ use apex_core::model::entry::MetaOp;
 use apex_core::model::proposal::{Change, Outcome};
 use apex_core::model::state::State;
 use apex_core::protocol::event::Event;
+use apex_core::protocol::v2::wording::Warning;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, adapter};
 use apex_core::replica::authority::{Asker, Authority, Output};
 use tokio::sync::oneshot;
@@ -144,11 +145,10 @@ impl Context {
         }
     }
 
-    /// Replaces the daemon's warnings of one kind. A stored notice has nothing but its text to
-    /// identify it.
-    pub(super) fn replace_warnings(&mut self, is_of_kind: fn(&str) -> bool, new: Vec<String>) {
+    /// Replaces the daemon's warnings of one kind.
+    pub(super) fn replace_warnings(&mut self, kind: Warning, new: Vec<String>) {
         for (id, old) in &self.state().meta().notices.clone() {
-            if old.owner == SERVER && is_of_kind(&old.text) && !new.contains(&old.text) {
+            if old.owner == SERVER && kind.matches(&old.text) && !new.contains(&old.text) {
                 self.append_meta(MetaOp::NotifyClear(*id));
             }
         }

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use apex_core::model::records::PLUMBING_RULE;
 use apex_core::model::rule::{Action, Rule};
+use apex_core::protocol::v2::wording::Warning;
 use serde::Deserialize;
 use toml::Spanned;
 
@@ -12,7 +13,6 @@ use super::context::Context;
 use crate::project;
 
 const RULE_COUNT_MAX: usize = 100;
-const WARNING_PREFIX: &str = "ignoring the plumbing rules: ";
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -44,17 +44,13 @@ impl Entry {
 
 /// Makes the session's rules equal to the file's. Rules in an imported session are thus dropped.
 pub(super) fn refresh(ctx: &mut Context, settings_path: &Path) {
-    let (rules, warnings) = match read(&settings_path.with_file_name("plumbing.toml")) {
-        Ok(rules) => (rules, Vec::new()),
-        Err(error) => (
-            BTreeMap::new(),
-            vec![format!("{WARNING_PREFIX}{error:.1000}")],
-        ),
-    };
-    for change in PLUMBING_RULE.mirror(ctx.state().meta(), &rules) {
+    let rules = read(&settings_path.with_file_name("plumbing.toml"));
+    let warning = rules.as_ref().err().map(|error| format!("{error:.1000}"));
+    for change in PLUMBING_RULE.mirror(ctx.state().meta(), &rules.unwrap_or_default()) {
         ctx.append_meta(change.into());
     }
-    ctx.replace_warnings(|text| text.starts_with(WARNING_PREFIX), warnings);
+    let warning = warning.map(|detail| Warning::Plumbing.text(&detail));
+    ctx.replace_warnings(Warning::Plumbing, Vec::from_iter(warning));
 }
 
 fn read(path: &Path) -> Result<BTreeMap<String, String>, String> {

@@ -252,7 +252,10 @@ impl Dialogs {
             }
             Some(UserInput::Action(Action::TakeOver | Action::Prompt | Action::Help)) => false,
             Some(UserInput::Action(Action::Command(name)))
-                if matches!(kind_of(name), Kind::Exit | Kind::Palette | Kind::Switcher) =>
+                if matches!(
+                    kind_of(name),
+                    Kind::Exit | Kind::Palette | Kind::Windows | Kind::Sessions
+                ) =>
             {
                 false
             }
@@ -548,11 +551,11 @@ pub(super) fn built_in(ws: &Workspace, invocation: &Invocation) -> Option<UiComm
     let Invocation::Command { text, .. } = invocation else {
         return None;
     };
-    match text.as_str() {
+    match kind_of(text) {
         _ if exec::is_tool_command(ws.state(), text) => None,
-        "Palette" => Some(UiCommand::Palette),
-        "Windows" => Some(UiCommand::Windows),
-        "Sessions" => Some(UiCommand::Sessions(String::new())),
+        Kind::Palette => Some(UiCommand::Palette),
+        Kind::Windows => Some(UiCommand::Windows),
+        Kind::Sessions => Some(UiCommand::Sessions(String::new())),
         _ => None,
     }
 }

@@ -4,6 +4,7 @@ use apex_core::exec::TRUST_WINDOW;
 use apex_core::model::entry::MetaOp;
 use apex_core::model::meta::Grant;
 use apex_core::model::records::{Question, TRUST_QUESTION};
+use apex_core::protocol::v2::wording::is_optional_permission;
 use apex_core::replica::node::NodeError;
 use apex_core::replica::node::windows::Placement;
 use apex_core::text::name::one_line;
@@ -18,8 +19,6 @@ const TRUST_ROWS_MAX: usize = 8;
 const HEAD: &str = "Tools request permissions. F5 or a middle click answers:\n";
 /// The argument of `Grant` that leaves out optional permissions.
 const NEEDED: &str = "needed";
-/// Marks a permission that the tool can do without.
-const OPTIONAL: &str = " (optional)";
 
 pub(super) fn update_all(ws: &mut Workspace) {
     update_grants(ws);
@@ -113,7 +112,10 @@ fn questions(ws: &Workspace) -> String {
 /// Returns the possible answers to a tool's request, followed by the permissions it wants.
 fn question(tool: &str, grant: &Grant) -> String {
     let mut text = format!("Grant {tool}\n");
-    let optional = grant.wants.iter().filter(|want| want.contains(OPTIONAL));
+    let optional = grant
+        .wants
+        .iter()
+        .filter(|want| is_optional_permission(want));
     if (1..grant.wants.len()).contains(&optional.count()) {
         text.push_str(&format!("Grant {tool} {NEEDED}\n"));
     }

@@ -82,10 +82,10 @@ impl Router {
     }
 
     /// Returns the text for the top row. `offline` describes a lost connection.
-    pub(super) fn status(&self, ws: &Workspace, offline: Option<String>) -> Status {
+    pub(super) fn status(&self, ws: &Workspace, offline: Option<String>) -> status::StatusLine {
         let warning = offline.or_else(|| self.recovery.warning());
         let progress = self.commands.engine.progress(ws.now);
-        status::status(ws, &self.notices, warning, progress)
+        status::line(ws, &self.notices, warning, progress)
     }
 
     pub(super) fn run_pending(&mut self, ws: &mut Workspace) {

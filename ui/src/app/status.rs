@@ -14,65 +14,85 @@ use super::terminal::{copy, win};
 use super::workspace::Workspace;
 use crate::view::Status;
 
+/// The status, and the part of it that can be clicked.
+pub(super) struct StatusLine {
+    pub(super) status: Status,
+    /// The names of the running commands with which the text starts. May be empty.
+    commands: String,
+}
+
 /// Chooses the most important thing to show. `warning` is about the connection or lost text.
-pub(super) fn status(
+pub(super) fn line(
     ws: &Workspace,
     notices: &Notices,
     warning: Option<String>,
     progress: Option<String>,
-) -> Status {
-    let alarm = |text| Status {
-        text,
-        is_alarm: true,
+) -> StatusLine {
+    let alone = |status| StatusLine {
+        status,
+        commands: String::new(),
     };
-    let plain = |text| Status {
-        text,
-        is_alarm: false,
+    if let Some(status) = urgent_status(ws, warning, progress) {
+        return alone(status);
+    }
+    let notice = notices.status(ws.geometry.size.width);
+    let notice = notice.or_else(|| questions::grants_notice(ws).map(plain));
+    let annotation = diagnostic_status(ws).map(plain);
+    let commands = running_commands(ws);
+    let status = match (notice, annotation.or_else(|| annotation_status(ws))) {
+        (Some(notice), _) if notice.is_alarm => return alone(notice),
+        (_, Some(annotation)) => return alone(annotation),
+        (Some(notice), None) if commands.is_empty() => notice,
+        (Some(notice), None) => plain(format!("{commands} | {}", notice.text)),
+        (None, None) => plain(commands.clone()),
     };
+    StatusLine { status, commands }
+}
+
+const fn plain(text: String) -> Status {
+    let is_alarm = false;
+    Status { text, is_alarm }
+}
+
+const fn alarm(text: String) -> Status {
+    let is_alarm = true;
+    Status { text, is_alarm }
+}
+
+/// Returns a status that hides notices, annotations and running commands.
+fn urgent_status(
+    ws: &Workspace,
+    warning: Option<String>,
+    progress: Option<String>,
+) -> Option<Status> {
     if !ws.message.text.is_empty() {
-        return ws.message.clone();
+        return Some(ws.message.clone());
     }
     if !ws.session.is_attached() {
-        return plain("attaching".into());
+        return Some(plain("attaching".into()));
     }
     if let Some(status) = warning.map(alarm).or(progress.map(plain)) {
-        return status;
+        return Some(status);
     }
     if !ws.session.is_leading() {
-        return alarm(ws.session.watching_message());
+        return Some(alarm(ws.session.watching_message()));
     }
     let terminal = ws.focus.and_then(|view| ws.terminal(view));
     if let Some(warning) = terminal.and_then(|(id, _)| ws.session.delivery.warning(id)) {
-        return alarm(warning);
+        return Some(alarm(warning));
     }
     if let Some(warning) = ws.focus.and_then(|view| win::warning(ws, view)) {
-        return alarm(warning.into());
+        return Some(alarm(warning.into()));
     }
     if copy::is_active(ws) {
-        return plain(copy::HINT.into());
+        return Some(plain(copy::HINT.into()));
     }
     if ws.focus.is_some_and(|view| win::is_input_hidden(ws, view)) {
-        return alarm("hidden input: keys go directly to the program".into());
+        return Some(alarm(
+            "hidden input: keys go directly to the program".into(),
+        ));
     }
-    if let Some(text) = focus_status(ws) {
-        return plain(text);
-    }
-    match (
-        notices
-            .status(ws.geometry.size.width)
-            .or_else(|| questions::grants_notice(ws).map(plain)),
-        diagnostic_status(ws)
-            .map(plain)
-            .or_else(|| annotation_status(ws)),
-    ) {
-        (Some(notice), _) if notice.is_alarm => notice,
-        (_, Some(annotation)) => annotation,
-        (Some(notice), None) => match running_commands(ws).as_str() {
-            "" => notice,
-            running => plain(format!("{running} | {}", notice.text)),
-        },
-        (None, None) => plain(running_commands(ws)),
-    }
+    focus_status(ws).map(plain)
 }
 
 /// Describes the focused view if it is a terminal or a buffer that this UI does not lead.
@@ -128,10 +148,7 @@ fn annotation_status(ws: &Workspace) -> Option<Status> {
         .filter(|(_, note)| !note.message.is_empty())
         .max_by_key(|(_, note)| note.severity)?;
     let line = worst.message.lines().next().unwrap_or_default();
-    Some(Status {
-        text: line.to_owned(),
-        is_alarm: false,
-    })
+    Some(plain(line.to_owned()))
 }
 
 /// Returns the names of the running commands, separated by spaces.
@@ -148,22 +165,19 @@ fn running_commands(ws: &Workspace) -> String {
 }
 
 /// Returns `Kill` if a B2 click at column `x` is on the name of a running command.
-pub(super) fn kill_at(ws: &Workspace, status: &Status, click: &Intent, x: u16) -> Option<Intent> {
+pub(super) fn kill_at(ws: &Workspace, line: &StatusLine, click: &Intent, x: u16) -> Option<Intent> {
     let Intent::Run(Invocation::Execute {
         view: ViewId::Top, ..
     }) = click
     else {
         return None;
     };
-    let commands = running_commands(ws);
-    if commands.is_empty() || !status.text.starts_with(&commands) {
-        return None;
-    }
+    let StatusLine { status, commands } = line;
     // The status is right-aligned and followed by a space.
     let start = usize::from(ws.geometry.size.width).saturating_sub(status.text.width() + 1);
     let column = usize::from(x).checked_sub(start)?;
     let mut end = 0;
-    let path = commands.split(' ').find(|name| {
+    let path = commands.split_whitespace().find(|name| {
         end += name.width() + 1;
         column < end
     })?;

@@ -16,6 +16,7 @@ use apex_core::model::buffer::errors_name;
 use apex_core::model::entry::{BufferKind, BufferOp, MetaOp, Op};
 use apex_core::model::proposal::{Change, Landed, Outcome, Refusal};
 use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::wording::is_file_error;
 use apex_core::protocol::v2::{
     Answer, ClientMessage, ErrorCode, ErrorMessage, Hello, Query, ServerMessage,
 };
@@ -411,9 +412,7 @@ impl Following {
             return None;
         }
         let words: String = splices.iter().map(|splice| splice.text.as_str()).collect();
-        // Output of commands comes there too.
-        let is_about = words.contains(name) || words.contains("not written");
-        is_about.then(|| words.trim().to_owned())
+        is_file_error(&words, name).then(|| words.trim().to_owned())
     }
 
     /// Takes what came behind an answer.

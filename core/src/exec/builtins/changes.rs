@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use super::files::close_diff;
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose};
+use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::ids::ViewId;
 use crate::model::buffer::Buffer;
@@ -39,7 +40,7 @@ pub(crate) fn list(cx: &mut Context<'_>, call: &Call) -> Result {
 pub(crate) fn revert(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;
     let id = match call.argument.as_str() {
-        "" => change_at_cursor(cx, call),
+        "" => change_at_cursor(&cx.task().title.clone(), &cx.env, call),
         argument => ChangeId::parse(argument),
     };
     let id =
@@ -76,19 +77,21 @@ pub(crate) fn revert(cx: &mut Context<'_>, call: &Call) -> Result {
     })
 }
 
-/// Returns the change whose entry in `+Changes` has the executed word, or else the cursor.
-fn change_at_cursor(cx: &Context<'_>, call: &Call) -> Option<ChangeId> {
-    let body = cx.env.body(call.view).ok()?;
-    let (_, buffer) = cx.env.buffer(body).ok()?;
+/// Returns the change whose entry in `+Changes` has the executed word, or else the cursor. An
+/// entry starts with the line that reverts it: `command` and an id.
+fn change_at_cursor(command: &str, env: &Env<'_>, call: &Call) -> Option<ChangeId> {
+    let body = env.body(call.view).ok()?;
+    let (_, buffer) = env.buffer(body).ok()?;
     let text = Some(buffer.text()).filter(|_| buffer.name() == WINDOW)?;
     let at = if body == call.view {
         call.at
     } else {
-        cx.env.dot(body)
+        env.dot(body)
     };
     (0..=text.line_of(at.q0)).rev().find_map(|line| {
         let line = text.slice(text.line_content(text.line_start(line)));
-        ChangeId::parse(line.strip_prefix("Revert ")?.split(' ').next()?)
+        let (_, arguments) = line.split_once(' ').filter(|(name, _)| *name == command)?;
+        ChangeId::parse(arguments.split(' ').next()?)
     })
 }
 

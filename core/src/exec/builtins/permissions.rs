@@ -9,11 +9,12 @@ use crate::exec::context::{Context, Purpose, Reply};
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::ids::ViewId;
+use crate::model::records::TRUST_QUESTION;
 use crate::protocol::v2::extension::Request;
 use crate::protocol::v2::extension::trust::Action;
 use crate::protocol::v2::{Answer, ClientMessage, ToolOrder};
 use crate::text::Span;
-use crate::text::name::unquote;
+use crate::text::name::{one_line, unquote};
 
 /// The name of the window in which a UI asks whether to trust a project.
 pub const TRUST_WINDOW: &str = "+Trust";
@@ -111,12 +112,15 @@ fn root_in_question(env: &Env<'_>, call: &Call) -> Result<String> {
     } else {
         0
     };
+    // An answer is a command whose argument is the root of an open question.
+    let is_asked = |root: &&str| {
+        let mut questions = TRUST_QUESTION.members(env.state().meta());
+        questions.any(|(_, question)| one_line(question.root) == *root)
+    };
     let only_root = |span| {
         let lines = text.slice(span);
-        let mut roots = lines.lines().filter_map(|line| {
-            line.strip_prefix("Trust ")
-                .or(line.strip_prefix("Distrust "))
-        });
+        let commands = lines.lines().filter_map(|line| line.split_once(' '));
+        let mut roots = commands.map(|(_, argument)| argument).filter(is_asked);
         let first = roots.next()?;
         roots.all(|root| root == first).then(|| first.to_owned())
     };

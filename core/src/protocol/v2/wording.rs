@@ -1,11 +1,13 @@
-//! Distinctions between errors that protocol 2 has no code for.
+//! Distinctions that protocol 2 carries only as text.
 //!
-//! Released clients cannot decode a new [`ErrorCode`]. Parts of these messages therefore belong to
-//! the protocol, and only this module knows them.
+//! Released clients cannot decode a new [`ErrorCode`], and notices and permission requests have no
+//! field for their kind. Parts of these texts therefore belong to the protocol and to the journal,
+//! and only this module matches them.
 
 use alloc::format;
+use alloc::string::String;
 
-use super::{ErrorCode, ErrorMessage};
+use super::{ErrorCode, ErrorMessage, ToolLoad};
 
 /// Tells a deliberate stop from a temporary refusal, which has the same code.
 const PREFIX: &str = "the daemon stopped;";
@@ -15,6 +17,64 @@ const RELEASED_PREFIXES: [&str; 3] = [
     "the daemon is ending;",
     "the daemon is shutting down;",
 ];
+
+/// A kind of warning that the daemon withdraws when its cause is gone, even after a restart.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub enum Warning {
+    /// `plumbing.toml` is invalid.
+    Plumbing,
+    /// A directory holds the files of a damaged journal.
+    Quarantine,
+}
+
+impl Warning {
+    /// Returns the start and the end of every such warning.
+    const fn affixes(self) -> (&'static str, &'static str) {
+        match self {
+            Self::Plumbing => ("ignoring the plumbing rules: ", ""),
+            Self::Quarantine => (
+                "",
+                " (move or delete that directory to dismiss this warning)",
+            ),
+        }
+    }
+
+    /// Returns the text of a warning.
+    #[must_use]
+    pub fn text(self, detail: &str) -> String {
+        let (start, end) = self.affixes();
+        format!("{start}{detail}{end}")
+    }
+
+    /// Returns whether a notice came from [`Self::text`].
+    #[must_use]
+    pub fn matches(self, text: &str) -> bool {
+        let (start, end) = self.affixes();
+        text.starts_with(start) && text.ends_with(end)
+    }
+}
+
+/// Guesses whether new text in an error window reports a failed load or save of a file, rather
+/// than a command's output. A daemon without extensions reports that in no other way.
+#[must_use]
+pub fn is_file_error(text: &str, name: &str) -> bool {
+    text.contains(name) || text.contains("not written")
+}
+
+/// Returns whether a line of a tool's request is for a permission that it can do without.
+#[must_use]
+pub fn is_optional_permission(line: &str) -> bool {
+    line.contains(" (optional)")
+}
+
+impl ToolLoad {
+    /// Returns whether the tool will offer its commands soon.
+    #[must_use]
+    pub fn is_starting(&self) -> bool {
+        matches!(self.state.as_str(), "compiling" | "starting")
+    }
+}
 
 impl ErrorMessage {
     /// Adds how to overwrite a file that changed on disk, unless the daemon has already said so.

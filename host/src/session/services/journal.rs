@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use apex_core::ids::{Millis, Place};
 use apex_core::journal::Marks;
+use apex_core::protocol::v2::wording::Warning;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage, Latencies};
 
 use self::export::ExportSource;
@@ -266,7 +267,7 @@ impl Journal {
     /// Makes the session's notices match the reports that are in the quarantine now.
     pub(in crate::session) fn refresh_warnings(&self, ctx: &mut Context) {
         let warnings = Quarantine::beside(&self.journals_dir).warnings();
-        ctx.replace_warnings(Quarantine::is_warning, warnings);
+        ctx.replace_warnings(Warning::Quarantine, warnings);
     }
 
     /// Streams the session's export to a client, while the session continues.

@@ -8,6 +8,7 @@ use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
 use apex_core::journal::{Folder as _, Source as _};
+use apex_core::protocol::v2::wording::Warning;
 use apex_core::text::Text;
 
 use super::directory::{Directory, DirectoryError};
@@ -56,11 +57,6 @@ impl Quarantine {
         dirs.sort();
         dirs.iter().filter_map(|dir| warning(dir).ok()).collect()
     }
-
-    /// Returns whether a message came from [`Self::warnings`].
-    pub(crate) fn is_warning(message: &str) -> bool {
-        message.ends_with(DISMISS)
-    }
 }
 
 impl QuarantinedJournal {
@@ -80,16 +76,13 @@ impl QuarantinedJournal {
     }
 }
 
-/// The end of every warning.
-const DISMISS: &str = "(move or delete that directory to dismiss this warning)";
-
 fn warning(dir: &Path) -> io::Result<String> {
     let mut bytes = Vec::new();
     let file = File::open(dir.join(REPORT))?;
     file.take(REPORT_LEN_MAX).read_to_end(&mut bytes)?;
     let report = String::from_utf8_lossy(&bytes);
     let (report, dir) = (report.trim_end(), dir.display());
-    let warning = format!("{report} The files are in {dir} {DISMISS}");
+    let warning = Warning::Quarantine.text(&format!("{report} The files are in {dir}"));
     Ok(warning.replace(char::is_control, " "))
 }
 

@@ -71,9 +71,8 @@ pub(super) async fn read(
 
 /// Returns a hint for an unknown command, which may belong to a tool that is still starting.
 fn starting_tools(loads: &[ToolLoad]) -> Option<String> {
-    let is_late = |load: &&ToolLoad| matches!(load.state.as_str(), "compiling" | "starting");
-    let late = loads.iter().filter(is_late).map(|load| load.name.as_str());
-    let late: Vec<&str> = late.collect();
+    let late = loads.iter().filter(|load| load.is_starting());
+    let late: Vec<&str> = late.map(|load| load.name.as_str()).collect();
     let names = late.join(", ");
     (!late.is_empty()).then(|| {
         format!("tools still starting: {names}; their commands will be available shortly\n")
