@@ -13,6 +13,7 @@ pub use crate::text::{charset, edit, name};
 pub(crate) mod authority;
 pub(crate) mod client;
 mod errors;
+mod exec;
 pub(crate) mod features;
 pub mod node;
 pub(crate) mod records;

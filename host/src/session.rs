@@ -33,7 +33,7 @@ use apex_core::replica::authority::{Authority, Output};
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::{JoinHandle, yield_now};
 
-pub(crate) use self::config::{Config, Source};
+pub(crate) use self::config::{Config, Origin};
 use self::context::Context;
 use self::services::Launcher;
 use self::services::commands::{self, Commands};
@@ -42,6 +42,7 @@ use self::services::journal::{Change, Journal, Urgency};
 use self::services::processes::{self, Processes};
 use self::services::terminals::{self, StopCause, Terminals};
 use self::services::tools::{self, Tools};
+pub(crate) use self::setup::new_authority;
 use crate::channels::daemon;
 use crate::channels::reply::{Peer, Reply};
 use crate::channels::session::{Input, Queued, SessionHandle, Status, Stop};
@@ -94,25 +95,14 @@ struct Session {
 
 /// Starts a session's task.
 pub(crate) fn spawn(
-    source: Source,
+    authority: Authority,
+    origin: Origin,
     config: Config,
 ) -> (SessionHandle, JoinHandle<Option<Failure>>) {
-    let (authority, origin) = match source {
-        Source::New(label) => (setup::authority(label), Origin::New),
-        Source::Restored(authority, file) => (*authority, Origin::Restored(file)),
-        Source::Imported(authority, label) => (*authority, Origin::Imported(label)),
-    };
     let (events, queue) = Mailbox::channel();
     let handle = SessionHandle::new(authority.session(), events.map(Event::Input));
     let session = Session::new(authority, &origin, config, &events, handle.clone());
     (handle, tokio::spawn(session.run(origin, queue)))
-}
-
-/// A [`Source`] without its state.
-enum Origin {
-    New,
-    Restored(u64),
-    Imported(String),
 }
 
 impl Session {
@@ -214,7 +204,6 @@ impl Session {
             Origin::Imported(label) => ctx.append_meta(MetaOp::Label(label.clone())),
         }
         ctx.warn(warnings);
-        ctx.settle();
         // There are no followers yet, and their snapshots will include all of this.
         ctx.out.clear();
         match origin {
@@ -288,7 +277,9 @@ impl Session {
             Event::Terminals(event) => self.terminals.event(ctx, event),
             Event::Commands(event) => self.commands.event(ctx, event),
             Event::Tools(event) => {
-                self.publish_everything();
+                if matches!(event, tools::Event::CaughtUp) {
+                    self.publish_everything();
+                }
                 self.tools.event(&mut self.ctx, event);
             }
             Event::Journal => {

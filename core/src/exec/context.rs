@@ -133,7 +133,7 @@ impl Drop for Task {
 /// The state that outlives a call to the engine.
 #[derive(Default)]
 pub(crate) struct Runtime {
-    pub(super) tasks: BTreeMap<u64, Task>,
+    pub(crate) tasks: BTreeMap<u64, Task>,
     /// Each continuation, with the id of its task.
     pub(super) waits: BTreeMap<Key, (u64, Wait)>,
     /// Cancelled requests whose process must be killed once its id is known.

@@ -24,7 +24,7 @@ const PROGRESS_MS: u64 = 200;
 /// Runs commands and holds the unfinished ones. Dropping it cancels their jobs.
 #[derive(Default)]
 pub struct Engine {
-    runtime: Runtime,
+    pub(crate) runtime: Runtime,
     subscription: Subscription,
     /// The time of the latest call.
     now: Millis,
@@ -236,12 +236,6 @@ impl Engine {
     #[must_use]
     pub fn is_busy_with(&self, kind: Kind) -> bool {
         self.runtime.tasks.values().any(|task| task.kind == kind)
-    }
-
-    /// Returns whether a command with this name is in progress.
-    #[must_use]
-    pub fn is_running(&self, name: &str) -> bool {
-        self.runtime.tasks.values().any(|task| task.title == name)
     }
 
     /// Returns whether any request to the daemon is unanswered.

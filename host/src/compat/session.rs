@@ -11,7 +11,7 @@ use super::desk::{Desk, SessionDoor};
 use super::seam::{self, SESSION_QUEUE_COUNT_MAX, ToolHandle};
 use crate::clock::Clock;
 use crate::lock::lock;
-use crate::session::{self, Config, Source};
+use crate::session::{self, Config, Origin};
 
 /// What a session is made with.
 #[derive(Clone, Debug)]
@@ -63,7 +63,11 @@ impl SessionConfig {
 /// Starts a new session.
 #[must_use]
 pub fn start(config: SessionConfig) -> Started {
-    spawn(Source::New(config.label.clone()), config)
+    spawn(
+        session::new_authority(config.label.clone()),
+        Origin::New,
+        config,
+    )
 }
 
 /// Restores a session from its journal, and also returns its label.
@@ -77,18 +81,18 @@ pub fn start_kept(
     let incarnation = Incarnation(uuid::Uuid::new_v4());
     let authority = Authority::recover(found.kept, incarnation, config.clock.now())?;
     let label = authority.node().state().meta().label.clone();
-    let source = Source::Restored(Box::new(authority), found.number);
-    Ok((label, spawn(source, config)))
+    let origin = Origin::Restored(found.number);
+    Ok((label, spawn(authority, origin, config)))
 }
 
 /// Starts a copy of a session, under the label in `config`.
 #[must_use]
 pub fn start_copy(authority: Authority, config: SessionConfig) -> Started {
-    let source = Source::Imported(Box::new(authority), config.label.clone());
-    spawn(source, config)
+    let origin = Origin::Imported(config.label.clone());
+    spawn(authority, origin, config)
 }
 
-fn spawn(source: Source, config: SessionConfig) -> Started {
+fn spawn(authority: Authority, origin: Origin, config: SessionConfig) -> Started {
     let desk = config.desk;
     let config = Config {
         directory: config.directory,
@@ -102,7 +106,7 @@ fn spawn(source: Source, config: SessionConfig) -> Started {
         daemon: desk.handle(),
         tools: config.tools,
     };
-    let (handle, task) = session::spawn(source, config);
+    let (handle, task) = session::spawn(authority, origin, config);
     let (session, (inputs, queue)) = (handle.id, mpsc::channel(SESSION_QUEUE_COUNT_MAX));
     lock(&desk.sessions).insert(session, handle.clone());
     let forwarding = tokio::spawn(seam::forward(queue, handle));

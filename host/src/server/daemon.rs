@@ -27,7 +27,7 @@ use crate::channels::session::{self as queue, SessionHandle, Stop};
 use crate::channels::tool_host::{ToolHandle, ToolHostMessage};
 use crate::clock::Clock;
 use crate::config::{END_WAIT_MS, Paths, SOCKET_CHECK_MS, SOCKET_RETRY_MS};
-use crate::session::{self, Failure, Source};
+use crate::session::{self, Failure, Origin};
 use crate::storage::journal::quarantine::Quarantine;
 use crate::storage::journal::restore::{Restored, restore};
 use crate::storage::{files, journal};
@@ -294,10 +294,10 @@ impl Daemon {
     fn create(&mut self, label: String) -> Found {
         self.sessions.check_label(&label)?;
         self.gate.check_session(self.sessions.count())?;
-        Ok(self.start(Source::New(label.clone()), label))
+        Ok(self.start(session::new_authority(label.clone()), Origin::New, label))
     }
 
-    fn start(&mut self, source: Source, label: String) -> SessionHandle {
+    fn start(&mut self, authority: Authority, origin: Origin, label: String) -> SessionHandle {
         let paths = &self.config.paths;
         let config = session::Config {
             directory: files::name_of(&paths.home_dir),
@@ -311,7 +311,7 @@ impl Daemon {
             daemon: self.handle.clone(),
             tools: self.config.tools.clone(),
         };
-        let (handle, task) = session::spawn(source, config);
+        let (handle, task) = session::spawn(authority, origin, config);
         let id = handle.id;
         self.sessions.add(handle.clone(), label, self.clock.now());
         self.tasks
@@ -340,8 +340,8 @@ impl Daemon {
         for restored in sessions {
             let old = restored.authority.node().state().meta().label.clone();
             let label = self.sessions.unused_label(&old);
-            let source = Source::Restored(Box::new(restored.authority), restored.next_number);
-            let session = self.start(source, label.clone());
+            let origin = Origin::Restored(restored.next_number);
+            let session = self.start(restored.authority, origin, label.clone());
             if label != old {
                 session.post(queue::Input::Rename(label));
             }
@@ -409,7 +409,7 @@ impl Daemon {
             Finished::Read(reply, label, Ok(authority)) => {
                 let old = &authority.node().state().meta().label;
                 let label = self.sessions.unused_label(label.as_ref().unwrap_or(old));
-                let session = self.start(Source::Imported(authority, label.clone()), label);
+                let session = self.start(*authority, Origin::Imported(label.clone()), label);
                 let journaled = session.ask(queue::Input::VerifyJournal);
                 self.tasks.spawn(async move {
                     Finished::Journaled(reply, session.id, journaled.await.is_ok())

@@ -1,8 +1,6 @@
-//! What a session is started with.
+//! The inputs with which a session starts.
 
 use std::path::{Path, PathBuf};
-
-use apex_core::replica::authority::Authority;
 
 use crate::channels::daemon::DaemonHandle;
 use crate::channels::tool_host::ToolHandle;
@@ -10,13 +8,12 @@ use crate::clock::Clock;
 
 /// Where a session's state comes from.
 #[derive(Debug)]
-pub(crate) enum Source {
-    /// An empty session with this label.
-    New(String),
+pub(crate) enum Origin {
+    New,
     /// A journal, which continues with the file of this number.
-    Restored(Box<Authority>, u64),
-    /// An export, under this label.
-    Imported(Box<Authority>, String),
+    Restored(u64),
+    /// An export, which gets this label.
+    Imported(String),
 }
 
 #[derive(Debug)]

@@ -130,19 +130,15 @@ impl Context {
         });
     }
 
-    /// Shows the warnings that are not shown already.
+    /// Publishes the warnings that are not shown already.
     pub(super) fn warn(&mut self, warnings: Vec<String>) {
         for text in warnings {
-            if self
-                .state()
-                .meta()
-                .notices
-                .values()
-                .all(|it| it.text != text)
-            {
+            let mut shown = self.state().meta().notices.values();
+            if shown.all(|it| it.text != text) {
                 self.notify(Level::Warning, text);
             }
         }
+        self.settle();
     }
 
     /// Replaces the daemon's warnings of one kind.
@@ -153,7 +149,6 @@ impl Context {
             }
         }
         self.warn(new);
-        self.settle();
     }
 
     /// Proposes changes as the daemon. The loop offers the outcome to each service's `decided`.

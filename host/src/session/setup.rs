@@ -1,7 +1,6 @@
 //! The first state of a new session.
 
 use apex_core::ids::{Incarnation, SessionId};
-use apex_core::limits;
 use apex_core::model::entry::{ApplyLimits, MetaOp};
 use apex_core::replica::authority::{Authority, Genesis};
 use uuid::Uuid;
@@ -12,16 +11,12 @@ use super::services::files::first_piece;
 use crate::config::read_settings;
 use crate::storage::files::{self, Found};
 
-pub(super) fn authority(label: String) -> Authority {
+pub(crate) fn new_authority(label: String) -> Authority {
     Authority::new(Genesis {
         session: SessionId(Uuid::new_v4()),
         incarnation: Incarnation(Uuid::new_v4()),
         label,
-        limits: ApplyLimits {
-            undo_len: limits::UNDO_LEN_DEFAULT,
-            annotation_count: limits::ANNOTATION_COUNT_MAX as u64,
-            scrollback_count: limits::SCROLLBACK_COUNT_DEFAULT,
-        },
+        limits: ApplyLimits::default(),
     })
 }
 

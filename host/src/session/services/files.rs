@@ -234,7 +234,7 @@ impl Files {
                     self.reloads.outdate(buffer);
                 }
             }
-            Work::Save(saving::Event::CleanedUp(backups)) => saving::report_backups(ctx, &backups),
+            Work::Save(saving::Event::CleanedUp(warnings)) => ctx.warn(warnings),
             Work::Operation(finished) => self.operations.finish(ctx, finished),
         }
         self.continue_reloads(ctx);

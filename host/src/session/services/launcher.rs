@@ -1,7 +1,7 @@
 //! What commands and terminals share: their environment, and the limit on running programs.
 
 use std::path::PathBuf;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 
 use apex_core::model::state::State;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
@@ -16,24 +16,19 @@ use crate::storage::files::path_of;
 pub(in crate::session) struct Launcher {
     pub(super) environments: Environments,
     filters_dir: PathBuf,
-    /// Each running program holds a clone of the inner value.
-    slots: Arc<Slot>,
+    /// Has one weak reference for each running program.
+    programs: Arc<()>,
 }
 
 /// Counts one program towards the limit, until it is dropped.
-#[derive(Debug, Default)]
-pub(super) struct Slot {
-    count: Arc<()>,
-}
+pub(super) type Slot = Weak<()>;
 
 impl Launcher {
     pub(in crate::session) fn new(environments: Environments, filters_dir: PathBuf) -> Self {
         Self {
             environments,
             filters_dir,
-            slots: Arc::new(Slot {
-                count: Arc::default(),
-            }),
+            programs: Arc::default(),
         }
     }
 
@@ -55,7 +50,7 @@ impl Launcher {
 
     /// Fails if no more programs may start.
     pub(super) fn check_limit(&self) -> Result<(), ErrorMessage> {
-        if Arc::strong_count(&self.slots.count) <= PROCESS_COUNT_MAX {
+        if Arc::weak_count(&self.programs) < PROCESS_COUNT_MAX {
             return Ok(());
         }
         let message = format!(
@@ -67,9 +62,7 @@ impl Launcher {
 
     /// Counts a running program. This never fails, because adopted terminals already run.
     pub(super) fn slot(&self) -> Slot {
-        Slot {
-            count: Arc::clone(&self.slots.count),
-        }
+        Arc::downgrade(&self.programs)
     }
 }
 

@@ -96,7 +96,7 @@ impl Tools {
         self.feed.publish(ctx.authority.session(), records);
     }
 
-    /// All entries must have been published.
+    /// All entries must have been published before [`Event::CaughtUp`].
     pub(in crate::session) fn event(&mut self, ctx: &mut Context, event: Event) {
         match event {
             Event::Decorations(update) => self.decorations.apply(ctx.authority.node(), update),

@@ -29,15 +29,15 @@ use super::{errors, lookup};
 use crate::channels::reply::Reply;
 use crate::config::PUT_WAIT_MS;
 use crate::mailbox::Mailbox;
-use crate::session::context::{Context, Level, Then};
+use crate::session::context::{Context, Then};
 use crate::storage::disk::{Written, backup, temporary};
 use crate::storage::files::{Known, paths};
 
 #[derive(Debug)]
 pub(super) enum Event {
     Written(Box<Prepared>, Result<Done, ErrorMessage>),
-    /// Interrupted saves have left these backups.
-    CleanedUp(Vec<PathBuf>),
+    /// Warnings about the backups that interrupted saves have left.
+    CleanedUp(Vec<String>),
 }
 
 #[derive(Debug)]
@@ -188,7 +188,14 @@ impl Saves {
             let files = lookup::on_disk(&state).filter(|(_, file)| file.kind() == BufferKind::File);
             let files = files.map(|(_, file)| paths::canonical(file.name()));
             temporary::remove_abandoned(&files.collect::<Vec<_>>());
-            Event::CleanedUp(backup::abandoned(&backups))
+            let warning = |backup: &PathBuf| {
+                format!(
+                    "a Put was interrupted and its file may be incomplete: save it with Put!, then \
+                     delete the backup of its previous contents, {}",
+                    backup.display()
+                )
+            };
+            Event::CleanedUp(backup::abandoned(&backups).iter().map(warning).collect())
         });
     }
 }
@@ -251,20 +258,4 @@ fn fail(ctx: &mut Context, client: &Reply, id: BufferId, error: &ErrorMessage) {
         None => errors::show(ctx, id, error),
     }
     errors::publish(ctx, id, error);
-}
-
-/// Tells the user about the backups of interrupted saves, unless a notice already does.
-pub(super) fn report_backups(ctx: &mut Context, backups: &[PathBuf]) {
-    for backup in backups {
-        let text = format!(
-            "a Put was interrupted and its file may be incomplete: save it with Put!, then delete \
-             the backup of its previous contents, {}",
-            backup.display()
-        );
-        let mut notices = ctx.state().meta().notices.values();
-        if notices.all(|notice| notice.text != text) {
-            ctx.notify(Level::Warning, text);
-        }
-    }
-    ctx.settle();
 }
