@@ -39,7 +39,18 @@ const OUTPUT_LEN_MAX: usize = 4 << 20;
 /// The most processes whose status a script can wait for.
 const PROCESS_COUNT_MAX: usize = 100_000;
 
-type Then<T> = Box<dyn FnOnce(&mut Context<'_>, T) -> Result + Send>;
+/// The rest of a command.
+pub(crate) trait Then: FnOnce(&mut Context<'_>) -> Result + Send + 'static {}
+impl<F: FnOnce(&mut Context<'_>) -> Result + Send + 'static> Then for F {}
+
+/// The rest of a command, which takes the value that it waited for.
+pub(crate) trait ThenWith<T>:
+    FnOnce(&mut Context<'_>, T) -> Result + Send + 'static
+{
+}
+impl<T, F: FnOnce(&mut Context<'_>, T) -> Result + Send + 'static> ThenWith<T> for F {}
+
+type Continuation<T> = Box<dyn FnOnce(&mut Context<'_>, T) -> Result + Send>;
 type Predicate = Box<dyn Fn(&Env<'_>) -> bool + Send>;
 
 /// The final answer to a request, with the text that was streamed before it.
@@ -73,18 +84,18 @@ pub(super) struct PendingRequest {
     pub(super) purpose: Purpose,
     pub(super) process: Option<ProcessId>,
     pub(super) text: String,
-    pub(super) then: Then<Reply>,
+    pub(super) then: Continuation<Reply>,
 }
 
 pub(super) enum Wait {
     Request(PendingRequest),
-    Decision(Then<Outcome>),
-    Probe(Then<Vec<String>>),
-    Job(Then<Value>),
-    Driver(Then<()>),
-    Condition(Predicate, Option<Millis>, Then<()>),
+    Decision(Continuation<Outcome>),
+    Probe(Continuation<Vec<String>>),
+    Job(Continuation<Value>),
+    Driver(Continuation<()>),
+    Condition(Predicate, Option<Millis>, Continuation<()>),
     /// Queued until no job is computing on the task's buffer.
-    Turn(Then<()>),
+    Turn(Continuation<()>),
 }
 
 /// The changes that an unfinished task has already made.
@@ -121,7 +132,7 @@ pub(crate) struct Task {
     pub(super) wait_count: usize,
     /// Whether its turn comes only after all saves.
     follows_saves: bool,
-    next: Option<Then<()>>,
+    next: Option<Continuation<()>>,
 }
 
 impl Drop for Task {
@@ -207,17 +218,20 @@ impl<'a> Context<'a> {
             .expect("commands run inside a task")
     }
 
+    /// Returns whether the command acts on a private buffer.
+    pub(crate) fn has_private_body(&mut self) -> bool {
+        let buffer = self.task().buffer;
+        buffer.is_some_and(|id| self.env.state().is_private(id))
+    }
+
     /// Starts a task for a command executed in `view`.
     pub(super) fn spawn(&mut self, view: ViewId, run: impl FnOnce(&mut Self) -> Result) {
         let (id, directory) = (self.runtime.next_id(), self.env.directory(view));
         let task = self.runtime.tasks.entry(id).or_default();
         task.directory = directory;
         task.started = self.env.now;
-        task.buffer = self
-            .env
-            .body(view)
-            .ok()
-            .and_then(|body| self.env.state().buffer_of(body));
+        let body = self.env.body(view).ok();
+        task.buffer = body.and_then(|body| self.env.state().buffer_of(body));
         self.step(id, run);
     }
 
@@ -268,20 +282,29 @@ impl<'a> Context<'a> {
         }
     }
 
+    /// Stops the chosen long commands. Returns whether there were any.
+    pub(crate) fn cancel(&mut self, reason: &str, is_chosen: impl Fn(u64, &Task) -> bool) -> bool {
+        let tasks = self.runtime.cancellable();
+        let chosen = tasks.filter_map(|(id, task)| is_chosen(id, task).then_some(id));
+        let chosen: Vec<u64> = chosen.collect();
+        chosen.iter().for_each(|id| self.cancel_task(*id, reason));
+        !chosen.is_empty()
+    }
+
     /// Stops a task, kills the command that it reads from, and undoes its edits if possible.
-    pub(crate) fn cancel(&mut self, id: u64, reason: &str) {
+    fn cancel_task(&mut self, id: u64, reason: &str) {
         if !self.runtime.tasks.contains_key(&id) {
             return;
         }
-        for (key, (task, wait)) in mem::take(&mut self.runtime.waits) {
-            if task != id {
-                self.runtime.waits.insert(key, (task, wait));
-            } else if let (Key::Request(request), Wait::Request(pending)) = (key, wait) {
+        let waits = self
+            .runtime
+            .waits
+            .extract_if(.., |_, (task, _)| *task == id);
+        for (key, (_, wait)) in waits.collect::<Vec<_>>() {
+            if let (Key::Request(request), Wait::Request(pending)) = (key, wait) {
                 match pending.process {
                     Some(process) => self.kill(process),
-                    None => {
-                        self.runtime.abandoned.insert(request);
-                    }
+                    None => _ = self.runtime.abandoned.insert(request),
                 }
             }
         }
@@ -293,10 +316,8 @@ impl<'a> Context<'a> {
             } else {
                 "its earlier steps remain"
             };
-            Err(Error::alert(format!(
-                "{}: {reason}; {state}",
-                cx.task().title
-            )))
+            let title = &cx.task().title;
+            Err(Error::alert(format!("{title}: {reason}; {state}")))
         });
     }
 
@@ -324,28 +345,22 @@ impl<'a> Context<'a> {
 /// Waiting.
 impl Context<'_> {
     /// Continues when everything else that the task waits for has succeeded or failed.
-    pub(crate) fn join(&mut self, then: impl FnOnce(&mut Context<'_>) -> Result + Send + 'static) {
-        self.task().next = Some(Box::new(|cx, ()| then(cx)));
+    pub(crate) fn join(&mut self, then: impl Then) {
+        self.task().next = Some(boxed(then));
     }
 
     /// Continues after the jobs on the task's buffer, so that commands take effect in order.
-    pub(crate) fn in_turn(
-        &mut self,
-        then: impl FnOnce(&mut Context<'_>) -> Result + Send + 'static,
-    ) -> Result {
+    pub(crate) fn in_turn(&mut self, then: impl Then) -> Result {
         if !self.runtime.is_blocked(self.current) {
             return then(self);
         }
         let key = Key::Condition(self.runtime.next_id());
-        self.wait(key, Wait::Turn(Box::new(|cx, ()| then(cx))));
+        self.wait(key, Wait::Turn(boxed(then)));
         Ok(())
     }
 
     /// Continues when the running saves have finished.
-    pub(crate) fn after_saves(
-        &mut self,
-        then: impl FnOnce(&mut Context<'_>) -> Result + Send + 'static,
-    ) -> Result {
+    pub(crate) fn after_saves(&mut self, then: impl Then) -> Result {
         self.task().follows_saves = true;
         self.in_turn(then)
     }
@@ -355,25 +370,23 @@ impl Context<'_> {
         &mut self,
         deadline: Option<Millis>,
         is_ready: impl Fn(&Env<'_>) -> bool + Send + 'static,
-        then: impl FnOnce(&mut Context<'_>) -> Result + Send + 'static,
+        then: impl Then,
     ) -> Result {
         if is_ready(&self.env) {
             return then(self);
         }
-        let key = Key::Condition(self.runtime.next_id());
-        self.wait(
-            key,
-            Wait::Condition(Box::new(is_ready), deadline, Box::new(|cx, ()| then(cx))),
-        );
+        let (key, then) = (Key::Condition(self.runtime.next_id()), boxed(then));
+        self.wait(key, Wait::Condition(Box::new(is_ready), deadline, then));
         Ok(())
     }
 
+    /// Continues when a buffer's whole file has been read.
+    pub(crate) fn after_load(&mut self, buffer: BufferId, then: impl Then) -> Result {
+        self.until(None, move |env| !env.is_loading(buffer), then)
+    }
+
     /// Continues when the driver may change a view's buffer.
-    pub(crate) fn with_lease(
-        &mut self,
-        view: ViewId,
-        then: impl FnOnce(&mut Context<'_>) -> Result + Send + 'static,
-    ) -> Result {
+    pub(crate) fn with_lease(&mut self, view: ViewId, then: impl Then) -> Result {
         let (buffer, _) = self.env.buffer(view)?;
         if self.env.leads(buffer) {
             return then(self);
@@ -383,7 +396,7 @@ impl Context<'_> {
         }
         self.env.require_lead()?;
         if self.env.has_ui() {
-            let ticket = Ticket(self.wait_for_driver(Wait::Driver(Box::new(|cx, ()| then(cx)))));
+            let ticket = Ticket(self.wait_for_driver(Wait::Driver(boxed(then))));
             self.emit(Effect::AwaitLease {
                 ticket,
                 view,
@@ -391,28 +404,22 @@ impl Context<'_> {
             });
             return Ok(());
         }
-        self.until(
-            None,
-            move |env| !env.is_loading(buffer),
-            move |cx| {
-                cx.env.require_lead()?;
-                if cx.env.leads(cx.env.buffer(view)?.0) {
-                    return then(cx);
-                }
-                Err(Error::alert(
+        self.after_load(buffer, move |cx| {
+            cx.env.require_lead()?;
+            if !cx.env.leads(cx.env.buffer(view)?.0) {
+                return Err(Error::alert(
                     "a tool is editing this buffer; try again later",
-                ))
-            },
-        )
+                ));
+            }
+            then(cx)
+        })
     }
 
     /// Passes a command to the UI and waits for its result.
     pub(crate) fn in_ui(&mut self, view: ViewId, command: UiCommand) -> Result {
         if !self.env.has_ui() {
-            return Err(Error::alert(format!(
-                "{} needs a UI; start one with `apex`",
-                self.task().title
-            )));
+            let message = format!("{} needs a UI; start one with `apex`", self.task().title);
+            return Err(Error::alert(message));
         }
         let ticket = Ticket(self.wait_for_driver(Wait::Driver(Box::new(|_, ()| Ok(())))));
         self.emit(Effect::Ui {
@@ -427,14 +434,13 @@ impl Context<'_> {
     pub(crate) fn job<T: Send + 'static>(
         &mut self,
         work: impl FnOnce() -> T + Send + 'static,
-        then: impl FnOnce(&mut Context<'_>, T) -> Result + Send + 'static,
+        then: impl ThenWith<T>,
     ) {
         let id = self.wait_for_driver(Wait::Job(Box::new(|cx, value| {
+            let value = value.downcast();
             then(
                 cx,
-                *value
-                    .downcast()
-                    .expect("a result returns to the engine of its job"),
+                *value.expect("a result returns to the engine of its job"),
             )
         })));
         self.emit(Effect::Job(Job {
@@ -448,7 +454,7 @@ impl Context<'_> {
         &mut self,
         view: ViewId,
         work: impl FnOnce(&Buffer) -> T + Send + 'static,
-        then: impl FnOnce(&mut Context<'_>, T) -> Result + Send + 'static,
+        then: impl ThenWith<T>,
     ) -> Result {
         let (_, buffer) = self.env.buffer(view)?;
         if buffer.text().len() <= INLINE_COUNT_MAX {
@@ -467,20 +473,18 @@ impl Context<'_> {
         }
     }
 
-    fn await_reply(&mut self, purpose: Purpose, then: Then<Reply>) -> Result<RequestId> {
+    fn await_reply(&mut self, purpose: Purpose, then: Continuation<Reply>) -> Result<RequestId> {
         if self.env.is_offline() {
             return Err(Error::alert(OFFLINE));
         }
         let id = self.next_request();
-        self.wait(
-            Key::Request(id),
-            Wait::Request(PendingRequest {
-                purpose,
-                process: None,
-                text: String::new(),
-                then,
-            }),
-        );
+        let pending = PendingRequest {
+            purpose,
+            process: None,
+            text: String::new(),
+            then,
+        };
+        self.wait(Key::Request(id), Wait::Request(pending));
         Ok(id)
     }
 
@@ -489,7 +493,7 @@ impl Context<'_> {
         &mut self,
         purpose: Purpose,
         message: impl FnOnce(RequestId) -> ClientMessage,
-        then: impl FnOnce(&mut Context<'_>, Reply) -> Result + Send + 'static,
+        then: impl ThenWith<Reply>,
     ) -> Result {
         let id = self.await_reply(purpose, Box::new(then))?;
         self.emit(Effect::Send(message(id)));
@@ -507,7 +511,7 @@ impl Context<'_> {
         &mut self,
         purpose: Purpose,
         request: Request,
-        then: impl FnOnce(&mut Context<'_>, Reply) -> Result + Send + 'static,
+        then: impl ThenWith<Reply>,
     ) -> Result {
         let id = self.await_reply(purpose, Box::new(then))?;
         self.emit(Effect::Extension(id, request));
@@ -547,29 +551,21 @@ impl Context<'_> {
     }
 
     /// Continues with those of the absolute paths that exist.
-    pub(crate) fn probe(
-        &mut self,
-        paths: Vec<String>,
-        then: impl FnOnce(&mut Context<'_>, Vec<String>) -> Result + Send + 'static,
-    ) -> Result {
+    pub(crate) fn probe(&mut self, paths: Vec<String>, then: impl ThenWith<Vec<String>>) -> Result {
         if !self.env.is_remote {
             let probe = self.wait_for_driver(Wait::Probe(Box::new(then)));
             self.emit(Effect::Probe { probe, paths });
             return Ok(());
         }
-        let query = Query::Files(paths);
-        self.ask(
-            Purpose::Query,
-            |request| ClientMessage::Query {
-                request,
-                session: None,
-                query,
-            },
-            |cx, reply| match reply.answer? {
-                Answer::Lines(found) => then(cx, found),
-                _ => then(cx, Vec::new()),
-            },
-        )
+        let message = |request| ClientMessage::Query {
+            request,
+            session: None,
+            query: Query::Files(paths),
+        };
+        self.ask(Purpose::Query, message, |cx, reply| match reply.answer? {
+            Answer::Lines(found) => then(cx, found),
+            _ => then(cx, Vec::new()),
+        })
     }
 
     /// Proposes changes to the leaders of their buffers.
@@ -591,11 +587,7 @@ impl Context<'_> {
         }
     }
 
-    pub(crate) fn on_decision(
-        &mut self,
-        id: ProposalId,
-        then: impl FnOnce(&mut Context<'_>, Outcome) -> Result + Send + 'static,
-    ) {
+    pub(crate) fn on_decision(&mut self, id: ProposalId, then: impl ThenWith<Outcome>) {
         self.wait(Key::Proposal(id), Wait::Decision(Box::new(then)));
     }
 }
@@ -610,11 +602,8 @@ impl Context<'_> {
     pub(crate) fn attempt(&mut self, run: impl FnOnce(&mut Self) -> Result) {
         let Err(error) = run(self) else { return };
         self.show(&error);
-        let failure = self
-            .task()
-            .report
-            .error
-            .get_or_insert_with(|| ErrorMessage::new(error.code, ""));
+        let first = ErrorMessage::new(error.code, "");
+        let failure = self.task().report.error.get_or_insert(first);
         let message = &mut failure.message;
         if !message.is_empty() {
             message.push('\n');
@@ -676,10 +665,8 @@ impl Context<'_> {
     pub(crate) fn note_truncation(&mut self) {
         if self.task().script.is_some() {
             let message = "the output was truncated; use `apex window read` for large ranges";
-            self.task()
-                .report
-                .error
-                .get_or_insert(ErrorMessage::new(ErrorCode::Limit, message));
+            let error = ErrorMessage::new(ErrorCode::Limit, message);
+            self.task().report.error.get_or_insert(error);
         }
     }
 
@@ -721,25 +708,23 @@ impl Context<'_> {
     }
 
     pub(crate) fn select(&mut self, view: ViewId, at: Span) -> Result {
-        let is_led = self
-            .env
-            .node()
-            .leads(Shard::Buffer(self.env.buffer(view)?.0));
+        let (buffer, _) = self.env.buffer(view)?;
+        let is_led = self.env.node().leads(Shard::Buffer(buffer));
         if is_led {
             self.env.node_mut().select(view, at)?;
         }
-        if !is_led
-            || self
-                .env
-                .views
-                .is_some_and(|views| views.contains_key(&view))
-        {
+        if !is_led || self.env.local_view(view).is_some() {
             self.emit(Effect::Select { view, at });
         }
         Ok(())
     }
 }
 
-fn terminated(text: &str) -> String {
+fn boxed(then: impl Then) -> Continuation<()> {
+    Box::new(|cx, ()| then(cx))
+}
+
+/// Returns a text that ends in a newline.
+pub(crate) fn terminated(text: &str) -> String {
     format!("{}\n", text.strip_suffix('\n').unwrap_or(text))
 }

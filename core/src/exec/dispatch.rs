@@ -10,14 +10,14 @@ use super::builtins::open::{self, Target};
 use super::builtins::{edit, files, look, shell, tools};
 use super::call::Call;
 use super::context::Context;
-use super::env::directory;
+use super::env::{Env, directory};
 use super::error::Result;
 use super::path::{directory_of, join};
 use super::search::{is_word, run_at, swept};
 use super::table::{self, Completion};
 use crate::ids::{BufferId, Shard, ViewId, WindowId};
 use crate::model::buffer::Buffer;
-use crate::model::entry::{BufferKind, BufferOp};
+use crate::model::entry::{BufferKind, BufferOp, Exec};
 use crate::replica::node::decide::FollowUp;
 use crate::replica::node::windows::Placement;
 use crate::replica::node::{Node, NodeError};
@@ -111,11 +111,12 @@ impl Line {
 
     /// Returns the first word and the rest.
     fn split(&self) -> (&str, &str) {
-        let (word, rest) = self
-            .text
-            .split_once([' ', '\t', '\n'])
-            .unwrap_or((&self.text, ""));
-        (word, rest.trim())
+        let parts = self.text.split_once([' ', '\t', '\n']);
+        parts.map_or((&self.text, ""), |(word, rest)| (word, rest.trim()))
+    }
+
+    fn entry(&self, env: &Env<'_>) -> Result<Exec> {
+        tools::entry(env, self.view, self.at, &self.text, self.chord.as_deref())
     }
 }
 
@@ -140,17 +141,12 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
             is_private,
         } => cx.spawn(ViewId::Top, |cx| {
             cx.task().directory = directory_of(&path).into();
-            open::open(
-                cx,
-                "/",
-                &path,
-                Target {
-                    address,
-                    placement,
-                    is_private,
-                    ..Target::default()
-                },
-            )
+            let target = Target {
+                placement,
+                is_private,
+                ..Target::at(address)
+            };
+            open::open(cx, "/", &path, target)
         }),
         Invocation::Print { directory, text } => cx.spawn(ViewId::Top, |cx| {
             cx.task().directory = directory;
@@ -175,16 +171,13 @@ pub(super) fn follow_up(cx: &mut Context<'_>, follow_up: &FollowUp) {
             files::save(cx, *buffer, None, false, *cause)
         }
         FollowUp::Get(buffer) => files::reload(cx, *buffer),
-        FollowUp::Open { path, address } => open::open(
-            cx,
-            "/",
-            path,
-            Target {
-                address: address.clone(),
+        FollowUp::Open { path, address } => {
+            let target = Target {
                 dialect: Some(Dialect::Raw),
-                ..Target::default()
-            },
-        ),
+                ..Target::at(address)
+            };
+            open::open(cx, "/", path, target)
+        }
         FollowUp::Look { window, text } => look::look_for_tool(cx, ViewId::Body(*window), text),
     });
 }
@@ -200,16 +193,10 @@ fn execute(cx: &mut Context<'_>, view: ViewId, at: Span, chord: Option<String>) 
         ..Line::new(view, at, &text.slice(at))
     };
     let builtin = table::find(line.split().0);
-    let takes_file = builtin.is_none_or(|command| {
-        matches!(
-            command.completion,
-            Completion::Files | Completion::Directories
-        )
-    });
-    let file = line
-        .chord
-        .as_deref()
-        .filter(|text| takes_file && !text.trim().is_empty() && !text.contains('\n'));
+    let completion = builtin.map_or(Completion::Files, |command| command.completion);
+    let takes_file = matches!(completion, Completion::Files | Completion::Directories);
+    let is_name = |text: &&str| takes_file && !text.trim().is_empty() && !text.contains('\n');
+    let file = line.chord.as_deref().filter(is_name);
     let Some(file) = file.filter(|_| !cx.env.is_offline()) else {
         return offer(cx, line);
     };
@@ -234,13 +221,7 @@ fn offer(cx: &mut Context<'_>, line: Line) -> Result {
     if table::sets_variables(&line.text) {
         return run(cx, line);
     }
-    let exec = tools::entry(
-        &cx.env,
-        line.view,
-        line.at,
-        &line.text,
-        line.chord.as_deref(),
-    )?;
+    let exec = line.entry(&cx.env)?;
     tools::offer_command(cx, exec, |cx| run(cx, line))
 }
 
@@ -278,14 +259,11 @@ pub(super) fn run(cx: &mut Context<'_>, line: Line) -> Result {
         return cx.in_turn(move |cx| (command.run)(cx, &call));
     }
     cx.in_turn(move |cx| {
-        let is_private = cx
-            .task()
-            .buffer
-            .is_some_and(|id| cx.env.state().is_private(id));
+        let is_private = cx.has_private_body();
         cx.expect_output(is_private);
         let chord = line.chord.as_deref();
         if is_for_tool {
-            tools::run(cx, tools::entry(&cx.env, view, at, &line.text, chord)?)
+            tools::run(cx, line.entry(&cx.env)?)
         } else if line.may_type && chord.is_none() && shell::type_line(cx, view, &line.text) {
             Ok(())
         } else {

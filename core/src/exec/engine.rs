@@ -143,10 +143,7 @@ impl Engine {
 
     /// Cancels all long commands.
     pub fn cancel(&mut self, env: Env<'_>) -> Vec<Effect> {
-        let tasks: Vec<u64> = self.runtime.cancellable().map(|(id, _)| id).collect();
-        self.enter(env, |cx| {
-            tasks.into_iter().for_each(|id| cx.cancel(id, "cancelled"));
-        })
+        self.enter(env, |cx| _ = cx.cancel("cancelled", |_, _| true))
     }
 
     /// Fails the requests that a lost connection will never answer.
@@ -159,21 +156,18 @@ impl Engine {
                 cx.wake(key, |cx, _| Err(unanswered(cx, purpose)));
             }
             // The daemon has told the scripts, and a restarted one reuses their ids.
-            cx.runtime
-                .tasks
-                .values_mut()
-                .for_each(|task| task.script = None);
+            for task in cx.runtime.tasks.values_mut() {
+                task.script = None;
+            }
         })
     }
 
     fn requests(&self) -> impl Iterator<Item = (Key, Purpose)> {
-        self.runtime
-            .waits
-            .iter()
-            .filter_map(|(key, (_, wait))| match wait {
-                Wait::Request(pending) => Some((*key, pending.purpose)),
-                _ => None,
-            })
+        let waits = self.runtime.waits.iter();
+        waits.filter_map(|(key, (_, wait))| match wait {
+            Wait::Request(pending) => Some((*key, pending.purpose)),
+            _ => None,
+        })
     }
 
     /// Returns whether no command is running.
@@ -191,14 +185,11 @@ impl Engine {
     /// Returns when the driver should call [`Self::poll`] and redraw the progress.
     #[must_use]
     pub fn deadline(&self) -> Option<Millis> {
-        let timeouts = self
-            .runtime
-            .waits
-            .values()
-            .filter_map(|(_, wait)| match wait {
-                Wait::Condition(_, deadline, _) => *deadline,
-                _ => None,
-            });
+        let waits = self.runtime.waits.values();
+        let timeouts = waits.filter_map(|(_, wait)| match wait {
+            Wait::Condition(_, deadline, _) => *deadline,
+            _ => None,
+        });
         let updates = self.runtime.cancellable().map(|(_, task)| {
             let elapsed = self.now.raw().saturating_sub(task.started.raw());
             self.now.after(PROGRESS_MS - elapsed % PROGRESS_MS)
@@ -209,19 +200,15 @@ impl Engine {
     /// Returns the status line for a command that has run for 200 ms or more.
     #[must_use]
     pub fn progress(&self, now: Millis) -> Option<String> {
-        let (_, task) = self
-            .runtime
-            .cancellable()
-            .find(|(_, task)| task.started.after(PROGRESS_MS) <= now)?;
+        let mut tasks = self.runtime.cancellable().map(|(_, task)| task);
+        let task = tasks.find(|task| task.started.after(PROGRESS_MS) <= now)?;
         let seconds = (now.raw() - task.started.raw()) / 1000;
         let stage = match task.monitor.percent() {
             0 => "running".into(),
             percent => format!("{percent}%"),
         };
-        Some(format!(
-            "{}: {stage}, {seconds} s (Esc cancels)",
-            task.title
-        ))
+        let title = &task.title;
+        Some(format!("{title}: {stage}, {seconds} s (Esc cancels)"))
     }
 
     /// Returns whether keys should wait for a file that has no window yet or is not at its address,

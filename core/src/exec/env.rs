@@ -122,12 +122,8 @@ impl<'a> Env<'a> {
         if !self.has_ui() {
             return Err(Error::alert("interrupted: a UI took over the session"));
         }
-        let leader = self
-            .node()
-            .log()
-            .lease(Shard::Layout)
-            .unwrap_or_default()
-            .holder;
+        let lease = self.node().log().lease(Shard::Layout);
+        let leader = lease.unwrap_or_default().holder;
         let name = match self.state().meta().attachments.get(&leader) {
             Some(attached) => format!("{leader} ({})", attached.name),
             None => "the daemon".into(),
@@ -184,12 +180,12 @@ impl<'a> Env<'a> {
         let Ok((_, buffer)) = self.buffer(view) else {
             return Span::default();
         };
-        let local = self.views.and_then(|views| views.get(&view)).copied();
-        local
-            .or_else(|| buffer.view(view))
-            .unwrap_or_default()
-            .dot
-            .clamped(buffer.text().len())
+        let view = self.local_view(view).or_else(|| buffer.view(view));
+        view.unwrap_or_default().dot.clamped(buffer.text().len())
+    }
+
+    pub(super) fn local_view(&self, view: ViewId) -> Option<View> {
+        self.views?.get(&view).copied()
     }
 
     pub(super) fn selection(&self, view: ViewId) -> Result<String> {

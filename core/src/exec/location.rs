@@ -221,19 +221,11 @@ fn names_before(before: &str, latest_start: usize) -> Vec<String> {
 /// Returns what a name means as a URL or in git's quotes, and then without the prefix of a diff.
 /// A name with a line number has no such prefix.
 pub(super) fn spellings(name: &str) -> Vec<String> {
-    let name = match name
-        .strip_prefix('"')
-        .and_then(|rest| rest.strip_suffix('"'))
-    {
-        Some(quoted) => unescape(
-            &quoted
-                .replace(r"\\", r"\134")
-                .replace("\\\"", "\"")
-                .replace(r"\t", "\t"),
-            '\\',
-            3,
-            8,
-        ),
+    let name = match name.strip_prefix('"').and_then(|it| it.strip_suffix('"')) {
+        Some(quoted) => {
+            let octal = quoted.replace(r"\\", r"\134").replace("\\\"", "\"");
+            unescape(&octal.replace(r"\t", "\t"), '\\', 3, 8)
+        }
         None => file_url_path(name).unwrap_or_else(|| name.into()),
     };
     match name.split_once('/') {

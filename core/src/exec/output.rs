@@ -3,6 +3,7 @@
 use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::cmp::Reverse;
 
 use super::env::Env;
 use super::origin::Commands;
@@ -50,10 +51,6 @@ pub(crate) struct List {
     pub(crate) files: BTreeMap<BufferId, (Version, Text)>,
 }
 
-fn named<'a>(env: &'a Env<'_>, name: &str) -> Option<&'a Buffer> {
-    env.state().buffer(env.state().buffer_named(name)?)
-}
-
 fn scratch_buffers<'a>(env: &'a Env<'_>) -> impl Iterator<Item = (BufferId, &'a Buffer)> {
     let state = env.state();
     state.buffers().filter(|(id, buffer)| {
@@ -64,7 +61,8 @@ fn scratch_buffers<'a>(env: &'a Env<'_>) -> impl Iterator<Item = (BufferId, &'a 
 impl Output {
     /// Records that a command is about to print to a window.
     pub(crate) fn expect(&mut self, env: &Env<'_>, window: String) {
-        let buffer = named(env, &window);
+        let id = env.state().buffer_named(&window);
+        let buffer = id.and_then(|id| env.state().buffer(id));
         let kept = buffer.filter(|_| !window.ends_with(BUILD_WINDOW));
         self.is_quiet = false;
         let start = kept.map_or(0, |buffer| buffer.text().len());
@@ -107,16 +105,13 @@ impl Output {
 
     /// Returns a window in which a command's first output has arrived, once.
     pub(super) fn take_arrived(&mut self, env: &Env<'_>) -> Option<ViewId> {
-        self.runs
-            .iter_mut()
-            .filter(|run| !run.is_shown)
-            .find_map(|run| {
-                let window = env
-                    .node()
-                    .window_of_buffer(env.state().buffer_named(&run.window)?)?;
-                run.is_shown = named(env, &run.window).map(Buffer::version) != run.before;
-                run.is_shown.then_some(ViewId::Body(window))
-            })
+        let mut unshown = self.runs.iter_mut().filter(|run| !run.is_shown);
+        unshown.find_map(|run| {
+            let id = env.state().buffer_named(&run.window)?;
+            let window = env.node().window_of_buffer(id)?;
+            run.is_shown = env.state().buffer(id).map(Buffer::version) != run.before;
+            run.is_shown.then_some(ViewId::Body(window))
+        })
     }
 
     /// Returns where the latest command's output starts in a buffer.
@@ -129,12 +124,8 @@ impl Output {
 
     /// Returns the windows that commands have written since the last step, the latest first.
     pub(crate) fn fresh(&self, env: &Env<'_>) -> Vec<ViewId> {
-        let rank = |buffer: &Buffer| match self
-            .runs
-            .iter()
-            .rev()
-            .position(|run| run.window == buffer.name())
-        {
+        let names = self.runs.iter().rev().map(|run| &run.window);
+        let rank = |buffer: &Buffer| match names.clone().position(|name| name == buffer.name()) {
             Some(0) => Some(0),
             // A tool may have answered the latest command in a window of its own.
             None => (!self.is_quiet).then_some(1),
@@ -142,18 +133,10 @@ impl Output {
         };
         let mut windows: Vec<_> = scratch_buffers(env)
             .filter(|(id, buffer)| self.seen.get(id) != Some(&buffer.version()))
-            .filter_map(|(id, buffer)| {
-                Some((
-                    rank(buffer)?,
-                    core::cmp::Reverse(env.node().window_of_buffer(id)?),
-                ))
-            })
+            .filter_map(|(id, it)| Some((rank(it)?, Reverse(env.node().window_of_buffer(id)?))))
             .collect();
         windows.sort_unstable();
-        windows
-            .into_iter()
-            .map(|(_, window)| ViewId::Body(window.0))
-            .collect()
+        windows.iter().map(|(_, id)| ViewId::Body(id.0)).collect()
     }
 
     /// Makes a window the current list, or ends the walk.

@@ -20,13 +20,8 @@ pub fn join(directory: &str, name: &str) -> String {
     } else {
         format!("{directory}/{name}")
     };
-    let mut parts: Vec<&str> = Vec::new();
-    for part in whole.split('/') {
-        match part {
-            "" | "." => {}
-            part => parts.push(part),
-        }
-    }
+    let is_name = |part: &&str| !matches!(*part, "" | ".");
+    let parts: Vec<&str> = whole.split('/').filter(is_name).collect();
     let slash = if whole.ends_with('/') && !parts.is_empty() {
         "/"
     } else {

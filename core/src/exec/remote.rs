@@ -1,7 +1,5 @@
 //! Commands that come from scripts, through the daemon.
 
-use alloc::vec::Vec;
-
 use super::builtins::look;
 use super::context::Context;
 use super::dispatch::{self, Line};
@@ -50,30 +48,26 @@ pub(super) fn submit(cx: &mut Context<'_>, id: u64, submission: Submission) {
     cx.spawn(view, |cx| {
         cx.task().script = Some(id);
         let (buffer, _) = cx.env.buffer(view)?;
-        cx.until(
-            None,
-            move |env| !env.is_loading(buffer),
-            move |cx| {
-                if !cx.env.is_leading() {
-                    return Err(Error::alert(
-                        "interrupted by a takeover; the command did not run",
-                    ));
-                }
-                if mode == Mode::Look {
-                    return cx.in_turn(move |cx| look::look_up(cx, view, &text));
-                }
-                let line = Line {
-                    may_type: mode != Mode::Wait,
-                    ..Line::new(view, cx.env.dot(view), &text)
-                };
-                dispatch::run(cx, line)
-            },
-        )
+        cx.after_load(buffer, move |cx| {
+            if !cx.env.is_leading() {
+                return Err(Error::alert(
+                    "interrupted by a takeover; the command did not run",
+                ));
+            }
+            if mode == Mode::Look {
+                return cx.in_turn(move |cx| look::look_up(cx, view, &text));
+            }
+            let line = Line {
+                may_type: mode != Mode::Wait,
+                ..Line::new(view, cx.env.dot(view), &text)
+            };
+            dispatch::run(cx, line)
+        })
     });
 }
 
 pub(super) fn withdraw(cx: &mut Context<'_>, id: u64) {
-    cancel_scripts(cx, "cancelled", |script| script == id);
+    cx.cancel("cancelled", |_, task| task.script == Some(id));
 }
 
 /// Stops the long commands of scripts once the driver no longer leads: the user could neither
@@ -81,33 +75,17 @@ pub(super) fn withdraw(cx: &mut Context<'_>, id: u64) {
 pub(super) fn interrupt_if_displaced(cx: &mut Context<'_>) {
     if !cx.runtime.tasks.is_empty() && (!cx.env.node().leads(Shard::Layout) || cx.env.is_offline())
     {
-        cancel_scripts(cx, "interrupted by a takeover or a lost connection", |_| {
-            true
-        });
-    }
-}
-
-fn cancel_scripts(cx: &mut Context<'_>, reason: &str, is_chosen: impl Fn(u64) -> bool) {
-    let tasks = cx
-        .runtime
-        .cancellable()
-        .filter(|(_, task)| task.script.is_some_and(&is_chosen));
-    for id in tasks.map(|(id, _)| id).collect::<Vec<_>>() {
-        cx.cancel(id, reason);
+        let reason = "interrupted by a takeover or a lost connection";
+        cx.cancel(reason, |_, task| task.script.is_some());
     }
 }
 
 /// Runs commands that arrive as metalog entries, as they do from a daemon without subscriptions.
 fn run_logged(cx: &mut Context<'_>, records: &[SharedRecord]) {
     // Entries before the latest grant were for the previous leader.
-    let grant = records.iter().rposition(|record| {
-        matches!(
-            record.entry.op,
-            Op::Meta(MetaOp::LeaseGrant {
-                shard: Shard::Layout,
-                ..
-            })
-        )
+    let grant = records.iter().rposition(|record| match record.entry.op {
+        Op::Meta(MetaOp::LeaseGrant { shard, .. }) => shard == Shard::Layout,
+        _ => false,
     });
     for record in &records[grant.unwrap_or(0)..] {
         let Op::Meta(MetaOp::Exec(exec)) = &record.entry.op else {

@@ -16,6 +16,7 @@ use super::error::Result;
 use super::kind::{Kind, ToolAccess};
 use crate::model::records;
 use crate::model::state::State;
+use crate::model::term::program_of;
 use crate::text::name::last_word;
 
 /// How the arguments of a command are completed.
@@ -62,18 +63,22 @@ pub struct Command {
 }
 
 impl Command {
-    const fn new(name: &'static str, help: &'static str, run: Function) -> Self {
+    const fn new(name: &'static str, run: Function) -> Self {
         Self {
             name,
             aliases: &[],
             arguments: "",
-            help,
+            help: "",
             completion: Completion::None,
             tool_access: ToolAccess::Denied,
             kind: Kind::Other,
             is_immediate: false,
             run,
         }
+    }
+
+    const fn help(self, help: &'static str) -> Self {
+        Self { help, ..self }
     }
 
     const fn taking(self, arguments: &'static str, completion: Completion) -> Self {
@@ -118,312 +123,202 @@ const RESERVED: &str = "\
     Send Snarf Sort Tab Term Theme Trust Undo Zerox win";
 
 const COMMANDS: &[Command] = &[
-    Command::new(
-        "Build",
-        "run COMMAND, or the last one, at the project root",
-        build::build,
-    )
-    .taking("[COMMAND]", Completion::Shell),
-    Command::new(
-        "Changes",
-        "list recent edits as diffs, by author",
-        changes::list,
-    )
-    .taking("[AUTHOR]", Completion::Words(&["agent", "tool", "user"])),
-    Command::new(
-        "Cut",
-        "delete the selection and copy it to the clipboard",
-        clipboard::cut,
-    )
-    .kind(Kind::Cut),
-    Command::new(
-        "Del",
-        "close the window (warns once about unsaved changes)",
-        windows::del,
-    ),
-    Command::new(
-        "Delcol",
-        "close the column (warns once about unsaved changes)",
-        windows::delcol,
-    ),
-    Command::new(
-        "Delete",
-        "close the window and discard unsaved changes",
-        windows::delete,
-    ),
-    Command::new(
-        "Deny",
-        "deny the permissions that a tool requests",
-        permissions::deny,
-    )
-    .taking("TOOL", Completion::Tools),
-    Command::new(
-        "Distrust",
-        "refuse to let tools run the project's code",
-        permissions::distrust,
-    )
-    .taking("[DIR]", Completion::Directories),
-    Command::new(
-        "Dump",
-        "save the layout in acme's format (default ~/acme.dump)",
-        dump::dump,
-    )
-    .taking("[FILE]", Completion::Files),
-    Command::new(
-        "Edit",
-        "run editing commands, such as ,s/old/new/g",
-        edit::edit,
-    )
-    .taking("SCRIPT", Completion::Shell),
-    Command::new(
-        "Encoding",
-        "show or set the file's encoding, such as latin1",
-        settings::encoding,
-    )
-    .taking(
-        "[NAME]",
-        Completion::Words(&[
-            "utf-8",
-            "utf-8-bom",
-            "utf-16le",
-            "utf-16be",
-            "latin1",
-            "shift_jis",
-            "gbk",
-            "koi8-r",
-        ]),
-    )
-    .for_tools(ToolAccess::Propose),
-    Command::new(
-        "Eol",
-        "show or convert the file's line endings",
-        settings::eol,
-    )
-    .taking("[lf|crlf]", Completion::Words(&["lf", "crlf"]))
-    .for_tools(ToolAccess::Propose),
-    Command::new(
-        "Exit",
-        "quit the UI and leave the session running",
-        |cx, call| cx.in_ui(call.view, UiCommand::Exit),
-    )
-    .immediate()
-    .kind(Kind::Exit),
-    Command::new(
-        "Get",
-        "reload the file, or load FILE into this window",
-        edit::get,
-    )
-    .taking("[FILE]", Completion::Files),
-    Command::new(
-        "Grant",
-        "grant the permissions that a tool requests",
-        permissions::grant,
-    )
-    .taking("TOOL", Completion::Tools),
-    Command::new(
-        "Grants",
-        "show permission requests from tools",
-        |cx, call| cx.in_ui(call.view, UiCommand::Grants),
-    )
-    .immediate(),
-    Command::new(
-        "ID",
-        "print the window and buffer ids, for scripts",
-        settings::id,
-    )
-    .for_tools(ToolAccess::Read),
-    Command::new(
-        "Incl",
-        "add or list directories searched for include files",
-        settings::include,
-    )
-    .taking("[DIR...]", Completion::Directories),
-    Command::new(
-        "Indent",
-        "auto-indent on or off, or indent by tabs or N spaces",
-        settings::indent,
-    )
-    .taking(
-        "[HOW]",
-        Completion::Words(&["on", "off", "ON", "OFF", "tabs"]),
-    )
-    .for_tools(ToolAccess::ProposeAll),
-    Command::new(
-        "Keys",
-        "list keys and commands, or explain TOPIC",
-        |cx, call| match call.argument.as_str() {
-            "" => cx.in_ui(call.view, UiCommand::Keys),
-            topic => cx.in_ui(call.view, UiCommand::Help(topic.into())),
-        },
-    )
+    Command::new("Build", build::build)
+        .help("run COMMAND, or the last one, at the project root")
+        .taking("[COMMAND]", Completion::Shell),
+    Command::new("Changes", changes::list)
+        .help("list recent edits as diffs, by author")
+        .taking("[AUTHOR]", Completion::Words(&["agent", "tool", "user"])),
+    Command::new("Cut", clipboard::cut)
+        .help("delete the selection and copy it to the clipboard")
+        .kind(Kind::Cut),
+    Command::new("Del", windows::del).help("close the window (warns once about unsaved changes)"),
+    Command::new("Delcol", windows::delcol)
+        .help("close the column (warns once about unsaved changes)"),
+    Command::new("Delete", windows::delete).help("close the window and discard unsaved changes"),
+    Command::new("Deny", permissions::deny)
+        .help("deny the permissions that a tool requests")
+        .taking("TOOL", Completion::Tools),
+    Command::new("Distrust", permissions::distrust)
+        .help("refuse to let tools run the project's code")
+        .taking("[DIR]", Completion::Directories),
+    Command::new("Dump", dump::dump)
+        .help("save the layout in acme's format (default ~/acme.dump)")
+        .taking("[FILE]", Completion::Files),
+    Command::new("Edit", edit::edit)
+        .help("run editing commands, such as ,s/old/new/g")
+        .taking("SCRIPT", Completion::Shell),
+    Command::new("Encoding", settings::encoding)
+        .help("show or set the file's encoding, such as latin1")
+        .taking(
+            "[NAME]",
+            Completion::Words(&[
+                "utf-8",
+                "utf-8-bom",
+                "utf-16le",
+                "utf-16be",
+                "latin1",
+                "shift_jis",
+                "gbk",
+                "koi8-r",
+            ]),
+        )
+        .for_tools(ToolAccess::Propose),
+    Command::new("Eol", settings::eol)
+        .help("show or convert the file's line endings")
+        .taking("[lf|crlf]", Completion::Words(&["lf", "crlf"]))
+        .for_tools(ToolAccess::Propose),
+    Command::new("Exit", |cx, call| cx.in_ui(call.view, UiCommand::Exit))
+        .help("quit the UI and leave the session running")
+        .immediate()
+        .kind(Kind::Exit),
+    Command::new("Get", edit::get)
+        .help("reload the file, or load FILE into this window")
+        .taking("[FILE]", Completion::Files),
+    Command::new("Grant", permissions::grant)
+        .help("grant the permissions that a tool requests")
+        .taking("TOOL", Completion::Tools),
+    Command::new("Grants", |cx, call| cx.in_ui(call.view, UiCommand::Grants))
+        .help("show permission requests from tools")
+        .immediate(),
+    Command::new("ID", settings::id)
+        .help("print the window and buffer ids, for scripts")
+        .for_tools(ToolAccess::Read),
+    Command::new("Incl", settings::include)
+        .help("add or list directories searched for include files")
+        .taking("[DIR...]", Completion::Directories),
+    Command::new("Indent", settings::indent)
+        .help("auto-indent on or off, or indent by tabs or N spaces")
+        .taking(
+            "[HOW]",
+            Completion::Words(&["on", "off", "ON", "OFF", "tabs"]),
+        )
+        .for_tools(ToolAccess::ProposeAll),
+    Command::new("Keys", |cx, call| match call.argument.as_str() {
+        "" => cx.in_ui(call.view, UiCommand::Keys),
+        topic => cx.in_ui(call.view, UiCommand::Help(topic.into())),
+    })
+    .help("list keys and commands, or explain TOPIC")
     .taking("[TOPIC]", Completion::None)
     .also(&["Help"])
     .immediate(),
-    Command::new(
-        "Kill",
-        "stop the named command (also Edit), or the latest one",
-        shell::kill,
-    )
-    .taking("[NAME]", Completion::Processes)
-    .immediate()
-    .kind(Kind::Interrupt),
-    Command::new(
-        "Language",
-        "show or set the language of the buffer",
-        settings::language,
-    )
-    .taking("[NAME]", Completion::None),
-    Command::new(
-        "Load",
-        "restore a layout saved by Dump or by acme",
-        dump::load,
-    )
-    .taking("[FILE]", Completion::Files)
-    .kind(Kind::Layout),
-    Command::new(
-        "Local",
-        "set a variable for the session's new programs",
-        local::local,
-    )
-    .taking("NAME=VALUE", Completion::Shell)
-    .kind(Kind::Variables),
-    Command::new(
-        "Look",
-        "find the next occurrence of TEXT or of the selection",
-        look::look,
-    )
-    .taking("[TEXT]", Completion::None)
-    .for_tools(ToolAccess::Propose),
-    Command::new(
-        "Merge",
-        "combine unsaved edits with the changed file on disk",
-        changes::merge,
-    ),
-    Command::new("New", "open files, or an empty window", windows::new)
+    Command::new("Kill", shell::kill)
+        .help("stop the named command (also Edit), or the latest one")
+        .taking("[NAME]", Completion::Processes)
+        .immediate()
+        .kind(Kind::Interrupt),
+    Command::new("Language", settings::language)
+        .help("show or set the language of the buffer")
+        .taking("[NAME]", Completion::None),
+    Command::new("Load", dump::load)
+        .help("restore a layout saved by Dump or by acme")
+        .taking("[FILE]", Completion::Files)
+        .kind(Kind::Layout),
+    Command::new("Local", local::local)
+        .help("set a variable for the session's new programs")
+        .taking("NAME=VALUE", Completion::Shell)
+        .kind(Kind::Variables),
+    Command::new("Look", look::look)
+        .help("find the next occurrence of TEXT or of the selection")
+        .taking("[TEXT]", Completion::None)
+        .for_tools(ToolAccess::Propose),
+    Command::new("Merge", changes::merge)
+        .help("combine unsaved edits with the changed file on disk"),
+    Command::new("New", windows::new)
+        .help("open files, or an empty window")
         .taking("[FILE...]", Completion::Files),
-    Command::new("Newcol", "add a column", windows::newcol).for_tools(ToolAccess::ProposeAll),
-    Command::new(
-        "NextError",
-        "go to the next error, match or diagnostic",
-        next_error::next,
-    ),
-    Command::new(
-        "Notices",
-        "list messages from tools and the daemon",
-        |cx, call| cx.in_ui(call.view, UiCommand::Notices),
-    )
+    Command::new("Newcol", windows::newcol)
+        .help("add a column")
+        .for_tools(ToolAccess::ProposeAll),
+    Command::new("NextError", next_error::next).help("go to the next error, match or diagnostic"),
+    Command::new("Notices", |cx, call| {
+        cx.in_ui(call.view, UiCommand::Notices)
+    })
+    .help("list messages from tools and the daemon")
     .immediate(),
-    Command::new("Palette", "search all commands and actions", |cx, call| {
+    Command::new("Palette", |cx, call| {
         cx.in_ui(call.view, UiCommand::Palette)
     })
+    .help("search all commands and actions")
     .immediate()
     .kind(Kind::Palette),
-    Command::new(
-        "Paste",
-        "replace the selection with the clipboard",
-        clipboard::paste,
-    )
-    .kind(Kind::Paste),
-    Command::new(
-        "PrevError",
-        "go to the previous error, match or diagnostic",
-        next_error::previous,
-    ),
-    Command::new(
-        "Private",
-        "keep the buffer out of the journal and away from tools",
-        settings::private,
-    ),
-    Command::new("Put", "save the buffer, or write it to FILE", files::put)
+    Command::new("Paste", clipboard::paste)
+        .help("replace the selection with the clipboard")
+        .kind(Kind::Paste),
+    Command::new("PrevError", next_error::previous)
+        .help("go to the previous error, match or diagnostic"),
+    Command::new("Private", settings::private)
+        .help("keep the buffer out of the journal and away from tools"),
+    Command::new("Put", files::put)
+        .help("save the buffer, or write it to FILE")
         .taking("[FILE]", Completion::Files)
         .kind(Kind::Save)
         .for_tools(ToolAccess::Put),
-    Command::new(
-        "Put!",
-        "save even if the file changed on disk",
-        files::force_put,
-    )
-    .taking("[FILE]", Completion::Files)
-    .kind(Kind::Overwrite),
-    Command::new("Putall", "save all modified files", files::put_all)
+    Command::new("Put!", files::force_put)
+        .help("save even if the file changed on disk")
+        .taking("[FILE]", Completion::Files)
+        .kind(Kind::Overwrite),
+    Command::new("Putall", files::put_all)
+        .help("save all modified files")
         .kind(Kind::SaveAll)
         .for_tools(ToolAccess::PutAll),
-    Command::new("Redo", "redo the last undone change", history::redo)
+    Command::new("Redo", history::redo)
+        .help("redo the last undone change")
         .for_tools(ToolAccess::ProposeAll),
-    Command::new(
-        "Revert",
-        "take back one edit from Changes, keeping later ones",
-        changes::revert,
-    )
-    .taking("[ID]", Completion::None),
-    Command::new(
-        "Send",
-        "send TEXT or the selection to the window's program",
-        clipboard::send,
-    )
-    .taking("[TEXT]", Completion::Shell),
-    Command::new("Sessions", "switch to another session", |cx, call| {
+    Command::new("Revert", changes::revert)
+        .help("take back one edit from Changes, keeping later ones")
+        .taking("[ID]", Completion::None),
+    Command::new("Send", clipboard::send)
+        .help("send TEXT or the selection to the window's program")
+        .taking("[TEXT]", Completion::Shell),
+    Command::new("Sessions", |cx, call| {
         cx.in_ui(call.view, UiCommand::Sessions(call.argument.clone()))
     })
+    .help("switch to another session")
     .taking("[NAME]", Completion::None)
     .immediate()
     .kind(Kind::Sessions),
-    Command::new(
-        "Snarf",
-        "copy the selection to the clipboard",
-        clipboard::snarf,
-    )
-    .kind(Kind::Copy),
-    Command::new("Sort", "sort the column's windows by name", windows::sort)
+    Command::new("Snarf", clipboard::snarf)
+        .help("copy the selection to the clipboard")
+        .kind(Kind::Copy),
+    Command::new("Sort", windows::sort)
+        .help("sort the column's windows by name")
         .for_tools(ToolAccess::ProposeAll),
-    Command::new(
-        "Tab",
-        "set or print the buffer's tab width (1 to 64)",
-        settings::tab,
-    )
-    .taking("[WIDTH]", Completion::None)
-    .for_tools(ToolAccess::Propose),
-    Command::new(
-        "Term",
-        "open a terminal that runs COMMAND or a shell",
-        shell::term,
-    )
-    .taking("[COMMAND]", Completion::Shell)
-    .kind(Kind::Terminal),
-    Command::new(
-        "Theme",
-        "choose the colours: auto, light, dark, acme or your own",
-        |cx, call| cx.in_ui(call.view, UiCommand::Theme(call.argument.clone())),
-    )
+    Command::new("Tab", settings::tab)
+        .help("set or print the buffer's tab width (1 to 64)")
+        .taking("[WIDTH]", Completion::None)
+        .for_tools(ToolAccess::Propose),
+    Command::new("Term", shell::term)
+        .help("open a terminal that runs COMMAND or a shell")
+        .taking("[COMMAND]", Completion::Shell)
+        .kind(Kind::Terminal),
+    Command::new("Theme", |cx, call| {
+        cx.in_ui(call.view, UiCommand::Theme(call.argument.clone()))
+    })
+    .help("choose the colours: auto, light, dark, acme or your own")
     .taking(
         "NAME",
         Completion::Words(&["acme", "auto", "dark", "light", "terminal"]),
     )
     .immediate(),
-    Command::new(
-        "Trust",
-        "let tools run the project's code (--list, --revoke)",
-        permissions::trust,
-    )
-    .taking("[DIR]", Completion::Directories),
-    Command::new("Undo", "undo the last change", history::undo).for_tools(ToolAccess::ProposeAll),
-    Command::new("Windows", "pick an open window", |cx, call| {
+    Command::new("Trust", permissions::trust)
+        .help("let tools run the project's code (--list, --revoke)")
+        .taking("[DIR]", Completion::Directories),
+    Command::new("Undo", history::undo)
+        .help("undo the last change")
+        .for_tools(ToolAccess::ProposeAll),
+    Command::new("Windows", |cx, call| {
         cx.in_ui(call.view, UiCommand::Windows)
     })
+    .help("pick an open window")
     .immediate()
     .kind(Kind::Windows),
-    Command::new(
-        "Zerox",
-        "open a second window on the same buffer",
-        windows::zerox,
-    )
-    .for_tools(ToolAccess::Propose),
-    Command::new(
-        "win",
-        "run COMMAND or a shell in an editable window",
-        shell::win,
-    )
-    .taking("[COMMAND]", Completion::Shell),
+    Command::new("Zerox", windows::zerox)
+        .help("open a second window on the same buffer")
+        .for_tools(ToolAccess::Propose),
+    Command::new("win", shell::win)
+        .help("run COMMAND or a shell in an editable window")
+        .taking("[COMMAND]", Completion::Shell),
 ];
 
 /// Returns the built-in commands, sorted by name.
@@ -486,11 +381,8 @@ pub fn completions(state: &State, line: &str) -> Option<Vec<String>> {
     let names: BTreeSet<&str> = match first {
         None => {
             let offered = records::COMMAND.members(meta).map(|(name, _)| name);
-            COMMANDS
-                .iter()
-                .flat_map(Command::names)
-                .chain(offered)
-                .collect()
+            let built_in = COMMANDS.iter().flat_map(Command::names);
+            built_in.chain(offered).collect()
         }
         Some(first) => match find(first)?.completion {
             Completion::Files | Completion::Directories | Completion::Shell => return None,
@@ -500,7 +392,7 @@ pub fn completions(state: &State, line: &str) -> Option<Vec<String>> {
             Completion::Processes => meta
                 .processes
                 .values()
-                .map(|process| shell::program_name(&process.command))
+                .map(|process| program_of(&process.command))
                 .collect(),
         },
     };

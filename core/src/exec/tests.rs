@@ -51,10 +51,9 @@ impl Session {
     }
 
     fn call(&mut self, call: impl FnOnce(&mut Engine, Env<'_>) -> Vec<Effect>) {
-        for effect in call(
-            &mut self.engine,
-            Env::daemon(&mut self.authority, &mut Vec::new(), Millis::new(0)),
-        ) {
+        let mut out = Vec::new();
+        let env = Env::daemon(&mut self.authority, &mut out, Millis::new(0));
+        for effect in call(&mut self.engine, env) {
             match effect {
                 Effect::Send(ClientMessage::FilePut { request, .. }) => self.puts.push(request),
                 Effect::Job(job) => self.jobs.push_back(job),
@@ -86,11 +85,8 @@ impl Session {
             self.call(|engine, env| engine.job_done(env, job.run()));
         }
         let state = self.authority.node().state();
-        state
-            .buffer(state.buffer_named("/t/f").unwrap())
-            .unwrap()
-            .text()
-            .to_string()
+        let buffer = state.buffer(state.buffer_named("/t/f").unwrap());
+        buffer.unwrap().text().to_string()
     }
 
     fn error(&self) -> &str {
@@ -113,13 +109,8 @@ fn progress_appears_after_200_ms_and_kill_discards_the_result() {
     session.start("Edit ,d");
     assert_eq!(session.engine.deadline(), Some(Millis::new(200)));
     assert_eq!(session.engine.progress(Millis::new(199)), None);
-    assert!(
-        session
-            .engine
-            .progress(Millis::new(200))
-            .unwrap()
-            .starts_with("Edit")
-    );
+    let progress = session.engine.progress(Millis::new(200));
+    assert!(progress.unwrap().starts_with("Edit"));
     session.start("Kill Edit");
     assert_eq!(session.finish(), "a");
     assert_eq!(session.error(), "Edit: cancelled; nothing was changed");
@@ -172,6 +163,7 @@ fn more_replacements_than_one_entry_holds_are_one_undo() {
 #[test]
 fn completion_follows_the_table() {
     assert!(commands().is_sorted_by(|a, b| a.name < b.name));
+    assert!(commands().iter().all(|command| !command.help.is_empty()));
     for (line, expected) in [
         ("Pu", Some("Put Put! Putall")),
         ("He", Some("Help")),
@@ -181,12 +173,8 @@ fn completion_follows_the_table() {
         ("make a", None),
         ("./a", None),
     ] {
-        assert_eq!(
-            completions(&State::new(), line)
-                .map(|names| names.join(" "))
-                .as_deref(),
-            expected
-        );
+        let names = completions(&State::new(), line).map(|names| names.join(" "));
+        assert_eq!(names.as_deref(), expected);
     }
 }
 

@@ -469,7 +469,7 @@ fn name_of(cwd: &str, command: &str) -> String {
 }
 
 /// Returns the name of the program that a command runs.
-fn program_of(command: &str) -> &str {
+pub(crate) fn program_of(command: &str) -> &str {
     let word = command.split_whitespace().next().unwrap_or_default();
     word.rsplit('/').next().unwrap_or_default()
 }

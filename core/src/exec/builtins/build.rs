@@ -1,7 +1,6 @@
 //! `Build`: runs a command at the project root, with its output in `+Build`.
 
 use alloc::format;
-use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::shell;
@@ -20,25 +19,14 @@ use crate::text::name;
 
 pub(crate) fn build(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;
-    let is_private = cx
-        .task()
-        .buffer
-        .is_some_and(|id| cx.env.state().is_private(id));
+    let is_private = cx.has_private_body();
     if is_private && !call.argument.is_empty() {
         return Err(Error::alert(
             "Build would journal this command; run it from a window that is not private",
         ));
     }
-    let mut run = Run {
-        directory: cx.task().directory.clone(),
-        command: call.argument.clone(),
-        input: String::new(),
-        environment: if is_private {
-            Vec::new()
-        } else {
-            shell::variables(&cx.env, call.view, false)
-        },
-    };
+    let variables = (!is_private).then(|| shell::variables(&cx.env, call.view, false));
+    let mut run = shell::describe(cx, &call.argument, variables.unwrap_or_default());
     let request = Request::Shell(ShellRequest::Project(run.directory.clone()));
     cx.ask_extension(Purpose::Query, request, move |cx, reply| {
         let Answer::Lines(lines) = reply.answer? else {
@@ -52,21 +40,18 @@ pub(crate) fn build(cx: &mut Context<'_>, call: &Call) -> Result {
 fn start(cx: &mut Context<'_>, run: Run) -> Result {
     let root = run.directory.clone();
     cx.runtime.output.expect(&cx.env, join(&root, BUILD_WINDOW));
-    cx.ask_extension(
-        Purpose::Other,
-        Request::Shell(ShellRequest::Build(run)),
-        move |cx, reply| {
-            reply.answer.map_err(|error| Error::alert(error.message))?;
-            let names = unsaved_files(cx.env.state(), &root);
-            if !names.is_empty() {
-                let names = name::list(&names);
-                cx.warn(Error::hint(format!(
-                    "building without the unsaved changes in {names}"
-                )));
-            }
-            Ok(())
-        },
-    )
+    let request = Request::Shell(ShellRequest::Build(run));
+    cx.ask_extension(Purpose::Other, request, move |cx, reply| {
+        reply.answer.map_err(|error| Error::alert(error.message))?;
+        let names = unsaved_files(cx.env.state(), &root);
+        if !names.is_empty() {
+            let names = name::list(&names);
+            cx.warn(Error::hint(format!(
+                "building without the unsaved changes in {names}"
+            )));
+        }
+        Ok(())
+    })
 }
 
 /// Returns the modified files of a project, relative to its root, through whichever symbolic links

@@ -49,12 +49,8 @@ pub(crate) fn revert(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.ask_extension(Purpose::Other, request, move |cx, reply| {
         let reversals: Vec<Reversal> = payload::decode(&reply.answer?)?;
         let mut parts = Vec::new();
-        for Reversal {
-            buffer,
-            base,
-            splices,
-        } in reversals
-        {
+        for reversal in reversals {
+            let (buffer, base) = (reversal.buffer, reversal.base);
             // Rebasing could apply a repeated Revert twice.
             if cx.env.state().buffer(buffer).map(Buffer::version) != Some(base) {
                 return Err(Error::alert(
@@ -64,7 +60,7 @@ pub(crate) fn revert(cx: &mut Context<'_>, call: &Call) -> Result {
             parts.push(Rewrite {
                 buffer,
                 base,
-                splices,
+                splices: reversal.splices,
                 dot: None,
             });
         }

@@ -1,12 +1,11 @@
 //! Commands that use the clipboard. A UI runs them itself, because it has the desktop clipboard
 //! and multiple selections. Without a UI they use a clipboard in the engine.
 
-use alloc::format;
 use alloc::string::String;
 
 use super::shell;
 use crate::exec::call::Call;
-use crate::exec::context::Context;
+use crate::exec::context::{Context, terminated};
 use crate::exec::effect::UiCommand;
 use crate::exec::error::{Error, Result};
 use crate::ids::ViewId;
@@ -79,11 +78,7 @@ pub(crate) fn send(cx: &mut Context<'_>, call: &Call) -> Result {
         ));
     }
     cx.select(body, Span::at(u64::MAX))?;
-    replace(
-        cx,
-        body,
-        format!("{}\n", text.strip_suffix('\n').unwrap_or(&text)),
-    )?;
+    replace(cx, body, terminated(&text))?;
     cx.select(body, Span::at(u64::MAX))
 }
 

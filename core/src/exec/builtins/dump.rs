@@ -25,15 +25,13 @@ use crate::replica::node::windows::Placement;
 use crate::replica::node::{Node, NodeError};
 use crate::text::Span;
 use crate::text::edit::Splice;
-use crate::text::name::unquote;
+use crate::text::name::{quote, unquote};
 
 /// Returns the dump's file name as a shell word.
 fn file(env: &Env<'_>, call: &Call) -> String {
     match call.argument.as_str() {
         "" => "\"$HOME/acme.dump\"".into(),
-        name => {
-            crate::text::name::quote(&join(&env.directory(call.view), &unquote(name))).into_owned()
-        }
+        name => quote(&join(&env.directory(call.view), &unquote(name))).into_owned(),
     }
 }
 
@@ -47,47 +45,39 @@ pub(crate) fn dump(cx: &mut Context<'_>, call: &Call) -> Result {
         command,
         environment: Vec::new(),
     };
-    cx.ask(
-        Purpose::Other,
-        |request| ClientMessage::Run { request, run },
-        |cx, reply| {
-            if let Answer::Started(process) = reply.answer? {
-                cx.task().report.required = Some(process);
-            }
-            Ok(())
-        },
-    )
+    let message = |request| ClientMessage::Run { request, run };
+    cx.ask(Purpose::Other, message, |cx, reply| {
+        if let Answer::Started(process) = reply.answer? {
+            cx.task().report.required = Some(process);
+        }
+        Ok(())
+    })
 }
 
 /// Adds the windows of a dump to the session.
 pub(crate) fn load(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;
     let file = file(&cx.env, call);
-    shell::capture(
-        cx,
-        &format!("cat {file}"),
-        None,
-        Vec::new(),
-        move |cx, reply| {
-            if reply.answer? != Answer::Exited(0) {
-                return Err(Error::logged(format!("Load: cannot read {file}")));
-            }
-            let dump = Dump::parse(&reply.text).map_err(|line| {
-                Error::logged(format!(
-                    "Load: line {line} is not in acme's dump format; nothing was loaded"
-                ))
-            })?;
-            cx.env.require_lead()?;
-            cx.task().applied = Applied::Irreversible;
-            let columns = restore_columns(cx.env.node_mut(), &dump)?;
-            Loader {
-                dump,
-                columns,
-                texts: BTreeMap::new(),
-            }
-            .next(cx)
-        },
-    )
+    let command = format!("cat {file}");
+    shell::capture(cx, &command, None, Vec::new(), move |cx, reply| {
+        if reply.answer? != Answer::Exited(0) {
+            return Err(Error::logged(format!("Load: cannot read {file}")));
+        }
+        let dump = Dump::parse(&reply.text).map_err(|line| {
+            Error::logged(format!(
+                "Load: line {line} is not in acme's dump format; nothing was loaded"
+            ))
+        })?;
+        cx.env.require_lead()?;
+        cx.task().applied = Applied::Irreversible;
+        let columns = restore_columns(cx.env.node_mut(), &dump)?;
+        Loader {
+            dump,
+            columns,
+            texts: BTreeMap::new(),
+        }
+        .next(cx)
+    })
 }
 
 #[expect(
@@ -100,24 +90,17 @@ fn weight(percent: f64) -> u32 {
 }
 
 fn restore_columns(node: &mut Node, dump: &Dump) -> Result<Vec<ColumnId>> {
-    let layout = node
-        .state()
-        .layout()
-        .ok_or(NodeError::Missing("the layout"))?;
+    let layout = node.state().layout();
+    let layout = layout.ok_or(NodeError::Missing("the layout"))?;
     let mut columns: Vec<ColumnId> = layout.columns.iter().map(|column| column.id).collect();
     while columns.len() < dump.columns.len().max(1) {
         columns.push(node.new_column()?);
     }
     if columns.len() == dump.columns.len() {
         let ends = dump.columns.iter().skip(1).chain([&100.0]);
-        let weights = dump
-            .columns
-            .iter()
-            .zip(ends)
-            .map(|(start, end)| weight(end - start));
-        node.append_layout(LayoutOp::ColumnWeights(
-            columns.iter().copied().zip(weights).collect(),
-        ))?;
+        let widths = ends.zip(&dump.columns).map(|(end, start)| end - start);
+        let weights = columns.iter().copied().zip(widths.map(weight));
+        node.append_layout(LayoutOp::ColumnWeights(weights.collect()))?;
     }
     for (column, text) in &dump.tags {
         let view = column.map_or(ViewId::Top, |index| ViewId::Column(columns[index]));
@@ -141,12 +124,8 @@ impl Loader {
         };
         cx.env.require_lead()?;
         let column = self.columns[window.column.min(self.columns.len() - 1)];
-        let layout = cx
-            .env
-            .state()
-            .layout()
-            .and_then(|layout| layout.column(column));
-        let above = layout.and_then(|column| column.windows.last()).copied();
+        let layout = cx.env.state().layout();
+        let above = layout.and_then(|layout| layout.column(column)?.windows.last().copied());
         let placement = above.map_or(Placement::Column(column), |slot| {
             Placement::Below(slot.window)
         });
@@ -155,16 +134,10 @@ impl Loader {
             if let Some(id) = cx.task().created.take() {
                 open::set_tag(cx, id, &window.tag)?;
                 let body = ViewId::Body(id);
-                open::reveal(
-                    cx,
-                    body,
-                    window.dot.clamped(cx.env.buffer(body)?.1.text().len()),
-                )?;
-                let below = self
-                    .dump
-                    .windows
-                    .front()
-                    .filter(|next| next.column == window.column);
+                let len = cx.env.buffer(body)?.1.text().len();
+                open::reveal(cx, body, window.dot.clamped(len))?;
+                let next = self.dump.windows.front();
+                let below = next.filter(|next| next.column == window.column);
                 let height = below.map_or(100.0, |next| next.top) - window.top;
                 let mut weights = vec![(id, weight(height))];
                 weights.extend(above.map(|slot| (slot.window, slot.weight)));
@@ -178,30 +151,20 @@ impl Loader {
     }
 
     fn create(&mut self, cx: &mut Context<'_>, window: &Window, placement: Placement) -> Result {
-        let is_scratch = window
-            .name
-            .rsplit('/')
-            .next()
-            .is_some_and(|last| last.starts_with(['+', '-']));
+        let last = window.name.rsplit('/').next();
+        let is_scratch = last.is_some_and(|last| last.starts_with(['+', '-']));
         let node = cx.env.node_mut();
         let created = match &window.contents {
             Contents::Text(text) => {
-                let is_output = window.name.ends_with("+Errors");
-                let buffer = node.new_buffer(
-                    if is_output {
-                        BufferKind::Scratch
-                    } else {
-                        BufferKind::File
-                    },
-                    &window.name,
-                )?;
+                let kind = if window.name.ends_with("+Errors") {
+                    BufferKind::Scratch
+                } else {
+                    BufferKind::File
+                };
+                let buffer = node.new_buffer(kind, &window.name)?;
                 let (id, group) = (node.new_window(buffer, placement)?, node.new_group());
-                node.replace(
-                    ViewId::Body(id),
-                    Splice::new(Span::at(0), text.as_str()),
-                    Span::at(0),
-                    group,
-                )?;
+                let splice = Splice::new(Span::at(0), text.as_str());
+                node.replace(ViewId::Body(id), splice, Span::at(0), group)?;
                 self.texts.insert(window.id, buffer);
                 id
             }

@@ -45,26 +45,16 @@ pub(crate) fn edit(cx: &mut Context<'_>, call: &Call) -> Result {
     let parsed = Command::parse_for_user(&call.argument, &mut cx.runtime.memory, cx.env.dialect());
     let (commands, warning) = parsed.map_err(|error| Error::logged(format!("Edit: {error}")))?;
     let warning = warning.map(|warning| Error::logged(format!("Edit: {warning}")));
-    start(
-        cx,
-        call.view,
-        commands,
-        shell::variables(&cx.env, call.view, false),
-        warning,
-    )
+    let variables = shell::variables(&cx.env, call.view, false);
+    start(cx, call.view, commands, variables, warning)
 }
 
 pub(crate) fn get(cx: &mut Context<'_>, call: &Call) -> Result {
     if call.argument.is_empty() {
         return files::get(cx, call.view);
     }
-    start(
-        cx,
-        call.view,
-        vec![Command::edit_file(&unquote(&call.argument))],
-        Vec::new(),
-        None,
-    )
+    let command = Command::edit_file(&unquote(&call.argument));
+    start(cx, call.view, vec![command], Vec::new(), None)
 }
 
 /// Runs a shell command, which a leading `|`, `<` or `>` connects to the selection.
@@ -75,40 +65,26 @@ pub(crate) fn shell_command(
     chord: Option<&str>,
 ) -> Result {
     cx.env.require_lead()?;
-    let mut line = text
-        .strip_prefix(['<', '>', '|'])
-        .unwrap_or(text)
-        .trim_start()
-        .to_owned();
-    if let Some(argument) = chord {
-        line = format!("{line} {}", quote(argument));
-    }
+    let command = text.strip_prefix(['<', '>', '|']).unwrap_or(text);
+    let argument = chord.map(|argument| format!(" {}", quote(argument)));
+    let line = command.trim_start().to_owned() + &argument.unwrap_or_default();
     let variables = shell::variables(&cx.env, view, chord.is_some());
     match text.chars().next() {
         Some('>') => shell::run_on_selection(cx, view, line, variables),
         Some(sign @ ('|' | '<')) => {
-            cx.task().title = format!(
-                "{sign}{}",
-                line.split_whitespace().next().unwrap_or_default()
-            );
-            start(
-                cx,
-                view,
-                Command::shell(sign, &line).into_iter().collect(),
-                variables,
-                None,
-            )
+            let program = line.split_whitespace().next().unwrap_or_default();
+            cx.task().title = format!("{sign}{program}");
+            let commands = Vec::from_iter(Command::shell(sign, &line));
+            start(cx, view, commands, variables, None)
         }
-        _ => shell::run(cx, line, variables),
+        _ => shell::run(cx, &line, variables),
     }
 }
 
 /// Keeps errors out of the journal if they could quote a private window.
 fn protect_errors(cx: &mut Context<'_>, view: ViewId) {
-    cx.task().is_private = cx
-        .env
-        .body(view)
-        .is_ok_and(|body| cx.env.state().is_private_view(body));
+    let body = cx.env.body(view);
+    cx.task().is_private = body.is_ok_and(|body| cx.env.state().is_private_view(body));
 }
 
 fn start(
@@ -254,13 +230,10 @@ fn fetch(cx: &mut Context<'_>, script: Script, source: Source) -> Result {
     match source {
         Source::Shell { command, input } => {
             let input = input.map(|(file, at)| script.drafts[file].input(at));
-            shell::capture(
-                cx,
-                &command,
-                input,
-                script.variables.clone(),
-                |cx, reply| fetched(cx, script, reply),
-            )
+            let variables = script.variables.clone();
+            shell::capture(cx, &command, input, variables, |cx, reply| {
+                fetched(cx, script, reply)
+            })
         }
         Source::File { name: path } => {
             let directory = cx.task().directory.clone();
@@ -271,15 +244,12 @@ fn fetch(cx: &mut Context<'_>, script: Script, source: Source) -> Result {
                     format!("{path} is private and this buffer is not; run Private here first");
                 return resume(cx, script, Err(Error::logged(message)));
             }
-            cx.ask(
-                Purpose::Capture,
-                |request| ClientMessage::FileRead {
-                    request,
-                    directory,
-                    path,
-                },
-                |cx, reply| fetched(cx, script, reply),
-            )
+            let message = |request| ClientMessage::FileRead {
+                request,
+                directory,
+                path,
+            };
+            cx.ask(Purpose::Capture, message, |cx, it| fetched(cx, script, it))
         }
     }
 }
@@ -298,12 +268,8 @@ fn fetched(cx: &mut Context<'_>, mut script: Script, reply: Reply) -> Result {
         Err(error) => Err(Error::logged(error.message)),
     };
     script.fetched.push(reply.text);
-    let count = script
-        .outcome
-        .as_ref()
-        .map_or(0, |outcome| outcome.sources.len());
-    cx.task()
-        .monitor
-        .set_position(script.fetched.len() as u64, count as u64);
+    let count = script.outcome.as_ref().map_or(0, |it| it.sources.len());
+    let monitor = &cx.task().monitor;
+    monitor.set_position(script.fetched.len() as u64, count as u64);
     resume(cx, script, result)
 }

@@ -17,7 +17,7 @@ use crate::protocol::v2::{ClientMessage, ErrorCode, PipeInput};
 use crate::replica::node::NodeError;
 use crate::replica::node::windows::Placement;
 use crate::text::Span;
-use crate::text::name::unquote;
+use crate::text::name::{quote, unquote};
 
 pub(crate) fn put(cx: &mut Context<'_>, call: &Call) -> Result {
     put_window(cx, call.view, &unquote(&call.argument), false)
@@ -54,15 +54,12 @@ pub(super) fn put_window(
 
 pub(crate) fn put_all(cx: &mut Context<'_>, _: &Call) -> Result {
     cx.env.require_lead()?;
-    let files: Vec<BufferId> = cx
+    let modified = cx
         .env
         .state()
         .buffers()
-        .filter(|(_, buffer)| {
-            buffer.is_unsaved() && buffer.kind() == BufferKind::File && !buffer.name().is_empty()
-        })
-        .map(|(id, _)| id)
-        .collect();
+        .filter(|(_, it)| it.is_modified() && !it.name().is_empty());
+    let files: Vec<BufferId> = modified.map(|(id, _)| id).collect();
     cx.status(format!("saving {} files", files.len()));
     for id in files {
         let save = move |cx: &mut Context<'_>| save(cx, id, None, false, SaveCause::PutAll);
@@ -81,16 +78,10 @@ pub(crate) fn save(
     is_forced: bool,
     cause: SaveCause,
 ) -> Result {
-    let version = cx
-        .env
-        .state()
-        .buffer(buffer)
-        .ok_or(NodeError::Missing("the buffer"))?
-        .version();
-    let (epoch, is_own) = (
-        cx.env.node().log().epoch(Shard::Buffer(buffer)),
-        path.is_none(),
-    );
+    let found = cx.env.state().buffer(buffer);
+    let version = found.ok_or(NodeError::Missing("the buffer"))?.version();
+    let epoch = cx.env.node().log().epoch(Shard::Buffer(buffer));
+    let is_own = path.is_none();
     let message = |request| ClientMessage::FilePut {
         request,
         buffer,
@@ -101,12 +92,10 @@ pub(crate) fn save(
         cause,
     };
     cx.ask(Purpose::Put(buffer, version), message, move |cx, reply| {
-        let Err(mut error) = reply.answer else {
-            return if is_own {
-                close_diff(cx, buffer)
-            } else {
-                Ok(())
-            };
+        let mut error = match reply.answer {
+            Ok(_) if is_own => return close_diff(cx, buffer),
+            Ok(_) => return Ok(()),
+            Err(error) => error,
         };
         report_beside(cx, buffer);
         if error.code == ErrorCode::ChangedOnDisk {
@@ -140,14 +129,11 @@ pub(super) fn get(cx: &mut Context<'_>, view: ViewId) -> Result {
 }
 
 pub(crate) fn reload(cx: &mut Context<'_>, buffer: BufferId) -> Result {
-    cx.ask(
-        Purpose::Get(buffer),
-        |request| ClientMessage::FileGet { request, buffer },
-        move |cx, reply| {
-            reply.answer.inspect_err(|_| report_beside(cx, buffer))?;
-            close_diff(cx, buffer)
-        },
-    )
+    let message = |request| ClientMessage::FileGet { request, buffer };
+    cx.ask(Purpose::Get(buffer), message, move |cx, reply| {
+        reply.answer.inspect_err(|_| report_beside(cx, buffer))?;
+        close_diff(cx, buffer)
+    })
 }
 
 /// Sends the task's errors to the error window of a file's directory.
@@ -166,10 +152,8 @@ fn show_diff(cx: &mut Context<'_>, buffer: BufferId) -> Result {
         version: text.version(),
         at: Span::new(0, text.text().len()),
     };
-    let (file, diff) = (
-        crate::text::name::quote(text.name()),
-        "diff -u --label 'on disk' --label 'here' --",
-    );
+    let file = quote(text.name());
+    let diff = "diff -u --label 'on disk' --label 'here' --";
     let command = match charset_of(text).setting() {
         None => format!("{diff} {file} -"),
         // The buffer arrives on standard input as UTF-8.
@@ -192,10 +176,8 @@ fn show_diff(cx: &mut Context<'_>, buffer: BufferId) -> Result {
 }
 
 pub(super) fn close_diff(cx: &mut Context<'_>, buffer: BufferId) -> Result {
-    let diff = cx
-        .env
-        .state()
-        .buffer_named(&format!("{}+Diff", cx.env.name(buffer)));
+    let name = format!("{}+Diff", cx.env.name(buffer));
+    let diff = cx.env.state().buffer_named(&name);
     if cx.env.is_leading()
         && let Some(window) = diff.and_then(|id| cx.env.node().window_of_buffer(id))
     {

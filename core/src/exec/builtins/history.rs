@@ -63,11 +63,8 @@ fn step_once(cx: &mut Context<'_>, view: ViewId, direction: Direction) -> Result
                 Err(Refusal::Diverged { .. }) => "changed since".into(),
                 Err(other) => other.to_string(),
             };
-            let name = cx
-                .env
-                .state()
-                .buffer(buffer)
-                .map_or("a closed buffer", Buffer::name);
+            let buffer = cx.env.state().buffer(buffer);
+            let name = buffer.map_or("a closed buffer", Buffer::name);
             cx.warn(Error::alert(format!("skipped {name} ({reason})")));
             Ok(())
         });

@@ -8,28 +8,19 @@ use super::{edit, shell};
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose};
 use crate::exec::error::{Error, Result};
-use crate::protocol::v2::Run;
 use crate::protocol::v2::extension::Request;
 use crate::protocol::v2::extension::shell::ShellRequest;
 
 pub(crate) fn local(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;
     let (message, request) = if call.argument == "--reset" {
-        (
-            "removed all changes made by Local".into(),
-            ShellRequest::ResetVariables,
-        )
+        let message = "removed all changes made by Local".into();
+        (message, ShellRequest::ResetVariables)
     } else if let Some(names) = changed_names(&call.argument) {
-        let run = Run {
-            directory: cx.task().directory.clone(),
-            command: call.argument.clone(),
-            input: String::new(),
-            environment: shell::variables(&cx.env, call.view, false),
-        };
-        (
-            format!("changed {} for new programs", names.join(", ")),
-            ShellRequest::SetVariables { run, names },
-        )
+        let message = format!("changed {} for new programs", names.join(", "));
+        let variables = shell::variables(&cx.env, call.view, false);
+        let run = shell::describe(cx, &call.argument, variables);
+        (message, ShellRequest::SetVariables { run, names })
     } else {
         cx.expect_output(cx.env.state().is_private_view(call.view));
         return edit::shell_command(cx, call.view, &call.argument, None);

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::exec::context::{Context, Purpose};
+use crate::exec::context::{Context, Purpose, ThenWith};
 use crate::exec::error::{Error, Result};
 use crate::exec::location::Location;
 use crate::exec::origin;
@@ -54,7 +54,7 @@ pub(super) fn first(
     cx: &mut Context<'_>,
     view: ViewId,
     references: Vec<Reference>,
-    then: impl FnOnce(&mut Context<'_>, Option<Found>) -> Result + Send + 'static,
+    then: impl ThenWith<Option<Found>>,
 ) -> Result {
     if references.is_empty() {
         return then(cx, None);
@@ -101,7 +101,7 @@ fn probe(
     cx: &mut Context<'_>,
     directory: &str,
     references: Vec<Reference>,
-    then: impl FnOnce(&mut Context<'_>, Option<Found>) -> Result + Send + 'static,
+    then: impl ThenWith<Option<Found>>,
 ) -> Result {
     let mut candidates = Vec::new();
     for (index, (location, origin)) in references.into_iter().enumerate() {

@@ -39,7 +39,6 @@ const SYSTEM_INCLUDES: [&str; 2] = ["/usr/include/", "/usr/local/include/"];
 type Candidate = (String, String);
 
 /// What Look tries if the text names no file in the window's own directory.
-#[derive(Default)]
 struct Fallback {
     /// Locations to find in the parent directories and the project.
     locations: Vec<Location>,
@@ -76,6 +75,15 @@ impl Fallback {
         })
     }
 
+    /// Returns the fallback for a text that has no position.
+    fn new(locations: Vec<Location>, needle: Option<String>) -> Self {
+        Self {
+            locations,
+            origin: Origin::default(),
+            needle,
+        }
+    }
+
     fn is_relative_to_window(&self) -> bool {
         origin::is_here(&self.origin) && self.origin.convention == Convention::Plain
     }
@@ -95,14 +103,9 @@ pub(crate) fn look_at(cx: &mut Context<'_>, view: ViewId, at: Span) -> Result {
     let (_, buffer) = cx.env.buffer(view)?;
     let text = buffer.text();
     let at = swept(at.clamped(text.len()), cx.env.dot(view));
-    if at.is_empty()
-        && let Some(link) = cx
-            .env
-            .terminal(view)
-            .and_then(|(_, term)| term.link_at(at.q0))
-    {
-        let link = link.into();
-        return follow_link(cx, view, link);
+    let terminal = cx.env.terminal(view).filter(|_| at.is_empty());
+    if let Some(link) = terminal.and_then(|(_, term)| term.link_at(at.q0)) {
+        return follow_link(cx, view, link.into());
     }
     if let Some(plumbed) = plumbing::find(&cx.env, text, at) {
         return perform(cx, view, plumbed);
@@ -181,27 +184,14 @@ pub(crate) fn look_up(cx: &mut Context<'_>, body: ViewId, text: &str) -> Result 
     open_text(cx, body, text, Some(text.into()))
 }
 
-/// Opens the existing file that a text names.
-pub(super) fn open_named(cx: &mut Context<'_>, view: ViewId, text: &str) -> Result {
-    open_text(cx, view, text, None)
-}
-
+/// Opens the existing file that a text names, or else searches for `needle`.
 fn open_text(cx: &mut Context<'_>, view: ViewId, text: &str, needle: Option<String>) -> Result {
     let mut locations = locations_in(text);
     let files = all_candidates(&cx.env.directory(view), text, &locations);
     locations.extend(relative_path(text));
     match find_open(&cx.env, &files) {
         Some((body, address)) => go_to(cx, body, address),
-        None => open_or_search(
-            cx,
-            view,
-            files,
-            Fallback {
-                locations,
-                origin: Origin::default(),
-                needle,
-            },
-        ),
+        None => open_or_search(cx, view, files, Fallback::new(locations, needle)),
     }
 }
 
@@ -224,10 +214,7 @@ pub(crate) fn look_for_tool(cx: &mut Context<'_>, body: ViewId, text: &str) -> R
             cx,
             body,
             files,
-            Fallback {
-                needle: Some(text.into()),
-                ..Fallback::default()
-            },
+            Fallback::new(Vec::new(), Some(text.into())),
         ),
         None => search(cx, body, text.into()),
     }
@@ -240,11 +227,8 @@ pub(crate) fn look_back(cx: &mut Context<'_>, view: ViewId, at: Span) -> Result 
     } else {
         at
     };
-    let (needle, from) = (
-        text.slice(at),
-        if body == view { at } else { cx.env.dot(body) },
-    );
-    search_from(cx, body, needle, from, find_previous)
+    let from = if body == view { at } else { cx.env.dot(body) };
+    search_from(cx, body, text.slice(at), from, find_previous)
 }
 
 /// Searches a window from its selection, wrapping around.
@@ -293,13 +277,10 @@ fn go_to(cx: &mut Context<'_>, body: ViewId, address: &str) -> Result {
 fn find_open<'a>(env: &Env<'_>, files: &'a [Candidate]) -> Option<(ViewId, &'a str)> {
     files.iter().find_map(|(path, address)| {
         let (state, path) = (env.state(), path.trim_end_matches('/'));
-        let buffer = state
-            .buffer_named(path)
-            .or_else(|| state.buffer_named(&format!("{path}/")))?;
-        Some((
-            ViewId::Body(env.node().window_of_buffer(buffer)?),
-            address.as_str(),
-        ))
+        let file = state.buffer_named(path);
+        let buffer = file.or_else(|| state.buffer_named(&format!("{path}/")))?;
+        let window = env.node().window_of_buffer(buffer)?;
+        Some((ViewId::Body(window), address.as_str()))
     })
 }
 
@@ -315,14 +296,7 @@ fn open_or_search(
     let paths = files.iter().map(|(path, _)| path.clone()).collect();
     cx.probe(paths, move |cx, found| {
         if let Some((path, address)) = files.into_iter().find(|(path, _)| found.contains(path)) {
-            return show(
-                cx,
-                &path,
-                Target {
-                    address,
-                    ..Target::default()
-                },
-            );
+            return show(cx, &path, Target::at(address));
         }
         open_located(cx, view, fallback, &likeliest)
     })
@@ -330,25 +304,14 @@ fn open_or_search(
 
 /// Opens the first of a fallback's locations that exists. `name` is for the error message.
 fn open_located(cx: &mut Context<'_>, view: ViewId, fallback: Fallback, name: &str) -> Result {
-    let Fallback {
-        locations,
-        origin,
-        needle,
-    } = fallback;
     let directory = cx.env.directory(view);
     let name = address::split(name.trim_end_matches(':')).0;
-    let expected = locate::expected_path(&directory, name, &origin);
-    let references = locations.into_iter().map(|it| (it, origin.clone()));
+    let expected = locate::expected_path(&directory, name, &fallback.origin);
+    let locations = fallback.locations.into_iter();
+    let references = locations.map(|it| (it, fallback.origin.clone()));
     locate::first(cx, view, references.collect(), move |cx, found| {
-        match (found, needle) {
-            (Some(found), _) => show(
-                cx,
-                &found.path(&directory)?,
-                Target {
-                    address: found.address,
-                    ..Target::default()
-                },
-            ),
+        match (found, fallback.needle) {
+            (Some(found), _) => show(cx, &found.path(&directory)?, Target::at(found.address)),
             (None, Some(needle)) => search(cx, view, needle),
             (None, None) => Err(Error::alert(format!("no such file: {expected}"))),
         }
@@ -385,10 +348,8 @@ fn all_candidates(directory: &str, name: &str, printed: &[Location]) -> Vec<Cand
         0
     };
     let located = printed.iter().flat_map(|location| {
-        location
-            .names
-            .iter()
-            .map(|name| (join(directory, name), location.address.clone()))
+        let names = location.names.iter();
+        names.map(|name| (join(directory, name), location.address.clone()))
     });
     files.splice(at..at, located);
     files
@@ -467,7 +428,7 @@ fn name_at(text: &Text, q: u64, is_part: fn(char) -> bool) -> Span {
 fn perform(cx: &mut Context<'_>, view: ViewId, plumbed: Plumbed) -> Result {
     let Plumbed { action, text } = plumbed;
     match action {
-        Action::Open => open_named(cx, view, &text),
+        Action::Open => open_text(cx, view, &text, None),
         Action::Url
             if !text.starts_with(|c: char| c.is_ascii_alphabetic()) || !text.contains(':') =>
         {
@@ -482,7 +443,7 @@ fn perform(cx: &mut Context<'_>, view: ViewId, plumbed: Plumbed) -> Result {
         Action::Run => {
             cx.env.require_lead()?;
             cx.expect_output(cx.env.state().is_private_view(view));
-            shell::run(cx, text, shell::variables(&cx.env, view, false))
+            shell::run(cx, &text, shell::variables(&cx.env, view, false))
         }
     }
 }

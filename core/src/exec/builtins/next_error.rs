@@ -23,7 +23,7 @@ use crate::model::decoration::Diagnostic;
 use crate::model::entry::BufferKind;
 use crate::protocol::v2::extension::{Request, payload};
 use crate::sam::address::user as address;
-use crate::text::edit::{self, Bias};
+use crate::text::edit::Bias;
 use crate::text::{Span, Text};
 
 /// How many locations are sent to the daemon at once.
@@ -111,14 +111,10 @@ impl Step {
 
     fn try_lines(mut self, cx: &mut Context<'_>, list: ViewId, mut lines: Range<u64>) -> Result {
         if lines.is_empty() {
-            let current = cx
-                .runtime
-                .output
-                .list
-                .as_mut()
-                .filter(|current| current.view == list);
-            if let Some(current) =
-                current.filter(|current| !current.is_exhausted && !cx.env.dot(list).is_empty())
+            if let Some(current) = &mut cx.runtime.output.list
+                && current.view == list
+                && !current.is_exhausted
+                && !cx.env.dot(list).is_empty()
             {
                 current.is_exhausted = true;
                 return Err(Error::hint(self.noted("no more locations in this list")));
@@ -137,11 +133,8 @@ impl Step {
         cx.scan(list, read, move |cx, (starts, references, rest)| {
             let directory = cx.env.directory(list);
             let path = |(location, origin): &Reference| {
-                Some(locate::expected_path(
-                    &directory,
-                    location.file_name()?,
-                    origin,
-                ))
+                let name = location.file_name()?;
+                Some(locate::expected_path(&directory, name, origin))
             };
             let paths: Vec<Option<String>> = references.iter().map(path).collect();
             locate::first(cx, list, references, move |cx, found| {
@@ -176,14 +169,11 @@ impl Step {
         };
         let path = found.path(&cx.env.directory(list));
         let path = path.inspect_err(|_| reveal_line(cx))?;
-        let shown = look::show(
-            cx,
-            &path,
-            Target {
-                awaits_load: true,
-                ..Target::default()
-            },
-        );
+        let target = Target {
+            awaits_load: true,
+            ..Target::default()
+        };
+        let shown = look::show(cx, &path, target);
         cx.join(move |cx| {
             let Some(view) = cx.env.focus.filter(|_| cx.task().report.error.is_none()) else {
                 return Ok(());
@@ -212,20 +202,14 @@ impl Step {
 
     fn try_diagnostics(self, cx: &mut Context<'_>) -> Result {
         cx.ask_extension(Purpose::Open, Request::Diagnostics, move |cx, reply| {
-            let all: Vec<Diagnostic> = reply
-                .answer
-                .and_then(|answer| payload::decode(&answer))
-                .unwrap_or_default();
+            let all = reply.answer.and_then(|answer| payload::decode(&answer));
+            let all: Vec<Diagnostic> = all.unwrap_or_default();
             let here = (cx.env.buffer(self.view)?.1.name(), cx.env.dot(self.view).q0);
             let order = |found: &&Diagnostic| (found.name.as_str(), found.at.q0).cmp(&here);
             let found = if self.is_forward {
-                all.iter()
-                    .find(|found| order(found).is_gt())
-                    .or(all.first())
+                all.iter().find(|it| order(it).is_gt()).or(all.first())
             } else {
-                all.iter()
-                    .rfind(|found| order(found).is_lt())
-                    .or(all.last())
+                all.iter().rfind(|it| order(it).is_lt()).or(all.last())
             };
             let Some(found) = found else {
                 return self.try_next_source(cx);
@@ -233,14 +217,7 @@ impl Step {
             cx.runtime.output.choose(&cx.env, None);
             let summary = found.message.lines().next().unwrap_or_default();
             self.report(cx, &format!("{}: {summary}", found.severity.name()));
-            look::show(
-                cx,
-                &found.name,
-                Target {
-                    address: format!("#{}", found.at.q0),
-                    ..Target::default()
-                },
-            )
+            look::show(cx, &found.name, Target::at(format!("#{}", found.at.q0)))
         })
     }
 }
@@ -256,11 +233,8 @@ fn read_batch(text: &Text, lines: &mut Range<u64>, is_forward: bool) -> Vec<(u64
         }
     {
         let start = text.line_start(line);
-        batch.extend(
-            location::listed(text, start)
-                .into_iter()
-                .map(|found| (start, found)),
-        );
+        let locations = location::listed(text, start).into_iter();
+        batch.extend(locations.map(|found| (start, found)));
     }
     batch
 }
@@ -291,7 +265,5 @@ fn position(cx: &mut Context<'_>, view: ViewId, address: &str) -> Result<u64> {
     let (text, changes) = original.unwrap_or((buffer.text(), Vec::new()));
     let found = address::resolve(text, Span::at(0), address, cx.env.dialect());
     let q = found.map_or(text.len(), |at| text.align(at.q0));
-    Ok(changes
-        .iter()
-        .fold(q, |q, splices| edit::map(splices, q, Bias::Right)))
+    Ok(open::moved(q, &changes, Bias::Right))
 }

@@ -6,11 +6,12 @@ use alloc::string::{String, ToString};
 use alloc::vec;
 
 use super::settings;
-use crate::exec::context::{Context, Purpose, Reply};
+use crate::exec::context::{Context, Purpose, Reply, ThenWith};
 use crate::exec::effect::Effect;
 use crate::exec::error::{Error, Result};
 use crate::exec::path::join;
 use crate::ids::{BufferId, ViewId, WindowId};
+use crate::limits::GRACE_UI_MS;
 use crate::model::buffer::Buffer;
 use crate::protocol::features::Feature;
 use crate::protocol::v2::extension::Request;
@@ -21,7 +22,7 @@ use crate::replica::private::{self, is_private_name};
 use crate::sam::address::user as address;
 use crate::sam::regexp::Dialect;
 use crate::text::Span;
-use crate::text::edit::{self, Bias};
+use crate::text::edit::{self, Bias, Splice};
 use crate::text::name;
 
 /// The least number of rows for a file that is opened, if its column has room.
@@ -41,29 +42,32 @@ pub(crate) struct Target {
     pub(crate) awaits_load: bool,
 }
 
+impl Target {
+    pub(crate) fn at(address: impl Into<String>) -> Self {
+        Self {
+            address: address.into(),
+            ..Self::default()
+        }
+    }
+}
+
 pub(crate) fn open(cx: &mut Context<'_>, directory: &str, path: &str, target: Target) -> Result {
     if !cx.env.node().daemon_features.has(Feature::PrivateBuffers)
         && (target.is_private || is_private_name(cx.env.state(), &join(directory, path)))
     {
         return Err(private::unsupported().into());
     }
-    if target.is_private {
-        return cx.ask_extension(
-            Purpose::Open,
-            Request::OpenPrivate(join(directory, path)),
-            |cx, reply| opened(cx, reply, target),
-        );
+    let private = target.is_private.then(|| join(directory, path));
+    let then = |cx: &mut Context<'_>, reply| opened(cx, reply, target);
+    if let Some(path) = private {
+        return cx.ask_extension(Purpose::Open, Request::OpenPrivate(path), then);
     }
-    let (directory, path) = (directory.into(), path.into());
-    cx.ask(
-        Purpose::Open,
-        |request| ClientMessage::FileOpen {
-            request,
-            directory,
-            path,
-        },
-        |cx, reply| opened(cx, reply, target),
-    )
+    let message = |request| ClientMessage::FileOpen {
+        request,
+        directory: directory.into(),
+        path: path.into(),
+    };
+    cx.ask(Purpose::Open, message, then)
 }
 
 /// Opens each `FILE[:ADDRESS]` of a list. An existing file whose name ends like an address takes
@@ -101,10 +105,7 @@ pub(super) fn opened(cx: &mut Context<'_>, reply: Reply, target: Target) -> Resu
         cx.status("a new file");
     }
     // A client that has fallen behind receives the buffer later, in a snapshot.
-    let deadline = cx
-        .task()
-        .script
-        .map(|_| cx.env.now.after(crate::limits::GRACE_UI_MS));
+    let deadline = cx.task().script.map(|_| cx.env.now.after(GRACE_UI_MS));
     cx.until(
         deadline,
         move |env| !env.has_ui() || env.state().buffer(buffer).is_some(),
@@ -122,11 +123,9 @@ fn show(cx: &mut Context<'_>, buffer: BufferId, target: Target) -> Result {
         Some(window) if !target.is_clone => window,
         _ => {
             let inherited = settings::include_directories(&cx.env, ViewId::Top);
-            let window = cx
-                .env
-                .node_mut()
-                .new_window(buffer, target.placement.unwrap_or_default())?;
-            settings::set_include_directories(cx.env.node_mut(), window, &inherited)?;
+            let node = cx.env.node_mut();
+            let window = node.new_window(buffer, target.placement.unwrap_or_default())?;
+            settings::set_include_directories(node, window, &inherited)?;
             cx.task().created = Some(window);
             window
         }
@@ -137,18 +136,14 @@ fn show(cx: &mut Context<'_>, buffer: BufferId, target: Target) -> Result {
         return Ok(());
     }
     cx.task().moves_focus = !target.address.is_empty();
-    cx.until(
-        None,
-        move |env| !env.is_loading(buffer),
-        move |cx| {
-            cx.task().moves_focus = false;
-            if target.address.is_empty() || cx.env.buffer(view).is_err() {
-                return Ok(());
-            }
-            let dialect = target.dialect.unwrap_or_else(|| cx.env.dialect());
-            select_address(cx, view, target.address, dialect)
-        },
-    )
+    cx.after_load(buffer, move |cx| {
+        cx.task().moves_focus = false;
+        if target.address.is_empty() || cx.env.buffer(view).is_err() {
+            return Ok(());
+        }
+        let dialect = target.dialect.unwrap_or_else(|| cx.env.dialect());
+        select_address(cx, view, target.address, dialect)
+    })
 }
 
 /// Selects and reveals an address, relative to the view's selection.
@@ -178,7 +173,7 @@ pub(super) fn locate(
     cx: &mut Context<'_>,
     view: ViewId,
     find: impl FnOnce(&Buffer) -> Result<Span> + Send + 'static,
-    then: impl FnOnce(&mut Context<'_>, Span) -> Result + Send + 'static,
+    then: impl ThenWith<Span>,
 ) -> Result {
     let (id, buffer) = cx.env.buffer(view)?;
     let base = buffer.version();
@@ -188,14 +183,15 @@ pub(super) fn locate(
     cx.scan(view, find, move |cx, found| {
         let found = found?;
         let changes = cx.env.node().changes_since(id, base).unwrap_or_default();
-        let moved = |q| {
-            changes
-                .iter()
-                .fold(q, |q, splices| edit::map(splices, q, Bias::Left))
-        };
+        let moved = |q| moved(q, &changes, Bias::Left);
         let at = Span::new(moved(found.q0), moved(found.q1));
         then(cx, at.clamped(cx.env.buffer(view)?.1.text().len()))
     })
+}
+
+/// Maps a position over successive edits.
+pub(super) fn moved(q: u64, changes: &[&[Splice]], bias: Bias) -> u64 {
+    changes.iter().fold(q, |q, it| edit::map(it, q, bias))
 }
 
 pub(super) fn reveal(cx: &mut Context<'_>, view: ViewId, at: Span) -> Result {
@@ -212,9 +208,8 @@ pub(super) fn set_tag(cx: &mut Context<'_>, window: WindowId, text: &str) -> Res
     let (id, tag) = cx.env.buffer(ViewId::Tag(window))?;
     let old = tag.text().to_string();
     if let Some((fixed, _)) = split_tag(&old).filter(|_| !text.is_empty()) {
-        cx.env
-            .node_mut()
-            .set_scratch_text(id, &format!("{fixed}|{text}"))?;
+        let tag = format!("{fixed}|{text}");
+        cx.env.node_mut().set_scratch_text(id, &tag)?;
     }
     Ok(())
 }

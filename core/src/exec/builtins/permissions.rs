@@ -87,15 +87,12 @@ fn set_trust(cx: &mut Context<'_>, call: &Call, action: Action, named: &str) -> 
     } else {
         format!("{}/{named}", cx.task().directory)
     };
-    cx.ask_extension(
-        Purpose::Other,
-        Request::SetTrust {
-            action,
-            directory,
-            is_explicit: !named.is_empty(),
-        },
-        show_trust,
-    )
+    let request = Request::SetTrust {
+        action,
+        directory,
+        is_explicit: !named.is_empty(),
+    };
+    cx.ask_extension(Purpose::Other, request, show_trust)
 }
 
 /// In the question window, returns the root on the command's line, or the only one shown.

@@ -45,11 +45,8 @@ fn set(cx: &mut Context<'_>, body: ViewId, key: &'static str, value: String) -> 
 pub(crate) fn id(cx: &mut Context<'_>, call: &Call) -> Result {
     let window = cx.env.window(call.view)?;
     let (buffer, _) = cx.env.buffer(ViewId::Body(window))?;
-    print(
-        cx,
-        ViewId::Body(window),
-        &format!("window {window}, buffer {buffer}"),
-    )
+    let ids = format!("window {window}, buffer {buffer}");
+    print(cx, ViewId::Body(window), &ids)
 }
 
 pub(crate) fn tab(cx: &mut Context<'_>, call: &Call) -> Result {
@@ -67,15 +64,11 @@ pub(crate) fn tab(cx: &mut Context<'_>, call: &Call) -> Result {
 /// Returns whether auto-indent is on for a buffer.
 #[must_use]
 pub fn is_indented(state: &State, buffer: BufferId) -> bool {
-    let own = state
-        .buffer(buffer)
-        .and_then(|buffer| buffer.setting(INDENT));
+    let buffer = state.buffer(buffer);
+    let own = buffer.and_then(|buffer| buffer.setting(INDENT));
     match own.or_else(|| state.meta().settings.get(INDENT).map(String::as_str)) {
         Some(value) => matches!(value, "on" | "true"),
-        None => {
-            !preset::is_acme(state)
-                && state.buffer(buffer).map(Buffer::kind) == Some(BufferKind::File)
-        }
+        None => !preset::is_acme(state) && buffer.map(Buffer::kind) == Some(BufferKind::File),
     }
 }
 
@@ -86,11 +79,8 @@ pub(crate) fn indent(cx: &mut Context<'_>, call: &Call) -> Result {
         "" => print(cx, body, "Indent off"),
         "on" | "off" => set(cx, body, INDENT, call.argument.clone()),
         "ON" | "OFF" => {
-            let overrides = cx
-                .env
-                .state()
-                .buffers()
-                .filter(|(id, buffer)| buffer.setting(INDENT).is_some() && cx.env.leads(*id));
+            let led = cx.env.state().buffers().filter(|(id, _)| cx.env.leads(*id));
+            let overrides = led.filter(|(_, buffer)| buffer.setting(INDENT).is_some());
             for id in overrides.map(|(id, _)| id).collect::<Vec<_>>() {
                 cx.env.node_mut().set_buffer(id, INDENT, None)?;
             }
@@ -157,12 +147,9 @@ pub(crate) fn include(cx: &mut Context<'_>, call: &Call) -> Result {
 }
 
 pub(crate) fn private(cx: &mut Context<'_>, call: &Call) -> Result {
-    let body = cx
-        .env
-        .body(call.view)
-        .ok()
-        .filter(|body| cx.env.terminal(*body).is_none());
+    let body = cx.env.body(call.view).ok();
     let body = body
+        .filter(|body| cx.env.terminal(*body).is_none())
         .ok_or_else(|| Error::alert("Private needs a text window; a terminal cannot be private"))?;
     let (id, buffer) = cx.env.buffer(body)?;
     cx.env.node().require_private_support()?;
@@ -180,18 +167,17 @@ pub(crate) fn private(cx: &mut Context<'_>, call: &Call) -> Result {
 }
 
 fn file_body(cx: &mut Context<'_>, call: &Call) -> Result<ViewId> {
-    let is_file = |body: &ViewId| {
-        cx.env
-            .buffer(*body)
-            .is_ok_and(|(_, buffer)| buffer.kind() == BufferKind::File)
-    };
-    let body = cx.env.body(call.view).ok().filter(is_file);
-    body.ok_or_else(|| {
-        Error::alert(format!(
-            "{} works on files; run it in a file's window",
-            cx.task().title
-        ))
-    })
+    if let Ok(body) = cx.env.body(call.view)
+        && let Ok((_, buffer)) = cx.env.buffer(body)
+        && buffer.kind() == BufferKind::File
+    {
+        return Ok(body);
+    }
+    let message = format!(
+        "{} works on files; run it in a file's window",
+        cx.task().title
+    );
+    Err(Error::alert(message))
 }
 
 /// Applies a format change that was computed on version `base`.
@@ -235,14 +221,11 @@ pub(crate) fn eol(cx: &mut Context<'_>, call: &Call) -> Result {
     let body = file_body(cx, call)?;
     let eol = match call.argument.to_ascii_lowercase().as_str() {
         "" => {
-            return cx.scan(
-                body,
-                |buffer| EolCounts::of(buffer.text()),
-                |cx, counts| {
-                    cx.say(&format!("line endings: {counts}"));
-                    Ok(())
-                },
-            );
+            let count = |buffer: &Buffer| EolCounts::of(buffer.text());
+            return cx.scan(body, count, |cx, counts| {
+                cx.say(&format!("line endings: {counts}"));
+                Ok(())
+            });
         }
         "lf" => Eol::Lf,
         "crlf" => Eol::Crlf,

@@ -7,12 +7,13 @@ use alloc::vec::Vec;
 
 use super::open::{self, Target};
 use crate::exec::call::Call;
-use crate::exec::context::{Context, Purpose, Reply};
+use crate::exec::context::{Context, Purpose, Reply, Task, ThenWith};
 use crate::exec::effect::Effect;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::ids::{ProcessId, TermId, ViewId};
 use crate::model::buffer::Buffer;
+use crate::model::term::program_of;
 use crate::protocol::v2::{Answer, ClientMessage, Pipe, PipeInput, PipeOutput, Run};
 use crate::text::Span;
 
@@ -42,14 +43,19 @@ fn selected_address(env: &Env<'_>) -> Option<String> {
     Some(format!("{name}:#{q0},#{q1}"))
 }
 
-/// Starts a command whose output goes to the error window.
-pub(super) fn run(cx: &mut Context<'_>, command: String, environment: Variables) -> Result {
-    let run = Run {
+/// Describes a command that runs in the task's directory, without input.
+pub(super) fn describe(cx: &mut Context<'_>, command: &str, environment: Variables) -> Run {
+    Run {
         directory: cx.task().directory.clone(),
-        command,
+        command: command.into(),
         input: String::new(),
         environment,
-    };
+    }
+}
+
+/// Starts a command whose output goes to the error window.
+pub(super) fn run(cx: &mut Context<'_>, command: &str, environment: Variables) -> Result {
+    let run = describe(cx, command, environment);
     cx.request(|request| ClientMessage::Run { request, run })
 }
 
@@ -84,7 +90,7 @@ pub(super) fn capture(
     command: &str,
     input: Option<PipeInput>,
     environment: Variables,
-    then: impl FnOnce(&mut Context<'_>, Reply) -> Result + Send + 'static,
+    then: impl ThenWith<Reply>,
 ) -> Result {
     let pipe = Pipe {
         directory: cx.task().directory.clone(),
@@ -93,11 +99,8 @@ pub(super) fn capture(
         input,
         output: PipeOutput::Answer,
     };
-    cx.ask(
-        Purpose::Capture,
-        |request| ClientMessage::Pipe { request, pipe },
-        then,
-    )
+    let message = |request| ClientMessage::Pipe { request, pipe };
+    cx.ask(Purpose::Capture, message, then)
 }
 
 /// Types a line into a view's terminal. Returns whether a program is running there.
@@ -105,89 +108,61 @@ pub(crate) fn type_line(cx: &mut Context<'_>, view: ViewId, text: &str) -> bool 
     let Some((term, _)) = cx.env.program(view) else {
         return false;
     };
-    let line = text
-        .replace("\r\n", "\n")
-        .trim_end_matches('\n')
-        .replace('\n', "\r")
-        + "\r";
-    cx.emit(Effect::Type {
-        view,
-        term,
-        bytes: line.into_bytes(),
-    });
+    let lines = text.replace("\r\n", "\n");
+    let bytes = (lines.trim_end_matches('\n').replace('\n', "\r") + "\r").into_bytes();
+    cx.emit(Effect::Type { view, term, bytes });
     true
 }
 
-/// Returns the view that a program is started from. If a chord took the argument from a private
-/// window, it is that window, which keeps the argument out of the journal.
-fn source(env: &Env<'_>, call: &Call) -> ViewId {
+/// Returns the variables of an interactive program. If a chord took the argument from a private
+/// window, they name that window, which keeps the argument out of the journal.
+fn program_variables(env: &Env<'_>, call: &Call) -> Variables {
     let is_argument = |view: &ViewId| {
         let selected = |(_, buffer): (_, &Buffer)| buffer.text().slice(env.dot(*view));
         let text = env.buffer(*view).map(selected);
         !call.argument.is_empty() && text.is_ok_and(|text| text.trim() == call.argument.trim())
     };
-    let private = env
-        .selected
-        .filter(|view| env.state().is_private_view(*view));
-    private.filter(is_argument).unwrap_or(call.view)
+    let source = env.selected.filter(|it| env.state().is_private_view(*it));
+    variables(env, source.filter(is_argument).unwrap_or(call.view), false)
 }
 
 pub(crate) fn win(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;
     let command = format!("apex win {}", call.argument);
-    run(
-        cx,
-        command.trim_end().into(),
-        variables(&cx.env, source(&cx.env, call), false),
-    )
+    run(cx, command.trim_end(), program_variables(&cx.env, call))
 }
 
 pub(crate) fn term(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;
-    let run = Run {
-        directory: cx.task().directory.clone(),
-        command: call.argument.clone(),
-        input: String::new(),
-        environment: variables(&cx.env, source(&cx.env, call), false),
-    };
+    let run = describe(cx, &call.argument, program_variables(&cx.env, call));
     let (columns, rows) = INITIAL_SIZE;
     let target = Target {
         placement: Some(call.placement()),
         ..Target::default()
     };
-    cx.ask(
-        Purpose::Open,
-        |request| ClientMessage::TermNew {
-            request,
-            run,
-            columns,
-            rows,
-        },
-        |cx, reply| {
-            if let Ok(Answer::Opened { buffer, .. }) = reply.answer {
-                cx.task()
-                    .report
-                    .processes
-                    .push(ProcessId::new(buffer.term().raw()));
-            }
-            open::opened(cx, reply, target)
-        },
-    )
+    let message = |request| ClientMessage::TermNew {
+        request,
+        run,
+        columns,
+        rows,
+    };
+    cx.ask(Purpose::Open, message, |cx, reply| {
+        if let Ok(Answer::Opened { buffer, .. }) = reply.answer {
+            let process = ProcessId::new(buffer.term().raw());
+            cx.task().report.processes.push(process);
+        }
+        open::opened(cx, reply, target)
+    })
 }
 
 pub(crate) fn kill(cx: &mut Context<'_>, call: &Call) -> Result {
     let name = call.argument.as_str();
-    let tasks = cx.runtime.cancellable();
-    let tasks: Vec<u64> = if name.is_empty() {
-        tasks.map(|(id, _)| id).max().into_iter().collect()
-    } else {
-        tasks
-            .filter(|(_, task)| task.title == name)
-            .map(|(id, _)| id)
-            .collect()
+    let latest = cx.runtime.cancellable().map(|(id, _)| id).max();
+    let is_meant = |id, task: &Task| match name {
+        "" => Some(id) == latest,
+        name => task.title == name,
     };
-    if !tasks.is_empty() {
-        tasks.into_iter().for_each(|id| cx.cancel(id, "cancelled"));
+    if cx.cancel("cancelled", is_meant) {
         return Ok(());
     }
     cx.env.require_lead()?;
@@ -209,7 +184,7 @@ fn processes_to_kill(env: &Env<'_>, view: ViewId, name: &str) -> Vec<ProcessId> 
     if !name.is_empty() {
         return processes
             .iter()
-            .filter(|(_, process)| program_name(&process.command) == name)
+            .filter(|(_, process)| program_of(&process.command) == name)
             .map(|(id, _)| *id)
             .collect();
     }
@@ -220,10 +195,4 @@ fn processes_to_kill(env: &Env<'_>, view: ViewId, name: &str) -> Vec<ProcessId> 
         .keys()
         .rfind(|id| env.state().term(TermId::new(id.raw())).is_none());
     latest.copied().into_iter().collect()
-}
-
-/// Returns the name by which `Kill` knows a command.
-pub(crate) fn program_name(command: &str) -> &str {
-    let first = command.split_whitespace().next().unwrap_or_default();
-    first.rsplit('/').next().unwrap_or_default()
 }

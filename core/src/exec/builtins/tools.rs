@@ -2,7 +2,7 @@
 
 use alloc::boxed::Box;
 
-use crate::exec::context::Context;
+use crate::exec::context::{Context, Then};
 use crate::exec::effect::Effect;
 use crate::exec::env::Env;
 use crate::exec::error::Result;
@@ -23,13 +23,9 @@ pub(crate) fn entry(
     chord: Option<&str>,
 ) -> Result<Exec> {
     let (buffer, contents) = env.buffer(view)?;
+    let latest = env.state().meta().execs.back();
     Ok(Exec {
-        id: env
-            .state()
-            .meta()
-            .execs
-            .back()
-            .map_or(ExecId::default(), |exec| exec.id),
+        id: latest.map_or(ExecId::default(), |exec| exec.id),
         asked_by: env.node().attachment(),
         view,
         buffer,
@@ -48,11 +44,7 @@ pub(crate) fn run(cx: &mut Context<'_>, exec: Exec) -> Result {
 }
 
 /// Offers a command to the tool that has claimed its window, if any.
-pub(crate) fn offer_command(
-    cx: &mut Context<'_>,
-    exec: Exec,
-    otherwise: impl FnOnce(&mut Context<'_>) -> Result + Send + 'static,
-) -> Result {
+pub(crate) fn offer_command(cx: &mut Context<'_>, exec: Exec, otherwise: impl Then) -> Result {
     match plumb::taker(cx.env.state().meta(), exec.view.window()) {
         Some(_) => offer(cx, exec, otherwise),
         None => otherwise(cx),
@@ -64,7 +56,7 @@ pub(crate) fn offer_look(
     cx: &mut Context<'_>,
     view: ViewId,
     at: Span,
-    otherwise: impl FnOnce(&mut Context<'_>) -> Result + Send + 'static,
+    otherwise: impl Then,
 ) -> Result {
     let (text, at) = (cx.env.buffer(view)?.1.text(), swept(at, cx.env.dot(view)));
     let Some(at) = plumb::matched(cx.env.state().meta(), view.window(), text, at) else {
@@ -77,11 +69,7 @@ pub(crate) fn offer_look(
     offer(cx, exec, otherwise)
 }
 
-fn offer(
-    cx: &mut Context<'_>,
-    exec: Exec,
-    otherwise: impl FnOnce(&mut Context<'_>) -> Result + Send + 'static,
-) -> Result {
+fn offer(cx: &mut Context<'_>, exec: Exec, otherwise: impl Then) -> Result {
     if cx.env.is_offline() || cx.env.state().is_private(exec.buffer) {
         return otherwise(cx);
     }

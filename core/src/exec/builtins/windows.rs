@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use super::open;
 use crate::exec::call::Call;
-use crate::exec::context::Context;
+use crate::exec::context::{Context, Then};
 use crate::exec::effect::Effect;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
@@ -110,7 +110,7 @@ fn confirm(
     cx: &mut Context<'_>,
     command: &'static str,
     windows: Vec<WindowId>,
-    then: impl FnOnce(&mut Context<'_>) -> Result + Send + 'static,
+    then: impl Then,
 ) -> Result {
     let paths: Vec<String> = windows
         .iter()
@@ -150,13 +150,8 @@ fn warn_of_losses(
     for view in windows.iter().copied().map(ViewId::Body) {
         let (id, buffer) = cx.env.buffer(view)?;
         let is_trivial = buffer.name().is_empty() && buffer.text().len() < UNNAMED_COUNT_MAX;
-        if is_trivial
-            || cx
-                .env
-                .state()
-                .windows_of(id)
-                .any(|other| !windows.contains(&other))
-        {
+        let mut showing = cx.env.state().windows_of(id);
+        if is_trivial || showing.any(|window| !windows.contains(&window)) {
             continue;
         }
         if buffer.is_unsaved() {
@@ -167,18 +162,11 @@ fn warn_of_losses(
         } else {
             buffer.name()
         };
-        let is_full_screen = cx
-            .env
-            .program(view)
-            .is_some_and(|(_, term)| term.has(mode::ALTERNATE));
-        let has_jobs = cx
-            .env
-            .program(view)
-            .is_some_and(|(_, term)| term.has(mode::JOBS));
-        if is_full_screen && cx.runtime.warn_once(id, RUNNING) {
+        let has = |mode| cx.env.program(view).is_some_and(|(_, term)| term.has(mode));
+        if has(mode::ALTERNATE) && cx.runtime.warn_once(id, RUNNING) {
             warnings +=
                 &format!("{name} is running a full-screen program; {command} again to kill it\n");
-        } else if has_jobs && cx.runtime.warn_once(id, RUNNING) {
+        } else if has(mode::JOBS) && cx.runtime.warn_once(id, RUNNING) {
             warnings += &format!("{name} is running a job; {command} again to kill it\n");
         } else if buffer.is_unsaved() && cx.runtime.warn_once(id, buffer.version()) {
             warnings +=
@@ -206,10 +194,8 @@ fn warn_of_losses(
 /// Returns the column that a command acts on, and its windows.
 fn column(env: &Env<'_>, view: ViewId) -> Result<(ColumnId, Vec<WindowId>)> {
     env.require_lead()?;
-    let layout = env
-        .state()
-        .layout()
-        .ok_or(NodeError::Missing("the layout"))?;
+    let layout = env.state().layout();
+    let layout = layout.ok_or(NodeError::Missing("the layout"))?;
     let id = match view {
         ViewId::Column(id) => Some(id),
         _ => layout.place(env.window(view)?).map(|(id, _)| id),
@@ -246,13 +232,9 @@ pub(crate) fn delcol(cx: &mut Context<'_>, call: &Call) -> Result {
 
 pub(crate) fn sort(cx: &mut Context<'_>, call: &Call) -> Result {
     let (column, mut windows) = column(&cx.env, call.view)?;
-    windows.sort_by_key(|window| {
-        cx.env
-            .buffer(ViewId::Body(*window))
-            .map_or("", |(_, buffer)| buffer.name())
-    });
-    cx.env
-        .node_mut()
-        .append_layout(LayoutOp::Sort { column, windows })?;
+    let body = |window: &WindowId| cx.env.buffer(ViewId::Body(*window));
+    windows.sort_by_key(|window| body(window).map_or("", |(_, buffer)| buffer.name()));
+    let op = LayoutOp::Sort { column, windows };
+    cx.env.node_mut().append_layout(op)?;
     Ok(())
 }

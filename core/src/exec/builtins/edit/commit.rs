@@ -69,10 +69,8 @@ pub(super) fn commit(cx: &mut Context<'_>, script: &mut Script) -> Result<bool> 
             undo_group(cx, script)
         };
         script.changed.extend(local.iter().map(|part| part.buffer));
-        cx.env
-            .node_mut()
-            .rewrite(local, group)
-            .map_err(|refusal| refused(&cx.env, &refusal))?;
+        let rewritten = cx.env.node_mut().rewrite(local, group);
+        rewritten.map_err(|refusal| refused(&cx.env, &refusal))?;
         cx.task().applied = match cx.task().applied {
             Applied::Nothing if !is_proposed => Applied::Group(script.drafts[*first].view, group),
             same @ Applied::Group(_, earlier) if earlier == group => same,
@@ -109,17 +107,12 @@ fn propose(
     is_exact: bool,
 ) -> Result<GroupId> {
     for part in local {
-        cx.env
-            .node()
-            .carried_part(part.clone())
-            .map_err(|refusal| refused(&cx.env, &refusal))?;
+        let rebased = cx.env.node().carried_part(part.clone());
+        rebased.map_err(|refusal| refused(&cx.env, &refusal))?;
     }
     let splices = remote.iter().flat_map(|part| &part.splices);
-    if splices
-        .map(|splice| splice.text.len() + SPLICE_LEN)
-        .sum::<usize>()
-        > PROPOSAL_LEN_MAX
-    {
+    let len: usize = splices.map(|splice| splice.text.len() + SPLICE_LEN).sum();
+    if len > PROPOSAL_LEN_MAX {
         return Err(Error::logged(
             "the change is too large to send to the leader; edit in parts",
         ));
@@ -175,12 +168,10 @@ fn conflict(env: &Env<'_>, buffer: BufferId) -> Error {
 fn refused(env: &Env<'_>, refusal: &Refusal) -> Error {
     match refusal {
         Refusal::Conflict { buffer, .. } | Refusal::Stale { buffer, .. } => conflict(env, *buffer),
-        Refusal::Several(all) => Error::logged(
-            all.iter()
-                .map(|one| refused(env, one).message)
-                .collect::<Vec<_>>()
-                .join("; "),
-        ),
+        Refusal::Several(all) => {
+            let messages: Vec<_> = all.iter().map(|one| refused(env, one).message).collect();
+            Error::logged(messages.join("; "))
+        }
         other => Error::logged(other.to_string()),
     }
 }

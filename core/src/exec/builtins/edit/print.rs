@@ -2,10 +2,10 @@
 
 use alloc::format;
 use alloc::string::String;
-use core::fmt::Write as _;
+use alloc::vec;
 
 use crate::sam::command::{File, Outcome, Print, Source, WhereForm};
-use crate::text::{Span, Text};
+use crate::text::Span;
 
 /// The most that one command prints, in bytes.
 const LEN_MAX: usize = 1 << 20;
@@ -72,49 +72,25 @@ fn menu_line(file: &File, is_current: bool) -> String {
 /// Returns where a span is, as acme writes it: `name:12,14`, `name:#5,#9` or `name:2+#1,3+#0`.
 fn place(file: &File, at: Span, form: WhereForm) -> String {
     let text = &file.text;
-    let mut said = String::new();
-    if !file.name.is_empty() {
-        let _infallible = write!(said, "{}:", file.name);
-    }
-    let _infallible = match form {
-        WhereForm::Positions if at.is_empty() => write!(said, "#{}", at.q0),
-        WhereForm::Positions => write!(said, "#{},#{}", at.q0, at.q1),
-        WhereForm::Lines => {
-            let (first, last) = lines(text, at);
-            if first == last {
-                write!(said, "{first}")
-            } else {
-                write!(said, "{first},{last}")
-            }
-        }
-        WhereForm::Columns => {
-            let point = |q: u64| {
-                let line = text.line_of(q);
-                format!("{}+#{}", line + 1, q - text.line_start(line))
-            };
-            if at.is_empty() {
-                write!(said, "{}", point(at.q0))
-            } else {
-                write!(said, "{},{}", point(at.q0), point(at.q1))
-            }
-        }
-    };
-    said.push('\n');
-    said
-}
-
-/// Returns the first and the last line of a span, from 1.
-fn lines(text: &Text, at: Span) -> (u64, u64) {
-    let (first, mut last) = (text.line_of(at.q0), text.line_of(at.q1));
-    if !at.is_empty() && text.char_at(at.q1 - 1) == Some('\n') {
+    let mut last = at.q1;
+    if form == WhereForm::Lines && !at.is_empty() && text.char_at(last - 1) == Some('\n') {
         last -= 1;
     }
-    (first + 1, last + 1)
+    let point = |q: u64| match (form, text.line_of(q)) {
+        (WhereForm::Positions, _) => format!("#{q}"),
+        (WhereForm::Lines, line) => format!("{}", line + 1),
+        (WhereForm::Columns, line) => format!("{}+#{}", line + 1, q - text.line_start(line)),
+    };
+    let mut ends = vec![point(at.q0), point(last)];
+    ends.dedup();
+    let colon = if file.name.is_empty() { "" } else { ":" };
+    format!("{}{colon}{}\n", file.name, ends.join(","))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::text::Text;
 
     #[test]
     fn a_place_is_printed_as_an_address_of_itself() {

@@ -4,6 +4,7 @@ use alloc::format;
 use alloc::string::ToString;
 use alloc::vec;
 use alloc::vec::Vec;
+use core::mem::discriminant;
 
 use super::commit::undo_group;
 use super::script::Script;
@@ -11,7 +12,7 @@ use crate::exec::builtins::{files, history, open, shell, windows};
 use crate::exec::context::{Applied, Context};
 use crate::exec::error::{Error, Result};
 use crate::exec::path::join;
-use crate::ids::Shard;
+use crate::ids::{Shard, ViewId};
 use crate::model::entry::BufferOp;
 use crate::model::proposal::Change;
 use crate::protocol::v2::{Answer, ClientMessage};
@@ -24,11 +25,9 @@ use crate::text::Span;
 /// every file, while a `D` after a `w` waits until the file is written.
 pub(super) fn serve_next(cx: &mut Context<'_>, script: &mut Script) {
     cx.task().applied = Applied::Irreversible;
-    let kind = script.requests.front().map(core::mem::discriminant);
-    while let Some(request) = script
-        .requests
-        .pop_front_if(|next| Some(core::mem::discriminant(&*next)) == kind)
-    {
+    let kind = script.requests.front().map(discriminant);
+    let is_same_kind = |next: &mut Request| Some(discriminant(&*next)) == kind;
+    while let Some(request) = script.requests.pop_front_if(is_same_kind) {
         cx.attempt(|cx| serve(cx, script, request).map_err(|error| error.titled(&cx.task().title)));
     }
 }
@@ -42,12 +41,8 @@ fn serve(cx: &mut Context<'_>, script: &mut Script, request: Request) -> Result 
             } else {
                 Direction::Forth
             };
-            history::step(
-                cx,
-                script.drafts[file].view,
-                direction,
-                count.unsigned_abs(),
-            )
+            let view = script.drafts[file].view;
+            history::step(cx, view, direction, count.unsigned_abs())
         }
         Request::Open { names } => open_names(cx, script, &names),
         Request::Switch { file } => cx.focus(script.drafts[file].view, 1),
@@ -65,33 +60,24 @@ fn serve(cx: &mut Context<'_>, script: &mut Script, request: Request) -> Result 
 fn check_discardable(script: &Script, file: usize) -> Result {
     let file = &script.files[file];
     if file.is_modified && !file.is_warned {
-        return Err(Error::logged(format!(
-            "{} has new changes; Put it first",
-            file.name
-        )));
+        let message = format!("{} has new changes; Put it first", file.name);
+        return Err(Error::logged(message));
     }
     Ok(())
 }
 
 fn open_names(cx: &mut Context<'_>, script: &Script, names: &str) -> Result {
     cx.env.require_lead()?;
-    let placement = script
-        .current
-        .and_then(|file| script.drafts[file].view.window())
-        .map(Placement::Below);
+    let view = script.current.map(|file| script.drafts[file].view);
+    let placement = view.and_then(ViewId::window).map(Placement::Below);
     let Some(command) = names.strip_prefix('<') else {
         return open::open_each(cx, names, placement);
     };
-    shell::capture(
-        cx,
-        command,
-        None,
-        script.variables.clone(),
-        move |cx, reply| {
-            reply.answer?;
-            open::open_each(cx, &reply.text, placement)
-        },
-    )
+    let variables = script.variables.clone();
+    shell::capture(cx, command, None, variables, move |cx, reply| {
+        reply.answer?;
+        open::open_each(cx, &reply.text, placement)
+    })
 }
 
 fn reload(cx: &mut Context<'_>, script: &mut Script, file: usize, name: &str) -> Result {
@@ -115,10 +101,11 @@ fn write(cx: &mut Context<'_>, script: &Script, index: usize, at: Span, name: &s
     if !is_own && cx.env.terminal(draft.view).is_some() {
         // Put needs a lease, and a terminal has none.
         let command = format!("set -C; cat >{}", crate::text::name::quote(&path));
+        let input = Some(draft.input(at));
         return shell::capture(
             cx,
             &command,
-            Some(draft.input(at)),
+            input,
             Vec::new(),
             move |_, reply| match reply.answer? {
                 Answer::Exited(0) => Ok(()),
@@ -162,9 +149,8 @@ fn rename(cx: &mut Context<'_>, script: &mut Script, file: usize, name: &str) ->
     }
     if cx.env.leads(buffer) {
         let group = Some(undo_group(cx, script));
-        cx.env
-            .node_mut()
-            .append_buffer(buffer, BufferOp::Name { name, group })?;
+        let op = BufferOp::Name { name, group };
+        cx.env.node_mut().append_buffer(buffer, op)?;
         script.changed.push(buffer);
     } else {
         let id = cx.propose(vec![Change::Name { buffer, name }]);

@@ -11,6 +11,7 @@ use crate::exec::context::Context;
 use crate::exec::error::{Error, Result};
 use crate::ids::{BufferId, GroupId, Version, ViewId};
 use crate::model::entry::BufferKind;
+use crate::model::layout::Layout;
 use crate::model::records;
 use crate::model::state::State;
 use crate::protocol::v2::PipeInput;
@@ -101,10 +102,7 @@ impl Script {
     pub(super) fn new(cx: &Context<'_>, body: Option<ViewId>, commands: Vec<Command>) -> Self {
         let state = cx.env.state();
         let mut seen = BTreeSet::new();
-        let windows = state
-            .layout()
-            .into_iter()
-            .flat_map(crate::model::layout::Layout::windows);
+        let windows = state.layout().into_iter().flat_map(Layout::windows);
         let (terminals, texts): (Vec<_>, Vec<_>) = windows
             .map(ViewId::Body)
             .filter(|view| seen.insert(state.buffer_of(*view)))
@@ -133,13 +131,8 @@ impl Script {
     /// valid only if nobody else edited those buffers.
     pub(super) fn refresh(&mut self, cx: &Context<'_>) {
         let count = self.files.len() - self.terminal_count;
-        for (index, (file, draft)) in self
-            .files
-            .iter_mut()
-            .zip(&mut self.drafts)
-            .enumerate()
-            .take(count)
-        {
+        let copies = self.files.iter_mut().zip(&mut self.drafts);
+        for (index, (file, draft)) in copies.enumerate().take(count) {
             let Some(fresh) = Draft::new(cx, draft.view) else {
                 continue;
             };
@@ -184,20 +177,20 @@ impl Script {
     }
 
     fn absorb(&mut self, outcome: Outcome, monitor: &Monitor) {
-        if let Some(output) =
-            print::render(&outcome, &self.files, &self.fetched, self.current, |file| {
-                self.drafts[file].is_private
-            })
-        {
+        let is_private = |file: usize| self.drafts[file].is_private;
+        let output = print::render(
+            &outcome,
+            &self.files,
+            &self.fetched,
+            self.current,
+            is_private,
+        );
+        if let Some(output) = output {
             monitor.reserve(output.text.len() as u64);
             self.output.push(output);
         }
-        for ((change, file), draft) in outcome
-            .files
-            .iter()
-            .zip(&mut self.files)
-            .zip(&mut self.drafts)
-        {
+        let copies = self.files.iter_mut().zip(&mut self.drafts);
+        for (change, (file, draft)) in outcome.files.iter().zip(copies) {
             let (splices, dot) = change.finish(&self.fetched);
             file.dot = dot;
             if splices.is_empty() {
@@ -258,21 +251,16 @@ impl Script {
         let Some(outcome) = &self.outcome else {
             return Ok(());
         };
-        let found: Vec<_> = outcome
-            .sources
-            .iter()
-            .filter_map(|source| {
-                let Source::Shell {
-                    command,
-                    input: Some((file, at)),
-                } = source
-                else {
-                    return None;
-                };
-                state.meta().tool_of(command.split_whitespace().next()?)?;
-                Some((self.drafts[*file].view, *at, command.trim().to_owned()))
-            })
-            .collect();
+        let mut found = Vec::new();
+        for source in &outcome.sources {
+            if let Source::Shell { command, input } = source
+                && let Some((file, at)) = *input
+                && let Some(name) = command.split_whitespace().next()
+                && state.meta().tool_of(name).is_some()
+            {
+                found.push((self.drafts[file].view, at, command.trim().to_owned()));
+            }
+        }
         let Some((_, _, command)) = found.first() else {
             return Ok(());
         };
