@@ -15,5 +15,6 @@ pub(crate) mod client;
 mod errors;
 mod exec;
 pub(crate) mod features;
+pub(crate) mod model;
 pub mod node;
 pub(crate) mod records;

@@ -48,6 +48,8 @@ pub enum OpError {
     Limit(&'static str),
 }
 
+const NO_VIEW: OpError = OpError::Missing("the view");
+
 /// Returns the name of the window that complaints and output about a directory go to, as in acme;
 /// the directory may end in a slash or not.
 #[must_use]
@@ -285,32 +287,38 @@ impl Buffer {
     /// Applies an operation that is no edit: out of the way of typing.
     #[inline(never)]
     fn apply_other(&mut self, op: &BufferOp, limits: &ApplyLimits) -> Result<Effect, OpError> {
-        Ok(match op {
+        match op {
             BufferOp::Create { .. } | BufferOp::Edit { .. } => return Err(OpError::Create),
-            BufferOp::Load { text } => self.load(text),
-            BufferOp::Undo { group, view } => self.undo(*group, *view)?,
-            BufferOp::Redo { group, view } => self.redo(*group, *view)?,
-            BufferOp::Select(dot) => self.select(*dot)?,
-            BufferOp::Origin { view, at } => self.set_origin(*view, *at)?,
-            BufferOp::ViewAdd(view) => self.add_view(*view)?,
-            BufferOp::ViewDel(view) => self.del_view(*view)?,
-            BufferOp::Name { name, group } => self.rename(name, *group, limits),
+            BufferOp::Load { text } => return Ok(self.load(text)),
+            BufferOp::Undo { group, view } => return self.undo(*group, *view),
+            BufferOp::Redo { group, view } => return self.redo(*group, *view),
+            BufferOp::Name { name, group } => return Ok(self.rename(name, *group, limits)),
+            BufferOp::Select(dot) => {
+                self.check_dot(*dot, self.text.len())?;
+                self.view_mut(dot.view)?.dot = dot.at;
+            }
+            BufferOp::Origin { at, .. } if *at > self.text.len() => {
+                return Err(OpError::OutOfRange);
+            }
+            BufferOp::Origin { view, at } => self.view_mut(*view)?.origin = *at,
+            BufferOp::ViewAdd(view) if self.views.contains_key(view) => {
+                return Err(OpError::Exists("the view"));
+            }
+            BufferOp::ViewAdd(view) => _ = self.views.insert(*view, View::default()),
+            BufferOp::ViewDel(view) => _ = self.views.remove(view).ok_or(NO_VIEW)?,
             BufferOp::Saved(saved) => self.save(saved)?,
             BufferOp::Annotate {
                 owner,
                 layer,
                 spans,
             } => self.annotate(*owner, layer, spans, limits)?,
-            BufferOp::Setting { key, value } => {
-                set(&mut self.settings, key, value.as_ref());
-                Effect::None
-            }
+            BufferOp::Setting { key, value } => set(&mut self.settings, key, value.as_ref()),
             BufferOp::Forget(attachment) => {
                 self.layers.retain(|(owner, _), _| owner != attachment);
                 self.authors.remove(attachment);
-                Effect::None
             }
-        })
+        }
+        Ok(Effect::None)
     }
 
     /// Returns whether all that it keeps of positions lies in its text, as `apply` leaves it.
@@ -376,7 +384,7 @@ impl Buffer {
 
     fn check_dot(&self, dot: Dot, len: u64) -> Result<(), OpError> {
         if !self.views.contains_key(&dot.view) {
-            return Err(OpError::Missing("the view"));
+            return Err(NO_VIEW);
         }
         if dot.at.fits(len) {
             Ok(())
@@ -410,13 +418,9 @@ impl Buffer {
     }
 
     fn undo(&mut self, group: GroupId, view: Option<ViewId>) -> Result<Effect, OpError> {
-        if self.undo_group() != Some(group) && !canary::is_on(Canary::UndoOfOthers) {
-            return Err(OpError::Missing("the latest undo group"));
-        }
-        let group = self
-            .history
-            .pop()
-            .ok_or(OpError::Missing("the latest undo group"))?;
+        let is_next = self.undo_group() == Some(group) || canary::is_on(Canary::UndoOfOthers);
+        let group = is_next.then(|| self.history.pop()).flatten();
+        let group = group.ok_or(OpError::Missing("the latest undo group"))?;
         let (before, after) = group.content();
         let is_known = self.content == after;
         let (steps, effect) = self.take_back(&group, view);
@@ -427,13 +431,9 @@ impl Buffer {
     }
 
     fn redo(&mut self, group: GroupId, view: Option<ViewId>) -> Result<Effect, OpError> {
-        if self.redo_group() != Some(group) {
-            return Err(OpError::Missing("the latest redo group"));
-        }
-        let group = self
-            .history
-            .pop_undone()
-            .ok_or(OpError::Missing("the latest redo group"))?;
+        let is_next = self.redo_group() == Some(group);
+        let group = is_next.then(|| self.history.pop_undone()).flatten();
+        let group = group.ok_or(OpError::Missing("the latest redo group"))?;
         let (before, after) = group.content();
         let is_known = self.content == before;
         let (steps, effect) = self.take_back(&group, view);
@@ -465,41 +465,8 @@ impl Buffer {
         (steps, Effect::Steps(changes))
     }
 
-    fn select(&mut self, dot: Dot) -> Result<Effect, OpError> {
-        self.check_dot(dot, self.text.len())?;
-        let view = self
-            .views
-            .get_mut(&dot.view)
-            .ok_or(OpError::Missing("the view"))?;
-        view.dot = dot.at;
-        Ok(Effect::None)
-    }
-
-    fn set_origin(&mut self, view: ViewId, at: u64) -> Result<Effect, OpError> {
-        if at > self.text.len() {
-            return Err(OpError::OutOfRange);
-        }
-        let view = self
-            .views
-            .get_mut(&view)
-            .ok_or(OpError::Missing("the view"))?;
-        view.origin = at;
-        Ok(Effect::None)
-    }
-
-    fn add_view(&mut self, view: ViewId) -> Result<Effect, OpError> {
-        if self.views.contains_key(&view) {
-            return Err(OpError::Exists("the view"));
-        }
-        self.views.insert(view, View::default());
-        Ok(Effect::None)
-    }
-
-    fn del_view(&mut self, view: ViewId) -> Result<Effect, OpError> {
-        self.views
-            .remove(&view)
-            .map(|_| Effect::None)
-            .ok_or(OpError::Missing("the view"))
+    fn view_mut(&mut self, view: ViewId) -> Result<&mut View, OpError> {
+        self.views.get_mut(&view).ok_or(NO_VIEW)
     }
 
     fn rename(&mut self, name: &str, group: Option<GroupId>, limits: &ApplyLimits) -> Effect {
@@ -514,7 +481,7 @@ impl Buffer {
         Effect::Steps(alloc::vec![Vec::new()])
     }
 
-    fn save(&mut self, saved: &Saved) -> Result<Effect, OpError> {
+    fn save(&mut self, saved: &Saved) -> Result<(), OpError> {
         if saved.version > self.version {
             return Err(OpError::Missing("the saved version"));
         }
@@ -522,7 +489,7 @@ impl Buffer {
             self.clean = saved.content;
             self.saved = Some(saved.clone());
         }
-        Ok(Effect::None)
+        Ok(())
     }
 
     fn annotate(
@@ -531,14 +498,11 @@ impl Buffer {
         layer: &str,
         spans: &[Annotation],
         limits: &ApplyLimits,
-    ) -> Result<Effect, OpError> {
+    ) -> Result<(), OpError> {
         if spans.len() as u64 > limits.annotation_count {
             return Err(OpError::Limit("annotations in one layer"));
         }
-        if spans
-            .iter()
-            .any(|annotation| !annotation.at.fits(self.text.len()))
-        {
+        if !spans.iter().all(|span| span.at.fits(self.text.len())) {
             return Err(OpError::OutOfRange);
         }
         let key = (owner, String::from(layer));
@@ -547,7 +511,7 @@ impl Buffer {
         } else {
             self.layers.insert(key, Layer::new(spans));
         }
-        Ok(Effect::None)
+        Ok(())
     }
 }
 

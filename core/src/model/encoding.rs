@@ -126,20 +126,17 @@ impl Flavor for Window<'_> {
     }
 }
 
-/// Takes the value that bytes begin with; takes nothing when they end within it.
-///
-/// # Errors
-/// The bytes are no such value.
-pub fn take_first<'a, T: Deserialize<'a>>(bytes: &mut &'a [u8]) -> postcard::Result<Option<T>> {
-    match postcard::take_from_bytes(bytes) {
-        Ok((value, rest)) => {
-            *bytes = rest;
-            Ok(Some(value))
-        }
-        Err(postcard::Error::DeserializeUnexpectedEnd) => Ok(None),
-        Err(error) => Err(error),
-    }
+/// Decodes a value and advances `bytes` past it. After an error they are unchanged, so that the
+/// caller can try again with more.
+pub(crate) fn take<'a, T: Deserialize<'a>>(bytes: &mut &'a [u8]) -> postcard::Result<T> {
+    let (value, rest) = postcard::take_from_bytes(bytes)?;
+    *bytes = rest;
+    Ok(value)
 }
+
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::model::encoding::*;
 
 #[cfg(test)]
 mod tests {
@@ -163,19 +160,5 @@ mod tests {
             while !Window::new(out.len(), room, &mut out).write(|from| whole[from..].chunks(3)) {}
             assert_eq!(out, whole);
         }
-    }
-
-    #[test]
-    fn a_value_that_is_not_all_there_is_told_from_a_wrong_one() {
-        let bytes = postcard::to_allocvec(&("text", 1_u8)).unwrap();
-        for len in 0..bytes.len() {
-            let mut left = &bytes[..len];
-            assert_eq!(take_first::<(&str, u8)>(&mut left), Ok(None));
-            assert_eq!(left.len(), len);
-        }
-        let mut left = bytes.as_slice();
-        assert_eq!(take_first(&mut left), Ok(Some(("text", 1_u8))));
-        assert!(left.is_empty());
-        assert!(take_first::<Option<u8>>(&mut &[9][..]).is_err());
     }
 }

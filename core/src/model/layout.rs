@@ -66,10 +66,7 @@ impl Layout {
     #[must_use]
     pub fn place(&self, window: WindowId) -> Option<(ColumnId, usize)> {
         self.columns.iter().find_map(|column| {
-            let index = column
-                .windows
-                .iter()
-                .position(|slot| slot.window == window)?;
+            let index = column.windows.iter().position(|it| it.window == window)?;
             Some((column.id, index))
         })
     }
@@ -86,70 +83,62 @@ impl Layout {
     /// # Errors
     /// The operation names what does not exist, or exists already; nothing was changed.
     pub fn apply(&mut self, op: &LayoutOp) -> Result<(), OpError> {
-        match op {
-            LayoutOp::Create { .. } => Err(OpError::Create),
+        match *op {
+            LayoutOp::Create { .. } => return Err(OpError::Create),
             LayoutOp::ColumnAdd {
-                column,
+                column: id,
                 tag,
                 index,
                 weight,
             } => {
-                let added = Column {
-                    id: *column,
-                    tag: *tag,
-                    weight: *weight,
-                    windows: Vec::new(),
-                };
-                self.add_column(added, *index)
+                let windows = Vec::new();
+                self.add_column(
+                    Column {
+                        id,
+                        tag,
+                        weight,
+                        windows,
+                    },
+                    index,
+                )?;
             }
-            LayoutOp::ColumnDel(column) => self.del_column(*column),
-            LayoutOp::ColumnMove { column, index } => self.move_column(*column, *index),
+            LayoutOp::ColumnDel(column) => self.del_column(column)?,
+            LayoutOp::ColumnMove { column, index } => {
+                let column = self.columns.remove(self.index_of(column)?);
+                insert(&mut self.columns, index, column);
+            }
+            LayoutOp::WindowAdd { window, .. } if self.place(window).is_some() => {
+                return Err(OpError::Exists("the window"));
+            }
             LayoutOp::WindowAdd {
                 window,
                 column,
                 index,
                 weight,
-            } => {
-                if self.place(*window).is_some() {
-                    return Err(OpError::Exists("the window"));
-                }
-                self.add_window(
-                    Slot {
-                        window: *window,
-                        weight: *weight,
-                    },
-                    *column,
-                    *index,
-                )
             }
-            LayoutOp::WindowDel(window) => self.del_window(*window),
-            LayoutOp::WindowMove {
+            | LayoutOp::WindowMove {
                 window,
                 column,
                 index,
                 weight,
             } => {
-                if self.column(*column).is_none() {
-                    return Err(OpError::Missing("the column"));
+                let at = self.index_of(column)?;
+                if matches!(op, LayoutOp::WindowMove { .. }) {
+                    self.del_window(window)?;
                 }
-                self.del_window(*window)?;
-                self.add_window(
-                    Slot {
-                        window: *window,
-                        weight: *weight,
-                    },
-                    *column,
-                    *index,
-                )
+                let slot = Slot { window, weight };
+                insert(&mut self.columns[at].windows, index, slot);
             }
-            LayoutOp::ColumnWeights(weights) => self.weigh_columns(weights),
-            LayoutOp::WindowWeights(weights) => self.weigh_windows(weights),
-            LayoutOp::Sort { column, windows } => self.sort(*column, windows),
-            LayoutOp::Focus(focus) => {
-                self.focus = *focus;
-                Ok(())
-            }
+            LayoutOp::WindowDel(window) => self.del_window(window)?,
+            LayoutOp::ColumnWeights(ref weights) => self.weigh_columns(weights)?,
+            LayoutOp::WindowWeights(ref weights) => self.weigh_windows(weights)?,
+            LayoutOp::Sort {
+                column,
+                ref windows,
+            } => self.sort(column, windows)?,
+            LayoutOp::Focus(focus) => self.focus = focus,
         }
+        Ok(())
     }
 
     fn index_of(&self, column: ColumnId) -> Result<usize, OpError> {
@@ -161,8 +150,7 @@ impl Layout {
         if self.column(column.id).is_some() {
             return Err(OpError::Exists("the column"));
         }
-        let index = bounded(index, self.columns.len());
-        self.columns.insert(index, column);
+        insert(&mut self.columns, index, column);
         Ok(())
     }
 
@@ -175,21 +163,6 @@ impl Layout {
         Ok(())
     }
 
-    fn move_column(&mut self, column: ColumnId, index: u32) -> Result<(), OpError> {
-        let from = self.index_of(column)?;
-        let column = self.columns.remove(from);
-        let index = bounded(index, self.columns.len());
-        self.columns.insert(index, column);
-        Ok(())
-    }
-
-    fn add_window(&mut self, slot: Slot, column: ColumnId, index: u32) -> Result<(), OpError> {
-        let at = self.index_of(column)?;
-        let windows = &mut self.columns[at].windows;
-        windows.insert(bounded(index, windows.len()), slot);
-        Ok(())
-    }
-
     fn del_window(&mut self, window: WindowId) -> Result<(), OpError> {
         let (column, index) = self.place(window).ok_or(OpError::Missing("the window"))?;
         let at = self.index_of(column)?;
@@ -198,10 +171,7 @@ impl Layout {
     }
 
     fn weigh_columns(&mut self, weights: &[(ColumnId, u32)]) -> Result<(), OpError> {
-        if weights
-            .iter()
-            .any(|(column, _)| self.column(*column).is_none())
-        {
+        if weights.iter().any(|(id, _)| self.column(*id).is_none()) {
             return Err(OpError::Missing("the column"));
         }
         for column in &mut self.columns {
@@ -215,19 +185,11 @@ impl Layout {
         // Reversed, because the first weight for a window counts.
         let mut by_window = BTreeMap::new();
         by_window.extend(weights.iter().rev().copied());
-        let slots = self.columns.iter().flat_map(|column| &column.windows);
-        if slots
-            .filter(|slot| by_window.contains_key(&slot.window))
-            .count()
-            < by_window.len()
-        {
+        let known = self.windows().filter(|id| by_window.contains_key(id));
+        if known.count() < by_window.len() {
             return Err(OpError::Missing("the window"));
         }
-        for slot in self
-            .columns
-            .iter_mut()
-            .flat_map(|column| &mut column.windows)
-        {
+        for slot in self.columns.iter_mut().flat_map(|it| &mut it.windows) {
             slot.weight = by_window.get(&slot.window).copied().unwrap_or(slot.weight);
         }
         Ok(())
@@ -253,6 +215,8 @@ impl Layout {
     }
 }
 
-fn bounded(index: u32, len: usize) -> usize {
-    usize::try_from(index).map_or(len, |index| index.min(len))
+/// Inserts an item at an index, or at the end if the index is beyond it.
+fn insert<T>(items: &mut Vec<T>, index: u32, item: T) {
+    let index = usize::try_from(index).unwrap_or(usize::MAX);
+    items.insert(index.min(items.len()), item);
 }

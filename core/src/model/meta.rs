@@ -225,20 +225,15 @@ impl Meta {
                 pattern,
                 port,
             } => {
-                let (pattern, port) = (pattern.clone(), port.clone());
-                self.rules.insert(
-                    *rule,
-                    Rule {
-                        owner: *owner,
-                        window: *window,
-                        pattern,
-                        port,
-                    },
-                );
+                let new = Rule {
+                    owner: *owner,
+                    window: *window,
+                    pattern: pattern.clone(),
+                    port: port.clone(),
+                };
+                self.rules.insert(*rule, new);
             }
-            MetaOp::RuleDel(rule) => {
-                self.rules.remove(rule);
-            }
+            MetaOp::RuleDel(rule) => drop(self.rules.remove(rule)),
             MetaOp::Setting { key, value } => set(&mut self.settings, key, value.as_ref()),
             MetaOp::Notify {
                 notice,
@@ -256,9 +251,7 @@ impl Meta {
                     self.notices.pop_first();
                 }
             }
-            MetaOp::NotifyClear(notice) => {
-                self.notices.remove(notice);
-            }
+            MetaOp::NotifyClear(notice) => drop(self.notices.remove(notice)),
             _ => self.apply_work(op),
         }
     }
@@ -277,15 +270,13 @@ impl Meta {
                 };
                 self.processes.insert(*process, new);
             }
-            MetaOp::ProcExit { process, .. } => {
-                self.processes.remove(process);
-            }
+            MetaOp::ProcExit { process, .. } => drop(self.processes.remove(process)),
             MetaOp::Exec(exec) | MetaOp::Offer(exec) => {
                 self.execs.push_back(Exec::clone(exec));
-                if self.execs.len() > limits::EXEC_COUNT_MAX {
-                    let gone = self.execs.pop_front();
-                    self.claims
-                        .retain(|exec, _| gone.as_ref().is_none_or(|old| old.id != *exec));
+                if self.execs.len() > limits::EXEC_COUNT_MAX
+                    && let Some(oldest) = self.execs.pop_front()
+                {
+                    self.claims.remove(&oldest.id);
                 }
             }
             MetaOp::GrantAsked {
@@ -335,26 +326,15 @@ impl Meta {
         let lease = self.leases.get(shard);
         let mut lease = *lease.ok_or(OpError::Missing("the shard"))?;
         match op {
-            MetaOp::LeaseGrant { to, epoch, .. } => {
+            MetaOp::LeaseGrant { epoch, .. } | MetaOp::LeaseReclaim { epoch, .. } => {
                 if *epoch <= lease.epoch && !canary::is_on(Canary::EpochKept) {
                     return Err(OpError::Exists("the epoch"));
                 }
                 lease = Lease {
-                    holder: *to,
+                    holder: by.unwrap_or(SERVER),
                     epoch: *epoch,
-                    pending: None,
-                    released: None,
-                };
-            }
-            MetaOp::LeaseReclaim { epoch, .. } => {
-                if *epoch <= lease.epoch && !canary::is_on(Canary::EpochKept) {
-                    return Err(OpError::Exists("the epoch"));
-                }
-                let pending = lease.pending;
-                lease = Lease {
-                    holder: SERVER,
-                    epoch: *epoch,
-                    pending,
+                    // A request outlasts a reclaim, but not a grant.
+                    pending: lease.pending.filter(|_| by.is_none()),
                     released: None,
                 };
             }
@@ -375,11 +355,8 @@ impl Meta {
     }
 
     fn del_shard(&mut self, shard: Shard) -> Result<(), OpError> {
-        if self.leases.remove(shard) {
-            Ok(())
-        } else {
-            Err(OpError::Missing("the shard"))
-        }
+        let known = self.leases.remove(shard).then_some(());
+        known.ok_or(OpError::Missing("the shard"))
     }
 
     fn attach(
@@ -392,13 +369,8 @@ impl Meta {
             return Err(OpError::Exists("the attachment"));
         }
         self.last_attachment = id;
-        self.attachments.insert(
-            id,
-            Attachment {
-                kind,
-                name: name.into(),
-            },
-        );
+        let name = name.into();
+        self.attachments.insert(id, Attachment { kind, name });
         Ok(())
     }
 

@@ -3,10 +3,9 @@
 //! Edits name the version they were computed on and are carried forward through the edits since.
 //! What follows edits (put, open, look) is asked of the daemon after they landed.
 
-use alloc::string::String;
+use alloc::string::{String, ToString};
 use alloc::vec;
 use alloc::vec::Vec;
-use core::fmt;
 
 use serde::{Deserialize, Deserializer, Serialize};
 
@@ -48,6 +47,17 @@ impl Proposal {
         Origin {
             author: self.author,
             id: self.id,
+        }
+    }
+
+    /// Returns the proposal of some of its changes, named by their places, which are in order.
+    #[must_use]
+    pub fn part(&self, at: &[usize]) -> Self {
+        Self {
+            author: self.author,
+            id: self.id,
+            atomicity: self.atomicity,
+            changes: at.iter().map(|i| self.changes[*i].clone()).collect(),
         }
     }
 }
@@ -176,19 +186,7 @@ pub enum Change {
 pub const NO_VERSION: Version = Version::new(u64::MAX);
 
 impl Change {
-    /// Returns the text and the version of it that it was computed on, if it was on any.
-    #[must_use]
-    pub const fn base(&self) -> Option<(BufferId, Version)> {
-        match self {
-            Self::Edit { buffer, base, .. } | Self::Annotate { buffer, base, .. } => {
-                Some((*buffer, *base))
-            }
-            Self::Put { buffer, version } => Some((*buffer, *version)),
-            _ => None,
-        }
-    }
-
-    /// As [`Self::base`], to be set.
+    /// Returns the buffer and the version on which the change was computed, if there is one.
     pub const fn base_mut(&mut self) -> Option<(BufferId, &mut Version)> {
         match self {
             Self::Edit { buffer, base, .. } | Self::Annotate { buffer, base, .. } => {
@@ -221,9 +219,7 @@ impl Change {
             | Self::Look { .. } => None,
         }
     }
-}
 
-impl Change {
     /// Returns whether it is done outside the logs, after the edits landed.
     #[must_use]
     pub const fn is_follow_up(&self) -> bool {
@@ -249,9 +245,13 @@ pub struct Landed {
 }
 
 /// Why a proposal, or one change after its edits, was refused.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Refusal {
     /// An edit overlaps what was changed since its base.
+    #[error(
+        "the edit of #{},#{} overlaps a later change of buffer {buffer} (now version {version}); \
+         compute it again", .at.q0, .at.q1
+    )]
     Conflict {
         /// In which buffer.
         buffer: BufferId,
@@ -261,6 +261,10 @@ pub enum Refusal {
         at: Span,
     },
     /// The base is older than what is kept, or newer than what there is.
+    #[error(
+        "computed on a version of buffer {buffer} that is not kept (now version {version}); read \
+         it again"
+    )]
     Stale {
         /// Of which buffer.
         buffer: BufferId,
@@ -268,18 +272,27 @@ pub enum Refusal {
         version: Version,
     },
     /// No such buffer, window or view.
+    #[error("{0} does not exist")]
     NotFound(String),
     /// A span is outside its text, or out of order.
+    #[error("out of range: {0}")]
     OutOfRange(String),
     /// More than one party leads what it changes.
+    #[error(
+        "the proposal changes shards that have different leaders; send a separate proposal for each"
+    )]
     SplitLeadership,
     /// The leader is away or changing; the same proposal may be sent again.
+    #[error("{0}; try again")]
     Retry(String),
     /// Not allowed to the author.
+    #[error("not granted: {0}")]
     NotGranted(String),
     /// Something else, in words for the user.
+    #[error("{0}")]
     Refused(String),
     /// The group is not next in the buffer: it was changed since.
+    #[error("buffer {buffer} has changed in the meantime (now version {version})")]
     Diverged {
         /// Which buffer.
         buffer: BufferId,
@@ -288,12 +301,14 @@ pub enum Refusal {
     },
     /// More than one buffer, or leader, refuses: what each of them says. For edits: each buffer
     /// whose edit must be computed again, with its version now.
+    #[error("{}", Vec::from_iter(.0.iter().map(ToString::to_string)).join("; also "))]
     Several(#[serde(deserialize_with = "not_nested")] Vec<Self>),
 }
 
-/// A refusal as it stands among several. Bytes from outside may not nest them: each level would
-/// take room on the stack of whoever reads them.
+/// Decodes every [`Refusal`] but `Several`. Input must not nest refusals, because each level would
+/// use the decoder's stack.
 #[derive(Deserialize)]
+#[serde(remote = "Refusal")]
 enum Plain {
     Conflict {
         buffer: BufferId,
@@ -316,33 +331,12 @@ enum Plain {
     },
 }
 
-impl From<Plain> for Refusal {
-    fn from(plain: Plain) -> Self {
-        match plain {
-            Plain::Conflict {
-                buffer,
-                version,
-                at,
-            } => Self::Conflict {
-                buffer,
-                version,
-                at,
-            },
-            Plain::Stale { buffer, version } => Self::Stale { buffer, version },
-            Plain::NotFound(words) => Self::NotFound(words),
-            Plain::OutOfRange(words) => Self::OutOfRange(words),
-            Plain::SplitLeadership => Self::SplitLeadership,
-            Plain::Retry(words) => Self::Retry(words),
-            Plain::NotGranted(words) => Self::NotGranted(words),
-            Plain::Refused(words) => Self::Refused(words),
-            Plain::Diverged { buffer, version } => Self::Diverged { buffer, version },
-        }
-    }
-}
-
 fn not_nested<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Refusal>, D::Error> {
-    let plain = Vec::<Plain>::deserialize(deserializer)?;
-    Ok(plain.into_iter().map(Refusal::from).collect())
+    #[derive(Deserialize)]
+    struct Item(#[serde(with = "Plain")] Refusal);
+
+    let items = Vec::<Item>::deserialize(deserializer)?;
+    Ok(items.into_iter().map(|Item(refusal)| refusal).collect())
 }
 
 impl Refusal {
@@ -366,49 +360,6 @@ impl Refusal {
     }
 }
 
-impl fmt::Display for Refusal {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Conflict {
-                buffer,
-                version,
-                at,
-            } => write!(
-                f,
-                "the edit of #{},#{} overlaps a later change of buffer {buffer} (now \
-                 version {version}); compute it again",
-                at.q0, at.q1
-            ),
-            Self::Stale { buffer, version } => write!(
-                f,
-                "computed on a version of buffer {buffer} that is not kept (now version \
-                 {version}); read it again"
-            ),
-            Self::NotFound(what) => write!(f, "{what} does not exist"),
-            Self::OutOfRange(what) => write!(f, "out of range: {what}"),
-            Self::SplitLeadership => f.write_str(
-                "the proposal changes shards that have different leaders; send a separate \
-                 proposal for each",
-            ),
-            Self::Retry(why) => write!(f, "{why}; try again"),
-            Self::NotGranted(what) => write!(f, "not granted: {what}"),
-            Self::Refused(why) => f.write_str(why),
-            Self::Diverged { buffer, version } => {
-                write!(
-                    f,
-                    "buffer {buffer} has changed in the meantime (now version {version})"
-                )
-            }
-            Self::Several(all) => {
-                for (i, refusal) in all.iter().enumerate() {
-                    write!(f, "{}{refusal}", if i == 0 { "" } else { "; also " })?;
-                }
-                Ok(())
-            }
-        }
-    }
-}
-
 /// How a proposal ended: one item a change, in order, or why nothing happened.
 pub type Outcome = Result<Vec<Landed>, Refusal>;
 
@@ -421,24 +372,8 @@ pub fn is_put_off(outcome: &Outcome) -> bool {
         _ => false,
     };
     match outcome {
-        Ok(landed) => landed
-            .iter()
-            .filter_map(|l| l.refusal.as_ref())
-            .any(is_retry),
+        Ok(items) => items.iter().flat_map(|it| &it.refusal).any(is_retry),
         Err(refusal) => is_retry(refusal),
-    }
-}
-
-impl Proposal {
-    /// Returns the proposal of some of its changes, named by their places, which are in order.
-    #[must_use]
-    pub fn part(&self, at: &[usize]) -> Self {
-        Self {
-            author: self.author,
-            id: self.id,
-            atomicity: self.atomicity,
-            changes: at.iter().map(|i| self.changes[*i].clone()).collect(),
-        }
     }
 }
 
@@ -493,13 +428,10 @@ impl Parts {
     /// # Errors
     /// What all parts were refused for.
     pub fn outcome(self) -> Outcome {
+        let items = self.items.into_iter().map(Option::unwrap_or_default);
         match Refusal::of_all(self.refusals) {
             Some(refusal) if !self.has_landed => Err(refusal),
-            _ => Ok(self
-                .items
-                .into_iter()
-                .map(Option::unwrap_or_default)
-                .collect()),
+            _ => Ok(items.collect()),
         }
     }
 }
@@ -513,13 +445,7 @@ fn about(refusal: &Refusal, buffer: Option<BufferId>) -> Refusal {
         Refusal::Conflict { buffer: of, .. }
         | Refusal::Stale { buffer: of, .. }
         | Refusal::Diverged { buffer: of, .. } => Some(*of) == buffer,
-        Refusal::NotFound(_)
-        | Refusal::OutOfRange(_)
-        | Refusal::SplitLeadership
-        | Refusal::Retry(_)
-        | Refusal::NotGranted(_)
-        | Refusal::Refused(_)
-        | Refusal::Several(_) => false,
+        _ => false,
     };
     let found = Refusal::of_all(all.iter().filter(is_about).cloned());
     found.unwrap_or_else(|| refusal.clone())
@@ -562,6 +488,12 @@ mod tests {
     }
 
     #[test]
+    fn several_refusals_are_one_message() {
+        let both = Refusal::Several(vec![Refusal::Retry("a".into()), stale(1)]).to_string();
+        assert!(both.starts_with("a; try again; also computed on a version of buffer 1 "));
+    }
+
+    #[test]
     fn items_are_in_the_order_of_the_changes_and_name_their_own_refusal() {
         let mut parts = Parts::new(4);
         let both = Refusal::Several(vec![stale(1), stale(2)]);
@@ -571,11 +503,8 @@ mod tests {
         parts.note(&[1, 3], vec![place(3, 3); 2], Ok(landed));
         assert!(parts.is_complete());
         let items = parts.outcome().unwrap();
-        let buffers: Vec<u64> = items
-            .iter()
-            .map(|item| item.buffer.unwrap().raw())
-            .collect();
-        assert_eq!(buffers, [1, 3, 2, 3]);
+        let buffers = items.iter().map(|item| item.buffer.unwrap().raw());
+        assert!(buffers.eq([1, 3, 2, 3]));
         assert_eq!(items[0].refusal, Some(stale(1)));
         assert_eq!(items[1], place(3, 4));
         assert_eq!(items[2].refusal, Some(stale(2)));

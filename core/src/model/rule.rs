@@ -3,6 +3,7 @@
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::iter::once;
 
 use crate::sam::regexp::{Dialect, Regexp};
 use crate::text::{Span, Text};
@@ -88,25 +89,16 @@ impl<'a> Rule<'a> {
     pub(crate) fn captures(self, text: &Text, at: Span) -> Option<Vec<String>> {
         let mut regexp = Regexp::with_dialect(self.pattern, Dialect::Extended).ok()?;
         let found = if at.is_empty() {
-            let mut all = regexp
-                .find_all(text, surroundings(text, at.q0), usize::MAX)
-                .into_iter();
-            all.find(|span| !span.is_empty() && (span.q0..=span.q1).contains(&at.q0))?
+            let all = regexp.find_all(text, surroundings(text, at.q0), usize::MAX);
+            let is_clicked = |span: &Span| !span.is_empty() && (span.q0..=span.q1).contains(&at.q0);
+            all.into_iter().find(is_clicked)?
         } else {
-            regexp
-                .find(text, at.clamped(at.q0 + 2 * REACH_COUNT))
-                .filter(|span| *span == at)?
+            let first = regexp.find(text, at.clamped(at.q0 + 2 * REACH_COUNT));
+            first.filter(|span| *span == at)?
         };
-        let groups = regexp
-            .submatches(text, found)
-            .map(Option::unwrap_or_default);
-        Some(
-            [found]
-                .into_iter()
-                .chain(groups)
-                .map(|span| text.slice(span))
-                .collect(),
-        )
+        let groups = regexp.submatches(text, found);
+        let spans = once(found).chain(groups.map(Option::unwrap_or_default));
+        Some(spans.map(|span| text.slice(span)).collect())
     }
 
     /// Substitutes captures for `$0` to `$9` in the template.
@@ -114,10 +106,8 @@ impl<'a> Rule<'a> {
         let mut parts = self.template.split('$');
         let mut result = String::from(parts.next().unwrap_or_default());
         for part in parts {
-            match part
-                .get(..1)
-                .and_then(|digit| captures.get(digit.parse::<usize>().ok()?))
-            {
+            let digit = part.get(..1).and_then(|digit| digit.parse::<usize>().ok());
+            match digit.and_then(|digit| captures.get(digit)) {
                 Some(capture) => result.extend([capture.as_str(), &part[1..]]),
                 None => result.extend(["$", part]),
             }

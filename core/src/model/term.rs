@@ -12,7 +12,7 @@ use alloc::collections::VecDeque;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 use triomphe::Arc;
 
 use crate::model::buffer::{Buffer, OpError};
@@ -39,8 +39,7 @@ const NO_LIMITS: ApplyLimits = ApplyLimits {
 };
 
 /// A terminal.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-#[serde(from = "Form")]
+#[derive(Clone, Debug, Serialize)]
 pub struct Term {
     /// Columns.
     pub columns: u16,
@@ -66,13 +65,14 @@ pub struct Term {
     pub bells: u64,
     /// The exit code, once the process ended.
     pub exit: Option<i32>,
-    #[serde(skip_serializing)]
+    #[serde(skip)]
     shown: Shown,
 }
 
-/// A terminal as its bytes have it.
+/// Decodes the fields of a [`Term`], and leaves its text empty.
 #[derive(Deserialize)]
-struct Form {
+#[serde(remote = "Term")]
+struct Fields {
     columns: u16,
     rows: Vec<Arc<TermLine>>,
     scrollback: VecDeque<Arc<TermLine>>,
@@ -85,41 +85,13 @@ struct Form {
     prompts: Vec<u64>,
     bells: u64,
     exit: Option<i32>,
+    #[serde(skip, default = "Shown::new")]
+    shown: Shown,
 }
 
-impl From<Form> for Term {
-    fn from(form: Form) -> Self {
-        let Form {
-            columns,
-            rows,
-            scrollback,
-            first_line,
-            cursor,
-            modes,
-            command,
-            title,
-            cwd,
-            prompts,
-            bells,
-            exit,
-        } = form;
-        let mut shown = Shown::new(name_of(&cwd, &command));
-        shown.insert_lines(0, &mut scrollback.iter().chain(&rows));
-        Self {
-            columns,
-            rows,
-            scrollback,
-            first_line,
-            cursor,
-            modes,
-            command,
-            title,
-            cwd,
-            prompts,
-            bells,
-            exit,
-            shown,
-        }
+impl<'de> Deserialize<'de> for Term {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        Fields::deserialize(deserializer).map(Self::with_text)
     }
 }
 
@@ -137,9 +109,9 @@ struct Shown {
 }
 
 impl Shown {
-    fn new(name: String) -> Self {
+    fn new() -> Self {
         Self {
-            buffer: Buffer::new(BufferKind::Scratch, name),
+            buffer: Buffer::new(BufferKind::Scratch, String::new()),
             lens: VecDeque::new(),
             gone: 0,
         }
@@ -212,7 +184,7 @@ impl Term {
     /// A size of nothing or beyond the limit.
     pub fn new(columns: u16, rows: u16, command: String) -> Result<Self, OpError> {
         check_size(columns, rows)?;
-        Ok(Self::from(Form {
+        let term = Self {
             columns,
             rows: alloc::vec![Arc::default(); usize::from(rows)],
             scrollback: VecDeque::new(),
@@ -225,7 +197,17 @@ impl Term {
             prompts: Vec::new(),
             bells: 0,
             exit: None,
-        }))
+            shown: Shown::new(),
+        };
+        Ok(term.with_text())
+    }
+
+    /// Fills the empty text from the lines.
+    fn with_text(mut self) -> Self {
+        self.shown.buffer = Buffer::new(BufferKind::Scratch, name_of(&self.cwd, &self.command));
+        let mut lines = self.scrollback.iter().chain(&self.rows);
+        self.shown.insert_lines(0, &mut lines);
+        self
     }
 
     /// Returns a copy that is fit only for encoding, which omits the derived text.

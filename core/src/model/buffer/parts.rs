@@ -3,18 +3,16 @@
 //! Put together the parts are what serde makes of a [`Buffer`]; a test holds the two equal. The
 //! text is a part of its own, and so is each group of undo: together those may be as long.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 
 use postcard::ser_flavors::{Flavor, Size};
 use triomphe::Arc;
 
-use super::history::{Group, Groups, History, Lost};
-use super::layer::Layer;
-use super::{Buffer, View};
-use crate::ids::{AttachmentId, BufferId, ProposalId, Version, ViewId};
-use crate::model::encoding::{Window, take_first};
-use crate::model::entry::{BufferKind, Saved};
+use super::Buffer;
+use super::history::{Group, Groups, History};
+use crate::ids::BufferId;
+use crate::model::encoding::{Window, take};
+use crate::model::entry::BufferKind;
 use crate::text::TextBuilder;
 
 /// One part of a buffer with its id.
@@ -117,33 +115,6 @@ fn encode_group<F: Flavor>(group: Option<&Arc<Group>>, flavor: F) -> postcard::R
     }
 }
 
-/// How far a step of reading came.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Step {
-    /// To the end of a part.
-    Part,
-    /// To the end of the bytes, within a part.
-    Short,
-    /// To the end of the buffer.
-    Whole,
-}
-
-/// What the part `Standing` holds.
-type Standing = (
-    (Version, Version, Version),
-    Option<Saved>,
-    BTreeMap<ViewId, View>,
-    Option<Arc<Group>>,
-    usize,
-);
-
-/// What the part `Back` holds behind the history.
-type Kept = (
-    BTreeMap<String, String>,
-    BTreeMap<(AttachmentId, String), Layer>,
-    BTreeMap<AttachmentId, ProposalId>,
-);
-
 /// A buffer that is read part by part. What the bytes say of lengths allocates nothing: only bytes
 /// that are there do.
 #[derive(Debug)]
@@ -179,69 +150,48 @@ impl Reading {
         }
     }
 
-    /// Reads as far as the end of the part or of the bytes, which are moved behind what was read.
-    ///
-    /// # Errors
-    /// The bytes are no such part.
-    pub(crate) fn step(&mut self, bytes: &mut &[u8]) -> postcard::Result<Step> {
-        if !self.read_part(bytes)? {
-            return Ok(Step::Short);
-        }
-        match self.part.next(self.below_count, self.undone_count) {
-            Some(next) => {
-                self.part = next;
-                Ok(Step::Part)
+    /// Reads the rest of the buffer, and advances `bytes`. If they end too early, the call can be
+    /// repeated with more.
+    pub(crate) fn read(&mut self, bytes: &mut &[u8]) -> postcard::Result<(BufferId, Buffer)> {
+        loop {
+            self.read_part(bytes)?;
+            match self.part.next(self.below_count, self.undone_count) {
+                Some(next) => self.part = next,
+                None => break,
             }
-            None => Ok(Step::Whole),
         }
+        let whole = core::mem::replace(self, Self::new());
+        Ok((whole.id, whole.buffer))
     }
 
-    fn read_part(&mut self, bytes: &mut &[u8]) -> postcard::Result<bool> {
+    fn read_part(&mut self, bytes: &mut &[u8]) -> postcard::Result<()> {
+        let buffer = &mut self.buffer;
         match self.part {
             Part::Front => {
-                let Some((id, kind, name, len)) = take_first(bytes)? else {
-                    return Ok(false);
-                };
-                (self.id, self.text_left) = (id, len);
-                self.buffer = Buffer::new(kind, name);
+                let (id, kind, name, len) = take(bytes)?;
+                (self.id, self.text_left, *buffer) = (id, len, Buffer::new(kind, name));
             }
-            Part::Text => return self.read_text(bytes),
+            Part::Text => self.read_text(bytes)?,
             Part::Standing => {
-                let Some(standing) = take_first(bytes)? else {
-                    return Ok(false);
-                };
-                self.stand(standing);
+                let (versions, saved, views, top, below_count) = take(bytes)?;
+                (buffer.version, buffer.content, buffer.clean) = versions;
+                (buffer.saved, buffer.views) = (saved, views);
+                (self.top, self.below_count) = (top, below_count);
             }
-            Part::Below(_) | Part::Undone(_) => {
-                let Some(group) = take_first(bytes)? else {
-                    return Ok(false);
-                };
-                let groups = match self.part {
-                    Part::Below(_) => &mut self.below,
-                    _ => &mut self.undone,
-                };
-                groups.push_back_mut(group);
-            }
-            Part::UndoneCount => {
-                let Some(count) = take_first(bytes)? else {
-                    return Ok(false);
-                };
-                self.undone_count = count;
-            }
+            Part::Below(_) => self.below.push_back_mut(take(bytes)?),
+            Part::UndoneCount => self.undone_count = take(bytes)?,
+            Part::Undone(_) => self.undone.push_back_mut(take(bytes)?),
             Part::Back => {
-                let Some((lost, kept)) = take_first::<(Lost, Kept)>(bytes)? else {
-                    return Ok(false);
-                };
-                let (below, undone) = (self.below.clone(), self.undone.clone());
-                self.buffer.history = History::of((self.top.take(), below, undone), lost);
-                let buffer = &mut self.buffer;
+                let (lost, kept) = take(bytes)?;
+                let groups = (self.top.take(), self.below.clone(), self.undone.clone());
+                buffer.history = History::of(groups, lost);
                 (buffer.settings, buffer.layers, buffer.authors) = kept;
             }
         }
-        Ok(true)
+        Ok(())
     }
 
-    fn read_text(&mut self, bytes: &mut &[u8]) -> postcard::Result<bool> {
+    fn read_text(&mut self, bytes: &mut &[u8]) -> postcard::Result<()> {
         let left = usize::try_from(self.text_left).unwrap_or(usize::MAX);
         let (piece, rest) = bytes.split_at(left.min(bytes.len()));
         *bytes = rest;
@@ -249,22 +199,9 @@ impl Reading {
         let bad = |_| postcard::Error::DeserializeBadUtf8;
         self.text.push(piece).map_err(bad)?;
         if self.text_left > 0 {
-            return Ok(false);
+            return Err(postcard::Error::DeserializeUnexpectedEnd);
         }
         self.buffer.text = core::mem::take(&mut self.text).finish().map_err(bad)?;
-        Ok(true)
-    }
-
-    fn stand(&mut self, standing: Standing) {
-        let (versions, saved, views, top, below_count) = standing;
-        let buffer = &mut self.buffer;
-        (buffer.version, buffer.content, buffer.clean) = versions;
-        (buffer.saved, buffer.views) = (saved, views);
-        (self.top, self.below_count) = (top, below_count);
-    }
-
-    /// Returns the buffer, once it is whole.
-    pub(crate) fn finish(self) -> (BufferId, Buffer) {
-        (self.id, self.buffer)
+        Ok(())
     }
 }

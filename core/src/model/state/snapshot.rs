@@ -8,6 +8,7 @@
 //! 3. A [`SnapshotReader`] takes pieces of any size. Texts go into their ropes as they come. It
 //!    keeps little more than the longest part, and no length that the bytes claim makes room.
 
+use alloc::boxed::Box;
 use alloc::vec::Vec;
 use core::ops::Bound;
 
@@ -17,10 +18,9 @@ use super::{SnapshotError, State};
 use crate::bytes::Bytes;
 use crate::ids::{BufferId, TermId};
 use crate::limits;
-use crate::model::buffer::parts::{Part, Reading, Step};
-use crate::model::encoding::{Window, take_first};
+use crate::model::buffer::parts::{Part, Reading};
+use crate::model::encoding::{Window, take};
 use crate::model::entry::{APPLY_VERSION, APPLY_VERSION_MIN};
-use crate::model::mru::MruMap;
 
 /// One part of a state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -187,25 +187,24 @@ impl State {
     }
 }
 
-/// What is read next.
-#[derive(Debug)]
+/// The part that is read next.
+#[derive(Debug, Default)]
 enum Next {
+    #[default]
     Version,
     Head,
-    Buffer(alloc::boxed::Box<Reading>),
-    Windows,
-    Term,
-    Applied,
+    /// This many buffers, the first of which may be partly read.
+    Buffers(usize, Box<Reading>),
+    /// This many terminals.
+    Terms(usize),
     End,
 }
 
-/// A snapshot on its way in.
-#[derive(Debug)]
+/// Decodes a snapshot from pieces.
+#[derive(Debug, Default)]
 pub struct SnapshotReader {
     state: State,
     next: Next,
-    /// Buffers or terminals that are to come.
-    count_left: usize,
     /// Bytes that are not enough for the next part.
     kept: Vec<u8>,
     /// With how many of them the part is tried again: a long one not at each piece.
@@ -214,27 +213,11 @@ pub struct SnapshotReader {
     error: Option<SnapshotError>,
 }
 
-impl Default for SnapshotReader {
-    fn default() -> Self {
-        Self::new()
-    }
-}
-
 impl SnapshotReader {
     /// Returns a reader that has read nothing.
     #[must_use]
     pub fn new() -> Self {
-        Self {
-            state: State {
-                applied: MruMap::new(),
-                ..State::default()
-            },
-            next: Next::Version,
-            count_left: 0,
-            kept: Vec::new(),
-            enough_len: 0,
-            error: None,
-        }
+        Self::default()
     }
 
     /// Takes the next bytes.
@@ -252,9 +235,7 @@ impl SnapshotReader {
 
     fn take(&mut self, bytes: &[u8]) -> Result<(), SnapshotError> {
         if self.kept.is_empty() {
-            let rest = self.read(bytes)?;
-            self.keep(&bytes[bytes.len() - rest..]);
-            return Ok(());
+            return self.read(bytes);
         }
         self.kept.extend_from_slice(bytes);
         if self.kept.len() < self.enough_len {
@@ -265,14 +246,7 @@ impl SnapshotReader {
 
     fn read_kept(&mut self) -> Result<(), SnapshotError> {
         let kept = core::mem::take(&mut self.kept);
-        let rest = self.read(&kept)?;
-        self.keep(&kept[kept.len() - rest..]);
-        Ok(())
-    }
-
-    fn keep(&mut self, rest: &[u8]) {
-        self.kept.extend_from_slice(rest);
-        self.enough_len = 2 * rest.len();
+        self.read(&kept)
     }
 
     /// Returns the state, once all bytes were taken.
@@ -292,83 +266,66 @@ impl SnapshotReader {
         }
     }
 
-    /// Reads as far as the bytes go; returns how many are left.
-    fn read(&mut self, mut bytes: &[u8]) -> Result<usize, SnapshotError> {
-        while self.read_part(&mut bytes)? {}
-        Ok(bytes.len())
+    /// Reads the parts that are complete, and keeps the rest of the bytes.
+    fn read(&mut self, mut bytes: &[u8]) -> Result<(), SnapshotError> {
+        while !matches!(self.next, Next::End) {
+            match self.read_part(&mut bytes) {
+                Ok(()) => {}
+                Err(Stop::Decode(postcard::Error::DeserializeUnexpectedEnd)) => {
+                    self.kept.extend_from_slice(bytes);
+                    self.enough_len = 2 * bytes.len();
+                    return Ok(());
+                }
+                Err(Stop::Decode(error)) => return Err(error.into()),
+                Err(Stop::Invalid(error)) => return Err(error),
+            }
+        }
+        bytes.is_empty().then_some(()).ok_or(SnapshotError::Bytes)
     }
 
-    /// Reads one part. Returns whether the bytes went to its end.
-    fn read_part(&mut self, bytes: &mut &[u8]) -> Result<bool, SnapshotError> {
+    fn read_part(&mut self, bytes: &mut &[u8]) -> Result<(), Stop> {
+        let state = &mut self.state;
         match &mut self.next {
-            Next::Version => match take_first(bytes)? {
-                None => return Ok(false),
-                Some(APPLY_VERSION_MIN..=APPLY_VERSION) => self.next = Next::Head,
-                Some(version) => return Err(SnapshotError::Version(version)),
+            Next::Version => match take(bytes)? {
+                APPLY_VERSION_MIN..=APPLY_VERSION => self.next = Next::Head,
+                version => return Err(SnapshotError::Version(version).into()),
             },
             Next::Head => {
-                let Some((meta, layout, count)) = take_first(bytes)? else {
-                    return Ok(false);
-                };
-                (self.state.meta, self.state.layout) = (meta, layout);
-                self.begin_buffer(count);
+                let (meta, layout, count) = take(bytes)?;
+                (state.meta, state.layout) = (meta, layout);
+                self.next = Next::Buffers(count, Box::new(Reading::new()));
             }
-            Next::Buffer(reading) => match reading.step(bytes)? {
-                Step::Part => {}
-                Step::Short => return Ok(false),
-                Step::Whole => self.end_buffer()?,
-            },
-            Next::Windows => {
-                let Some((windows, count)) = take_first(bytes)? else {
-                    return Ok(false);
-                };
-                self.state.set_windows(windows);
-                self.begin_term(count);
+            Next::Buffers(0, _) => {
+                let (windows, count) = take(bytes)?;
+                state.set_windows(windows);
+                self.next = Next::Terms(count);
             }
-            Next::Term => {
-                let Some((id, term)) = take_first(bytes)? else {
-                    return Ok(false);
-                };
-                self.state.terms.insert_mut(id, term);
-                self.begin_term(self.count_left - 1);
+            Next::Buffers(count, reading) => {
+                let (id, buffer) = reading.read(bytes)?;
+                if !buffer.is_sound() {
+                    return Err(SnapshotError::Bytes.into());
+                }
+                state.add_buffer(id, buffer);
+                *count -= 1;
             }
-            Next::Applied => {
-                let Some(applied) = take_first(bytes)? else {
-                    return Ok(false);
-                };
-                self.state.applied = applied;
-                self.next = Next::End;
+            Next::Terms(0) => (state.applied, self.next) = (take(bytes)?, Next::End),
+            Next::Terms(count) => {
+                let (id, term) = take(bytes)?;
+                state.terms.insert_mut(id, term);
+                *count -= 1;
             }
-            Next::End if bytes.is_empty() => return Ok(false),
-            Next::End => return Err(SnapshotError::Bytes),
+            Next::End => {}
         }
-        Ok(true)
-    }
-
-    fn begin_buffer(&mut self, count: usize) {
-        self.count_left = count;
-        self.next = match count {
-            0 => Next::Windows,
-            _ => Next::Buffer(alloc::boxed::Box::new(Reading::new())),
-        };
-    }
-
-    fn end_buffer(&mut self) -> Result<(), SnapshotError> {
-        if let Next::Buffer(reading) = core::mem::replace(&mut self.next, Next::End) {
-            let (id, buffer) = reading.finish();
-            if !buffer.is_sound() {
-                return Err(SnapshotError::Bytes);
-            }
-            self.state.add_buffer(id, buffer);
-        }
-        self.begin_buffer(self.count_left - 1);
         Ok(())
     }
+}
 
-    fn begin_term(&mut self, count: usize) {
-        self.count_left = count;
-        self.next = if count > 0 { Next::Term } else { Next::Applied };
-    }
+/// Why a part was not read. Decoding also fails if the rest of the part has not arrived yet.
+#[derive(Debug, thiserror::Error)]
+#[error(transparent)]
+enum Stop {
+    Decode(#[from] postcard::Error),
+    Invalid(#[from] SnapshotError),
 }
 
 impl State {

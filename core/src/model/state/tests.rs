@@ -25,50 +25,53 @@ pub(super) fn next(state: &State, shard: Shard, op: Op) -> Entry {
     }
 }
 
+fn replace(at: Span, text: &str, group: Option<u64>) -> BufferOp {
+    BufferOp::Edit {
+        splices: Splice::new(at, text).into(),
+        group: group.map(GroupId::new),
+        dot: None,
+    }
+}
+
+fn select(view: ViewId, at: Span) -> BufferOp {
+    BufferOp::Select(Dot { view, at })
+}
+
+fn undo(group: u64, view: Option<ViewId>) -> BufferOp {
+    let group = GroupId::new(group);
+    BufferOp::Undo { group, view }
+}
+
+fn redo(group: u64, view: Option<ViewId>) -> BufferOp {
+    let group = GroupId::new(group);
+    BufferOp::Redo { group, view }
+}
+
 /// Appends operations to a state, each with the seq that follows.
 struct Script(State);
 
 impl Script {
     fn new() -> Self {
-        let mut script = Self(State::new());
-        script.run(
-            Shard::Meta,
-            Op::Meta(MetaOp::Genesis {
-                format: 1,
-                limits: ApplyLimits::default(),
-            }),
-        );
-        let layout = [
-            Shard::Layout,
-            Shard::Buffer(BufferId::new(1)),
-            Shard::Buffer(BODY),
-            Shard::Window(WindowId::new(1)),
-        ];
-        for shard in layout {
-            script.run(Shard::Meta, Op::Meta(MetaOp::ShardNew(shard)));
-        }
-        script.run(
-            Shard::Layout,
-            Op::Layout(LayoutOp::Create {
-                top: BufferId::new(1),
-            }),
-        );
-        let create = |kind| BufferOp::Create {
-            kind,
-            name: String::from("/tmp/x"),
+        let (mut script, tag) = (Self(State::new()), BufferId::new(1));
+        let (format, limits) = (1, ApplyLimits::default());
+        script.meta(MetaOp::Genesis { format, limits });
+        let create = |kind| {
+            let name = String::from("/tmp/x");
+            Op::Buffer(BufferOp::Create { kind, name })
         };
-        script.run(
-            Shard::Buffer(BufferId::new(1)),
-            Op::Buffer(create(BufferKind::Tag)),
-        );
-        script.run(Shard::Buffer(BODY), Op::Buffer(create(BufferKind::File)));
-        script.run(
-            Shard::Window(WindowId::new(1)),
-            Op::Window(WindowOp::Create {
-                tag: BufferId::new(1),
-                body: Body::Buffer(BODY),
-            }),
-        );
+        let window = Op::Window(WindowOp::Create {
+            tag,
+            body: Body::Buffer(BODY),
+        });
+        for (shard, op) in [
+            (Shard::Layout, Op::Layout(LayoutOp::Create { top: tag })),
+            (Shard::Buffer(tag), create(BufferKind::Tag)),
+            (Shard::Buffer(BODY), create(BufferKind::File)),
+            (Shard::Window(WindowId::new(1)), window),
+        ] {
+            script.meta(MetaOp::ShardNew(shard));
+            script.run(shard, op);
+        }
         script.edit(BufferOp::ViewAdd(VIEW));
         script
     }
@@ -82,17 +85,21 @@ impl Script {
         self.0.apply(shard, &entry).unwrap();
     }
 
+    /// Returns why an operation does not apply.
+    fn refusal(&mut self, shard: Shard, op: Op) -> ApplyError {
+        self.0.apply(shard, &self.entry(shard, op)).unwrap_err()
+    }
+
+    fn meta(&mut self, op: MetaOp) {
+        self.run(Shard::Meta, Op::Meta(op));
+    }
+
     fn edit(&mut self, op: BufferOp) {
         self.run(Shard::Buffer(BODY), Op::Buffer(op));
     }
 
     fn insert(&mut self, q: u64, text: &str, group: u64) {
-        let splices = vec![Splice::new(Span::at(q), text)];
-        self.edit(BufferOp::Edit {
-            splices: splices.into(),
-            group: Some(GroupId::new(group)),
-            dot: None,
-        });
+        self.edit(replace(Span::at(q), text, Some(group)));
     }
 
     fn buffer(&self) -> &Buffer {
@@ -105,11 +112,7 @@ fn an_entry_of_another_seq_or_shard_is_refused_and_changes_nothing() {
     let mut script = Script::new();
     script.insert(0, "abc", 1);
     let before = script.0.hash();
-    let select = Op::Buffer(BufferOp::Select(Dot {
-        view: VIEW,
-        at: Span::at(0),
-    }));
-    let right = script.entry(Shard::Buffer(BODY), select.clone());
+    let right = script.entry(Shard::Buffer(BODY), Op::Buffer(select(VIEW, Span::at(0))));
     for wrong in [0, right.seq.raw() - 1, right.seq.raw() + 1, u64::MAX] {
         let entry = Entry {
             seq: Seq::new(wrong),
@@ -118,44 +121,25 @@ fn an_entry_of_another_seq_or_shard_is_refused_and_changes_nothing() {
         let error = script.0.apply(Shard::Buffer(BODY), &entry).unwrap_err();
         assert!(matches!(error, ApplyError::WrongSeq { .. }));
     }
-    assert_eq!(
-        script.0.apply(Shard::Layout, &right),
-        Err(ApplyError::DoesNotFit)
-    );
-    let unknown = Shard::Buffer(BufferId::new(99));
-    assert_eq!(
-        script.0.apply(unknown, &right),
-        Err(ApplyError::UnknownShard)
-    );
+    for (shard, error) in [
+        (Shard::Layout, ApplyError::DoesNotFit),
+        (Shard::Buffer(BufferId::new(99)), ApplyError::UnknownShard),
+    ] {
+        assert_eq!(script.0.apply(shard, &right), Err(error));
+    }
     for op in [
-        BufferOp::Select(Dot {
-            view: VIEW,
-            at: Span::new(2, 9),
-        }),
-        BufferOp::Select(Dot {
-            view: ViewId::Top,
-            at: Span::at(0),
-        }),
-        BufferOp::Edit {
-            splices: Splice::new(Span::new(1, 9), "").into(),
-            group: None,
-            dot: None,
-        },
-        BufferOp::Undo {
-            group: GroupId::new(7),
-            view: None,
-        },
+        select(VIEW, Span::new(2, 9)),
+        select(ViewId::Top, Span::at(0)),
+        replace(Span::new(1, 9), "", None),
+        undo(7, None),
         BufferOp::Create {
             kind: BufferKind::File,
             name: String::new(),
         },
         BufferOp::ViewAdd(VIEW),
     ] {
-        let entry = script.entry(Shard::Buffer(BODY), Op::Buffer(op));
-        assert!(matches!(
-            script.0.apply(Shard::Buffer(BODY), &entry),
-            Err(ApplyError::Op(_))
-        ));
+        let error = script.refusal(Shard::Buffer(BODY), Op::Buffer(op));
+        assert!(matches!(error, ApplyError::Op(_)));
     }
     assert_eq!(script.0.hash(), before);
 }
@@ -168,28 +152,17 @@ fn a_snapshot_and_the_tail_equal_the_live_state() {
     assert_eq!(copy.0.hash(), live.0.hash());
     for script in [&mut live, &mut copy] {
         script.insert(6, "wörld", 2);
-        script.edit(BufferOp::Undo {
-            group: GroupId::new(2),
-            view: Some(VIEW),
-        });
-        script.edit(BufferOp::Redo {
-            group: GroupId::new(2),
-            view: None,
-        });
+        script.edit(undo(2, Some(VIEW)));
+        script.edit(redo(2, None));
     }
     assert_eq!(copy.0.hash(), live.0.hash());
     assert_eq!(live.buffer().text().to_string(), "héllo\nwörld");
-    assert_eq!(State::from_snapshot(b"").unwrap_err(), SnapshotError::Bytes);
-    assert_eq!(
-        State::from_snapshot(&[9]).unwrap_err(),
-        SnapshotError::Version(9)
-    );
+    let error = |bytes: &[u8]| State::from_snapshot(bytes).unwrap_err();
+    assert_eq!(error(b""), SnapshotError::Bytes);
+    assert_eq!(error(&[9]), SnapshotError::Version(9));
     let mut long = live.0.to_snapshot();
     long.push(0);
-    assert_eq!(
-        State::from_snapshot(&long).unwrap_err(),
-        SnapshotError::Bytes
-    );
+    assert_eq!(error(&long), SnapshotError::Bytes);
 }
 
 #[test]
@@ -209,10 +182,7 @@ fn the_hash_tells_every_part_apart() {
     let mut seen = vec![script.0.hash()];
     script.insert(0, "abc", 1);
     seen.push(script.0.hash());
-    script.edit(BufferOp::Select(Dot {
-        view: VIEW,
-        at: Span::new(0, 1),
-    }));
+    script.edit(select(VIEW, Span::new(0, 1)));
     seen.push(script.0.hash());
     script.edit(BufferOp::Origin { view: VIEW, at: 1 });
     seen.push(script.0.hash());
@@ -222,7 +192,7 @@ fn the_hash_tells_every_part_apart() {
         key: String::from("k"),
         value: Some(String::from("v")),
     };
-    script.run(Shard::Meta, Op::Meta(op));
+    script.meta(op);
     seen.push(script.0.hash());
     for (i, hash) in seen.iter().enumerate() {
         assert!(!seen[..i].contains(hash), "{i}");
@@ -247,24 +217,12 @@ fn undoing_back_to_the_saved_text_makes_the_buffer_clean() {
         script.buffer().is_modified(),
         "typed on while the file was written"
     );
-    script.edit(BufferOp::Undo {
-        group: GroupId::new(2),
-        view: None,
-    });
+    script.edit(undo(2, None));
     assert!(!script.buffer().is_modified());
-    script.edit(BufferOp::Redo {
-        group: GroupId::new(2),
-        view: None,
-    });
+    script.edit(redo(2, None));
     assert!(script.buffer().is_modified());
-    script.edit(BufferOp::Undo {
-        group: GroupId::new(2),
-        view: None,
-    });
-    script.edit(BufferOp::Undo {
-        group: GroupId::new(1),
-        view: None,
-    });
+    script.edit(undo(2, None));
+    script.edit(undo(1, None));
     assert!(script.buffer().is_modified());
 }
 
@@ -282,23 +240,16 @@ fn undo_takes_back_groups_and_a_new_edit_ends_redo() {
     }
     let text = |script: &Script| script.buffer().text().to_string();
     assert_eq!(text(&script), "XZabcY");
-    let undo = |group| BufferOp::Undo {
-        group: GroupId::new(group),
-        view: Some(VIEW),
-    };
-    script.edit(undo(3));
-    script.edit(undo(2));
+    script.edit(undo(3, Some(VIEW)));
+    script.edit(undo(2, Some(VIEW)));
     assert_eq!(text(&script), "abc");
-    script.edit(BufferOp::Redo {
-        group: GroupId::new(2),
-        view: None,
-    });
+    script.edit(redo(2, None));
     assert_eq!(text(&script), "XabcY");
     script.insert(0, "!", 4);
     assert_eq!(script.buffer().redo_group(), None);
-    script.edit(undo(4));
-    script.edit(undo(2));
-    script.edit(undo(1));
+    script.edit(undo(4, Some(VIEW)));
+    script.edit(undo(2, Some(VIEW)));
+    script.edit(undo(1, Some(VIEW)));
     assert_eq!(text(&script), "");
     assert_eq!(script.buffer().undo_group(), None);
 }
@@ -312,19 +263,13 @@ fn history_is_bounded_in_bytes_and_keeps_the_newest_group() {
     };
     let mut buffer = script.buffer().clone();
     for group in 1..=100 {
-        let splices = vec![Splice::new(Span::at(0), "x".repeat(50))];
-        let edit = BufferOp::Edit {
-            splices: splices.into(),
-            group: Some(GroupId::new(group)),
-            dot: None,
-        };
-        buffer.apply(&edit, None, &limits).unwrap();
-        let cut = BufferOp::Edit {
-            splices: Splice::new(Span::new(0, 50), "").into(),
-            group: Some(GroupId::new(group)),
-            dot: None,
-        };
-        buffer.apply(&cut, None, &limits).unwrap();
+        for (at, text) in [
+            (Span::at(0), "x".repeat(50)),
+            (Span::new(0, 50), String::new()),
+        ] {
+            let edit = replace(at, &text, Some(group));
+            buffer.apply(&edit, None, &limits).unwrap();
+        }
     }
     let mut count = 0;
     while let Some(group) = buffer.undo_group() {
@@ -340,13 +285,10 @@ fn history_is_bounded_in_bytes_and_keeps_the_newest_group() {
 #[test]
 fn a_deleted_shard_is_unknown_and_its_part_is_gone() {
     let mut script = Script::new();
-    script.run(Shard::Meta, Op::Meta(MetaOp::ShardDel(Shard::Buffer(BODY))));
+    script.meta(MetaOp::ShardDel(Shard::Buffer(BODY)));
     assert!(script.0.buffer(BODY).is_none());
-    let entry = script.entry(Shard::Buffer(BODY), Op::Buffer(BufferOp::ViewDel(VIEW)));
-    assert_eq!(
-        script.0.apply(Shard::Buffer(BODY), &entry),
-        Err(ApplyError::UnknownShard)
-    );
+    let error = script.refusal(Shard::Buffer(BODY), Op::Buffer(BufferOp::ViewDel(VIEW)));
+    assert_eq!(error, ApplyError::UnknownShard);
 }
 
 #[test]
@@ -358,14 +300,14 @@ fn what_a_party_set_goes_with_it_and_epochs_only_rise() {
         kind: crate::model::entry::AttachmentKind::Tool,
         name: String::new(),
     };
-    script.run(Shard::Meta, Op::Meta(attach.clone()));
+    script.meta(attach.clone());
     let notify = MetaOp::Notify {
         notice: crate::ids::NoticeId::new(1),
         owner: id,
         level: 1,
         text: String::from("hi"),
     };
-    script.run(Shard::Meta, Op::Meta(notify));
+    script.meta(notify);
     let grant = |epoch| MetaOp::LeaseGrant {
         shard: Shard::Layout,
         to: id,
@@ -373,16 +315,12 @@ fn what_a_party_set_goes_with_it_and_epochs_only_rise() {
         head: Seq::default(),
         chain: crate::model::entry::ChainHash::default(),
     };
-    script.run(Shard::Meta, Op::Meta(grant(1)));
-    let again = script.entry(Shard::Meta, Op::Meta(grant(1)));
-    assert!(script.0.apply(Shard::Meta, &again).is_err());
-    script.run(Shard::Meta, Op::Meta(MetaOp::Detach(id)));
+    script.meta(grant(1));
+    script.refusal(Shard::Meta, Op::Meta(grant(1)));
+    script.meta(MetaOp::Detach(id));
     assert!(script.0.meta().notices.is_empty());
-    let reused = script.entry(Shard::Meta, Op::Meta(attach));
-    assert!(
-        script.0.apply(Shard::Meta, &reused).is_err(),
-        "an attachment id is never reused"
-    );
+    // An attachment id is never reused.
+    script.refusal(Shard::Meta, Op::Meta(attach));
 }
 
 #[test]
@@ -392,25 +330,17 @@ fn the_windows_of_a_buffer_are_those_that_show_it() {
         for buffer in 0..9 {
             let buffer = BufferId::new(buffer);
             let shows = |window: &Window| window.body == Body::Buffer(buffer);
-            let all: Vec<_> = state.windows().collect();
-            let of: Vec<_> = all
-                .iter()
-                .filter(|(_, w)| shows(w))
-                .map(|(id, _)| *id)
-                .collect();
-            assert_eq!(state.windows_of(buffer).collect::<Vec<_>>(), of);
-            let has = |window: &Window| shows(window) || window.tag == buffer;
-            let with: Vec<_> = all
-                .iter()
-                .filter(|(_, w)| has(w))
-                .map(|(id, _)| *id)
-                .collect();
-            assert_eq!(state.windows_with(buffer).collect::<Vec<_>>(), with);
+            let of = state.windows().filter(|(_, it)| shows(it));
+            assert!(state.windows_of(buffer).eq(of.map(|(id, _)| id)));
+            let with = state
+                .windows()
+                .filter(|(_, it)| shows(it) || it.tag == buffer);
+            assert!(state.windows_with(buffer).eq(with.map(|(id, _)| id)));
         }
     };
     check(&script.0);
     let (other, shard) = (BufferId::new(7), Shard::Window(WindowId::new(5)));
-    script.run(Shard::Meta, Op::Meta(MetaOp::ShardNew(shard)));
+    script.meta(MetaOp::ShardNew(shard));
     let (tag, body) = (other, Body::Buffer(BODY));
     let ops = [
         WindowOp::Create { tag, body },
@@ -424,7 +354,7 @@ fn the_windows_of_a_buffer_are_those_that_show_it() {
         check(&State::from_snapshot(&script.0.to_snapshot()).unwrap());
     }
     assert_eq!(script.0.windows_of(BODY).count(), 2);
-    script.run(Shard::Meta, Op::Meta(MetaOp::ShardDel(shard)));
+    script.meta(MetaOp::ShardDel(shard));
     check(&script.0);
     assert_eq!(script.0.windows_with(other).count(), 0);
 }
@@ -459,16 +389,11 @@ fn a_buffer_is_found_by_the_name_that_it_has_by_now() {
         check(&script.0);
         check(&State::from_snapshot(&script.0.to_snapshot()).unwrap());
     }
-    let group = GroupId::new(9);
-    let refused = script.entry(
-        Shard::Buffer(BODY),
-        Op::Buffer(BufferOp::Undo { group, view }),
-    );
-    assert!(script.0.apply(Shard::Buffer(BODY), &refused).is_err());
+    script.refusal(Shard::Buffer(BODY), Op::Buffer(undo(9, None)));
     check(&script.0);
     // Two of one name: the first is found, then the other.
     let other = Shard::Buffer(BufferId::new(0));
-    script.run(Shard::Meta, Op::Meta(MetaOp::ShardNew(other)));
+    script.meta(MetaOp::ShardNew(other));
     let create = BufferOp::Create {
         kind: BufferKind::Scratch,
         name: "/tmp/x".into(),
@@ -476,7 +401,7 @@ fn a_buffer_is_found_by_the_name_that_it_has_by_now() {
     script.run(other, Op::Buffer(create));
     check(&script.0);
     for shard in [other, Shard::Buffer(BODY)] {
-        script.run(Shard::Meta, Op::Meta(MetaOp::ShardDel(shard)));
+        script.meta(MetaOp::ShardDel(shard));
         check(&script.0);
     }
     check(&before);
