@@ -81,6 +81,11 @@ impl Context {
         }
     }
 
+    /// Replies with an error.
+    pub(super) fn refuse(&mut self, to: &Reply, code: ErrorCode, message: impl Into<String>) {
+        self.answer(to, Err(ErrorMessage::new(code, message)));
+    }
+
     /// Replies once everything appended so far has been synced to the journal.
     pub(super) fn answer_when_durable(&mut self, to: &Reply, answer: Response) {
         let asker = Asker {
@@ -172,11 +177,10 @@ impl Context {
 
     /// Answers a requester with the outcome of the proposal that it asked for.
     pub(super) fn answer_outcome(&mut self, to: &Reply, outcome: &Outcome) {
-        let answer = match outcome {
-            Ok(_) => Ok(Answer::Done),
-            Err(refusal) => Err(ErrorMessage::new(ErrorCode::BadOp, refusal.to_string())),
-        };
-        self.answer(to, answer);
+        match outcome {
+            Ok(_) => self.answer(to, Ok(Answer::Done)),
+            Err(refusal) => self.refuse(to, ErrorCode::BadOp, refusal.to_string()),
+        }
     }
 
     /// Handles the outcome of a proposal, if it came from [`Self::propose_then`].

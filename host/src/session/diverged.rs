@@ -13,20 +13,17 @@ pub(super) fn dump(dir: &Path, session: &str, divergence: Box<Divergence>) {
     let (dir, session) = (dir.to_owned(), session.to_owned());
     tokio::task::spawn_blocking(move || {
         let shard = divergence.ours.shard;
-        match write(&dir, &divergence) {
-            Ok(path) => tracing::error!(
-                session,
-                "the state of {shard} differs between its leader and apexd; a diagnostic \
-                     dump is in {}",
-                path.display()
-            ),
-            Err(error) => tracing::error!(
-                session,
-                "the state of {shard} differs between its leader and apexd; cannot write a \
-                     diagnostic dump to {}: {error}",
+        let dump = match write(&dir, &divergence) {
+            Ok(path) => format!("a diagnostic dump is in {}", path.display()),
+            Err(error) => format!(
+                "cannot write a diagnostic dump to {}: {error}",
                 dir.display()
             ),
-        }
+        };
+        tracing::error!(
+            session,
+            "the state of {shard} differs between its leader and apexd; {dump}"
+        );
     });
 }
 

@@ -58,11 +58,7 @@ fn read(path: &Path) -> Result<BTreeMap<String, String>, String> {
         .map_err(|error| error.to_string())?
         .unwrap_or_default();
     let located = |offset: usize, cause: &str| {
-        let line = 1 + text
-            .bytes()
-            .take(offset)
-            .filter(|byte| *byte == b'\n')
-            .count();
+        let line = 1 + text.bytes().take(offset).filter(|it| *it == b'\n').count();
         format!("{}:{line}: {cause}", path.display())
     };
     let file: File = toml::from_str(&text)
@@ -71,10 +67,8 @@ fn read(path: &Path) -> Result<BTreeMap<String, String>, String> {
     for (index, entry) in file.rule.iter().enumerate() {
         let offset = entry.pattern.span().start;
         if index == RULE_COUNT_MAX {
-            return Err(located(
-                offset,
-                &format!("more than {RULE_COUNT_MAX} rules"),
-            ));
+            let cause = format!("more than {RULE_COUNT_MAX} rules");
+            return Err(located(offset, &cause));
         }
         let rule = entry.rule().map_err(|cause| located(offset, &cause))?;
         settings.extend([PLUMBING_RULE.at(index).entry(rule)]);

@@ -15,12 +15,12 @@ use apex_core::model::entry::MetaOp;
 use apex_core::model::proposal::{Change, Outcome};
 use apex_core::protocol::request::{CommandRequest, Request};
 use apex_core::protocol::v2::adapter::{self, NO_REPLY};
+use apex_core::protocol::v2::extension::ClientFrame;
 use apex_core::protocol::v2::extension::exec::{Mode, Submission};
-use apex_core::protocol::v2::extension::{self, ClientFrame};
 use apex_core::protocol::v2::{ClientMessage, ServerMessage};
 use apex_core::replica::client::ClientEvent;
 
-use self::router::{Command, Local, Router};
+use self::router::{Local, Router};
 use crate::channels::reply::{Delivery, Peer, Reply};
 use crate::mailbox::Mailbox;
 use crate::session::context::Context;
@@ -92,17 +92,11 @@ impl Commands {
         reply: Reply,
         request: CommandRequest,
     ) {
-        let (from, tools) = (reply.attachment, &mut self.router.tools);
+        let (from, router) = (reply.attachment, &mut self.router);
         match request {
-            CommandRequest::Run(submission) => {
-                self.router
-                    .enqueue(ctx, Command::new(reply, submission, true));
-            }
-            CommandRequest::Finished(id, report) => self.router.finish(ctx, from, id, report),
-            CommandRequest::ToolFinished(id, report) => tools.finished(ctx, from, id, &report),
-            CommandRequest::ToolDetached(id) => tools.detached(ctx, from, id),
-            CommandRequest::ToolInterrupted(id) => tools.interrupted(ctx, from, id),
-            _ => ctx.answer(&reply, Err(extension::unsupported())),
+            CommandRequest::Run(submission) => router.enqueue(ctx, reply, submission, true),
+            CommandRequest::Finished(id, report) => router.finish(ctx, from, id, report),
+            report => router.tools.report(ctx, &reply, report),
         }
     }
 
@@ -141,8 +135,8 @@ impl Commands {
         let mut script = Reply::new(connection, peer.clone(), id);
         script.attachment = attachment;
         let text = text.clone();
-        let command = Command::new(script, Submission { window, text, mode }, false);
-        self.router.enqueue(ctx, command);
+        let submission = Submission { window, text, mode };
+        self.router.enqueue(ctx, script, submission, false);
         mode == Mode::Execute
     }
 
@@ -195,10 +189,8 @@ impl Commands {
             Effect::Extension(id, request) => self.send(ctx, ClientFrame::Extension(id, request)),
             Effect::Type { term, bytes, .. } => {
                 let bytes = bytes.into();
-                self.send(
-                    ctx,
-                    ClientFrame::Message(ClientMessage::TermInput { term, bytes }),
-                );
+                let input = ClientMessage::TermInput { term, bytes };
+                self.send(ctx, ClientFrame::Message(input));
             }
             Effect::Probe { probe, paths } => self.mailbox.post_result(move || {
                 let found = files::existing(paths);

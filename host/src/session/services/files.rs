@@ -31,9 +31,11 @@ use apex_core::protocol::event::Topic;
 use apex_core::protocol::request::FileRequest;
 use apex_core::protocol::v2::extension::agent::AgentRequest;
 use apex_core::protocol::v2::extension::history::HistoryRequest;
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, extension};
+use apex_core::protocol::v2::extension::payload;
+use apex_core::protocol::v2::{Answer, ErrorCode, extension};
 
-use self::history::History;
+use self::history::authors::Authors;
+use self::history::{listing, revert};
 pub(in crate::session) use self::loading::first_piece;
 use self::opening::{Opener, Opens};
 use self::operations::{Operation, Operations};
@@ -71,7 +73,7 @@ pub(in crate::session) struct Files {
     reloads: Reloads,
     saves: Saves,
     operations: Operations,
-    history: History,
+    authors: Authors,
     texts: Texts,
 }
 
@@ -91,7 +93,7 @@ impl Files {
             reloads: Reloads::new(mailbox.map(Work::Reload)),
             saves: Saves::new(mailbox.map(Work::Save), backups),
             operations: Operations::new(mailbox.map(Work::Operation)),
-            history: History::new(ctx.state()),
+            authors: Authors::new(ctx.state()),
             texts: Texts::default(),
             mailbox,
         }
@@ -170,14 +172,19 @@ impl Files {
     }
 
     fn history(&mut self, ctx: &mut Context, reply: Reply, request: HistoryRequest) {
+        let (state, now) = (ctx.state().clone(), ctx.now());
         match request {
             HistoryRequest::List(filter) => {
-                self.answer_later(reply, self.history.list(ctx, filter));
+                let authors = self.authors.clone();
+                let list = move || payload::encode(&listing::list(&state, &authors, &filter, now));
+                self.answer_later(reply, list);
             }
-            HistoryRequest::Revert(id) => self.answer_later(reply, history::revert(ctx, id)),
+            HistoryRequest::Revert(id) => {
+                self.answer_later(reply, move || payload::encode(&revert::plan(&state, id)?));
+            }
             HistoryRequest::Merge(_) if ctx.authority.is_watcher(reply.attachment) => {
                 let message = "a watching UI cannot merge; take over first";
-                ctx.answer(&reply, Err(ErrorMessage::new(ErrorCode::Denied, message)));
+                ctx.refuse(&reply, ErrorCode::Denied, message);
             }
             HistoryRequest::Merge(buffer) => self.reloads.merge(ctx, reply, buffer),
             _ => ctx.answer(&reply, Err(extension::unsupported())),
@@ -187,7 +194,7 @@ impl Files {
     fn reload_for_agent(&mut self, ctx: &mut Context, reply: Reply, buffer: BufferId) {
         if ctx.state().buffer(buffer).is_some_and(Buffer::is_modified) {
             let message = "the buffer has unsaved changes";
-            return ctx.answer(&reply, Err(ErrorMessage::new(ErrorCode::BadOp, message)));
+            return ctx.refuse(&reply, ErrorCode::BadOp, message);
         }
         // A reload never discards edits that are made after it was requested.
         self.reloads.reload(ctx, reply, buffer);
@@ -256,7 +263,7 @@ impl Files {
     }
 
     pub(in crate::session) fn published(&mut self, ctx: &Context, records: &[SharedRecord]) {
-        self.history.published(records, ctx.now());
+        self.authors.note(records, ctx.now());
         self.tracker.published(records, ctx.state());
     }
 

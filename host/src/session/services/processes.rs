@@ -97,7 +97,7 @@ impl Processes {
         request: ProcessRequest,
     ) {
         let answer = match request {
-            ProcessRequest::Run(run) => self.run(ctx, &reply, &run.into(), false),
+            ProcessRequest::Run(run) => self.start(ctx, &reply, &run.into(), Destination::Errors),
             ProcessRequest::Pipe(pipe) => self.pipe(ctx, &reply, pipe),
             ProcessRequest::Build(run) => self.build(ctx, &reply, run),
             ProcessRequest::Kill(process) => self.kill(process),
@@ -126,12 +126,12 @@ impl Processes {
     }
 
     fn pipe(&mut self, ctx: &mut Context, reply: &Reply, pipe: Pipe) -> Response {
-        let is_private = pipe
-            .input
-            .is_some_and(|input| ctx.state().is_private(input.buffer));
-        let input = pipe
-            .input
-            .map(|input| current_part(ctx.authority.node(), input));
+        let (node, input) = (ctx.authority.node(), pipe.input);
+        let destination = match input {
+            Some(input) if node.state().is_private(input.buffer) => Destination::PrivateErrors,
+            _ => Destination::Errors,
+        };
+        let input = input.map(|input| current_part(node, input));
         let job = Job {
             directory: pipe.directory,
             command: pipe.command,
@@ -139,23 +139,7 @@ impl Processes {
             input: input.transpose()?,
             is_answered: pipe.output == PipeOutput::Answer,
         };
-        self.run(ctx, reply, &job, is_private)
-    }
-
-    fn run(
-        &mut self,
-        ctx: &mut Context,
-        reply: &Reply,
-        job: &Job,
-        has_private_input: bool,
-    ) -> Response {
-        let destination =
-            if has_private_input || is_from_private_window(ctx.state(), &job.environment) {
-                Destination::PrivateErrors
-            } else {
-                Destination::Errors
-            };
-        self.start(ctx, reply, job, destination)
+        self.start(ctx, reply, &job, destination)
     }
 
     /// Starts a build, which stops the project's previous one and discards its remaining output.
@@ -176,9 +160,13 @@ impl Processes {
         ctx: &mut Context,
         reply: &Reply,
         job: &Job,
-        destination: Destination,
+        mut destination: Destination,
     ) -> Response {
         self.launcher.check_limit()?;
+        let is_private = is_from_private_window(ctx.state(), &job.environment);
+        if is_private && destination == Destination::Errors {
+            destination = Destination::PrivateErrors;
+        }
         let environment = self.launcher.environment(ctx.label(), &job.directory);
         let running = process::start_in(job, &environment)
             .map_err(|error| ErrorMessage::new(ErrorCode::System, error.to_string()))?;
@@ -298,16 +286,12 @@ impl Command {
 
 /// Returns a buffer's text, and the place where a part of an earlier version is now.
 fn current_part(node: &Node, input: PipeInput) -> Result<(Text, Span), ErrorMessage> {
-    let PipeInput {
-        buffer: id,
-        version,
-        at,
-    } = input;
+    let id = input.buffer;
     let Some(buffer) = node.state().buffer(id) else {
         let message = format!("no buffer {id}");
         return Err(ErrorMessage::new(ErrorCode::NotFound, message));
     };
-    let carried = node.carry(id, version, vec![Splice::new(at, "")]);
+    let carried = node.carry(id, input.version, vec![Splice::new(input.at, "")]);
     let now = match carried.as_deref() {
         Ok([splice]) => splice.at,
         // The part is empty, so its position does not matter.

@@ -13,8 +13,8 @@ use apex_core::model::proposal::Change;
 use apex_core::model::records::Setting;
 use apex_core::protocol::event::Topic;
 use apex_core::protocol::request::ToolRequest;
+use apex_core::protocol::v2::ErrorCode;
 use apex_core::protocol::v2::extension::{self, channel::ToTool};
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use tokio::task::JoinSet;
 
 use self::decorations::Decorations;
@@ -140,8 +140,11 @@ impl Tools {
         let attached = ctx.state().meta().attachments.get(&ui.attachment);
         let is_ui = attached.is_some_and(|it| it.kind == AttachmentKind::Ui);
         let Some(queue) = ui.peer().and_then(Peer::socket).filter(|_| is_ui) else {
-            let error = ErrorMessage::new(ErrorCode::Denied, "only a UI can open the tool channel");
-            return ctx.answer(&ui, Err(error));
+            return ctx.refuse(
+                &ui,
+                ErrorCode::Denied,
+                "only a UI can open the tool channel",
+            );
         };
         self.link
             .channel
@@ -161,8 +164,7 @@ impl Tools {
 
     fn message(&self, ctx: &mut Context, ui: &Reply, message: &ToTool) {
         if message.encoded_len() > UI_MESSAGE_LEN_MAX {
-            let error = ErrorMessage::new(ErrorCode::Limit, "a message to a tool exceeds 64 KiB");
-            return ctx.answer(ui, Err(error));
+            return ctx.refuse(ui, ErrorCode::Limit, "a message to a tool exceeds 64 KiB");
         }
         let (channel, ui) = (&self.link.channel, ui.attachment);
         match message {

@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, VecDeque};
 use apex_core::exec::{is_tool_command, sets_variables};
 use apex_core::ids::{AttachmentId, ConnectionId, ExecId, Millis, SERVER, Shard, ViewId};
 use apex_core::limits;
+use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{Exec, MetaOp};
 use apex_core::model::proposal::Change;
 use apex_core::protocol::event::{Event, Topic};
@@ -26,21 +27,13 @@ const DISPLACED_MS: u64 = 2_000;
 
 /// A command and the script that sent it.
 #[derive(Debug)]
-pub(super) struct Command {
+struct Command {
     script: Reply,
     submission: Submission,
     /// Whether the script waits for a report. Older clients only wait for the command to start.
     wants_report: bool,
-}
-
-impl Command {
-    pub(super) const fn new(script: Reply, submission: Submission, wants_report: bool) -> Self {
-        Self {
-            script,
-            submission,
-            wants_report,
-        }
-    }
+    /// When to stop waiting for a leader.
+    deadline: Millis,
 }
 
 #[derive(Debug)]
@@ -68,7 +61,7 @@ enum Runner {
 
 #[derive(Debug, Default)]
 pub(super) struct Router {
-    queue: VecDeque<(Command, Millis)>,
+    queue: VecDeque<Command>,
     running: BTreeMap<u64, Running>,
     /// The leader's connection, if it has not subscribed, and how long to wait for that.
     unsubscribed: Option<(ConnectionId, Millis)>,
@@ -77,21 +70,29 @@ pub(super) struct Router {
 }
 
 impl Router {
-    pub(super) fn enqueue(&mut self, ctx: &mut Context, command: Command) {
+    pub(super) fn enqueue(
+        &mut self,
+        ctx: &mut Context,
+        script: Reply,
+        submission: Submission,
+        wants_report: bool,
+    ) {
         let count = self.queue.len() + self.running.len() + self.tools.calls.len();
         if count >= limits::PROPOSAL_QUEUE_COUNT_MAX {
             let message = "too many commands are running; try again later";
-            return ctx.answer(
-                &command.script,
-                Err(ErrorMessage::new(ErrorCode::Limit, message)),
-            );
+            return ctx.refuse(&script, ErrorCode::Limit, message);
         }
-        self.queue
-            .push_back((command, ctx.now().after(limits::PROPOSAL_WAIT_MS)));
+        let deadline = ctx.now().after(limits::PROPOSAL_WAIT_MS);
+        self.queue.push_back(Command {
+            script,
+            submission,
+            wants_report,
+            deadline,
+        });
     }
 
     pub(super) fn next_deadline(&self, now: Millis) -> Option<Millis> {
-        let queued = self.queue.front().map(|(_, deadline)| *deadline);
+        let queued = self.queue.front().map(|command| command.deadline);
         let subscribing = self.unsubscribed.map(|(_, at)| at).filter(|at| *at > now);
         self.running
             .values()
@@ -128,15 +129,15 @@ impl Router {
     pub(super) fn advance(&mut self, ctx: &mut Context) -> Vec<Local> {
         self.tools.sweep(ctx);
         let mut local = self.sweep(ctx);
-        while let Some((command, deadline)) = self.queue.pop_front() {
+        while let Some(command) = self.queue.pop_front() {
             let script = command.script.clone();
             if !ctx.is_connected(&script) {
                 continue;
             }
             let started = match self.runner(ctx) {
                 Some(runner) => self.start(ctx, command, runner),
-                None if ctx.now() < deadline => {
-                    self.queue.push_front((command, deadline));
+                None if ctx.now() < command.deadline => {
+                    self.queue.push_front(command);
                     break;
                 }
                 None => Err(ErrorMessage::new(
@@ -199,11 +200,7 @@ impl Router {
         command: Command,
         runner: Runner,
     ) -> Result<Option<Local>, ErrorMessage> {
-        let Command {
-            script,
-            submission,
-            wants_report,
-        } = command;
+        let (script, submission) = (command.script, command.submission);
         let (state, mode) = (ctx.state(), submission.mode);
         let is_private = state.is_private_view(ViewId::Body(submission.window));
         let is_for_tool = mode != Mode::Look && is_tool_command(state, &submission.text);
@@ -212,7 +209,7 @@ impl Router {
             return Err(ErrorMessage::new(ErrorCode::Denied, message));
         }
         if is_for_tool
-            && wants_report
+            && command.wants_report
             && let Some(tool) = self.tools.provider(ctx, &submission.text)
         {
             let id = log(ctx.authority.node_mut(), script.attachment, &submission)?;
@@ -225,7 +222,7 @@ impl Router {
             Runner::Ui(ui) if !is_for_tool => Some(ui),
             _ => {
                 let report = start_unobserved(ctx, &script, submission, is_for_tool)?;
-                let answer = if wants_report {
+                let answer = if command.wants_report {
                     finished(report)
                 } else {
                     Ok(Answer::Done)
@@ -241,16 +238,13 @@ impl Router {
         }
         ctx.settle();
         self.last_id += 1;
-        if wants_report {
-            let (ui, deadline) = (ui.clone(), None);
-            self.running.insert(
-                self.last_id,
-                Running {
-                    script,
-                    ui,
-                    deadline,
-                },
-            );
+        if command.wants_report {
+            let running = Running {
+                script,
+                ui: ui.clone(),
+                deadline: None,
+            };
+            self.running.insert(self.last_id, running);
         } else {
             ctx.answer_when_durable(&script, Ok(Answer::Done));
         }
@@ -276,10 +270,8 @@ fn start_unobserved(
     };
     match submission.mode {
         Mode::Wait => {
-            return Err(ErrorMessage::new(
-                ErrorCode::BadOp,
-                format!("cannot wait: {reason}; run it without --wait"),
-            ));
+            let message = format!("cannot wait: {reason}; run it without --wait");
+            return Err(ErrorMessage::new(ErrorCode::BadOp, message));
         }
         Mode::Look => {
             let Submission { window, text, .. } = submission;
@@ -309,22 +301,16 @@ fn log(
     }
     let view = ViewId::Body(submission.window);
     let missing = |_| ErrorMessage::new(ErrorCode::NotFound, "the window has been closed");
-    let (buffer, at) = (
-        node.buffer_of(view).map_err(missing)?,
-        node.view(view).map_err(missing)?.dot,
-    );
-    let version = node
-        .state()
-        .buffer(buffer)
-        .map(apex_core::model::buffer::Buffer::version)
-        .unwrap_or_default();
+    let buffer = node.buffer_of(view).map_err(missing)?;
+    let at = node.view(view).map_err(missing)?.dot;
+    let version = node.state().buffer(buffer).map(Buffer::version);
     let id = node.new_exec();
     let exec = Exec {
         id,
         asked_by,
         view,
         buffer,
-        version,
+        version: version.unwrap_or_default(),
         at,
         text: submission.text.clone(),
         argument: String::new(),

@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 
 use apex_core::ids::{AttachmentId, ConnectionId, ExecId};
 use apex_core::protocol::event::Event;
+use apex_core::protocol::request::CommandRequest;
 use apex_core::protocol::v2::extension::exec::{Mode, Report};
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage, adapter};
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage, adapter, extension};
 
 use crate::channels::reply::Reply;
 use crate::session::context::Context;
@@ -27,33 +28,27 @@ pub(super) struct ToolCalls {
 impl ToolCalls {
     /// Returns the hosted tool that provides a command line.
     pub(super) fn provider(&self, ctx: &Context, line: &str) -> Option<AttachmentId> {
-        let name = ctx
-            .state()
-            .meta()
-            .tool_of(line.split_whitespace().next()?)?;
+        let word = line.split_whitespace().next()?;
+        let name = ctx.state().meta().tool_of(word)?;
         ctx.authority.attachment_of(*self.hosted.get(name)?)
     }
 
-    pub(super) fn finished(
-        &mut self,
-        ctx: &mut Context,
-        tool: AttachmentId,
-        id: ExecId,
-        report: &Report,
-    ) {
-        self.end(ctx, report, |other, call| call.tool == tool && other == id);
-    }
-
-    pub(super) fn detached(&mut self, ctx: &mut Context, tool: AttachmentId, id: ExecId) {
-        self.end(ctx, &Report::default(), |other, call| {
-            call.tool == tool && other == id && call.mode != Mode::Wait
-        });
-    }
-
-    pub(super) fn interrupted(&mut self, ctx: &mut Context, tool: AttachmentId, last: ExecId) {
-        let mut report = Report::default();
-        report.error = Some(interrupted());
-        self.end(ctx, &report, |id, call| call.tool == tool && id <= last);
+    /// Ends the calls that a tool has reported on.
+    pub(super) fn report(&mut self, ctx: &mut Context, tool: &Reply, request: CommandRequest) {
+        let (from, mut report) = (tool.attachment, Report::default());
+        match request {
+            CommandRequest::ToolFinished(id, report) => {
+                self.end(ctx, &report, |other, call| call.tool == from && other == id);
+            }
+            CommandRequest::ToolDetached(id) => self.end(ctx, &report, |other, call| {
+                call.tool == from && other == id && call.mode != Mode::Wait
+            }),
+            CommandRequest::ToolInterrupted(last) => {
+                report.error = Some(interrupted());
+                self.end(ctx, &report, |id, call| call.tool == from && id <= last);
+            }
+            _ => ctx.answer(tool, Err(extension::unsupported())),
+        }
     }
 
     fn end(&mut self, ctx: &mut Context, report: &Report, is_over: impl Fn(ExecId, &Call) -> bool) {
@@ -70,11 +65,8 @@ impl ToolCalls {
             if !is_running {
                 ctx.answer(&call.script, Err(interrupted()));
             }
-            is_running
-                && ctx
-                    .authority
-                    .connection_of(call.script.attachment)
-                    .is_some()
+            let script = ctx.authority.connection_of(call.script.attachment);
+            is_running && script.is_some()
         });
     }
 }

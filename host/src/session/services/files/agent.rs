@@ -27,7 +27,7 @@ use crate::project::search::{Case, LineMatch, Query, Search};
 use crate::storage::files::decoding::TextFile;
 use crate::storage::files::known::KnownFiles;
 use crate::storage::files::paths::canonical;
-use crate::storage::files::{self, Found, Known, name_of, path_of};
+use crate::storage::files::{self, Found, name_of, path_of};
 
 /// The largest file that an agent may load, in bytes.
 const FILE_LEN_MAX: u64 = 16 << 20;
@@ -88,10 +88,8 @@ fn answer(state: &State, loaded: &Loaded, root: &Root, request: AgentRequest) ->
 fn resolve_root(root: &Root) -> Result<PathBuf> {
     let (Root::Exactly(name) | Root::ProjectOf(name)) = root;
     let directory = canonical(name);
-    match (
-        project::root(&directory).filter(|_| directory.is_dir()),
-        root,
-    ) {
+    let project = project::root(&directory).filter(|_| directory.is_dir());
+    match (project, root) {
         (Some(found), Root::ProjectOf(_)) => Ok(found.to_owned()),
         (Some(_), Root::Exactly(_)) => Ok(directory),
         (None, _) => Err(invalid(&format!(
@@ -116,11 +114,7 @@ impl Scope<'_> {
         let path = canonical(&given);
         let is_unresolved = path.components().any(|part| part == Component::ParentDir)
             || path.ancestors().any(Path::is_symlink);
-        let is_open_privately = |(of, id): &(PathBuf, BufferId)| {
-            self.state
-                .buffer(*id)
-                .is_some_and(|it| it.is_private() && *of == path)
-        };
+        let is_open_privately = |(of, id): &(PathBuf, _)| *of == path && self.state.is_private(*id);
         let why = if is_unresolved || !path.starts_with(&self.root) {
             "it is outside the project"
         } else if project::is_vcs_metadata(&path) {
@@ -145,19 +139,15 @@ impl Scope<'_> {
     }
 
     fn relative(&self, path: &Path) -> String {
-        name_of(
-            path.strip_prefix(&self.root)
-                .expect("a checked path is in the root"),
-        )
+        let relative = path.strip_prefix(&self.root);
+        name_of(relative.expect("a checked path is in the root"))
     }
 
     fn buffers(&self) -> Vec<File> {
         let accessible = |(path, id): &(PathBuf, BufferId)| {
             let path = self.relative(&self.check(&name_of(path)).ok()?);
-            Some(File {
-                path,
-                content: Content::Open(*id),
-            })
+            let content = Content::Open(*id);
+            Some(File { path, content })
         };
         self.open.iter().filter_map(accessible).collect()
     }
@@ -168,10 +158,8 @@ impl Scope<'_> {
             Some((_, id)) => Content::Open(*id),
             None => read(&path, name)?,
         };
-        Ok(File {
-            path: self.relative(&path),
-            content,
-        })
+        let path = self.relative(&path);
+        Ok(File { path, content })
     }
 
     fn buffers_under(&self, within: &Path) -> impl Iterator<Item = (BufferId, &Buffer)> {
@@ -237,12 +225,7 @@ impl Loaded {
     fn compare(&self, id: BufferId, buffer: &Buffer) -> Option<OnDisk> {
         let (path, latest) = (path_of(buffer.name()), || self.known.get(id, buffer.name()));
         let before = latest();
-        // After a restart, only the log has the digest.
-        let saved = buffer.saved().filter(|_| lookup::has_file(buffer));
-        let known = before.or(saved.map(|saved| Known {
-            digest: saved.digest,
-            stamp: None,
-        }));
+        let known = before.or(lookup::logged(buffer).filter(|_| lookup::has_file(buffer)));
         let disk = match (path.is_file(), known) {
             (false, Some(_)) => OnDisk::Deleted,
             (false, None) => OnDisk::New,

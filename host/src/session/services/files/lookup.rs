@@ -12,7 +12,7 @@ use apex_core::model::state::State;
 
 use crate::storage::disk::DiskError;
 use crate::storage::files::decoding::TextFile;
-use crate::storage::files::{self, Found, paths};
+use crate::storage::files::{self, Found, Known, paths};
 
 /// How many buffers are resolved on every lookup, in case their file has since become a link.
 /// The others are resolved only if they are likely to match, so that large sessions stay fast.
@@ -124,6 +124,12 @@ pub(super) fn has_file(buffer: &Buffer) -> bool {
     buffer
         .saved()
         .is_some_and(|saved| saved.path == buffer.name())
+}
+
+/// Returns the log's record of a buffer's file. After a restart, nothing else is known of it.
+pub(super) fn logged(buffer: &Buffer) -> Option<Known> {
+    let (digest, stamp) = (buffer.saved()?.digest, None);
+    Some(Known { digest, stamp })
 }
 
 /// Returns the buffers that are named after a file or directory.

@@ -25,7 +25,7 @@ use crate::channels::reply::Reply;
 use crate::mailbox::Mailbox;
 use crate::session::context::{Context, Then};
 use crate::storage::disk::DiskError;
-use crate::storage::files::{self, Known, paths};
+use crate::storage::files::{self, paths};
 
 /// The purpose of an open, and who is waiting for it.
 #[derive(Debug)]
@@ -164,10 +164,7 @@ impl Opens {
             return self.resume(ctx, tracker, open);
         };
         let path = files::path_of(buffer.name());
-        let logged = buffer.saved().map(|saved| Known {
-            digest: saved.digest,
-            stamp: None,
-        });
+        let logged = lookup::logged(buffer);
         let known = tracker.known.get(open.buffer, buffer.name()).or(logged);
         self.mailbox.post_result(move || {
             let has_changed = files::guard(&path, known.as_ref()).is_err();

@@ -19,7 +19,7 @@ use crate::mailbox::Mailbox;
 use crate::project::buffers::Buffers;
 use crate::project::is_vcs_metadata;
 use crate::session::context::{Context, Then};
-use crate::storage::files::{name_of, paths};
+use crate::storage::files::{name_of, path_of, paths};
 
 #[derive(Debug)]
 pub(super) enum Operation {
@@ -28,9 +28,12 @@ pub(super) enum Operation {
     Delete(PathBuf),
 }
 
-/// A tool's operation has run, and buffers may need these new names.
+/// The new names of buffers whose files were moved.
+type Names = Vec<(BufferId, String)>;
+
+/// A tool's operation has run.
 #[derive(Debug)]
-pub(super) struct Finished(Reply, Result<Vec<(BufferId, String)>, ErrorMessage>);
+pub(super) struct Finished(Reply, Result<Names, ErrorMessage>);
 
 #[derive(Debug)]
 pub(super) struct Operations {
@@ -110,7 +113,7 @@ impl Operations {
 }
 
 /// Returns the changes that point buffers at their moved files.
-fn renames(state: &State, names: Vec<(BufferId, String)>) -> Vec<Change> {
+fn renames(state: &State, names: Names) -> Vec<Change> {
     let mut changes = Vec::new();
     for (id, name) in names {
         let Some(buffer) = state.buffer(id) else {
@@ -159,15 +162,12 @@ fn corrections(changes: Vec<Change>, landed: &[Landed]) -> Vec<Change> {
 }
 
 /// Returns the new names of buffers. Blocks.
-fn run(state: &State, operation: &Operation) -> Result<Vec<(BufferId, String)>, ErrorMessage> {
+fn run(state: &State, operation: &Operation) -> Result<Names, ErrorMessage> {
+    let no_names = |()| Vec::new();
     let (verb, path, result) = match operation {
-        Operation::Create(path, text) => (
-            "create",
-            path,
-            create(state, path, text).map(|()| Vec::new()),
-        ),
+        Operation::Create(path, text) => ("create", path, create(state, path, text).map(no_names)),
         Operation::Rename(from, to) => ("rename", from, rename(state, from, to)),
-        Operation::Delete(path) => ("delete", path, delete(state, path).map(|()| Vec::new())),
+        Operation::Delete(path) => ("delete", path, delete(state, path).map(no_names)),
     };
     result.map_err(|error| {
         let code = match &error {
@@ -190,11 +190,7 @@ fn create(state: &State, path: &Path, text: &str) -> Result<(), OperationError> 
     Ok(written.inspect_err(|_| drop(fs::remove_file(path)))?)
 }
 
-fn rename(
-    state: &State,
-    from: &Path,
-    to: &Path,
-) -> Result<Vec<(BufferId, String)>, OperationError> {
+fn rename(state: &State, from: &Path, to: &Path) -> Result<Names, OperationError> {
     check_unprotected(state, from)?;
     let names = buffers_under(state, from).map(|(id, buffer, rest)| {
         let path: PathBuf = to.iter().chain(&rest).collect();
@@ -253,10 +249,7 @@ fn buffers_under<'a>(
     path: &Path,
 ) -> impl Iterator<Item = (BufferId, &'a Buffer, PathBuf)> {
     lookup::on_disk(state).filter_map(move |(id, buffer)| {
-        let names = [
-            paths::canonical(buffer.name()),
-            crate::storage::files::path_of(buffer.name()),
-        ];
+        let names = [paths::canonical(buffer.name()), path_of(buffer.name())];
         let rest = names.iter().find_map(|name| name.strip_prefix(path).ok())?;
         Some((id, buffer, rest.to_owned()))
     })

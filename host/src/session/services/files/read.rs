@@ -81,10 +81,7 @@ async fn send_bytes(client: &Reply, pieces: impl Iterator<Item = Vec<u8>>) {
 pub(super) fn send_file(ctx: &mut Context, client: Reply, directory: &str, path: &str) {
     let path = match paths::join(directory, path) {
         Ok(path) => files::path_of(&path),
-        Err(error) => {
-            let error = ErrorMessage::new(ErrorCode::NotFound, error.to_string());
-            return ctx.answer(&client, Err(error));
-        }
+        Err(error) => return ctx.refuse(&client, ErrorCode::NotFound, error.to_string()),
     };
     // A full queue pauses the reader.
     let (sender, mut answers) = tokio::sync::mpsc::channel(PIECE_QUEUE_COUNT_MAX);

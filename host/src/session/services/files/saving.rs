@@ -213,11 +213,8 @@ fn record(
     written: &Written,
     eol: Option<Eol>,
 ) {
-    let (buffer, version, name) = (
-        save.request.buffer,
-        save.request.version,
-        save.buffer.name(),
-    );
+    let (buffer, version) = (save.request.buffer, save.request.version);
+    let name = save.buffer.name();
     let (digest, stamp) = (written.digest, Some(written.stamp));
     tracker.set_file(buffer, name.into(), Known { digest, stamp });
     tracker.set_merge_base(buffer, save.buffer.text());

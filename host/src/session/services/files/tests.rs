@@ -38,10 +38,8 @@ impl Rig {
 
     fn service(ctx: &Context, dir: &TempDir) -> (Files, UnboundedReceiver<Event>) {
         let ((mailbox, events), journals) = (Mailbox::channel(), dir.path().join("journals"));
-        (
-            Files::new(ctx, mailbox, KnownFiles::default(), journals),
-            events,
-        )
+        let files = Files::new(ctx, mailbox, KnownFiles::default(), journals);
+        (files, events)
     }
 
     /// Forgets everything that is not journaled.
@@ -151,13 +149,14 @@ impl Rig {
     }
 
     fn watch(&mut self, number: u64, buffer: BufferId, includes_past: bool) -> Reply {
-        self.subscribe(
-            number,
-            Topic::FileError {
-                buffer,
-                includes_past,
-            },
-        )
+        self.subscribe(number, file_error(buffer, includes_past))
+    }
+}
+
+const fn file_error(buffer: BufferId, includes_past: bool) -> Topic {
+    Topic::FileError {
+        buffer,
+        includes_past,
     }
 }
 
@@ -198,16 +197,8 @@ async fn a_changed_file_is_not_overwritten_and_each_subscriber_is_told_once() {
     let mut rig = Rig::new();
     let id = rig.load("a").await;
     let (subscriber, other) = (rig.watch(2, id, false), rig.watch(3, id, false));
-    let buffer = BufferId::new(0);
-    let includes_past = false;
-    rig.files.subscribe(
-        &mut rig.ctx,
-        other.clone(),
-        Topic::FileError {
-            buffer,
-            includes_past,
-        },
-    );
+    let unrelated = file_error(BufferId::new(0), false);
+    rig.files.subscribe(&mut rig.ctx, other.clone(), unrelated);
     rig.edit(id);
     rig.write("a", "theirs\n");
     for _ in 0..2 {

@@ -40,23 +40,14 @@ async fn evaluate(
     names: &[String],
 ) -> Result<Vec<Option<OsString>>, String> {
     // A variable that is set is printed after an equals sign.
-    let fields: Vec<String> = names
-        .iter()
-        .map(|name| format!("\"${{{name}+=${name}}}\""))
-        .collect();
-    let script = format!(
-        "set -e; {}\nprintf '%s\\0' {}",
-        run.command,
-        fields.join(" ")
-    );
+    let field = |name| format!("\"${{{name}+=${name}}}\"");
+    let fields = Vec::from_iter(names.iter().map(field)).join(" ");
+    let script = format!("set -e; {}\nprintf '%s\\0' {fields}", run.command);
+    let variables = run.environment.iter();
     let directory = process::check_directory(&run.directory).map_err(|error| error.to_string())?;
     let child = environment
         .shell(path_of(&script))
-        .envs(
-            run.environment
-                .iter()
-                .map(|(name, value)| (name, path_of(value))),
-        )
+        .envs(variables.map(|(name, value)| (name, path_of(value))))
         .current_dir(directory)
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
@@ -72,10 +63,8 @@ async fn evaluate(
     let output = output.map_err(|error| error.to_string())?;
     if !output.status.success() {
         let errors = String::from_utf8_lossy(&output.stderr);
-        return Err(format!(
-            "{:.200}",
-            errors.lines().last().unwrap_or("a command in it failed")
-        ));
+        let cause = errors.lines().last().unwrap_or("a command in it failed");
+        return Err(format!("{cause:.200}"));
     }
     let value = |field: &[u8]| {
         if field.len() > VALUE_LEN_MAX {

@@ -51,13 +51,8 @@ impl Decorations {
                 None => self.set(id, None),
             },
             Update::Stopped(tool) => {
-                let owned: Vec<_> = self
-                    .store
-                    .ids()
-                    .filter(|id| id.tool == tool)
-                    .cloned()
-                    .collect();
-                for id in owned {
+                let owned = self.store.ids().filter(|id| id.tool == tool);
+                for id in owned.cloned().collect::<Vec<_>>() {
                     self.set(id, None);
                 }
             }
@@ -76,13 +71,10 @@ impl Decorations {
         }
         if let Some((within, old)) = within.zip(self.store.get(&id)) {
             let patched = old.patched(within, &layer);
-            let others = self
-                .store
-                .ids()
-                .filter(|other| other.tool == id.tool && **other != id);
+            let is_sibling = |other: &&LayerId| other.tool == id.tool && **other != id;
+            let others = self.store.ids().filter(is_sibling);
             let used: usize = others
-                .filter_map(|id| self.store.get(id))
-                .map(Layer::size)
+                .filter_map(|id| Some(self.store.get(id)?.size()))
                 .sum();
             let room = TOOL_LEN_MAX.saturating_sub(used).min(LAYER_LEN_MAX);
             if patched.items().len() <= ITEM_COUNT_MAX && patched.size() <= room {

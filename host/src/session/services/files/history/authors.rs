@@ -11,14 +11,14 @@ use apex_core::model::state::State;
 const RECORD_COUNT_MAX: usize = 8192;
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Authors {
+pub(in crate::session) struct Authors {
     names: BTreeMap<AttachmentId, String>,
     /// Oldest first. A group repeats if others were edited in between.
     pub(super) edits: VecDeque<(GroupId, Millis)>,
 }
 
 impl Authors {
-    pub(super) fn new(state: &State) -> Self {
+    pub(in crate::session) fn new(state: &State) -> Self {
         let attached = state.meta().attachments.iter();
         Self {
             names: attached
@@ -28,7 +28,7 @@ impl Authors {
         }
     }
 
-    pub(super) fn note(&mut self, records: &[SharedRecord], now: Millis) {
+    pub(in crate::session) fn note(&mut self, records: &[SharedRecord], now: Millis) {
         for record in records {
             match &record.entry.op {
                 Op::Meta(MetaOp::Attach { id, kind, name }) => {

@@ -19,7 +19,12 @@ const LINE_COUNT_MAX: usize = 100;
 const LINE_LEN_MAX: usize = 200;
 const CONTEXT_LINES: u8 = 1;
 
-pub(super) fn list(state: &State, authors: &Authors, filter: &str, now: Millis) -> String {
+pub(in crate::session) fn list(
+    state: &State,
+    authors: &Authors,
+    filter: &str,
+    now: Millis,
+) -> String {
     let buffers = state.buffers().map(|(_, buffer)| buffer);
     let buffers: Vec<_> = buffers.filter(|buffer| steps::is_tracked(buffer)).collect();
     let edits = authors.edits.iter().enumerate();

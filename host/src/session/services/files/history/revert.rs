@@ -15,7 +15,7 @@ use similar::TextMerge;
 use crate::diff::differences;
 use crate::session::services::files::steps::{self, Step};
 
-pub(super) fn plan(state: &State, id: ChangeId) -> Result<Vec<Reversal>, ErrorMessage> {
+pub(in crate::session) fn plan(state: &State, id: ChangeId) -> Result<Vec<Reversal>, ErrorMessage> {
     let fail = |code, why: &str| ErrorMessage::new(code, format!("cannot revert {id}: {why}"));
     let mut reversals = Vec::new();
     for (buffer, found) in state.buffers() {

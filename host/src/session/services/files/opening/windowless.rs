@@ -102,7 +102,7 @@ impl Windowless {
             } else if loader.is_incomplete(buffer) {
                 self.release(client.attachment, Some(buffer));
                 let message = format!("cannot load {name}: only part of it could be read");
-                ctx.answer(&client, Err(ErrorMessage::new(ErrorCode::System, message)));
+                ctx.refuse(&client, ErrorCode::System, message);
             } else {
                 let is_new = false;
                 ctx.answer(&client, Ok(Answer::Opened { buffer, is_new }));

@@ -49,10 +49,8 @@ pub(super) enum Goal {
 impl Difference {
     fn merge(&mut self, buffer: &Buffer, base: Option<Text>) -> Result<Vec<Splice>, ErrorMessage> {
         let refuse = |why: &str| {
-            Err(ErrorMessage::new(
-                ErrorCode::Denied,
-                format!("cannot merge {}: {why}", buffer.name()),
-            ))
+            let message = format!("cannot merge {}: {why}", buffer.name());
+            Err(ErrorMessage::new(ErrorCode::Denied, message))
         };
         let too_large = "the file or the change is too large; `Put NAME` saves your text elsewhere";
         let is_undone = merge_mark::is_undone(buffer);
@@ -111,14 +109,11 @@ pub(super) fn compare(
             } else {
                 TextFile::detect(reader, Some(buffer)).map_err(system)?
             };
-            difference
-                .settings
-                .push(ENCODING.replace(file.charset().setting()));
+            let encoding = ENCODING.replace(file.charset().setting());
             let (text, loaded) = file.read_all().map_err(system)?;
             let eol = EolCounts::of(&text).majority();
-            difference
-                .settings
-                .extend(eol.map(|eol| EOL.replace(eol.setting())));
+            let eol = eol.map(|eol| EOL.replace(eol.setting()));
+            difference.settings = [encoding].into_iter().chain(eol).collect();
             let known = Known {
                 digest: loaded.digest,
                 stamp: Some(loaded.stamp),

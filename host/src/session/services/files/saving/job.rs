@@ -7,7 +7,7 @@ use std::sync::{Mutex, MutexGuard};
 
 use apex_core::ids::BufferId;
 use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
+use apex_core::model::entry::{BufferKind, Saved};
 use apex_core::model::format::{self, Eol, EolCounts};
 use apex_core::model::state::State;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
@@ -132,14 +132,10 @@ impl Job {
 
     /// Falls back on the log after a restart, or after a rename to another path of the same file.
     fn known_at(&self, canonical: &Path) -> Option<Known> {
-        self.known.or_else(|| {
-            let saved = self.buffer.saved()?;
-            let known = Known {
-                digest: saved.digest,
-                stamp: None,
-            };
-            (paths::canonical(&saved.path) == canonical).then_some(known)
-        })
+        let is_same_file = |saved: &Saved| paths::canonical(&saved.path) == canonical;
+        let logged = || lookup::logged(&self.buffer);
+        self.known
+            .or_else(|| logged().filter(|_| self.buffer.saved().is_some_and(is_same_file)))
     }
 
     /// Returns the bytes to write, or `None` for UTF-8, which is written straight from the text.
