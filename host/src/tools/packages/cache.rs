@@ -22,9 +22,6 @@ use crate::tools::limits;
 const MAC_LEN: usize = 32;
 /// Smaller images are not worth a file.
 const MAPPED_LEN_MIN: usize = 256 << 10;
-/// The kernel caches a long write in folios of up to 2 MiB, and maps a whole folio at first use.
-/// With short writes, unused code stays out of the daemon's resident set.
-const WRITE_LEN: usize = 16 << 10;
 
 /// Compiled code: a component or a core module.
 pub trait Image: Sized {
@@ -156,10 +153,7 @@ impl Cache {
             let path = self.dir.join(format!("{}.image", uuid::Uuid::new_v4()));
             let mut options = apex_sys::private::options();
             let file = options.write(true).create_new(true).open(&path);
-            let mut pieces = image.chunks(WRITE_LEN);
-            let written = file
-                .and_then(|mut file| pieces.try_for_each(|it| file.write_all(it)))
-                .ok();
+            let written = file.and_then(|mut file| file.write_all(image)).ok();
             // SAFETY: the file holds the trusted bytes. Only this user, who can also read the key,
             // could replace it, and only until it is unlinked below.
             let mapped = written.and_then(|()| unsafe { T::deserialize_file(engine, &path) }.ok());
