@@ -385,7 +385,7 @@ impl Session {
         let ctx = &mut self.ctx;
         if !self.commands.intercept(ctx, connection, &message) {
             ctx.authority
-                .receive(now, (connection, secret), message, &mut ctx.out);
+                .replicate(now, (connection, secret), message, &mut ctx.out);
         }
     }
 

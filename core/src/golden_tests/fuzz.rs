@@ -13,7 +13,8 @@ use crate::model::entry::{ApplyLimits, Entry, Op};
 use crate::model::proposal::Proposal;
 use crate::model::state::State;
 use crate::model::state::snapshot::SnapshotReader;
-use crate::protocol::v2::{ClientMessage, ServerMessage, SessionName, Takeover};
+use crate::protocol::v2::extension::ClientFrame;
+use crate::protocol::v2::{ClientMessage, ServerMessage, SessionName, Takeover, adapter};
 use crate::protocol::wire::{self, Frames, PreambleReader};
 use crate::replica::authority::{Authority, Genesis, Output};
 use crate::replica::client::{Client, ui_hello};
@@ -204,7 +205,13 @@ fn pair() -> (Authority, Client) {
 
 fn say(authority: &mut Authority, message: ClientMessage, out: &mut Vec<Output>) {
     let from = (ConnectionId::new(1), Secret(uuid::Uuid::from_u128(3)));
-    authority.receive(Millis::new(1), from, message, out);
+    match adapter::decode(ClientFrame::Message(message)) {
+        Err(message) => authority.replicate(Millis::new(1), from, message, out),
+        Ok((_, request)) => {
+            let client = authority.attachment_of(from.0).unwrap_or(SERVER);
+            drop(authority.check_request(client, &request));
+        }
+    }
 }
 
 #[test]

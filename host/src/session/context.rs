@@ -242,7 +242,7 @@ mod tests {
             });
             let (connection, secret) = (ConnectionId::new(number), Secret(Uuid::new_v4()));
             self.authority
-                .receive(self.now(), (connection, secret), hello, &mut self.out);
+                .replicate(self.now(), (connection, secret), hello, &mut self.out);
             let peer = Peer::Local(Mailbox::new(|_| true));
             let mut reply = Reply::new(connection, peer, RequestId::new(number));
             reply.attachment = self.authority.attachment_of(connection).unwrap();

@@ -216,7 +216,7 @@ impl Commands {
                 .push((Reply::new(connection, peer, id), request)),
             Err(message) => ctx
                 .authority
-                .request_as_server(connection, message, &mut ctx.out),
+                .replicate_as_server(connection, message, &mut ctx.out),
         }
     }
 }
