@@ -13,6 +13,8 @@ pub use crate::text::{charset, edit, name};
 pub(crate) mod authority;
 pub(crate) mod client;
 mod errors;
+mod exec;
 pub(crate) mod features;
+pub(crate) mod model;
 pub mod node;
 pub(crate) mod records;

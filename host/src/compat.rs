@@ -1,13 +1,19 @@
 //! Paths and names from earlier releases. Nothing inside apex uses them.
 
+pub(crate) mod engine;
+pub(crate) mod events;
 pub(crate) mod follow;
+pub(crate) mod limits;
+pub(crate) mod process;
 pub(crate) mod tools;
+pub(crate) mod watch;
 
-pub use crate::logging as diary;
 pub use crate::server::daemon;
-pub use crate::storage::{disk, files, journal};
+pub use crate::storage::{disk, files};
 
 pub mod desk;
+pub mod diary;
+pub mod journal;
 pub mod link;
 pub mod registry;
 mod requests;

@@ -9,6 +9,7 @@ use apex_core::model::entry::MetaOp;
 use apex_core::model::proposal::{Change, Outcome};
 use apex_core::model::state::State;
 use apex_core::protocol::event::Event;
+use apex_core::protocol::v2::wording::Warning;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, adapter};
 use apex_core::replica::authority::{Asker, Authority, Output};
 use tokio::sync::oneshot;
@@ -80,6 +81,11 @@ impl Context {
         }
     }
 
+    /// Replies with an error.
+    pub(super) fn refuse(&mut self, to: &Reply, code: ErrorCode, message: impl Into<String>) {
+        self.answer(to, Err(ErrorMessage::new(code, message)));
+    }
+
     /// Replies once everything appended so far has been synced to the journal.
     pub(super) fn answer_when_durable(&mut self, to: &Reply, answer: Response) {
         let asker = Asker {
@@ -129,31 +135,25 @@ impl Context {
         });
     }
 
-    /// Shows the warnings that are not shown already.
+    /// Publishes the warnings that are not shown already.
     pub(super) fn warn(&mut self, warnings: Vec<String>) {
         for text in warnings {
-            if self
-                .state()
-                .meta()
-                .notices
-                .values()
-                .all(|it| it.text != text)
-            {
+            let mut shown = self.state().meta().notices.values();
+            if shown.all(|it| it.text != text) {
                 self.notify(Level::Warning, text);
             }
         }
+        self.settle();
     }
 
-    /// Replaces the daemon's warnings of one kind. A stored notice has nothing but its text to
-    /// identify it.
-    pub(super) fn replace_warnings(&mut self, is_of_kind: fn(&str) -> bool, new: Vec<String>) {
+    /// Replaces the daemon's warnings of one kind.
+    pub(super) fn replace_warnings(&mut self, kind: Warning, new: Vec<String>) {
         for (id, old) in &self.state().meta().notices.clone() {
-            if old.owner == SERVER && is_of_kind(&old.text) && !new.contains(&old.text) {
+            if old.owner == SERVER && kind.matches(&old.text) && !new.contains(&old.text) {
                 self.append_meta(MetaOp::NotifyClear(*id));
             }
         }
         self.warn(new);
-        self.settle();
     }
 
     /// Proposes changes as the daemon. The loop offers the outcome to each service's `decided`.
@@ -177,11 +177,10 @@ impl Context {
 
     /// Answers a requester with the outcome of the proposal that it asked for.
     pub(super) fn answer_outcome(&mut self, to: &Reply, outcome: &Outcome) {
-        let answer = match outcome {
-            Ok(_) => Ok(Answer::Done),
-            Err(refusal) => Err(ErrorMessage::new(ErrorCode::BadOp, refusal.to_string())),
-        };
-        self.answer(to, answer);
+        match outcome {
+            Ok(_) => self.answer(to, Ok(Answer::Done)),
+            Err(refusal) => self.refuse(to, ErrorCode::BadOp, refusal.to_string()),
+        }
     }
 
     /// Handles the outcome of a proposal, if it came from [`Self::propose_then`].
@@ -243,7 +242,7 @@ mod tests {
             });
             let (connection, secret) = (ConnectionId::new(number), Secret(Uuid::new_v4()));
             self.authority
-                .receive(self.now(), (connection, secret), hello, &mut self.out);
+                .replicate(self.now(), (connection, secret), hello, &mut self.out);
             let peer = Peer::Local(Mailbox::new(|_| true));
             let mut reply = Reply::new(connection, peer, RequestId::new(number));
             reply.attachment = self.authority.attachment_of(connection).unwrap();

@@ -9,11 +9,12 @@ use crate::exec::context::{Context, Purpose, Reply};
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::ids::ViewId;
+use crate::model::records::TRUST_QUESTION;
 use crate::protocol::v2::extension::Request;
 use crate::protocol::v2::extension::trust::Action;
 use crate::protocol::v2::{Answer, ClientMessage, ToolOrder};
 use crate::text::Span;
-use crate::text::name::unquote;
+use crate::text::name::{one_line, unquote};
 
 /// The name of the window in which a UI asks whether to trust a project.
 pub const TRUST_WINDOW: &str = "+Trust";
@@ -86,15 +87,12 @@ fn set_trust(cx: &mut Context<'_>, call: &Call, action: Action, named: &str) -> 
     } else {
         format!("{}/{named}", cx.task().directory)
     };
-    cx.ask_extension(
-        Purpose::Other,
-        Request::SetTrust {
-            action,
-            directory,
-            is_explicit: !named.is_empty(),
-        },
-        show_trust,
-    )
+    let request = Request::SetTrust {
+        action,
+        directory,
+        is_explicit: !named.is_empty(),
+    };
+    cx.ask_extension(Purpose::Other, request, show_trust)
 }
 
 /// In the question window, returns the root on the command's line, or the only one shown.
@@ -111,12 +109,15 @@ fn root_in_question(env: &Env<'_>, call: &Call) -> Result<String> {
     } else {
         0
     };
+    // An answer is a command whose argument is the root of an open question.
+    let is_asked = |root: &&str| {
+        let mut questions = TRUST_QUESTION.members(env.state().meta());
+        questions.any(|(_, question)| one_line(question.root) == *root)
+    };
     let only_root = |span| {
         let lines = text.slice(span);
-        let mut roots = lines.lines().filter_map(|line| {
-            line.strip_prefix("Trust ")
-                .or(line.strip_prefix("Distrust "))
-        });
+        let commands = lines.lines().filter_map(|line| line.split_once(' '));
+        let mut roots = commands.map(|(_, argument)| argument).filter(is_asked);
         let first = roots.next()?;
         roots.all(|root| root == first).then(|| first.to_owned())
     };

@@ -31,9 +31,11 @@ use apex_core::protocol::event::Topic;
 use apex_core::protocol::request::FileRequest;
 use apex_core::protocol::v2::extension::agent::AgentRequest;
 use apex_core::protocol::v2::extension::history::HistoryRequest;
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, extension};
+use apex_core::protocol::v2::extension::payload;
+use apex_core::protocol::v2::{Answer, ErrorCode, extension};
 
-use self::history::History;
+use self::history::authors::Authors;
+use self::history::{listing, revert};
 pub(in crate::session) use self::loading::first_piece;
 use self::opening::{Opener, Opens};
 use self::operations::{Operation, Operations};
@@ -71,7 +73,7 @@ pub(in crate::session) struct Files {
     reloads: Reloads,
     saves: Saves,
     operations: Operations,
-    history: History,
+    authors: Authors,
     texts: Texts,
 }
 
@@ -91,7 +93,7 @@ impl Files {
             reloads: Reloads::new(mailbox.map(Work::Reload)),
             saves: Saves::new(mailbox.map(Work::Save), backups),
             operations: Operations::new(mailbox.map(Work::Operation)),
-            history: History::new(ctx.state()),
+            authors: Authors::new(ctx.state()),
             texts: Texts::default(),
             mailbox,
         }
@@ -108,11 +110,10 @@ impl Files {
         self.saves.clean_up(ctx.state().clone());
     }
 
-    /// Acts on what [`Self::restore`] found, now that the session can change.
-    pub(in crate::session) fn journal_started(&mut self, ctx: &mut Context) {
-        let orphans = self.opens.windowless.release_orphans();
-        self.tracker.loader.report_incomplete(ctx, &orphans);
-        self.opens.advance(ctx, &self.tracker.loader);
+    /// Reports the loads that [`Self::restore`] found unfinished, now that the session can change.
+    pub(in crate::session) fn journal_started(&self, ctx: &mut Context) {
+        let orphans = &self.opens.windowless.orphans;
+        self.tracker.loader.report_incomplete(ctx, orphans);
     }
 
     pub(in crate::session) fn request(
@@ -171,14 +172,19 @@ impl Files {
     }
 
     fn history(&mut self, ctx: &mut Context, reply: Reply, request: HistoryRequest) {
+        let (state, now) = (ctx.state().clone(), ctx.now());
         match request {
             HistoryRequest::List(filter) => {
-                self.answer_later(reply, self.history.list(ctx, filter));
+                let authors = self.authors.clone();
+                let list = move || payload::encode(&listing::list(&state, &authors, &filter, now));
+                self.answer_later(reply, list);
             }
-            HistoryRequest::Revert(id) => self.answer_later(reply, history::revert(ctx, id)),
+            HistoryRequest::Revert(id) => {
+                self.answer_later(reply, move || payload::encode(&revert::plan(&state, id)?));
+            }
             HistoryRequest::Merge(_) if ctx.authority.is_watcher(reply.attachment) => {
                 let message = "a watching UI cannot merge; take over first";
-                ctx.answer(&reply, Err(ErrorMessage::new(ErrorCode::Denied, message)));
+                ctx.refuse(&reply, ErrorCode::Denied, message);
             }
             HistoryRequest::Merge(buffer) => self.reloads.merge(ctx, reply, buffer),
             _ => ctx.answer(&reply, Err(extension::unsupported())),
@@ -188,7 +194,7 @@ impl Files {
     fn reload_for_agent(&mut self, ctx: &mut Context, reply: Reply, buffer: BufferId) {
         if ctx.state().buffer(buffer).is_some_and(Buffer::is_modified) {
             let message = "the buffer has unsaved changes";
-            return ctx.answer(&reply, Err(ErrorMessage::new(ErrorCode::BadOp, message)));
+            return ctx.refuse(&reply, ErrorCode::BadOp, message);
         }
         // A reload never discards edits that are made after it was requested.
         self.reloads.reload(ctx, reply, buffer);
@@ -235,7 +241,7 @@ impl Files {
                     self.reloads.outdate(buffer);
                 }
             }
-            Work::Save(saving::Event::CleanedUp(backups)) => saving::report_backups(ctx, &backups),
+            Work::Save(saving::Event::CleanedUp(warnings)) => ctx.warn(warnings),
             Work::Operation(finished) => self.operations.finish(ctx, finished),
         }
         self.continue_reloads(ctx);
@@ -257,7 +263,7 @@ impl Files {
     }
 
     pub(in crate::session) fn published(&mut self, ctx: &Context, records: &[SharedRecord]) {
-        self.history.published(records, ctx.now());
+        self.authors.note(records, ctx.now());
         self.tracker.published(records, ctx.state());
     }
 
@@ -268,12 +274,14 @@ impl Files {
         self.continue_operations(ctx);
     }
 
-    pub(in crate::session) fn tick(&mut self, ctx: &mut Context) {
-        self.saves.fail_late(ctx);
+    pub(in crate::session) fn tick(&mut self, ctx: &mut Context, now: Millis) {
+        self.saves.fail_late(ctx, now);
+        self.opens.windowless.tick(now);
     }
 
     pub(in crate::session) fn next_deadline(&self) -> Option<Millis> {
-        self.saves.next_deadline()
+        let deadlines = [self.saves.next_deadline(), self.opens.windowless.deadline];
+        deadlines.into_iter().flatten().min()
     }
 
     /// Returns whether [`Self::advance`] must follow every message, because a save takes the text

@@ -26,14 +26,15 @@ use self::catalog::Catalog;
 use self::compiler::{Compiled, Compiler, Queue};
 use self::report::Report;
 use self::runner::{Runner, RunnerEvent, Spawner};
-use super::actor::{Mail, Registry};
+use super::actor::Registry;
 use super::allocator;
 use super::loader::Loader;
 use super::starting::Starts;
+use crate::channels::reply::Delivery;
 use crate::channels::tool_host::{Grants, SessionRecords, ToolConfig, ToolHandle, ToolHostMessage};
 use crate::tools::limits;
 use crate::tools::packages::filters::Scripts;
-use crate::tools::packages::watch::{Sighting, watch as watch_dirs};
+use crate::tools::packages::watch::{WatchEvent, watch as watch_dirs};
 use crate::trust::TrustStore;
 
 /// The threads that run guests. With two, one busy guest does not delay the others.
@@ -110,7 +111,7 @@ struct Published {
 
 /// The events of the supervisor's own background tasks.
 struct Inputs {
-    files: mpsc::UnboundedReceiver<Sighting>,
+    files: mpsc::UnboundedReceiver<WatchEvent>,
     compiled: mpsc::UnboundedReceiver<Compiled>,
     runner: mpsc::UnboundedReceiver<RunnerEvent>,
 }
@@ -119,7 +120,7 @@ struct Inputs {
 #[derive(Default)]
 struct Batch {
     records: Vec<SessionRecords>,
-    mails: Vec<(ConnectionId, Vec<Mail>)>,
+    mails: Vec<(ConnectionId, Vec<Delivery>)>,
 }
 
 impl Batch {
@@ -130,7 +131,7 @@ impl Batch {
         count < limits::BATCH_COUNT_MAX / 2 && session == Some(new.session)
     }
 
-    fn add_mail(&mut self, connection: ConnectionId, mail: Mail) {
+    fn add_mail(&mut self, connection: ConnectionId, mail: Delivery) {
         match self.mails.last_mut() {
             Some((to, mails)) if *to == connection => mails.push(mail),
             _ => self.mails.push((connection, vec![mail])),
@@ -256,15 +257,15 @@ impl Supervisor {
         reply.map(|reply| reply.send(()));
     }
 
-    fn file_event(&mut self, event: Sighting) {
+    fn file_event(&mut self, event: WatchEvent) {
         match event {
-            Sighting::Found(found) => {
+            WatchEvent::Found(found) => {
                 let running = self.runner.get(&found.path).map(|it| &it.version);
                 self.runner.apply(self.catalog.found(found, running));
                 allocator::release_free_memory();
             }
-            Sighting::Gone(path) => self.runner.apply(self.catalog.removed(path)),
-            Sighting::Settled(scan) => {
+            WatchEvent::Gone(path) => self.runner.apply(self.catalog.removed(path)),
+            WatchEvent::Settled(scan) => {
                 self.publish();
                 self.answer_queries(scan);
             }
@@ -299,10 +300,10 @@ impl Supervisor {
                     connection,
                     message,
                     ..
-                } => batch.add_mail(connection, Mail::Message(message)),
+                } => batch.add_mail(connection, Delivery::Message(message)),
                 ToolHostMessage::ConnectionClosed {
                     connection, reason, ..
-                } => batch.add_mail(connection, Mail::Closed(reason.message)),
+                } => batch.add_mail(connection, Delivery::Closed(reason)),
                 ToolHostMessage::Shutdown { reply } => {
                     self.flush(&mut batch);
                     return Some(reply);
@@ -322,8 +323,8 @@ impl Supervisor {
         if let Some(first) = records.first() {
             self.runner.replay(first.session, &records);
         }
-        if !mails.is_empty() {
-            self.registry.post(mails);
+        for (connection, deliveries) in mails {
+            self.registry.post(connection, deliveries);
         }
     }
 

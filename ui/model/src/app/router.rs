@@ -105,19 +105,21 @@ impl Router {
     }
 
     /// Returns the text for the top row. `offline` describes a lost connection.
-    pub(super) fn status(&self, ws: &Workspace, offline: Option<String>) -> Status {
+    pub(super) fn status(&self, ws: &Workspace, offline: Option<String>) -> status::StatusLine {
         let warning = offline.or_else(|| self.recovery.warning());
         let progress = self.commands.engine.progress(ws.now);
-        let mut status = status::status(ws, &self.notices, warning, progress);
+        let mut line = status::line(ws, &self.notices, warning, progress);
         for state in self
             .bindings
             .mode()
             .into_iter()
             .chain(self.macros.state(ws.now))
         {
-            status.text = format!("{} [{state}]", status.text).trim_start().into();
+            line.status.text = format!("{} [{state}]", line.status.text)
+                .trim_start()
+                .into();
         }
-        status
+        line
     }
 
     pub(super) fn run_pending(&mut self, ws: &mut Workspace) {
