@@ -1,4 +1,8 @@
-//! Editing rules as functions of text: words, languages, indentation and selections.
+//! Editing as pure functions from a text and its selections to a [`Plan`].
+//!
+//! The same function serves one cursor or many, in time that is linear in their number. A function
+//! that only selects returns [`Selections`]. Nothing here knows about the screen, so the UI
+//! supplies the rows for vertical motion.
 
 pub mod word;
 
@@ -10,5 +14,37 @@ mod selection;
 
 mod plan;
 
-pub use self::plan::Plan;
+mod context;
+
+mod cells;
+
+mod delimiters;
+
+pub mod enclosed;
+
+pub mod pairs;
+
+pub mod motion;
+
+pub mod lines;
+
+pub mod comment;
+
+pub mod reflow;
+
+mod reindent;
+
+pub mod typing;
+
+pub mod clip;
+
+pub mod cursors;
+
+pub mod case;
+
+#[cfg(test)]
+mod tests;
+
+pub use self::context::Context;
+pub use self::plan::{Plan, PlanError};
 pub use self::selection::{Selection, Selections};

@@ -149,12 +149,13 @@ pub(crate) fn settings(file: &Path) -> BTreeMap<String, String> {
 }
 
 /// Returns the settings to store in a new buffer for clients. They are journaled, so they are
-/// limited to the standard EditorConfig properties, whose valid values are short.
+/// limited to the standard EditorConfig properties and the line length, whose values are short.
 pub(crate) fn stored_settings(file: &Path) -> BTreeMap<String, String> {
     let mut settings = settings(file);
     settings.retain(|key, value| {
         let property = records::EDITORCONFIG.parameter(key).unwrap_or_default();
-        ec4rs::property::STANDARD_KEYS.contains(&property) && value.len() <= 32
+        let is_standard = ec4rs::property::STANDARD_KEYS.contains(&property);
+        (is_standard || property == "max_line_length") && value.len() <= 32
     });
     settings
 }

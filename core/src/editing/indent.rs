@@ -4,11 +4,16 @@ use alloc::string::String;
 
 use crate::editing::language;
 use crate::model::buffer::Buffer;
+use crate::model::entry::BufferKind;
+use crate::model::preset;
 use crate::model::records::EDITORCONFIG;
+use crate::model::state::State;
 use crate::text::{Span, Text};
 
 /// The buffer setting that overrides the style: `tabs`, or a number of spaces.
 pub(crate) const SETTING: &str = "indent.unit";
+/// The setting of a buffer or session that turns automatic indentation `on` or `off`.
+pub(crate) const AUTOMATIC: &str = "indent";
 /// How many characters at the start of a buffer are examined.
 const SAMPLE_COUNT: u64 = 32_768;
 const WIDTH_DEFAULT: u16 = 4;
@@ -50,6 +55,15 @@ pub fn tab_width(buffer: &Buffer) -> u16 {
     width(buffer.setting("tab"))
         .or_else(|| width(EDITORCONFIG.at("tab_width").get(buffer)))
         .unwrap_or(WIDTH_DEFAULT)
+}
+
+/// Returns whether Enter indents the new line.
+pub(crate) fn is_automatic(state: &State, buffer: Option<&Buffer>) -> bool {
+    let own = buffer.and_then(|buffer| buffer.setting(AUTOMATIC));
+    match own.or_else(|| state.meta().settings.get(AUTOMATIC).map(String::as_str)) {
+        Some(value) => matches!(value, "on" | "true"),
+        None => !preset::is_acme(state) && buffer.map(Buffer::kind) == Some(BufferKind::File),
+    }
 }
 
 /// Returns a buffer's indentation style.

@@ -47,6 +47,10 @@ impl Selection {
         Self { goal, ..self }
     }
 
+    pub(super) const fn with_closers(self, closers: u8) -> Self {
+        Self { closers, ..self }
+    }
+
     /// Returns the selection moved to `span`, with the same direction and state.
     #[must_use]
     pub const fn with_span(self, span: Span) -> Self {

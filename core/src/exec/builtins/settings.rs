@@ -15,7 +15,6 @@ use crate::ids::{BufferId, Version, ViewId, WindowId};
 use crate::model::buffer::Buffer;
 use crate::model::entry::{BufferKind, MetaOp};
 use crate::model::format::{Eol, EolCounts, Reformat, charset_of};
-use crate::model::preset;
 use crate::model::records::INCLUDE_DIRECTORIES;
 use crate::model::state::State;
 use crate::protocol::features::Feature;
@@ -26,7 +25,6 @@ use crate::text::name;
 
 const TAB: &str = "tab";
 const LANGUAGE_LEN_MAX: usize = 64;
-const INDENT: &str = "indent";
 
 /// Prints a property after the name of its buffer.
 fn print(cx: &mut Context<'_>, body: ViewId, text: &str) -> Result {
@@ -67,16 +65,7 @@ pub(crate) fn tab(cx: &mut Context<'_>, call: &Call) -> Result {
 /// Returns whether auto-indent is on for a buffer.
 #[must_use]
 pub fn is_indented(state: &State, buffer: BufferId) -> bool {
-    let own = state
-        .buffer(buffer)
-        .and_then(|buffer| buffer.setting(INDENT));
-    match own.or_else(|| state.meta().settings.get(INDENT).map(String::as_str)) {
-        Some(value) => matches!(value, "on" | "true"),
-        None => {
-            !preset::is_acme(state)
-                && state.buffer(buffer).map(Buffer::kind) == Some(BufferKind::File)
-        }
-    }
+    indent::is_automatic(state, state.buffer(buffer))
 }
 
 pub(crate) fn indent(cx: &mut Context<'_>, call: &Call) -> Result {
@@ -84,18 +73,16 @@ pub(crate) fn indent(cx: &mut Context<'_>, call: &Call) -> Result {
     match call.argument.as_str() {
         "" if is_indented(cx.env.state(), cx.env.buffer(body)?.0) => print(cx, body, "Indent on"),
         "" => print(cx, body, "Indent off"),
-        "on" | "off" => set(cx, body, INDENT, call.argument.clone()),
+        "on" | "off" => set(cx, body, indent::AUTOMATIC, call.argument.clone()),
         "ON" | "OFF" => {
-            let overrides = cx
-                .env
-                .state()
-                .buffers()
-                .filter(|(id, buffer)| buffer.setting(INDENT).is_some() && cx.env.leads(*id));
+            let overrides = cx.env.state().buffers().filter(|(id, buffer)| {
+                buffer.setting(indent::AUTOMATIC).is_some() && cx.env.leads(*id)
+            });
             for id in overrides.map(|(id, _)| id).collect::<Vec<_>>() {
-                cx.env.node_mut().set_buffer(id, INDENT, None)?;
+                cx.env.node_mut().set_buffer(id, indent::AUTOMATIC, None)?;
             }
             let op = MetaOp::Setting {
-                key: INDENT.into(),
+                key: indent::AUTOMATIC.into(),
                 value: Some(call.argument.to_lowercase()),
             };
             cx.request(|request| ClientMessage::MetaRequest { request, op })

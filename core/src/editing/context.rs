@@ -1,0 +1,125 @@
+//! The inputs of an edit: a text, its selections and the settings that apply to it.
+
+use core::cell::OnceCell;
+
+use super::indent::{self, Indent};
+use super::language::{self, Language};
+use super::selection::Selections;
+use crate::model::buffer::Buffer;
+use crate::model::entry::BufferKind;
+use crate::model::state::State;
+use crate::model::{preset, records};
+use crate::text::Text;
+use crate::text::lines::LineEnding;
+
+/// Everything that an editing function reads.
+#[derive(Clone, Debug)]
+pub struct Context<'a> {
+    state: &'a State,
+    pub(super) buffer: &'a Buffer,
+    /// The buffer's text, or a later one while several keys are planned together.
+    pub(super) text: Text,
+    pub(super) selections: Selections,
+    /// Whether the text is a terminal's, where characters without a width share a cell.
+    pub(super) is_terminal: bool,
+    // Detecting these reads the text, so it is done at most once and only on demand.
+    indent: OnceCell<Indent>,
+    language: OnceCell<Option<&'static Language>>,
+}
+
+impl<'a> Context<'a> {
+    /// Returns the context for selections in one of a session's buffers.
+    #[must_use]
+    pub fn new(state: &'a State, buffer: &'a Buffer, selections: &Selections) -> Self {
+        Self {
+            state,
+            buffer,
+            text: buffer.text().clone(),
+            selections: selections.aligned(buffer.text()),
+            is_terminal: false,
+            indent: OnceCell::new(),
+            language: OnceCell::new(),
+        }
+    }
+
+    /// Says whether the buffer holds a terminal's output.
+    #[must_use]
+    pub fn in_terminal(self, is_terminal: bool) -> Self {
+        Self {
+            is_terminal,
+            ..self
+        }
+    }
+
+    /// Returns the text.
+    #[must_use]
+    pub const fn text(&self) -> &Text {
+        &self.text
+    }
+
+    /// Returns the selections, with no end inside a BOM or a CRLF.
+    #[must_use]
+    pub const fn selections(&self) -> &Selections {
+        &self.selections
+    }
+
+    /// Returns a setting of the buffer, or else of the session.
+    pub(super) fn setting(&self, key: &str) -> Option<&'a str> {
+        let of_session = || Some(self.state.meta().settings.get(key)?.as_str());
+        self.buffer.setting(key).or_else(of_session)
+    }
+
+    pub(super) fn is_acme(&self) -> bool {
+        preset::is_acme(self.state)
+    }
+
+    pub(super) fn is_tag(&self) -> bool {
+        self.buffer.kind() == BufferKind::Tag
+    }
+
+    /// Returns whether soft tabs and block indentation apply.
+    pub(super) fn is_source(&self) -> bool {
+        self.buffer.kind() == BufferKind::File && !self.is_acme()
+    }
+
+    pub(super) fn has_auto_indent(&self) -> bool {
+        !self.is_tag() && indent::is_automatic(self.state, Some(self.buffer))
+    }
+
+    pub(super) fn indent(&self) -> Indent {
+        *self.indent.get_or_init(|| indent::of(self.buffer))
+    }
+
+    /// Returns the width of one level of indentation.
+    pub(super) fn indent_width(&self) -> u16 {
+        match self.indent() {
+            Indent::Tab => indent::tab_width(self.buffer),
+            Indent::Spaces(width) => width,
+        }
+    }
+
+    /// Returns the language's name. A setting may name one that apex does not know.
+    pub(super) fn language_name(&self) -> Option<&'a str> {
+        let known = self.language().map(|language| language.name);
+        known.or_else(|| self.buffer.setting(language::SETTING))
+    }
+
+    pub(super) fn language(&self) -> Option<&'static Language> {
+        let detect = || language::named(language::name_of(self.buffer)?);
+        *self.language.get_or_init(detect)
+    }
+
+    /// Returns whether the text is mostly sentences rather than code.
+    pub(super) fn is_prose(&self) -> bool {
+        matches!(
+            self.language_name(),
+            None | Some("markdown" | "git-commit" | "latex" | "html")
+        )
+    }
+
+    /// Returns the ending for a line break that is inserted at `q`.
+    pub(super) fn ending(&self, q: u64) -> LineEnding {
+        let fallback = || LineEnding::from_setting(records::EOL.get(self.buffer));
+        self.text.line_ending_at(q).unwrap_or_else(fallback)
+    }
+}

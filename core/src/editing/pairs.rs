@@ -1,0 +1,207 @@
+//! Brackets and quotes: closing them automatically, and surrounding text with them.
+
+use alloc::format;
+use alloc::vec::Vec;
+
+use ecow::EcoString;
+
+use super::cells::{margin, skip_blanks};
+use super::context::Context;
+use super::delimiters::{self, Brackets, QUOTES, Quotes, closer_of, is_closer};
+use super::plan::{Builder, Plan, PlanError};
+use super::selection::Selection;
+use super::word::is_word;
+use crate::model::entry::BufferKind;
+use crate::text::edit::Splice;
+use crate::text::{Span, Text};
+
+/// The setting that turns automatic pairs `on` or `off`.
+const SETTING: &str = "pairs";
+/// Besides whitespace, the characters in front of which a pair is closed. The list is VS Code's.
+const CLOSE_BEFORE: &str = ";:.,=}])>";
+/// A cursor that moves further than this has left its automatic pairs.
+const REACH_COUNT_MAX: u64 = 256;
+
+/// Types one character at each selection, as far as it concerns pairs.
+pub(super) struct AutoPairs<'a> {
+    cx: &'a Context<'a>,
+    typed: char,
+    quotes: Quotes,
+}
+
+impl<'a> AutoPairs<'a> {
+    /// Returns `None` if pairs are off or `typed` is not part of one.
+    pub(super) fn new(cx: &'a Context<'a>, typed: char) -> Option<Self> {
+        let is_on = || match cx.setting(SETTING) {
+            Some(value) => value == "on" && cx.buffer.kind() == BufferKind::File,
+            None => cx.is_source(),
+        };
+        ((closer_of(typed).is_some() || is_closer(typed)) && is_on()).then(|| Self {
+            cx,
+            typed,
+            quotes: Quotes::default(),
+        })
+    }
+
+    /// Returns `None` if the character is to be typed like any other.
+    pub(super) fn type_at(&mut self, out: &mut Builder, at: Selection) -> Option<Selection> {
+        if let Some(after) = self.type_over(out, at) {
+            return Some(after);
+        }
+        let close = closer_of(self.typed)?;
+        if !at.is_empty() {
+            return self.surrounds(at.span()).then(|| {
+                let start = out.replace(Span::at(at.span().q0), self.typed).q1;
+                let end = out.replace(Span::at(at.span().q1), close).q0;
+                at.with_span(Span::new(start, end)).with_goal(None)
+            });
+        }
+        self.closes(at.head).then(|| {
+            let pair = out.replace(at.span(), format!("{}{close}", self.typed));
+            Selection::cursor(pair.q0 + 1).with_closers(at.closers.saturating_add(1))
+        })
+    }
+
+    /// Steps over a closer that was inserted automatically. If Enter has moved it to the next line,
+    /// typing it on the blank line above pulls it back, so that no block is closed twice.
+    fn type_over(&self, out: &mut Builder, at: Selection) -> Option<Selection> {
+        let (text, q) = (&self.cx.text, at.head);
+        let closers = at.closers.checked_sub(1).filter(|_| at.is_empty())?;
+        if !is_closer(self.typed) || is_escaped(text, q) && QUOTES.contains(&self.typed) {
+            return None;
+        }
+        let mut closer = q;
+        if text.char_at(q) != Some(self.typed) {
+            let (line, below) = (text.line_content(q), text.line_start(text.line_of(q) + 1));
+            closer = skip_blanks(text, below);
+            let is_alone = margin(text, q).q1 == line.q1 && !out.has_passed(line.q0);
+            if !is_alone || text.char_at(closer) != Some(self.typed) {
+                return None;
+            }
+            out.replace(Span::new(line.q0, below), "");
+        }
+        let after = out.replace(Span::at(closer + 1), "").q1;
+        Some(Selection::cursor(after).with_closers(closers))
+    }
+
+    /// Typing replaces selected whitespace, and one quote with another.
+    fn surrounds(&self, span: Span) -> bool {
+        let selected = || self.cx.text.chunks_of(span).flat_map(str::chars);
+        let is_quote = |c| QUOTES.contains(&c);
+        let swaps_quote = span.len() == 1 && is_quote(self.typed) && selected().all(is_quote);
+        !swaps_quote && !selected().all(char::is_whitespace)
+    }
+
+    fn closes(&mut self, q: u64) -> bool {
+        let (cx, typed) = (self.cx, self.typed);
+        let is_quote = QUOTES.contains(&typed);
+        let has_room = cx.text.char_at(q).is_none_or(|next| {
+            next.is_whitespace()
+                || CLOSE_BEFORE.contains(next)
+                || !is_quote && QUOTES.contains(&next)
+        });
+        if !has_room || !is_quote {
+            return has_room;
+        }
+        let is_apostrophe =
+            typed == '\'' && (cx.is_prose() || delimiters::has_lone_apostrophes(cx));
+        // The third quote of `"""` must not open a fourth.
+        let continues_text = cx.text.chars_before(q).next().is_some_and(|previous| {
+            previous == typed
+                || previous == '\\'
+                || is_word(previous) && !delimiters::follows_string_prefix(cx, q)
+        });
+        !is_apostrophe && !continues_text && self.quotes.around(cx, q).is_none()
+    }
+}
+
+fn is_escaped(text: &Text, q: u64) -> bool {
+    text.chars_before(q).take_while(|c| *c == '\\').count() % 2 == 1
+}
+
+/// Returns whether a cursor is inside an empty pair whose closer was inserted automatically.
+pub(super) fn is_in_empty_pair(text: &Text, cursor: Selection) -> bool {
+    let expected = || closer_of(text.chars_before(cursor.head).next()?);
+    cursor.closers > 0 && expected().is_some_and(|close| text.char_at(cursor.head) == Some(close))
+}
+
+/// Returns how many automatic closers remain after a cursor moves to `to`, or erases up to it.
+pub(super) fn closers_after(text: &Text, from: Selection, to: u64) -> u8 {
+    let passed = Selection::new(from.head, to).span();
+    if from.closers == 0 || passed.len() > REACH_COUNT_MAX {
+        return 0;
+    }
+    let leaves_pair = |c: &char| {
+        if to > from.head {
+            is_closer(*c)
+        } else {
+            closer_of(*c).is_some()
+        }
+    };
+    let left = text.slice(passed).chars().filter(leaves_pair).count();
+    u8::try_from(left).map_or(0, |left| from.closers.saturating_sub(left))
+}
+
+/// Puts each selection between `open` and its closer. At a cursor, it changes the enclosing pair.
+///
+/// # Errors
+/// [`PlanError::NoPair`] if nothing is selected or enclosed.
+pub fn surround(cx: &Context<'_>, open: char) -> Result<Plan, PlanError> {
+    let close = closer_of(open).unwrap_or(open);
+    let mut splices = replace_enclosing(cx, [open, close].map(Some), Selection::is_empty);
+    for span in cx.selections.spans().filter(|span| !span.is_empty()) {
+        splices.push(Splice::new(Span::at(span.q0), open));
+        splices.push(Splice::new(Span::at(span.q1), close));
+    }
+    sorted_plan(cx, splices)
+}
+
+/// Removes the innermost brackets or quotes around each selection.
+///
+/// # Errors
+/// [`PlanError::NoPair`] if there are none.
+pub fn unwrap(cx: &Context<'_>) -> Result<Plan, PlanError> {
+    sorted_plan(cx, replace_enclosing(cx, [None; 2], |_| true))
+}
+
+/// Returns unsorted splices that replace the pair around each wanted selection, once for each pair.
+fn replace_enclosing(
+    cx: &Context<'_>,
+    [open, close]: [Option<char>; 2],
+    is_wanted: fn(Selection) -> bool,
+) -> Vec<Splice> {
+    let wanted = || cx.selections.iter().filter(|at| is_wanted(**at));
+    let points: Vec<_> = wanted().map(|at| point_inside(&cx.text, *at)).collect();
+    let brackets = Brackets::new(&cx.text, points.iter().copied());
+    let mut quotes = Quotes::default();
+    let innermost = |q: &u64| {
+        let string = quotes.around(cx, *q).filter(|string| string.is_closed);
+        let (string, bracketed) = (string.map(|string| string.inside), brackets.around(*q));
+        let is_in_string = |at: &Span| string.is_none_or(|all| all.q0 < at.q0 && at.q1 < all.q1);
+        bracketed.filter(is_in_string).or(string)
+    };
+    let mut insides: Vec<_> = points.iter().filter_map(innermost).collect();
+    insides.sort();
+    insides.dedup();
+    let replace = |q, new: Option<char>| {
+        Splice::new(Span::new(q, q + 1), new.into_iter().collect::<EcoString>())
+    };
+    let both = |inside: &Span| [replace(inside.q0 - 1, open), replace(inside.q1, close)];
+    insides.iter().flat_map(both).collect()
+}
+
+/// Returns the position whose enclosing pair a selection means. A selection that includes its own
+/// delimiters means those.
+fn point_inside(text: &Text, selection: Selection) -> u64 {
+    let span = selection.span();
+    let close = text.char_at(span.q0).and_then(closer_of);
+    span.q0 + u64::from(span.len() > 1 && close.is_some() && close == text.char_at(span.q1 - 1))
+}
+
+fn sorted_plan(cx: &Context<'_>, mut splices: Vec<Splice>) -> Result<Plan, PlanError> {
+    if splices.is_empty() {
+        return Err(PlanError::NoPair);
+    }
+    splices.sort_by_key(|splice| splice.at);
+    Ok(Plan::in_place(splices, &cx.selections))
+}

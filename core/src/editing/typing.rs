@@ -1,0 +1,190 @@
+//! The keys that insert and erase text.
+
+use alloc::string::String;
+
+use ecow::EcoString;
+
+use super::cells::{self, Ruler, margin, skip_blanks};
+use super::context::Context;
+use super::indent::Indent;
+use super::lines;
+use super::motion::{self, Target};
+use super::pairs::{self, AutoPairs};
+use super::plan::{Builder, Plan};
+use super::reindent::{self, Aligner};
+use super::selection::Selection;
+use crate::text::Span;
+use crate::text::edit::{self, Composition};
+
+/// What a key erases at a cursor. A selection is always erased whole.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Extent {
+    /// Nothing.
+    Selection,
+    /// The previous grapheme cluster, a soft tab, or both halves of an empty automatic pair.
+    Previous,
+    /// The next grapheme cluster.
+    Next,
+    /// Back to the start of a word.
+    PreviousWord,
+    /// Up to the end of a word or of the line. At the end, the line break and the next margin.
+    NextWord,
+    /// Back to the start of the line. At the start it joins the lines, as acme does.
+    LineStart,
+}
+
+/// Types characters one after another, with automatic pairs and indentation.
+#[must_use]
+pub fn type_text(cx: &Context<'_>, typed: &str) -> Plan {
+    if let Ok(only) = typed.parse() {
+        return type_char(cx, only);
+    }
+    let (mut cx, mut whole) = (cx.clone(), Composition::default());
+    for c in typed.chars() {
+        let plan = type_char(&cx, c);
+        edit::apply(&mut cx.text, &plan.splices);
+        whole.push(plan.splices);
+        cx.selections = plan.selections;
+    }
+    Plan::new(whole.finish(), cx.selections)
+}
+
+fn type_char(cx: &Context<'_>, typed: char) -> Plan {
+    if typed == '\n' {
+        return newline(cx);
+    }
+    let (mut pairs, aligner) = (AutoPairs::new(cx, typed), Aligner::new(cx, typed));
+    let text = EcoString::from(typed);
+    Plan::at_each(&cx.selections, |out, selection| {
+        if let Some(after) = pairs
+            .as_mut()
+            .and_then(|pairs| pairs.type_at(out, selection))
+        {
+            return after;
+        }
+        if let Some(aligner) = &aligner {
+            aligner.align(out, selection.span());
+        }
+        out.insert(
+            selection,
+            cx.text.strip_extra_bom(selection.span().q0, &text),
+        )
+    })
+}
+
+/// Breaks the line, and indents the new one if automatic indentation is on.
+#[must_use]
+pub fn newline(cx: &Context<'_>) -> Plan {
+    let is_indented = cx.has_auto_indent();
+    Plan::at_each(&cx.selections, |out, selection| {
+        if is_indented {
+            reindent::break_line(cx, out, selection)
+        } else {
+            out.insert(selection, cx.ending(selection.span().q0).as_str())
+        }
+    })
+}
+
+/// Starts a new line below the line of each cursor.
+#[must_use]
+pub fn open_below(cx: &Context<'_>) -> Plan {
+    let mut cx = cx.clone();
+    cx.selections = motion::go(&cx, Target::LineEnd, false);
+    newline(&cx)
+}
+
+/// Starts a new line above the line of each cursor.
+#[must_use]
+pub fn open_above(cx: &Context<'_>) -> Plan {
+    // A tag's first line holds the file name.
+    if cx.is_tag() {
+        return cx.selections.clone().into();
+    }
+    let (text, is_indented) = (&cx.text, cx.has_auto_indent());
+    let starts = motion::go(cx, Target::LineStart, false);
+    Plan::at_each(&starts, |out, start| {
+        let (margin, mut indentation) = (margin(text, start.head), String::new());
+        if is_indented {
+            indentation = text.slice(margin);
+            if cx.is_source() && matches!(text.char_at(margin.q1), Some(')' | ']' | '}')) {
+                indentation += &cx.indent().text();
+            }
+        }
+        let cursor = out.replace(start.span(), indentation).q1;
+        out.replace(start.span(), cx.ending(start.head).as_str());
+        Selection::cursor(cursor)
+    })
+}
+
+/// Indents at each cursor, or indents the lines if anything is selected.
+#[must_use]
+pub fn tab(cx: &Context<'_>) -> Plan {
+    if cx.selections.iter().any(|selection| !selection.is_empty()) {
+        return lines::indent(cx);
+    }
+    let Some(width) = soft_tab_width(cx) else {
+        return Plan::at_each(&cx.selections, |out, cursor| out.insert(cursor, "\t"));
+    };
+    let mut ruler = Ruler::new(cx);
+    Plan::at_each(&cx.selections, |out, cursor| {
+        let spaces = ruler.column_of(cursor.head) % width..width;
+        out.insert(cursor, spaces.map(|_| ' ').collect::<EcoString>())
+    })
+}
+
+fn soft_tab_width(cx: &Context<'_>) -> Option<u64> {
+    match cx.is_source().then(|| cx.indent())? {
+        Indent::Spaces(width) => Some(width.into()),
+        Indent::Tab => None,
+    }
+}
+
+/// Erases each selection, and some text beside each cursor.
+#[must_use]
+pub fn erase(cx: &Context<'_>, extent: Extent) -> Plan {
+    let text = &cx.text;
+    let target = match extent {
+        Extent::Selection | Extent::LineStart => Target::LineStart,
+        Extent::Previous => Target::Left,
+        Extent::Next => Target::Right,
+        Extent::PreviousWord => Target::WordLeft,
+        Extent::NextWord => Target::WordRight,
+    };
+    let mut destinations = motion::destinations(cx, target).into_iter();
+    Plan::at_each(&cx.selections, |out, from| {
+        let (q, to) = (from.head, destinations.next().unwrap_or(from.head));
+        let to = match extent {
+            _ if !from.is_empty() => from.anchor,
+            Extent::Selection => q,
+            Extent::Previous if pairs::is_in_empty_pair(text, from) => {
+                return remove(out, Span::new(q - 1, q + 1), from.closers - 1);
+            }
+            Extent::Previous => soft_tab_start(cx, q).unwrap_or(to),
+            Extent::LineStart if to == q => cells::previous(cx, q),
+            Extent::NextWord => match text.line_content(q).q1 {
+                end if end == q => skip_blanks(text, cells::next(cx, q)),
+                end => to.min(end),
+            },
+            Extent::Next | Extent::PreviousWord | Extent::LineStart => to,
+        };
+        remove(
+            out,
+            Selection::new(q, to).span(),
+            pairs::closers_after(text, from, to),
+        )
+    })
+}
+
+fn remove(out: &mut Builder, span: Span, closers: u8) -> Selection {
+    Selection::cursor(out.replace(span, "").q0).with_closers(closers)
+}
+
+/// Returns the start of the soft tab that Backspace removes, if only spaces precede `q` on its line.
+fn soft_tab_start(cx: &Context<'_>, q: u64) -> Option<u64> {
+    let count = cx.text.chars_before(q).take_while(|c| *c == ' ').count() as u64;
+    if count == 0 || cx.text.line_content(q).q0 + count != q {
+        return None;
+    }
+    Some(q - 1 - (count - 1) % soft_tab_width(cx)?)
+}
