@@ -135,6 +135,7 @@ impl Clip {
             return Some(self.pieces.iter().map(piece).collect());
         }
         let lines: Vec<_> = self.text.lines().take(count + 1).collect();
-        (lines.len() == count && !self.is_lines).then_some(lines)
+        // A text that starts with a line break is one thing to append, not a list.
+        (lines.len() == count && !self.is_lines && !lines[0].is_empty()).then_some(lines)
     }
 }

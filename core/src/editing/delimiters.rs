@@ -1,6 +1,6 @@
 //! Finds the brackets and quotes around many positions without reading the text once for each.
 //!
-//! There is no parser here: brackets in strings and comments count, and a string ends with its line.
+//! There is no parser: brackets in strings and comments count, and a string ends with its line.
 
 use alloc::vec::Vec;
 use core::cell::OnceCell;

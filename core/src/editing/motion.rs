@@ -24,8 +24,8 @@ pub enum Target {
     WordRight,
     /// The start of the line.
     LineStart,
-    /// The end of the indentation, or from there the start of the line. With the acme preset,
-    /// always the start.
+    /// The end of the indentation, or from there the start of the line. With the acme preset
+    /// and in a terminal, always the start.
     Home,
     /// The end of the line.
     LineEnd,
@@ -100,7 +100,7 @@ pub(super) fn destinations(cx: &Context<'_>, target: Target) -> Vec<u64> {
         Target::Right => each(&|q| cells::next(cx, q)),
         Target::WordLeft => backward(word::previous_start),
         Target::WordRight => forward(word::next_end),
-        Target::Home if !cx.is_acme() => each(&|q| home(text, q)),
+        Target::Home if !cx.is_acme() && !cx.is_terminal => each(&|q| home(text, q)),
         Target::Home | Target::LineStart => each(&|q| text.line_content(q).q0),
         Target::LineEnd => each(&|q| text.align(text.line_end(q))),
         Target::ParagraphUp => backward(paragraph_start),

@@ -33,7 +33,9 @@ impl<'a> AutoPairs<'a> {
     /// Returns `None` if pairs are off or `typed` is not part of one.
     pub(super) fn new(cx: &'a Context<'a>, typed: char) -> Option<Self> {
         let is_on = || match cx.setting(SETTING) {
-            Some(value) => value == "on" && cx.buffer.kind() == BufferKind::File,
+            Some(value) => {
+                matches!(value, "on" | "true" | "yes") && cx.buffer.kind() == BufferKind::File
+            }
             None => cx.is_source(),
         };
         ((closer_of(typed).is_some() || is_closer(typed)) && is_on()).then(|| Self {

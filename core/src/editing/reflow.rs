@@ -95,7 +95,7 @@ fn regions(cx: &Context<'_>) -> Vec<Range<u64>> {
 struct Line {
     at: Span,
     text: String,
-    /// The length in bytes of the indentation and the comment or quotation marks, with their padding.
+    /// The length in bytes of the indentation and the comment or quotation marks, with padding.
     prefix_len: usize,
 }
 
@@ -112,7 +112,7 @@ impl Line {
         &self.text[self.prefix_len..]
     }
 
-    /// Returns the prefix for the lines that continue this one, which align with a list item's text.
+    /// Returns the prefix of the lines that continue this one. They align with a list item's text.
     fn continuation(&self) -> String {
         String::from(self.prefix()) + &" ".repeat(bullet_len(self.body()))
     }

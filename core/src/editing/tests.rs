@@ -233,6 +233,8 @@ fn pairs_close_and_are_typed_over() {
             ["(|)", "<bs>", "|)"],
             ["|", "# it's", "# it's|"],
             ["|", "f\"", "f\"|\""],
+            ["|", "f\"{a}\"", "f\"{a}\"|"],
+            ["[|\"b\"]", "\"a\", ", "[\"a\", |\"b\"]"],
             ["|", "of\"", "of\"|"],
             ["\"a |", "\"", "\"a \"|"],
             ["|", "\"a\\\"", "\"a\\\"|\""],
@@ -385,6 +387,11 @@ fn paragraphs_and_comments_are_refilled() {
             ),
             row("«//! a\n//! b\n// c\nd\ne»", "«//! a b\n// c\nd\ne»"),
             row("/*\n * a|\n * b\n */", "/*\n * a| b\n */"),
+            row("\t// one| two three", "\t// one| two\n\t// three"),
+            row(
+                "«// a\n// b\n//\n// c\n\n// d»",
+                "«// a b\n//\n// c\n\n// d»",
+            ),
             row("// a\nb|\nc", "!NoParagraph"),
             row("«b\nc»", "«b c»"),
         ],
@@ -430,6 +437,7 @@ fn each_selection_gets_its_own_piece() {
             ["«a» «b»", "<copy><end><paste>", "a ba\nb|"],
             ["«a\nb\n»", "<copy><split><paste>", "a|\nb|\n"],
             ["«a»\nb", "<copy><add><paste>", "a|\na|"],
+            ["a«\nb» \nb", "<copy><next><paste>", "a\nb| \nb|"],
             ["a\nb|c", "<copy-lines><paste>", "a\nbc\nb|c"],
             [
                 "a|\nb\nc|\nd",

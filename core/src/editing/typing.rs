@@ -180,7 +180,7 @@ fn remove(out: &mut Builder, span: Span, closers: u8) -> Selection {
     Selection::cursor(out.replace(span, "").q0).with_closers(closers)
 }
 
-/// Returns the start of the soft tab that Backspace removes, if only spaces precede `q` on its line.
+/// Returns the start of the soft tab before `q`, if only spaces precede `q` on its line.
 fn soft_tab_start(cx: &Context<'_>, q: u64) -> Option<u64> {
     let count = cx.text.chars_before(q).take_while(|c| *c == ' ').count() as u64;
     if count == 0 || cx.text.line_content(q).q0 + count != q {

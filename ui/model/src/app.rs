@@ -526,7 +526,6 @@ impl App {
 
     fn paint(&self, is_incremental: bool) -> Frame {
         let matches = self.router.search.matches(&self.ws);
-        let spans = editor::selections::shown(&self.ws);
         let layers = Layers {
             entry: self.router.search.entry(),
             matches: matches
@@ -535,9 +534,6 @@ impl App {
             status: self.status(),
             sweep: self.router.pointer.sweep(),
             echo: self.router.terminal.echo.shown(),
-            selections: spans
-                .as_ref()
-                .map(|(view, spans)| (*view, spans.as_slice())),
         };
         let ws = self.excerpt.shown.as_deref().unwrap_or(&self.ws);
         self.renderer.paint(ws, &layers, is_incremental)

@@ -9,5 +9,5 @@ pub mod keymap;
 mod mouse;
 
 pub use action::{Action, Definition, Direction, Input};
-pub use edit::{Edit, Erase, LineEdit, Motion};
+pub use edit::{Edit, Erase, Motion, TextFunction};
 pub use mouse::{Button, Mouse, MouseKind};

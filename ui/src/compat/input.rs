@@ -67,7 +67,16 @@ impl Translator {
                 Some(own) => own,
                 None => action(key).map(Input::Action),
             },
-            Event::Mouse(mouse) => self.converter.mouse(mouse).map(Input::Mouse),
+            Event::Mouse(mut mouse) => {
+                // As released, Ctrl makes the left button the second even together with Alt.
+                if mouse
+                    .modifiers
+                    .contains(crossterm::event::KeyModifiers::CONTROL)
+                {
+                    mouse.modifiers -= crossterm::event::KeyModifiers::ALT;
+                }
+                self.converter.mouse(mouse).map(Input::Mouse)
+            }
             Event::Paste(text) => Some(Input::Paste(convert::pasted(&text))),
             Event::Resize(width, height) => Some(Input::Resize(Size { width, height })),
             Event::FocusGained => Some(Input::Keyboard(true)),

@@ -67,12 +67,12 @@ impl Converter {
     pub(crate) fn mouse(&mut self, event: MouseEvent) -> Option<Mouse> {
         let kind = match event.kind {
             MouseEventKind::Down(MouseButton::Left) => {
-                self.stands_for = if event.modifiers.contains(KeyModifiers::CONTROL) {
-                    Some(Button::Second)
-                } else if event.modifiers.contains(KeyModifiers::ALT) {
-                    Some(Button::Third)
-                } else {
-                    None
+                let has = |modifier| event.modifiers.contains(modifier);
+                self.stands_for = match (has(KeyModifiers::CONTROL), has(KeyModifiers::ALT)) {
+                    (true, false) => Some(Button::Second),
+                    (false, true) => Some(Button::Third),
+                    // Both together mark the first button, which then adds cursors.
+                    (true, true) | (false, false) => None,
                 };
                 MouseKind::Down(self.stands_for.unwrap_or(Button::First))
             }

@@ -4,12 +4,16 @@
 //! To add an action, add a row. It names one of:
 //!
 //! - an [`Edit`], which acts at the selections, can wait in the queue of pending input, and can be
-//!   repeated;
+//!   repeated. For a function of `apex_core::editing`, use `change` or `select`;
 //! - a command line;
 //! - a function of the UI, which runs at once.
 
 use std::borrow::Cow;
 
+use apex_core::editing::motion::{Target, go};
+use apex_core::editing::typing::{self, Extent};
+use apex_core::editing::{Context, Plan, PlanError, Selections};
+use apex_core::editing::{case, comment, cursors, lines, pairs, reflow};
 use apex_core::exec::Invocation;
 use apex_core::ids::ViewId;
 
@@ -18,7 +22,9 @@ use super::router::{Function, Router};
 use super::sync::connection;
 use super::{scroll, terminal, windows};
 use crate::input::keymap::Keymap;
-use crate::input::{Action, Button, Definition, Direction, Edit, Erase, Input, LineEdit, Motion};
+use crate::input::{
+    Action, Button, Definition, Direction, Edit, Erase, Input, Motion, TextFunction,
+};
 
 /// The groups, and the rows in each, are in the order of their use to a newcomer.
 #[rustfmt::skip]
@@ -33,8 +39,8 @@ const TABLE: &[(&str, &[Row])] = &[
         command("quit", "Ctrl-Q", "exit the UI", "Exit"),
         command("undo", "Ctrl-Z", "undo the last change", "Undo"),
         command("redo", "Ctrl-Y, Alt-Z", "redo the last undone change", "Redo"),
-        edit("cut", "Ctrl-X", "cut the selection", Edit::Cut),
-        edit("copy", "Ctrl-C", "copy the selection", Edit::Copy),
+        edit("cut", "Ctrl-X", "cut the selection, or the line", Edit::Cut),
+        edit("copy", "Ctrl-C", "copy the selection, or the line", Edit::Copy),
         edit("paste", "Ctrl-V", "paste the clipboard", Edit::Paste { selects: false })
             .in_terminal("Alt-Shift-V"),
         edit("escape", "Esc", "cancel or deselect; in a tag, select the typed text", Edit::Escape),
@@ -72,8 +78,17 @@ const TABLE: &[(&str, &[Row])] = &[
         edit("delete-forward", "Delete", "delete the next character", Edit::Erase(Erase::Next)),
         edit("delete-word", "Ctrl-W, Alt-Backspace, Ctrl-Backspace", "delete the previous word",
             Edit::Erase(Erase::Word)),
+        change("delete-next-word", "Ctrl-Delete, Alt-Delete", "delete the next word",
+            |cx| Ok(typing::erase(cx, Extent::NextWord))),
         edit("delete-to-line-start", "Ctrl-U", "delete to the start of the line",
             Edit::Erase(Erase::Line)),
+        change("upper-case", "Alt-H U", "change the selection or word to upper case",
+            |cx| Ok(case::change(cx, str::to_uppercase))),
+        change("lower-case", "Alt-H Shift-U", "change the selection or word to lower case",
+            |cx| Ok(case::change(cx, str::to_lowercase))),
+        change("title-case", "Alt-H T", "change the selection or word to title case",
+            |cx| Ok(case::change(cx, case::to_titlecase))),
+        change("reflow", "Alt-H W", "reflow (rewrap) the paragraph or comment", reflow::reflow),
     ]),
     ("Repeating", &[
         call("repeat-edit", "Alt-', Alt-H .", "repeat the last edit",
@@ -83,18 +98,64 @@ const TABLE: &[(&str, &[Row])] = &[
         call("play-macro", "Alt-H P", "play the macro", |ui, ws| ui.macros.play(ws)),
     ]),
     ("Lines", &[
-        edit("toggle-comment", "Ctrl-/, Alt-;", "comment or uncomment the lines",
-            Edit::Lines(LineEdit::Comment)),
-        edit("indent", "", "indent the lines", Edit::Lines(LineEdit::Indent)),
-        edit("outdent", "Shift-Tab, Alt-Tab", "unindent the lines", Edit::Lines(LineEdit::Outdent)),
-        edit("move-line-up", "Ctrl-Up", "move the lines up", Edit::Lines(LineEdit::MoveUp)),
-        edit("move-line-down", "Ctrl-Down", "move the lines down", Edit::Lines(LineEdit::MoveDown)),
-        edit("duplicate-line", "Alt-Y", "duplicate the lines", Edit::Lines(LineEdit::Duplicate)),
+        change("toggle-comment", "Ctrl-/, Alt-;", "comment or uncomment the lines",
+            comment::toggle),
+        change("indent", "", "indent the lines", |cx| Ok(lines::indent(cx))),
+        change("outdent", "Shift-Tab, Alt-Tab", "unindent the lines", |cx| Ok(lines::outdent(cx))),
+        change("move-line-up", "Ctrl-Up", "move the lines up", |cx| Ok(lines::shift(cx, true))),
+        change("move-line-down", "Ctrl-Down", "move the lines down",
+            |cx| Ok(lines::shift(cx, false))),
+        change("duplicate-line", "Alt-Y", "duplicate the lines", |cx| Ok(lines::duplicate(cx))),
+        change("delete-line", "Alt-H K, Ctrl-Shift-K", "delete the lines",
+            |cx| Ok(lines::delete(cx))),
+        change("open-line-below", "Alt-H O, Ctrl-Enter", "start a new line below",
+            |cx| Ok(typing::open_below(cx))),
+        change("open-line-above", "Alt-H Shift-O, Ctrl-Shift-Enter", "start a new line above",
+            |cx| Ok(typing::open_above(cx))),
+        change("join-lines", "Alt-H J", "join the lines", |cx| Ok(lines::join(cx))),
+        change("sort-lines", "Alt-H Shift-S", "sort the selected lines, or the whole buffer",
+            |cx| Ok(lines::sort(cx))),
     ]),
     ("Selections", &[
         edit("select-all", "Alt-A", "select all", Edit::SelectAll),
-        edit("select-next", "Ctrl-D", "select the word, then add its next occurrence",
-            Edit::SelectNext),
+        select("select-line", "Alt-H L", "select the line, then the next one too",
+            |cx| Ok(lines::select(cx))),
+        select("select-next", "Ctrl-D", "select the word, then add its next occurrence",
+            cursors::add_next_occurrence),
+        select("skip-occurrence", "Alt-H D", "move the newest selection to its next occurrence",
+            cursors::skip_occurrence),
+        select("select-all-occurrences", "Alt-H A, Ctrl-Shift-L",
+            "select all occurrences of the selection or word", cursors::select_occurrences),
+        select("split-into-lines", "Alt-H I, Alt-Shift-I", "split the selections into lines",
+            cursors::split_into_lines),
+        select("add-cursor-above", "Ctrl-Alt-Up, Ctrl-Shift-Up, Alt-H Up", "add a cursor above",
+            |cx| cursors::add_on_next_line(cx, true)),
+        select("add-cursor-below", "Ctrl-Alt-Down, Ctrl-Shift-Down, Alt-H Down",
+            "add a cursor below", |cx| cursors::add_on_next_line(cx, false)),
+        select("select-block-up", "Ctrl-Alt-Shift-Up, Alt-H Shift-Up",
+            "extend a block selection up", |cx| cursors::extend_block(cx, -1, 0)),
+        select("select-block-down", "Ctrl-Alt-Shift-Down, Alt-H Shift-Down",
+            "extend a block selection down", |cx| cursors::extend_block(cx, 1, 0)),
+        select("select-block-left", "Ctrl-Alt-Shift-Left, Alt-H Shift-Left",
+            "extend a block selection left", |cx| cursors::extend_block(cx, 0, -1)),
+        select("select-block-right", "Ctrl-Alt-Shift-Right, Alt-H Shift-Right",
+            "extend a block selection right", |cx| cursors::extend_block(cx, 0, 1)),
+    ]),
+    ("Brackets and quotes", &[
+        change("surround-parentheses", "Alt-H S (", "surround with, or change the pair to, ( )",
+            |cx| pairs::surround(cx, '(')),
+        change("surround-brackets", "Alt-H S [", "surround with, or change the pair to, [ ]",
+            |cx| pairs::surround(cx, '[')),
+        change("surround-braces", "Alt-H S {", "surround with, or change the pair to, { }",
+            |cx| pairs::surround(cx, '{')),
+        change("surround-double-quotes", "Alt-H S \"",
+            "surround with, or change the pair to, double quotes", |cx| pairs::surround(cx, '"')),
+        change("surround-single-quotes", "Alt-H S '",
+            "surround with, or change the pair to, single quotes", |cx| pairs::surround(cx, '\'')),
+        change("surround-backticks", "Alt-H S `",
+            "surround with, or change the pair to, backticks", |cx| pairs::surround(cx, '`')),
+        change("remove-surround", "Alt-H S D", "remove the enclosing brackets or quotes",
+            pairs::unwrap),
     ]),
     ("Windows", &[
         command("windows", "Alt-W", "switch to an open window", "Windows")
@@ -166,8 +227,13 @@ const TABLE: &[(&str, &[Row])] = &[
         motion("cursor-down", "Down", "move down", Motion::Down),
         motion("cursor-word-left", "Ctrl-Left", "move a word left", Motion::WordLeft),
         motion("cursor-word-right", "Ctrl-Right", "move a word right", Motion::WordRight),
-        motion("cursor-line-start", "Home, Ctrl-A", "move to the line's start", Motion::LineStart),
+        motion("cursor-line-start", "Home, Ctrl-A", "move to the line's text, then to its start",
+            Motion::LineStart),
         motion("cursor-line-end", "End, Ctrl-E", "move to the line's end", Motion::LineEnd),
+        select("cursor-paragraph-up", "Alt-{", "move a paragraph up",
+            |cx| Ok(go(cx, Target::ParagraphUp, false))),
+        select("cursor-paragraph-down", "Alt-}", "move a paragraph down",
+            |cx| Ok(go(cx, Target::ParagraphDown, false))),
         motion("cursor-page-up", "PageUp", "move a page up", Motion::PageUp),
         motion("cursor-page-down", "PageDown", "move a page down", Motion::PageDown),
         motion("cursor-start", "Ctrl-Home", "move to the buffer's start", Motion::Start),
@@ -182,6 +248,10 @@ const TABLE: &[(&str, &[Row])] = &[
         extend("select-word-right", "Ctrl-Shift-Right", "select a word right", Motion::WordRight),
         extend("select-line-start", "Shift-Home", "select to the line's start", Motion::LineStart),
         extend("select-line-end", "Shift-End", "select to the line's end", Motion::LineEnd),
+        select("select-paragraph-up", "Alt-H {", "select a paragraph up",
+            |cx| Ok(go(cx, Target::ParagraphUp, true))),
+        select("select-paragraph-down", "Alt-H }", "select a paragraph down",
+            |cx| Ok(go(cx, Target::ParagraphDown, true))),
         extend("select-page-up", "Shift-PageUp", "select a page up", Motion::PageUp),
         extend("select-page-down", "Shift-PageDown", "select a page down", Motion::PageDown),
         extend("select-start", "Ctrl-Shift-Home", "select to the buffer's start", Motion::Start),
@@ -213,6 +283,7 @@ struct Row {
 }
 
 type Str = &'static str;
+type Pure<T> = fn(&Context<'_>) -> Result<T, PlanError>;
 
 impl Row {
     const fn new(name: Str, keys: Str, help: Str, input: Input) -> Self {
@@ -239,6 +310,24 @@ impl Row {
 
 const fn edit(name: Str, keys: Str, help: Str, edit: Edit) -> Row {
     Row::new(name, keys, help, Input::Edit(edit))
+}
+
+const fn change(name: Str, keys: Str, help: Str, function: Pure<Plan>) -> Row {
+    edit(
+        name,
+        keys,
+        help,
+        Edit::Change(TextFunction::new(name, function)),
+    )
+}
+
+const fn select(name: Str, keys: Str, help: Str, function: Pure<Selections>) -> Row {
+    edit(
+        name,
+        keys,
+        help,
+        Edit::Select(TextFunction::new(name, function)),
+    )
 }
 
 const fn motion(name: Str, keys: Str, help: Str, motion: Motion) -> Row {

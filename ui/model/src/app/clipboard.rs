@@ -3,6 +3,7 @@
 //! The desktop clipboard is read before each paste, because tmux and some terminals do not
 //! report focus changes. Later input waits until the paste is done.
 
+use apex_core::editing::clip::Clip;
 use apex_core::exec;
 use apex_core::ids::{Millis, TermId, ViewId};
 use apex_core::model::term::Term;
@@ -26,7 +27,8 @@ pub(super) enum Paste {
 
 #[derive(Debug, Default)]
 pub(super) struct Clipboard {
-    text: String,
+    /// It keeps its pieces for as long as the desktop clipboard holds the same text.
+    clip: Clip,
     /// The last known contents of the desktop clipboard.
     desktop: String,
     /// Text that a program wants to copy, until the user allows it.
@@ -43,15 +45,20 @@ pub(super) struct Clipboard {
 
 impl Clipboard {
     pub(super) fn text(&self) -> &str {
-        &self.text
+        self.clip.text()
     }
 
-    pub(super) fn copy(&mut self, text: String, effects: &mut Vec<Effect>) {
+    pub(super) const fn clip(&self) -> &Clip {
+        &self.clip
+    }
+
+    pub(super) fn copy(&mut self, clip: impl Into<Clip>, effects: &mut Vec<Effect>) {
+        self.clip = clip.into();
+        let text = self.clip.text().to_owned();
         if self.has_program || text.len() <= LEN_MAX {
             self.desktop.clone_from(&text);
         }
-        effects.push(Effect::Copy(text.clone()));
-        self.text = text;
+        effects.push(Effect::Copy(text));
     }
 
     /// Returns whether a paste must wait for [`Self::read_for`].
@@ -82,7 +89,7 @@ impl Clipboard {
         self.is_terminal_silent = false;
         if !text.is_empty() && text != self.desktop {
             self.desktop.clone_from(&text);
-            self.text = text;
+            self.clip = text.into();
         }
     }
 

@@ -1,36 +1,33 @@
-//! Typing, erasing, cutting and pasting, and how they group into undo steps.
+//! Carries out edits: plans them with `apex_core::editing`, and groups them into undo steps.
 //!
 //! Every change ends in [`Workspace::apply`], which proposes it if another attachment leads.
 
 pub(super) mod complete;
 pub(super) mod find;
-mod indentation;
-mod lines;
+mod history;
 mod motion;
 pub(super) mod mouse;
-mod pairs;
-pub(super) mod selections;
 pub(super) mod splices;
 
-use apex_core::editing::Plan;
-use apex_core::ids::{GroupId, ViewId};
+use apex_core::editing::clip::Clip;
+use apex_core::editing::motion::to_matching_bracket;
+use apex_core::editing::typing::{self, Extent};
+use apex_core::editing::{Context, Plan, PlanError, Selections, lines};
+use apex_core::ids::{GroupId, Version, ViewId};
 use apex_core::text::Span;
-use apex_core::text::edit::Splice;
 
-use self::motion::Cursor;
-use self::selections::Selections;
+use self::history::{History, Step};
 use super::clipboard::Clipboard;
 use super::intent::Intent;
-use super::scroll::{Reveal, reveal};
+use super::scroll::{Reveal, reveal, scroll_page};
 use super::workspace::Workspace;
-use crate::input::{Edit, Erase};
+use crate::input::{Edit, Erase, Motion};
 
 #[derive(Debug, Default)]
 pub(super) struct Editor {
-    pub(super) selections: Selections,
+    history: History,
     /// The view and focus epoch for which the fields below are valid.
     scope: Option<(ViewId, u64)>,
-    cursor: Cursor,
     undo_step: Option<OpenStep>,
     /// The start of the text typed since the last click or motion.
     typed_from: Option<u64>,
@@ -67,9 +64,8 @@ impl Editor {
         self.undo_step = None;
     }
 
-    /// Forgets the current run of typing or motion.
-    pub(super) fn reset(&mut self) {
-        self.cursor = Cursor::default();
+    /// Forgets the current run of typing.
+    pub(super) const fn reset(&mut self) {
         self.undo_step = None;
         self.typed_from = None;
     }
@@ -87,115 +83,88 @@ impl Editor {
         }
         self.undo_step
             .take_if(|step| Run::of(edit) != Some(step.run));
-        match edit {
-            Edit::Move(motion) | Edit::Extend(motion) => {
+        if *edit == Edit::Escape {
+            return self.escape(ws, view);
+        }
+        if let Edit::Move(page @ (Motion::PageUp | Motion::PageDown))
+        | Edit::Extend(page @ (Motion::PageUp | Motion::PageDown)) = edit
+        {
+            scroll_page(ws, view, *page == Motion::PageDown);
+        }
+        let cx = ws.editing(view)?;
+        let (copied, before) = (copy(&cx, edit), cx.selections().clone());
+        let planned = plan(ws, view, &cx, edit, clipboard.clip());
+        if let Some(clip) = copied {
+            clipboard.copy(clip, &mut ws.effects);
+        }
+        match planned? {
+            Ok(plan) if edit.changes_text() => self.change(ws, view, edit, before, plan),
+            Ok(plan) => {
                 self.typed_from = None;
-                self.cursor
-                    .go(ws, view, *motion, matches!(edit, Edit::Extend(_)));
-            }
-            Edit::SelectAll => {
-                let text = ws.text(view)?.1.text();
-                ws.set_dot(view, Span::new(text.content_start(), text.len()));
+                let head = plan.selections.primary().head;
+                ws.set_selections(view, plan.selections);
                 ws.selected = Some(view);
-                self.cursor = Cursor::default();
-            }
-            Edit::SelectNext => {
-                self.selections.add_next(ws, view);
-                ws.selected = Some(view);
-            }
-            Edit::MatchingBracket => match pairs::partner(ws.text(view)?.1.text(), ws.dot(view).q0)
-            {
-                Some(q) => {
-                    ws.set_dot(view, Span::at(q));
-                    reveal(ws, view, q, Reveal::Near);
-                }
-                None => ws.info("no matching bracket"),
-            },
-            Edit::Escape => return self.escape(ws, view),
-            Edit::Copy | Edit::Cut if ws.aligned_dot(view).is_empty() => {}
-            Edit::Copy | Edit::Cut => {
-                clipboard.copy(self.selections.text(ws, view)?, &mut ws.effects);
-                if *edit == Edit::Cut {
-                    self.change(ws, view, edit, "");
+                if *edit != Edit::SelectAll {
+                    reveal(ws, view, head, Reveal::Near);
                 }
             }
-            Edit::Paste { .. } if clipboard.text().is_empty() => {}
-            Edit::Paste { .. }
-            | Edit::Tab
-            | Edit::Lines(_)
-            | Edit::Type(_)
-            | Edit::Newline
-            | Edit::Insert(_)
-            | Edit::Erase(_) => {
-                self.change(ws, view, edit, clipboard.text());
-            }
+            Err(error) if edit.changes_text() => ws.error(&error),
+            Err(error) => ws.miss(error.to_string()),
         }
         None
     }
 
-    fn change(&mut self, ws: &mut Workspace, view: ViewId, edit: &Edit, clipboard: &str) {
-        self.cursor = Cursor::default();
-        if let Some(what) = splices::line_edit(edit, ws.aligned_dot(view)) {
-            if matches!(view, ViewId::Body(_)) {
-                self.selections.change_lines(ws, view, what);
-            }
-            return self.reset();
-        }
-        let dot = ws.aligned_dot(view);
-        let group = self.undo_group(ws, view, dot);
-        let several = self.selections.change(ws, view, edit, clipboard, group);
-        let position = several.or_else(|| {
-            let splice = splices::for_edit(ws, view, dot, edit, clipboard);
-            let end = splice.at.q0 + splice.count();
-            let is_change = !splices::is_noop(&splice);
-            is_change.then(|| self.replace(ws, view, edit, splice, group))?;
-            Some(end)
-        });
-        let Some(position) = position else { return };
-        self.undo_step = Run::of(edit)
-            .filter(|_| *edit != Edit::Newline)
-            .map(|run| OpenStep {
-                group,
-                run,
-                position,
-            });
-    }
-
-    /// Applies an edit at a view's only selection.
-    fn replace(
+    fn change(
         &mut self,
         ws: &mut Workspace,
         view: ViewId,
         edit: &Edit,
-        splice: Splice,
-        group: GroupId,
+        before: Selections,
+        plan: Plan,
     ) {
-        let dot = ws.aligned_dot(view);
-        let (start, end) = (splice.at.q0, splice.at.q0 + splice.count());
-        if !matches!(edit, Edit::Cut | Edit::Paste { selects: true }) {
-            self.typed_from = Some(
-                self.typed_from
-                    .filter(|_| dot.is_empty())
-                    .map_or(start, |from| from.min(start)),
-            );
-        }
-        let after = Span::new(
-            if *edit == Edit::ACME_PASTE {
-                start
-            } else {
-                end
-            },
-            end,
-        );
-        if !ws.apply(view, Plan::new(vec![splice], after.into()), group) {
+        let (dot, after) = (before.primary().span(), plan.selections.clone());
+        let start = plan.splices.first().map(|splice| splice.at.q0);
+        let group = self.undo_group(ws, view, dot);
+        if start.is_none() && after == before || !ws.apply(view, plan, group) {
             return;
         }
+        self.typed_from = match edit {
+            Edit::Change(_) => None,
+            Edit::Cut | Edit::Paste { selects: true } => self.typed_from,
+            _ => self
+                .typed_from
+                .filter(|_| dot.is_empty())
+                .into_iter()
+                .chain(start)
+                .min(),
+        };
+        let primary = after.primary();
+        self.undo_step = Run::of(edit)
+            .filter(|_| *edit != Edit::Newline && primary.is_empty())
+            .map(|run| OpenStep {
+                group,
+                run,
+                position: primary.head,
+            });
         // Undo and Redo would select the text that they bring back, for the next key to replace.
-        if matches!(view, ViewId::Body(_)) && !ws.session.is_acme() {
-            self.selections.remember_one(group, view, dot, after);
+        // That is acme's way, but only for a plain edit at one selection.
+        let is_plain = before.len() == 1 && !matches!(edit, Edit::Change(_));
+        let is_restored = matches!(view, ViewId::Body(_)) && !(is_plain && ws.session.is_acme());
+        if self.history.is_open(group) || is_restored && start.is_some() {
+            self.history.record(Step {
+                group,
+                view,
+                before,
+                after,
+            });
         }
         ws.selected = Some(view);
-        reveal(ws, view, after.q0, Reveal::Near);
+        let shown = if *edit == Edit::ACME_PASTE {
+            primary.anchor
+        } else {
+            primary.head
+        };
+        reveal(ws, view, shown, Reveal::Near);
     }
 
     fn undo_group(&self, ws: &mut Workspace, view: ViewId, dot: Span) -> GroupId {
@@ -238,7 +207,79 @@ impl Editor {
         is_undo: bool,
     ) {
         self.reset();
-        self.selections.restore(ws, group, is_undo);
+        if let Some((view, selections)) = self.history.restored(group, is_undo) {
+            ws.set_selections(view, selections);
+        }
         reveal(ws, view, ws.dot(view).q0, Reveal::Quarter);
     }
+}
+
+/// Selects the spans that a command has found, if the buffer is still at `version`.
+pub(super) fn select_each(
+    ws: &mut Workspace,
+    view: ViewId,
+    version: Version,
+    mut spans: Vec<Span>,
+) {
+    spans.sort_unstable();
+    if ws
+        .text(view)
+        .is_some_and(|(_, buffer, _)| buffer.version() == version)
+        && spans.len() > 1
+        && let Some(selections) = Selections::new(spans.iter().map(|at| (*at).into()), spans.len())
+    {
+        ws.set_selections(view, selections);
+    }
+}
+
+fn has_selection(cx: &Context<'_>) -> bool {
+    cx.selections().spans().any(|span| !span.is_empty())
+}
+
+/// Returns what an edit puts on the clipboard.
+fn copy(cx: &Context<'_>, edit: &Edit) -> Option<Clip> {
+    let has_text = || cx.text().len() > cx.text().content_start();
+    match edit {
+        Edit::Cut | Edit::Copy | Edit::CopyOrLine { .. } if has_selection(cx) => {
+            Some(Clip::of_selections(cx))
+        }
+        Edit::CopyOrLine { .. } if has_text() => Some(Clip::of_lines(cx)),
+        _ => None,
+    }
+}
+
+/// Returns `None` for an edit that affects neither the text nor the selections.
+fn plan(
+    ws: &Workspace,
+    view: ViewId,
+    cx: &Context<'_>,
+    edit: &Edit,
+    clip: &Clip,
+) -> Option<Result<Plan, PlanError>> {
+    let text = cx.text();
+    Some(match edit {
+        Edit::Type(typed) => Ok(typing::type_text(cx, typed)),
+        Edit::Newline => Ok(typing::newline(cx)),
+        Edit::Tab => Ok(typing::tab(cx)),
+        Edit::Erase(Erase::Char) => Ok(typing::erase(cx, Extent::Previous)),
+        Edit::Erase(Erase::Next) => Ok(typing::erase(cx, Extent::Next)),
+        Edit::Erase(Erase::Word) => Ok(typing::erase(cx, Extent::PreviousWord)),
+        Edit::Erase(Erase::Line) => Ok(typing::erase(cx, Extent::LineStart)),
+        Edit::CopyOrLine { cuts: true } if !has_selection(cx) => Ok(lines::delete(cx)),
+        Edit::Cut | Edit::CopyOrLine { cuts: true } => Ok(typing::erase(cx, Extent::Selection)),
+        Edit::Paste { .. } if clip.text().is_empty() => return None,
+        Edit::Paste { selects } => clip.paste(cx, *selects),
+        // The terminal's own paste key can bring back the pieces that were copied here.
+        Edit::Insert(new) if cx.selections().len() > 1 && new == clip.text() => {
+            clip.paste(cx, false)
+        }
+        Edit::Insert(new) => Clip::from(new.clone()).paste(cx, false),
+        Edit::Change(function) => function.call(cx),
+        Edit::Select(function) => function.call(cx).map(Plan::from),
+        Edit::Move(to) => Ok(motion::go(cx, ws.flow(view)?, *to, false).into()),
+        Edit::Extend(to) => Ok(motion::go(cx, ws.flow(view)?, *to, true).into()),
+        Edit::SelectAll => Ok(Selections::from(Span::new(text.content_start(), text.len())).into()),
+        Edit::MatchingBracket => to_matching_bracket(cx).map(Plan::from),
+        Edit::Copy | Edit::CopyOrLine { cuts: false } | Edit::Escape => return None,
+    })
 }

@@ -2,6 +2,7 @@
 
 use apex_core::exec::Invocation;
 use apex_core::ids::ViewId;
+use apex_core::text::Span;
 
 use super::workspace::Workspace;
 use crate::input::Edit;
@@ -32,12 +33,15 @@ impl Intent {
 
 /// Directs an edit from a key to the focused view.
 ///
-/// Unlike the commands of the same name, the clipboard keys act on the focused view only. With the
-/// acme preset, Cut and Snarf fall back on the command if nothing is selected there.
+/// Unlike the commands of the same name, the clipboard keys act on the focused view only. If
+/// nothing is selected there, they take a body's line, or with the acme preset run the command.
 pub(super) fn focused_edit(ws: &mut Workspace, edit: Edit) -> Option<Intent> {
     let (view, is_acme) = (ws.command_view(), ws.session.is_acme());
-    let lacks_selection = ws.dot(view).is_empty();
+    let lacks_selection = ws.selections(view).spans().all(Span::is_empty);
+    let has_lines = !is_acme && matches!(view, ViewId::Body(_)) && ws.terminal(view).is_none();
     let edit = match edit {
+        Edit::Cut if has_lines => Edit::CopyOrLine { cuts: true },
+        Edit::Copy if has_lines => Edit::CopyOrLine { cuts: false },
         Edit::Cut if is_acme && lacks_selection => return Some(Intent::command(view, "Cut")),
         Edit::Copy if is_acme && lacks_selection => return Some(Intent::command(view, "Snarf")),
         Edit::Cut | Edit::Copy if lacks_selection => {

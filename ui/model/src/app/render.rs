@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use apex_core::editing::Selections;
 use apex_core::ids::{Version, ViewId};
 use apex_core::model::state::State;
 use apex_core::replica::node::Node;
@@ -22,7 +23,6 @@ pub(super) struct Layers<'a> {
     pub(super) matches: Option<(ViewId, &'a [Span])>,
     pub(super) sweep: Option<Sweep>,
     pub(super) echo: Option<Expected<'a>>,
-    pub(super) selections: Option<(ViewId, &'a [Span])>,
 }
 
 #[derive(Debug, Default)]
@@ -57,13 +57,14 @@ impl Renderer {
             looks: &self.looks,
             expected: layers.echo,
             seen: &self.seen,
-            selections: layers.selections,
+            selections: None,
         };
         let extras = Extras {
             options: ws.geometry.options,
             decorations: Some(&ws.decorations),
             matches: layers.matches,
             copying: ws.copying,
+            selections: multiple_selections(ws),
         };
         Frame::paint(
             &scene,
@@ -92,4 +93,16 @@ impl Renderer {
         }
         grid
     }
+}
+
+/// Returns the selections of the visible bodies and the focused view, where there are several.
+fn multiple_selections(ws: &Workspace) -> BTreeMap<ViewId, Selections> {
+    let views = ws
+        .geometry
+        .visible_windows()
+        .map(ViewId::Body)
+        .chain(ws.focus);
+    let views = views.filter(|_| ws.session.is_attached());
+    let all = views.map(|view| (view, ws.selections(view)));
+    all.filter(|(_, selections)| selections.len() > 1).collect()
 }

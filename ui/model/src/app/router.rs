@@ -16,10 +16,10 @@ use super::channel::Received;
 use super::clipboard::{Clipboard, Paste};
 use super::commands::{self, Commands};
 use super::dialog::{self, Dialogs};
-use super::editor::Editor;
 use super::editor::complete::Completer;
 use super::editor::find::Find;
 use super::editor::mouse::Pointer;
+use super::editor::{self, Editor};
 use super::events::Opening;
 use super::intent::{Intent, focused_edit};
 use super::jumps::Jumps;
@@ -508,7 +508,7 @@ impl Router {
                     view,
                     version,
                     spans,
-                } => self.editor.selections.select(ws, view, version, spans),
+                } => editor::select_each(ws, view, version, spans),
                 exec::Effect::Stepped {
                     view,
                     group,

@@ -61,7 +61,8 @@ pub(super) fn status(
         notices
             .status(ws.geometry.size.width)
             .or_else(|| questions::grants_notice(ws).map(plain)),
-        diagnostic_status(ws)
+        selection_count(ws)
+            .or_else(|| diagnostic_status(ws))
             .map(plain)
             .or_else(|| annotation_status(ws)),
     ) {
@@ -76,6 +77,11 @@ pub(super) fn status(
 }
 
 /// Describes the focused view if it is a terminal or a buffer that this UI does not lead.
+fn selection_count(ws: &Workspace) -> Option<String> {
+    let count = ws.selections(ws.focus?).len();
+    (count > 1).then(|| format!("{count} selections; Esc keeps one"))
+}
+
 fn focus_status(ws: &Workspace) -> Option<String> {
     let view = ws.focus?;
     if let Some((_, term)) = ws.terminal(view) {

@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Display;
 
-use apex_core::editing::{Plan, Selections};
+use apex_core::editing::{Context, Plan, Selections};
 use apex_core::exec;
 use apex_core::ids::{AttachmentId, BufferId, GroupId, Millis, Shard, TermId, ViewId, WindowId};
 use apex_core::model::buffer::{Buffer, View};
@@ -24,9 +24,9 @@ use super::placement::history::History;
 use super::session::Session;
 use super::task::Task;
 use crate::layout::Size;
-use crate::layout::wrap::{Flow, Shape};
+use crate::layout::wrap::Flow;
+use crate::view::Status;
 use crate::view::metrics::Options;
-use crate::view::{self, Status};
 
 pub(super) const NO_FOCUS: &str =
     "no window has the focus; click in one or press Alt and an arrow key";
@@ -148,14 +148,6 @@ impl Workspace {
         buffer.is_some_and(|buffer| self.node().leads(Shard::Buffer(buffer)))
     }
 
-    /// Returns a view's wrapping parameters and its height.
-    pub(super) fn shape(&self, id: ViewId) -> Option<(Shape, u16)> {
-        let area = self.geometry.text_area(id)?;
-        let (buffer_id, buffer, _) = self.text(id)?;
-        let shape = view::shape(self.state(), (buffer_id, buffer), area);
-        Some((shape, area.height))
-    }
-
     /// Returns how a view's rows break on the screen, and its height.
     pub(super) fn flow(&self, id: ViewId) -> Option<(Flow<'_>, u16)> {
         let area = self.geometry.text_area(id)?;
@@ -191,6 +183,12 @@ impl Workspace {
     pub(super) fn selections(&self, view: ViewId) -> Selections {
         let selections = self.pending.views.selections(self.node(), view);
         selections.unwrap_or_else(|| Span::default().into())
+    }
+
+    /// Returns what the editing functions need to know about a view.
+    pub(super) fn editing(&self, view: ViewId) -> Option<Context<'_>> {
+        let cx = Context::new(self.state(), self.text(view)?.1, &self.selections(view));
+        Some(cx.in_terminal(self.terminal(view).is_some()))
     }
 
     pub(super) fn set_selections(&mut self, view: ViewId, selections: Selections) {

@@ -1,5 +1,7 @@
 //! Operations at a view's selections. They are values, so they can wait in a queue and be repeated.
 
+use apex_core::editing::{Context, Plan, PlanError, Selections};
+
 /// An operation at a view's selection.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -10,8 +12,8 @@ pub enum Edit {
     Newline,
     /// Indents at the cursor, or indents the selected lines.
     Tab,
-    /// Changes the lines that the selection touches.
-    Lines(LineEdit),
+    /// Any other change of the text, as an undo step of its own.
+    Change(TextFunction<Plan>),
     /// Text that is an undo step of its own.
     Insert(String),
     /// Deletes the selection, or the text beside the cursor.
@@ -20,6 +22,11 @@ pub enum Edit {
     Cut,
     /// Copies the selection to the clipboard.
     Copy,
+    /// Copies the selection, or the cursors' lines if nothing is selected.
+    CopyOrLine {
+        /// Whether the copied text is deleted.
+        cuts: bool,
+    },
     /// Inserts the clipboard.
     Paste {
         /// Whether the new text is selected.
@@ -31,26 +38,42 @@ pub enum Edit {
     Extend(Motion),
     /// Selects the whole text.
     SelectAll,
-    /// Selects the word, or adds the next occurrence of the selection.
-    SelectNext,
+    /// Any other change of the selections.
+    Select(TextFunction<Selections>),
     /// Moves to the matching bracket.
     MatchingBracket,
     /// Deselects. With the acme preset, selects the text just typed or cuts the selection.
     Escape,
 }
 
-/// An operation on the lines that the selection touches.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-#[expect(missing_docs, reason = "the names say it")]
-pub enum LineEdit {
-    Indent,
-    Outdent,
-    Comment,
-    MoveUp,
-    MoveDown,
-    Duplicate,
+/// An action's function of a text and its selections.
+#[derive(Clone, Debug)]
+pub struct TextFunction<T> {
+    /// The action's name identifies the function, because its address is not unique.
+    name: &'static str,
+    function: fn(&Context<'_>) -> Result<T, PlanError>,
 }
+
+impl<T> TextFunction<T> {
+    pub(crate) const fn new(
+        name: &'static str,
+        function: fn(&Context<'_>) -> Result<T, PlanError>,
+    ) -> Self {
+        Self { name, function }
+    }
+
+    pub(crate) fn call(&self, cx: &Context<'_>) -> Result<T, PlanError> {
+        (self.function)(cx)
+    }
+}
+
+impl<T> PartialEq for TextFunction<T> {
+    fn eq(&self, other: &Self) -> bool {
+        self.name == other.name
+    }
+}
+
+impl<T> Eq for TextFunction<T> {}
 
 impl Edit {
     /// The paste of mouse chords, of the `Paste` command and of the acme preset.
@@ -74,13 +97,17 @@ impl Edit {
                 | Self::Extend(_)
                 | Self::SelectAll
                 | Self::Escape
-                | Self::SelectNext
+                | Self::Select(_)
+                | Self::CopyOrLine { cuts: false }
                 | Self::MatchingBracket
         )
     }
 
     pub(crate) const fn uses_clipboard(&self) -> bool {
-        matches!(self, Self::Cut | Self::Copy | Self::Paste { .. })
+        matches!(
+            self,
+            Self::Cut | Self::Copy | Self::CopyOrLine { .. } | Self::Paste { .. }
+        )
     }
 }
 

@@ -6,7 +6,7 @@ use unicode_width::UnicodeWidthStr as _;
 
 use super::expected::Expected;
 use super::grid::Grid;
-use super::scene::{Extras, Scene, is_dirty, spans_of, view_of};
+use super::scene::{Extras, Scene, is_dirty, selections_of, view_of};
 use super::text::{Key, Painted, TextView};
 use super::{indicators, overlays};
 use crate::layout::{ColumnArea, Rect, WindowArea};
@@ -136,6 +136,7 @@ impl Painter<'_> {
         };
         let expected = scene.expected.and_then(|typed| typed.of(buffer_id));
         let width = extras.options.gutter(state, id, area.width);
+        let selections = selections_of(scene, extras, id);
         let key = Key {
             id,
             buffer: buffer_id,
@@ -148,7 +149,7 @@ impl Painter<'_> {
             has_focus: scene.focus == Some(id),
             is_copying: self.extras.copying == Some(id),
             sweep: scene.sweep.filter(|sweep| sweep.view == id),
-            selection_count: spans_of(scene.selections, id).len(),
+            has_several: selections.is_some(),
             expected: expected.map(Expected::extent),
         };
         let mut painted = match self.reusable(&key) {
@@ -160,6 +161,7 @@ impl Painter<'_> {
                     extras,
                     buffer,
                     flow,
+                    selections: selections.as_deref().unwrap_or_default(),
                     key,
                 }
                 .paint(&mut self.grid)
@@ -188,6 +190,6 @@ impl Painter<'_> {
             Some(extent) => extent.goes_on(before.key.expected),
             None => before.key.expected.is_none(),
         };
-        (is_same && continues).then_some(*before)
+        (is_same && continues && !key.has_several).then_some(*before)
     }
 }

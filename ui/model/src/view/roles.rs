@@ -5,6 +5,7 @@
 
 use std::iter::Peekable;
 
+use apex_core::editing::Selection;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::decoration::{Kind, Layer, Severity};
 use apex_core::model::term::Styles;
@@ -27,7 +28,7 @@ const UNDERLINES: [&str; 4] = [
 #[derive(Clone, Copy)]
 pub(super) struct Marks<'a> {
     pub(super) dot: Span,
-    pub(super) selections: &'a [Span],
+    pub(super) selections: &'a [Selection],
     pub(super) matches: &'a [Span],
     pub(super) sweep: Option<Sweep>,
 }
@@ -35,7 +36,11 @@ pub(super) struct Marks<'a> {
 impl Marks<'_> {
     /// Returns whether one of the additional selections is a cursor at `q`.
     pub(super) fn has_cursor(&self, q: u64) -> bool {
-        Span::at(q) != self.dot && self.selections.binary_search(&Span::at(q)).is_ok()
+        Span::at(q) != self.dot
+            && self
+                .selections
+                .binary_search_by_key(&Span::at(q), |at| at.span())
+                .is_ok()
     }
 }
 
@@ -55,11 +60,12 @@ impl Run {
         is_inside
     }
 
-    fn is_in_any(&mut self, sorted: &[Span]) -> bool {
-        let next = sorted.get(sorted.partition_point(|span| span.q1 <= self.glyph.q0));
+    fn is_in_any<T: Copy>(&mut self, sorted: &[T], span_of: fn(T) -> Span) -> bool {
+        let passed = sorted.partition_point(|item| span_of(*item).q1 <= self.glyph.q0);
+        let next = sorted.get(passed).copied().map(span_of);
         next.is_some_and(|span| {
             self.end = self.end.min(span.q1);
-            self.is_in(*span)
+            self.is_in(span)
         })
     }
 }
@@ -193,9 +199,10 @@ impl<'a> Roles<'a> {
     fn mark(&self, run: &mut Run) -> Mark {
         if let Some(sweep) = self.marks.sweep.filter(|sweep| run.is_in(sweep.at)) {
             sweep.mark
-        } else if run.is_in(self.marks.dot) || run.is_in_any(self.marks.selections) {
+        } else if run.is_in(self.marks.dot) || run.is_in_any(self.marks.selections, Selection::span)
+        {
             Mark::Selected
-        } else if run.is_in_any(self.marks.matches) {
+        } else if run.is_in_any(self.marks.matches, |at| at) {
             Mark::Noted(Tone::Match)
         } else {
             let notes = self.notes.iter().filter(|(at, _)| run.is_in(*at));

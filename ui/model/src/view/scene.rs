@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use apex_core::editing::Selections;
 use apex_core::ids::{Version, ViewId};
 use apex_core::model::buffer::{Buffer, View};
 use apex_core::model::state::State;
@@ -79,6 +80,8 @@ pub(crate) struct Extras<'a> {
     pub(crate) decorations: Option<&'a Store>,
     /// The terminal view that shows the editor's cursor instead of its program's.
     pub(crate) copying: Option<ViewId>,
+    /// The selections of the views that have several.
+    pub(crate) selections: BTreeMap<ViewId, Selections>,
     /// The search matches in one view, sorted and disjoint.
     pub(crate) matches: Option<(ViewId, &'a [Span])>,
 }
@@ -100,6 +103,21 @@ pub fn view_of(scene: &Scene<'_>, buffer: &Buffer, id: ViewId) -> View {
         },
         None => buffer.view(id).unwrap_or_default(),
     }
+}
+
+/// Returns a view's selections if it has several.
+pub(super) fn selections_of(
+    scene: &Scene<'_>,
+    extras: &Extras<'_>,
+    id: ViewId,
+) -> Option<Selections> {
+    let of_scene = || {
+        Selections::new(
+            spans_of(scene.selections, id).iter().map(|at| (*at).into()),
+            0,
+        )
+    };
+    extras.selections.get(&id).cloned().or_else(of_scene)
 }
 
 /// Returns the spans if they belong to this view.

@@ -1,5 +1,6 @@
 //! Paints the text of one view.
 
+use apex_core::editing::Selection;
 use apex_core::ids::{BufferId, Seq, Version, ViewId};
 use apex_core::model::buffer::{Buffer, View};
 use apex_core::model::decoration::Layer;
@@ -32,7 +33,8 @@ pub(super) struct Key {
     pub(super) has_focus: bool,
     pub(super) is_copying: bool,
     pub(super) sweep: Option<Sweep>,
-    pub(super) selection_count: usize,
+    /// Whether it has several selections. They can move while the rest of the key stays the same.
+    pub(super) has_several: bool,
     /// The predicted echo of its program.
     pub(super) expected: Option<Extent>,
 }
@@ -57,6 +59,7 @@ pub(super) struct TextView<'a> {
     pub(super) extras: &'a Extras<'a>,
     pub(super) buffer: &'a Buffer,
     pub(super) flow: Flow<'a>,
+    pub(super) selections: &'a [Selection],
     pub(super) key: Key,
 }
 
@@ -149,7 +152,7 @@ impl<'a> TextView<'a> {
         let (key, text) = (&self.key, self.buffer.text());
         let marks = Marks {
             dot: key.view.dot,
-            selections: spans_of(self.scene.selections, key.id),
+            selections: self.selections,
             matches: spans_of(self.extras.matches, key.id),
             sweep: key.sweep,
         };

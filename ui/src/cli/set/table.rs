@@ -39,6 +39,16 @@ pub(super) const SETTINGS: &[Setting] = &[
         help: "`off` disables auto-indent, as the acme preset does by default.",
     },
     Setting {
+        key: "pairs",
+        default: "on",
+        help: "`off` stops closing brackets and quotes, as the acme preset does by default.",
+    },
+    Setting {
+        key: "reflow.width",
+        default: "80",
+        help: "The width for reflowing text, unless `.editorconfig` sets `max_line_length`.",
+    },
+    Setting {
         key: "completion.auto",
         default: "on",
         help: "`off` completes only on request, as the acme preset does by default.",
@@ -149,9 +159,14 @@ pub(super) fn value_warning(key: &str, value: &str) -> Option<String> {
             let loaded = theme::file::load(value, false, run::theme::read);
             return loaded.err().map(|error| error.to_string());
         }
+        "reflow.width" => {
+            let is_valid = value.parse::<usize>().is_ok_and(|width| width > 0);
+            return (!is_valid)
+                .then(|| format!("invalid width {value:?}; use a number of columns"));
+        }
         "preset" => (["standard", "acme"], &[]),
         "wrap" => (["words", "characters"], &[]),
-        "line-numbers" | "completion.auto" | "session.per-project" => {
+        "line-numbers" | "completion.auto" | "pairs" | "session.per-project" => {
             (["on", "off"], &["true", "false", "yes", "no"])
         }
         "indent" => (["on", "off"], &["true", "false", "no"]),

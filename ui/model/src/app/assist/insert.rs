@@ -1,6 +1,6 @@
 //! Applies an accepted completion and its extra edits as one undo step.
 
-use apex_core::editing::{Plan, Selection, Selections, indent, language};
+use apex_core::editing::{Plan, Selections, indent, language};
 use apex_core::ids::{BufferId, GroupId, Version, ViewId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::records;
@@ -90,7 +90,9 @@ pub(super) fn plan(
 /// Selects the spans of a tab stop. The primary stays in the same copy of the snippet.
 pub(super) fn select(spans: &[Span], before: &Selections) -> Option<Selections> {
     let primary = before.primary_index() * spans.len() / before.len();
-    Selections::new(spans.iter().copied().map(Selection::from), primary)
+    // A completion inside an automatic pair leaves its closer to be typed over.
+    let old = before.primary().with_goal(None);
+    Selections::new(spans.iter().map(|span| old.with_span(*span)), primary)
 }
 
 /// Applies extra edits that arrived after their item was accepted in undo step `group`.

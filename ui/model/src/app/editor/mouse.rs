@@ -1,10 +1,12 @@
 //! acme's mouse gestures: selections, sweeps, chords, scroll bars and layout boxes.
 
+use apex_core::editing::cursors::{self, Corner};
+use apex_core::editing::enclosed::double_click;
+use apex_core::editing::{Selection, Selections};
 use apex_core::exec::Invocation;
 use apex_core::ids::{ColumnId, Millis, ViewId, WindowId};
 use apex_core::text::Span;
 
-use super::pairs::double_click;
 use crate::app::intent::Intent;
 use crate::app::scroll::{scroll_rows, scroll_to_part};
 use crate::app::workspace::Workspace;
@@ -39,6 +41,11 @@ enum Gesture {
         from: u64,
         to: u64,
         argument: Option<String>,
+    },
+    /// Ctrl and Alt were held. A click adds a cursor, and dragging selects a block.
+    Block {
+        view: ViewId,
+        anchor: Corner,
     },
     DragThumb(ViewId),
     DragWindow {
@@ -123,15 +130,21 @@ impl Pointer {
             MouseKind::Up(_) => {}
             // A second press of the held button means that its release was not reported.
             MouseKind::Down(button) if held.is_none_or(|held| held == button) => {
-                self.held = Some((button, self.press(ws, button, x, y)));
+                self.held = Some((button, self.press(ws, button, mouse)));
             }
             MouseKind::Down(button) => return self.chord(ws, button),
         }
         None
     }
 
-    fn press(&mut self, ws: &mut Workspace, button: Button, x: u16, y: u16) -> Gesture {
+    fn press(&mut self, ws: &mut Workspace, button: Button, mouse: Mouse) -> Gesture {
+        let Mouse { x, y, .. } = mouse;
         match (ws.geometry.visible.target(x, y), button) {
+            (Target::Text(view), Button::First) if mouse.is_marked => {
+                toggle_cursor(ws, view, position(ws, view, x, y));
+                corner(ws, view, x, y)
+                    .map_or(Gesture::Inert, |anchor| Gesture::Block { view, anchor })
+            }
             (Target::Text(view), Button::First) => self.select(ws, view, position(ws, view, x, y)),
             (Target::Text(view), _) => {
                 let at = position(ws, view, x, y);
@@ -205,6 +218,17 @@ impl Pointer {
                 let at = position(ws, *view, x, y);
                 ws.set_dot(*view, Span::new(anchor.q0.min(at), anchor.q1.max(at)));
             }
+            Gesture::Block { view, anchor } => {
+                if scroll_at_edge(ws, *view, y) {
+                    self.repeat = Some((ws.now.after(REPEAT_INTERVAL_MS), Repeat::Drag(x, y)));
+                }
+                let ends = ws.editing(*view).zip(corner(ws, *view, x, y));
+                match ends.map(|(cx, head)| cursors::block(&cx, *anchor, head)) {
+                    Some(Ok(block)) => ws.set_selections(*view, block),
+                    Some(Err(error)) => ws.error(&error),
+                    None => {}
+                }
+            }
             Gesture::Sweep { view, to, .. } => *to = position(ws, *view, x, y),
             Gesture::DragThumb(view) => drag_thumb(ws, *view, y),
             _ => {}
@@ -277,6 +301,32 @@ impl Pointer {
         }
         None
     }
+}
+
+/// Adds a cursor, or removes the one that is there. The first click in a view only places it.
+fn toggle_cursor(ws: &mut Workspace, view: ViewId, at: u64) {
+    let (old, cursor) = (ws.selections(view), Selection::cursor(at));
+    let others = old
+        .iter()
+        .copied()
+        .filter(|other| other.span() != cursor.span());
+    let new = match Selections::new(others, old.primary_index()) {
+        _ if ws.focus != Some(view) => cursor.into(),
+        Some(others) if others.len() < old.len() => others,
+        _ => old.with(cursor),
+    };
+    ws.set_focus(view);
+    ws.selected = Some(view);
+    ws.set_selections(view, new);
+}
+
+/// Returns the corner of a block at a screen cell, which may be beyond the end of a line.
+fn corner(ws: &Workspace, view: ViewId, x: u16, y: u16) -> Option<Corner> {
+    let (cx, q) = (ws.editing(view)?, position(ws, view, x, y));
+    let (text, (flow, _)) = (cx.text(), ws.flow(view)?);
+    let column = flow.rows(text, flow.row_start(text, q), 1)[0].column_of(q);
+    let beyond = x.saturating_sub(ws.geometry.text_area(view)?.x + column);
+    Some(Corner::at(&cx, q, beyond.into()))
 }
 
 fn drag_thumb(ws: &mut Workspace, view: ViewId, y: u16) {

@@ -56,7 +56,7 @@ const EDITS: &[[&str; 4]] = &[
         "f.sh",
         "a\nb\n«a»",
         "key Ctrl-D\nkey Ctrl-D\nkey Ctrl-/\nkey Esc\nkey End",
-        "# a\nb\n# a|",
+        "# a|\nb\n# a",
     ],
     ["f", "|a\nb\nc", "key Ctrl-G\ntype 999\\n", "a\nb\n|c"],
     ["f", "|a\nb\nc", "key Ctrl-G\ntype 2\\n", "a\n|b\nc"],
@@ -74,6 +74,16 @@ const EDITS: &[[&str; 4]] = &[
     ],
     ["f", "|a\nb", "key Down\nkey Ctrl-O", "a\n|b"],
     ["f", "|", "key F8\ntype Indent 3\\n\nkey Tab", "   |"],
+    [
+        "f",
+        "a|b\nc\n",
+        "key Ctrl-X\nkey End\nkey Ctrl-V",
+        "ab\nc|\n",
+    ],
+    ["f", "a|\nb", "key Ctrl-C\nkey Down\nkey Ctrl-V", "a\na\nb|"],
+    ["f", "  a|", "key Home\ntype x\nkey Home\nkey Home", "|  xa"],
+    ["f.py", "|", "type f(a[0], \"b\")\nkey Ctrl-Z", "|"],
+    ["f", "|a b\n", "key Ctrl-Delete\nkey Ctrl-Enter", " b\n |\n"],
     [
         "f",
         "a|",
@@ -94,6 +104,37 @@ fn edits_work_with_either_line_ending_and_a_bom() {
             world.check_hashes();
         }
     }
+}
+
+#[test]
+fn a_displaced_ui_types_pairs_at_every_cursor() {
+    let mut world = World::new(80, 24);
+    let view = ViewId::Body(world.open("/t/f.py", "a|\nb\n"));
+    world.join(80, 24, Takeover::Transfer);
+    world.act(0, "key Ctrl-Alt-Down\ntype (\"x\"):");
+    assert_eq!(world.shown(0, view), "a(\"x\"):\nb(\"x\"):|\n");
+}
+
+#[test]
+fn a_key_sequence_changes_the_enclosing_pair() {
+    let mut world = World::new(80, 24);
+    let view = ViewId::Body(world.open("/t/f.py", "f(|a)"));
+    for (c, after) in [('{', "f{|a}"), ('"', "f\"|a\""), ('d', "f|a")] {
+        world.act(0, "key Alt-H");
+        for c in ['s', c] {
+            world.input(0, Key::new(crate::input::key::Code::Char(c)).into());
+        }
+        assert_eq!(world.shown(0, view), after);
+    }
+}
+
+#[test]
+fn pairs_and_line_cuts_stay_out_of_tags_and_pastes() {
+    let mut world = World::new(80, 24);
+    let window = world.open("/t/f.py", "|");
+    world.act(0, "paste (\nkey F4\ntype  [\nkey Ctrl-X\nkey Ctrl-Shift-K");
+    assert_eq!(world.shown(0, ViewId::Body(window)), "(|");
+    assert!(world.tag(window).ends_with(" ["), "{}", world.tag(window));
 }
 
 #[test]

@@ -19,8 +19,8 @@ fn what_an_edit_finds_is_typed_over_erased_cut_and_pasted_in_each_place() {
     let names = ("|foo a\nb foo\n", ",x/foo/");
     check_each(names, "type x\\n", "x\n a\nb x\n|\n");
     check_each(names, "type xyz\nkey Backspace", "xy a\nb xy|\n");
-    check_each(names, "key Backspace\ntype (", "( a\nb (|\n");
-    check_each(names, "key Ctrl-X\nkey Ctrl-V", "foo\nfoo a\nb foo\nfoo|\n");
+    check_each(names, "key Backspace\ntype (", "() a\nb (|)\n");
+    check_each(names, "key Ctrl-X\nkey Ctrl-V", "foo a\nb foo|\n");
     // A cursor among selections has nothing to cut.
     check_each(("|cba", ",x/a*/"), "key Ctrl-X", "cb|");
     let lines = ("|one\ntwo\n", ",x/^/");
@@ -50,7 +50,7 @@ fn what_was_typed_in_each_place_is_one_step_of_undo() {
 fn another_selection_and_escape_end_them_but_another_change_does_not() {
     let names = ("|a b a", ",x/a/");
     check_each(names, "key Esc\ntype x", "a b x|");
-    check_each(names, "key Left\ntype x", "a b x|a");
+    check_each(names, "key Left\ntype x", "xa b x|a");
     let mut world = World::new(80, 40);
     let window = world.open("/t/f", "|a b a");
     world.edit(0, ",x/a/");
@@ -84,4 +84,65 @@ fn each_of_them_is_seen() {
     // Three cursors, the last of them the terminal's own; an empty line has a cell for its.
     world.edit(0, ",x/^/");
     assert_eq!(count(&world), 2);
+}
+
+#[test]
+fn each_cursor_keeps_its_column_over_short_and_wrapped_rows() {
+    let text = ("|ab\n\n012\nxyzb\n\n0123\n", ",x/b/");
+    check_each(
+        text,
+        "key Down\nkey Down\ntype -",
+        "ab\n\n01-2\nxyzb\n\n0123-|\n",
+    );
+    let long = "w".repeat(100);
+    let mut world = World::new(80, 40);
+    let view = ViewId::Body(world.open("/t/f", &format!("w|{long}\nw{long}")));
+    world.act(0, "key Ctrl-Alt-Down\nkey Down");
+    let ws = &world.uis[0].app.ws;
+    let row = u64::from(ws.flow(view).unwrap().0.shape.width);
+    let heads: Vec<_> = ws.selections(view).iter().map(|at| at.head).collect();
+    assert_eq!(heads, [1 + row, 103 + row]);
+    assert_eq!(world.status(0), "2 selections; Esc keeps one");
+}
+
+#[test]
+fn pieces_survive_the_desktop_clipboard() {
+    let mut world = World::new(80, 40);
+    let view = ViewId::Body(world.open("/t/f", "|(a\nb) (c)"));
+    world.edit(0, ",x/a\\nb|c/");
+    world.act(0, "key Ctrl-X");
+    world.update(0, Event::Clipboard("a\nb\nc".into()));
+    world.act(0, "key Ctrl-V");
+    assert_eq!(world.shown(0, view), "(a\nb) (c|)");
+    world.update(0, Event::Clipboard("1\n2\n".into()));
+    world.act(0, "key Ctrl-V");
+    assert_eq!(world.shown(0, view), "(a\nb1) (c2|)");
+}
+
+#[test]
+fn the_mouse_adds_cursors_and_selects_blocks() {
+    let (down, up) = (MouseKind::Down(Button::First), MouseKind::Up(Button::First));
+    let click = |place| [(down, place), (up, place)];
+    let drag = |from, to| [(down, from), (MouseKind::Drag, to)];
+    for (gestures, expected) in [
+        (&[click("789")][..], "-123 456\n\nqrs -|789"),
+        (&[click("789"), click("123")], "123 456\n\nqrs -|789"),
+        (&[drag("23", "789")], "1-456\n\nq-|789"),
+    ] {
+        let mut world = World::new(80, 40);
+        let view = ViewId::Body(world.open("/t/f", "|123 456\n\nqrs 789"));
+        for (kind, place) in gestures.iter().flatten() {
+            let (x, y) = world.find(0, place);
+            let mouse = Mouse {
+                x,
+                y,
+                kind: *kind,
+                is_marked: true,
+                is_shifted: false,
+            };
+            world.input(0, Input::Mouse(mouse));
+        }
+        world.act(0, "type -");
+        assert_eq!(world.shown(0, view), expected);
+    }
 }

@@ -148,7 +148,10 @@ fn clipboard_keys_act_only_where_the_keyboard_is() {
         world.uis[0].app.ws.selected = Some(other);
         world.act(0, "key Ctrl-C\nkey Ctrl-X\nkey Ctrl-V");
         assert_eq!(world.shown(0, other), other_after);
-        assert_eq!(world.shown(0, focused), if is_acme { "c«a»" } else { "c|" });
+        assert_eq!(
+            world.shown(0, focused),
+            if is_acme { "c«a»" } else { "c\n|" }
+        );
     }
     for key in ["F4", "F8", "Ctrl-F"] {
         check("«a»b", &format!("key {key}\nkey Ctrl-X"), "«a»b");
