@@ -37,7 +37,9 @@ pub(super) fn line(
     }
     let notice = notices.status(ws.geometry.size.width);
     let notice = notice.or_else(|| questions::grants_notice(ws).map(plain));
-    let annotation = diagnostic_status(ws).map(plain);
+    let annotation = selection_count(ws)
+        .or_else(|| diagnostic_status(ws))
+        .map(plain);
     let commands = running_commands(ws);
     let status = match (notice, annotation.or_else(|| annotation_status(ws))) {
         (Some(notice), _) if notice.is_alarm => return alone(notice),
@@ -96,6 +98,11 @@ fn urgent_status(
 }
 
 /// Describes the focused view if it is a terminal or a buffer that this UI does not lead.
+fn selection_count(ws: &Workspace) -> Option<String> {
+    let count = ws.selections(ws.focus?).len();
+    (count > 1).then(|| format!("{count} selections; Esc keeps one"))
+}
+
 fn focus_status(ws: &Workspace) -> Option<String> {
     let view = ws.focus?;
     if let Some((_, term)) = ws.terminal(view) {

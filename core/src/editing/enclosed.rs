@@ -1,18 +1,18 @@
-//! What belongs together: brackets, quotes, lines, elements. A double click selects what is
-//! between.
+//! The text that a double click selects.
 
-use apex_core::editing::word::word_at;
-use apex_core::text::{Span, Text};
+use alloc::string::String;
+use alloc::vec::Vec;
 
-const BRACKETS: [(char, char); 3] = [('(', ')'), ('[', ']'), ('{', '}')];
-/// How far a bracket's partner is searched for, in characters.
-const BRACKET_COUNT_MAX: usize = 1_000_000;
+use super::word::word_at;
+use crate::text::{Span, Text};
+
 /// Most characters of a tag of HTML or XML that is looked at.
 const TAG_COUNT_MAX: usize = 4096;
 
 /// Returns what a double click selects: what is in an element of HTML or XML, between brackets, a
 /// line, between quotes, or a word.
-pub(super) fn double_click(text: &Text, q: u64) -> Span {
+#[must_use]
+pub fn double_click(text: &Text, q: u64) -> Span {
     const PAIRS: [(char, char); 9] = [
         ('{', '}'),
         ('[', ']'),
@@ -46,31 +46,6 @@ pub(super) fn double_click(text: &Text, q: u64) -> Span {
         }
     }
     word_at(text, q)
-}
-
-/// Returns the opening bracket that `close` would match at `q`.
-pub(super) fn opener(text: &Text, q: u64, close: char) -> Option<u64> {
-    let (open, _) = BRACKETS.into_iter().find(|pair| pair.1 == close)?;
-    Some(q - matching(text.chars_before(q).take(BRACKET_COUNT_MAX), close, open)? - 1)
-}
-
-/// Returns the partner of the bracket at or before `q`, or else the nearest enclosing bracket.
-pub(super) fn partner(text: &Text, q: u64) -> Option<u64> {
-    let partner_at = |q: u64| {
-        let c = text.char_at(q)?;
-        let Some((open, close)) = BRACKETS.into_iter().find(|pair| pair.0 == c) else {
-            return opener(text, q, c);
-        };
-        Some(q + 1 + matching(text.chars_from(q + 1).take(BRACKET_COUNT_MAX), open, close)?)
-    };
-    partner_at(q)
-        .or_else(|| partner_at(q.checked_sub(1)?))
-        .or_else(|| {
-            BRACKETS
-                .iter()
-                .filter_map(|pair| opener(text, q, pair.1))
-                .max()
-        })
 }
 
 /// Returns how many characters lie before the one that matches `open`.
