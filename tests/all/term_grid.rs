@@ -13,9 +13,9 @@ use apex_core::replica::node::Node;
 use apex_core::replica::node::windows::Placement;
 use apex_host::terminal::Screen;
 use apex_tests::harness::of_run;
-use apex_ui::layout::{Rect, Size};
-use apex_ui::view::grid::{Content, Grid, Looks};
-use apex_ui::view::{self, Frame, Scene, Status};
+use apex_ui_model::layout::{Rect, Size};
+use apex_ui_model::view::grid::{Content, Grid, Looks};
+use apex_ui_model::view::{self, Frame, Scene, Status};
 use rand::rngs::StdRng;
 use rand::{RngExt as _, SeedableRng as _};
 

@@ -7,10 +7,10 @@ use std::process::ExitCode;
 use apex_core::protocol::v2::Takeover;
 use clap::Parser;
 
+use crate::cli::screen::FileOptions;
 use crate::link::remote::{Destination, Remote};
 use crate::link::route::Route;
 use crate::link::start::Launch;
-use crate::run::FileOptions;
 use ask::{Context, Missing};
 use error::{CliError, EXIT_CODES};
 use output::{Output, complain, printable};

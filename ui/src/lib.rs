@@ -2,8 +2,6 @@
 //!
 //! Read in this order; a module imports only modules above it.
 
-pub use apex_ui_model::{app, layout, theme, view};
-
 mod path;
 
 mod config;
@@ -12,19 +10,14 @@ pub mod link;
 
 pub mod keep;
 
-mod rescue;
+mod client;
 
-pub mod spool;
-
-pub mod input;
-
-pub mod term;
-
-pub mod desktop;
-
-pub mod run;
+pub mod tui;
 
 pub mod cli;
 
 #[cfg(not(apex_without_compat))]
 mod compat;
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use self::compat::*;

@@ -27,6 +27,7 @@ use runtime::RuntimeDir;
 
 pub mod runtime;
 
+pub(crate) mod connection;
 mod destination;
 mod error;
 
@@ -36,8 +37,6 @@ pub(crate) mod login;
 pub mod remote;
 
 pub mod route;
-
-pub mod line;
 
 #[cfg(test)]
 pub(crate) mod scratch;
@@ -363,6 +362,10 @@ pub async fn connect_bare(dir: &RuntimeDir) -> Result<UnixStream, LinkError> {
         }
     }
 }
+
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::line;
 
 #[cfg(test)]
 mod tests {

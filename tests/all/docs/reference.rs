@@ -5,7 +5,7 @@ use apex_host::tools::packages::manifest::{Manifest, ManifestError};
 use apex_host::tools::permissions::prompt::describe;
 use apex_tests::harness::home::{Patience, program};
 use apex_tests::harness::{Ended, Home, Pty};
-use apex_ui_model::app::default_keymap;
+use apex_ui_model::default_keymap;
 
 use super::{check_current, read};
 

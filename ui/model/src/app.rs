@@ -1,9 +1,7 @@
-//! The UI model. [`App`] handles events from the front end and the daemon, and passes input to the
+//! The editor. [`App`] handles events from the front end and the daemon, and passes input to the
 //! router. Both delegate to parts, which own their state and do the work.
 //!
-//! A front end calls [`App::update`], paints [`App::frame`] and then sends [`App::flush`], so the
-//! user sees a key before the daemon hears of it. Nothing here blocks, reads files or knows the
-//! terminal.
+//! Front ends reach it only through [`crate::Model`], which calls its methods in the right order.
 
 mod actions;
 mod assist;
@@ -43,11 +41,12 @@ mod weights;
 mod windows;
 mod workspace;
 
+use std::io;
 use std::rc::Rc;
 use std::sync::Arc;
 
 use apex_core::exec::Kind;
-use apex_core::exec::{self, Engine, Job, JobResult};
+use apex_core::exec::{self, Engine, JobResult};
 use apex_core::ids::{Millis, RequestId, Shard, ViewId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::Op;
@@ -61,7 +60,7 @@ use self::bindings::Bindings;
 use self::channel::Channel;
 pub use self::clipboard::LEN_MAX as TERMINAL_COPY_LEN_MAX;
 use self::delivery::Transport;
-pub use self::events::{Effect, Event, FileArgument, Opening};
+pub use self::events::{Effect, Event, Exit, FileArgument, Opening};
 pub use self::key_help::key_table;
 use self::render::{Layers, Renderer};
 use self::router::Router;
@@ -77,7 +76,6 @@ use self::sync::recovery;
 use self::sync::startup::Startup;
 pub use self::sync::startup::fresh_window;
 use self::terminal::views::TerminalViews;
-pub use self::themes::Surroundings;
 use self::viewports::Viewports;
 use self::workspace::Workspace;
 use crate::input::{Edit, Input};
@@ -93,6 +91,16 @@ pub fn is_built_in(name: &str) -> bool {
     exec::find(name).is_some_and(|command| command.name == name)
 }
 
+fn spool_error(error: &io::Error) -> String {
+    let advice = match error.kind() {
+        io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => {
+            "the disk is full, free some space: "
+        }
+        _ => "",
+    };
+    format!("{advice}cannot write the local recovery file in {error}")
+}
+
 /// Work that is put off until a typed key has been painted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Deferred {
@@ -101,7 +109,7 @@ enum Deferred {
     Repaint,
 }
 
-/// The UI model.
+/// The state of the editor.
 #[derive(Debug)]
 pub struct App {
     ws: Workspace,
@@ -122,12 +130,15 @@ pub struct App {
 impl App {
     /// Creates a UI that attaches with `hello`.
     #[must_use]
-    pub fn new(hello: Hello, mut opening: Opening, size: Size) -> Self {
+    pub fn new(hello: Hello, mut opening: Opening, size: Size, seed: u64) -> Self {
         let bindings = Bindings::new(default_keymap(), &opening.keys);
         let router = Router::new(&opening, bindings, actions::functions());
         opening.complaint = opening.complaint.or_else(|| router.first_problem());
+        let mut ws = Workspace::new(hello, size);
+        ws.session.delivery.next_stream = seed;
         Self {
-            ws: Workspace::new(hello, size),
+            ws,
+            awaited: opening.waits.then(Awaited::default),
             router,
             channel: Channel::default(),
             terminal_views: TerminalViews::default(),
@@ -138,68 +149,17 @@ impl App {
             startup: Startup::new(opening),
             connection: Connection::Up,
             overdue: Overdue::default(),
-            awaited: None,
             deferred: Deferred::Nothing,
         }
     }
 
-    pub const fn set_daemon_features(&mut self, features: Features) {
-        self.ws.session.client.set_daemon_features(features);
-        self.ws.session.delivery.transport = if features.has(Feature::TerminalInput) {
-            Transport::Numbered
-        } else {
-            Transport::Plain
-        };
-    }
-
-    /// Returns the request to send before [`Self::hello`], unless files will change the screen.
-    pub fn request_excerpt(&mut self) -> Option<(RequestId, Request)> {
-        self.startup
-            .opening
-            .files
-            .is_empty()
-            .then(|| self.excerpt.request(&mut self.ws))?
-    }
-
-    pub const fn set_clipboard_program(&mut self, is_present: bool) {
-        self.router.clipboard.has_program = is_present;
-    }
-
-    pub fn exit_with_files(&mut self) {
-        self.awaited = Some(Awaited::default());
-    }
-
-    pub const fn open_privately(&mut self) {
-        self.startup.is_private = true;
-    }
-
-    /// Leaves long computations to the caller, through [`Self::take_jobs`] and
-    /// [`Self::finish_job`]. By default they run inside [`Self::update`].
+    /// Leaves long computations to [`Effect::Job`]. By default they run inside [`Self::update`].
     pub const fn use_workers(&mut self) {
         self.router.commands.has_workers = true;
     }
 
-    pub fn take_urls(&mut self) -> Vec<String> {
-        std::mem::take(&mut self.router.commands.urls)
-    }
-
-    /// Takes the jobs to run on other threads.
-    pub fn take_jobs(&mut self) -> Vec<Job> {
-        self.router.commands.take_jobs()
-    }
-
-    /// Handles the result of a job, and returns what the front end must do.
-    pub fn finish_job(&mut self, now: Millis, result: JobResult) -> Vec<Effect> {
-        self.ws.now = now;
-        let turn = Turn::for_job(&mut self.ws);
-        let effects = self.router.commands.finish_job(&mut self.ws, result);
-        self.router.route_effects(&mut self.ws, effects);
-        turn.end(&mut self.ws);
-        self.update(now, Event::Due)
-    }
-
-    /// Handles an event, and returns what the front end must do.
-    pub fn update(&mut self, now: Millis, event: Event) -> Vec<Effect> {
+    /// Handles an event.
+    pub fn update(&mut self, now: Millis, event: Event) {
         self.ws.now = now;
         let is_typing = self.is_typing(&event);
         if !is_typing {
@@ -223,7 +183,13 @@ impl App {
             Event::Lost(why) => {
                 self.end(format!("disconnected before the session was loaded: {why}"));
             }
-            Event::Barred(why) => self.end(why),
+            Event::Connected(features) => self.connect(features),
+            Event::Quit => ws.leave(""),
+            Event::Fatal(why) => self.end(why),
+            Event::Surroundings(surroundings) => self.router.themes.configure(surroundings),
+            Event::ClipboardProgram(is_present) => self.router.clipboard.has_program = is_present,
+            Event::JobDone(result) => self.finish_job(result),
+            Event::SpoolFailed(error) => ws.error(&spool_error(&error)),
             Event::Kept(dump) => self.router.recovery.report_divergence(ws, dump),
             Event::Clipboard(text) => self.router.clipboard.receive(text),
             Event::Failed(error) => ws.error(&error),
@@ -252,7 +218,49 @@ impl App {
         if let Some(node) = self.ws.session.client.node() {
             self.ws.decorations.advance(node);
         }
+    }
+
+    /// Sends the first messages of a connection.
+    fn connect(&mut self, features: Features) {
+        let ws = &mut self.ws;
+        ws.session.client.set_daemon_features(features);
+        ws.session.delivery.transport = if features.has(Feature::TerminalInput) {
+            Transport::Numbered
+        } else {
+            Transport::Plain
+        };
+        if ws.session.is_attached() {
+            let hello = self.rejoin();
+            return self.ws.effects.push(Effect::Send(hello));
+        }
+        // Files would change the screen that an excerpt shows.
+        if self.startup.opening.files.is_empty()
+            && let Some((id, request)) = self.excerpt.request(ws)
+        {
+            ws.effects.push(Effect::Request(id, request));
+        }
+        ws.effects.push(Effect::Send(ws.session.client.hello()));
+    }
+
+    fn finish_job(&mut self, result: JobResult) {
+        let turn = Turn::for_job(&mut self.ws);
+        let effects = self.router.commands.finish_job(&mut self.ws, result);
+        self.router.route_effects(&mut self.ws, effects);
+        turn.end(&mut self.ws);
+    }
+
+    /// Takes what the front end must do.
+    pub fn take_effects(&mut self) -> Vec<Effect> {
         std::mem::take(&mut self.ws.effects)
+    }
+
+    /// Takes the request to exit.
+    pub const fn take_exit(&mut self) -> Option<Exit> {
+        self.ws.exit.take()
+    }
+
+    pub(crate) const fn has_excerpt(&self) -> bool {
+        self.excerpt.shown.is_some()
     }
 
     /// Returns whether an event is typing in a body, or terminal output. These are painted before
@@ -388,7 +396,7 @@ impl App {
             .startup
             .is_abandoned_by(&input, &self.router.gate, &self.router.bindings.keymap)
         {
-            self.ws.effects.push(Effect::Leave(String::new()));
+            self.ws.leave("");
         } else if self.is_holding_input()
             || self.router.dialogs.has_input()
             || self.router.macros.is_playing()
@@ -503,7 +511,7 @@ impl App {
 
     fn end(&mut self, why: String) {
         let lines: Vec<_> = [why].into_iter().chain(self.owed()).collect();
-        self.ws.effects.push(Effect::End(lines.join("\n")));
+        self.ws.exit = Some(Exit::Fail(lines.join("\n")));
     }
 
     fn status(&self) -> Status {
@@ -585,12 +593,8 @@ impl App {
     }
 
     /// Returns the loaded theme, once the session is attached.
-    pub const fn scheme(&self) -> Option<&Arc<Scheme>> {
+    pub(crate) const fn scheme(&self) -> Option<&Arc<Scheme>> {
         self.router.themes.scheme()
-    }
-
-    pub fn set_surroundings(&mut self, surroundings: Surroundings) {
-        self.router.themes.configure(surroundings);
     }
 
     /// Returns whether keys go to a program in a terminal window.
@@ -645,12 +649,6 @@ impl App {
         &self.ws.session.client
     }
 
-    /// Returns the first message to the daemon.
-    #[must_use]
-    pub fn hello(&self) -> ClientMessage {
-        self.client().hello()
-    }
-
     /// Returns the first message of a later connection.
     pub fn rejoin(&mut self) -> ClientMessage {
         self.connection.rejoin(&mut self.ws.session)
@@ -675,7 +673,7 @@ impl App {
         self.ws.session.take_terminal_input()
     }
 
-    pub fn take_numbered_keys(&mut self) -> Vec<(RequestId, Request)> {
+    pub(crate) fn take_numbered_keys(&mut self) -> Vec<(RequestId, Request)> {
         self.ws.session.take_numbered_input()
     }
 
@@ -731,11 +729,11 @@ impl App {
     }
 
     /// Returns the session that the user chose to switch to.
-    pub fn next_session(&self) -> Option<String> {
+    pub(crate) fn next_session(&self) -> Option<String> {
         self.router.dialogs.next_session.clone()
     }
 
-    pub fn sole_copies(&self) -> Vec<Buffer> {
+    pub(crate) fn sole_copies(&self) -> Vec<Buffer> {
         self.router.recovery.sole_copies()
     }
 }

@@ -1,10 +1,15 @@
 //! The model of apex's user interface, shared by all front ends. It makes no system calls.
+//! [`Model`] is its entry point.
 //!
 //! Read in this order; a module imports only modules above it.
 
 pub mod config;
 
 pub mod spool;
+
+pub mod backoff;
+
+pub mod shutdown;
 
 pub mod layout;
 
@@ -16,4 +21,19 @@ pub mod input;
 
 pub mod win;
 
-pub mod app;
+mod app;
+
+mod model;
+
+pub use self::app::{
+    Effect, Event, FileArgument, Opening, TERMINAL_COPY_LEN_MAX, default_keymap, fresh_window,
+    is_built_in, key_table,
+};
+pub use self::model::Model;
+
+/// The steps that [`Model`] takes, for the adapter that keeps apex-ui's released `App` working.
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub mod compat {
+    pub use crate::app::{App, Exit};
+}

@@ -16,8 +16,34 @@ pub mod sgr;
 use std::sync::{Arc, OnceLock};
 
 pub use self::depth::Depth;
+use self::file::Reader;
+use self::rgb::Rgb;
 pub use self::role::{Look, Mark, Role, Surface, Tone};
 use self::scheme::Scheme;
+
+/// What a front end knows about the user's terminal and theme files.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct Surroundings {
+    /// How many colours the screen has.
+    pub depth: Depth,
+    /// The colour behind the UI.
+    pub background: Rgb,
+    /// Reads a theme file of the user.
+    pub read: Reader,
+}
+
+impl Surroundings {
+    /// Describes a screen, and how to read theme files.
+    #[must_use]
+    pub const fn new(depth: Depth, background: Rgb, read: Reader) -> Self {
+        Self {
+            depth,
+            background,
+            read,
+        }
+    }
+}
 
 /// A choice of colours.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -10,7 +10,7 @@ use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 
 use crate::link::LinkError;
 use crate::link::runtime::RuntimeDirError;
-use crate::run::UiError;
+use crate::tui::UiError;
 
 /// Exit codes, as the help text tells them.
 pub const EXIT_CODES: &str = "\

@@ -25,11 +25,11 @@ use apex_core::replica::node::Node;
 use apex_core::replica::private::is_private_name;
 use tokio::time::Instant;
 
-use crate::app::fresh_window;
 use crate::cli::ask::{ANSWER_SECONDS, Asker, Context, Missing, within};
 use crate::cli::error::CliError;
 use crate::cli::join::{DECIDE_SECONDS, hello};
 use crate::cli::place::absolute;
+use apex_ui_model::fresh_window;
 
 /// How often a proposal is sent again whose leader was changing.
 const TRY_COUNT_MAX: usize = 8;

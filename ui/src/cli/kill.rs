@@ -5,8 +5,8 @@ use apex_core::protocol::v2::ClientMessage;
 use crate::cli::ask::{Asker, Context};
 use crate::cli::daemon::start_for_terminals;
 use crate::cli::error::CliError;
+use crate::client::spool::Orphan;
 use crate::keep::spool_dir;
-use crate::spool::Orphan;
 
 /// Deletes a session, including its unsaved changes.
 ///

@@ -14,10 +14,11 @@ use crate::cli::error::CliError;
 use crate::cli::follow::Following;
 use crate::cli::output::Output;
 use crate::cli::place::Place;
+use crate::cli::screen::FileOptions;
 use crate::cli::screen::{self, Request};
 use crate::cli::{open, wait};
 use crate::path::path_of;
-use crate::run::{FileOptions, UiError};
+use crate::tui::UiError;
 
 pub(super) async fn run(
     context: &Context,

@@ -8,17 +8,27 @@ use apex_core::protocol::v2::{Answer, ErrorCode, Hello, Query, SessionName, Take
 use apex_core::protocol::wire::decode_entry;
 use apex_sys::process::{self, Process};
 
-use crate::app::{FileArgument, Opening};
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
 use crate::cli::output::Output;
 use crate::cli::place::{Place, absolute};
+use crate::client::Start;
+use crate::client::spool::{Orphan, SpoolFile};
 use crate::config;
 use crate::keep::spool_dir;
 use crate::link::LinkError;
-use crate::link::line::Line;
-use crate::run::{FileOptions, UiError, run_ui_with};
-use crate::spool::{Orphan, Spool};
+use crate::link::connection::Connection;
+use crate::tui::{self, UiError};
+use apex_ui_model::{FileArgument, Opening};
+
+/// How the files on the command line are treated.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct FileOptions {
+    /// Whether they become private buffers.
+    pub(super) is_private: bool,
+    /// Whether the UI exits when their windows are closed.
+    pub(super) waits: bool,
+}
 
 /// How to start a UI.
 #[derive(Clone, Debug)]
@@ -116,29 +126,32 @@ async fn attach(
     if !context.route.is_remote() {
         words.extend(super::set::file::warnings());
     }
-    let opening = Opening {
-        files,
-        directory: (!request.has_input).then(|| directory.clone()),
-        typed: left.iter().flat_map(Orphan::typed).collect(),
-        complaint: words.into_iter().next(),
-        is_remote,
-        keys,
-        snippets,
-    };
+    let mut opening = Opening::default();
+    opening.files = files;
+    opening.directory = (!request.has_input).then(|| directory.clone());
+    opening.typed = left.iter().flat_map(Orphan::typed).collect();
+    opening.complaint = words.into_iter().next();
+    opening.is_remote = is_remote;
+    (opening.is_private, opening.waits) = (options.is_private, options.waits);
+    (opening.keys, opening.snippets) = (keys, snippets);
     let hello = Hello {
         kind: AttachmentKind::Ui,
         name: name(),
         takeover,
         ..super::join::hello(context, "", true)
     };
-    let mut line = Line::new(asker.into_link(), context.route.clone().behind_screen());
+    let mut connection = Connection::new(asker.into_link(), context.route.clone().behind_screen());
     if request.shares_environment {
-        line.share_environment(directory);
+        connection.share_environment(directory);
     }
-    let mut next = None;
-    let spool = Spool::new(dir);
-    let ui = run_ui_with(line, hello, opening, spool, left, options, &mut next);
-    let farewell = Box::pin(ui).await.map_err(CliError::Screen)?;
+    let start = Start {
+        connection,
+        hello,
+        opening,
+        spool: SpoolFile::new(dir),
+        orphans: left,
+    };
+    let (farewell, next) = Box::pin(tui::run(start)).await.map_err(CliError::Screen)?;
     if !farewell.is_empty() {
         output.line(farewell)?;
     }

@@ -9,8 +9,8 @@ use crate::cli::error::CliError;
 use crate::cli::follow::Following;
 use crate::cli::output::Output;
 use crate::cli::place::Place;
+use crate::cli::screen::FileOptions;
 use crate::cli::{open, screen};
-use crate::run::FileOptions;
 
 /// Shows files in the leading UI, or else in a new one, and waits until their windows are closed.
 ///

@@ -32,11 +32,11 @@ use tokio::time::{Instant, sleep};
 use self::echo::EchoFilter;
 use self::pty::Pty;
 use self::redraw::RedrawFilter;
-use crate::app::is_built_in;
 use crate::cli::ask::Context;
 use crate::cli::error::CliError;
 use crate::cli::follow::Following;
 use crate::cli::output::Output;
+use apex_ui_model::is_built_in;
 use apex_ui_model::win::{INTERRUPT, Keys, Mode};
 
 /// How often the echo mode is read after input or output. The kernel does not report changes, and

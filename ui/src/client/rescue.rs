@@ -13,19 +13,15 @@ use crate::keep::state_dir;
 /// The most characters of a buffer's name in the name of its file.
 const NAME_COUNT_MAX: usize = 50;
 
-/// Saves buffers as plain files. Returns a message for the user, or `None` if there are none.
-pub(crate) fn save_buffers(buffers: &[Buffer]) -> Option<String> {
+/// Saves buffers as plain files. Returns their directory, or `None` if there are none.
+pub(crate) fn save_buffers(buffers: &[Buffer]) -> Option<io::Result<PathBuf>> {
     if buffers.is_empty() {
         return None;
     }
     let name = format!("apex-unsaved-{}", uuid::Uuid::new_v4());
     let saved = state_dir("rescued").and_then(|dir| write_buffers(dir.join(&name), buffers));
     // Whatever damaged the session may also have made the state directory unusable.
-    let saved = saved.or_else(|_| write_buffers(std::env::temp_dir().join(&name), buffers));
-    Some(match saved {
-        Ok(dir) => format!("your unsaved buffers were written to {}", dir.display()),
-        Err(error) => format!("cannot write your unsaved buffers anywhere: {error}"),
-    })
+    Some(saved.or_else(|_| write_buffers(std::env::temp_dir().join(&name), buffers)))
 }
 
 /// Copies a damaged spool file to the quarantine beside its directory, where the daemon finds the

@@ -6,61 +6,38 @@
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
-use std::io::{self, Read as _, Write as _};
+use std::io::{self, Read as _, Seek as _, Write as _};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use apex_core::ids::{BufferId, Seq, SessionId};
-use apex_core::replica::client::Client;
 use apex_sys::errors::in_directory;
 use apex_sys::private;
-pub use apex_ui_model::spool::HeldTexts;
-use apex_ui_model::spool::{Change, Recorder, Recording};
+use apex_ui_model::spool::{Change, Recording};
 
-use crate::rescue::quarantine_spool;
+use super::rescue::quarantine_spool;
 
 /// This program's file, which is created when there is something to store.
 #[derive(Debug)]
-pub struct Spool {
+pub(crate) struct SpoolFile {
     dir: PathBuf,
     file: Option<(PathBuf, File)>,
     /// The length of the whole frames in the file.
     len: u64,
-    recorder: Recorder,
 }
 
-impl Spool {
+impl SpoolFile {
     /// Returns a spool whose file will be in a directory.
-    #[must_use]
-    pub const fn new(dir: PathBuf) -> Self {
+    pub(crate) const fn new(dir: PathBuf) -> Self {
         Self {
             dir,
             file: None,
             len: 0,
-            recorder: Recorder::new(),
         }
     }
 
-    /// Stores what a client has that the daemon has not stored, and the queued text.
-    ///
-    /// # Errors
-    /// The file cannot be written. That is reported once, until the daemon has stored everything.
-    pub fn follow(&mut self, client: &Client, held: &HeldTexts) -> io::Result<()> {
-        if self.len > 0 && self.is_removed() {
-            *self = Self::new(self.dir.clone());
-        }
-        let Some(change) = self.recorder.follow(client, held) else {
-            return Ok(());
-        };
-        self.apply(&change).inspect_err(|_| self.recorder.suspend())
-    }
-
-    fn is_removed(&self) -> bool {
-        let metadata = self.file.as_ref().map(|(_, file)| file.metadata());
-        matches!(metadata, Some(Ok(metadata)) if metadata.nlink() == 0)
-    }
-
-    fn apply(&mut self, change: &Change) -> io::Result<()> {
+    /// Carries out a change in full, or not at all.
+    pub(crate) fn apply(&mut self, change: &Change) -> io::Result<()> {
         let applied = match change {
             Change::Append(frames) => self.append(frames).or_else(|error| {
                 self.truncate(self.len)?;
@@ -72,9 +49,7 @@ impl Spool {
     }
 
     fn append(&mut self, frames: &[u8]) -> io::Result<()> {
-        if self.len == 0 && self.is_removed() {
-            self.file = None;
-        }
+        self.restore()?;
         let (_, file) = match &mut self.file {
             Some(file) => file,
             file => file.insert(create(&self.dir)?),
@@ -92,12 +67,31 @@ impl Spool {
         Ok(())
     }
 
+    /// Copies the file to a new one if it was removed, since it is still open.
+    fn restore(&mut self) -> io::Result<()> {
+        if let Some((_, old)) = &mut self.file
+            && old.metadata().is_ok_and(|metadata| metadata.nlink() == 0)
+        {
+            let (mut frames, (path, mut new)) = (Vec::new(), create(&self.dir)?);
+            old.rewind()?;
+            old.read_to_end(&mut frames)?;
+            new.write_all(&frames)
+                .inspect_err(|_| drop(fs::remove_file(&path)))?;
+            self.file = Some((path, new));
+        }
+        Ok(())
+    }
+
+    /// Makes sure that edits are still on the disk. The next write reports a failure.
+    pub(crate) fn check(&mut self) {
+        if self.len > 0 {
+            drop(self.restore());
+        }
+    }
+
     /// Removes the file, unless it holds edits that are nowhere else. Returns its path then.
-    #[must_use]
-    pub fn end(mut self, client: &Client, held: &HeldTexts) -> Option<PathBuf> {
-        // An earlier failure has been reported, and there may be room by now.
-        self.recorder.resume();
-        drop(self.follow(client, held));
+    pub(crate) fn close(mut self) -> Option<PathBuf> {
+        self.check();
         let (path, _lock) = self.file?;
         if self.len == 0 {
             // If it cannot be removed, it is at least empty.
@@ -114,6 +108,7 @@ fn create(dir: &Path) -> io::Result<(PathBuf, File)> {
     let name = uuid::Uuid::new_v4().to_string();
     let (hidden, path) = (dir.join(format!(".{name}")), dir.join(name));
     let file = private::options()
+        .read(true)
         .append(true)
         .create_new(true)
         .open(&hidden)?;
@@ -241,6 +236,24 @@ mod tests {
                 op: Op::Buffer(BufferOp::Load { text: "x".into() }),
             }),
         }
+    }
+
+    #[test]
+    fn a_removed_file_comes_back_whole_and_an_empty_one_goes() {
+        let scratch = Scratch::new();
+        let dir = scratch.path().join("spool");
+        let mut spool = SpoolFile::new(dir.clone());
+        assert!(!dir.exists());
+        for frames in ["a", "b"] {
+            spool.apply(&Change::Append(frames.into())).unwrap();
+            fs::remove_dir_all(&dir).unwrap();
+        }
+        assert_eq!(fs::read(spool.close().unwrap()).unwrap(), b"ab");
+        let mut spool = SpoolFile::new(dir.clone());
+        spool.apply(&Change::Append("c".into())).unwrap();
+        spool.apply(&Change::Clear).unwrap();
+        assert_eq!(spool.close(), None);
+        assert_eq!(fs::read_dir(&dir).unwrap().count(), 1);
     }
 
     #[test]

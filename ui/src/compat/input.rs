@@ -3,15 +3,16 @@
 mod action;
 mod bindings;
 
-use apex_ui_model::app::{default_keymap, key_table};
 pub use apex_ui_model::input::{Button, Direction, Erase, Motion, Mouse, MouseKind};
+use apex_ui_model::{default_keymap, key_table};
 use crossterm::event::{Event, KeyEventKind};
 
 pub use self::action::{Action, Input};
 pub use self::bindings::{BINDINGS, Binding, action};
 use self::keymap::Keymap;
-use crate::input::convert::{self, Converter};
-use crate::layout::Size;
+use crate::tui::convert::{self, Converter};
+pub use crate::tui::decode;
+use apex_ui_model::layout::Size;
 
 pub mod keymap;
 
@@ -29,7 +30,7 @@ pub mod encode {
     #[must_use]
     pub fn key(event: KeyEvent, modes: u64) -> Vec<u8> {
         let press = KeyEvent::new(event.code, event.modifiers);
-        let key = crate::input::convert::key(press);
+        let key = crate::tui::convert::key(press);
         key.map_or_else(Vec::new, |key| key.encode(modes))
     }
 }

@@ -1,6 +1,6 @@
 //! Converts the terminal's events to the model's.
 
-use apex_ui_model::app::Event;
+use apex_ui_model::Event;
 use apex_ui_model::input::key::{Code, Key};
 use apex_ui_model::input::{Button, Edit, Input, Mouse, MouseKind};
 use apex_ui_model::layout::Size;

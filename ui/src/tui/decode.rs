@@ -345,7 +345,7 @@ mod tests {
     use apex_core::model::term::mode;
 
     use super::*;
-    use crate::input::convert;
+    use crate::tui::convert;
 
     fn decode(bytes: &[u8]) -> Vec<Event> {
         let mut events = Vec::new();

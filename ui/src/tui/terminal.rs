@@ -14,11 +14,11 @@ use base64::engine::general_purpose::STANDARD as BASE64;
 use rustix::event::{PollFd, PollFlags, poll};
 
 use self::styles::Styles;
-use crate::layout::Size;
-use crate::theme::rgb::Rgb;
-use crate::theme::scheme::Scheme;
-use crate::theme::{Colours, Depth, Role, Theme};
-use crate::view::grid::{Cell, Content, Grid};
+use apex_ui_model::layout::Size;
+use apex_ui_model::theme::rgb::Rgb;
+use apex_ui_model::theme::scheme::Scheme;
+use apex_ui_model::theme::{Colours, Depth, Role, Theme};
+use apex_ui_model::view::grid::{Cell, Content, Grid};
 
 /// The terminal modes that the UI needs: the sequence that sets each, and the one that undoes it.
 const MODES: [(&str, &str); 10] = [
@@ -382,8 +382,8 @@ impl Pen<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::layout::Rect;
-    use crate::theme::Surface;
+    use apex_ui_model::layout::Rect;
+    use apex_ui_model::theme::Surface;
 
     fn grid(words: &str, cursor: Option<(u16, u16)>) -> Grid {
         let mut grid = Grid::new(Size {

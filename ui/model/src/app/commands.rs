@@ -1,7 +1,7 @@
 //! Drives the command engine, and implements `Keys`.
 
 use apex_core::exec::Kind;
-use apex_core::exec::{Effect, Engine, Env, Invocation, Job, JobResult};
+use apex_core::exec::{Effect, Engine, Env, Invocation, JobResult};
 use apex_core::ids::{Millis, ViewId};
 use apex_core::text::Span;
 
@@ -25,9 +25,6 @@ pub(super) struct Commands {
     pub(super) is_remote: bool,
     /// Whether the front end runs jobs on other threads. Otherwise they run inline.
     pub(super) has_workers: bool,
-    /// URLs for the front end to open.
-    pub(super) urls: Vec<String>,
-    jobs: Vec<Job>,
     running_count: usize,
     /// When the user last started a command.
     started: Option<Millis>,
@@ -72,10 +69,6 @@ impl Commands {
         self.call(ws, |engine, env| engine.start(env, invocation))
     }
 
-    pub(super) fn take_jobs(&mut self) -> Vec<Job> {
-        std::mem::take(&mut self.jobs)
-    }
-
     pub(super) fn finish_job(&mut self, ws: &mut Workspace, result: JobResult) -> Vec<Effect> {
         self.running_count -= 1;
         self.call(ws, |engine, env| engine.job_done(env, result))
@@ -110,7 +103,7 @@ impl Commands {
             }
             Effect::Job(job) if self.has_workers => {
                 self.running_count += 1;
-                self.jobs.push(job);
+                ws.effects.push(events::Effect::Job(job));
             }
             Effect::Focus { view, rows } => {
                 self.tally.focused += 1;

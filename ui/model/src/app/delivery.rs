@@ -49,6 +49,8 @@ pub(super) struct Delivery {
     /// The terminals that take no input, and why.
     stopped: BTreeMap<TermId, String>,
     confirm_at: Option<Millis>,
+    /// The id of the next stream. It starts at a random value.
+    pub(super) next_stream: u64,
 }
 
 #[derive(Debug)]
@@ -96,10 +98,11 @@ impl Delivery {
         if self.stopped.contains_key(&term) {
             return;
         }
+        let next = self.next_stream.wrapping_add(1);
         let stream = self.streams.entry(term).or_insert_with(|| Stream {
             request: client.next_request(),
             start: Position {
-                stream: uuid::Uuid::new_v4().as_u64_pair().1,
+                stream: std::mem::replace(&mut self.next_stream, next),
                 offset: 0,
             },
             unconfirmed: Vec::new(),

@@ -21,7 +21,6 @@ use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage, Query};
 use self::picker::{Picker, Step};
 use self::sources::{Entries, Target};
 use super::bindings::Bindings;
-use super::events::Effect;
 use super::intent::Intent;
 use super::tools::{self, ToolCommand};
 use super::windows;
@@ -133,7 +132,7 @@ impl Dialogs {
     fn switch_to(&mut self, ws: &mut Workspace, name: &str) {
         if name != ws.state().meta().label && ws.require_connection() {
             self.next_session = Some(name.into());
-            ws.effects.push(Effect::Leave(String::new()));
+            ws.leave("");
         }
     }
 

@@ -1,12 +1,27 @@
 //! The interface between the UI model and a front end.
 
-use apex_core::protocol::v2::{ErrorMessage, ServerMessage};
+use std::io;
+use std::rc::Rc;
+use std::sync::Arc;
 
+use apex_core::exec::{Job, JobResult};
+use apex_core::ids::{Millis, RequestId};
+use apex_core::protocol::features::Features;
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage};
+
+use crate::backoff::Retry;
 use crate::input::Input;
 use crate::layout::Size;
+use crate::shutdown::Shutdown;
+use crate::spool::Change;
+use crate::theme::Surroundings;
+use crate::theme::scheme::Scheme;
+use crate::view::grid::Grid;
 
 /// Something that the front end reports to the model.
 #[derive(Debug)]
+#[non_exhaustive]
 pub enum Event {
     /// User input.
     Input(Input),
@@ -14,18 +29,20 @@ pub enum Event {
     Resize(Size),
     /// The UI gained or lost the keyboard focus of the desktop.
     Foreground(bool),
+    /// What the theme depends on is known, or has changed.
+    Surroundings(Surroundings),
+    /// There is a new connection, to a daemon with these features.
+    Connected(Features),
     /// A message from the daemon.
     Message(ServerMessage),
     /// The connection closed or could not be made, for this reason.
     Lost(String),
-    /// Reconnecting is impossible. The text gives the reason and a remedy.
-    Barred(String),
-    /// The result of [`Effect::Keep`]: a path or an error.
-    Kept(Result<String, String>),
     /// The contents of the desktop clipboard.
     Clipboard(String),
-    /// An error to show.
-    Failed(String),
+    /// Whether the front end can read the desktop clipboard reliably.
+    ClipboardProgram(bool),
+    /// The result of [`Effect::Job`].
+    JobDone(JobResult),
     /// The result of [`Effect::Probe`].
     Probed {
         /// The probe's id.
@@ -33,15 +50,46 @@ pub enum Event {
         /// The paths that exist.
         found: Vec<String>,
     },
-    /// The front end is idle and [`super::App::can_rest`] is true.
+    /// The result of [`Effect::Keep`]: a path or an error.
+    Kept(Result<String, String>),
+    /// The last [`Effect::Spool`] failed.
+    SpoolFailed(io::Error),
+    /// An error to show.
+    Failed(String),
+    /// Nothing else is happening, and [`Effect::Wait`] had idle work.
     Rest,
-    /// [`super::App::deadline`] has passed.
+    /// The deadline of [`Effect::Wait`] has passed.
     Due,
+    /// The UI must exit, but may wait for the daemon first.
+    Quit,
+    /// The UI cannot go on. The text gives the reason and a remedy.
+    Fatal(String),
 }
 
 /// Something that the front end must do.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Debug)]
+#[non_exhaustive]
 pub enum Effect {
+    /// Show a frame, in a theme once the session's is known.
+    Paint(Rc<Grid>, Option<Arc<Scheme>>),
+    /// The remaining effects may wait until the last frame has reached the user.
+    Pause,
+    /// Paint the next frame in full.
+    Redraw,
+    /// Ring the bell.
+    Ring,
+    /// Send a message to the daemon. Without a connection, drop it.
+    Send(ClientMessage),
+    /// Send an extension request to the daemon. Without a connection, drop it.
+    Request(RequestId, Request),
+    /// Close the connection and report [`Event::Lost`].
+    HangUp(ErrorMessage),
+    /// Try to connect, and report [`Event::Connected`] or [`Event::Lost`].
+    Reconnect(Retry),
+    /// Change the stored spool.
+    Spool(Change),
+    /// Delete the spools of earlier UIs; their text is now in the session.
+    Recovered,
     /// Set the desktop clipboard.
     Copy(String),
     /// Set the desktop's primary selection.
@@ -51,10 +99,10 @@ pub enum Effect {
         /// Whether to query the terminal if no clipboard program is available.
         may_ask_terminal: bool,
     },
-    /// Ring the bell.
-    Ring,
-    /// Repaint the whole screen.
-    Redraw,
+    /// Open a URL on the user's machine.
+    OpenUrl(String),
+    /// Run a job, preferably on another thread, and report [`Event::JobDone`].
+    Job(Job),
     /// Check which paths exist and report [`Event::Probed`].
     Probe {
         /// The probe's id.
@@ -69,14 +117,24 @@ pub enum Effect {
         /// The contents.
         bytes: Vec<u8>,
     },
-    /// Close the connection and retry later.
-    HangUp(ErrorMessage),
-    /// Delete the recovery files of earlier UIs; their text is now in the session.
-    Recovered,
-    /// Exit normally and print this message.
+    /// There is nothing more to do until the next event.
+    Wait {
+        /// When to report [`Event::Due`].
+        deadline: Option<Millis>,
+        /// Whether to report [`Event::Rest`] if no other event is ready.
+        has_idle_work: bool,
+    },
+    /// Exit. This is the last effect.
+    Shutdown(Shutdown),
+}
+
+/// Why the UI ends, with a message for the user.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Exit {
+    /// The user leaves, once the daemon has confirmed their work.
     Leave(String),
-    /// Exit with this error.
-    End(String),
+    /// The UI cannot go on.
+    Fail(String),
 }
 
 /// A file named on the command line.
@@ -90,6 +148,7 @@ pub struct FileArgument {
 
 /// Start-up options, including what to open once the UI leads the session.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct Opening {
     /// The files named on the command line.
     pub files: Vec<FileArgument>,
@@ -101,6 +160,10 @@ pub struct Opening {
     pub complaint: Option<String>,
     /// Whether the daemon and the files are on another machine.
     pub is_remote: bool,
+    /// Whether the files become private buffers.
+    pub is_private: bool,
+    /// Whether the UI exits when the windows of the files are closed.
+    pub waits: bool,
     /// The contents of `keys.toml`.
     pub keys: String,
     /// The names and contents of the files in `snippets/`.

@@ -20,7 +20,7 @@ use super::editor::complete::Completer;
 use super::editor::find::Find;
 use super::editor::mouse::Pointer;
 use super::editor::{self, Editor};
-use super::events::Opening;
+use super::events::{Effect, Opening};
 use super::intent::{Intent, focused_edit};
 use super::jumps::Jumps;
 use super::macros::{Macros, Step};
@@ -569,7 +569,7 @@ impl Router {
             UiCommand::Notices => self.notices.show(ws),
             UiCommand::OpenUrl(url) => {
                 ws.info(format!("opening {url}"));
-                self.commands.urls.push(url);
+                ws.effects.push(Effect::OpenUrl(url));
             }
             UiCommand::Grants => questions::show_grants(ws),
             other => ws.error(&format!("this UI does not support {other:?}")),

@@ -7,6 +7,7 @@ mod each;
 mod editing;
 mod failures;
 mod files;
+mod frontend;
 mod keymaps;
 mod leading;
 mod lessons;
@@ -51,7 +52,7 @@ use super::intent::Intent;
 use super::*;
 use crate::input::key::Key;
 use crate::input::{Button, Mouse, MouseKind};
-use crate::view;
+use crate::{Model, view};
 
 impl App {
     fn route(&mut self, intent: Option<Intent>) {
@@ -81,8 +82,14 @@ impl App {
     }
 }
 
+/// A front end in memory.
 pub(super) struct Ui {
-    pub(super) app: App,
+    model: Model,
+    /// What the model has sent and the daemon has not received.
+    to_daemon: Vec<ClientMessage>,
+    requests: Vec<(RequestId, Request)>,
+    jobs: Vec<exec::Job>,
+    spool: Vec<u8>,
     connection: ConnectionId,
     from_daemon: VecDeque<ServerMessage>,
     /// Whether its connection was told what entries go on from.
@@ -158,11 +165,16 @@ impl World {
         let name = format!("ui{}", self.uis.len() + 1);
         let hello = ui_hello(SessionName::Label("main".into()), name, takeover);
         let connection = ConnectionId::new(self.uis.len() as u64 + 1);
-        let app = App::new(hello, Opening::default(), Size { width, height });
-        let message = app.hello();
+        let seed = connection.raw() << 32;
+        let mut model = Model::new(hello, Opening::default(), Size { width, height }, seed);
+        model.app.router.commands.has_workers = false;
         let (from_daemon, copied) = (VecDeque::new(), String::new());
         self.uis.push(Ui {
-            app,
+            model,
+            to_daemon: Vec::new(),
+            requests: Vec::new(),
+            jobs: Vec::new(),
+            spool: Vec::new(),
             connection,
             from_daemon,
             is_told: false,
@@ -173,7 +185,9 @@ impl World {
             offered: String::new(),
             asked_count: 0,
         });
-        self.tell_daemon(self.uis.len() - 1, message);
+        let ui = self.uis.len() - 1;
+        let hello = self.hello(ui);
+        self.tell_daemon(ui, hello);
     }
 
     fn tell_daemon(&mut self, ui: usize, message: ClientMessage) {
@@ -520,39 +534,16 @@ impl World {
                     is_quiet = false;
                     self.update(ui, Event::Message(message));
                 }
-                while self.uis[ui].app.can_rest() {
+                while self.uis[ui].left.is_none() && self.uis[ui].app.can_rest() {
                     self.update(ui, Event::Rest);
                 }
-                for message in self.uis[ui].app.flush() {
+                for message in self.sent(ui) {
                     is_quiet = false;
                     self.tell_daemon(ui, message);
                 }
             }
             if is_quiet {
                 return;
-            }
-        }
-    }
-
-    fn update(&mut self, ui: usize, event: Event) {
-        for effect in self.uis[ui].app.update(self.now, event) {
-            match effect {
-                Effect::Copy(text) => self.uis[ui].copied = text,
-                Effect::Leave(words) | Effect::End(words) => self.uis[ui].left = Some(words),
-                Effect::HangUp(error) => self.uis[ui].hung_up = Some(error),
-                Effect::Select(text) => self.uis[ui].offered = text,
-                Effect::AskClipboard { .. } => self.uis[ui].asked_count += 1,
-                Effect::Redraw | Effect::Ring => {}
-                Effect::Recovered => self.uis[ui].is_recovered = true,
-                Effect::Keep { name, bytes } => {
-                    self.kept.push((name.clone(), bytes));
-                    self.update(ui, Event::Kept(Ok(format!("/state/{name}"))));
-                }
-                Effect::Probe { probe, paths } => {
-                    let exists = |path: &String| self.disk.contains_key(path);
-                    let found = paths.into_iter().filter(exists).collect();
-                    self.update(ui, Event::Probed { probe, found });
-                }
             }
         }
     }

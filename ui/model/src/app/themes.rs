@@ -7,23 +7,11 @@ use apex_core::model::records;
 use apex_core::protocol::v2::ClientMessage;
 
 use super::workspace::Workspace;
-use crate::theme::file::{self, Reader, ThemeError};
-use crate::theme::rgb::{self, Rgb};
+use crate::theme::file::{self, ThemeError};
 use crate::theme::scheme::Scheme;
-use crate::theme::{Depth, Theme};
+use crate::theme::{Surroundings, Theme, rgb};
 
 const SETTING: &str = "theme";
-
-/// What a front end knows about the user's terminal and theme files.
-#[derive(Clone, Copy, Debug)]
-pub struct Surroundings {
-    /// How many colours the screen has.
-    pub depth: Depth,
-    /// The colour behind the UI.
-    pub background: Rgb,
-    /// Reads a theme file of the user.
-    pub read: Reader,
-}
 
 #[derive(Debug, Default)]
 pub(crate) struct Themes {

@@ -18,7 +18,7 @@ use apex_core::replica::node::decorations::Store;
 use apex_core::replica::pending::Pending;
 use apex_core::text::Span;
 
-use super::events::Effect;
+use super::events::{Effect, Exit};
 use super::geometry::Geometry;
 use super::placement::history::History;
 use super::session::Session;
@@ -58,6 +58,7 @@ pub(super) struct Workspace {
     /// The last message from [`Self::miss`]. It may have been replaced since.
     miss: Option<Status>,
     pub(super) effects: Vec<Effect>,
+    pub(super) exit: Option<Exit>,
 }
 
 impl Workspace {
@@ -81,6 +82,7 @@ impl Workspace {
             lease_request: None,
             miss: None,
             effects: Vec::new(),
+            exit: None,
         }
     }
 
@@ -332,6 +334,11 @@ impl Workspace {
             options,
             self.focus.and_then(ViewId::window).filter(|_| is_local),
         );
+    }
+
+    /// Exits once the daemon has confirmed the user's work, and then shows a message.
+    pub(super) fn leave(&mut self, farewell: impl Into<String>) {
+        self.exit.get_or_insert(Exit::Leave(farewell.into()));
     }
 
     pub(super) fn error(&mut self, error: &impl Display) {

@@ -5,8 +5,8 @@ use std::time::Duration;
 use tokio::process::Command;
 
 use super::report::Finding;
-use crate::desktop::Desktop;
-use crate::theme::Depth;
+use crate::client::desktop::Desktop;
+use apex_ui_model::theme::Depth;
 
 /// How long tmux may take to report an option.
 const TMUX_TIMEOUT: Duration = Duration::from_secs(2);

@@ -8,11 +8,11 @@ use apex_core::limits::PIECE_LEN_MAX;
 use apex_core::model::proposal::Change;
 use apex_core::text::Decoder;
 
-use crate::app::fresh_window;
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
 use crate::cli::follow::Following;
 use crate::path::name_of;
+use apex_ui_model::fresh_window;
 
 /// The most input that is accepted, in bytes.
 const INPUT_LEN_MAX: u64 = 64 << 20;

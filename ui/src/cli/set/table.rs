@@ -2,8 +2,9 @@
 
 use apex_core::model::records::{self, Owner, Scope};
 
+use crate::client::themes;
 use crate::config::nearest;
-use crate::{run, theme};
+use apex_ui_model::theme;
 
 /// A setting that apex or a bundled tool reads.
 pub(super) struct Setting {
@@ -156,7 +157,7 @@ pub(super) fn warning(key: &str) -> Option<String> {
 pub(super) fn value_warning(key: &str, value: &str) -> Option<String> {
     let (choices, synonyms): ([&str; 2], &[&str]) = match key {
         "theme" => {
-            let loaded = theme::file::load(value, false, run::theme::read);
+            let loaded = theme::file::load(value, false, themes::read);
             return loaded.err().map(|error| error.to_string());
         }
         "reflow.width" => {

@@ -8,8 +8,8 @@ use std::fs;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
-use crate::app::is_built_in;
 use crate::cli::error::CliError;
+use apex_ui_model::is_built_in;
 
 /// Longest name of a tool, in bytes.
 const NAME_LEN_MAX: usize = 64;

@@ -1,13 +1,13 @@
 //! The released actions and inputs, and what they are in the model.
 
 use apex_core::exec::{Kind, kind_of};
-use apex_ui_model::app::Event;
+use apex_ui_model::Event;
 use apex_ui_model::input::key::{Code, Key};
 use apex_ui_model::input::{self as model, Button, Direction, Edit, Erase, Motion, Mouse};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
-use crate::input::convert::{self, NAMED_KEYS};
-use crate::layout::Size;
+use crate::tui::convert::{self, NAMED_KEYS};
+use apex_ui_model::layout::Size;
 
 /// What a key does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,13 +2,13 @@
 
 use std::borrow::Cow;
 
-use apex_ui_model::app::default_keymap;
+use apex_ui_model::default_keymap;
 use apex_ui_model::input as model;
 use crossterm::event::KeyEvent;
 
 use super::action::{Action, Input};
 use super::bindings::BINDINGS;
-use crate::input::convert;
+use crate::tui::convert;
 
 /// The user's key bindings.
 #[derive(Clone, Debug, Default)]

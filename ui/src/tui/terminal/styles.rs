@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use crate::theme::scheme::Scheme;
-use crate::theme::{Depth, Mark, Role, sgr};
-use crate::view::grid::Looks;
+use apex_ui_model::theme::scheme::Scheme;
+use apex_ui_model::theme::{Depth, Mark, Role, sgr};
+use apex_ui_model::view::grid::Looks;
 
 #[derive(Debug)]
 pub(super) struct Styles {

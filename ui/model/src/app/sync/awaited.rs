@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use apex_core::ids::{BufferId, ViewId};
 
 use crate::app::commands::Commands;
-use crate::app::events::Effect;
+use crate::app::events::Exit;
 use crate::app::workspace::Workspace;
 
 #[derive(Debug, Default)]
@@ -39,14 +39,14 @@ impl Awaited {
         if let Some(view) = self.previous.filter(|view| ws.text(*view).is_some()) {
             ws.set_focus(view);
         }
-        let effect = if self.buffers.is_empty() {
-            Effect::End(
+        let exit = if self.buffers.is_empty() {
+            Exit::Fail(
                 ws.last_error()
                     .unwrap_or_else(|| "the file was not opened".into()),
             )
         } else {
-            Effect::Leave(String::new())
+            Exit::Leave(String::new())
         };
-        ws.effects.push(effect);
+        ws.exit = Some(exit);
     }
 }

@@ -132,7 +132,7 @@ pub(crate) fn on_attach_refused(ws: &mut Workspace, error: &ErrorMessage) {
         );
     }
     ws.error(&message);
-    ws.effects.push(Effect::Leave(String::new()));
+    ws.leave("");
 }
 
 /// Requests the lead of the session.

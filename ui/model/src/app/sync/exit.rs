@@ -8,7 +8,6 @@ use apex_core::text::name::list;
 use super::gate::Gate;
 use super::pending;
 use super::recovery::Recovery;
-use crate::app::events::Effect;
 use crate::app::workspace::Workspace;
 use crate::spool::Typed;
 
@@ -59,7 +58,7 @@ impl ExitGuard {
         } else {
             format!("session {label} goes on running; reopen it with `apex --session {label}`")
         };
-        ws.effects.push(Effect::Leave(message));
+        ws.leave(message);
     }
 }
 

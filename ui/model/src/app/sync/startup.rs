@@ -32,8 +32,6 @@ const STALL_MS: u64 = 6 * TRANSFER_MS;
 #[derive(Debug, Default)]
 pub(crate) struct Startup {
     pub(crate) opening: Opening,
-    /// Whether the files are opened as private buffers.
-    pub(crate) is_private: bool,
     /// The focus that an excerpt has shown. The user may already be typing there.
     pub(crate) shown_focus: Option<ViewId>,
     /// The working directory, until it is recorded in the session.
@@ -140,11 +138,11 @@ impl Startup {
                 placement: last_column.filter(|_| is_guide(&file.path)),
                 path: file.path,
                 address: file.address,
-                is_private: self.is_private,
+                is_private: self.opening.is_private,
             });
         }
         // Keys meant for such a file stay private if it fails to open.
-        self.is_private |= has_private_name;
+        self.opening.is_private |= has_private_name;
         invocations
     }
 
@@ -221,7 +219,7 @@ impl Startup {
             }
         }
         if !text.is_empty() {
-            let change = if self.is_private {
+            let change = if self.opening.is_private {
                 private_recovery
             } else {
                 recovery

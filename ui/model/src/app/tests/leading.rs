@@ -131,7 +131,7 @@ fn a_ui_that_leaves_waits_until_the_daemon_has_what_it_typed_also_while_another_
     assert!(!world.uis[0].app.is_owing());
     type_unheard(&mut world, 0, "12");
     assert!(world.uis[0].app.is_owing());
-    let messages = world.uis[0].app.flush();
+    let messages = world.sent(0);
     assert!(world.uis[0].app.is_owing(), "they are on their way");
     for message in messages {
         world.tell_daemon(0, message);
@@ -179,7 +179,7 @@ fn typing_stands_behind_what_was_typed_before_another_ui_stole_the_text() {
 fn run_alone(world: &mut World, ui: usize) {
     while let Some(message) = world.uis[ui].from_daemon.pop_front() {
         world.update(ui, Event::Message(message));
-        for message in world.uis[ui].app.flush() {
+        for message in world.sent(ui) {
             world.tell_daemon(ui, message);
         }
     }
@@ -195,7 +195,7 @@ fn typing_stands_where_it_was_although_the_thief_edited_before_the_fresh_state_c
     run_alone(&mut world, 1);
     world.update(1, Event::Input(key("Ctrl-Home")));
     type_unheard(&mut world, 1, "AB");
-    for message in world.uis[1].app.flush() {
+    for message in world.sent(1) {
         world.tell_daemon(1, message);
     }
     while let Some(message) = world.uis[0].from_daemon.pop_front() {
@@ -221,11 +221,9 @@ fn a_ui_that_leaves_waits_until_its_file_is_written() {
         "/t/f: apexd has not confirmed the save"
     );
     world.update(0, Event::Input(Input::command("Exit")));
-    assert!(
-        world.uis[0].left.is_some(),
-        "nothing is lost by leaving now"
-    );
+    assert_eq!(world.uis[0].left, None);
     world.run();
+    assert!(world.uis[0].left.is_some(), "Exit did not warn");
     assert_eq!(world.disk["/t/f"], "x");
     assert!(!world.uis[0].app.is_owing());
 }
@@ -273,16 +271,21 @@ fn a_ui_that_is_turned_away_leaves_and_says_why() {
         width: 80,
         height: 24,
     };
-    let mut app = App::new(hello, Opening::default(), size);
+    let mut model = Model::new(hello, Opening::default(), size, 0);
     let error = ErrorMessage::new(ErrorCode::Limit, "there are too many sessions; end some");
     let shards = Vec::new();
     let told = Event::Message(ServerMessage::Error { error, shards });
-    let effects = app.update(Millis::new(1), told);
-    assert_eq!(effects, [Effect::Leave(String::new())]);
-    app.hush();
+    model.handle(Millis::new(1), told);
+    assert!(matches!(
+        model.next_effect(),
+        Effect::Send(ClientMessage::Detach)
+    ));
+    let Effect::Shutdown(shutdown) = model.next_effect() else {
+        panic!("the UI did not exit");
+    };
     assert_eq!(
-        app.complaint().as_deref(),
-        Some("there are too many sessions; end some")
+        shutdown.message(Default::default()),
+        Err("there are too many sessions; end some".into())
     );
 }
 

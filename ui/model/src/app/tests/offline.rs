@@ -3,7 +3,7 @@
 use apex_core::limits::GRACE_UI_MS;
 
 use super::*;
-use crate::spool::{Change, Recorder, Recording};
+use crate::spool::Recording;
 use apex_core::exec::OFFLINE;
 
 const CLOSED: &str = "the daemon closed the connection";
@@ -14,6 +14,7 @@ impl World {
         let old = self.uis[ui].connection;
         self.uis[ui].connection = ConnectionId::new(old.raw() + 100);
         self.uis[ui].from_daemon.clear();
+        self.uis[ui].to_daemon.clear();
         self.uis[ui].is_told = false;
         self.update(ui, Event::Lost(CLOSED.into()));
         let mut out = Vec::new();
@@ -24,7 +25,7 @@ impl World {
 
     /// Gives a UI another connection.
     fn connect(&mut self, ui: usize) {
-        let hello = self.uis[ui].app.rejoin();
+        let hello = self.hello(ui);
         self.tell_daemon(ui, hello);
         self.run();
     }
@@ -49,7 +50,7 @@ fn without_a_connection_the_user_edits_on_and_all_of_it_arrives_once() {
         for c in "12".chars() {
             world.update(0, Event::Input(Input::typed(c)));
         }
-        world.uis[0].app.flush();
+        world.sent(0);
         world.cut(0);
         let words = format!("offline, trying again: {CLOSED}");
         assert_eq!(world.status(0), words);
@@ -91,7 +92,7 @@ fn keys_between_the_messages_of_a_return_stand_in_the_order_of_typing() {
         world.cut(0);
         world.act(0, "type 12");
         world.pass(away_ms);
-        let hello = world.uis[0].app.rejoin();
+        let hello = world.hello(0);
         world.tell_daemon(0, hello);
         let mut typed = String::from("12");
         let mut keys = 'a'..='z';
@@ -101,7 +102,7 @@ fn keys_between_the_messages_of_a_return_stand_in_the_order_of_typing() {
                 world.update(0, Event::Input(Input::typed(key)));
                 typed.push(key);
             }
-            for message in world.uis[0].app.flush() {
+            for message in world.sent(0) {
                 world.tell_daemon(0, message);
             }
         }
@@ -137,7 +138,7 @@ fn what_needs_the_daemon_says_so_and_changes_nothing() {
 fn a_put_that_was_under_way_is_never_said_to_be_done() {
     let (mut world, view) = on("text|");
     world.press_unheard(0, "Ctrl-S");
-    assert!(!world.uis[0].app.flush().is_empty());
+    assert!(!world.sent(0).is_empty());
     world.cut(0);
     let words = "Put again: disconnected before apexd confirmed that /t/f was written";
     assert_eq!(world.status(0), words);
@@ -175,7 +176,7 @@ fn a_daemon_that_refuses_for_now_is_asked_again_and_one_that_refuses_for_good_en
         let (mut world, _) = on("text|");
         world.cut(0);
         world.act(0, "type abc");
-        world.uis[0].app.rejoin();
+        world.hello(0);
         let (error, shards) = (ErrorMessage::new(code, "no"), Vec::new());
         world.update(0, Event::Message(ServerMessage::Error { error, shards }));
         let ui = &world.uis[0];
@@ -214,53 +215,32 @@ fn a_connection_that_ends_before_the_session_was_there_ends_the_screen() {
     assert_eq!(world.uis[1].left, Some(words));
 }
 
-/// A spool in memory.
-#[derive(Default)]
-struct Spool {
-    recorder: Recorder,
-    bytes: Vec<u8>,
-}
-
-impl Spool {
-    /// Returns what the first UI would leave behind if it were killed now.
-    fn follow(&mut self, world: &World) -> Vec<(String, String)> {
-        let app = &world.uis[0].app;
-        match self.recorder.follow(app.client(), &app.held_texts()) {
-            Some(Change::Append(frames)) => self.bytes.extend(frames),
-            Some(Change::Clear) => self.bytes.clear(),
-            None => {}
-        }
-        let recording = Recording::decode(&self.bytes);
-        assert!(!recording.is_damaged());
-        recording.typed()
-    }
+/// Returns what the first UI would leave behind if it were killed now.
+fn spooled(world: &World) -> Vec<(String, String)> {
+    let recording = Recording::decode(&world.uis[0].spool);
+    assert!(!recording.is_damaged());
+    recording.typed()
 }
 
 #[test]
 fn what_is_not_kept_is_in_a_file_until_it_is() {
     let (mut world, _) = on("text|");
-    let mut spool = Spool::default();
-    spool.follow(&world);
-    assert!(spool.bytes.is_empty());
+    assert!(world.uis[0].spool.is_empty());
     world.cut(0);
     for (script, expect) in [("type ab", "ab"), ("key Backspace\ntype c", "ac")] {
         world.act(0, script);
-        assert_eq!(
-            spool.follow(&world),
-            [("/t/f".to_owned(), expect.to_owned())]
-        );
+        assert_eq!(spooled(&world), [("/t/f".to_owned(), expect.to_owned())]);
     }
     world.connect(0);
-    assert!(spool.follow(&world).is_empty());
+    assert!(spooled(&world).is_empty());
     world.cut(0);
     world.act(0, "type d");
-    assert_eq!(spool.follow(&world), [("/t/f".to_owned(), "d".to_owned())]);
+    assert_eq!(spooled(&world), [("/t/f".to_owned(), "d".to_owned())]);
 }
 
 #[test]
 fn what_is_typed_in_a_tag_is_kept_apart_from_what_the_editor_writes_there() {
     let (mut world, _) = on("text|");
-    let mut spool = Spool::default();
     world.cut(0);
     world.act(0, "key F4\nkey End\ntype  make");
     // The tag gets Put and Undo in front of it, in the midst of the word.
@@ -269,7 +249,7 @@ fn what_is_typed_in_a_tag_is_kept_apart_from_what_the_editor_writes_there() {
         "key F5\ntype ab\nkey F4\nkey End\ntype  testx\nkey Backspace",
     );
     let app = &world.uis[0].app;
-    let mut left = spool.follow(&world);
+    let mut left = spooled(&world);
     left.sort();
     let of = |text: &str| ("/t/f".to_owned(), text.to_owned());
     assert_eq!(left, [of(" make test"), of("ab")]);
@@ -301,7 +281,6 @@ fn what_an_earlier_screen_left_behind_is_shown_once_this_one_leads() {
 #[test]
 fn what_a_watcher_types_offline_is_seen_kept_and_not_lost() {
     let (mut world, _) = on("text|");
-    let mut spool = Spool::default();
     world.join(80, 24, Takeover::Steal);
     world.cut(0);
     for (script, expect) in [
@@ -310,15 +289,12 @@ fn what_a_watcher_types_offline_is_seen_kept_and_not_lost() {
         ("key Backspace\ntype d", "abcd"),
     ] {
         world.act(0, script);
-        assert_eq!(
-            spool.follow(&world),
-            [("/t/f".to_owned(), expect.to_owned())]
-        );
+        assert_eq!(spooled(&world), [("/t/f".to_owned(), expect.to_owned())]);
         let words = format!("offline; you typed {expect:?}, which is queued");
         assert_eq!(world.status(0), words);
     }
     world.connect(0);
     assert_eq!(world.text_of("/t/f").unwrap(), "textabcd");
-    assert!(spool.follow(&world).is_empty());
+    assert!(spooled(&world).is_empty());
     world.check_hashes();
 }

@@ -57,7 +57,8 @@ impl Rig {
     }
 
     fn last_request(&mut self) -> Option<CompletionRequest> {
-        let sent = self.world.uis[0].app.take_extensions();
+        self.world.run();
+        let sent = std::mem::take(&mut self.world.uis[0].requests);
         sent.into_iter()
             .rev()
             .find_map(|(_, request)| match request {

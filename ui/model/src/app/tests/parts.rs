@@ -18,7 +18,7 @@ use crate::input::{Erase, Motion};
 fn workspace(source: &str) -> (Workspace, ViewId) {
     let mut world = World::new(80, 24);
     let view = ViewId::Body(world.open("/t/f", source));
-    (world.uis.remove(0).app.ws, view)
+    (world.uis.remove(0).model.app.ws, view)
 }
 
 fn text(ws: &Workspace, view: ViewId) -> String {
@@ -39,7 +39,7 @@ fn the_editor_cuts_and_pastes() {
         editor.apply(&mut ws, &mut clipboard, view, &edit);
     }
     assert_eq!(text(&ws, view), "twoone");
-    assert_eq!(ws.effects, [Effect::Copy("two".into())]);
+    assert!(matches!(&ws.effects[..], [Effect::Copy(text)] if text == "two"));
 }
 
 #[test]
@@ -135,7 +135,7 @@ fn the_queue_holds_saves_behind_keys_but_lets_exit_pass() {
     let mut world = World::new(80, 24);
     let [other, view] = ["/t/g", "/t/f"].map(|name| ViewId::Body(world.open(name, "|")));
     world.join(80, 24, Takeover::Transfer);
-    let mut ws = world.uis.remove(0).app.ws;
+    let mut ws = world.uis.remove(0).model.app.ws;
     for edit in [
         Edit::Type("x".into()),
         Edit::Cut,
@@ -178,9 +178,9 @@ fn a_lost_connection_sends_nothing_and_says_why() {
 fn exit_warns_once() {
     let (mut ws, _) = workspace("unsaved|");
     let (mut guard, mut engine) = (ExitGuard::default(), Engine::default());
-    for exit_count in [0, 1] {
+    for exits in [false, true] {
         guard.exit(&mut ws, &mut engine, &Recovery::default());
-        assert_eq!(ws.effects.len(), exit_count);
+        assert_eq!(ws.exit.is_some(), exits);
     }
 }
 
@@ -220,7 +220,7 @@ fn typing_visits_no_hidden_window() {
         world.open(&format!("/t/{number}"), "|");
     }
     world.act(0, "key Alt-F\ntype a");
-    let (mut ws, mut editor) = (world.uis.remove(0).app.ws, Editor::default());
+    let (mut ws, mut editor) = (world.uis.remove(0).model.app.ws, Editor::default());
     let (view, revision) = (ws.command_view(), ws.geometry.revision());
     editor.apply(
         &mut ws,

@@ -20,14 +20,14 @@ impl World {
     }
 
     fn flush(&mut self, ui: usize) {
-        for message in self.uis[ui].app.flush() {
+        for message in self.sent(ui) {
             self.tell_daemon(ui, message);
         }
     }
 
     fn finish_jobs(&mut self) {
-        while let Some(job) = self.uis[0].app.take_jobs().pop() {
-            self.uis[0].app.finish_job(self.now, job.run());
+        while let Some(job) = self.uis[0].jobs.pop() {
+            self.update(0, Event::JobDone(job.run()));
         }
         self.run();
     }
@@ -110,7 +110,7 @@ fn a_selection_made_as_a_file_finishes_loading_stays_on_its_text() {
         let mut world = starting_on("");
         world.run();
         world.press(1, "ab");
-        let late = world.uis[1].app.flush();
+        let late = world.sent(1);
         world.read_on();
         for message in late {
             world.tell_daemon(1, message);
@@ -128,7 +128,7 @@ fn a_selection_made_during_a_reconnect_stays_on_its_text() {
         world.cut(0);
         world.act(0, "type ab");
         world.pass(2 * GRACE_UI_MS);
-        let hello = world.uis[0].app.rejoin();
+        let hello = world.hello(0);
         world.tell_daemon(0, hello);
         world
     };

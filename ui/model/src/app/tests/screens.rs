@@ -69,22 +69,17 @@ fn before_the_session_is_there_the_top_row_says_so() {
         "ui".into(),
         Takeover::Transfer,
     );
-    let mut app = App::new(
-        hello,
-        Opening::default(),
-        Size {
-            width: 40,
-            height: 3,
-        },
-    );
-    app.update(
-        Millis::new(0),
-        Event::Resize(Size {
-            width: 40,
-            height: 3,
-        }),
-    );
-    assert!(app.grid().to_text().contains("attaching"));
-    let left = app.update(Millis::new(0), Event::Input(Input::command("Exit")));
-    assert_eq!(left, [Effect::Leave(String::new())]);
+    let size = Size {
+        width: 40,
+        height: 3,
+    };
+    let mut model = Model::new(hello, Opening::default(), size, 0);
+    model.handle(Millis::new(0), Event::Resize(size));
+    assert!(model.app.grid().to_text().contains("attaching"));
+    model.handle(Millis::new(0), Event::Input(Input::command("Exit")));
+    assert!(matches!(
+        model.next_effect(),
+        Effect::Send(ClientMessage::Detach)
+    ));
+    assert!(matches!(model.next_effect(), Effect::Shutdown(_)));
 }

@@ -1,0 +1,244 @@
+//! The one way into the UI and the one way out. It decides the order of painting, spooling and
+//! sending, when to reconnect, and when it is safe to exit.
+
+use std::collections::VecDeque;
+
+use apex_core::ids::Millis;
+use apex_core::protocol::v2::{Hello, ServerMessage};
+
+use crate::app::{App, Effect, Event, Exit, Opening};
+use crate::backoff::Backoff;
+use crate::layout::Size;
+use crate::shutdown::Shutdown;
+use crate::spool::Recorder;
+
+/// How long leaving waits for the daemon to confirm the user's work.
+const LEAVE_MS: u64 = 2000;
+
+/// The step that produces the next effects. Each leads on to an earlier variant.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Step {
+    Wait,
+    /// Shut down, if the UI is ending and nothing holds it back.
+    Exit,
+    /// Do the work that was deferred past the frame, then spool and send.
+    Send,
+    /// Send keys to a terminal's program. Its echo will cause the next frame.
+    Keys,
+    Paint,
+}
+
+#[derive(Debug)]
+enum Phase {
+    Running,
+    /// The screen is frozen and input is ignored. Only leaving waits, until the deadline.
+    Ending {
+        exit: Exit,
+        deadline: Millis,
+    },
+    Done,
+}
+
+/// A user interface to one session.
+///
+/// A front end reports [`Event::Connected`] and whatever happens later to [`Self::handle`]. After
+/// one event or a batch of them, it carries out each [`Self::next_effect`] up to [`Effect::Wait`].
+#[derive(Debug)]
+pub struct Model {
+    pub(crate) app: App,
+    backoff: Backoff,
+    recorder: Recorder,
+    effects: VecDeque<Effect>,
+    step: Step,
+    phase: Phase,
+    now: Millis,
+}
+
+impl Model {
+    /// Creates a UI that attaches with `hello`. `seed` must be random: it keeps this UI's input to
+    /// terminals apart from that of others.
+    #[must_use]
+    pub fn new(hello: Hello, opening: Opening, size: Size, seed: u64) -> Self {
+        let mut app = App::new(hello, opening, size, seed);
+        app.use_workers();
+        Self {
+            app,
+            backoff: Backoff::default(),
+            recorder: Recorder::new(),
+            effects: VecDeque::new(),
+            step: Step::Paint,
+            phase: Phase::Running,
+            now: Millis::new(0),
+        }
+    }
+
+    /// Handles an event, which may also come between two effects. `now` is monotonic. Returns
+    /// whether more messages may be handled before the effects are taken.
+    pub fn handle(&mut self, now: Millis, event: Event) -> bool {
+        self.now = now;
+        let mut retry = None;
+        match (&event, &mut self.phase) {
+            (_, Phase::Done) | (Event::Input(_), Phase::Ending { .. }) => return false,
+            (Event::Connected(_), _) => self.backoff.on_connected(now),
+            (Event::Message(message), _) => self.backoff.on_message(message),
+            (Event::Lost(_), Phase::Running) => retry = Some(self.backoff.on_lost(now)),
+            (Event::SpoolFailed(_), _) => self.recorder.suspend(),
+            _ => {}
+        }
+        self.step = self.step.max(match event {
+            // Acknowledgements come with every key and change nothing on the screen.
+            Event::Message(ServerMessage::Acked(_)) | Event::Rest => Step::Send,
+            _ if matches!(self.step, Step::Wait | Step::Keys)
+                && self.app.is_for_program(&event) =>
+            {
+                Step::Keys
+            }
+            _ => Step::Paint,
+        });
+        let had_excerpt = self.app.has_excerpt();
+        self.app.update(now, event);
+        self.collect();
+        self.effects.extend(retry.map(Effect::Reconnect));
+        // An excerpt is painted before the snapshot behind it is read.
+        (had_excerpt || !self.app.has_excerpt())
+            && matches!(self.phase, Phase::Running)
+            && !matches!(self.effects.back(), Some(Effect::HangUp(_)))
+    }
+
+    /// Returns what the front end must do next. Work is done only when its effects are asked for,
+    /// so the user sees a key before the UI updates tags, spools or sends anything.
+    pub fn next_effect(&mut self) -> Effect {
+        loop {
+            if let Some(effect) = self.effects.pop_front() {
+                return effect;
+            }
+            self.step = match self.step {
+                Step::Paint | Step::Keys => self.paint(),
+                Step::Send => self.send(),
+                Step::Exit => self.exit(),
+                Step::Wait => return self.wait(),
+            };
+        }
+    }
+
+    /// Takes over what the app has produced.
+    fn collect(&mut self) {
+        self.effects.extend(self.app.take_effects());
+        match (self.app.take_exit(), &mut self.phase) {
+            (Some(exit), Phase::Running) => {
+                self.app.hush();
+                let deadline = self.now.after(LEAVE_MS);
+                self.phase = Phase::Ending { exit, deadline };
+            }
+            (Some(Exit::Fail(_)), Phase::Ending { deadline, .. }) => *deadline = self.now,
+            _ => {}
+        }
+    }
+
+    fn paint(&mut self) -> Step {
+        if !matches!(self.phase, Phase::Running) {
+            return Step::Send;
+        }
+        // Keys for a program go first, unless their echo is predicted.
+        let is_predicted = self.app.take_expected();
+        if !is_predicted && self.send_keys() {
+            return if self.step == Step::Keys {
+                Step::Wait
+            } else {
+                Step::Paint
+            };
+        }
+        if is_predicted || self.step == Step::Paint {
+            let paint = Effect::Paint(self.app.frame(), self.app.scheme().cloned());
+            self.effects.push_back(paint);
+            self.send_keys();
+            self.effects.push_back(Effect::Pause);
+        }
+        Step::Send
+    }
+
+    /// Returns whether there were keys that nothing else has to precede.
+    fn send_keys(&mut self) -> bool {
+        let count = self.effects.len();
+        self.effects
+            .extend(self.app.take_keys().into_iter().map(Effect::Send));
+        let numbered = self.app.take_numbered_keys().into_iter();
+        self.effects
+            .extend(numbered.map(|(id, request)| Effect::Request(id, request)));
+        self.effects.len() > count
+    }
+
+    fn send(&mut self) -> Step {
+        if let Phase::Ending {
+            exit: Exit::Fail(_),
+            ..
+        } = self.phase
+        {
+            return Step::Exit;
+        }
+        let messages = self.app.flush();
+        self.spool();
+        self.effects.extend(messages.into_iter().map(Effect::Send));
+        let requests = self.app.take_extensions().into_iter();
+        self.effects
+            .extend(requests.map(|(id, request)| Effect::Request(id, request)));
+        self.collect();
+        if self.app.take_stale() {
+            Step::Paint
+        } else {
+            Step::Exit
+        }
+    }
+
+    fn spool(&mut self) {
+        let held = self.app.held_texts();
+        let change = self.recorder.follow(self.app.client(), &held);
+        self.effects.extend(change.map(Effect::Spool));
+    }
+
+    fn exit(&mut self) -> Step {
+        let Phase::Ending { exit, deadline } = &self.phase else {
+            return Step::Wait;
+        };
+        let (problem, farewell, flush_until) = match exit {
+            Exit::Leave(_) if self.app.is_owing() && self.now < *deadline => return Step::Wait,
+            Exit::Leave(farewell) => {
+                let problem = self.app.owed().or_else(|| self.app.complaint());
+                self.effects
+                    .extend(self.app.leave().into_iter().map(Effect::Send));
+                (problem, farewell.clone(), Some(*deadline))
+            }
+            Exit::Fail(why) => (Some(why.clone()), String::new(), None),
+        };
+        // An earlier failure has been reported, and there may be room by now.
+        self.recorder.resume();
+        self.spool();
+        self.effects.push_back(Effect::Shutdown(Shutdown {
+            flush_until,
+            sole_copies: self.app.sole_copies(),
+            next_session: self.app.next_session(),
+            problem,
+            farewell,
+        }));
+        self.phase = Phase::Done;
+        Step::Wait
+    }
+
+    fn wait(&self) -> Effect {
+        let (deadline, has_idle_work) = match self.phase {
+            Phase::Running => (self.app.deadline(), self.app.can_rest()),
+            Phase::Ending { deadline, .. } => (Some(deadline), false),
+            Phase::Done => (None, false),
+        };
+        Effect::Wait {
+            deadline,
+            has_idle_work,
+        }
+    }
+
+    /// Sends what a test has changed in the app directly.
+    #[cfg(test)]
+    pub(crate) fn touch(&mut self) {
+        self.step = self.step.max(Step::Send);
+    }
+}

@@ -1,0 +1,60 @@
+//! The last steps of a UI, and its final message.
+
+use apex_core::ids::Millis;
+use apex_core::model::buffer::Buffer;
+
+/// What a front end must do before it exits: flush the connection, save the sole copies and close
+/// the spool. It then shows [`Self::message`].
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Shutdown {
+    /// Until when to wait for the connection to take the last messages, if there are any.
+    pub flush_until: Option<Millis>,
+    /// Unsaved buffers that no session holds any more.
+    pub sole_copies: Vec<Buffer>,
+    /// The session that the user chose to switch to.
+    pub next_session: Option<String>,
+    /// What went wrong, or is not confirmed.
+    pub(crate) problem: Option<String>,
+    pub(crate) farewell: String,
+}
+
+/// How the steps of a [`Shutdown`] went.
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct Cleanup {
+    /// Whether the connection did not take the last messages in time.
+    pub is_stalled: bool,
+    /// Where the sole copies were saved, or why they could not be.
+    pub rescued: Option<Result<String, String>>,
+    /// Where the spool stays, if it is not empty.
+    pub spool: Option<String>,
+}
+
+impl Shutdown {
+    /// Returns the final message, which may be empty.
+    ///
+    /// # Errors
+    /// The UI failed, or some of the user's work is not in the session.
+    pub fn message(&self, cleanup: Cleanup) -> Result<String, String> {
+        let stalled = cleanup.is_stalled;
+        let stalled = stalled.then(|| "the daemon has not accepted the latest changes".into());
+        let rescued = cleanup.rescued.map(|rescued| match rescued {
+            Ok(place) => format!("your unsaved buffers were written to {place}"),
+            Err(error) => format!("cannot write your unsaved buffers anywhere: {error}"),
+        });
+        let spooled = cleanup.spool.map(|place| {
+            format!(
+                "edits that apexd has not stored are in {place}; they will appear the next time \
+                 you start apex"
+            )
+        });
+        let (before, after) = ([stalled, self.problem.clone()], [rescued, spooled]);
+        if before.iter().chain(&after).all(Option::is_none) {
+            return Ok(self.farewell.clone());
+        }
+        let farewell = Some(self.farewell.clone()).filter(|text| !text.is_empty());
+        let lines = before.into_iter().chain([farewell]).chain(after).flatten();
+        Err(lines.collect::<Vec<_>>().join("\n"))
+    }
+}
