@@ -48,6 +48,27 @@ const CORE_BANNED: [&str; 6] = [
     "async",
 ];
 
+/// What the UI model may not name. These compile for a browser, but fail there. A grouped import
+/// could hide one, and hash maps take their seeds from the system.
+const MODEL_BANNED: [&str; 16] = [
+    "std::{",
+    "std::env",
+    "std::fs",
+    "std::net",
+    "std::os",
+    "std::path",
+    "std::process",
+    "std::thread",
+    "std::time",
+    "stdin",
+    "stdout",
+    "stderr",
+    "HashMap",
+    "HashSet",
+    "new_v4",
+    "async",
+];
+
 /// Parts of the names and paths that only Linux has.
 const LINUX_ONLY: [&str; 26] = [
     "\"/proc",
@@ -306,6 +327,26 @@ fn core_depends_on_nothing_but_its_list() {
     let manifest = fs::read_to_string(root().join("core/Cargo.toml")).unwrap();
     let allowed: BTreeSet<String> = CORE_DEPENDENCIES.map(str::to_owned).into();
     assert_eq!(rules::dependencies(&manifest), allowed);
+}
+
+#[test]
+fn the_ui_model_makes_no_system_calls() {
+    let mut code = code("ui/model/src");
+    code.retain(|source| !source.is_test());
+    hold(&code, |path, text| {
+        rules::banned_names(path, text, &MODEL_BANNED)
+    });
+    let manifest = fs::read_to_string(root().join("ui/model/Cargo.toml")).unwrap();
+    for name in [
+        "apex-sys",
+        "crossterm",
+        "getrandom",
+        "rand",
+        "rustix",
+        "tokio",
+    ] {
+        assert!(!rules::dependencies(&manifest).contains(name), "{name}");
+    }
 }
 
 #[test]

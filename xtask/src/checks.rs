@@ -49,6 +49,7 @@ fn run_stages(stages: &mut Stages, skipped: &Path, is_long: bool) -> Result<(), 
         tests(is_long).arg("--no-run").run()
     })?;
     stages.run("lint the tools and scripts", lint::run)?;
+    stages.run("check the UI model for wasm", check_model)?;
     stages.run("API documentation", || check_documentation(is_long))?;
     if is_long {
         stages.run("released API", api::run)?;
@@ -94,6 +95,16 @@ fn tests(is_long: bool) -> Step {
         .env("APEX_BIN", files::target().join("release"))
         .env("PATH", toolchain::path())
         .env("RUSTC_WORKSPACE_WRAPPER", files::root().join(CLIPPY))
+}
+
+/// Type-checks the UI model for the tools' target. A browser's target would be one more to install,
+/// and the source rules keep out what only that one lacks.
+fn check_model() -> Result<(), ProcessError> {
+    toolchain::of("rust")
+        .words("check --package apex-ui-model --target-dir")
+        .arg(files::target().join("model-wasm"))
+        .folder(&files::root())
+        .run()
 }
 
 /// Only a long run documents every crate, because rustdoc makes cargo check wasmtime again.
