@@ -267,19 +267,17 @@ impl App {
     /// tags and layout are updated.
     fn is_typing(&self, event: &Event) -> bool {
         !self.is_holding_input()
-            && !self.router.search.is_open()
+            && !self.router.overlays.has_keyboard()
             && match event {
-                Event::Input(input) if !self.router.is_modal() => {
-                    match self.router.peek(&self.ws, input.clone()) {
-                        Some(Input::Key(_)) => self.has_program(),
-                        Some(Input::Edit(
-                            Edit::Type(_) | Edit::Newline | Edit::Tab | Edit::Erase(_),
-                        )) => {
-                            matches!(self.ws.focus, Some(ViewId::Body(_)))
-                        }
-                        _ => false,
+                Event::Input(input) => match self.router.peek(&self.ws, input.clone()) {
+                    Some(Input::Key(_)) => self.has_program(),
+                    Some(Input::Edit(
+                        Edit::Type(_) | Edit::Newline | Edit::Tab | Edit::Erase(_),
+                    )) => {
+                        matches!(self.ws.focus, Some(ViewId::Body(_)))
                     }
-                }
+                    _ => false,
+                },
                 Event::Message(ServerMessage::Entries(records)) => records
                     .iter()
                     .all(|(shard, _)| matches!(shard, Shard::Term(_))),
@@ -360,6 +358,7 @@ impl App {
             }
             let held = self
                 .router
+                .overlays
                 .dialogs
                 .pop_input()
                 .or_else(|| self.router.follow_ups.pop_front());
@@ -398,7 +397,7 @@ impl App {
         {
             self.ws.leave("");
         } else if self.is_holding_input()
-            || self.router.dialogs.has_input()
+            || self.router.overlays.dialogs.has_input()
             || self.router.macros.is_playing()
             || !self.router.follow_ups.is_empty()
             || !self.router.gate.inputs().is_empty()
@@ -485,7 +484,7 @@ impl App {
                 {
                     ws.error(&error.message);
                 }
-                self.router.dialogs.on_reply(ws, *request, answer);
+                self.router.overlays.dialogs.on_reply(ws, *request, answer);
                 self.startup.on_reply(ws, *request, answer);
                 let next = self.router.completer.on_reply(ws, *request, answer);
                 self.router.route(&mut self.ws, next);
@@ -533,9 +532,8 @@ impl App {
     }
 
     fn paint(&self, is_incremental: bool) -> Frame {
-        let matches = self.router.search.matches(&self.ws);
+        let matches = self.router.overlays.search.matches(&self.ws);
         let layers = Layers {
-            entry: self.router.search.entry(),
             matches: matches
                 .as_ref()
                 .map(|(view, spans)| (*view, spans.as_slice())),
@@ -550,10 +548,9 @@ impl App {
     /// Paints the screen from scratch.
     #[must_use]
     pub fn grid(&self) -> Grid {
-        let mut grid = Rc::unwrap_or_clone(self.paint(false).grid);
-        self.router.overlays.paint(&mut grid);
-        self.router.paint_floating(&self.ws, &mut grid);
-        grid
+        let mut grid = self.paint(false).grid;
+        self.router.overlays.paint(&self.ws, &mut grid);
+        Rc::unwrap_or_clone(grid)
     }
 
     /// Paints the screen, reusing what has not changed since the last frame.
@@ -562,13 +559,8 @@ impl App {
             return self.paint(false).grid;
         }
         let frame = self.paint(true);
-        let mut grid = self
-            .renderer
-            .present(&self.ws, frame, &self.router.overlays);
-        if self.router.dialogs.is_open() || self.router.assist.is_visible() {
-            self.router
-                .paint_floating(&self.ws, Rc::make_mut(&mut grid));
-        }
+        let mut grid = self.renderer.present(&self.ws, frame);
+        self.router.overlays.paint(&self.ws, &mut grid);
         grid
     }
 
@@ -600,7 +592,7 @@ impl App {
     /// Returns whether keys go to a program in a terminal window.
     #[must_use]
     pub fn has_program(&self) -> bool {
-        !self.router.is_modal() && terminal::has_focus(&self.ws)
+        !self.router.overlays.has_keyboard() && terminal::has_focus(&self.ws)
     }
 
     /// Returns whether an event only sends a key to a program, and so needs no repaint.
@@ -632,8 +624,7 @@ impl App {
             self.overdue.deadline(self.ws.now),
             self.ws.session.delivery.deadline(),
             self.ws.session.delivery.direct.busy_until(self.ws.now),
-            self.router.dialogs.deadline(self.ws.now),
-            self.router.assist.deadline(),
+            self.router.overlays.deadline(self.ws.now),
             self.router.macros.deadline(self.ws.now),
             self.router.launch.deadline(),
             self.router.clipboard.deadline(),
@@ -730,7 +721,7 @@ impl App {
 
     /// Returns the session that the user chose to switch to.
     pub(crate) fn next_session(&self) -> Option<String> {
-        self.router.dialogs.next_session.clone()
+        self.router.overlays.dialogs.next_session.clone()
     }
 
     pub(crate) fn sole_copies(&self) -> Vec<Buffer> {

@@ -25,6 +25,7 @@ use self::popup::Popup;
 use self::stops::Stops;
 use super::dialog::list_motion;
 use super::editor::Editor;
+use super::overlay::{Context, Overlay, Presence, Response};
 use super::scroll::{Reveal, reveal};
 use super::tools;
 use super::workspace::Workspace;
@@ -75,7 +76,7 @@ pub(super) struct Assist {
 
 impl Assist {
     /// Returns whether an input was used up. `bound` is the input after the key bindings.
-    pub(super) fn handle(
+    fn take_input(
         &mut self,
         ws: &mut Workspace,
         editor: &mut Editor,
@@ -458,15 +459,29 @@ impl Assist {
         }
     }
 
-    pub(super) fn deadline(&self) -> Option<Millis> {
-        self.menu.as_ref()?.words_due
-    }
-
-    pub(super) fn is_visible(&self) -> bool {
+    fn is_visible(&self) -> bool {
         self.popup.is_some() || self.menu.as_ref().is_some_and(Menu::is_visible)
     }
+}
 
-    pub(super) fn paint(&self, ws: &Workspace, grid: &mut Grid) {
+impl Overlay for Assist {
+    fn presence(&self) -> Presence {
+        if self.is_visible() {
+            Presence::Passive
+        } else {
+            Presence::Hidden
+        }
+    }
+
+    fn handle(&mut self, cx: &mut Context<'_>, raw: &Input, bound: Option<&Input>) -> Response {
+        if self.take_input(cx.ws, cx.editor, raw, bound) {
+            Response::Keep(None)
+        } else {
+            Response::Pass
+        }
+    }
+
+    fn paint(&self, ws: &Workspace, grid: &mut Grid) {
         let Some((x, y)) = grid.cursor.or_else(|| selection_cell(ws, grid)) else {
             return;
         };
@@ -479,6 +494,10 @@ impl Assist {
         if let Some((menu, area)) = painted {
             menu.paint_documentation(ws, grid, &mut space, area);
         }
+    }
+
+    fn deadline(&self, _now: Millis) -> Option<Millis> {
+        self.menu.as_ref()?.words_due
     }
 }
 

@@ -22,6 +22,7 @@ use self::picker::{Picker, Step};
 use self::sources::{Entries, Target};
 use super::bindings::Bindings;
 use super::intent::Intent;
+use super::overlay::{Context, Overlay, Presence, Response};
 use super::tools::{self, ToolCommand};
 use super::windows;
 use super::workspace::Workspace;
@@ -211,7 +212,7 @@ impl Dialogs {
     }
 
     /// Returns whether a dialog used an input. `bound` is the input after the key bindings.
-    pub(super) fn handle(
+    fn take_input(
         &mut self,
         ws: &mut Workspace,
         input: &Input,
@@ -462,15 +463,33 @@ impl Dialogs {
             );
         }
     }
+}
 
-    pub(super) fn deadline(&self, now: Millis) -> Option<Millis> {
-        (!self.open.as_ref()?.picker.list.is_ranked()).then_some(now)
+impl Overlay for Dialogs {
+    fn presence(&self) -> Presence {
+        if self.is_open() {
+            Presence::Focused
+        } else {
+            Presence::Hidden
+        }
     }
 
-    pub(super) fn paint(&self, grid: &mut Grid) {
+    fn handle(&mut self, cx: &mut Context<'_>, raw: &Input, bound: Option<&Input>) -> Response {
+        if self.take_input(cx.ws, raw, bound, cx.clipboard.text()) {
+            Response::Keep(None)
+        } else {
+            Response::Pass
+        }
+    }
+
+    fn paint(&self, _ws: &Workspace, grid: &mut Grid) {
         if let Some(dialog) = &self.open {
             dialog.picker.paint(grid);
         }
+    }
+
+    fn deadline(&self, now: Millis) -> Option<Millis> {
+        (!self.open.as_ref()?.picker.list.is_ranked()).then_some(now)
     }
 }
 

@@ -1,16 +1,40 @@
-//! The overlay stack. Overlays receive input before the windows, from the top down, and are painted
-//! after them, from the bottom up.
+//! Overlays receive input before the windows, and are painted after them. [`stack`] orders them.
 
 pub(super) mod line;
 pub(super) mod next_keys;
 mod popup;
 pub(super) mod prompt;
+pub(super) mod stack;
 
 use std::fmt::Debug;
 
+use apex_core::ids::Millis;
+
+use super::clipboard::Clipboard;
+use super::editor::Editor;
 use super::intent::Intent;
+use super::workspace::Workspace;
 use crate::input::Input;
 use crate::view::grid::Grid;
+
+/// What an overlay can act on.
+#[derive(Debug)]
+pub(super) struct Context<'a> {
+    pub(super) ws: &'a mut Workspace,
+    pub(super) editor: &'a mut Editor,
+    pub(super) clipboard: &'a mut Clipboard,
+}
+
+/// How much of the screen and keyboard an overlay takes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Presence {
+    /// It shows nothing, but still sees input.
+    Hidden,
+    /// It is shown beside the text, and the window keeps the keyboard.
+    Passive,
+    /// It has the keyboard, and hides the passive overlays.
+    Focused,
+}
 
 /// What an overlay did with an input.
 #[derive(Debug)]
@@ -21,12 +45,26 @@ pub(super) enum Response {
     Close(Option<Intent>),
     /// It closes, and the input goes to the layer below.
     Dismiss,
+    /// The input goes to the layer below.
+    Pass,
+    /// Another input goes to the layer below.
+    Replace(Input),
 }
 
 pub(super) trait Overlay: Debug {
-    fn handle(&mut self, input: &Input, clipboard: &str) -> Response;
+    fn presence(&self) -> Presence {
+        Presence::Focused
+    }
 
-    fn paint(&self, grid: &mut Grid);
+    /// Offers an input. `bound` is what the keymap has made of `raw`, or `None` for an unbound key.
+    fn handle(&mut self, cx: &mut Context<'_>, raw: &Input, bound: Option<&Input>) -> Response;
+
+    fn paint(&self, ws: &Workspace, grid: &mut Grid);
+
+    /// Returns when it has work to do without any input.
+    fn deadline(&self, _now: Millis) -> Option<Millis> {
+        None
+    }
 
     /// Receives completions of `typed`. May return an overlay to open on top of this one.
     fn suggest(
@@ -36,52 +74,5 @@ pub(super) trait Overlay: Debug {
         _width: u16,
     ) -> Option<Box<dyn Overlay>> {
         None
-    }
-}
-
-#[derive(Debug, Default)]
-pub(super) struct Overlays {
-    stack: Vec<Box<dyn Overlay>>,
-}
-
-impl Overlays {
-    pub(super) fn is_empty(&self) -> bool {
-        self.stack.is_empty()
-    }
-
-    pub(super) fn push(&mut self, overlay: impl Overlay + 'static) {
-        self.stack.push(Box::new(overlay));
-    }
-
-    pub(super) fn pop(&mut self) {
-        self.stack.pop();
-    }
-
-    /// Returns [`Response::Dismiss`] if no overlay used the input.
-    pub(super) fn handle(&mut self, input: &Input, clipboard: &str) -> Response {
-        while let Some(mut top) = self.stack.pop() {
-            let response = top.handle(input, clipboard);
-            match response {
-                Response::Keep(_) => self.stack.push(top),
-                Response::Close(_) => {}
-                Response::Dismiss => continue,
-            }
-            return response;
-        }
-        Response::Dismiss
-    }
-
-    pub(super) fn suggest(&mut self, typed: &str, candidates: &[String], width: u16) {
-        let opened = self
-            .stack
-            .last_mut()
-            .and_then(|top| top.suggest(typed, candidates, width));
-        self.stack.extend(opened);
-    }
-
-    pub(super) fn paint(&self, grid: &mut Grid) {
-        for overlay in &self.stack {
-            overlay.paint(grid);
-        }
     }
 }

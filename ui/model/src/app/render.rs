@@ -9,17 +9,14 @@ use apex_core::model::state::State;
 use apex_core::replica::node::Node;
 use apex_core::text::Span;
 
-use super::overlay::Overlays;
 use super::workspace::Workspace;
 use crate::view::grid::{Grid, Looks};
-use crate::view::{self, Expected, Extras, Frame, Scene, Status, Sweep};
+use crate::view::{Expected, Extras, Frame, Scene, Status, Sweep};
 
 /// What the parts contribute to a frame.
 #[derive(Debug)]
 pub(super) struct Layers<'a> {
     pub(super) status: Status,
-    /// The search bar, which replaces the top row.
-    pub(super) entry: Option<view::Entry>,
     pub(super) matches: Option<(ViewId, &'a [Span])>,
     pub(super) sweep: Option<Sweep>,
     pub(super) echo: Option<Expected<'a>>,
@@ -53,7 +50,7 @@ impl Renderer {
             focus: ws.focus,
             sweep: layers.sweep,
             status: &layers.status,
-            entry: layers.entry.as_ref(),
+            entry: None,
             looks: &self.looks,
             expected: layers.echo,
             seen: &self.seen,
@@ -73,17 +70,9 @@ impl Renderer {
         )
     }
 
-    /// Records a frame as shown, and returns its grid with the overlays on top.
-    pub(super) fn present(
-        &mut self,
-        ws: &Workspace,
-        frame: Frame,
-        overlays: &Overlays,
-    ) -> Rc<Grid> {
-        let mut grid = frame.grid.clone();
-        if !overlays.is_empty() {
-            overlays.paint(Rc::make_mut(&mut grid));
-        }
+    /// Records a frame as shown, and returns its grid.
+    pub(super) fn present(&mut self, ws: &Workspace, frame: Frame) -> Rc<Grid> {
+        let grid = frame.grid.clone();
         if let Some(state) = ws.session.client.node().map(Node::state) {
             self.seen.extend(frame.ends(state));
         }

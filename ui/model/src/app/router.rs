@@ -9,13 +9,13 @@ use apex_core::protocol::v2::extension::channel::ToUi;
 use apex_core::protocol::v2::extension::overlay::Update;
 use apex_core::text::Span;
 
+use super::assist::Used;
 use super::assist::library::Library;
-use super::assist::{Assist, Used};
 use super::bindings::{Bindings, Press};
 use super::channel::Received;
 use super::clipboard::{Clipboard, Paste};
 use super::commands::{self, Commands};
-use super::dialog::{self, Dialogs};
+use super::dialog;
 use super::editor::complete::Completer;
 use super::editor::find::Find;
 use super::editor::mouse::Pointer;
@@ -25,16 +25,15 @@ use super::intent::{Intent, focused_edit};
 use super::jumps::Jumps;
 use super::macros::{Macros, Step};
 use super::notices::Notices;
+use super::overlay::Context;
 use super::overlay::prompt::{History, Prompt};
-use super::overlay::{Overlays, Response};
+use super::overlay::stack::{Outcome, Overlays};
 use super::resave::Resave;
-use super::search::Search;
 use super::sync::exit::ExitGuard;
 use super::sync::gate::Gate;
 use super::sync::pending::{self, Ready, Turn};
 use super::sync::recovery::Recovery;
 use super::task::Task;
-use super::terminal::copy::CopyMode;
 use super::terminal::launch::Launch;
 use super::terminal::{TerminalInput, win};
 use super::themes::Themes;
@@ -43,7 +42,6 @@ use super::{help, key_help, questions, status, windows};
 use crate::input::key::Key;
 use crate::input::{Action, Button, Edit, Input, Motion, Mouse, MouseKind};
 use crate::view::Status;
-use crate::view::grid::Grid;
 
 /// The function of an action.
 pub(super) type Function = fn(&mut Router, &mut Workspace);
@@ -59,18 +57,14 @@ pub(super) struct Router {
     pub(super) editor: Editor,
     pub(super) pointer: Pointer,
     find: Find,
-    pub(super) search: Search,
     jumps: Jumps,
     pub(super) completer: Completer,
     pub(super) clipboard: Clipboard,
     pub(super) overlays: Overlays,
-    pub(super) dialogs: Dialogs,
-    pub(super) assist: Assist,
     history: History,
     pub(super) commands: Commands,
     pub(super) terminal: TerminalInput,
     pub(super) launch: Launch,
-    pub(super) copy_mode: CopyMode,
     pub(super) notices: Notices,
     pub(super) themes: Themes,
     pub(super) gate: Gate,
@@ -90,18 +84,14 @@ impl Router {
             functions: functions.collect(),
             ..Self::default()
         };
-        router.assist.library = Library::new(&opening.snippets);
+        router.overlays.assist.library = Library::new(&opening.snippets);
         router.commands.is_remote = opening.is_remote;
         router
     }
 
     /// Returns what an input would do. A key that a program gets stays a key.
     pub(super) fn peek(&self, ws: &Workspace, input: Input) -> Option<Input> {
-        self.bindings.peek(ws, input, self.has_overlay())
-    }
-
-    fn has_overlay(&self) -> bool {
-        self.is_modal() || self.search.is_open()
+        self.bindings.peek(ws, input, self.overlays.has_keyboard())
     }
 
     /// Returns the text for the top row. `offline` describes a lost connection.
@@ -138,7 +128,7 @@ impl Router {
             // The popup of next keys.
             self.overlays.pop();
         }
-        let has_overlay = self.has_overlay();
+        let has_overlay = self.overlays.has_keyboard();
         match self.bindings.press(ws, &input, has_overlay) {
             Press::Single(bound) => self.route_recorded(ws, &input, bound),
             Press::Prefix(popup) => self.overlays.push(popup),
@@ -148,18 +138,21 @@ impl Router {
 
     /// Routes an input, and records what it meant.
     fn route_recorded(&mut self, ws: &mut Workspace, raw: &Input, bound: Option<Input>) {
-        let (was_modal, view) = (self.is_modal(), ws.focus.filter(|_| !self.search.is_open()));
-        let had_dialog = self.dialogs.is_open();
+        let (was_modal, view) = (
+            self.overlays.is_modal(),
+            ws.focus.filter(|_| !self.overlays.search.is_open()),
+        );
+        let had_dialog = self.overlays.dialogs.is_open();
         self.route_bound(ws, raw, bound.clone());
-        let step = match (self.assist.used.take(), bound) {
+        let step = match (self.overlays.assist.used.take(), bound) {
             (Some(Used::Chose(choice)), _) => Step::Assist(choice),
             (Some(Used::Browsed), _) | (_, None) => return,
             // This paste is routed again when the clipboard has been read.
             _ if self.clipboard.deadline().is_some() => return,
             (_, Some(Input::Mouse(_))) => return self.macros.skip(ws, Some("the mouse")),
-            (_, Some(input)) if was_modal || self.is_modal() => {
+            (_, Some(input)) if was_modal || self.overlays.is_modal() => {
                 let is_picker =
-                    !had_dialog && self.dialogs.is_open() && input.kind() != Kind::Palette;
+                    !had_dialog && self.overlays.dialogs.is_open() && input.kind() != Kind::Palette;
                 return self.macros.skip(ws, is_picker.then_some("a picker"));
             }
             (_, Some(input)) => Step::Input(input),
@@ -175,12 +168,14 @@ impl Router {
         if !self.macros.is_playing() || self.macros.is_paused() || is_busy {
             return false;
         }
-        self.assist.is_suspended = true;
+        self.overlays.assist.is_suspended = true;
         match self.macros.next_step(ws) {
             Some(Step::Input(input)) => self.route_input(ws, input),
             Some(Step::Assist(choice)) => {
-                self.assist.replay(ws, &mut self.editor, choice.clone());
-                self.assist.used = None;
+                self.overlays
+                    .assist
+                    .replay(ws, &mut self.editor, choice.clone());
+                self.overlays.assist.used = None;
                 self.macros.record(ws, Step::Assist(choice), ws.focus);
             }
             None => self.stop_playing(ws),
@@ -205,7 +200,7 @@ impl Router {
 
     fn stop_playing(&mut self, ws: &mut Workspace) {
         self.macros.stop(ws);
-        self.assist.is_suspended = false;
+        self.overlays.assist.is_suspended = false;
         self.editor.end_undo_step();
     }
 
@@ -215,7 +210,7 @@ impl Router {
             .bindings
             .problems
             .iter()
-            .chain(&self.assist.library.problems);
+            .chain(&self.overlays.assist.library.problems);
         all.map(String::as_str).collect()
     }
 
@@ -249,46 +244,27 @@ impl Router {
             self.jumps.on_input();
             self.resave.cancel();
         }
-        if self
-            .dialogs
-            .handle(ws, raw, bound.as_ref(), self.clipboard.text())
-            || !self.is_modal()
-                && !self.search.is_open()
-                && self
-                    .assist
-                    .handle(ws, &mut self.editor, raw, bound.as_ref())
-        {
-            return;
-        }
-        let Some(input) = bound else {
-            return self.dialogs.on_unbound(ws, raw);
+        let was_searching = self.overlays.search.is_open();
+        let mut cx = Context {
+            ws,
+            editor: &mut self.editor,
+            clipboard: &mut self.clipboard,
         };
-        let has_line = !self.overlays.is_empty() || self.search.is_open();
-        if has_line && input.kind() == Kind::Cut && !ws.session.is_acme() {
-            // The line has the keyboard, so the window's selection must stay.
-            return;
-        }
-        if self.overlays.is_empty() && self.search.is_open() {
-            if self.search.handle(ws, &input, self.clipboard.text()) {
-                return;
-            }
+        let input = match self.overlays.handle(&mut cx, raw, bound) {
+            Outcome::Used(intent) => return self.route(ws, intent),
+            Outcome::Left(None) => return self.overlays.dialogs.on_unbound(ws, raw),
+            Outcome::Left(Some(input)) => input,
+        };
+        if was_searching {
             self.observe_jumps(ws);
         }
-        let input = if self.overlays.is_empty() {
-            self.copy_mode.filter(ws, &mut self.clipboard, input)
-        } else {
-            Some(input)
-        };
-        let Some(input) = input else { return };
-        let intent = match (self.overlays.handle(&input, self.clipboard.text()), input) {
-            (Response::Keep(intent) | Response::Close(intent), _) => intent,
-            (_, Input::Key(key)) => return self.route_key(ws, key),
-            (_, Input::Action(action)) => return self.call(ws, action),
-            (_, Input::Mouse(mouse)) => return self.route_mouse(ws, mouse),
-            (_, Input::Command(line)) => Some(Intent::command(ws.command_view(), line)),
-            (_, Input::Edit(edit)) => return self.route_edit(ws, edit),
-        };
-        self.route(ws, intent);
+        match input {
+            Input::Key(key) => self.route_key(ws, key),
+            Input::Action(action) => self.call(ws, action),
+            Input::Mouse(mouse) => self.route_mouse(ws, mouse),
+            Input::Command(line) => self.route(ws, Some(Intent::command(ws.command_view(), line))),
+            Input::Edit(edit) => self.route_edit(ws, edit),
+        }
     }
 
     /// Carries out a paste that has waited for the desktop clipboard.
@@ -307,14 +283,14 @@ impl Router {
 
     /// Updates the jump history. A whole search counts as one jump.
     pub(super) fn observe_jumps(&mut self, ws: &Workspace) {
-        if !self.search.is_open() && self.pointer.is_idle() && !self.find.is_active(ws) {
+        if !self.overlays.search.is_open() && self.pointer.is_idle() && !self.find.is_active(ws) {
             self.jumps.observe(ws);
         }
     }
 
     fn route_edit(&mut self, ws: &mut Workspace, edit: Edit) {
         if edit == Edit::Escape {
-            self.search.clear_highlights();
+            self.overlays.search.clear_highlights();
         }
         let intent = match edit {
             Edit::Escape if self.find.is_active(ws) => return self.find.cancel(ws),
@@ -356,12 +332,12 @@ impl Router {
             let intent = self.find.start(ws);
             self.route(ws, intent);
         } else {
-            self.search.open(ws, false);
+            self.overlays.search.open(ws, false);
         }
     }
 
     pub(super) fn complete(&mut self, ws: &mut Workspace) {
-        if !self.assist.complete(ws) {
+        if !self.overlays.assist.complete(ws) {
             self.completer.complete_at_cursor(ws);
         }
     }
@@ -421,7 +397,7 @@ impl Router {
             Intent::Run(invocation) => {
                 if let Some(picker) = dialog::built_in(ws, &invocation) {
                     self.route_ui_command(ws, ws.command_view(), picker);
-                } else if let Some(invocation) = self.dialogs.admit(ws, invocation) {
+                } else if let Some(invocation) = self.overlays.dialogs.admit(ws, invocation) {
                     self.launch.on_request(ws, &invocation);
                     if let Some(invocation) = pending::admit_command(ws, invocation) {
                         self.carry_out(ws, Ready::Command(invocation));
@@ -450,7 +426,7 @@ impl Router {
             Ready::Edit(view, edit) => {
                 self.resave.cancel();
                 let next = self.editor.apply(ws, &mut self.clipboard, view, &edit);
-                self.assist.after_edit(ws, &edit);
+                self.overlays.assist.after_edit(ws, &edit);
                 if !self.find.is_active(ws)
                     && !matches!(
                         edit,
@@ -516,7 +492,7 @@ impl Router {
                     group,
                     is_undo,
                 } => {
-                    self.assist.after_undo(group);
+                    self.overlays.assist.after_undo(group);
                     self.macros.after_undo();
                     self.editor.after_undo(ws, view, group, is_undo);
                 }
@@ -563,9 +539,9 @@ impl Router {
                 .exit(ws, &mut self.commands.engine, &self.recovery),
             UiCommand::Keys => self.show_keys(ws),
             UiCommand::Help(topic) => help::show(ws, &self.bindings, &topic),
-            UiCommand::Palette => self.dialogs.show_palette(ws, &self.bindings),
-            UiCommand::Windows => self.dialogs.show_windows(ws),
-            UiCommand::Sessions(name) => self.dialogs.show_sessions(ws, &name),
+            UiCommand::Palette => self.overlays.dialogs.show_palette(ws, &self.bindings),
+            UiCommand::Windows => self.overlays.dialogs.show_windows(ws),
+            UiCommand::Sessions(name) => self.overlays.dialogs.show_sessions(ws, &name),
             UiCommand::Notices => self.notices.show(ws),
             UiCommand::OpenUrl(url) => {
                 ws.info(format!("opening {url}"));
@@ -576,24 +552,12 @@ impl Router {
         }
     }
 
-    /// Returns whether the command line or a dialog has the keyboard.
-    pub(super) fn is_modal(&self) -> bool {
-        !self.overlays.is_empty() || self.dialogs.is_open()
-    }
-
     pub(super) fn advance_floating(&mut self, ws: &mut Workspace) {
-        let intent = self.dialogs.advance(ws);
+        let intent = self.overlays.dialogs.advance(ws);
         self.route(ws, intent);
-        if self.assist.advance(ws) {
+        if self.overlays.assist.advance(ws) {
             self.completer.complete_at_cursor(ws);
         }
-    }
-
-    pub(super) fn paint_floating(&self, ws: &Workspace, grid: &mut Grid) {
-        if !self.is_modal() && !self.search.is_open() && self.assist.is_visible() {
-            self.assist.paint(ws, grid);
-        }
-        self.dialogs.paint(grid);
     }
 
     pub(super) fn route_channel(&mut self, ws: &mut Workspace, received: Received) {
@@ -611,15 +575,15 @@ impl Router {
                     let save = self.resave.on_finished(ws, tool, name);
                     self.route(ws, save.map(Intent::Run));
                 }
-                if let Some(update) = self.assist.on_update(ws, tool, update) {
-                    self.dialogs.on_update(ws, tool, update);
+                if let Some(update) = self.overlays.assist.on_update(ws, tool, update) {
+                    self.overlays.dialogs.on_update(ws, tool, update);
                 }
                 return;
             }
             Received::Message(_) => return,
         };
-        self.assist.disconnect(stopped);
-        self.dialogs.disconnect(ws, stopped);
+        self.overlays.assist.disconnect(stopped);
+        self.overlays.dialogs.disconnect(ws, stopped);
     }
 
     pub(super) fn route_meta(&mut self, ws: &mut Workspace, op: &MetaOp) {

@@ -15,11 +15,12 @@ use apex_core::text::Span;
 use self::pattern::{Pattern, SCAN_COUNT_MAX, Syntax};
 use self::replace::{Replace, ReplaceError};
 use super::overlay::prompt::{History, Prompt};
-use super::overlay::{Overlay, Response};
+use super::overlay::{Context, Overlay, Presence, Response, line};
 use super::scroll::{Reveal, reveal};
 use super::workspace::{NO_FOCUS, Workspace};
 use crate::input::{Action, Edit, Input};
 use crate::view::Entry;
+use crate::view::grid::Grid;
 
 /// The longest selection, in characters, that is offered as a query.
 const QUERY_COUNT_MAX: u64 = 1000;
@@ -170,7 +171,7 @@ impl Search {
     }
 
     /// Offers an input to the bar. Returns whether it was used.
-    pub(super) fn handle(&mut self, ws: &mut Workspace, input: &Input, clipboard: &str) -> bool {
+    fn take_input(&mut self, ws: &mut Workspace, input: &Input, clipboard: &str) -> bool {
         let Some(mut bar) = self.bar.take() else {
             return false;
         };
@@ -415,7 +416,7 @@ impl Search {
     }
 
     /// Returns the contents of the bar, if it is open.
-    pub(super) fn entry(&self) -> Option<Entry> {
+    fn entry(&self) -> Option<Entry> {
         let bar = self.bar.as_ref()?;
         let (mode, other) = if self.is_regex {
             (" regex", "text")
@@ -457,6 +458,30 @@ impl Search {
     }
 }
 
+impl Overlay for Search {
+    fn presence(&self) -> Presence {
+        if self.is_open() {
+            Presence::Focused
+        } else {
+            Presence::Hidden
+        }
+    }
+
+    fn handle(&mut self, cx: &mut Context<'_>, _raw: &Input, bound: Option<&Input>) -> Response {
+        match line::admit(cx.ws, bound) {
+            _ if !self.is_open() => Response::Pass,
+            Some(input) if !self.take_input(cx.ws, input, cx.clipboard.text()) => Response::Dismiss,
+            _ => Response::Keep(None),
+        }
+    }
+
+    fn paint(&self, _ws: &Workspace, grid: &mut Grid) {
+        if let Some(entry) = self.entry() {
+            line::paint(&entry, grid);
+        }
+    }
+}
+
 impl Bar {
     fn query(&self) -> &str {
         let typed = &self.line.entry().text;
@@ -468,7 +493,7 @@ impl Bar {
     }
 
     fn edit(&mut self, input: &Input, clipboard: &str) -> Outcome {
-        match self.line.handle(input, clipboard) {
+        match self.line.edit(input, clipboard) {
             Response::Keep(_) => Outcome::Keep,
             _ => Outcome::Pass,
         }

@@ -1,14 +1,29 @@
 //! Editing one line of input.
 
 use apex_core::editing::word;
+use apex_core::exec::Kind;
 use apex_core::text::{Span, Text};
 use unicode_segmentation::UnicodeSegmentation as _;
 
+use crate::app::workspace::Workspace;
 use crate::input::{Edit, Erase, Input, Motion};
-use crate::view::Entry;
+use crate::view::grid::Grid;
+use crate::view::{Entry, overlays};
 
 /// The longest line, in bytes.
 const LINE_LEN_MAX: usize = 4096;
+
+/// Filters out the inputs that neither edit a line nor close it: unbound keys, and Cut, because the
+/// window's selection must stay while a line has the keyboard.
+pub(crate) fn admit<'a>(ws: &Workspace, bound: Option<&'a Input>) -> Option<&'a Input> {
+    bound.filter(|input| input.kind() != Kind::Cut || ws.session.is_acme())
+}
+
+/// Paints a line in place of the top row.
+pub(crate) fn paint(entry: &Entry, grid: &mut Grid) {
+    grid.cursor = overlays::prompt(grid, entry);
+    grid.cursor_shape = 0;
+}
 
 /// Applies an input, and returns whether it is one that edits a line or moves within it.
 pub(crate) fn edit(entry: &mut Entry, input: &Input, clipboard: &str) -> bool {

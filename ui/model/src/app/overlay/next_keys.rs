@@ -1,6 +1,7 @@
 //! The popup that lists the keys that can continue a sequence.
 
-use super::{Overlay, Response};
+use super::{Context, Overlay, Response};
+use crate::app::workspace::Workspace;
 use crate::input::Input;
 use crate::view::floating::keys::{self, Hint};
 use crate::view::grid::Grid;
@@ -13,11 +14,11 @@ pub(crate) struct NextKeys {
 }
 
 impl Overlay for NextKeys {
-    fn handle(&mut self, _input: &Input, _clipboard: &str) -> Response {
+    fn handle(&mut self, _cx: &mut Context<'_>, _raw: &Input, _bound: Option<&Input>) -> Response {
         Response::Dismiss
     }
 
-    fn paint(&self, grid: &mut Grid) {
+    fn paint(&self, _ws: &Workspace, grid: &mut Grid) {
         keys::paint(grid, &self.typed, &self.hints);
     }
 }

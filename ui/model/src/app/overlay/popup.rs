@@ -1,6 +1,7 @@
 //! A read-only list below the top row. Any input closes it.
 
-use super::{Overlay, Response};
+use super::{Context, Overlay, Response};
+use crate::app::workspace::Workspace;
 use crate::input::{Edit, Input};
 use crate::view::grid::Grid;
 use crate::view::overlays;
@@ -11,15 +12,15 @@ pub(super) struct Popup {
 }
 
 impl Overlay for Popup {
-    fn handle(&mut self, input: &Input, _clipboard: &str) -> Response {
-        match input {
+    fn handle(&mut self, _cx: &mut Context<'_>, _raw: &Input, bound: Option<&Input>) -> Response {
+        match bound {
             // A click must not reach text that the popup covers.
-            Input::Edit(Edit::Escape) | Input::Mouse(_) => Response::Close(None),
+            Some(Input::Edit(Edit::Escape) | Input::Mouse(_)) => Response::Close(None),
             _ => Response::Dismiss,
         }
     }
 
-    fn paint(&self, grid: &mut Grid) {
+    fn paint(&self, _ws: &Workspace, grid: &mut Grid) {
         overlays::list(grid, &self.items);
     }
 }

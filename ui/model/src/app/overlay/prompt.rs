@@ -4,12 +4,13 @@ use apex_core::text::name;
 use unicode_width::UnicodeWidthStr as _;
 
 use super::popup::Popup;
-use super::{Overlay, Response, line};
+use super::{Context, Overlay, Response, line};
 use crate::app::editor::complete::{argument, common_prefix, split_path};
 use crate::app::intent::Intent;
+use crate::app::workspace::Workspace;
 use crate::input::{Action, Edit, Input, Motion};
+use crate::view::Entry;
 use crate::view::grid::Grid;
-use crate::view::{Entry, overlays};
 
 const HISTORY_COUNT_MAX: usize = 500;
 
@@ -59,10 +60,8 @@ impl Prompt {
             to.push(std::mem::replace(&mut self.entry.text, line));
         }
     }
-}
 
-impl Overlay for Prompt {
-    fn handle(&mut self, input: &Input, clipboard: &str) -> Response {
+    pub(crate) fn edit(&mut self, input: &Input, clipboard: &str) -> Response {
         self.entry.hint.clear();
         if line::edit(&mut self.entry, input, clipboard) {
             return Response::Keep(None);
@@ -86,10 +85,18 @@ impl Overlay for Prompt {
         }
         Response::Keep(None)
     }
+}
 
-    fn paint(&self, grid: &mut Grid) {
-        grid.cursor = overlays::prompt(grid, &self.entry);
-        grid.cursor_shape = 0;
+impl Overlay for Prompt {
+    fn handle(&mut self, cx: &mut Context<'_>, _raw: &Input, bound: Option<&Input>) -> Response {
+        match line::admit(cx.ws, bound) {
+            Some(input) => self.edit(input, cx.clipboard.text()),
+            None => Response::Keep(None),
+        }
+    }
+
+    fn paint(&self, _ws: &Workspace, grid: &mut Grid) {
+        line::paint(&self.entry, grid);
     }
 
     fn suggest(

@@ -4,8 +4,10 @@ use apex_core::ids::ViewId;
 use apex_core::text::Span;
 
 use crate::app::clipboard::Clipboard;
+use crate::app::overlay::{Context, Overlay, Presence, Response};
 use crate::app::workspace::Workspace;
 use crate::input::{Action, Edit, Input, Motion};
+use crate::view::grid::Grid;
 
 pub(crate) const HINT: &str = "copy mode: / search, v select, y copy, q quit";
 
@@ -39,16 +41,12 @@ impl CopyMode {
     }
 
     /// Handles an input in copy mode. Returns what is left for the editor.
-    pub(crate) fn filter(
+    fn filter(
         &mut self,
         ws: &mut Workspace,
         clipboard: &mut Clipboard,
-        input: Input,
+        edit: Edit,
     ) -> Option<Input> {
-        let edit = match input {
-            Input::Edit(edit) if is_active(ws) => edit,
-            input => return Some(input),
-        };
         let view = ws.command_view();
         let typed = match &edit {
             Edit::Type(text) => text.chars().next(),
@@ -80,6 +78,24 @@ impl CopyMode {
             Edit::Move(motion)
         }))
     }
+}
+
+impl Overlay for CopyMode {
+    /// The window shows the cursor and the selection.
+    fn presence(&self) -> Presence {
+        Presence::Hidden
+    }
+
+    fn handle(&mut self, cx: &mut Context<'_>, _raw: &Input, bound: Option<&Input>) -> Response {
+        match bound {
+            Some(Input::Edit(edit)) if is_active(cx.ws) => self
+                .filter(cx.ws, cx.clipboard, edit.clone())
+                .map_or(Response::Keep(None), Response::Replace),
+            _ => Response::Pass,
+        }
+    }
+
+    fn paint(&self, _ws: &Workspace, _grid: &mut Grid) {}
 }
 
 /// Returns the input that clears the search highlights.

@@ -7,8 +7,9 @@ use crate::app::editor::complete::Completer;
 use crate::app::editor::find::Find;
 use crate::app::editor::mouse::Pointer;
 use crate::app::notices::Notices;
+use crate::app::overlay::Context;
 use crate::app::overlay::prompt::{History, Prompt};
-use crate::app::overlay::{Overlays, Response};
+use crate::app::overlay::stack::{Outcome, Overlays};
 use crate::app::sync::exit::ExitGuard;
 use crate::app::sync::pending;
 use crate::app::sync::recovery::Recovery;
@@ -109,12 +110,21 @@ fn the_completer_inserts_the_common_prefix() {
 #[test]
 fn overlays_take_input_from_the_top_and_paint_in_order() {
     let mut overlays = Overlays::default();
+    let ((ws, _), (mut acted_on, _)) = (workspace("|"), workspace("|"));
+    let mut cx = Context {
+        ws: &mut acted_on,
+        editor: &mut Default::default(),
+        clipboard: &mut Default::default(),
+    };
+    let mut press = |overlays: &mut Overlays, input: Input| {
+        overlays.handle(&mut cx, &input, Some(input.clone()))
+    };
     let painted = |overlays: &Overlays| {
-        let mut grid = Grid::new(Size {
+        let mut grid = Rc::new(Grid::new(Size {
             width: 12,
             height: 4,
-        });
-        overlays.paint(&mut grid);
+        }));
+        overlays.paint(&ws, &mut grid);
         grid.to_text()
             .split_whitespace()
             .collect::<Vec<_>>()
@@ -123,11 +133,11 @@ fn overlays_take_input_from_the_top_and_paint_in_order() {
     overlays.push(Prompt::new(&History::default()));
     overlays.suggest("", &["alpha", "beta", "gamma"].map(String::from), 12);
     assert_eq!(painted(&overlays), "alpha and 2 more");
-    overlays.handle(&Input::typed('b'), "");
+    press(&mut overlays, Input::typed('b'));
     assert_eq!(painted(&overlays), "b");
-    let response = overlays.handle(&Input::Edit(Edit::Newline), "");
-    assert!(matches!(response, Response::Close(Some(Intent::Submit(line))) if line == "b"));
-    assert!(overlays.is_empty());
+    let response = press(&mut overlays, Input::Edit(Edit::Newline));
+    assert!(matches!(response, Outcome::Used(Some(Intent::Submit(line))) if line == "b"));
+    assert!(!overlays.has_keyboard());
 }
 
 #[test]

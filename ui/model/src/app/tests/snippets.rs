@@ -17,7 +17,7 @@ pub(super) fn after(name: &str, before: &str, script: &str) -> (World, ViewId) {
         "b": { "scope": "python, shellscript", "prefix": "sh", "body": "SH" } }"#;
     let library = library(&[("my.code-snippets", shared), ("rust.json", RUST)]);
     assert_eq!(library.problems, [""; 0]);
-    world.uis[0].app.router.assist.library = library;
+    world.uis[0].app.router.overlays.assist.library = library;
     let view = ViewId::Body(world.open(name, before));
     world.act(0, script);
     (world, view)
@@ -117,7 +117,7 @@ fn a_bad_entry_costs_only_itself() {
             "{entry}: {library:?}"
         );
         let (mut world, view) = after("/t/f", "|", "");
-        world.uis[0].app.router.assist.library = library;
+        world.uis[0].app.router.overlays.assist.library = library;
         world.act(0, "type a\\t b\\t");
         assert_eq!(world.shown(0, view), "a! b!|", "{entry}");
     }

@@ -1,0 +1,112 @@
+//! The one stack of overlays. Input goes from the top down, and painting from the bottom up.
+
+use std::rc::Rc;
+
+use apex_core::ids::Millis;
+
+use super::{Context, Overlay, Presence, Response};
+use crate::app::assist::Assist;
+use crate::app::dialog::Dialogs;
+use crate::app::intent::Intent;
+use crate::app::search::Search;
+use crate::app::terminal::copy::CopyMode;
+use crate::app::workspace::Workspace;
+use crate::input::Input;
+use crate::view::grid::Grid;
+
+/// The layers, from the bottom up. The named ones remember things while they are closed, such as
+/// the last query, and so are never removed.
+#[derive(Debug, Default)]
+pub(crate) struct Overlays {
+    pub(crate) copy_mode: CopyMode,
+    pub(crate) assist: Assist,
+    pub(crate) search: Search,
+    pub(crate) dialogs: Dialogs,
+    pushed: Vec<Box<dyn Overlay>>,
+}
+
+/// What became of an input.
+#[derive(Debug)]
+pub(crate) enum Outcome {
+    Used(Option<Intent>),
+    /// This input is left for the windows, unless the key is unbound.
+    Left(Option<Input>),
+}
+
+impl Overlays {
+    fn layers(&self) -> impl Iterator<Item = &dyn Overlay> {
+        let fixed: [&dyn Overlay; 4] = [&self.copy_mode, &self.assist, &self.search, &self.dialogs];
+        let pushed = self.pushed.iter().map(|overlay| &**overlay as &dyn Overlay);
+        fixed.into_iter().chain(pushed)
+    }
+
+    pub(crate) fn push(&mut self, overlay: impl Overlay + 'static) {
+        self.pushed.push(Box::new(overlay));
+    }
+
+    pub(crate) fn pop(&mut self) {
+        self.pushed.pop();
+    }
+
+    pub(crate) fn has_keyboard(&self) -> bool {
+        self.layers()
+            .any(|layer| layer.presence() == Presence::Focused)
+    }
+
+    /// Returns whether the keyboard is with an overlay that does not act on the focused window.
+    pub(crate) fn is_modal(&self) -> bool {
+        !self.pushed.is_empty() || self.dialogs.is_open()
+    }
+
+    pub(crate) fn handle(
+        &mut self,
+        cx: &mut Context<'_>,
+        raw: &Input,
+        mut bound: Option<Input>,
+    ) -> Outcome {
+        let fixed: [&mut dyn Overlay; 4] = [
+            &mut self.copy_mode,
+            &mut self.assist,
+            &mut self.search,
+            &mut self.dialogs,
+        ];
+        for index in (0..fixed.len() + self.pushed.len()).rev() {
+            let pushed = index.checked_sub(fixed.len());
+            let response = match pushed {
+                Some(index) => self.pushed[index].handle(cx, raw, bound.as_ref()),
+                None => fixed[index].handle(cx, raw, bound.as_ref()),
+            };
+            if let (Some(index), Response::Close(_) | Response::Dismiss) = (pushed, &response) {
+                self.pushed.remove(index);
+            }
+            match response {
+                Response::Keep(intent) | Response::Close(intent) => return Outcome::Used(intent),
+                Response::Replace(input) => bound = Some(input),
+                Response::Dismiss | Response::Pass => {}
+            }
+        }
+        Outcome::Left(bound)
+    }
+
+    pub(crate) fn suggest(&mut self, typed: &str, candidates: &[String], width: u16) {
+        let top = self.pushed.last_mut();
+        let opened = top.and_then(|top| top.suggest(typed, candidates, width));
+        self.pushed.extend(opened);
+    }
+
+    /// Paints on a frame, which is copied only if an overlay is shown.
+    pub(crate) fn paint(&self, ws: &Workspace, grid: &mut Rc<Grid>) {
+        let has_keyboard = self.has_keyboard();
+        for layer in self.layers() {
+            match layer.presence() {
+                Presence::Hidden => {}
+                Presence::Passive if has_keyboard => {}
+                Presence::Passive | Presence::Focused => layer.paint(ws, Rc::make_mut(grid)),
+            }
+        }
+    }
+
+    pub(crate) fn deadline(&self, now: Millis) -> Option<Millis> {
+        self.layers().filter_map(|layer| layer.deadline(now)).min()
+    }
+}
