@@ -3,6 +3,7 @@
 //! Keys typed ahead of a dialog, or of its items, are held and replayed in order, so their effect
 //! does not depend on how fast the tool or the connection is.
 
+mod late;
 mod list;
 mod picker;
 mod preview;
@@ -18,6 +19,7 @@ use apex_core::ids::{AttachmentId, Millis, RequestId, WindowId};
 use apex_core::protocol::v2::extension::overlay::{self, Choice, Event, Location, Update};
 use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage, Query};
 
+use self::late::LateAnswers;
 use self::picker::{Picker, Step};
 use self::sources::{Entries, Target};
 use super::bindings::Bindings;
@@ -68,6 +70,7 @@ pub(super) struct Dialogs {
     held: VecDeque<Input>,
     /// The tool that the user's last input went to. No other may take the keyboard.
     invited: Option<String>,
+    late: LateAnswers,
     /// Windows, most recently focused first.
     recent: Vec<WindowId>,
     /// The session to attach to after leaving this one.
@@ -93,12 +96,13 @@ impl Dialogs {
     }
 
     fn cancel(&mut self, ws: &mut Workspace) {
-        if let Some(Dialog {
-            owner: Owner::Tool { tool, id, .. },
-            ..
-        }) = self.open.take()
-        {
-            tools::send(ws, tool, Event::Cancelled(id));
+        match self.open.take().map(|dialog| dialog.owner) {
+            Some(Owner::Tool { tool, id, .. }) => tools::send(ws, tool, Event::Cancelled(id)),
+            Some(Owner::Expected {
+                command,
+                unsent: None,
+            }) => self.late.cancel(command),
+            _ => {}
         }
     }
 
@@ -163,6 +167,7 @@ impl Dialogs {
             let unsent = (!is_offered).then(|| invocation.clone());
             let dialog = self.show(ws, &title, Shape::Line, Owner::Expected { command, unsent });
             dialog.picker.status = status;
+            self.late.on_command();
         }
         is_offered.then_some(invocation)
     }
@@ -285,7 +290,12 @@ impl Dialogs {
         }
         let dialog = self.open.as_mut()?;
         if let Owner::Expected { command, unsent } = &mut dialog.owner {
-            return unsent.take_if(|_| command.is_offered(ws)).map(Intent::Run);
+            let invocation = unsent.take_if(|_| command.is_offered(ws))?;
+            if command.opens_dialog(ws) {
+                // Running it opens a new placeholder, which must not count as cancelling this one.
+                self.open = None;
+            }
+            return Some(Intent::Run(invocation));
         }
         let choice = dialog.picker.advance(ws)?;
         let Dialog { picker, owner } = self.open.take()?;
@@ -377,12 +387,15 @@ impl Dialogs {
                 },
                 true,
             ),
+            Update::CommandFinished(name) if self.late.take_finished(&name) => return,
             other => return self.change(ws, tool, other),
         };
         let name = tools::name(ws, tool);
-        if self.invited.as_deref() != Some(name) {
+        if self.late.take_dialog(name) || self.invited.as_deref() != Some(name) {
             return tools::send(ws, tool, Event::Cancelled(id));
         }
+        self.open
+            .take_if(|dialog| matches!(dialog.owner, Owner::Expected { .. }));
         options.title = format!("{}: {}", tools::badge(name), options.title);
         let picker = Picker::new(
             options,
@@ -448,6 +461,7 @@ impl Dialogs {
 
     /// Notes that one tool has stopped, or that the connection to all of them was lost.
     pub(super) fn disconnect(&mut self, ws: &Workspace, stopped: Option<AttachmentId>) {
+        self.late.forget(stopped.map(|id| tools::name(ws, id)));
         let Some(dialog) = &mut self.open else { return };
         let is_affected = match &dialog.owner {
             Owner::Tool { tool, .. } => stopped.is_none_or(|id| id == *tool),

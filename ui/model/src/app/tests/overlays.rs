@@ -150,6 +150,40 @@ fn a_late_or_unrequested_picker_does_not_take_the_keyboard() {
 }
 
 #[test]
+fn the_answers_to_a_cancelled_command_do_not_reach_the_next_picker() {
+    for opens_picker in [true, false] {
+        let mut rig = Rig::new("|");
+        rig.set("command.Files", "ui1: lists files");
+        rig.act("key Ctrl-P\nkey Esc\nkey Ctrl-P\ntype query");
+        let picker = |title: &str| overlay::Picker {
+            title: title.into(),
+            ..overlay::Picker::default()
+        };
+        if opens_picker {
+            rig.send(Update::Picker(1, picker("first")));
+        }
+        rig.send(Update::CommandFinished("Files".into()));
+        assert!(rig.shows("waiting for the tool"));
+        rig.send(Update::Picker(2, picker("second")));
+        assert!(rig.shows("second") && rig.shows("> query"));
+    }
+}
+
+#[test]
+fn a_cancelled_command_that_is_never_answered_costs_at_most_one_picker() {
+    let mut rig = Rig::new("|");
+    rig.set("command.Files", "ui1: lists files");
+    rig.act("key Ctrl-P");
+    for id in [1, 2] {
+        rig.act("key Esc\nkey Ctrl-P");
+        rig.send(Update::Picker(id, overlay::Picker::default()));
+        rig.send(Update::CommandFinished("Files".into()));
+    }
+    rig.act("type query");
+    assert!(rig.shows("> query"));
+}
+
+#[test]
 fn tab_accepts_the_first_row_of_an_unrequested_menu_except_in_acme() {
     for (preset, expected) in [("", "function|"), ("acme", "fu\t|")] {
         let mut rig = Rig::new("|");
