@@ -292,7 +292,7 @@ impl<'a> Context<'a> {
     }
 
     /// Stops a task, kills the command that it reads from, and undoes its edits if possible.
-    fn cancel_task(&mut self, id: u64, reason: &str) {
+    pub(super) fn cancel_task(&mut self, id: u64, reason: &str) {
         if !self.runtime.tasks.contains_key(&id) {
             return;
         }

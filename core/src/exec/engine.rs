@@ -219,6 +219,28 @@ impl Engine {
             || self.runtime.tasks.values().any(|task| task.moves_focus)
     }
 
+    /// Like [`Self::is_opening`], without the commands of scripts.
+    #[must_use]
+    pub fn is_moving_focus(&self) -> bool {
+        self.focus_moves().next().is_some()
+    }
+
+    /// Cancels the commands that [`Self::is_moving_focus`] reports.
+    pub fn cancel_focus_moves(&mut self, env: Env<'_>) -> Vec<Effect> {
+        let tasks: Vec<u64> = self.focus_moves().collect();
+        self.enter(env, |cx| {
+            tasks.iter().for_each(|id| cx.cancel_task(*id, "cancelled"));
+        })
+    }
+
+    fn focus_moves(&self) -> impl Iterator<Item = u64> {
+        self.runtime.waits.values().filter_map(|(id, wait)| {
+            let task = self.runtime.tasks.get(id)?;
+            let opens = matches!(wait, Wait::Request(it) if it.purpose == Purpose::Open);
+            (task.script.is_none() && (opens || task.moves_focus)).then_some(*id)
+        })
+    }
+
     /// Returns the buffers on which a job of the user's, such as a long `Edit`, is working.
     pub fn computing(&self) -> impl Iterator<Item = BufferId> {
         self.runtime.waits.values().filter_map(|(id, wait)| {

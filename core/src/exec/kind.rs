@@ -25,6 +25,8 @@ pub enum Kind {
     Interrupt,
     /// Opens a terminal, for which the keys that follow are meant.
     Terminal,
+    /// Opens a file, for which the keys that follow are meant.
+    Open,
     /// Places windows itself.
     Layout,
     /// Opens the list of commands.

@@ -226,7 +226,8 @@ const COMMANDS: &[Command] = &[
         .help("combine unsaved edits with the changed file on disk"),
     Command::new("New", windows::new)
         .help("open files, or an empty window")
-        .taking("[FILE...]", Completion::Files),
+        .taking("[FILE...]", Completion::Files)
+        .kind(Kind::Open),
     Command::new("Newcol", windows::newcol)
         .help("add a column")
         .for_tools(ToolAccess::ProposeAll),

@@ -1,8 +1,8 @@
 //! Anchors: positions that stay with their text.
 //!
 //! An anchor is a plain value. Nothing registers it, and an edit costs nothing for it until it is
-//! read. It then follows every change since its revision, by any author, including Undo and reloads.
-//! Following one change of M splices takes O(N + M) for N positions in ascending order.
+//! read. It then follows every change since its revision, by any author, including Undo and
+//! reloads. Following one change of M splices takes O(N + M) for N positions in ascending order.
 //!
 //! A snapshot can lack edits that this replica had applied. A position in their text is hidden: it
 //! waits where the edit will be applied again, and then returns to its place in that text.
@@ -11,8 +11,8 @@
 //!
 //! A position whose moves are unknown is lost: it keeps its offset, limited to the text.
 //! [`Anchor::get`] returns it anyway, which suits a place to look at. [`Anchor::exact`] does not,
-//! and must be used for a place to change. All positions are lost if the buffer is closed, or if the
-//! anchor is older than the buffer's recent changes or than the snapshot before the last. If a
+//! and must be used for a place to change. All positions are lost if the buffer is closed, or if
+//! the anchor is older than the buffer's recent changes or than the snapshot before the last. If a
 //! snapshot has changes that this replica never saw, only the positions between the first and the
 //! last difference are lost.
 
@@ -103,6 +103,19 @@ impl<T: Place> Anchor<T> {
         let mut anchor = Self::new(revision, place, Gravity::Inward);
         anchor.change(|ends| retract(ends, splices, true));
         anchor
+    }
+
+    /// Hides the positions again that `first` has in its splices, which are now to be `splices`.
+    /// `first` is what [`Self::after`] returned for this anchor.
+    pub(super) fn hide_again(&mut self, first: &Self, splices: &[Splice]) {
+        self.change(|ends| {
+            for (point, first) in points(ends).zip(first.ends.as_flattened()) {
+                if let Some(hidden) = &first.hidden {
+                    *point = first.clone();
+                    point.q = splices[hidden.index].at.q0;
+                }
+            }
+        });
     }
 
     /// Returns the revision that the anchor has followed its buffer to.
@@ -309,11 +322,11 @@ impl Place for u64 {
 }
 
 impl Place for Span {
-    fn spans(&self) -> impl Iterator<Item = Span> {
+    fn spans(&self) -> impl Iterator<Item = Self> {
         [*self].into_iter()
     }
 
-    fn with_spans(&self, mut spans: impl Iterator<Item = Span>) -> Self {
+    fn with_spans(&self, mut spans: impl Iterator<Item = Self>) -> Self {
         spans.next().unwrap_or(*self)
     }
 }

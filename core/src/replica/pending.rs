@@ -5,10 +5,12 @@
 //! the step's selections, and the owner carries the task out as if it had just been typed.
 //!
 //! ```text
-//!           turn, leading               turn, following            entry           outcome
-//!   done <───────────────── Queued ─────────────────────> Planned ───────> arrived ───────> done
-//!                             │                            │  ↺ Retry, Stale   │
-//!                             └─ place lost, view closed ──┴─ refused ─────────┴──> Recovering
+//! Queued     --turn, leading------------------------> done
+//! Queued     --turn, following----------------------> Planned
+//! Planned    --Retry, Stale-------------------------> Planned
+//! Planned    --entry--> arrived --outcome-----------> done
+//! any        --refused, place lost or view closed---> Recovering
+//! Recovering --outcome------------------------------> done
 //! ```
 //!
 //! The steps of a buffer stay in order, and only one of them is proposed at a time. The next starts
@@ -70,7 +72,7 @@ pub enum Notice {
     AwaitingLease(BufferId),
     /// An edit conflicted with another change. Its text, if any, is on its way to `+Recovered`.
     Conflict,
-    /// Text has been added to `+Recovered`.
+    /// The text of a failed step has been added to `+Recovered`.
     Recovered,
     /// This text could not be added to `+Recovered` either, and is now nowhere else.
     Unrecovered(String, Refusal),
@@ -175,6 +177,11 @@ impl<T: Task> Pending<T> {
         let steps = self.arrived.iter().chain(&self.steps);
         let public = steps.filter(|step| !step.is_private(node) && !step.text().is_empty());
         public.map(|step| (step.buffer, step.text()))
+    }
+
+    /// Returns the typed text that has not reached its buffer.
+    pub fn unapplied_texts(&self) -> impl Iterator<Item = &str> {
+        self.steps.iter().map(Step::text)
     }
 
     /// Returns when [`Self::update`] must be called.
@@ -289,7 +296,11 @@ impl<T: Task> Pending<T> {
             if let Some(text) = self.turn.as_ref().and_then(|turn| turn.text.as_ref()) {
                 planned.text.clone_from(text);
             }
-            self.insert(client, view, Stage::Planned(planned, Delivery::Unsent));
+            self.insert(
+                client,
+                view,
+                Stage::Planned(planned.into(), Delivery::Unsent),
+            );
         }
         Ok(())
     }
@@ -309,11 +320,17 @@ impl<T: Task> Pending<T> {
             self.steps.push_back(Step {
                 buffer,
                 view,
-                run: Run::default(),
+                run: Run::NONE,
                 stage,
                 is_private,
             });
         }
+    }
+
+    /// Drops the tasks for which `is_kept` is false. It is called in the order of [`Self::tasks`].
+    pub fn retain(&mut self, mut is_kept: impl FnMut(&T) -> bool) {
+        self.steps
+            .retain(|step| step.task().is_none_or(&mut is_kept));
     }
 
     /// Sets the buffers whose input waits for the result of a command.
@@ -610,7 +627,8 @@ impl<T: Task> Pending<T> {
         let Some(index) = self.steps.iter().position(is_carried) else {
             return false;
         };
-        match (&mut self.steps[index].stage, outcome) {
+        let step = &mut self.steps[index];
+        match (&mut step.stage, outcome) {
             (
                 Stage::Planned(_, delivery) | Stage::Recovering(_, _, delivery),
                 Err(Refusal::Retry(_)),
@@ -624,9 +642,9 @@ impl<T: Task> Pending<T> {
                 *delivery = Delivery::Unsent;
             }
             (Stage::Recovering(text, ..), _) => {
-                self.notices.push(match outcome {
-                    Ok(_) => Notice::Recovered,
-                    Err(refusal) => Notice::Unrecovered(mem::take(text), refusal.clone()),
+                self.notices.extend(match outcome {
+                    Ok(_) => (step.run != Run::NONE).then_some(Notice::Recovered),
+                    Err(refusal) => Some(Notice::Unrecovered(mem::take(text), refusal.clone())),
                 });
                 self.steps.remove(index);
             }

@@ -15,7 +15,7 @@ use super::node::rewriting::Rewrite;
 use super::node::{Node, NodeError};
 use crate::editing::{Plan, Selections};
 use crate::ids::{GroupId, Shard, ViewId};
-use crate::model::buffer::View;
+use crate::model::buffer::{Buffer, View};
 use crate::model::entry::Dot;
 use crate::model::proposal::Refusal;
 use crate::protocol::v2::{ClientMessage, ServerMessage};
@@ -50,6 +50,11 @@ pub(super) struct Local {
 /// starts where the previous one ends.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Run(u64);
+
+impl Run {
+    /// For text that never had a place in a buffer.
+    pub(super) const NONE: Self = Self(0);
+}
 
 impl Views {
     /// Returns the views that override the session's.
@@ -115,7 +120,7 @@ impl Views {
         if self.shown.get(&view) != Some(&shown)
             && let Ok(buffer) = node.buffer_of(view)
         {
-            let local = self.to_local(view, node.revision(buffer), shown);
+            let local = self.localize(view, node.revision(buffer), shown);
             self.put_local(node, view, local);
         }
     }
@@ -134,7 +139,7 @@ impl Views {
         match <[_; 1]>::try_from(plan.splices) {
             Ok([splice]) => node.replace(view, splice, at, group).map_err(refused)?,
             Err(splices) => {
-                let base = node.state().buffer(buffer).map(|found| found.version());
+                let base = node.state().buffer(buffer).map(Buffer::version);
                 let rewrite = Rewrite {
                     buffer,
                     base: base.unwrap_or_default(),
@@ -174,7 +179,7 @@ impl Views {
             let is_snapshot = events.iter().any(|it| matches!(it, ClientEvent::Welcome));
             for (view, revision, logged) in at_risk {
                 if (is_snapshot || !leads(node, view)) && !self.local.contains_key(&view) {
-                    let local = self.to_local(view, revision, logged);
+                    let local = self.localize(view, revision, logged);
                     self.put_local(node, view, local);
                 }
             }
@@ -246,7 +251,7 @@ impl Views {
         }
         self.update(node);
         let revision = node.revision(node.buffer_of(view).ok()?);
-        Some(self.to_local(view, revision, node.view(view).ok()?))
+        Some(self.localize(view, revision, node.view(view).ok()?))
     }
 
     pub(super) fn put_local(&mut self, node: &Node, view: ViewId, mut local: Local) {
@@ -256,7 +261,7 @@ impl Views {
     }
 
     /// Converts a view that was `logged` at `revision`, which is also the revision of its list.
-    fn to_local(&mut self, view: ViewId, revision: Revision, logged: View) -> Local {
+    fn localize(&mut self, view: ViewId, revision: Revision, logged: View) -> Local {
         let list = self.lists.remove(&view);
         let selections =
             list.map(|list| with_dot(list.selections.last_known().clone(), logged.dot));

@@ -69,6 +69,7 @@ use self::sync::awaited::Awaited;
 use self::sync::connection::{self, Connection};
 use self::sync::excerpt::Excerpt;
 use self::sync::exit;
+use self::sync::gate::{Target, Verdict, Wait};
 use self::sync::overdue::Overdue;
 use self::sync::pending::{self, Turn};
 use self::sync::receive::receive;
@@ -208,12 +209,14 @@ impl App {
                 self.router.pointer.tick(ws);
             }
         }
-        if is_typing && self.ws.pending.is_empty() && self.router.gate.inputs().is_empty() {
+        if is_typing && self.ws.pending.is_empty() && self.router.gate.is_empty() {
             self.terminal_views.follow_output(&mut self.ws);
             self.deferred = Deferred::Settle;
         } else {
             self.settle();
         }
+        let wait = self.wait();
+        self.router.gate.observe(&self.ws, wait);
         self.overdue.update(&self.ws, &self.router.commands.engine);
         if let Some(node) = self.ws.session.client.node() {
             self.ws.decorations.advance(node);
@@ -266,7 +269,7 @@ impl App {
     /// Returns whether an event is typing in a body, or terminal output. These are painted before
     /// tags and layout are updated.
     fn is_typing(&self, event: &Event) -> bool {
-        !self.is_holding_input()
+        self.wait().is_none()
             && !self.router.overlays.has_keyboard()
             && match event {
                 Event::Input(input) => match self.router.peek(&self.ws, input.clone()) {
@@ -347,40 +350,38 @@ impl App {
             if self.startup.is_finished() {
                 self.router.observe_jumps(&self.ws);
             }
-            if self.is_holding_input() {
-                return;
-            }
-            if self.router.play_step(&mut self.ws) {
+            if self.wait().is_none() && self.router.play_step(&mut self.ws) {
                 continue;
             }
-            if self.router.macros.is_playing() {
-                return;
-            }
-            let held = self
-                .router
-                .overlays
-                .dialogs
-                .pop_input()
-                .or_else(|| self.router.follow_ups.pop_front());
-            let Some(input) = held.or_else(|| self.router.gate.pop_input()) else {
+            let Some(input) = self.next_held_input() else {
+                // Refused input may have left text to recover.
+                if !self.ws.pending.is_empty() {
+                    self.router.run_pending(&mut self.ws);
+                }
                 return;
             };
             self.router.route_input(&mut self.ws, input);
         }
     }
 
-    fn is_holding_input(&self) -> bool {
-        !self.startup.is_finished()
-            || self.router.clipboard.deadline().is_some()
-            || self.router.launch.deadline().is_some()
-            || self
-                .ws
-                .session
-                .delivery
-                .direct
-                .busy_until(self.ws.now)
-                .is_some()
-            || self.router.commands.busy_until(self.ws.now).is_some()
+    fn wait(&self) -> Option<Wait> {
+        let startup = (!self.startup.is_finished()).then_some(Wait::Startup);
+        startup.or_else(|| self.router.wait(&self.ws))
+    }
+
+    fn next_held_input(&mut self) -> Option<Input> {
+        let playing = self.router.macros.is_playing().then_some(Wait::Brief);
+        let (wait, router) = (self.wait().or(playing), &mut self.router);
+        let caused = || {
+            router
+                .overlays
+                .dialogs
+                .chosen
+                .take()
+                .or_else(|| router.follow_ups.pop_front())
+        };
+        let caused = wait.is_none().then(caused).flatten();
+        caused.or_else(|| router.gate.pop(&router.bindings.keymap, wait))
     }
 
     fn accept_input(&mut self, input: Input) {
@@ -391,20 +392,30 @@ impl App {
         {
             return;
         }
-        if self
-            .startup
-            .is_abandoned_by(&input, &self.router.gate, &self.router.bindings.keymap)
-        {
-            self.ws.leave("");
-        } else if self.is_holding_input()
-            || self.router.overlays.dialogs.has_input()
-            || self.router.macros.is_playing()
-            || !self.router.follow_ups.is_empty()
-            || !self.router.gate.inputs().is_empty()
-        {
-            self.router.gate.push_input(&mut self.ws, input);
-        } else {
-            self.router.route_input(&mut self.ws, input);
+        let is_behind = !self.router.follow_ups.is_empty() || self.router.macros.is_playing();
+        let wait = self.wait().or(is_behind.then_some(Wait::Brief));
+        let (ws, router) = (&mut self.ws, &mut self.router);
+        // Keys for a tool's dialog may be a password.
+        let secret = (wait == Some(Wait::Dialog)).then_some(Target::Program);
+        match router.gate.admit(ws, &router.bindings.keymap, wait, input) {
+            Verdict::Held => {}
+            Verdict::Pass(input) => {
+                router.route_input(ws, input);
+                if secret.is_some() && !router.overlays.dialogs.is_waiting() {
+                    router.follow_ups.clear();
+                    router.gate.refuse(ws, &router.bindings.keymap, secret);
+                }
+            }
+            Verdict::Cancel(Some(_)) if wait == Some(Wait::Startup) => {
+                ws.leave("");
+            }
+            Verdict::Cancel(input) => {
+                let files = (wait == Some(Wait::Startup)).then(|| self.startup.abandon());
+                router.cancel_wait(ws, files.or(secret));
+                if let Some(input) = input {
+                    router.route_input(ws, input);
+                }
+            }
         }
     }
 
@@ -439,7 +450,7 @@ impl App {
                 ws.last_window = shown.focus.and_then(ViewId::window);
                 ws.message = shown.message;
                 // Held clicks were aimed at the excerpt's layout, which a listing would change.
-                if !self.router.gate.inputs().is_empty() {
+                if !self.router.gate.is_empty() {
                     self.startup.opening.directory = None;
                 }
             }
@@ -514,18 +525,24 @@ impl App {
     }
 
     fn status(&self) -> Status {
-        if self.excerpt.shown.is_some() && !self.router.gate.inputs().is_empty() {
+        if self.excerpt.shown.is_some() && !self.router.gate.is_empty() {
             return Status {
                 text: "attaching; your input is queued".into(),
                 is_alarm: false,
             };
         }
         let overdue = self.overdue.warning(&self.ws, &self.router.commands.engine);
-        if let Some(text) = overdue.filter(|_| !self.ws.message.is_alarm) {
-            return Status {
-                text,
-                is_alarm: true,
-            };
+        let is_alarm = overdue.is_some();
+        // A dialog explains its own wait.
+        let is_held =
+            self.router.gate.is_announced(self.ws.now) && self.wait() != Some(Wait::Dialog);
+        let held = is_held.then(|| "keys wait for the window; Esc cancels".to_owned());
+        let text = match (overdue, held) {
+            (Some(overdue), Some(_)) => Some(format!("{overdue}; Esc cancels")),
+            (overdue, held) => overdue.or(held),
+        };
+        if let Some(text) = text.filter(|_| !self.ws.message.is_alarm) {
+            return Status { text, is_alarm };
         }
         let offline = self.connection.status(|| pending::text(&self.ws));
         self.router.status(&self.ws, offline).status
@@ -626,7 +643,7 @@ impl App {
             self.ws.session.delivery.direct.busy_until(self.ws.now),
             self.router.overlays.deadline(self.ws.now),
             self.router.macros.deadline(self.ws.now),
-            self.router.launch.deadline(),
+            self.router.gate.deadline(self.ws.now),
             self.router.clipboard.deadline(),
             self.router.pointer.deadline(),
             self.router.terminal.echo.deadline(),

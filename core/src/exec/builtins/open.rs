@@ -85,6 +85,7 @@ pub(super) fn open_each(cx: &mut Context<'_>, names: &str, placement: Option<Pla
             continue;
         }
         let (path, address) = (join(&directory, file), address.to_owned());
+        cx.task().moves_focus = true;
         cx.probe(
             vec![format!("{path}:{address}")],
             move |cx, found| match found.first() {
@@ -104,6 +105,7 @@ pub(super) fn opened(cx: &mut Context<'_>, reply: Reply, target: Target) -> Resu
     if is_new {
         cx.status("a new file");
     }
+    cx.task().moves_focus = true;
     // A client that has fallen behind receives the buffer later, in a snapshot.
     let deadline = cx.task().script.map(|_| cx.env.now.after(GRACE_UI_MS));
     cx.until(
@@ -132,10 +134,10 @@ fn show(cx: &mut Context<'_>, buffer: BufferId, target: Target) -> Result {
     };
     let view = ViewId::Body(window);
     cx.focus(view, ROWS_MIN)?;
+    cx.task().moves_focus = !target.address.is_empty();
     if target.address.is_empty() && !target.awaits_load && cx.task().script.is_none() {
         return Ok(());
     }
-    cx.task().moves_focus = !target.address.is_empty();
     cx.after_load(buffer, move |cx| {
         cx.task().moves_focus = false;
         if target.address.is_empty() || cx.env.buffer(view).is_err() {

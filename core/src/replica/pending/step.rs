@@ -1,5 +1,6 @@
 //! One item of pending input, and the stages that it goes through.
 
+use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
@@ -26,7 +27,8 @@ pub trait Task {
     /// Returns whether it must stay in order with other uses of the clipboard, in any buffer.
     fn uses_clipboard(&self) -> bool;
 
-    /// Absorbs the next task at the same selections, if one step can do both. Returns whether it did.
+    /// Absorbs the next task at the same selections, if one step can do both. Returns whether it
+    /// did.
     fn merge(&mut self, next: &Self) -> bool;
 }
 
@@ -59,7 +61,7 @@ pub(super) enum Stage<T> {
     /// The task has not had its turn.
     Queued(T),
     /// The task has made a plan for another leader.
-    Planned(Planned, Delivery),
+    Planned(Box<Planned>, Delivery),
     /// The text could not be applied, and this change adds it to `+Recovered`.
     Recovering(String, Change, Delivery),
 }
@@ -82,7 +84,9 @@ pub(super) struct Planned {
     starts: Anchor<Vec<Span>>,
     group: GroupId,
     /// The selections once the splices are applied.
-    pub(super) selections: Anchor<Selections>,
+    selections: Anchor<Selections>,
+    /// The same, as first anchored.
+    planned_selections: Anchor<Selections>,
     /// The text to recover if they never are.
     pub(super) text: String,
     /// How often the leader did not have the version that the plan was proposed on.
@@ -113,7 +117,8 @@ impl<T: Task> Step<T> {
     pub(super) fn text(&self) -> &str {
         match &self.stage {
             Stage::Queued(task) => task.text().unwrap_or_default(),
-            Stage::Planned(Planned { text, .. }, _) | Stage::Recovering(text, ..) => text,
+            Stage::Planned(planned, _) => &planned.text,
+            Stage::Recovering(text, ..) => text,
         }
     }
 
@@ -169,11 +174,13 @@ impl<T> Stage<T> {
 impl Planned {
     pub(super) fn new(node: &Node, buffer: BufferId, plan: Plan, group: GroupId) -> Option<Self> {
         let revision = node.revision(buffer);
+        let selections = Anchor::after(revision, &plan.splices, plan.selections);
         let starts = plan.splices.iter().map(|splice| Span::at(splice.at.q0));
         Some(Self {
             base: node.state().buffer(buffer)?.text().clone(),
             starts: Anchor::new(revision, starts.collect(), Gravity::Carried),
-            selections: Anchor::after(revision, &plan.splices, plan.selections),
+            planned_selections: selections.clone(),
+            selections,
             text: plan.splices.iter().map(|it| it.text.as_str()).collect(),
             splices: plan.splices,
             group,
@@ -188,7 +195,8 @@ impl Planned {
 
     /// Returns the plan as changes to the current version, unless its place is lost or the text
     /// that it replaces has changed.
-    pub(super) fn changes(&self, node: &Node) -> Option<Vec<Change>> {
+    pub(super) fn changes(&mut self, node: &Node) -> Option<Vec<Change>> {
+        self.update(node);
         let buffer = self.starts.revision().buffer();
         let current = node.state().buffer(buffer)?;
         let (base, text) = (current.version(), current.text());
@@ -198,7 +206,10 @@ impl Planned {
             let is_intact = at.fits(text.len()) && text.slice(at) == self.base.slice(splice.at);
             is_intact.then(|| Splice::new(at, splice.text.clone()))
         });
-        let splices = splices.collect::<Option<_>>()?;
+        let splices: Vec<_> = splices.collect::<Option<_>>()?;
+        // An earlier attempt may have been applied here, and then dropped by a snapshot.
+        self.selections
+            .hide_again(&self.planned_selections, &splices);
         let edit = Change::Edit {
             buffer,
             base,

@@ -10,10 +10,8 @@ use super::scroll::{Reveal, reveal};
 use super::windows::uncover_rows;
 use super::workspace::Workspace;
 
-/// How long input waits for the result of an Edit. After that the UI responds while it runs.
+/// How long all input waits for the result of an Edit. After that only its buffer's input does.
 const JOB_WAIT_MS: u64 = 200;
-/// How long input waits for the window of a file that is being opened.
-const OPEN_WAIT_MS: u64 = 1000;
 /// The least height of a window with new output.
 const OUTPUT_ROWS_MIN: u16 = 6;
 const KEYS_WINDOW: &str = "+Keys";
@@ -76,14 +74,7 @@ impl Commands {
 
     /// Returns until when input is held back so that it applies to the last command's result.
     pub(super) fn busy_until(&self, now: Millis) -> Option<Millis> {
-        let wait = if self.running_count > 0 {
-            JOB_WAIT_MS
-        } else if self.engine.is_opening() {
-            OPEN_WAIT_MS
-        } else {
-            return None;
-        };
-        Some(self.started?.after(wait)).filter(|end| now < *end)
+        Some(self.started?.after(JOB_WAIT_MS)).filter(|end| self.running_count > 0 && now < *end)
     }
 
     pub(super) const fn tally(&self) -> Tally {

@@ -1,7 +1,7 @@
 //! The prompt or picker that has the keyboard, whether it is built in or a tool's.
 //!
-//! Keys typed ahead of a dialog, or of its items, are held and replayed in order, so their effect
-//! does not depend on how fast the tool or the connection is.
+//! Keys typed ahead of a dialog, or of its items, wait at the input gate, so their effect does
+//! not depend on how fast the tool or the connection is.
 
 mod late;
 mod list;
@@ -10,8 +10,6 @@ mod preview;
 mod query;
 mod sources;
 mod unlisted;
-
-use std::collections::VecDeque;
 
 use apex_core::exec::{self, Invocation, UiCommand};
 use apex_core::exec::{Kind, kind_of};
@@ -33,7 +31,6 @@ use crate::input::{Action, Edit, Input, Mouse, MouseKind};
 use crate::view::floating::dialog::Shape;
 use crate::view::grid::Grid;
 
-const HELD_COUNT_MAX: usize = 4096;
 const RECENT_COUNT_MAX: usize = 256;
 
 /// Where a dialog's items come from and where its result goes.
@@ -67,7 +64,8 @@ struct Dialog {
 #[derive(Debug, Default)]
 pub(super) struct Dialogs {
     open: Option<Dialog>,
-    held: VecDeque<Input>,
+    /// The input that the user chose in the palette, until it is routed.
+    pub(super) chosen: Option<Input>,
     /// The tool that the user's last input went to. No other may take the keyboard.
     invited: Option<String>,
     late: LateAnswers,
@@ -196,24 +194,11 @@ impl Dialogs {
         }
     }
 
-    fn is_holding(&self) -> bool {
-        self.next_session.is_some()
-            || self.open.as_ref().is_some_and(|dialog| {
-                dialog.picker.is_waiting() || matches!(dialog.owner, Owner::Expected { .. })
-            })
-    }
-
-    pub(super) fn has_input(&self) -> bool {
-        !self.is_holding() && !self.held.is_empty()
-    }
-
-    /// Returns the next held input, once it can take effect.
-    pub(super) fn pop_input(&mut self) -> Option<Input> {
-        if self.is_holding() {
-            None
-        } else {
-            self.held.pop_front()
-        }
+    /// Returns whether input must wait for the dialog or its items.
+    pub(super) fn is_waiting(&self) -> bool {
+        self.open.as_ref().is_some_and(|dialog| {
+            dialog.picker.is_waiting() || matches!(dialog.owner, Owner::Expected { .. })
+        })
     }
 
     /// Returns whether a dialog used an input. `bound` is the input after the key bindings.
@@ -224,7 +209,7 @@ impl Dialogs {
         bound: Option<&Input>,
         clipboard: &str,
     ) -> bool {
-        let is_holding = self.is_holding();
+        let is_waiting = self.is_waiting();
         let Some(dialog) = &mut self.open else {
             if !matches!(
                 input,
@@ -235,7 +220,7 @@ impl Dialogs {
             ) {
                 self.invited = None;
             }
-            return is_holding;
+            return self.next_session.is_some();
         };
         let areas = dialog.picker.areas(ws);
         let is_used = match bound {
@@ -247,14 +232,7 @@ impl Dialogs {
                 y,
                 ..
             })) if !areas.main.contains(x, y) && !areas.preview.contains(x, y) => true,
-            _ if is_holding => {
-                if self.held.len() >= HELD_COUNT_MAX {
-                    ws.error(&"too many keys are waiting for the tool; press Esc");
-                } else if !matches!(input, Input::Mouse(_)) {
-                    self.held.push_back(input.clone());
-                }
-                return true;
-            }
+            Some(Input::Mouse(_)) if is_waiting => return true,
             Some(Input::Action(Action::TAKE_OVER | Action::COMMAND_LINE | Action::HELP)) => false,
             Some(Input::Command(name))
                 if matches!(
@@ -270,9 +248,6 @@ impl Dialogs {
                 return true;
             }
         };
-        if is_holding {
-            self.held.clear();
-        }
         self.invited = None;
         self.cancel(ws);
         is_used
@@ -341,7 +316,7 @@ impl Dialogs {
                     Owner::Arguments(name.to_string()),
                 );
             }
-            Some(Target::Input { input, .. }) => self.held.push_front(input.clone()),
+            Some(Target::Input { input, .. }) => self.chosen = Some(input.clone()),
             Some(Target::Window(id)) if ws.state().window(*id).is_some() => windows::show(ws, *id),
             Some(Target::Window(_)) => ws.error(&"that window has been closed"),
             Some(Target::Session(name)) => self.switch_to(ws, name),
@@ -375,7 +350,13 @@ impl Dialogs {
         }
     }
 
-    pub(super) fn on_update(&mut self, ws: &mut Workspace, tool: AttachmentId, update: Update) {
+    pub(super) fn on_update(
+        &mut self,
+        ws: &mut Workspace,
+        tool: AttachmentId,
+        update: Update,
+        has_type_ahead: bool,
+    ) {
         let (id, mut options, is_prompt) = match update {
             Update::Picker(id, options) => (id, options, false),
             Update::Prompt { id, title, text } => (
@@ -388,7 +369,7 @@ impl Dialogs {
                 true,
             ),
             Update::CommandFinished(name) if self.late.take_finished(&name) => return,
-            other => return self.change(ws, tool, other),
+            other => return self.change(ws, tool, other, has_type_ahead),
         };
         let name = tools::name(ws, tool);
         if self.late.take_dialog(name) || self.invited.as_deref() != Some(name) {
@@ -413,7 +394,13 @@ impl Dialogs {
         );
     }
 
-    fn change(&mut self, ws: &Workspace, sender: AttachmentId, update: Update) {
+    fn change(
+        &mut self,
+        ws: &Workspace,
+        sender: AttachmentId,
+        update: Update,
+        has_type_ahead: bool,
+    ) {
         let Some(dialog) = &mut self.open else { return };
         let is_open = |target| match dialog.owner {
             Owner::Tool { tool, id, .. } => (tool, id) == (sender, target),
@@ -443,12 +430,12 @@ impl Dialogs {
                 return;
             }
             (Update::Close(id), _) if is_open(id) => {
-                !self.held.is_empty() || !dialog.picker.options.query.is_empty()
+                has_type_ahead || !dialog.picker.options.query.is_empty()
             }
             (Update::CommandFinished(name), Owner::Expected { command, .. })
                 if command.name() == name =>
             {
-                !self.held.is_empty() && command.opens_dialog(ws)
+                has_type_ahead && command.opens_dialog(ws)
             }
             _ => return,
         };

@@ -30,11 +30,10 @@ use super::overlay::prompt::{History, Prompt};
 use super::overlay::stack::{Outcome, Overlays};
 use super::resave::Resave;
 use super::sync::exit::ExitGuard;
-use super::sync::gate::Gate;
+use super::sync::gate::{Gate, Target, Wait};
 use super::sync::pending::{self, Ready, Turn};
 use super::sync::recovery::Recovery;
 use super::task::Task;
-use super::terminal::launch::Launch;
 use super::terminal::{TerminalInput, win};
 use super::themes::Themes;
 use super::workspace::Workspace;
@@ -64,7 +63,6 @@ pub(super) struct Router {
     history: History,
     pub(super) commands: Commands,
     pub(super) terminal: TerminalInput,
-    pub(super) launch: Launch,
     pub(super) notices: Notices,
     pub(super) themes: Themes,
     pub(super) gate: Gate,
@@ -112,6 +110,27 @@ impl Router {
         line
     }
 
+    /// Returns why input cannot be routed now.
+    pub(super) fn wait(&self, ws: &Workspace) -> Option<Wait> {
+        let is_busy = self.clipboard.deadline().is_some()
+            || ws.session.delivery.direct.busy_until(ws.now).is_some()
+            || self.commands.busy_until(ws.now).is_some();
+        let dialog = self.overlays.dialogs.is_waiting().then_some(Wait::Dialog);
+        dialog
+            .or(self.gate.wait())
+            .or(is_busy.then_some(Wait::Brief))
+    }
+
+    /// Gives up on what the held input waits for, so that it cannot take the focus later.
+    pub(super) fn cancel_wait(&mut self, ws: &mut Workspace, target: Option<Target>) {
+        self.follow_ups.clear();
+        self.stop_playing(ws);
+        pending::cancel_focus_moves(ws);
+        self.call_engine(ws, Engine::cancel_focus_moves);
+        ws.info("cancelled");
+        self.gate.refuse(ws, &self.bindings.keymap, target);
+    }
+
     pub(super) fn run_pending(&mut self, ws: &mut Workspace) {
         while let Some((turn, ready)) = Turn::next(ws) {
             if let Some(ready) = ready {
@@ -120,7 +139,7 @@ impl Router {
             turn.end(ws);
         }
         ws.pending.update(&mut ws.session.client, ws.now);
-        self.launch.advance(ws, &self.commands, &mut self.gate);
+        self.gate.advance(ws, &self.bindings.keymap, &self.commands);
     }
 
     pub(super) fn route_input(&mut self, ws: &mut Workspace, input: Input) {
@@ -230,9 +249,6 @@ impl Router {
     /// Routes the input `raw`, which the keymap has turned into `bound`.
     fn route_bound(&mut self, ws: &mut Workspace, raw: &Input, bound: Option<Input>) {
         if let Some(bound) = &bound {
-            if self.launch.discards(ws, bound) {
-                return;
-            }
             ws.message = Status::default();
             if bound.kind() == Kind::Paste && self.clipboard.is_stale(ws) {
                 return self.clipboard.read_for(ws, Paste::Key(bound.clone()));
@@ -398,7 +414,7 @@ impl Router {
                 if let Some(picker) = dialog::built_in(ws, &invocation) {
                     self.route_ui_command(ws, ws.command_view(), picker);
                 } else if let Some(invocation) = self.overlays.dialogs.admit(ws, invocation) {
-                    self.launch.on_request(ws, &invocation);
+                    self.gate.expect(ws, &invocation, self.commands.tally());
                     if let Some(invocation) = pending::admit_command(ws, invocation) {
                         self.carry_out(ws, Ready::Command(invocation));
                     }
@@ -444,8 +460,6 @@ impl Router {
             }
             Ready::Command(invocation) => {
                 self.editor.end_undo_step();
-                self.launch
-                    .on_command(ws, &invocation, self.commands.tally());
                 self.resave.on_command(ws, &invocation);
                 let effects = self.commands.start(ws, invocation);
                 self.route_effects(ws, effects);
@@ -576,7 +590,9 @@ impl Router {
                     self.route(ws, save.map(Intent::Run));
                 }
                 if let Some(update) = self.overlays.assist.on_update(ws, tool, update) {
-                    self.overlays.dialogs.on_update(ws, tool, update);
+                    self.overlays
+                        .dialogs
+                        .on_update(ws, tool, update, !self.gate.is_empty());
                 }
                 return;
             }

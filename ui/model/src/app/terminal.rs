@@ -2,7 +2,6 @@
 
 pub(super) mod copy;
 mod echo;
-pub(super) mod launch;
 pub(super) mod views;
 pub(super) mod win;
 

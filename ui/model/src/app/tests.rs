@@ -38,7 +38,7 @@ use apex_core::model::entry::BufferKind;
 use apex_core::model::entry::{ApplyLimits, BufferOp, MetaOp, Saved};
 use apex_core::model::proposal::Change;
 use apex_core::protocol::request::{DaemonRequest, FileRequest, ProcessRequest, Request, Save};
-use apex_core::protocol::v2::extension::ClientFrame;
+use apex_core::protocol::v2::extension::{self, ClientFrame};
 use apex_core::protocol::v2::{
     Answer, ErrorCode, ErrorMessage, Pipe, PipeOutput, SessionName, Takeover, adapter,
 };
@@ -87,7 +87,7 @@ pub(super) struct Ui {
     model: Model,
     /// What the model has sent and the daemon has not received.
     to_daemon: Vec<ClientMessage>,
-    requests: Vec<(RequestId, Request)>,
+    requests: Vec<(RequestId, extension::Request)>,
     jobs: Vec<exec::Job>,
     spool: Vec<u8>,
     connection: ConnectionId,
@@ -542,7 +542,9 @@ impl World {
                     self.tell_daemon(ui, message);
                 }
             }
-            if is_quiet {
+            if let Some((place, _)) = self.authority.take_items().pop() {
+                self.sync_journal_to(place);
+            } else if is_quiet {
                 return;
             }
         }

@@ -1,6 +1,5 @@
 //! Shows the visible text of a large session while its snapshot loads. Input is held meanwhile.
 
-use apex_core::exec::{Kind, kind_of};
 use apex_core::ids::RequestId;
 use apex_core::model::entry::BufferKind;
 use apex_core::model::state::State;
@@ -11,7 +10,6 @@ use super::gate::Gate;
 use crate::app::terminal::views::TerminalViews;
 use crate::app::workspace::Workspace;
 use crate::input::keymap::Keymap;
-use crate::input::{Edit, Erase, Input};
 
 #[derive(Debug, Default)]
 pub(crate) struct Excerpt {
@@ -56,26 +54,14 @@ impl Excerpt {
         true
     }
 
-    /// Describes the held text that was typed into an ordinary file. It ends at the first input
-    /// that could have moved the focus, because later keys may be a secret.
+    /// Describes the held text that was typed into an ordinary file.
     pub(crate) fn report(&self, gate: &Gate, keymap: &Keymap) -> Option<String> {
         let shown = self.shown.as_ref()?;
         let (_, buffer, _) = shown.text(shown.focus?)?;
         if buffer.kind() != BufferKind::File || buffer.is_private() {
             return None;
         }
-        let mut text = String::new();
-        for input in gate.inputs() {
-            match keymap.resolve(input.clone()) {
-                Some(Input::Edit(edit)) if edit.text().is_some() => text.extend(edit.text()),
-                Some(Input::Edit(Edit::Erase(Erase::Char))) => {
-                    text.pop();
-                }
-                Some(Input::Edit(Edit::Erase(_) | Edit::Move(_) | Edit::Extend(_))) => {}
-                Some(Input::Command(name)) if kind_of(&name) == Kind::Save => {}
-                _ => break,
-            }
-        }
+        let text = gate.typed(keymap);
         (!text.is_empty()).then(|| format!("typed in {}:\n{text}", buffer.name()))
     }
 

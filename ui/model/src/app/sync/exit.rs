@@ -85,7 +85,7 @@ fn private_warnings(ws: &Workspace, engine: &Engine, recovery: &Recovery) -> Vec
 pub(crate) fn has_unconfirmed(ws: &Workspace, engine: &Engine, gate: &Gate) -> bool {
     let client = &ws.session.client;
     !ws.pending.is_empty()
-        || !gate.inputs().is_empty()
+        || !gate.is_empty()
         || client.is_recovering()
         || client.unsynced_count() > 0
         || engine.saving().next().is_some()
@@ -99,7 +99,7 @@ pub(crate) fn report(
     recovery: &Recovery,
 ) -> Option<String> {
     // Their target is unknown, so they could be a secret.
-    let count = gate.inputs().len();
+    let count = gate.len();
     let held = (count > 0).then(|| format!("the last {count} keys were not applied"));
     if !ws.session.is_attached() {
         return held;

@@ -156,9 +156,34 @@ pub(crate) fn push(ws: &mut Workspace, view: ViewId, task: Task) {
 }
 
 /// Returns whether a command of this kind is queued.
-pub(crate) fn has_command(ws: &Workspace, kind: Kind) -> bool {
+fn has_command(ws: &Workspace, kind: Kind) -> bool {
     let is_wanted = |task: &Task| matches!(task, Task::Command(it, _) if is_command(ws, it, kind));
     ws.pending.tasks().any(|(_, task)| is_wanted(task))
+}
+
+/// Returns whether a queued command could open a window for later keys.
+pub(crate) fn may_move_focus(ws: &Workspace) -> bool {
+    ws.pending.tasks().any(|(_, task)| moves_focus(ws, task))
+}
+
+/// Drops the queued commands that could open a window for later keys.
+pub(crate) fn cancel_focus_moves(ws: &mut Workspace) {
+    let tasks = ws.pending.tasks();
+    let mut is_kept = tasks
+        .map(|(_, task)| !moves_focus(ws, task))
+        .collect::<Vec<_>>()
+        .into_iter();
+    ws.pending.retain(|_| is_kept.next().unwrap_or(true));
+}
+
+fn moves_focus(ws: &Workspace, task: &Task) -> bool {
+    match task {
+        Task::Command(Invocation::Look { .. } | Invocation::LookBack { .. }, _) => true,
+        Task::Command(it, _) => {
+            is_command(ws, it, Kind::Open) || is_command(ws, it, Kind::Terminal)
+        }
+        Task::Edit(_) | Task::Lease(_) => false,
+    }
 }
 
 /// Returns whether any command waits for its turn or for a lease.

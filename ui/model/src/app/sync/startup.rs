@@ -4,7 +4,6 @@
 use std::collections::BTreeSet;
 
 use apex_core::exec::Invocation;
-use apex_core::exec::Kind;
 use apex_core::ids::{
     AttachmentId, BufferId, Millis, ProposalId, RequestId, SERVER, Shard, ViewId, WindowId,
 };
@@ -12,17 +11,16 @@ use apex_core::limits::TRANSFER_MS;
 use apex_core::model::entry::{AttachmentKind, BufferKind};
 use apex_core::model::proposal::Outcome;
 use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage};
-use apex_core::replica::client::{private_recovery, recovery};
+use apex_core::replica::client::recovery;
 use apex_core::replica::node::windows::Placement;
 use apex_core::replica::node::{Node, NodeError};
 use apex_core::replica::private::is_private_name;
 
-use super::gate::Gate;
+use super::gate::{Gate, Target};
 use crate::app::commands::Commands;
 use crate::app::events::{Effect, Opening};
 use crate::app::windows::uncover;
 use crate::app::workspace::Workspace;
-use crate::input::Input;
 use crate::input::keymap::Keymap;
 use crate::view::is_guide;
 
@@ -77,14 +75,12 @@ impl Startup {
         self.deadline.filter(|_| !self.is_finished)
     }
 
-    /// Returns whether an input exits without waiting for start-up: Exit with nothing typed before
-    /// it, or a second Exit.
-    pub(crate) fn is_abandoned_by(&self, input: &Input, gate: &Gate, keymap: &Keymap) -> bool {
-        !self.is_finished
-            && gate.inputs().back().is_none_or(|last| last == input)
-            && keymap
-                .resolve(input.clone())
-                .is_some_and(|input| input.kind() == Kind::Exit)
+    /// Stops waiting for the files, and returns what the held input was meant for.
+    pub(crate) const fn abandon(&mut self) -> Target {
+        self.is_finished = true;
+        Target::File {
+            is_private: self.opening.is_private,
+        }
     }
 
     /// Takes the next step. Returns the files to open once their time has come.
@@ -206,27 +202,7 @@ impl Startup {
         self.is_finished = !is_working && (is_ready || self.deadline <= Some(ws.now));
         let wanted_files = self.opened_count + self.opening.files.len() > 0;
         if self.is_finished && wanted_files && tally.focused == 0 && !ws.session.is_watcher {
-            self.divert_input(ws, gate, keymap);
-        }
-    }
-
-    /// Keeps keys meant for a file that did not open out of whichever buffer has the focus.
-    fn divert_input(&self, ws: &mut Workspace, gate: &mut Gate, keymap: &Keymap) {
-        let mut text = String::new();
-        while let Some(input) = gate.pop_input() {
-            if let Some(Input::Edit(edit)) = keymap.resolve(input) {
-                text.extend(edit.text());
-            }
-        }
-        if !text.is_empty() {
-            let change = if self.opening.is_private {
-                private_recovery
-            } else {
-                recovery
-            };
-            let directory = ws.directory(ViewId::Top);
-            ws.session
-                .propose(change(&directory, "a file that did not open", &text));
+            gate.refuse(ws, keymap, Some(self.abandon()));
         }
     }
 

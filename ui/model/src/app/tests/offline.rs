@@ -1,5 +1,7 @@
 //! Connections that end: the user types on, and what needs the daemon says so.
 
+use apex_core::ids::{Place, Version};
+use apex_core::journal::{Checkpoint, Kept, Marks};
 use apex_core::limits::GRACE_UI_MS;
 
 use super::*;
@@ -24,10 +26,33 @@ impl World {
     }
 
     /// Gives a UI another connection.
-    fn connect(&mut self, ui: usize) {
+    pub(super) fn connect(&mut self, ui: usize) {
         let hello = self.hello(ui);
         self.tell_daemon(ui, hello);
         self.run();
+    }
+
+    /// Starts the daemon's journal, and returns a state that [`Self::restart`] can go back to.
+    pub(super) fn checkpoint(&mut self) -> Checkpoint {
+        let checkpoint = self.authority.begin_journal();
+        self.sync_journal_to(checkpoint.upto);
+        checkpoint
+    }
+
+    /// Replaces the daemon by one that has lost everything after a checkpoint. No UI is connected.
+    pub(super) fn restart(&mut self, checkpoint: Checkpoint) {
+        (0..self.uis.len()).for_each(|ui| self.cut(ui));
+        let run = Incarnation(uuid::Uuid::from_u128(self.uis[0].connection.raw().into()));
+        let items = Vec::new();
+        self.authority = Authority::recover(Kept { checkpoint, items }, run, self.now).unwrap();
+        self.checkpoint();
+    }
+
+    pub(super) fn sync_journal_to(&mut self, place: Place) {
+        let (written, synced, mut out) = (place, place, Vec::new());
+        self.authority
+            .note_journal_progress(Marks { written, synced }, &mut out);
+        self.deliver(out);
     }
 
     /// Does what a key says, and says nothing of it to the daemon.
@@ -124,6 +149,7 @@ fn what_needs_the_daemon_says_so_and_changes_nothing() {
     world.edit(0, ",|sort");
     assert_eq!(world.status(0), OFFLINE);
     world.uis[0].app.open("/t/", "g");
+    world.uis[0].app.settle();
     world.act(0, "key Esc");
     assert_eq!(world.shown(0, view), "b\na|\n");
     world.connect(0);
@@ -297,4 +323,37 @@ fn what_a_watcher_types_offline_is_seen_kept_and_not_lost() {
     assert_eq!(world.text_of("/t/f").unwrap(), "textabcd");
     assert!(spooled(&world).is_empty());
     world.check_hashes();
+}
+
+#[test]
+fn after_a_restart_only_text_that_nobody_applied_again_is_reported_as_lost() {
+    for is_own in [true, false] {
+        let (mut world, _) = on("|END");
+        let checkpoint = world.checkpoint();
+        if is_own {
+            world.cut(0);
+            world.act(0, "type one ");
+        } else {
+            let buffer = world.uis[0].app.ws.state().buffer_named("/t/f").unwrap();
+            let (base, splices) = (Version::new(1), vec![Splice::new(Span::at(0), "one ")]);
+            world.propose(vec![Change::Edit {
+                buffer,
+                base,
+                splices,
+            }]);
+        }
+        world.restart(checkpoint);
+        world.join(80, 24, Takeover::Steal);
+        world.connect(0);
+        world.act(0, "key F2\ntype two ");
+        world.tell_daemon(1, ClientMessage::Detach);
+        world.run();
+        let recovered = world.text_of("/t/+Recovered");
+        if is_own {
+            assert_eq!(world.text_of("/t/f").unwrap(), "one two END");
+            assert_eq!(recovered, None);
+        } else {
+            assert!(recovered.unwrap().contains("one END"));
+        }
+    }
 }

@@ -285,3 +285,207 @@ fn keys_stay_in_order_across_random_transfers() {
 fn keys_stay_in_order_across_random_steals() {
     (0..200).for_each(|seed| edit_across_takeovers(seed, true));
 }
+
+/// Returns a world in which the user is in /t/f and has just run a command that nobody has heard.
+fn after_unheard(command: &'static str) -> World {
+    let mut world = World::new(120, 40);
+    world.disk.insert("/t/g".into(), "one\ntwo\n".into());
+    world.open("/t/f", "|old");
+    world.update(0, Event::Input(Input::command(command)));
+    world
+}
+
+impl World {
+    /// Lets time pass for the first UI alone.
+    fn stall(&mut self, ms: u64) {
+        self.now = self.now.after(ms);
+        self.update(0, Event::Due);
+    }
+}
+
+#[test]
+fn keys_wait_for_a_file_however_long_it_takes_to_open() {
+    for (command, expected) in [("New g", "abone\ntwo\n"), ("New g:#4", "one\nabtwo\n")] {
+        for delay in [0, 1500, 60_000] {
+            let mut world = after_unheard(command);
+            world.press(0, "a");
+            world.stall(delay);
+            assert_eq!(world.status(0).contains("Esc cancels"), delay > 0);
+            world.press(0, "b");
+            world.run();
+            assert_eq!(world.text_of("/t/g").unwrap(), expected, "{delay}");
+            assert_eq!(world.text_of("/t/f").unwrap(), "old");
+        }
+    }
+}
+
+#[test]
+fn keys_wait_for_an_open_that_is_queued_behind_edits() {
+    let mut world = starting_on("");
+    world.disk.insert("/t/h".into(), String::new());
+    world.run();
+    world.press(1, "a");
+    world.update(1, Event::Input(Input::command("New h")));
+    world.press(1, "b");
+    world.run();
+    world.read_on();
+    assert_eq!(world.text_of("/t/g").unwrap(), "aone\ntwo\n");
+    assert_eq!(world.text_of("/t/h").unwrap(), "b");
+}
+
+#[test]
+fn keys_for_an_open_that_fails_are_recovered_until_the_user_pauses() {
+    let mut world = after_unheard("New /forbidden");
+    world.press(0, "before");
+    world.run();
+    world.act(0, "type after\nwait 1000\ntype x");
+    assert_eq!(world.text_of("/t/f").unwrap(), "xold");
+    let recovered = world.text_of("/t/+Recovered").unwrap();
+    assert!(recovered.contains("before") && recovered.contains("after"));
+}
+
+#[test]
+fn escape_and_exit_end_a_wait_and_only_a_possible_password_is_dropped() {
+    for (command, is_kept) in [("New g", true), ("New pass.1/key", false), ("Term", false)] {
+        for way_out in ["Esc", "Ctrl-Q Ctrl-Q"] {
+            let mut world = after_unheard(command);
+            world.press(0, "words");
+            world.stall(1000);
+            world.press(0, way_out);
+            assert!(world.uis[0].app.router.gate.is_empty());
+            assert!(world.uis[0].app.ws.message.is_alarm);
+            world.run();
+            let recovered = world.text_of("/t/+Recovered").unwrap_or_default();
+            assert_eq!(recovered.contains("words"), is_kept, "{command} {way_out}");
+            // The window does not appear later and take the keys.
+            world.press(0, "x");
+            world.run();
+            assert_eq!(world.text_of("/t/f").unwrap(), "xold");
+        }
+    }
+}
+
+#[test]
+fn keys_typed_during_a_long_edit_follow_it() {
+    let expected = |delay| {
+        let mut world = running_edit();
+        world.pass(delay);
+        world.press(0, "Left x");
+        world.finish_jobs();
+        world.text_of("/t/f").unwrap()
+    };
+    assert_eq!(expected(5000), expected(0));
+}
+
+#[test]
+fn a_proposed_word_is_one_undo_step() {
+    let mut world = starting_on("");
+    world.run();
+    world.act(1, "type ab");
+    world.read_on();
+    world.act(1, "type cd\nkey Ctrl-Z");
+    assert_eq!(world.text_of("/t/g").unwrap(), "one\ntwo\n");
+
+    world.act(0, "b1 two\ntype ab\nkey Home\ntype cd");
+    world.act(1, "key Ctrl-Z");
+    assert_eq!(world.text_of("/t/g").unwrap(), "one\nabtwo\n");
+}
+
+/// Ways in which the first UI's unsent edits reach the daemon late.
+const DISRUPTIONS: [fn(&mut World); 4] = [
+    |world| world.join(80, 24, Takeover::Steal),
+    |world| {
+        world.enter(80, 24, Takeover::Steal);
+        while let Some(message) = world.uis[1].from_daemon.pop_front() {
+            world.update(1, Event::Message(message));
+        }
+        world.press(1, "Ctrl-End !");
+        world.flush(1);
+        world.run();
+        world.act(0, "key F2\nwait 5000");
+    },
+    |world| {
+        world.cut(0);
+        world.pass(2 * GRACE_UI_MS);
+        world.connect(0);
+    },
+    |world| {
+        world.cut(0);
+        world.join(80, 24, Takeover::Steal);
+        world.act(1, "key Ctrl-End\ntype !");
+        world.connect(0);
+    },
+];
+
+#[test]
+fn selections_in_overtaken_text_stay_on_it() {
+    for (keys, expected) in [
+        (
+            "onetwo3 Left Shift-Left Shift-Left Shift-Left",
+            "one#3 a a.",
+        ),
+        ("xyz Left", "xy#z a a."),
+        ("xyz Home", "#xyz a a."),
+        ("Right Right Ctrl-D Ctrl-D xy", " xy# xy#."),
+    ] {
+        for (index, disrupt) in DISRUPTIONS.iter().enumerate() {
+            let mut world = World::new(80, 24);
+            world.open("/t/f", "| a a.");
+            world.press(0, keys);
+            disrupt(&mut world);
+            world.act(0, "type #");
+            let text = world.text_of("/t/f").unwrap().replace('!', "");
+            assert_eq!(text, expected, "{keys}, disruption {index}");
+            assert_eq!(world.text_of("/t/+Recovered"), None);
+        }
+    }
+}
+
+#[test]
+fn a_list_of_selections_lasts_until_something_sets_the_dot() {
+    let mut world = World::new(80, 24);
+    world.open("/t/g", "|elsewhere");
+    let view = ViewId::Body(world.open("/t/f", "|a a"));
+    world.act(0, "key Ctrl-D\nkey Ctrl-D\nb1 elsewhere");
+    world.uis[0].app.ws.set_focus(view);
+    world.act(0, "type x");
+    assert_eq!(world.shown(0, view), "x x|");
+    let at = Span::at(0);
+    world.propose(vec![Change::Select { view, at }]);
+    world.act(0, "type y");
+    assert_eq!(world.shown(0, view), "y|x x");
+}
+
+#[test]
+fn cursors_in_every_view_follow_a_tools_edit_and_its_undo() {
+    let mut world = World::new(80, 40);
+    let window = world.open("/t/f", "|a  a");
+    let other = ViewId::Body(world.uis[0].app.ws.node_mut().zerox(window).unwrap());
+    let ws = &mut world.uis[0].app.ws;
+    let selections = ws.selections(other).with(Span::at(4).into());
+    ws.set_selections(other, selections);
+    let (buffer, base) = ws
+        .text(other)
+        .map(|(id, it, _)| (id, it.version()))
+        .unwrap();
+    let splices = vec![Splice::new(Span::new(1, 3), " + 1 + ")];
+    world.propose(vec![Change::Edit {
+        buffer,
+        base,
+        splices,
+    }]);
+    let heads = |world: &World| -> Vec<u64> {
+        world.uis[0]
+            .app
+            .ws
+            .selections(other)
+            .iter()
+            .map(|it| it.head)
+            .collect()
+    };
+    assert_eq!(heads(&world), [0, 9]);
+    world.act(0, "key Ctrl-S\nkey Ctrl-Z");
+    assert_eq!(heads(&world), [0, 4]);
+    world.act(0, "key Ctrl-Z");
+    assert_eq!(heads(&world), [0]);
+}
