@@ -1,5 +1,6 @@
 //! Sessions in memory: an authority, its clients, and queues of messages that a test can delay.
 
+mod anchoring;
 mod arranging;
 mod bounds;
 mod disk;

@@ -3,24 +3,36 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use apex_core::ids::{
-    BufferId, ConnectionId, Epoch, GroupId, Incarnation, ProposalId, RequestId, Version, ViewId,
+    BufferId, ConnectionId, GroupId, Incarnation, ProposalId, RequestId, Version, ViewId,
 };
 use apex_core::model::entry::{AttachmentKind, MetaOp};
 use apex_core::model::proposal::{Change, NO_VERSION, Proposal};
 use apex_core::protocol::v2::{Hello, PipeInput, SessionName, Takeover};
 use apex_core::replica::client::Client;
+use apex_core::replica::pending::{Pending, Role, Task};
 
 use crate::clock::Clock;
 
-/// What a user typed that waits: for the lead of its text, or to be proposed to who has it.
-#[derive(Clone, Debug)]
-pub(crate) struct Waiting {
-    pub(crate) view: ViewId,
-    pub(crate) buffer: BufferId,
-    pub(crate) name: String,
-    pub(crate) text: String,
-    /// Whether it met a change and goes to `+Recovered`.
-    pub(crate) is_recovery: bool,
+/// Typed text, the one kind of task that a simulated user has waiting.
+#[derive(Debug)]
+pub(crate) struct Keys(pub(crate) String);
+
+impl Task for Keys {
+    fn role(&self) -> Role {
+        Role::Edit
+    }
+
+    fn text(&self) -> Option<&str> {
+        Some(&self.0)
+    }
+
+    fn uses_clipboard(&self) -> bool {
+        false
+    }
+
+    fn merge(&mut self, _: &Self) -> bool {
+        false
+    }
 }
 
 /// What an answer is about.
@@ -66,13 +78,12 @@ pub(crate) struct Process {
     pub(crate) focus: Option<ViewId>,
     /// The step of undo that typing goes on with: its view, and where.
     pub(crate) typing: Option<(ViewId, GroupId, u64)>,
-    pub(crate) waiting: VecDeque<Waiting>,
-    pub(crate) sent: Option<(ProposalId, Waiting)>,
+    pub(crate) pending: Pending<Keys>,
+    /// The last character that was queued in each view, unless the cursor has been moved since.
+    pub(crate) typed_ahead: BTreeMap<ViewId, char>,
     pub(crate) requests: BTreeMap<RequestId, Request>,
     /// How many windows it has named.
     pub(crate) named: u64,
-    /// The text that it asked to lead, and the epoch of its lease then.
-    pub(crate) wished: Option<(BufferId, Epoch)>,
     /// The run of the daemon whose versions it knows.
     pub(crate) run: Option<Incarnation>,
     /// Proposals that were not decided for good: a tool's own, and what scripts do elsewhere.
@@ -111,11 +122,10 @@ impl Process {
             is_back: false,
             focus: None,
             typing: None,
-            waiting: VecDeque::new(),
-            sent: None,
+            pending: Pending::default(),
+            typed_ahead: BTreeMap::new(),
             requests: BTreeMap::new(),
             named: 0,
-            wished: None,
             run: None,
             asked: BTreeMap::new(),
             landed: Vec::new(),
@@ -140,8 +150,7 @@ impl Process {
 
     /// Returns whether it may end without losing anything that its user did.
     pub(crate) fn owes_nothing(&self) -> bool {
-        self.waiting.is_empty()
-            && self.sent.is_none()
+        self.pending.is_empty()
             && !self.client.is_recovering()
             && self.client.unsynced_count() == 0
             && self.requests.is_empty()

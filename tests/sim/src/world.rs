@@ -19,6 +19,7 @@ mod scripting;
 mod storage;
 mod tagging;
 mod tooling;
+mod typing;
 mod users;
 
 use std::cmp::Reverse;
@@ -278,6 +279,8 @@ impl World {
         let is_there = |window| state.window(window).is_some();
         self.oracles.typed.keep_tags(is_there);
         self.oracles.typed.end(&texts)?;
+        let replaced = placed::replacing_text(state, &self.oracles.logs);
+        self.oracles.typed.check_places(&texts, &replaced)?;
         self.oracles.named.end(self.authority.node().state())?;
         ends::given(self.authority.node().state())?;
         ends::whole(self.authority.node().state())?;
@@ -302,10 +305,9 @@ impl World {
             ends::same(process.id, &hashes_of(node), &truth)?;
             hold(process.owes_nothing(), OWED, || {
                 format!(
-                    "process {}: {} wait, {:?} sent, recovering: {}, {} unacknowledged, {} asked",
+                    "process {}: {:?}, recovering: {}, {} unacknowledged, {} asked",
                     process.id,
-                    process.waiting.len(),
-                    process.sent,
+                    process.pending,
                     process.client.is_recovering(),
                     process.client.unsynced_count(),
                     process.requests.len() + process.asked.len(),

@@ -1,7 +1,7 @@
 //! Each known bug is found within a number of worlds.
 #![cfg(feature = "canaries")]
 
-use apex_sim::canaries::{Canary, find};
+use apex_sim::canaries::{Canary, InputCanary, find, find_input};
 use apex_sim::is_long_run;
 
 /// Most worlds that a short run has for one of them; a long run (`APEX_LONG`) looks for all.
@@ -53,6 +53,10 @@ fn every_known_bug_is_found() {
         "seed {EPOCH_SEED} no longer finds EpochNotCompared; pin the number of worlds that \
          `cargo xtask sim --canaries --seeds 10000` prints for it"
     );
+    for canary in InputCanary::ALL {
+        let found = find_input(*canary, 1..1 + SHORT_COUNT);
+        assert!(found.is_some(), "{canary:?} was not found");
+    }
     for (canary, limit) in LIMITS {
         if is_long_run() || limit <= SHORT_COUNT {
             let found = find(canary, 1..1 + limit);

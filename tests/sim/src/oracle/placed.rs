@@ -66,6 +66,25 @@ pub(crate) fn end(
     Ok(())
 }
 
+/// Returns the text of all edits that replaced something. A position in what they replaced has no
+/// defined place among their characters.
+pub(crate) fn replacing_text(state: &State, logs: &Logs) -> String {
+    let entries = state
+        .buffers()
+        .flat_map(|(id, _)| logs.entries(Shard::Buffer(id)));
+    let mut text = String::new();
+    for entry in entries.filter_map(|bytes| wire::decode_entry(bytes).ok()) {
+        if let Op::Buffer(BufferOp::Edit {
+            splices, dot: None, ..
+        }) = entry.op
+        {
+            let replacing = splices.iter().filter(|splice| !splice.at.is_empty());
+            text.extend(replacing.map(|splice| splice.text.as_str()));
+        }
+    }
+    text
+}
+
 fn is_edited(logs: &Logs, id: BufferId) -> bool {
     let mut ops = logs
         .entries(Shard::Buffer(id))

@@ -4,6 +4,8 @@
 //!    ended before the daemon had it, or its author was told that it was refused.
 //! 2. What was refused is in no text.
 //! 3. Characters typed one after the other stand in that order.
+//! 4. Text that had to wait is between the characters that its user saw around the cursor, unless
+//!    it is in `+Recovered`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,6 +17,7 @@ use crate::random::Random;
 const KEPT: &str = "nothing typed is lost (8)";
 const ONCE: &str = "nothing typed is doubled (8)";
 const ORDER: &str = "typed text keeps its order (8)";
+const MEANT: &str = "a key lands where it was meant (19)";
 const UNDO: &str = "undo takes back one step";
 const REFUSED: &str = "what was refused is not in a text";
 
@@ -61,6 +64,8 @@ pub(crate) struct Typed {
     proposals: BTreeMap<(AttachmentId, ProposalId), Parts>,
     /// What was typed in the tags of windows.
     tags: Vec<(WindowId, String)>,
+    /// Pairs of characters that must be in this order.
+    ordered: Vec<(char, char)>,
 }
 
 /// Two ranges of ideographs, of three and of four bytes.
@@ -299,6 +304,37 @@ impl Typed {
                 let is_apart = before.0 != here.0 || (before.1 > here.1 && is_shown());
                 hold(is_apart || before.1 < here.1, ORDER, || {
                     format!("{} stands before the one typed before it", told())
+                })?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Records that a user meant one character to come before another.
+    pub(crate) fn expect_order(&mut self, left: Option<char>, right: Option<char>) {
+        self.ordered.extend(left.zip(right));
+    }
+
+    /// Checks the expected orders among characters that nobody has removed, moved or `replaced`.
+    pub(crate) fn check_places(
+        &self,
+        texts: &[(String, String)],
+        replaced: &str,
+    ) -> Result<(), Failure> {
+        let is_landmark = |c: char| {
+            let typed = index_of(c).and_then(|index| self.chars.get(index));
+            typed.is_some_and(|c| c.put_count == 1 && !c.is_removed && !c.is_lost)
+                && !replaced.contains(c)
+        };
+        let ordered = self.ordered.iter();
+        for (left, right) in ordered.filter(|(a, b)| is_landmark(*a) && is_landmark(*b)) {
+            for (name, text) in texts
+                .iter()
+                .filter(|(name, _)| !name.ends_with("+Recovered"))
+            {
+                let places = text.find(*left).zip(text.find(*right));
+                hold(places.is_none_or(|(a, b)| a < b), MEANT, || {
+                    format!("{right} is before {left} in {name}: {text}")
                 })?;
             }
         }

@@ -158,7 +158,7 @@ impl World {
         };
         let bodies: Vec<BufferId> = windows.iter().filter_map(body).collect();
         let is_free = |id: &BufferId| {
-            let is_awaited = process.waiting.iter().any(|waiting| waiting.buffer == *id);
+            let is_awaited = process.pending.texts(node).any(|(buffer, _)| buffer == *id);
             node.leads(Shard::Buffer(*id)) && !is_awaited
         };
         if !bodies.iter().all(is_free) {

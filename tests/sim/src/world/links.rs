@@ -187,9 +187,6 @@ impl World {
             });
             named.for_each(|id| self.oracles.named.drop_of(process.id, id));
         }
-        let here = process.focus.zip(process.client.node());
-        let here = here.and_then(|(view, node)| node.state().buffer_of(view));
-        process.client.reserve_buffer(here);
         if let ServerMessage::ProposeResult { id, outcome } = &message
             && let Some(node) = process.client.node()
         {
@@ -199,7 +196,11 @@ impl World {
         let mut out = Vec::new();
         let old = process.client.node().map(Node::attachment);
         let was_recovering = process.client.is_recovering();
-        let events = process.client.receive(message, &mut out);
+        let events =
+            process
+                .pending
+                .views
+                .receive(&mut process.client, process.focus, message, &mut out);
         let new = process.client.node().map(Node::attachment);
         if let Some(old) = old.filter(|_| old != new) {
             self.begin_anew(process, old, was_recovering);
@@ -213,7 +214,7 @@ impl World {
             self.take_event(process, event);
         }
         if process.kind == AttachmentKind::Ui {
-            self.go_on_waiting(process);
+            self.run_pending(process);
         }
     }
 

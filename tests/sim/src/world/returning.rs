@@ -122,7 +122,7 @@ impl World {
     ) {
         let shown = self.oracles.told.give_up((process.id, old));
         self.oracles.typed.put_again(&shown);
-        if process.sent.is_some() || was_recovering {
+        if !process.pending.is_empty() || was_recovering {
             self.oracles.typed.may_be_twice(process.id);
         }
         process.landed.clear();

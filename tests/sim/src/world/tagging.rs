@@ -147,7 +147,7 @@ impl World {
 fn led_tag(process: &Process, window: WindowId) -> Option<(BufferId, String)> {
     let node = process.client.node()?;
     let tag = node.state().window(window)?.tag;
-    let is_idle = process.waiting.is_empty() && process.sent.is_none();
+    let is_idle = process.pending.is_empty();
     let is_free = is_idle && node.leads(Shard::Buffer(tag));
     Some((tag, node.tag_text(window).filter(|_| is_free)?))
 }

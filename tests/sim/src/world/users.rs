@@ -1,11 +1,10 @@
 //! What users do at their screens, as the screen program does it.
 
-use apex_core::ids::{BufferId, GroupId, RequestId, Shard, ViewId, WindowId};
+use apex_core::ids::{BufferId, RequestId, Shard, ViewId, WindowId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{AttachmentKind, Body, BufferKind, SaveCause};
-use apex_core::model::proposal::{Change, Outcome, Refusal};
 use apex_core::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Run};
-use apex_core::replica::client::{Client, ClientEvent, recovery};
+use apex_core::replica::client::{Client, ClientEvent};
 use apex_core::replica::node::Node;
 use apex_core::replica::node::decide::FollowUp;
 use apex_core::replica::node::undoing::Direction;
@@ -14,10 +13,11 @@ use apex_core::text::Span;
 
 use super::World;
 use super::tooling::BOARD;
+use super::typing::note_refusals;
 use crate::oracle::hold;
 use crate::oracle::typed::gone;
 use crate::plan::{Kind, Step};
-use crate::process::{Process, Request, Waiting};
+use crate::process::{Process, Request};
 use crate::random::Random;
 
 const MODEL: &str = "a key does what it says (8)";
@@ -213,43 +213,6 @@ impl World {
         true
     }
 
-    /// Types a text into a view: at once where this screen leads, else when it may, or by asking.
-    fn type_text(
-        &mut self,
-        process: &mut Process,
-        (view, buffer): (ViewId, BufferId),
-        text: String,
-    ) -> bool {
-        let Some(node) = process.client.node() else {
-            self.oracles.typed.untype(&text);
-            return false;
-        };
-        let is_idle = process.waiting.is_empty() && process.sent.is_none();
-        if is_idle && node.leads(Shard::Buffer(buffer)) {
-            self.type_here(process, (view, buffer), &text);
-            return true;
-        }
-        if process.is_watcher {
-            self.oracles.typed.untype(&text);
-            return false;
-        }
-        let name = node
-            .state()
-            .buffer(buffer)
-            .map_or("", |b| b.name())
-            .to_owned();
-        let is_recovery = false;
-        process.waiting.push_back(Waiting {
-            view,
-            buffer,
-            name,
-            text,
-            is_recovery,
-        });
-        self.go_on_waiting(process);
-        true
-    }
-
     /// Types where this screen leads, key by key, and checks each against a plain list.
     pub(super) fn type_here(
         &mut self,
@@ -294,12 +257,12 @@ impl World {
         kind: Kind,
         random: &mut Random,
     ) -> bool {
-        let is_idle = process.waiting.is_empty() && process.sent.is_none();
+        let is_idle = process.pending.is_empty();
         let Some(node) = process.client.node_mut() else {
             return false;
         };
         if !is_idle || !node.leads(Shard::Buffer(buffer)) {
-            return false;
+            return kind == Kind::Select && Self::click(process, view, random);
         }
         process.focus = Some(view);
         if matches!(kind, Kind::Undo | Kind::Redo) {
@@ -400,65 +363,10 @@ impl World {
         undone.is_ok_and(|undone| undone.group.is_some())
     }
 
-    /// Goes on with what waits: typed where this screen leads by now, else asked for or proposed.
-    pub(super) fn go_on_waiting(&mut self, process: &mut Process) {
-        while process.sent.is_none() && !process.client.is_recovering() {
-            let (Some(next), Some(node)) =
-                (process.waiting.front().cloned(), process.client.node())
-            else {
-                return;
-            };
-            let shard = Shard::Buffer(next.buffer);
-            let shown = node.state().buffer_of(next.view);
-            let change = if next.is_recovery || shown != Some(next.buffer) {
-                recovery("/w/", &next.name, &next.text)
-            } else if node.leads(shard) {
-                process.waiting.pop_front();
-                self.type_here(process, (next.view, next.buffer), &next.text);
-                continue;
-            } else if process.client.is_leading() {
-                return self.ask_for(process, next.buffer);
-            } else {
-                let at = Span::at(dot_of(node, next.view).q1);
-                let base = node.state().buffer(next.buffer).map(Buffer::version);
-                let splices = vec![apex_core::text::edit::Splice::new(at, next.text.as_str())];
-                let base = base.unwrap_or_default();
-                Change::Edit {
-                    buffer: next.buffer,
-                    base,
-                    splices,
-                }
-            };
-            let Some((id, message)) = process.client.propose(vec![change]) else {
-                return;
-            };
-            process.waiting.pop_front();
-            let group = Some(GroupId::new(id.raw()));
-            self.oracles.typed.group(&next.text, group);
-            process.sent = Some((id, next));
-            self.say(process, vec![message]);
-        }
-    }
-
-    /// Asks for a text that a tool or the daemon leads.
-    fn ask_for(&mut self, process: &mut Process, buffer: BufferId) {
-        let shard = Shard::Buffer(buffer);
-        let lease = process
-            .client
-            .node()
-            .and_then(|node| node.log().lease(shard));
-        let wish = (buffer, lease.unwrap_or_default().epoch);
-        if process.wished != Some(wish) {
-            process.wished = Some(wish);
-            let (shards, steal) = (vec![shard], false);
-            self.say(process, vec![ClientMessage::LeaseRequest { shards, steal }]);
-        }
-    }
-
     pub(super) fn take_event(&mut self, process: &mut Process, event: ClientEvent) {
         match event {
             ClientEvent::Welcome => {
-                process.wished = None;
+                process.pending.on_reconnect();
                 process.stand_anew();
                 if core::mem::take(&mut process.is_back) {
                     self.go_on_as_before(process);
@@ -467,7 +375,7 @@ impl World {
                 process.focus = process.client.node().and_then(Node::focus_view);
             }
             ClientEvent::Resumed => {
-                process.wished = None;
+                process.pending.on_reconnect();
                 process.is_back = false;
                 self.go_on_as_before(process);
             }
@@ -481,7 +389,7 @@ impl World {
                 if process.asked.contains_key(&id) {
                     self.asked_decided(process, (author, id), &outcome);
                 } else {
-                    self.typed_decided(process, id, &outcome);
+                    process.pending.on_decided(&process.client, id, &outcome);
                 }
             }
             ClientEvent::FollowUp(FollowUp::Put { buffer, .. }) => {
@@ -509,8 +417,8 @@ impl World {
                     self.oracles.typed.group(&splice.text, None);
                 }
             }
-            ClientEvent::Entries(_)
-            | ClientEvent::LeadershipChanged
+            ClientEvent::Entries(records) => note_refusals(process, &records),
+            ClientEvent::LeadershipChanged
             | ClientEvent::Recovered(_)
             | ClientEvent::FollowUp(_) => {}
         }
@@ -548,30 +456,6 @@ impl World {
             process.focus = landed.window.map(ViewId::Body);
         }
         self.flush_soon(process, 200);
-    }
-
-    fn typed_decided(
-        &mut self,
-        process: &mut Process,
-        id: apex_core::ids::ProposalId,
-        outcome: &Outcome,
-    ) {
-        if process.sent.as_ref().is_none_or(|(sent, _)| *sent != id) {
-            return;
-        }
-        let Some((_, mut waiting)) = process.sent.take() else {
-            return;
-        };
-        match outcome {
-            Ok(_) => {}
-            Err(Refusal::Retry(_)) => process.waiting.push_front(waiting),
-            // Its user reads it on his screen, and that it is nowhere else.
-            Err(_) if waiting.is_recovery => self.oracles.typed.excuse(&waiting.text),
-            Err(_) => {
-                waiting.is_recovery = true;
-                process.waiting.push_front(waiting);
-            }
-        }
     }
 }
 

@@ -1,0 +1,142 @@
+//! Typing through the core's queue of pending input, as the UI does.
+
+use apex_core::editing::Plan;
+use apex_core::ids::{BufferId, Shard, ViewId};
+use apex_core::log::SharedRecord;
+use apex_core::model::entry::{MetaOp, Op};
+use apex_core::replica::node::Node;
+use apex_core::replica::pending::{Due, Notice};
+use apex_core::text::Span;
+use apex_core::text::edit::Splice;
+
+use super::World;
+use crate::oracle::hold;
+use crate::process::{Keys, Process};
+use crate::random::Random;
+
+impl World {
+    /// Types into a view: at once if possible, and otherwise through the queue.
+    pub(super) fn type_text(
+        &mut self,
+        process: &mut Process,
+        (view, buffer): (ViewId, BufferId),
+        text: String,
+    ) -> bool {
+        let keys = Keys(text);
+        if !process.pending.must_wait(&process.client, view, &keys) {
+            self.type_here(process, (view, buffer), &keys.0);
+            return true;
+        }
+        if process.is_watcher {
+            self.oracles.typed.untype(&keys.0);
+            return false;
+        }
+        self.note_meant_place(process, (view, buffer), &keys.0);
+        process.pending.push(&process.client, view, keys);
+        self.run_pending(process);
+        true
+    }
+
+    /// Records the characters that the user sees around the cursor. Text that is typed ahead only
+    /// has to follow the text before it, whose place the user cannot see yet.
+    fn note_meant_place(
+        &mut self,
+        process: &mut Process,
+        (view, buffer): (ViewId, BufferId),
+        typed: &str,
+    ) {
+        let Some(node) = process.client.node() else {
+            return;
+        };
+        let selections = process.pending.views.selections(node, view);
+        let Some((selections, buffer)) = selections.zip(node.state().buffer(buffer)) else {
+            return;
+        };
+        let (at, text) = (selections.primary().span(), buffer.text());
+        let last = typed.chars().rfind(|c| *c != '\n');
+        let previous = last.and_then(|last| process.typed_ahead.insert(view, last));
+        let is_queued = |c: &char| process.pending.unapplied_texts().any(|it| it.contains(*c));
+        let (first, oracle) = (typed.chars().next(), &mut self.oracles.typed);
+        if let Some(previous) = previous.filter(is_queued) {
+            return oracle.expect_order(Some(previous), first);
+        }
+        oracle.expect_order(text.chars_before(at.q0).next(), first);
+        oracle.expect_order(last, text.char_at(at.q1));
+    }
+
+    /// Moves the cursor in a view that has pending input or another leader.
+    pub(super) fn click(process: &mut Process, view: ViewId, random: &mut Random) -> bool {
+        let Some(node) = process.client.node_mut() else {
+            return false;
+        };
+        let buffer = node.state().buffer_of(view);
+        let buffer = buffer.and_then(|id| node.state().buffer(id));
+        let at = Span::at(random.below(buffer.map_or(0, |it| it.text().len()) + 1));
+        process.typed_ahead.remove(&view);
+        process.pending.views.select(node, view, at.into()).is_ok()
+    }
+
+    /// Carries out the steps whose turn has come.
+    pub(super) fn run_pending(&mut self, process: &mut Process) {
+        let mut out = Vec::new();
+        while let Some(due) = process.pending.next(&mut process.client, &mut out) {
+            if let Due::Ready(view, Keys(text)) = due {
+                self.type_in_turn(process, view, &text);
+            }
+            process.pending.end_turn(&process.client);
+        }
+        let local_count = process.pending.views.local().len();
+        let now = process.clock.at(self.now_us);
+        process.pending.update(&mut process.client, now);
+        for notice in process.pending.take_notices() {
+            // The user reads the text on the screen, and that it is nowhere else.
+            if let Notice::Unrecovered(text, _) = notice {
+                self.oracles.typed.excuse(&text);
+            }
+        }
+        self.say(process, out);
+        if process.pending.views.local().len() != local_count {
+            self.flush_soon(process, 700);
+        }
+    }
+
+    fn type_in_turn(&mut self, process: &mut Process, view: ViewId, text: &str) {
+        let Some(node) = process.client.node_mut() else {
+            return;
+        };
+        let selections = process.pending.views.selections(node, view);
+        let Some((selections, buffer)) = selections.zip(node.state().buffer_of(view)) else {
+            return;
+        };
+        if node.leads(Shard::Buffer(buffer)) {
+            return self.type_here(process, (view, buffer), text);
+        }
+        // Only inserting keeps the oracle from having to know what the leader removes.
+        let end = Span::at(selections.primary().span().q1);
+        let plan = Plan::following(vec![Splice::new(end, text)], &end.into());
+        let group = node.new_group();
+        self.oracles.typed.group(text, Some(group));
+        let applied = process
+            .pending
+            .apply(&mut process.client, view, plan, group);
+        let found = hold(applied.is_ok(), "a key does what it says (8)", || {
+            format!("{text} in buffer {buffer}: {applied:?}")
+        });
+        self.oracles.take(found);
+    }
+}
+
+/// Tells the queue of the leases that were refused to this process.
+pub(super) fn note_refusals(process: &mut Process, records: &[SharedRecord]) {
+    let me = process.client.node().map(Node::attachment);
+    for record in records {
+        if let Op::Meta(MetaOp::LeaseRefuse {
+            shard: Shard::Buffer(buffer),
+            by,
+        }) = record.entry.op
+            && Some(by) == me
+        {
+            process.pending.on_refused(&process.client, buffer);
+        }
+    }
+}
