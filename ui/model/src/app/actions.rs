@@ -51,7 +51,8 @@ const TABLE: &[(&str, &[Row])] = &[
     ]),
     ("Searching and jumping", &[
         call("find", "Ctrl-F", "search as you type; Enter accepts, Esc cancels", Router::find),
-        call("next-match", "Ctrl-N", "go to the next match", |ui, ws| ui.overlays.search.step(ws, true)),
+        call("next-match", "Ctrl-N", "go to the next match",
+            |ui, ws| ui.overlays.search.step(ws, true)),
         call("previous-match", "Ctrl-B, Shift-F3", "go to the previous match",
             |ui, ws| ui.overlays.search.step(ws, false)),
         call("replace", "Ctrl-R", "replace, asking at each match",
