@@ -212,8 +212,10 @@ impl Filler<'_> {
                 let continues = |pair: &&[Line]| {
                     let line = &pair[1];
                     let starts_item = bullet_len(line.body()) > 0 || line.body().starts_with('@');
-                    !(pair[0].has_hard_break() || line.is_verbatim() || line.is_fence())
-                        && !starts_item
+                    !(pair[0].has_hard_break()
+                        || line.is_verbatim()
+                        || line.is_fence()
+                        || starts_item)
                         && line.marker() == first.marker()
                         && columns.contains(&self.columns(line.prefix()))
                 };

@@ -14,7 +14,7 @@ use crate::text::{Span, Text};
 const EXITS: [&str; 5] = ["return", "pass", "break", "continue", "raise"];
 /// Python's clauses, each with the keywords that it can follow.
 const CLAUSES: [(&str, &[&str]); 4] = [
-    ("else", &["if", "elif", "for", "while", "except", "async"]),
+    ("else", &["if", "elif", "for", "while", "except"]),
     ("elif", &["if", "elif"]),
     ("except", &["try", "except"]),
     ("finally", &["try", "except", "else"]),
@@ -146,7 +146,10 @@ fn statement_of_clause(text: &Text, own: Span) -> Option<u64> {
         // The last line of a statement that spans several says nothing about its block.
         let is_statement = !matches!(text.char_at(start), Some('#' | ')' | ']' | '}'));
         if start < line.q1 && is_statement && start - line.q0 <= depth_max {
-            if heads.contains(&keyword(text, start).as_str()) {
+            // An asynchronous loop has `for` as its second word.
+            let first = keyword(text, start);
+            let second = keyword(text, start + first.len() as u64 + 1);
+            if heads.contains(&first.as_str()) || second == "for" {
                 return Some(start);
             }
             depth_max = (start - line.q0).checked_sub(1)?;

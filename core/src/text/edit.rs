@@ -301,7 +301,7 @@ pub fn map(splices: &[Splice], mut q: u64, bias: Bias) -> u64 {
     moved.forward(q)
 }
 
-/// An index of an edit, for mapping many positions. [`map`] reads every splice before the position,
+/// An index of an edit, for mapping many positions. [`map`] reads each splice before a position,
 /// which is quadratic when there is a position for each splice. Here each search continues from the
 /// last, so N ascending positions and M splices take O(N + M).
 #[derive(Debug)]
