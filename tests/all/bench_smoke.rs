@@ -7,7 +7,9 @@ use apex_tests::bench::beside::{self, Company};
 use apex_tests::bench::keys::{self, Place};
 use apex_tests::bench::tools::{self, Amount};
 use apex_tests::bench::trace::{NAMES, Trace};
-use apex_tests::bench::{edit, entries, followers, idle, journal, open, recovery, run, terminals};
+use apex_tests::bench::{
+    edit, entries, followers, idle, journal, open, recovery, run, selections, terminals,
+};
 
 #[test]
 fn the_edit_bench_ends_with_the_text_of_each_trace() {
@@ -166,4 +168,10 @@ fn the_highlight_bench_sees_colours_change_without_journal_entries() {
 fn find_prints_the_same_lines_as_ripgrep() {
     let table = apex_tests::bench::find::run(1, 2500, 300_000).unwrap();
     assert!(table.to_string().contains("list 2500 files"));
+}
+
+#[test]
+fn the_selections_bench_runs_the_editing_actions() {
+    let table = selections::run(2, 1).unwrap().to_string();
+    assert!(table.contains("toggle-comment"), "{table}");
 }

@@ -16,6 +16,8 @@ pub mod terminal;
 
 pub mod keys;
 
+pub mod selections;
+
 pub mod helix;
 
 pub mod highlight;
@@ -62,12 +64,13 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 20] = [
+pub const NAMES: [&str; 21] = [
     "edit",
     "scale",
     "snapshot",
     "regexp",
     "keys",
+    "selections",
     "highlight",
     "lsp",
     "terminals",
@@ -107,6 +110,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
             ];
             keys::run(&all, 200)?
         }
+        "selections" => selections::run(1000, 3)?,
         "terminals" => terminals::run(3, 500, 10_000_000)?,
         "tools" => tools::run(tools::Amount {
             rounds: 7,
