@@ -13,24 +13,28 @@ use super::plan::{Plan, PlanError};
 use crate::text::edit::Splice;
 use crate::text::{Span, Text};
 
-/// Uncomments the lines if all are comments, and otherwise comments them at their common margin.
+/// Uncomments each block of adjacent lines if all are comments, and otherwise comments them at
+/// their common margin.
 ///
 /// # Errors
 /// [`PlanError::NoCommentSyntax`] in an unknown language.
 pub fn toggle(cx: &Context<'_>) -> Result<Plan, PlanError> {
-    let (text, lines) = (&cx.text, lines::with_text(cx));
-    if lines.is_empty() {
+    let (text, blocks) = (&cx.text, lines::with_text(cx));
+    if blocks.is_empty() {
         return Ok(cx.selections.clone().into());
     }
     let language = cx.language().ok_or(PlanError::NoCommentSyntax)?;
-    let found = lines.iter().map(|line| tokens(text, *line, language));
-    let splices = match found.collect::<Option<Vec<_>>>() {
-        Some(found) => {
-            let tokens = found.into_iter().flatten().filter(|at| !at.is_empty());
-            tokens.map(|at| Splice::new(at, "")).collect()
+    let toggled = |lines: &Vec<Span>| {
+        let found = lines.iter().map(|line| tokens(text, *line, language));
+        match found.collect::<Option<Vec<_>>>() {
+            Some(found) => {
+                let tokens = found.into_iter().flatten().filter(|at| !at.is_empty());
+                tokens.map(|at| Splice::new(at, "")).collect()
+            }
+            None => comment(text, lines, language),
         }
-        None => comment(text, &lines, language),
     };
+    let splices = blocks.iter().flat_map(toggled).collect();
     Ok(lines::growing(cx, splices))
 }
 

@@ -44,12 +44,14 @@ fn content(text: &Text, block: &Range<u64>) -> Span {
     Span::new(cells::line(text, first).q0, cells::line(text, last).q1)
 }
 
-/// Returns the touched lines without their endings. Blank ones count only if all are blank.
-pub(super) fn with_text(cx: &Context<'_>) -> Vec<Span> {
-    let numbers = blocks(cx).into_iter().flatten();
-    let all = numbers.map(|number| cells::line(&cx.text, number));
-    let (blank, others): (Vec<_>, Vec<_>) = all.partition(|line| is_blank_line(&cx.text, *line));
-    if others.is_empty() { blank } else { others }
+/// Returns each block's lines without their endings. Blank ones count only if all are blank.
+pub(super) fn with_text(cx: &Context<'_>) -> Vec<Vec<Span>> {
+    let lines = |block: Range<u64>| {
+        let all = block.map(|number| cells::line(&cx.text, number));
+        let (blank, others): (Vec<_>, Vec<_>) = all.partition(|at| is_blank_line(&cx.text, *at));
+        if others.is_empty() { blank } else { others }
+    };
+    blocks(cx).into_iter().map(lines).collect()
 }
 
 /// Returns the plan in which selections grow to include text that is inserted at their ends.
@@ -80,7 +82,7 @@ pub(super) fn growing(cx: &Context<'_>, splices: Vec<Splice>) -> Plan {
 pub fn indent(cx: &Context<'_>) -> Plan {
     let unit = cx.indent().text();
     let insertion = |line: &Span| Splice::new(Span::at(line.q0), unit.as_str());
-    growing(cx, with_text(cx).iter().map(insertion).collect())
+    growing(cx, with_text(cx).iter().flatten().map(insertion).collect())
 }
 
 /// Removes a level of indentation.
@@ -94,7 +96,10 @@ pub fn outdent(cx: &Context<'_>) -> Plan {
         let count = spaces + u64::from(has_tab);
         (count > 0).then(|| Splice::new(Span::new(line.q0, line.q0 + count), ""))
     };
-    growing(cx, with_text(cx).iter().filter_map(removal).collect())
+    growing(
+        cx,
+        with_text(cx).iter().flatten().filter_map(removal).collect(),
+    )
 }
 
 /// Repeats the lines, and moves the selections to the lower copy.
