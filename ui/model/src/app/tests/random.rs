@@ -1,6 +1,8 @@
 //! Hands that do anything: nothing panics, both ends hold the same state, and all of it can be
 //! undone.
 
+mod selections;
+
 use super::*;
 
 /// Actions of each seed.
@@ -41,6 +43,24 @@ impl Dice {
 
     pub(super) fn of<T: Clone>(&mut self, all: &[T]) -> T {
         all[self.below(all.len())].clone()
+    }
+}
+
+/// Returns the first `count` seeds, or in a long run (`APEX_LONG`) twenty times as many.
+fn seeds(count: u64) -> std::ops::Range<u64> {
+    let is_long = std::env::var_os("APEX_LONG").is_some_and(|long| !long.is_empty());
+    0..if is_long { 20 * count } else { count }
+}
+
+impl World {
+    /// Returns a view's text in the first UI.
+    fn text_in(&self, view: ViewId) -> String {
+        self.uis[0].app.ws.text(view).unwrap().1.text().to_string()
+    }
+
+    fn can_undo(&self, view: ViewId) -> bool {
+        let (_, buffer, _) = self.uis[0].app.ws.text(view).unwrap();
+        buffer.undo_group().is_some()
     }
 }
 
