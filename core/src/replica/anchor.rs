@@ -118,6 +118,21 @@ impl<T: Place> Anchor<T> {
         });
     }
 
+    /// Loses the positions that `first` has in its splices, unless they are in the text of those
+    /// splices. A snapshot can drop an edit that is mixed with typing without hiding them.
+    pub(super) fn verify(&mut self, first: &Self, node: &Node) {
+        let is_bridged = first.revision.is_bridged_to(self.revision);
+        let Some(text) = self.text(node).filter(|_| is_bridged) else {
+            return;
+        };
+        for (point, first) in points(&mut self.ends).zip(first.ends.as_flattened()) {
+            if let Some(hidden) = &first.hidden {
+                let start = point.q.checked_sub(hidden.offset);
+                point.is_lost |= !start.is_some_and(|start| hidden.is_at(text, start));
+            }
+        }
+    }
+
     /// Returns the revision that the anchor has followed its buffer to.
     #[must_use]
     pub const fn revision(&self) -> Revision {
@@ -265,6 +280,13 @@ fn retract(ends: &mut [[Point; 2]], splices: &[Splice], is_own: bool) {
     }
 }
 
+impl Hidden {
+    fn is_at(&self, text: &Text, start: u64) -> bool {
+        let mut found = text.chars_from(start.min(text.len()));
+        self.text.chars().all(|c| found.next() == Some(c))
+    }
+}
+
 impl Point {
     const fn at(q: u64) -> Self {
         Self {
@@ -301,9 +323,7 @@ impl Point {
         let Some(hidden) = self.hidden.take() else {
             return;
         };
-        let count = hidden.text.chars().count();
-        let found = text.chars_from(self.q.min(text.len())).take(count);
-        if found.eq(hidden.text.chars()) && (count > 0 || !self.is_lost) {
+        if hidden.is_at(text, self.q) && !(hidden.text.is_empty() && self.is_lost) {
             *self = Self::at(self.q + hidden.offset);
         } else {
             self.is_lost |= hidden.is_own;

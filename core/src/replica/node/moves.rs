@@ -28,6 +28,11 @@ impl Revision {
         self.buffer
     }
 
+    /// Returns whether a snapshot lies between the two.
+    pub(in crate::replica) const fn is_bridged_to(self, later: Self) -> bool {
+        self.generation != later.generation
+    }
+
     /// Returns the revision of a version that another attachment has named.
     #[must_use]
     pub const fn with_version(self, version: Version) -> Self {
@@ -74,7 +79,7 @@ impl Node {
     }
 
     /// Lets positions in `old`, which this node replaces, continue here. `forks` has the last
-    /// shared version of each buffer whose history differs, or the first version if that is unknown.
+    /// shared version of each buffer whose history differs, or the first one if that is unknown.
     pub(in crate::replica) fn bridge_from<'a>(
         &mut self,
         old: &mut Self,
@@ -151,16 +156,31 @@ fn retract_since(recent: &Recent, fork: Version) -> (Vec<Move>, Option<Version>)
 /// Returns the gap that leads to `after` from `before` with `moves` applied. Outside `differing`,
 /// `before` has the same text as `after`.
 fn gap(before: &Buffer, differing: Span, moves: &[Move], after: &Buffer) -> Move {
-    let moved = |q, bias| {
-        moves.iter().fold(q, |q, step| match step {
-            Move::Apply { splices, .. } => edit::map(splices, q, bias),
-            Move::Retract { splices, .. } => edit::map_back(splices, q),
-            Move::Gap { .. } => q,
-        })
+    let (mut at, mut len) = (differing, before.text().len());
+    // The gap includes the text of the moves, because `after` may have that text after all.
+    let widen = |at: Span, splices: &[Splice]| match splices.first().zip(splices.last()) {
+        Some((first, last)) => Span::new(at.q0.min(first.at.q0), at.q1.max(last.at.q1)),
+        None => at,
     };
-    let q0 = moved(differing.q0, Bias::Left);
-    let at = Span::new(q0, moved(differing.q1, Bias::Right).max(q0));
-    let kept = moved(before.text().len(), Bias::Right).saturating_sub(at.len());
+    for step in moves {
+        match step {
+            Move::Apply { splices, .. } => {
+                let Span { q0, q1 } = widen(at, splices);
+                let end = |q| edit::map(splices, q, Bias::Right);
+                (at, len) = (
+                    Span::new(edit::map(splices, q0, Bias::Left), end(q1)),
+                    end(len),
+                );
+            }
+            Move::Retract { splices, .. } => {
+                let back = |q| edit::map_back(splices, q);
+                at = widen(Span::new(back(at.q0), back(at.q1)), splices);
+                len = back(len).max(at.q1);
+            }
+            Move::Gap { .. } => {}
+        }
+    }
+    let kept = len.saturating_sub(at.len());
     let count = after.text().len().saturating_sub(kept);
     Move::Gap { at, count }
 }

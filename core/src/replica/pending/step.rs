@@ -222,6 +222,7 @@ impl Planned {
     pub(super) fn selections_after(&self, node: &Node) -> Option<Anchor<Selections>> {
         let mut selections = self.selections.clone();
         selections.stop_waiting(node);
+        selections.verify(&self.planned_selections, node);
         (!canary::is_input_on(InputCanary::CursorStays)).then_some(selections)
     }
 }

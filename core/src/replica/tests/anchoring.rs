@@ -69,16 +69,16 @@ fn every_position_returns_to_its_character_after_a_takeover() {
 fn unseen_changes_lose_only_the_positions_between_them() {
     let (mut world, first, _, buffer, view) = with_tool();
     let revision = world.node(first).revision(buffer);
-    world.cut(first);
-    world.pass(2 * GRACE_UI_MS);
-    let second = world.ui();
+    world.freeze(first);
+    let second = world.steal();
     let node = world.node(second);
     replace(node, view, Span::at(4), "+");
     replace(node, view, Span::at(2), "+");
     world.peer(second).flush();
     world.run();
-    world.rejoin(first);
-    world.run();
+    world.peer(first).drop_entries();
+    world.receive(first, ClientMessage::Resync);
+    world.wake(first);
     let node = &*world.node(first);
     let found = [1, 3, 5].map(|q| Anchor::new(revision, q, Gravity::Left).exact(node));
     assert_eq!(found.to_vec(), vec![Some(1), None, Some(7)]);

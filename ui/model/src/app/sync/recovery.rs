@@ -100,7 +100,10 @@ impl Recovery {
         }
         for (id, old) in before.buffers() {
             // If only this UI's own edits are missing, the client applies them again.
-            let is_own_loss = |event: &ClientEvent| matches!(event, ClientEvent::Overtaken { buffer, .. } if *buffer == id);
+            let is_own_loss = |event: &ClientEvent| match event {
+                ClientEvent::Overtaken { buffer, .. } => *buffer == id,
+                _ => false,
+            };
             if old.kind() == BufferKind::File
                 && !events.iter().any(is_own_loss)
                 && old.is_modified()
