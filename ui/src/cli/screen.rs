@@ -127,11 +127,10 @@ async fn attach(
         words.extend(super::set::file::warnings());
     }
     let mut opening = Opening::default();
-    opening.files = files;
+    (opening.files, opening.is_remote) = (files, is_remote);
     opening.directory = (!request.has_input).then(|| directory.clone());
     opening.typed = left.iter().flat_map(Orphan::typed).collect();
     opening.complaint = words.into_iter().next();
-    opening.is_remote = is_remote;
     (opening.is_private, opening.waits) = (options.is_private, options.waits);
     (opening.keys, opening.snippets) = (keys, snippets);
     let hello = Hello {
