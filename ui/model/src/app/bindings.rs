@@ -96,13 +96,13 @@ impl Bindings {
         let typed = std::mem::take(&mut self.typed);
         self.is_quoting = false;
         let mut target = match found {
-            Some(Lookup::Bound(target)) => target,
+            Some(Lookup::Bound(target)) if typed.is_empty() || !target.is_nothing() => target,
             Some(Lookup::Prefix(keys)) => {
                 ws.message = Status::default();
                 self.typed = keys;
                 return Press::Prefix(self.next_keys(ws, has_overlay));
             }
-            None => return self.unbound(ws, &typed, key),
+            _ => return self.unbound(ws, &typed, key),
         };
         if !ws.session.is_acme() {
             // A key that the user has bound to a clipboard command acts like the default key.

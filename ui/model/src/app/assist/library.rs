@@ -101,7 +101,11 @@ impl Library {
             .join("\n");
         let description = strings(&entry.description).map(|lines| lines.join(" "));
         let scope = file.strip_suffix(".json").unwrap_or(&entry.scope);
-        for prefix in prefixes.into_iter().filter(|prefix| !prefix.is_empty()) {
+        for prefix in prefixes
+            .into_iter()
+            .map(str::trim)
+            .filter(|prefix| !prefix.is_empty())
+        {
             self.snippets.push(Rc::new(UserSnippet {
                 languages: scope.split(',').filter_map(language_name).collect(),
                 item: Completion {

@@ -175,6 +175,22 @@ fn esc_closes_the_command_line_even_if_it_enters_a_mode() {
 }
 
 #[test]
+fn a_disabled_key_can_start_sequences() {
+    let (mut world, view) = with_keys("[actions]\nAlt-H = ''\n'Alt-H E' = 'cursor-end'", "|a");
+    world.keys("Alt-H q");
+    assert_eq!(world.status(0), "Alt-H Q is not bound");
+    world.keys("Alt-H e");
+    assert_eq!(world.shown(0, view), "a|");
+}
+
+#[test]
+fn another_key_can_start_the_default_sequences() {
+    let (mut world, _) = with_keys("[same]\nF10 = 'Alt-H'", "|");
+    world.keys("F10 q");
+    assert_eq!(world.status(0), "[recording]");
+}
+
+#[test]
 fn a_bad_line_costs_only_itself() {
     for (line, cause) in [
         ("Hyper-X = 'save'", "unknown key Hyper-X"),

@@ -88,7 +88,7 @@ pub(super) fn parse(
         actions,
         defaults,
         layers: Layers::default(),
-        lines: Vec::new(),
+        bound: Vec::new(),
         unknown_sections: BTreeSet::new(),
         problems: syntax.map(|(line, why)| Problem::new(line, why)).collect(),
     };
@@ -110,14 +110,14 @@ struct Reader<'a> {
     actions: &'a [Definition],
     defaults: &'a Layer,
     layers: Layers,
-    /// The keys that are bound so far, each with its line.
-    lines: Vec<(Place, Sequence, usize)>,
+    /// The keys that are bound so far, each with its entry.
+    bound: Vec<(Sequence, &'a Entry)>,
     /// Each is reported only once.
     unknown_sections: BTreeSet<Vec<String>>,
     problems: Vec<Problem>,
 }
 
-impl Reader<'_> {
+impl<'a> Reader<'a> {
     /// Finds a statement's section, and creates its mode. A header gives no entry.
     fn entry(&mut self, statement: Statement) -> Option<Entry> {
         let Statement {
@@ -152,7 +152,7 @@ impl Reader<'_> {
         })
     }
 
-    fn apply(&mut self, entry: &Entry) -> Result<(), String> {
+    fn apply(&mut self, entry: &'a Entry) -> Result<(), String> {
         if let (Place::Mode(mode), Kind::Actions) = (&entry.place, entry.kind)
             && self.set_option(mode, &entry.name, &entry.value)?
         {
@@ -197,10 +197,14 @@ impl Reader<'_> {
         Ok(true)
     }
 
-    fn bind(&mut self, entry: &Entry, keys: &Sequence, bindings: impl Iterator<Item = Binding>) {
-        let mut earlier = self.lines.iter();
-        if let Some((_, other, line)) = earlier.find(|(place, other, _)| {
-            *place == entry.place && (other.starts_with(keys) || keys.starts_with(other))
+    fn bind(&mut self, entry: &'a Entry, keys: &Sequence, bindings: impl Iterator<Item = Binding>) {
+        // A key may be disabled in order to start sequences with it.
+        let hides = |short: (&Sequence, &Entry), long: &Sequence| {
+            long == short.0 || long.starts_with(short.0) && short.1.value.as_str() != Some("")
+        };
+        if let Some((other, Entry { line, .. })) = self.bound.iter().find(|(other, earlier)| {
+            earlier.place == entry.place
+                && (hides((other, earlier), keys) || hides((keys, entry), other))
         }) {
             let is_letter = |key: &Key| key.text().is_some_and(char::is_alphabetic);
             let hint = if other == keys && keys.iter().any(is_letter) {
@@ -214,8 +218,7 @@ impl Reader<'_> {
                 ..Problem::new(entry.line, cause)
             });
         }
-        self.lines
-            .push((entry.place.clone(), keys.clone(), entry.line));
+        self.bound.push((keys.clone(), entry));
         let layer = match &entry.place {
             Place::Editor => &mut self.layers.editor,
             Place::Terminal => &mut self.layers.terminal,

@@ -96,13 +96,16 @@ impl Layer {
     }
 
     pub(crate) fn lookup(&self, keys: &[Key]) -> Option<Lookup> {
-        self.iter().find_map(|binding| {
-            if *binding.keys == *keys {
-                return Some(Lookup::Bound(binding.target.clone()));
-            }
-            let is_prefix = binding.continues(keys);
-            is_prefix.then(|| Lookup::Prefix(keys.to_vec().into()))
-        })
+        if self.iter().any(|binding| binding.continues(keys)) {
+            return Some(Lookup::Prefix(keys.to_vec().into()));
+        }
+        // A binding for the start of the keys hides the sequences of lower layers.
+        let found = self
+            .iter()
+            .filter(|binding| keys.starts_with(&binding.keys));
+        let longest = found.max_by_key(|binding| binding.keys.len())?;
+        let target = (longest.keys.len() == keys.len()).then(|| longest.target.clone());
+        Some(Lookup::Bound(target.unwrap_or_default()))
     }
 
     /// Returns whether this layer makes a binding of a lower layer unreachable.
