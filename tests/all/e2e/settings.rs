@@ -5,9 +5,9 @@ use std::fs;
 use apex_tests::harness::{Home, Pty};
 
 fn configure(home: &Home, name: &str, text: &str) {
-    let directory = home.path().join("config/apex");
-    fs::create_dir_all(&directory).unwrap();
-    fs::write(directory.join(name), text).unwrap();
+    let path = home.path().join("config/apex").join(name);
+    fs::create_dir_all(path.parent().unwrap()).unwrap();
+    fs::write(path, text).unwrap();
 }
 
 #[test]
@@ -67,6 +67,35 @@ fn settings_are_listed_and_misspelled_keys_get_a_warning() {
         let warnings = home.run(&["settings"]).stderr;
         assert!(warnings.contains(expected), "{warnings}");
     }
+}
+
+#[test]
+fn a_program_gets_the_keys_of_sequences_and_modes_unless_they_are_reserved() {
+    let home = Home::new();
+    let _daemon = home.daemon();
+    let keys = "[terminal]\n'Ctrl-B X' = 'command-line'\n[mode.m]\ninitial = true\nq = 'quit'";
+    configure(&home, "keys.toml", keys);
+    let mut ui = Pty::apex(&home, &[]);
+    ui.wait_for("[m]");
+    ui.keys("\x1bxTerm sh -c 'echo re''ady; cat'\r");
+    ui.wait_for("ready");
+    ui.keys("\x1bhq\x02");
+    ui.wait_for("Tab completes");
+    ui.keys("yz");
+    ui.wait_for("^[hqz");
+}
+
+#[test]
+fn snippets_are_read_from_the_configuration_directory() {
+    let home = Home::new();
+    let _daemon = home.daemon();
+    fs::write(home.files().join("a.py"), "pass\n").unwrap();
+    let snippets = r#"{ "a": { "prefix": "d" }, "b": { "prefix": "im", "body": "import $1\n" } }"#;
+    configure(&home, "snippets/python.json", snippets);
+    let mut ui = Pty::apex(&home, &["a.py"]);
+    ui.wait_for("snippets/python.json: line 1: a: missing field");
+    ui.keys("im\tos");
+    ui.wait_for("import os");
 }
 
 #[test]

@@ -67,6 +67,18 @@ fn control_keys_end_input_and_interrupt() {
 }
 
 #[test]
+fn control_c_interrupts_even_after_the_first_key_of_a_sequence() {
+    let home = Home::new();
+    let _daemon = home.daemon();
+    let mut pty = start(&home, "trap 'echo caught' INT; echo begin; cat");
+    pty.wait_for("begin");
+    pty.keys("\x1bh");
+    pty.wait_for("Esc cancels");
+    pty.keys("\x03");
+    pty.wait_for("caught");
+}
+
+#[test]
 fn fish_shows_each_line_once() {
     let home = Home::new();
     let _daemon = home.daemon();

@@ -13,9 +13,9 @@ mod words;
 
 use apex_core::editing::word::{is_name_symbol, is_word};
 use apex_core::ids::{AttachmentId, GroupId, Millis, ViewId};
+use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 use apex_core::protocol::v2::extension::overlay::{Resolution, Update};
-use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 
 use self::insert::Insertion;
@@ -26,7 +26,6 @@ use self::stops::Stops;
 use super::dialog::list_motion;
 use super::editor::Editor;
 use super::overlay::{Context, Overlay, Presence, Response};
-use super::scroll::{Reveal, reveal};
 use super::tools;
 use super::workspace::Workspace;
 use crate::input::key::{Code, Key};
@@ -65,7 +64,7 @@ pub(super) enum Used {
 #[derive(Debug, Default)]
 pub(super) struct Assist {
     pub(super) library: Library,
-    /// Whether a macro is playing. It makes its recorded choices, so nothing is offered.
+    /// Whether a macro is playing. It makes its recorded choices, so no menu opens.
     pub(super) is_suspended: bool,
     pub(super) used: Option<Used>,
     menu: Option<Menu>,
@@ -98,8 +97,7 @@ impl Assist {
         }
         let is_used = self.menu_key(ws, editor, input, bound)
             || self.popup_key(bound)
-            || self.stop_key(ws, editor, input, bound)
-            || bound == Some(&Input::Edit(Edit::Tab)) && self.expand_prefix(ws, editor).is_some();
+            || self.stop_key(ws, editor, input, bound);
         if is_used {
             self.used.get_or_insert(Used::Browsed);
         }
@@ -167,9 +165,6 @@ impl Assist {
         input: &Input,
         bound: Option<&Input>,
     ) -> bool {
-        let Some(stops) = self.stops.take() else {
-            return false;
-        };
         let step = match (input, bound) {
             (
                 Input::Key(
@@ -186,16 +181,11 @@ impl Assist {
                 _,
             ) => -1,
             (_, Some(Input::Edit(Edit::Tab))) => 1,
-            (_, Some(Input::Edit(Edit::Escape | Edit::Newline))) => return false,
-            _ => {
-                self.stops = Some(stops);
-                return false;
-            }
+            _ => return false,
         };
-        self.menu = None;
-        self.stops = stops.go(ws, editor, step);
-        self.used = Some(Used::Chose(Choice::Stop(step)));
-        true
+        let has_moved = ws.pending.is_applied() && self.go_to_stop(ws, editor, step);
+        self.used = has_moved.then_some(Used::Chose(Choice::Stop(step)));
+        has_moved
     }
 
     fn accept_row(&mut self, ws: &mut Workspace, editor: &mut Editor) {
@@ -209,26 +199,39 @@ impl Assist {
         }
     }
 
-    /// Expands the user's snippet whose whole prefix is before every cursor.
-    fn expand_prefix(&mut self, ws: &mut Workspace, editor: &mut Editor) -> Option<()> {
-        let caret = Caret::of(ws).filter(|_| !self.is_suspended && !ws.session.is_acme())?;
-        let buffer = ws.state().buffer(caret.buffer)?;
-        let selections = ws.selections(ViewId::Body(caret.window));
-        let typed = self
-            .library
-            .for_buffer(buffer)
-            .into_iter()
-            .filter_map(|snippet| {
-                let len = snippet.item.label.chars().count() as u64;
-                let is_typed = |at: Span| {
-                    at.is_empty() && snippet.typed_len(buffer.text(), at.q0) == Some(len)
-                };
-                let is_everywhere = selections.spans().all(is_typed);
-                is_everywhere.then(|| (caret.position - len, snippet))
-            });
-        let (start, snippet) = typed.min_by_key(|(start, _)| *start)?;
-        let chosen = Candidate::local(snippet.item.clone(), start, caret.version);
-        self.accept(ws, editor, caret, &chosen)
+    /// Gives Tab its meanings that depend on the text: the next tab stop, or else the user's
+    /// snippet whose prefix is before every cursor. It is called at each edit's turn, so typing
+    /// ahead into a file that is loading has the same result. Returns whether the edit was used.
+    pub(super) fn before_edit(
+        &mut self,
+        ws: &mut Workspace,
+        editor: &mut Editor,
+        view: ViewId,
+        edit: &Edit,
+    ) -> bool {
+        self.stops = self
+            .stops
+            .take()
+            .and_then(|stops| stops.arrive(ws)?.follow(ws));
+        if *edit != Edit::Tab {
+            return false;
+        }
+        if self.go_to_stop(ws, editor, 1) {
+            return true;
+        }
+        let buffer = file(ws, view);
+        let found = buffer.and_then(|buffer| self.library.expansion(buffer, &ws.selections(view)));
+        found.is_some_and(|found| self.insert(ws, editor, view, &found, Vec::new()).is_some())
+    }
+
+    /// Returns false if the cursor is not in a snippet.
+    fn go_to_stop(&mut self, ws: &mut Workspace, editor: &mut Editor, step: isize) -> bool {
+        let Some(stops) = self.stops.take() else {
+            return false;
+        };
+        self.menu = None;
+        self.stops = stops.go(ws, editor, step);
+        true
     }
 
     fn accept(
@@ -241,7 +244,8 @@ impl Assist {
         let view = ViewId::Body(caret.window);
         let insertion = chosen.insertion(ws.text(view)?.1.text(), caret.position);
         let extra = insert::carry(ws, view, chosen.base, chosen.item.extra.clone())?;
-        let group = self.insert(ws, editor, view, insertion, extra)?;
+        let group = self.insert(ws, editor, view, &insertion, extra)?;
+        self.used = Some(Used::Chose(Choice::Insert(insertion)));
         if let Some(origin) = chosen.origin.filter(|_| chosen.item.extra.is_empty()) {
             self.accepted.insert(
                 0,
@@ -262,40 +266,29 @@ impl Assist {
         ws: &mut Workspace,
         editor: &mut Editor,
         view: ViewId,
-        insertion: Insertion,
+        insertion: &Insertion,
         extra: Vec<Splice>,
     ) -> Option<GroupId> {
-        let (plan, stops) =
-            insert::plan(ws.text(view)?.1, &ws.selections(view), &insertion, extra)?;
-        let group = ws.node_mut().new_group();
-        editor.reset();
-        ws.apply(view, plan, group).then_some(())?;
-        reveal(ws, view, ws.dot(view).q0, Reveal::Near);
-        self.stops = Stops::new(ws, view, stops).or(self.stops.take());
-        self.used = Some(Used::Chose(Choice::Insert(insertion)));
+        let (plan, stops) = insert::plan(ws.text(view)?.1, &ws.selections(view), insertion, extra)?;
+        let first = plan.splices.first().cloned();
+        let group = editor.complete(ws, view, plan)?;
+        self.stops = Stops::new(ws, view, stops, first).or(self.stops.take());
         Some(group)
     }
 
     /// Makes a recorded choice again.
     pub(super) fn replay(&mut self, ws: &mut Workspace, editor: &mut Editor, choice: Choice) {
         self.follow(ws);
-        let is_in_file = |view: &ViewId| {
-            ws.text(*view)
-                .is_some_and(|(_, buffer, _)| buffer.kind() == BufferKind::File)
-        };
         let is_done = match choice {
             Choice::Insert(insertion) => ws
                 .focus
-                .filter(is_in_file)
-                .and_then(|view| self.insert(ws, editor, view, insertion, Vec::new()))
+                .filter(|view| file(ws, *view).is_some())
+                .and_then(|view| self.insert(ws, editor, view, &insertion, Vec::new()))
                 .is_some(),
-            Choice::Stop(step) => self.stops.take().is_some_and(|stops| {
-                self.stops = stops.go(ws, editor, step);
-                true
-            }),
+            Choice::Stop(step) => self.go_to_stop(ws, editor, step),
         };
         if !is_done {
-            ws.error(&"stopped: the recorded completion needs a file that this UI leads");
+            ws.error(&"stopped: the recorded completion does not apply here");
         }
     }
 
@@ -329,6 +322,8 @@ impl Assist {
     /// Opens, narrows or closes the menu after the user's edit.
     pub(super) fn after_edit(&mut self, ws: &mut Workspace, edit: &Edit) {
         let previous = self.menu.take();
+        self.stops
+            .take_if(|_| matches!(edit, Edit::Escape | Edit::Newline));
         if matches!(edit, Edit::Type(_) | Edit::Erase(Erase::Char)) && !self.is_suspended {
             self.menu = self.menu_after(ws, previous, edit);
         }
@@ -499,6 +494,12 @@ impl Overlay for Assist {
     fn deadline(&self, _now: Millis) -> Option<Millis> {
         self.menu.as_ref()?.words_due
     }
+}
+
+/// Returns a view's buffer if it is a file.
+fn file(ws: &Workspace, view: ViewId) -> Option<&Buffer> {
+    let (_, buffer, _) = ws.text(view)?;
+    (buffer.kind() == BufferKind::File).then_some(buffer)
 }
 
 /// Returns the first visible cell of the selection, which is drawn in place of the cursor.

@@ -149,7 +149,11 @@ impl Bindings {
                 [_] => self.describe(binding),
                 _ => ("…", "more keys"),
             };
-            let key = rest[0].to_string();
+            // A capital here would suggest Shift.
+            let key = match rest[0].text() {
+                Some(c) if c != ' ' && !rest[0].shift => c.to_string(),
+                _ => rest[0].to_string(),
+            };
             if hints.iter().all(|hint| hint.key != key) {
                 let (name, help) = (name.into(), help.into());
                 hints.push(Hint { key, help, name });

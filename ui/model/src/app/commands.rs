@@ -148,13 +148,18 @@ pub(super) fn show_keys(ws: &mut Workspace, text: &str) {
     let known = ws
         .state()
         .buffer_named(KEYS_WINDOW)
-        .and_then(|buffer| ws.node().window_of_buffer(buffer));
-    let window = match known {
-        Some(window) => window,
-        None => match ws.node_mut().append_scratch(KEYS_WINDOW, text) {
-            Ok((_, window)) => window,
-            Err(error) => return ws.error(&error),
-        },
+        .and_then(|buffer| Some((buffer, ws.node().window_of_buffer(buffer)?)));
+    let node = ws.node_mut();
+    let shown = match known {
+        // The window may be from an earlier UI, with other bindings.
+        Some((buffer, window)) => node.set_scratch_text(buffer, text).map(|()| window),
+        None => node
+            .append_scratch(KEYS_WINDOW, text)
+            .map(|(_, window)| window),
+    };
+    let window = match shown {
+        Ok(window) => window,
+        Err(error) => return ws.error(&error),
     };
     let view = ViewId::Body(window);
     ws.set_focus(view);

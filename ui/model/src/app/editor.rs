@@ -167,6 +167,27 @@ impl Editor {
         reveal(ws, view, shown, Reveal::Near);
     }
 
+    /// Applies the plan of a completion as an undo step of its own, and returns that.
+    pub(super) fn complete(
+        &mut self,
+        ws: &mut Workspace,
+        view: ViewId,
+        plan: Plan,
+    ) -> Option<GroupId> {
+        self.reset();
+        let (before, after) = (ws.selections(view), plan.selections.clone());
+        let group = ws.node_mut().new_group();
+        ws.apply(view, plan, group).then_some(())?;
+        reveal(ws, view, after.primary().head, Reveal::Near);
+        self.history.record(Step {
+            group,
+            view,
+            before,
+            after,
+        });
+        Some(group)
+    }
+
     fn undo_group(&self, ws: &mut Workspace, view: ViewId, dot: Span) -> GroupId {
         // Another client's edit ends the step. Tags have no undo history.
         let latest = ws.text(view).and_then(|(_, buffer, _)| buffer.undo_group());

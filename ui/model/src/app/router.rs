@@ -194,7 +194,6 @@ impl Router {
                 self.overlays
                     .assist
                     .replay(ws, &mut self.editor, choice.clone());
-                self.overlays.assist.used = None;
                 self.macros.record(ws, Step::Assist(choice), ws.focus);
             }
             None => self.stop_playing(ws),
@@ -441,6 +440,13 @@ impl Router {
         match ready {
             Ready::Edit(view, edit) => {
                 self.resave.cancel();
+                if self
+                    .overlays
+                    .assist
+                    .before_edit(ws, &mut self.editor, view, &edit)
+                {
+                    return self.jumps.follow(ws);
+                }
                 let next = self.editor.apply(ws, &mut self.clipboard, view, &edit);
                 self.overlays.assist.after_edit(ws, &edit);
                 if !self.find.is_active(ws)

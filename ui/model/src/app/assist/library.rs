@@ -3,15 +3,18 @@
 //! Such a file is JSON with comments and trailing commas. Each entry is parsed on its own, so that
 //! a mistake costs only that entry.
 
+use std::cmp::Reverse;
 use std::rc::Rc;
 
-use apex_core::editing::language;
 use apex_core::editing::word::is_word;
+use apex_core::editing::{Selections, language};
 use apex_core::model::buffer::Buffer;
 use apex_core::protocol::v2::extension::overlay::Completion;
-use apex_core::text::Text;
+use apex_core::text::{Span, Text};
 use serde::Deserialize;
 use serde_json::Value;
+
+use super::insert::Insertion;
 
 /// The names in VS Code that differ from apex's.
 const LANGUAGE_IDS: &[(&str, &str)] = &[
@@ -130,6 +133,26 @@ impl Library {
 
     pub(super) const fn is_empty(&self) -> bool {
         self.snippets.is_empty()
+    }
+
+    /// Returns the snippet with the longest prefix that is before every cursor.
+    pub(super) fn expansion(&self, buffer: &Buffer, selections: &Selections) -> Option<Insertion> {
+        let snippets = self.for_buffer(buffer);
+        let typed = snippets.iter().filter(|snippet| {
+            let len = Some(snippet.item.label.chars().count() as u64);
+            let is_typed =
+                |at: Span| at.is_empty() && snippet.typed_len(buffer.text(), at.q0) == len;
+            selections.spans().all(is_typed)
+        });
+        let item = &typed
+            .min_by_key(|snippet| Reverse(snippet.item.label.len()))?
+            .item;
+        Some(Insertion {
+            typed: item.label.clone(),
+            overhang: String::new(),
+            text: item.text.clone(),
+            is_snippet: true,
+        })
     }
 
     /// Returns the snippets for a buffer's language, those that name it first.

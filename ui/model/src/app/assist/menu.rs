@@ -98,7 +98,7 @@ pub(super) struct Candidate {
 
 impl Candidate {
     /// Returns a candidate that no tool has offered.
-    pub(super) const fn local(item: Completion, start: u64, base: Version) -> Self {
+    const fn local(item: Completion, start: u64, base: Version) -> Self {
         Self {
             item,
             origin: None,

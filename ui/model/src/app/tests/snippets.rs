@@ -37,6 +37,7 @@ fn tab_expands_a_prefix_and_visits_the_stops() {
         ("|", "type #d\\t", "#[derive(«Debug»)]"),
         ("|", "type url\\t", "// https://example.org/é|"),
         ("|", "type let\\tab\\tc\\t", "let ab = ab.c;|"),
+        ("|", "type fn\\t\nkey Ctrl-Z", "fn|"),
         ("|", "type xfn\\t", "xfn |"),
         ("|", "type fn\\n", "fn\n|"),
         (
@@ -88,6 +89,19 @@ fn completions_and_snippets_apply_at_every_cursor() {
         let (world, _) = after("/t/f.rs", "|q\n  q\nsomething", &script);
         assert_eq!(world.text_of("/t/f.rs").unwrap(), expected, "{script}");
     }
+}
+
+#[test]
+fn keys_typed_while_the_file_loads_expand_the_same_snippet() {
+    let (mut world, _) = after("/t/f", "|", "");
+    world.disk.insert("/t/big.rs".into(), "\n2\n3\n4\n".into());
+    world.is_slow = true;
+    world.act(0, "key Alt-X\ntype New big.rs\\nlet\\tv\\tw\\t!");
+    world.read_on();
+    assert_eq!(
+        world.text_of("/t/big.rs").unwrap(),
+        "let v = v.w;!\n2\n3\n4\n"
+    );
 }
 
 #[test]
