@@ -93,7 +93,10 @@ impl Keymap {
         tools: impl Fn(&[Key]) -> Option<Lookup>,
     ) -> Option<Lookup> {
         let is_text = typed.is_empty() && key.text().is_some();
-        let applies = |found: &Lookup| !matches!((scope, found), (Scope::Overlay, Lookup::Bound(to)) if to.switch.is_some());
+        let applies = |found: &Lookup| match (scope, found) {
+            (Scope::Overlay, Lookup::Bound(target)) => target.switch.is_none(),
+            _ => true,
+        };
         let is_terminal = matches!(scope, Scope::Terminal);
         // Every form of a key that is not reserved belongs to the program.
         let mut forms = key.forms().take(if is_terminal { 1 } else { usize::MAX });
