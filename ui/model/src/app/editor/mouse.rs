@@ -91,10 +91,10 @@ impl Pointer {
         let Some((button, Gesture::Sweep { view, from, to, .. })) = self.held else {
             return None;
         };
-        let mark = if button == Button::Second {
-            Mark::Executing
-        } else {
+        let mark = if button == Button::Third {
             Mark::Looking
+        } else {
+            Mark::Executing
         };
         Some(Sweep {
             view,
@@ -140,12 +140,15 @@ impl Pointer {
     fn press(&mut self, ws: &mut Workspace, button: Button, mouse: Mouse) -> Gesture {
         let Mouse { x, y, .. } = mouse;
         match (ws.geometry.visible.target(x, y), button) {
-            (Target::Text(view), Button::First) if mouse.is_marked => {
+            (Target::Text(view), Button::First) if mouse.is_marked && !ws.session.is_acme() => {
                 toggle_cursor(ws, view, position(ws, view, x, y));
                 corner(ws, view, x, y)
                     .map_or(Gesture::Inert, |anchor| Gesture::Block { view, anchor })
             }
-            (Target::Text(view), Button::First) => self.select(ws, view, position(ws, view, x, y)),
+            (Target::Text(view), Button::First) if !mouse.is_marked => {
+                self.select(ws, view, position(ws, view, x, y))
+            }
+            // With the acme preset, Ctrl-Alt-click executes like the second button.
             (Target::Text(view), _) => {
                 let at = position(ws, view, x, y);
                 Gesture::Sweep {
@@ -247,9 +250,9 @@ impl Pointer {
             } => {
                 let at = Span::new(from.min(to), from.max(to));
                 return Some(Intent::Run(match button {
-                    Button::Second => Invocation::Execute { view, at, argument },
-                    _ if mouse.is_shifted => Invocation::LookBack { view, at },
-                    _ => Invocation::Look { view, at },
+                    Button::First | Button::Second => Invocation::Execute { view, at, argument },
+                    Button::Third if mouse.is_shifted => Invocation::LookBack { view, at },
+                    Button::Third => Invocation::Look { view, at },
                 }));
             }
             Gesture::DragWindow { window, from } if from == (x, y) => {

@@ -146,3 +146,23 @@ fn the_mouse_adds_cursors_and_selects_blocks() {
         assert_eq!(world.shown(0, view), expected);
     }
 }
+
+#[test]
+fn with_the_acme_preset_a_click_with_ctrl_and_alt_executes() {
+    let mut world = World::new(80, 40);
+    world.use_acme_preset();
+    let view = ViewId::Body(world.open("/t/f", "Undo |"));
+    world.act(0, "type x");
+    let (x, y) = world.find(0, "Undo x");
+    for kind in [MouseKind::Down(Button::First), MouseKind::Up(Button::First)] {
+        let mouse = Mouse {
+            x,
+            y,
+            kind,
+            is_marked: true,
+            is_shifted: false,
+        };
+        world.input(0, Input::Mouse(mouse));
+    }
+    assert_eq!(world.shown(0, view), "Undo |");
+}
