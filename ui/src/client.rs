@@ -102,7 +102,7 @@ impl Driver {
         let mut had_input = false;
         loop {
             match self.model.next_effect() {
-                Effect::Shutdown(shutdown) => return self.shut_down(shutdown).await,
+                Effect::Shutdown(shutdown) => return Box::pin(self.shut_down(shutdown)).await,
                 Effect::Wait { .. } if had_input => {
                     // The runtime polls only during a yield. Without one, a flood of keys would
                     // starve the socket.

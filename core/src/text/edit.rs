@@ -340,7 +340,7 @@ impl<'a> Mapping<'a> {
         self.forward(passed, q)
     }
 
-    /// Returns where [`carry`] puts an insertion, or the start of the splice that it conflicts with.
+    /// Returns where [`carry`] puts an insertion, or the start of a conflicting splice.
     pub(crate) fn carry(&self, q: u64) -> u64 {
         self.forward(self.seek(|index| self.splices[index].at.q1 <= q), q)
     }

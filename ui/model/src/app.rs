@@ -360,7 +360,7 @@ impl App {
                 }
                 return;
             };
-            self.router.route_input(&mut self.ws, input);
+            self.router.route_input(&mut self.ws, &input);
         }
     }
 
@@ -400,7 +400,7 @@ impl App {
         match router.gate.admit(ws, &router.bindings.keymap, wait, input) {
             Verdict::Held => {}
             Verdict::Pass(input) => {
-                router.route_input(ws, input);
+                router.route_input(ws, &input);
                 if secret.is_some() && !router.overlays.dialogs.is_waiting() {
                     router.follow_ups.clear();
                     router.gate.refuse(ws, &router.bindings.keymap, secret);
@@ -413,7 +413,7 @@ impl App {
                 let files = (wait == Some(Wait::Startup)).then(|| self.startup.abandon());
                 router.cancel_wait(ws, files.or(secret));
                 if let Some(input) = input {
-                    router.route_input(ws, input);
+                    router.route_input(ws, &input);
                 }
             }
         }

@@ -126,7 +126,7 @@ impl Assist {
             (Some(1), _) | (_, Some(Input::Action(Action::COMPLETE))) => menu.move_by(ws, 1),
             (_, Some(Input::Edit(Edit::Escape))) => self.menu = None,
             (_, Some(Input::Edit(Edit::Tab))) if !ws.session.is_acme() => {
-                self.accept_row(ws, editor)
+                self.accept_row(ws, editor);
             }
             _ if !menu.is_active() => return false,
             (Some(_), _) | (_, Some(Input::Edit(Edit::Move(Motion::Up)))) => menu.move_by(ws, -1),

@@ -142,14 +142,14 @@ impl Router {
         self.gate.advance(ws, &self.bindings.keymap, &self.commands);
     }
 
-    pub(super) fn route_input(&mut self, ws: &mut Workspace, input: Input) {
+    pub(super) fn route_input(&mut self, ws: &mut Workspace, input: &Input) {
         if self.bindings.is_in_sequence() {
             // The popup of next keys.
             self.overlays.pop();
         }
         let has_overlay = self.overlays.has_keyboard();
-        match self.bindings.press(ws, &input, has_overlay) {
-            Press::Single(bound) => self.route_recorded(ws, &input, bound),
+        match self.bindings.press(ws, input, has_overlay) {
+            Press::Single(bound) => self.route_recorded(ws, input, bound),
             Press::Prefix(popup) => self.overlays.push(popup),
             Press::Used(inputs) => self.follow_ups.extend(inputs),
         }
@@ -189,7 +189,7 @@ impl Router {
         }
         self.overlays.assist.is_suspended = true;
         match self.macros.next_step(ws) {
-            Some(Step::Input(input)) => self.route_input(ws, input),
+            Some(Step::Input(input)) => self.route_input(ws, &input),
             Some(Step::Assist(choice)) => {
                 self.overlays
                     .assist
@@ -289,7 +289,7 @@ impl Router {
         };
         self.clipboard.is_fresh = true;
         match paste {
-            Paste::Key(input) => self.route_input(ws, input),
+            Paste::Key(input) => self.route_input(ws, &input),
             Paste::Chord(intent) => self.route(ws, Some(intent)),
             Paste::Command(effect) => self.route_effects(ws, vec![*effect]),
         }
@@ -339,7 +339,7 @@ impl Router {
 
     pub(super) fn go_to_line(&mut self, ws: &mut Workspace) {
         self.open_command_line();
-        self.route_input(ws, Input::typed(':'));
+        self.route_input(ws, &Input::typed(':'));
     }
 
     pub(super) fn find(&mut self, ws: &mut Workspace) {

@@ -76,7 +76,7 @@ impl Prompt {
                 return Response::Keep(Some(Intent::Complete(before)));
             }
             Input::Edit(Edit::Move(motion @ (Motion::Up | Motion::Down))) => {
-                self.recall(*motion == Motion::Up)
+                self.recall(*motion == Motion::Up);
             }
             Input::Edit(Edit::Escape) | Input::Action(Action::COMMAND_LINE) => {
                 return Response::Close(None);
