@@ -48,7 +48,10 @@ impl pending::Task for Task {
         match (next, text.grapheme_indices(true).next_back()) {
             _ if !is_plain(text) => return false,
             (Edit::Type(more), _) if is_plain(more) => text.push_str(more),
-            (Edit::Erase(Erase::Char), Some((start, last))) if last != " " => text.truncate(start),
+            // The first character stays, because typing it may replace a selection.
+            (Edit::Erase(Erase::Char), Some((start @ 1.., last))) if last != " " => {
+                text.truncate(start);
+            }
             _ => return false,
         }
         true
