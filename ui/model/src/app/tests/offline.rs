@@ -11,14 +11,20 @@ use apex_core::exec::OFFLINE;
 const CLOSED: &str = "the daemon closed the connection";
 
 impl World {
-    /// Ends a connection; what is under way on it is lost.
-    pub(super) fn cut(&mut self, ui: usize) {
+    /// Tells a UI, but not the daemon, that its connection has ended.
+    pub(super) fn lose_connection(&mut self, ui: usize) {
         let old = self.uis[ui].connection;
         self.uis[ui].connection = ConnectionId::new(old.raw() + 100);
         self.uis[ui].from_daemon.clear();
         self.uis[ui].to_daemon.clear();
         self.uis[ui].is_told = false;
         self.update(ui, Event::Lost(CLOSED.into()));
+    }
+
+    /// Ends a connection; what is under way on it is lost.
+    pub(super) fn cut(&mut self, ui: usize) {
+        let old = self.uis[ui].connection;
+        self.lose_connection(ui);
         let mut out = Vec::new();
         self.authority.disconnect(self.now, old, &mut out);
         self.deliver(out);

@@ -489,3 +489,20 @@ fn cursors_in_every_view_follow_a_tools_edit_and_its_undo() {
     world.act(0, "key Ctrl-Z");
     assert_eq!(heads(&world), [0]);
 }
+
+#[test]
+fn a_queued_letter_replaces_the_selection_even_if_it_is_erased_again() {
+    let mut world = World::new(80, 24);
+    let view = ViewId::Body(world.open("/t/f", "a«b»c"));
+    world.join(80, 24, Takeover::Transfer);
+    for input in [
+        Input::typed('x'),
+        Input::typed('y'),
+        key("Backspace"),
+        key("Backspace"),
+    ] {
+        world.update(0, Event::Input(input));
+    }
+    world.run();
+    assert_eq!(world.text_in(view), "ac");
+}

@@ -2,6 +2,7 @@
 //! undone.
 
 mod selections;
+mod session;
 
 use super::*;
 
