@@ -23,7 +23,7 @@ const RELEASED: &str = "tests/data/released-api.txt";
 /// The crates whose items are promised, without their common prefix.
 const PROMISED: [&str; 5] = ["core", "host", "oci", "ui", "wasi"];
 /// `Key` is now in another crate than this impl, so rustdoc lists the impl only under `Input`.
-const LISTED_ELSEWHERE: &str = "apex_ui::input::key::Key: impl From<Self> for ui::input::Input";
+const LISTED_ELSEWHERE: &str = "::input::key::Key: impl From<Self> for ui::input::Input";
 
 /// Compares today's items with the release's, then checks the programs without `compat`.
 pub(crate) fn run() -> Result<(), ChoreError> {
@@ -33,7 +33,7 @@ pub(crate) fn run() -> Result<(), ChoreError> {
     }
     let today = facts::list(&document()?, Some(&released));
     let mut breaks = released.missing_from(&today);
-    breaks.retain(|line| line != LISTED_ELSEWHERE && !is_proved_by_the_compiler(line));
+    breaks.retain(|line| !line.ends_with(LISTED_ELSEWHERE) && !is_proved_by_the_compiler(line));
     if !breaks.is_empty() {
         return Err(ChoreError::Api(format!(
             "these released items are missing or have changed; keep them in `compat`:\n{}",
