@@ -2,7 +2,6 @@
 
 use super::*;
 use crate::input::key::{Code, Sequence};
-use crate::input::keymap::file::Problem;
 use crate::input::keymap::{Keymap, Lookup, Scope};
 
 const FIXTURE: &str = include_str!("keys.toml");
@@ -241,7 +240,9 @@ fn files_for_the_first_release_keep_their_meaning() {
     let file = "actions = { F11 = 'find', 'Alt- ' = 'help' }\nsame.Space = 'F1'\n\
         [execute]\nF11 = 'Put'\n'Ctrl--' = '''\n[same]\nb'''\nAlt-a = 'small'\nAlt-A = 'capital'";
     let mut keymap = default_keymap();
-    assert!(keymap.load(file).iter().all(Problem::is_duplicate));
+    for problem in keymap.load(file) {
+        assert!(problem.is_duplicate());
+    }
     for (name, input) in [
         ("F11", Input::action("find")),
         ("Alt-Space", Input::action("help")),

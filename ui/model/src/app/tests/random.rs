@@ -55,7 +55,7 @@ fn seeds(count: u64) -> std::ops::Range<u64> {
 
 impl World {
     /// Returns a view's text in the first UI.
-    fn text_in(&self, view: ViewId) -> String {
+    pub(super) fn text_in(&self, view: ViewId) -> String {
         self.uis[0].app.ws.text(view).unwrap().1.text().to_string()
     }
 
