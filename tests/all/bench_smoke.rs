@@ -149,9 +149,9 @@ fn the_attach_bench_comes_leads_and_comes_back() {
 #[test]
 fn an_unknown_bench_is_told_with_those_that_are() {
     let error = run("fly", &mut Vec::new()).unwrap_err().to_string();
-    let known = "edit, scale, snapshot, regexp, keys, highlight, lsp, terminals, tools, entries, \
-                 beside, languages, journal, followers, attach, open, find, idle, memory, \
-                 recovery";
+    let known = "edit, scale, snapshot, regexp, keys, selections, highlight, lsp, terminals, \
+                 tools, entries, beside, languages, journal, followers, attach, open, find, idle, \
+                 memory, recovery";
     assert!(error.ends_with(known), "{error}");
 }
 

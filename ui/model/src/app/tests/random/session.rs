@@ -401,7 +401,11 @@ fn keys_land_in_place_across_orderly_takeovers() {
 
 #[test]
 fn typing_lands_in_place_across_steals_and_crashes() {
-    check_sessions(20, &["Left", "Right", "Shift-Left"].map(Step::Key));
+    // Without motions, there is never anything for Delete to erase.
+    check_sessions(
+        20,
+        &["Left", "Right", "Shift-Left", "Delete"].map(Step::Key),
+    );
 }
 
 #[test]
