@@ -105,10 +105,26 @@ fn missing_files_anchors_and_source_paths_are_reported() {
 }
 
 #[test]
-fn every_page_is_listed_in_the_readme_or_the_architecture() {
-    let links = Page::parse(&(read("README.md") + &read("ARCHITECTURE.md"))).links;
-    for file in markdown_files(&root().join("docs")) {
-        let is_listed = links.iter().any(|link| root().join(link) == file);
-        assert!(is_listed, "{} is not listed", file.display());
+fn every_page_is_in_the_index_once() {
+    let docs = root().join("docs");
+    let index = read("docs/README.md");
+    let (_, groups) = index.split_once("\n## ").unwrap();
+    let links = Page::parse(groups).links;
+    for file in markdown_files(&docs) {
+        let count = links.iter().filter(|link| docs.join(link) == file).count();
+        let expected = usize::from(file != docs.join("README.md"));
+        assert_eq!(count, expected, "{} in docs/README.md", file.display());
+    }
+}
+
+#[test]
+fn the_readme_links_to_every_group_of_the_index() {
+    let links = Page::parse(&read("README.md")).links;
+    let index = Page::parse(&read("docs/README.md"));
+    let (_title, groups) = index.anchors.split_first().unwrap();
+    assert!(!groups.is_empty());
+    for group in groups {
+        let link = format!("docs/README.md#{group}");
+        assert!(links.contains(&link), "README.md does not link to {link}");
     }
 }

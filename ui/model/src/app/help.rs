@@ -27,16 +27,16 @@ macro_rules! pages {
 /// The pages of the manual by name, with the most general first.
 const PAGES: &[(&str, &str)] = pages![
     "getting-started",
+    "concepts",
     "editing",
     "files",
-    "search",
+    "search-and-replace",
     "settings",
     "commands",
     "agents",
-    "building",
+    "build-errors",
     "cli",
     "edit-language",
-    "finding",
     "git",
     "installation",
     "installing-tools",
@@ -44,6 +44,8 @@ const PAGES: &[(&str, &str)] = pages![
     "language-servers",
     "macros",
     "pickers",
+    "plumbing",
+    "project-search",
     "remote",
     "screen",
     "scripting",
@@ -56,6 +58,13 @@ const PAGES: &[(&str, &str)] = pages![
     "terminals",
     "tool-services",
     "writing-tools"
+];
+
+/// Released page names, each with the page's current name.
+const RENAMED: [(&str, &str); 3] = [
+    ("building", "build-errors"),
+    ("finding", "project-search"),
+    ("search", "search-and-replace"),
 ];
 
 /// A built-in command, a tool's command or a named action.
@@ -134,6 +143,8 @@ fn describe(ws: &Workspace, bindings: &Bindings, topic: &str) -> Result<String, 
             pages.concat()
         ));
     }
+    let renamed = RENAMED.iter().find(|(old, _)| *old == topic);
+    let topic = renamed.map_or(topic, |&(_, new)| new);
     if let Some((_, page)) = PAGES.iter().find(|(name, _)| *name == topic) {
         return Ok(unwrapped(page));
     }

@@ -348,6 +348,9 @@ fn help_explains_commands_keys_settings_and_pages() {
         ("Ctrl-S", "save the file"),
         ("terminal.predict", "slow-links"),
         ("pickers", "## Completion"),
+        ("building", "Lists of locations"),
+        ("finding", "Replacing across files"),
+        ("search", "Recall earlier queries"),
     ] {
         rig.act(&format!("key F8\ntype Help {topic}\\n"));
         assert!(
