@@ -9,7 +9,7 @@ use super::windows::Placement;
 use super::{Node, NodeError};
 use crate::ids::{BufferId, SERVER, Shard, ViewId, WindowId};
 use crate::model::buffer::Buffer;
-use crate::model::entry::{Body, BufferKind, BufferOp, LayoutOp};
+use crate::model::entry::{Body, BufferKind, LayoutOp};
 use crate::model::layout::Column;
 
 impl Node {
@@ -66,7 +66,7 @@ impl Node {
             // This node leads the buffer, so appending cannot fail.
             self.forget_gone(id).ok();
             for view in missing {
-                self.append_buffer(id, BufferOp::ViewAdd(view)).ok();
+                self.add_body_view(id, view).ok();
             }
         }
         true

@@ -7,10 +7,11 @@ use alloc::vec::Vec;
 use super::tags::{COLUMN_TAG, TOP_TAG};
 use super::{Node, NodeError};
 use crate::ids::{BufferId, ColumnId, Shard, ViewId, WindowId};
-use crate::model::buffer::Buffer;
-use crate::model::entry::{Body, BufferKind, BufferOp, LayoutOp, WindowOp};
+use crate::model::buffer::{Buffer, View};
+use crate::model::entry::{Body, BufferKind, BufferOp, Dot, LayoutOp, WindowOp};
 use crate::model::layout::{Column, Layout, WEIGHT_DEFAULT};
-use crate::model::records::USER_DIRECTORY;
+use crate::model::preset;
+use crate::model::records::{USER_DIRECTORY, WINDOWLESS};
 use crate::text::Span;
 use crate::text::edit::Splice;
 
@@ -197,7 +198,7 @@ impl Node {
         self.append_window(id, WindowOp::Create { tag, body: shown })?;
         // A buffer that the daemon still loads gets its view with its lease.
         if self.leads(Shard::Buffer(body)) {
-            self.append_buffer(body, BufferOp::ViewAdd(ViewId::Body(id)))?;
+            self.add_body_view(body, ViewId::Body(id))?;
         }
         self.place(id, &place)?;
         // The window is complete, so it is no reason to scan the layout.
@@ -233,7 +234,25 @@ impl Node {
             mended.extend(gone.map(|view| (id, BufferOp::ViewDel(view))));
         }
         for (buffer, op) in mended {
-            self.append_buffer(buffer, op)?;
+            if let BufferOp::ViewAdd(view) = op {
+                self.add_body_view(buffer, view)?;
+            } else {
+                self.append_buffer(buffer, op)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds a window's view to a buffer. If a tool or script has loaded and edited the file without
+    /// a window, the view starts at the change.
+    pub(super) fn add_body_view(&mut self, id: BufferId, view: ViewId) -> Result<(), NodeError> {
+        let buffer = self.existing(id)?;
+        let is_unseen = WINDOWLESS.get(buffer).is_some() && buffer.views().next().is_none();
+        let start = latest_change(buffer).filter(|_| is_unseen && !preset::is_acme(&self.state));
+        self.append_buffer(id, BufferOp::ViewAdd(view))?;
+        if let Some(View { dot, origin }) = start {
+            self.append_buffer(id, BufferOp::Select(Dot { view, at: dot }))?;
+            self.append_buffer(id, BufferOp::Origin { view, at: origin })?;
         }
         Ok(())
     }
@@ -483,4 +502,16 @@ impl Node {
         };
         name.rfind('/').map(|slash| name[..=slash].to_string())
     }
+}
+
+/// Returns a view with its cursor at the start of a buffer's latest edit, a few lines from its top.
+fn latest_change(buffer: &Buffer) -> Option<View> {
+    const CONTEXT_LINES: u64 = 3;
+    let (text, steps) = (buffer.text(), buffer.undo_groups().next()?.steps());
+    let first = steps.iter().rev().find_map(|step| step.splices().first())?;
+    let q = text.align(first.at.q0);
+    Some(View {
+        dot: Span::at(q),
+        origin: text.line_start(text.line_of(q).saturating_sub(CONTEXT_LINES)),
+    })
 }
