@@ -30,8 +30,11 @@ fn settings_are_listed_and_misspelled_keys_get_a_warning() {
         "{}",
         set.stderr
     );
-    let warning = home.run(&["set", "wrap", "off"]).stderr;
-    assert!(warning.contains("use words or characters"), "{warning}");
+    let warning = home.run(&["set", "wrap", "never"]).stderr;
+    assert!(
+        warning.contains("use words or off or characters"),
+        "{warning}"
+    );
     for record in ["command.Foo", "trust.question.0.lsp"] {
         let set = home.run(&["set", record, "x"]);
         assert!(

@@ -169,6 +169,7 @@ impl App {
         let ws = &mut self.ws;
         match event {
             Event::Input(input) => self.accept_input(input),
+            Event::SideWheel { x, y, columns } => editor::mouse::side_wheel(ws, x, y, columns),
             Event::Resize(size) => ws.geometry.size = size,
             Event::Foreground(has_focus) => {
                 self.terminal_views.is_in_background = !has_focus;
@@ -666,7 +667,7 @@ impl App {
     pub fn flush(&mut self) -> Vec<ClientMessage> {
         self.run_deferred();
         if let Some(frame) = self.renderer.last_frame() {
-            self.viewports.report(&mut self.ws.session, frame);
+            self.viewports.report(&mut self.ws, frame);
         }
         self.connection.flush(&mut self.ws.session)
     }

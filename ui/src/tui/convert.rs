@@ -56,7 +56,11 @@ impl Converter {
     pub(crate) fn event(&mut self, event: terminal::Event) -> Option<Event> {
         Some(match event {
             terminal::Event::Key(event) => Event::Input(key(event)?.into()),
-            terminal::Event::Mouse(mouse) => Event::Input(Input::Mouse(self.mouse(mouse)?)),
+            terminal::Event::Mouse(mouse) => match mouse.kind {
+                MouseEventKind::ScrollLeft => side_wheel(mouse, -6),
+                MouseEventKind::ScrollRight => side_wheel(mouse, 6),
+                _ => Event::Input(Input::Mouse(self.mouse(mouse)?)),
+            },
             terminal::Event::Paste(text) => Event::Input(Input::Edit(Edit::Insert(pasted(&text)))),
             terminal::Event::Resize(width, height) => Event::Resize(Size { width, height }),
             terminal::Event::FocusGained => Event::Foreground(true),
@@ -102,6 +106,11 @@ impl Converter {
 /// Returns pasted text with the line breaks that the model expects.
 pub(crate) fn pasted(text: &str) -> String {
     text.replace("\r\n", "\n").replace('\r', "\n")
+}
+
+const fn side_wheel(mouse: MouseEvent, columns: i8) -> Event {
+    let (x, y) = (mouse.column, mouse.row);
+    Event::SideWheel { x, y, columns }
 }
 
 const fn plain(button: MouseButton) -> Button {

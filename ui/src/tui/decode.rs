@@ -319,6 +319,8 @@ fn mouse(report: &str, is_release: bool) -> Option<Event> {
         (0, false, Some(button)) => MouseEventKind::Down(button),
         (64, _, Some(MouseButton::Left)) => MouseEventKind::ScrollUp,
         (64, _, Some(MouseButton::Middle)) => MouseEventKind::ScrollDown,
+        (64, _, Some(MouseButton::Right)) => MouseEventKind::ScrollLeft,
+        (64, _, None) => MouseEventKind::ScrollRight,
         _ => return None,
     };
     let mut modifiers = KeyModifiers::NONE;
@@ -479,6 +481,16 @@ mod tests {
             (
                 "\x1b[<65;3;4M",
                 MouseEventKind::ScrollDown,
+                KeyModifiers::NONE,
+            ),
+            (
+                "\x1b[<66;3;4M",
+                MouseEventKind::ScrollLeft,
+                KeyModifiers::NONE,
+            ),
+            (
+                "\x1b[<67;3;4M",
+                MouseEventKind::ScrollRight,
                 KeyModifiers::NONE,
             ),
             (

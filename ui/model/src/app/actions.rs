@@ -203,6 +203,8 @@ const TABLE: &[(&str, &[Row])] = &[
             |ui, ws| ui.execute(ws, Some(ws.last_selection()))),
         call("allow-copy", "F9", "allow a program's request to set the clipboard",
             |ui, ws| ui.clipboard.accept_offer(ws)),
+        call("toggle-wrap", "Alt-H Z", "wrap long lines, or cut them and scroll sideways",
+            |_, ws| scroll::sideways::toggle(ws)),
         call("redraw", "Ctrl-L", "redraw the screen", |_, ws| ws.effects.push(Effect::Redraw)),
     ]),
     ("Terminals", &[

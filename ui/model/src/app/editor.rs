@@ -105,7 +105,7 @@ impl Editor {
                 ws.set_selections(view, plan.selections);
                 ws.selected = Some(view);
                 if *edit != Edit::SelectAll {
-                    reveal(ws, view, head, Reveal::Near);
+                    reveal(ws, view, head, Reveal::Cursor);
                 }
             }
             Err(error) if edit.changes_text() => ws.error(&error),
@@ -159,12 +159,12 @@ impl Editor {
             });
         }
         ws.selected = Some(view);
-        let shown = if *edit == Edit::ACME_PASTE {
-            primary.anchor
-        } else {
-            primary.head
-        };
-        reveal(ws, view, shown, Reveal::Near);
+        // The text must not move under the pressed button of a chord.
+        match edit {
+            Edit::Paste { selects: true } => reveal(ws, view, primary.anchor, Reveal::Near),
+            Edit::Cut => reveal(ws, view, primary.head, Reveal::Near),
+            _ => reveal(ws, view, primary.head, Reveal::Cursor),
+        }
     }
 
     /// Applies the plan of a completion as an undo step of its own, and returns that.
@@ -178,7 +178,7 @@ impl Editor {
         let (before, after) = (ws.selections(view), plan.selections.clone());
         let group = ws.node_mut().new_group();
         ws.apply(view, plan, group).then_some(())?;
-        reveal(ws, view, after.primary().head, Reveal::Near);
+        reveal(ws, view, after.primary().head, Reveal::Cursor);
         self.history.record(Step {
             group,
             view,
@@ -231,7 +231,7 @@ impl Editor {
         if let Some((view, selections)) = self.history.restored(group, is_undo) {
             ws.set_selections(view, selections);
         }
-        reveal(ws, view, ws.dot(view).q0, Reveal::Quarter);
+        reveal(ws, view, ws.dot(view).q0, Reveal::Undone);
     }
 }
 

@@ -25,6 +25,15 @@ use crate::view::grid::Grid;
 pub enum Event {
     /// User input.
     Input(Input),
+    /// The mouse's horizontal wheel turned.
+    SideWheel {
+        /// The pointer's column.
+        x: u16,
+        /// The pointer's row.
+        y: u16,
+        /// How far to scroll; positive to the right.
+        columns: i8,
+    },
     /// The screen has a new size.
     Resize(Size),
     /// The UI gained or lost the keyboard focus of the desktop.

@@ -46,6 +46,7 @@ const PAGES: &[(&str, &str)] = pages![
     "pickers",
     "plumbing",
     "project-search",
+    "reading",
     "remote",
     "screen",
     "scripting",

@@ -2,6 +2,7 @@
 
 use apex_core::exec::Invocation;
 use apex_core::ids::ViewId;
+use apex_core::model::entry::BufferKind;
 use apex_core::text::Span;
 
 use super::workspace::Workspace;
@@ -53,8 +54,22 @@ pub(super) fn focused_edit(ws: &mut Workspace, edit: Edit) -> Option<Intent> {
             return Some(Intent::command(view, "Paste"));
         }
         Edit::Paste { .. } if is_acme => Edit::ACME_PASTE,
+        Edit::Newline if !is_acme && is_listing(ws, view) => return Some(open_entry(ws, view)),
         Edit::Tab if is_acme || !matches!(view, ViewId::Body(_)) => Edit::Type("\t".into()),
         edit => edit,
     };
     Some(Intent::Edit(ws.require_focus()?, edit))
+}
+
+fn is_listing(ws: &Workspace, view: ViewId) -> bool {
+    ws.text(view)
+        .is_some_and(|(_, buffer, _)| buffer.kind() == BufferKind::Directory)
+}
+
+/// Looks up the cursor's line in a directory listing.
+fn open_entry(ws: &mut Workspace, view: ViewId) -> Intent {
+    let at = Span::at(ws.aligned_dot(view).q0);
+    // Look would prefer a selection, which may be only a part of the name.
+    ws.set_dot(view, at);
+    Intent::Run(Invocation::Look { view, at })
 }

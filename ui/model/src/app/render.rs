@@ -61,6 +61,7 @@ impl Renderer {
             decorations: Some(&ws.decorations),
             matches: layers.matches,
             copying: ws.copying,
+            lefts: ws.lefts.clone(),
             selections: multiple_selections(ws),
         };
         Frame::paint(

@@ -1,4 +1,6 @@
-//! Scrolling by visual rows, and following new output.
+//! Scrolling by visual rows, keeping context around the cursor, and following new output.
+
+pub(super) mod sideways;
 
 use std::collections::BTreeMap;
 
@@ -8,13 +10,21 @@ use apex_core::text::Span;
 
 use super::workspace::Workspace;
 use crate::layout::Rect;
+use crate::layout::wrap::Wrap;
 
-/// Where to put a position that is scrolled into view.
+/// The fewest rows of context on each side of a jump's target.
+const JUMP_MARGIN_MIN: u16 = 3;
+
+/// Why a position is scrolled into view. That decides how much context it gets, and where it goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Reveal {
-    /// At the nearest edge, if it is within a page.
+    /// It needs no context, and goes to the nearest edge if it is within a page.
     Near,
-    /// A quarter of the way down.
+    /// A key moved the cursor there. Like `Near`, but inside the scroll margin.
+    Cursor,
+    /// Undo or Redo changed it. It goes a quarter of the way down unless it is inside the margin.
+    Undone,
+    /// It is the target of a jump. Like `Undone`, but with context even if there is no margin.
     Quarter,
 }
 
@@ -25,6 +35,7 @@ pub(super) struct AutoScroll {
     versions: BTreeMap<ViewId, (Version, Rect)>,
     /// The focused body and its area at the last update.
     focus: Option<(ViewId, Rect)>,
+    wrap: Wrap,
 }
 
 impl AutoScroll {
@@ -42,6 +53,7 @@ impl AutoScroll {
                 reveal(ws, view, shown.dot.q0, Reveal::Near);
             }
         }
+        sideways::forget_unused(ws);
         self.follow_focus(ws);
     }
 
@@ -54,9 +66,11 @@ impl AutoScroll {
         };
         // Scrolling would stop a watcher from following the leader.
         let is_own = ws.leads_text(view) || ws.is_local(view);
-        if is_own
-            && self.focus.replace((view, area)) != Some((view, area))
-            && !ws.session.is_acme()
+        let has_moved = is_own && self.focus.replace((view, area)) != Some((view, area));
+        let wrap = ws.geometry.options.preferences.wrap;
+        let has_wrap_toggled =
+            (std::mem::replace(&mut self.wrap, wrap) == Wrap::Off) != (wrap == Wrap::Off);
+        if (has_moved && !ws.session.is_acme() || is_own && has_wrap_toggled)
             && ws.terminal(view).is_none()
             && let Some((_, _, shown)) = ws.text(view)
             && !(shown.dot.q0..shown.dot.q1).contains(&shown.origin)
@@ -101,40 +115,67 @@ pub(super) fn scroll_to_part(ws: &mut Workspace, view: ViewId, numerator: u64, d
     ws.set_origin(view, origin);
 }
 
-/// Scrolls a position into view, unless it is already visible.
+/// Scrolls a position into view, unless it is already visible with enough context.
 pub(super) fn reveal(ws: &mut Workspace, view: ViewId, q: u64, how: Reveal) {
-    let Some((flow, height)) = ws.flow(view) else {
-        return;
-    };
-    let Some((_, buffer, old)) = ws.text(view) else {
-        return;
-    };
-    let text = buffer.text();
-    let height = i64::from(height.max(1));
-    let origin = flow.row_start(text, old.origin);
-    let count = usize::try_from(height).unwrap_or(1);
-    let (is_visible, end) = flow.sight(text, origin, q, count);
-    // If everything from the origin on was deleted, scroll back to the remaining text.
-    let is_empty = how == Reveal::Quarter && origin > 0 && origin >= text.len();
-    if is_visible && !is_empty {
-        return;
+    if let Some(origin) = new_origin(ws, view, q, how) {
+        ws.set_origin(view, origin);
     }
+    match how {
+        Reveal::Near => sideways::reveal(ws, view, q),
+        Reveal::Cursor => sideways::follow(ws, view, q),
+        Reveal::Undone | Reveal::Quarter => sideways::reveal_target(ws, view, q),
+    }
+}
+
+fn new_origin(ws: &Workspace, view: ViewId, q: u64, how: Reveal) -> Option<u64> {
+    let ((flow, height), (_, buffer, old)) = ws.flow(view).zip(ws.text(view))?;
+    let (text, height) = (buffer.text(), height.max(1));
+    let margin = margin(ws, view, how).min((height - 1) / 2);
+    let origin = flow.row_start(text, old.origin);
+    let is_far = matches!(how, Reveal::Undone | Reveal::Quarter);
+    // If everything from the origin on was deleted, scroll back to the remaining text.
+    let is_empty = is_far && origin > 0 && origin >= text.len();
+    let index = flow
+        .row_index(text, origin, q, height)
+        .filter(|_| !is_empty);
+    let has_top = index.is_some_and(|index| index >= margin || origin == 0);
+    if has_top && index < Some(height - margin) {
+        return None;
+    }
+    // The context ends with the text, so the margin never scrolls past its end.
     let row = flow.row_start(text, q);
-    let near = if how == Reveal::Quarter {
-        None
-    } else if row < origin {
-        // At most one page up.
-        (flow.scroll(text, origin, -height) <= row).then_some(row)
-    } else {
-        let below = flow.scroll(text, row, 1 - height);
-        (below <= end).then_some(below)
+    let shows_end = |index| {
+        flow.row_index(text, row, text.len(), height - index)
+            .is_some()
     };
-    let quarter = || flow.scroll(text, row, -(height / 4));
-    let mut origin = near.unwrap_or_else(quarter);
+    if has_top && index.is_some_and(shows_end) {
+        return None;
+    }
+    let (margin, height) = (i64::from(margin), i64::from(height));
+    let near = if is_far {
+        None
+    } else if row < origin || index.is_some() && !has_top {
+        (flow.scroll(text, origin, -height) <= row).then(|| flow.scroll(text, row, -margin))
+    } else {
+        let below = flow.scroll(text, flow.scroll(text, row, margin), 1 - height);
+        (below <= flow.scroll(text, origin, height)).then_some(below)
+    };
+    let origin = near.unwrap_or_else(|| flow.scroll(text, row, -margin.max(height / 4)));
     if buffer.kind() == BufferKind::Scratch && ws.terminal(view).is_none() && !ws.session.is_acme()
     {
         // The end of long output fills its window.
-        origin = origin.min(flow.scroll(text, text.len(), 1 - height));
+        return Some(origin.min(flow.scroll(text, text.len(), 1 - height)));
     }
-    ws.set_origin(view, origin);
+    Some(origin)
+}
+
+/// Returns the rows of context that a position should have on each side.
+fn margin(ws: &Workspace, view: ViewId, how: Reveal) -> u16 {
+    let margin = ws.geometry.options.preferences.scroll_margin;
+    match how {
+        _ if !matches!(view, ViewId::Body(_)) || ws.terminal(view).is_some() => 0,
+        Reveal::Near => 0,
+        Reveal::Quarter if !ws.session.is_acme() => margin.max(JUMP_MARGIN_MIN),
+        Reveal::Cursor | Reveal::Undone | Reveal::Quarter => margin,
+    }
 }

@@ -16,7 +16,7 @@ use self::pattern::{Pattern, SCAN_COUNT_MAX, Syntax};
 use self::replace::{Replace, ReplaceError};
 use super::overlay::prompt::{History, Prompt};
 use super::overlay::{Context, Overlay, Presence, Response, line};
-use super::scroll::{Reveal, reveal};
+use super::scroll::{Reveal, reveal, sideways};
 use super::workspace::{NO_FOCUS, Workspace};
 use crate::input::{Action, Edit, Input};
 use crate::view::Entry;
@@ -298,6 +298,7 @@ impl Search {
         let (selections, origin) = &bar.start;
         ws.set_selections(bar.view, selections.get(ws.node()));
         ws.set_origin(bar.view, origin.get(ws.node()));
+        sideways::follow(ws, bar.view, ws.dot(bar.view).q0);
     }
 
     /// Leaves no match selected, so that one answer too many cannot overwrite it.
@@ -408,6 +409,11 @@ impl Search {
             .text(view)
             .filter(|(_, buffer, _)| buffer.version() == version)?;
         let (text, area) = (buffer.text(), ws.geometry.text_area(view)?);
+        if let Some((flow, height)) = ws.flow(view).filter(|_| sideways::is_possible(ws, view)) {
+            let spans = flow.visible_spans(text, shown.origin, height.into());
+            let all = |span| pattern.all(text, span, usize::MAX);
+            return Some((view, spans.into_iter().flat_map(all).collect()));
+        }
         let cells = usize::from(area.width) * usize::from(area.height);
         let below = text.line_start(text.line_of(shown.origin) + u64::from(area.height));
         // A cell can hold combining characters as well.

@@ -21,6 +21,7 @@ mod parts;
 mod patterns;
 mod pending;
 mod random;
+mod reading;
 mod rows;
 mod screens;
 mod script;
@@ -411,9 +412,9 @@ impl World {
                 is_new: false,
             };
         }
-        if let Some(listing) = self.disk.get(&format!("{path}/")).cloned() {
+        let name = format!("{}/", path.trim_end_matches('/'));
+        if let Some(listing) = self.disk.get(&name).cloned() {
             let node = self.authority.node_mut();
-            let name = format!("{path}/");
             let buffer = node.new_buffer(BufferKind::Directory, &name).unwrap();
             let load = BufferOp::Load { text: listing };
             node.append_buffer(buffer, load).unwrap();

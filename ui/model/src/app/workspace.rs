@@ -2,7 +2,7 @@
 //!
 //! It contains no part and calls none. State that belongs to one feature goes in that part.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 
 use apex_core::editing::{Context, Plan, Selections};
@@ -49,6 +49,8 @@ pub(super) struct Workspace {
     pub(super) pending: Pending<Task>,
     /// Terminal views that are scrolled back and do not follow new output.
     pub(super) scrolled_back: BTreeSet<ViewId>,
+    /// The first visible column of each view that is scrolled sideways. It is not shared.
+    pub(super) lefts: BTreeMap<ViewId, u64>,
     /// The terminal view that is in copy mode.
     pub(super) copying: Option<ViewId>,
     /// Shown in the top row until the next input.
@@ -78,6 +80,7 @@ impl Workspace {
             pending: Pending::default(),
             copying: None,
             scrolled_back: BTreeSet::new(),
+            lefts: BTreeMap::new(),
             message: Status::default(),
             lease_request: None,
             miss: None,
@@ -153,10 +156,9 @@ impl Workspace {
     /// Returns how a view's rows break on the screen, and its height.
     pub(super) fn flow(&self, id: ViewId) -> Option<(Flow<'_>, u16)> {
         let area = self.geometry.text_area(id)?;
-        Some((
-            self.geometry.options.flow(self.state(), id, area)?,
-            area.height,
-        ))
+        let flow = self.geometry.options.flow(self.state(), id, area)?;
+        let left = self.lefts.get(&id).copied().unwrap_or(0);
+        Some((flow.scrolled_to(left), area.height))
     }
 
     pub(super) fn terminal(&self, view: ViewId) -> Option<(TermId, &Term)> {

@@ -1,4 +1,4 @@
-//! Texts in cells: soft wrap by visual row, cell widths, and positions to cells both ways.
+//! Texts in cells: rows that are wrapped or cut, cell widths, and positions to cells both ways.
 //!
 //! 1. A row break depends only on the text from the start of its line, so that scrolling down and
 //!    up again by the same rows is an exact inverse.
@@ -10,10 +10,11 @@
 mod flow;
 mod rows;
 mod screen;
+mod unwrapped;
 
 use apex_core::text::Text;
 
-pub(crate) use self::flow::Flow;
+pub(crate) use self::flow::{Flow, Wrap};
 pub(crate) use self::rows::spelled;
 pub use self::rows::{Glyph, Row, SEGMENT_COUNT, Shape, Shown};
 

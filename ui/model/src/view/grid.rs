@@ -175,6 +175,20 @@ impl Grid {
         }
     }
 
+    /// Stacks a theme style on the character that covers a cell.
+    pub(super) fn add_style(&mut self, x: u16, y: u16, name: &str) {
+        let Some(&cell) = self.row(y).get(usize::from(x)) else {
+            return;
+        };
+        let is_half = self.content(cell) == Content::Half;
+        let role = self.looks.over(cell.role, name);
+        for x in x.saturating_sub(is_half.into())..=x + u16::from(cell.is_wide) {
+            if let Some(cell) = self.cell(x, y) {
+                cell.role = role;
+            }
+        }
+    }
+
     /// Writes words into a rectangle of one row; what does not fit is left out.
     pub fn words(&mut self, at: Rect, words: &str, role: Role) {
         let mut x = at.x;

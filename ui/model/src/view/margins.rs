@@ -42,13 +42,15 @@ pub(super) const fn sign(severity: Severity) -> char {
     }
 }
 
-/// Paints wrap marks, and numbers from `first` if the gutter has room for them.
+/// Paints wrap marks, and numbers from `first` if the gutter has room for them. With `is_relative`,
+/// the other lines show their distance from the `current` one.
 pub(super) fn numbers(
     grid: &mut Grid,
     gutter: Rect,
     lines: &[Line],
     first: u64,
     current: Option<u64>,
+    is_relative: bool,
 ) {
     let (plain, bright) = (
         grid.looks.role("ui.gutter"),
@@ -64,6 +66,9 @@ pub(super) fn numbers(
         } else {
             plain
         };
+        if let Some(current) = current.filter(|current| is_relative && *current != number) {
+            number = number.abs_diff(current);
+        }
         let mut x = last_x;
         while number > 0 && x > gutter.x && !line.is_cut {
             grid.set(

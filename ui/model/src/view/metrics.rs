@@ -9,8 +9,9 @@ use apex_core::replica::node::tags::tag_name;
 use apex_core::text::Span;
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
+use super::preferences::{Numbers, Preferences};
 use crate::layout::Rect;
-use crate::layout::wrap::{Flow, Shape};
+use crate::layout::wrap::{Flow, Shape, Wrap};
 
 /// Cells between tab stops where no setting says otherwise; acme's.
 pub const TAB_DEFAULT: u16 = 4;
@@ -33,8 +34,7 @@ const NUMBERED_WIDTH_MIN: u16 = 24;
 pub(crate) struct Options {
     /// Gaps, shortened paths and indicators: everything that `preset = "acme"` leaves out.
     pub(crate) has_trim: bool,
-    pub(crate) has_numbers: bool,
-    pub(crate) is_by_word: bool,
+    pub(crate) preferences: Preferences,
     /// The tag that shows its whole path, because the cursor is in it.
     pub(crate) expanded: Option<ViewId>,
 }
@@ -42,20 +42,18 @@ pub(crate) struct Options {
 impl Options {
     pub(crate) fn of(state: &State) -> Self {
         let has_trim = !preset::is_acme(state);
-        let setting = |key: &str| state.meta().settings.get(key).map(String::as_str);
         Self {
             has_trim,
-            has_numbers: setting("line-numbers")
-                .map_or(has_trim, |value| !matches!(value, "off" | "no" | "false")),
-            is_by_word: setting("wrap").map_or(has_trim, |value| value != "characters"),
+            preferences: Preferences::of(state),
             expanded: None,
         }
     }
 
     /// Returns the cells between a view's box or scroll bar and its text, out of `width`.
     pub(crate) fn gutter(self, state: &State, view: ViewId, width: u16) -> u16 {
+        let has_numbers = self.preferences.numbers != Numbers::Off;
         match file(state, view) {
-            Some(file) if self.has_numbers && width >= NUMBERED_WIDTH_MIN => {
+            Some(file) if has_numbers && width >= NUMBERED_WIDTH_MIN => {
                 let lines = file.text().line_of(file.text().len()) + 1;
                 u16::try_from(lines.ilog10() + 1).unwrap_or(0).max(3) + 2
             }
@@ -80,9 +78,19 @@ impl Options {
             }
             _ => 0,
         };
+        let is_body = matches!(view, ViewId::Body(_)) && !shape.is_of_cells;
+        let wrap = match self.preferences.wrap {
+            _ if shape.is_of_cells => Wrap::Characters,
+            // Commands, messages and questions must be readable without scrolling.
+            Wrap::Off if buffer.kind() != BufferKind::File && self.has_trim => Wrap::Words,
+            Wrap::Off if buffer.kind() != BufferKind::File => Wrap::Characters,
+            wrap => wrap,
+        };
         Some(Flow {
             shape,
-            is_by_word: self.is_by_word && !shape.is_of_cells,
+            wrap,
+            keeps_indent: self.preferences.keeps_indent && is_body,
+            left: 0,
             elided,
             term: state.term(id.term()),
         })

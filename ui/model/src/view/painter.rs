@@ -146,6 +146,7 @@ impl Painter<'_> {
             area: area.indented(width),
             surface,
             view: view_of(scene, buffer, id),
+            left: extras.lefts.get(&id).copied().unwrap_or(0),
             has_focus: scene.focus == Some(id),
             is_copying: self.extras.copying == Some(id),
             sweep: scene.sweep.filter(|sweep| sweep.view == id),
@@ -156,6 +157,7 @@ impl Painter<'_> {
             Some(painted) => Painted { key, ..painted },
             None => {
                 let flow = extras.options.flow(state, id, key.area)?;
+                let flow = flow.scrolled_to(key.left);
                 TextView {
                     scene,
                     extras,

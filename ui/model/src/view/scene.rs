@@ -82,6 +82,8 @@ pub(crate) struct Extras<'a> {
     pub(crate) copying: Option<ViewId>,
     /// The selections of the views that have several.
     pub(crate) selections: BTreeMap<ViewId, Selections>,
+    /// The columns that views are scrolled to, where that is not 0.
+    pub(crate) lefts: BTreeMap<ViewId, u64>,
     /// The search matches in one view, sorted and disjoint.
     pub(crate) matches: Option<(ViewId, &'a [Span])>,
 }

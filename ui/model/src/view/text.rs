@@ -4,6 +4,7 @@ use apex_core::editing::Selection;
 use apex_core::ids::{BufferId, Seq, Version, ViewId};
 use apex_core::model::buffer::{Buffer, View};
 use apex_core::model::decoration::Layer;
+use apex_core::model::entry::BufferKind;
 use apex_core::model::term::{Term, mode};
 use apex_core::text::{Span, Text};
 use unicode_width::UnicodeWidthChar as _;
@@ -11,11 +12,12 @@ use unicode_width::UnicodeWidthChar as _;
 use super::expected::Extent;
 use super::grid::Grid;
 use super::margins::{self, Line};
-use super::metrics;
+use super::preferences::{Numbers, Preferences};
 use super::roles::{Marks, Roles};
 use super::scene::{Extras, Scene, Sweep, spans_of};
+use super::{guides, metrics};
 use crate::layout::Rect;
-use crate::layout::wrap::{Flow, Glyph, Row, Shown};
+use crate::layout::wrap::{Flow, Glyph, Row, Shown, Wrap};
 use crate::theme::{Mark, Role, Surface};
 
 /// Everything that the cells of a view depend on, apart from what the whole frame depends on.
@@ -30,6 +32,8 @@ pub(super) struct Key {
     pub(super) area: Rect,
     pub(super) surface: Surface,
     pub(super) view: View,
+    /// The column that it is scrolled to if its lines are cut.
+    pub(super) left: u64,
     pub(super) has_focus: bool,
     pub(super) is_copying: bool,
     pub(super) sweep: Option<Sweep>,
@@ -89,10 +93,12 @@ impl<'a> TextView<'a> {
         let mut lines: Vec<Line> = Vec::with_capacity(area.height.into());
         let mut is_continued = origin > 0 && text.char_at(origin - 1) != Some('\n');
         let (mut end, mut last) = (origin, origin);
+        let preferences = self.preferences();
         self.flow
             .for_rows(text, origin, area.height.into(), &mut |row| {
-                roles.start_row(self.buffer, Span::new(row.start, row.end));
+                roles.start_row(self.buffer, row.visible());
                 let rest = paint_row(grid, place, row, &mut roles);
+                guides::whitespace(grid, place, text, row, preferences.whitespace);
                 match lines.last_mut().filter(|_| is_continued) {
                     Some(line) => line.rest = rest,
                     None => lines.push(Line {
@@ -102,11 +108,8 @@ impl<'a> TextView<'a> {
                         rest,
                     }),
                 }
-                is_continued = row
-                    .glyphs
-                    .last()
-                    .is_none_or(|last| last.shown != Shown::Newline);
-                if has_cursor && row.holds(view.dot.q0) {
+                is_continued = self.flow.wrap != Wrap::Off && newline(row).is_none();
+                if has_cursor && self.flow.shows(row, view.dot.q0) {
                     let column = row.column_of(view.dot.q0).min(area.width.saturating_sub(1));
                     cursor = Some((area.x + column, place.y));
                 }
@@ -117,6 +120,7 @@ impl<'a> TextView<'a> {
                 place.y += 1;
             });
         self.paint_margins(grid, &lines, &layers, Span::new(origin, last));
+        guides::rulers(grid, area, &preferences.rulers, self.flow.left);
         let at = screen_y
             .zip(program)
             .map(|(y, term)| (area.x + term.cursor.1, y + term.cursor.0));
@@ -128,6 +132,15 @@ impl<'a> TextView<'a> {
             cursor: cursor.or(at),
             program_y: at.and(screen_y),
             cursor_shape: program.map_or(0, |term| mode::cursor_shape(term.modes)),
+        }
+    }
+
+    /// Returns the preferences for guides, which only files have.
+    fn preferences(&self) -> Preferences {
+        if self.buffer.kind() == BufferKind::File {
+            self.extras.options.preferences
+        } else {
+            Preferences::default()
         }
     }
 
@@ -177,6 +190,7 @@ impl<'a> TextView<'a> {
                 lines,
                 text.line_of(visible.q0) + 1,
                 current,
+                self.extras.options.preferences.numbers == Numbers::Relative,
             );
         }
         if !layers.is_empty() {
@@ -214,6 +228,11 @@ const fn last_position(row: &Row) -> u64 {
     }
 }
 
+fn newline(row: &Row) -> Option<&Glyph> {
+    let last = row.glyphs.last();
+    last.filter(|glyph| glyph.shown == Shown::Newline)
+}
+
 /// Paints a row, and returns the cells after its text.
 fn paint_row(grid: &mut Grid, place: Rect, row: &Row, roles: &mut Roles<'_>) -> Rect {
     // A terminal may be wider than its window.
@@ -230,10 +249,7 @@ fn paint_row(grid: &mut Grid, place: Rect, row: &Row, roles: &mut Roles<'_>) -> 
         put(grid, at, glyph, roles.of(glyph));
     }
     let rest = place.indented(row.column_of(row.end));
-    let newline = row
-        .glyphs
-        .last()
-        .filter(|glyph| glyph.shown == Shown::Newline);
+    let newline = newline(row);
     let end = newline.map_or(row.end, |glyph| glyph.q);
     if roles.marks.has_cursor(end) && row.holds(end) {
         grid.fill(

@@ -27,12 +27,32 @@ pub(super) const SETTINGS: &[Setting] = &[
     Setting {
         key: "line-numbers",
         default: "on",
-        help: "`off` hides line numbers, as the acme preset does by default.",
+        help: "`relative` counts from the cursor. `off` is the acme preset's default.",
     },
     Setting {
         key: "wrap",
         default: "words",
-        help: "`characters` wraps lines anywhere, as the acme preset does by default.",
+        help: "`off` cuts long lines. `characters`, the acme preset's default, wraps anywhere.",
+    },
+    Setting {
+        key: "wrap-indent",
+        default: "on",
+        help: "`off` does not indent wrapped rows, which is the acme preset's default.",
+    },
+    Setting {
+        key: "whitespace",
+        default: "off",
+        help: "`on` shows spaces and tabs, and `trailing` only those at the end of a line.",
+    },
+    Setting {
+        key: "rulers",
+        default: "unset",
+        help: "The columns after which a ruler is shown, such as `80 100`.",
+    },
+    Setting {
+        key: "scroll-margin",
+        default: "3",
+        help: "The rows that keys keep in view around the cursor. The acme preset has 0.",
     },
     Setting {
         key: "indent",
@@ -155,7 +175,7 @@ pub(super) fn warning(key: &str) -> Option<String> {
 
 /// Returns a warning if `value` is not one of a setting's values, or is an unusable theme.
 pub(super) fn value_warning(key: &str, value: &str) -> Option<String> {
-    let (choices, synonyms): ([&str; 2], &[&str]) = match key {
+    let (choices, synonyms): (&[&str], &[&str]) = match key {
         "theme" => {
             let loaded = theme::file::load(value, false, themes::read);
             return loaded.err().map(|error| error.to_string());
@@ -165,15 +185,28 @@ pub(super) fn value_warning(key: &str, value: &str) -> Option<String> {
             return (!is_valid)
                 .then(|| format!("invalid width {value:?}; use a number of columns"));
         }
-        "preset" => (["standard", "acme"], &[]),
-        "wrap" => (["words", "characters"], &[]),
-        "line-numbers" | "completion.auto" | "pairs" | "session.per-project" => {
-            (["on", "off"], &["true", "false", "yes", "no"])
+        "rulers" => {
+            let mut columns = value.split([' ', ',']).filter(|column| !column.is_empty());
+            let wrong = columns.find(|column| column.parse::<u16>().is_err())?;
+            return Some(format!(
+                "invalid ruler {wrong:?}; use columns such as \"80 100\""
+            ));
         }
-        "indent" => (["on", "off"], &["true", "false", "no"]),
-        "clipboard.ask" => (["yes", "no"], &["false", "off"]),
-        "terminal.copy" => (["yes", "no"], &[]),
-        "terminal.predict" => (["slow-links", "off"], &["false", "no"]),
+        "scroll-margin" => {
+            let is_valid = value.parse::<u16>().is_ok();
+            return (!is_valid).then(|| format!("invalid margin {value:?}; use a number of rows"));
+        }
+        "preset" => (&["standard", "acme"], &[]),
+        "wrap" => (&["words", "off", "characters"], &["true", "false"]),
+        "line-numbers" => (&["on", "relative", "off"], &["true", "false", "yes", "no"]),
+        "whitespace" => (&["on", "trailing", "off"], &["true", "false", "yes", "no"]),
+        "wrap-indent" | "completion.auto" | "pairs" | "session.per-project" => {
+            (&["on", "off"], &["true", "false", "yes", "no"])
+        }
+        "indent" => (&["on", "off"], &["true", "false", "no"]),
+        "clipboard.ask" => (&["yes", "no"], &["false", "off"]),
+        "terminal.copy" => (&["yes", "no"], &[]),
+        "terminal.predict" => (&["slow-links", "off"], &["false", "no"]),
         _ => return None,
     };
     (!choices.contains(&value) && !synonyms.contains(&value)).then(|| {

@@ -8,7 +8,7 @@ use apex_core::replica::node::tags::split_tag;
 use apex_core::text::Span;
 
 use crate::app::intent::Intent;
-use crate::app::scroll::{Reveal, reveal};
+use crate::app::scroll::{Reveal, reveal, sideways};
 use crate::app::workspace::{NO_FOCUS, Workspace};
 use crate::input::Edit;
 
@@ -80,6 +80,7 @@ impl Find {
             return reveal(ws, search.body, found.q0, Reveal::Quarter);
         }
         ws.set_origin(search.body, search.start.origin);
+        sideways::follow(ws, search.body, search.start.dot.q0);
         if !query.is_empty() {
             ws.info(format!("no match for {query}"));
         }
@@ -106,6 +107,7 @@ impl Find {
             ws.set_focus(body);
             ws.set_dot(body, start.dot);
             ws.set_origin(body, start.origin);
+            sideways::follow(ws, body, start.dot.q0);
         }
     }
 }

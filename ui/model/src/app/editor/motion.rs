@@ -40,11 +40,9 @@ pub(super) fn go(
 /// the start or end of the text.
 fn step(text: &Text, flow: Flow<'_>, rows: i64, head: u64, goal: Option<u64>) -> (u64, u64) {
     let start = flow.row_start(text, head);
-    let goal = goal.unwrap_or_else(|| flow.rows(text, start, 1)[0].column_of(head).into());
+    let goal = goal.unwrap_or_else(|| flow.column_of(text, head));
     let to = match flow.scroll(text, start, rows) {
-        row if row != start => {
-            flow.rows(text, row, 1)[0].position_at(goal.try_into().unwrap_or(u16::MAX))
-        }
+        row if row != start => flow.position_at(text, row, goal),
         _ if rows < 0 => text.content_start(),
         _ => text.len(),
     };

@@ -8,11 +8,12 @@ use apex_core::ids::{ColumnId, Millis, ViewId, WindowId};
 use apex_core::text::Span;
 
 use crate::app::intent::Intent;
-use crate::app::scroll::{scroll_rows, scroll_to_part};
+use crate::app::scroll::{scroll_rows, scroll_to_part, sideways};
 use crate::app::workspace::Workspace;
 use crate::app::{clipboard, windows};
 use crate::input::{Button, Edit, Mouse, MouseKind};
 use crate::layout::Target;
+use crate::layout::wrap::Wrap;
 use crate::theme::Mark;
 use crate::view::Sweep;
 
@@ -20,6 +21,8 @@ const DOUBLE_CLICK_MS: u64 = 500;
 /// The delay and interval of scrolling while a button is held, as in acme.
 const REPEAT_DELAY_MS: u64 = 200;
 const REPEAT_INTERVAL_MS: u64 = 80;
+/// The columns that a drag at the side of a view scrolls at a time.
+const DRAG_COLUMNS: i64 = 4;
 
 #[derive(Debug, Default)]
 pub(crate) struct Pointer {
@@ -124,7 +127,7 @@ impl Pointer {
         let held = self.held.as_ref().map(|(button, _)| *button);
         self.repeat = None;
         match kind {
-            MouseKind::Wheel(rows) => wheel(ws, x, y, rows),
+            MouseKind::Wheel(rows) => wheel(ws, mouse, rows),
             MouseKind::Drag => self.drag(ws, x, y),
             MouseKind::Up(button) if held == Some(button) => return self.release(ws, mouse),
             MouseKind::Up(_) => {}
@@ -215,14 +218,14 @@ impl Pointer {
                 anchor,
                 chord: Chord::None,
             } => {
-                if scroll_at_edge(ws, *view, y) {
+                if scroll_at_edge(ws, *view, x, y) {
                     self.repeat = Some((ws.now.after(REPEAT_INTERVAL_MS), Repeat::Drag(x, y)));
                 }
                 let at = position(ws, *view, x, y);
                 ws.set_dot(*view, Span::new(anchor.q0.min(at), anchor.q1.max(at)));
             }
             Gesture::Block { view, anchor } => {
-                if scroll_at_edge(ws, *view, y) {
+                if scroll_at_edge(ws, *view, x, y) {
                     self.repeat = Some((ws.now.after(REPEAT_INTERVAL_MS), Repeat::Drag(x, y)));
                 }
                 let ends = ws.editing(*view).zip(corner(ws, *view, x, y));
@@ -327,9 +330,13 @@ fn toggle_cursor(ws: &mut Workspace, view: ViewId, at: u64) {
 fn corner(ws: &Workspace, view: ViewId, x: u16, y: u16) -> Option<Corner> {
     let (cx, q) = (ws.editing(view)?, position(ws, view, x, y));
     let (text, (flow, _)) = (cx.text(), ws.flow(view)?);
-    let column = flow.rows(text, flow.row_start(text, q), 1)[0].column_of(q);
-    let beyond = x.saturating_sub(ws.geometry.text_area(view)?.x + column);
-    Some(Corner::at(&cx, q, beyond.into()))
+    let beyond = if flow.wrap != Wrap::Off || q == text.line_content(q).q1 {
+        let pointed = flow.left + u64::from(x.saturating_sub(ws.geometry.text_area(view)?.x));
+        pointed.saturating_sub(flow.column_of(text, q))
+    } else {
+        0
+    };
+    Some(Corner::at(&cx, q, beyond))
 }
 
 fn drag_thumb(ws: &mut Workspace, view: ViewId, y: u16) {
@@ -339,27 +346,49 @@ fn drag_thumb(ws: &mut Workspace, view: ViewId, y: u16) {
     }
 }
 
-fn wheel(ws: &mut Workspace, x: u16, y: u16, rows: i8) {
-    let view = match ws.geometry.screen.target(x, y) {
-        Target::Text(view) => view.window().map_or(view, ViewId::Body),
-        Target::Scroll(window) | Target::WindowBox(window) => ViewId::Body(window),
-        Target::ColumnBox(_) | Target::Nothing => return,
+/// Scrolls by rows, or with Shift sideways if the view's lines are cut.
+fn wheel(ws: &mut Workspace, mouse: Mouse, rows: i8) {
+    let Some(view) = scrolled_at(ws, mouse.x, mouse.y) else {
+        return;
     };
-    scroll_rows(ws, view, rows.into());
+    if mouse.is_shifted && sideways::is_possible(ws, view) {
+        sideways::scroll(ws, view, 2 * i64::from(rows));
+    } else {
+        scroll_rows(ws, view, rows.into());
+    }
 }
 
-/// Scrolls one row if the pointer is above or below the view. Returns whether it is.
-fn scroll_at_edge(ws: &mut Workspace, view: ViewId, y: u16) -> bool {
+/// Handles a turn of the horizontal wheel.
+pub(crate) fn side_wheel(ws: &mut Workspace, x: u16, y: u16, columns: i8) {
+    if ws.session.is_attached()
+        && let Some(view) = scrolled_at(ws, x, y)
+    {
+        sideways::scroll(ws, view, columns.into());
+    }
+}
+
+/// Returns the view that a wheel scrolls at a screen cell.
+fn scrolled_at(ws: &Workspace, x: u16, y: u16) -> Option<ViewId> {
+    match ws.geometry.screen.target(x, y) {
+        Target::Text(view) => Some(view.window().map_or(view, ViewId::Body)),
+        Target::Scroll(window) | Target::WindowBox(window) => Some(ViewId::Body(window)),
+        Target::ColumnBox(_) | Target::Nothing => None,
+    }
+}
+
+/// Scrolls towards the pointer if it is outside the view. Returns whether to do so again.
+fn scroll_at_edge(ws: &mut Workspace, view: ViewId, x: u16, y: u16) -> bool {
     let Some(area) = ws.geometry.text_area(view) else {
         return false;
     };
-    let (is_above, is_below) = (y < area.y, y >= area.bottom());
-    if is_above {
-        scroll_rows(ws, view, -1);
-    } else if is_below {
-        scroll_rows(ws, view, 1);
+    let rows = i64::from(y >= area.bottom()) - i64::from(y < area.y);
+    if rows != 0 {
+        scroll_rows(ws, view, rows);
+        return true;
     }
-    is_above || is_below
+    // The last column counts as outside, because it may be the screen's last.
+    let side = i64::from(x >= area.right().saturating_sub(1)) - i64::from(x < area.x);
+    side != 0 && sideways::scroll(ws, view, side * DRAG_COLUMNS)
 }
 
 /// Returns the buffer position nearest to a screen cell.

@@ -48,7 +48,7 @@ impl Dice {
 }
 
 /// Returns the first `count` seeds, or in a long run (`APEX_LONG`) twenty times as many.
-fn seeds(count: u64) -> std::ops::Range<u64> {
+pub(super) fn seeds(count: u64) -> std::ops::Range<u64> {
     let is_long = std::env::var_os("APEX_LONG").is_some_and(|long| !long.is_empty());
     0..if is_long { 20 * count } else { count }
 }

@@ -1,20 +1,37 @@
-//! Walks and scrolls visual rows, optionally wrapped at words or with an elided start.
+//! Walks and scrolls visual rows, which may be wrapped, indented, cut or elided.
 
 use apex_core::model::term::Term;
-use apex_core::text::Text;
+use apex_core::text::{Span, Text};
 use unicode_segmentation::UnicodeSegmentation as _;
 
 use super::rows::{Glyph, Row, Shape, Shown, layout, segment_start};
 use super::screen;
+use super::unwrapped::{self, Line};
 
 /// A word is cut instead of moved to the next row if this many of its characters fit.
 const WORD_COUNT_MAX: usize = 24;
+/// The code points on each side of a cut row that count as visible, for matches that cross an edge.
+const CUT_CONTEXT_COUNT: u64 = 256;
+
+/// What happens to a line that is wider than its view.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Wrap {
+    #[default]
+    Characters,
+    Words,
+    /// It is cut, and the view scrolls sideways.
+    Off,
+}
 
 /// Everything that decides where a view's rows break.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Flow<'a> {
     pub(crate) shape: Shape,
-    pub(crate) is_by_word: bool,
+    pub(crate) wrap: Wrap,
+    /// Whether the further rows of a line start at its indentation, up to half of the width.
+    pub(crate) keeps_indent: bool,
+    /// The first column in view. It is 0 if lines wrap.
+    pub(crate) left: u64,
     /// The code points at the start of the text that are shown as one ellipsis.
     pub(crate) elided: u16,
     /// The terminal whose text this is. Only its scrollback is wrapped here.
@@ -25,7 +42,9 @@ impl From<Shape> for Flow<'_> {
     fn from(shape: Shape) -> Self {
         Self {
             shape,
-            is_by_word: false,
+            wrap: Wrap::Characters,
+            keeps_indent: false,
+            left: 0,
             elided: 0,
             term: None,
         }
@@ -33,6 +52,56 @@ impl From<Shape> for Flow<'_> {
 }
 
 impl Flow<'_> {
+    /// Returns the flow scrolled sideways to a column, unless its lines wrap.
+    pub(crate) fn scrolled_to(self, left: u64) -> Self {
+        let left = if self.wrap == Wrap::Off { left } else { 0 };
+        Self { left, ..self }
+    }
+
+    /// Returns the column of a position in its row, wherever the view is scrolled to.
+    pub(crate) fn column_of(self, text: &Text, q: u64) -> u64 {
+        if self.wrap == Wrap::Off {
+            return Line::at(text, q, self.shape).column_of(q);
+        }
+        self.row_of(text, q).column_of(q).into()
+    }
+
+    /// Returns the position nearest to a column of the row that starts at `start`.
+    pub(crate) fn position_at(self, text: &Text, start: u64, column: u64) -> u64 {
+        if self.wrap == Wrap::Off {
+            return Line::at(text, start, self.shape).position_at(column).0;
+        }
+        let row = self.walk(text, start, true, &mut |_| false);
+        row.position_at(column.try_into().unwrap_or(u16::MAX))
+    }
+
+    /// Lays out the row that holds `q`.
+    pub(crate) fn row_of(self, text: &Text, q: u64) -> Row {
+        self.walk(text, self.row_start(text, q), true, &mut |_| false)
+    }
+
+    /// Returns whether one of this flow's rows has a cell for a position.
+    pub(crate) fn shows(self, row: &Row, q: u64) -> bool {
+        let Span { q0, q1 } = row.visible();
+        row.holds(q) && (self.left == 0 || q0 <= q) && (q < q1 || q1 == row.end)
+    }
+
+    /// Returns the text of `count` rows, without the bulk of what is cut off. It is sorted, and its
+    /// length does not depend on the length of the lines.
+    pub(crate) fn visible_spans(self, text: &Text, from: u64, count: usize) -> Vec<Span> {
+        let mut spans: Vec<Span> = Vec::new();
+        self.for_rows(text, self.row_start(text, from), count, &mut |row| {
+            let Span { q0, q1 } = row.visible();
+            let q0 = q0.saturating_sub(CUT_CONTEXT_COUNT).max(row.start);
+            let q1 = (q1 + CUT_CONTEXT_COUNT).min(row.end);
+            match spans.last_mut() {
+                Some(last) if last.q1 == q0 => last.q1 = q1,
+                _ => spans.push(Span::new(q0, q1)),
+            }
+        });
+        spans
+    }
+
     /// Lays out at least one and at most `count` rows. `from` must start a row.
     pub(crate) fn rows(self, text: &Text, from: u64, count: usize) -> Vec<Row> {
         let mut found = Vec::new();
@@ -65,6 +134,16 @@ impl Flow<'_> {
             count > 0 && !row.holds(q)
         });
         (last.holds(q), last.end)
+    }
+
+    /// Returns how many rows are above the one that holds `q`, if it is in the `count` from `from`.
+    pub(crate) fn row_index(self, text: &Text, from: u64, q: u64, count: u16) -> Option<u16> {
+        let mut index = 0;
+        let last = self.walk(text, from, false, &mut |row| {
+            index += u16::from(!row.holds(q));
+            index < count && !row.holds(q)
+        });
+        (last.holds(q) && index < count).then_some(index)
     }
 
     /// Returns the start of the row that holds `q`.
@@ -102,6 +181,9 @@ impl Flow<'_> {
 
     /// Returns the latest position at or before `q` from which rows can be visited.
     fn segment_start(self, text: &Text, q: u64) -> u64 {
+        if self.wrap == Wrap::Off {
+            return text.line_start(text.line_of(q));
+        }
         let screen = self.term.map(Term::screen).filter(|screen| *screen <= q);
         screen.unwrap_or_else(|| segment_start(text, q, self.shape))
     }
@@ -114,6 +196,10 @@ impl Flow<'_> {
         keeps_glyphs: bool,
         visit: &mut dyn FnMut(&Row) -> bool,
     ) -> Row {
+        if self.wrap == Wrap::Off {
+            let left = keeps_glyphs.then_some(self.left);
+            return unwrapped::walk(text, from, self.shape, left, visit);
+        }
         let is_elided = from == 0 && (1..text.len()).contains(&self.elided.into());
         let mut rows = layout(
             text,
@@ -129,14 +215,20 @@ impl Flow<'_> {
         });
         let mut row = Row::default();
         let stop_at = self.term.map_or(u64::MAX, Term::screen);
+        let mut is_continued =
+            self.keeps_indent && from > 0 && text.char_at(from - 1) != Some('\n');
+        let mut indent = None;
         loop {
             if let Some(term) = self.term.filter(|_| rows.at() >= stop_at) {
                 return screen::walk(term, rows.at(), visit);
             }
             (rows.keeps_glyphs, rows.stop_at) = (keeps_glyphs, stop_at);
+            indent = is_continued.then(|| indent.unwrap_or_else(|| self.indent(text, rows.at())));
+            rows.indent = indent.unwrap_or(0);
             let has_overflowed = rows.fill_row(&mut row);
+            is_continued = self.keeps_indent && !rows.has_ended_line;
             if has_overflowed
-                && self.is_by_word
+                && self.wrap == Wrap::Words
                 && let Some(end) = self.word_start(text, &row)
             {
                 row.end = end;
@@ -147,6 +239,21 @@ impl Flow<'_> {
                 return row;
             }
         }
+    }
+
+    /// Returns the first column of the further rows of the line that holds `q`.
+    fn indent(self, text: &Text, q: u64) -> u16 {
+        let (limit, tab) = (self.shape.width / 2, self.shape.tab.max(1));
+        let start = text.align(text.line_start(text.line_of(q)));
+        let mut column = 0;
+        for c in text.chars_from(start) {
+            match c {
+                ' ' if column < limit => column += 1,
+                '\t' if column < limit => column += tab - column % tab,
+                _ => break,
+            }
+        }
+        column.min(limit)
     }
 
     /// Returns the start of a full row's last word, unless the word is long or the only one.
@@ -166,8 +273,6 @@ impl Flow<'_> {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::text::Span;
-
     use super::*;
 
     fn flow(width: u16) -> Flow<'static> {
@@ -177,7 +282,9 @@ mod tests {
                 tab: 4,
                 is_of_cells: false,
             },
-            is_by_word: true,
+            wrap: Wrap::Words,
+            keeps_indent: true,
+            left: 0,
             elided: 0,
             term: None,
         }
@@ -202,8 +309,24 @@ mod tests {
     }
 
     #[test]
+    fn further_rows_keep_up_to_half_a_row_of_indentation() {
+        for (source, expected) in [
+            ("  one two three\nfour five six", &[0, 2, 0, 0][..]),
+            ("\tone two three", &[0, 4, 4]),
+            ("\t\t漢字漢字漢", &[0, 5, 5]),
+        ] {
+            let rows = flow(10).rows(&Text::from(source), 0, 9);
+            let columns = rows
+                .iter()
+                .filter_map(|row| Some(row.glyphs.first()?.column));
+            assert_eq!(columns.collect::<Vec<_>>(), expected, "{source:?}");
+        }
+    }
+
+    #[test]
     fn layout_and_scrolling_agree_at_every_width() {
-        let text = Text::from("\u{feff}a bb\tccc 漢字 e\u{301} \u{1} long-long-word  x\r\n\nend ");
+        let text =
+            Text::from("\u{feff} \ta bb\tccc 漢字 e\u{301} \u{1} long-long-word  x\r\n\n  end ");
         for flow in (1..30).flat_map(|width| {
             [0, 4].map(|elided| Flow {
                 elided,

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use apex_core::text::lines::BOM;
-use apex_core::text::{Text, cluster, escaped_byte};
+use apex_core::text::{Span, Text, cluster, escaped_byte};
 use unicode_segmentation::UnicodeSegmentation;
 use unicode_width::UnicodeWidthChar;
 
@@ -85,6 +85,14 @@ impl Row {
                 .glyphs
                 .last()
                 .map_or(0, |glyph| glyph.column + glyph.width),
+        }
+    }
+
+    /// Returns the text of its glyphs. That is less than the row's if its line is cut.
+    pub(crate) fn visible(&self) -> Span {
+        match self.glyphs.first().zip(self.glyphs.last()) {
+            Some((first, last)) => Span::new(first.q, last.q + u64::from(last.count)),
+            None => Span::new(self.start, self.end),
         }
     }
 
@@ -181,35 +189,45 @@ pub(super) struct Rows<'t, I: Iterator<Item = &'t str>> {
     pub(super) stop_at: u64,
     shape: Shape,
     pub(super) keeps_glyphs: bool,
+    /// The first column of the next row. It is less than the width.
+    pub(super) indent: u16,
+    /// Whether the last row ended its line.
+    pub(super) has_ended_line: bool,
 }
 
 /// Starts to lay out at a row start.
 pub(super) fn layout(text: &Text, from: u64, shape: Shape) -> Rows<'_, impl Iterator<Item = &str>> {
     let from = from.min(text.len());
-    let break_at = segment_start(text, from, shape) + shape.segment_count();
-    let shape = Shape {
-        width: shape.width.max(1),
-        tab: shape.tab.max(1),
-        ..shape
-    };
-    let rest = text.chunks_from(from);
-    let source = Source {
-        piece: "",
-        at: 0,
-        rest,
-    };
     Rows {
-        source,
-        q: from,
-        held: None,
-        break_at,
-        stop_at: u64::MAX,
-        shape,
-        keeps_glyphs: true,
+        break_at: segment_start(text, from, shape) + shape.segment_count(),
+        ..Rows::unbroken(text.chunks_from(from), from, shape)
     }
 }
 
 impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
+    /// Starts at a cluster, given the pieces of text from there on. Its line has no forced break.
+    pub(super) fn unbroken(rest: I, q: u64, shape: Shape) -> Self {
+        Self {
+            source: Source {
+                piece: "",
+                at: 0,
+                rest,
+            },
+            q,
+            held: None,
+            break_at: u64::MAX,
+            stop_at: u64::MAX,
+            shape: Shape {
+                width: shape.width.max(1),
+                tab: shape.tab.max(1),
+                ..shape
+            },
+            keeps_glyphs: true,
+            indent: 0,
+            has_ended_line: false,
+        }
+    }
+
     /// Returns where the next cluster is.
     pub(super) fn at(&self) -> u64 {
         self.held.as_ref().map_or(self.q, |glyph| glyph.q)
@@ -229,9 +247,10 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
             self.source.next();
             self.q = 1;
         }
-        let (mut column, mut has_overflowed) = (0, false);
+        self.has_ended_line = false;
+        let (mut column, mut has_overflowed) = (self.indent, false);
         while self.at() != self.break_at {
-            if self.held.is_none() && self.take_ascii(row, &mut column) {
+            if self.held.is_none() && self.take_ascii(row, &mut column, self.shape.width) {
                 continue;
             }
             let is_full = column >= self.shape.width;
@@ -250,18 +269,18 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
             let Some(mut glyph) = self.held.take().or_else(|| self.next_glyph(column)) else {
                 break;
             };
-            if glyph.width > room && column > 0 {
+            if glyph.width > room && column > self.indent {
                 self.held = Some(glyph);
                 break;
             }
             glyph.column = column;
             glyph.width = glyph.width.min(room);
             column += glyph.width;
-            let is_newline = glyph.shown == Shown::Newline;
+            self.has_ended_line = glyph.shown == Shown::Newline;
             if self.keeps_glyphs {
                 row.glyphs.push(glyph);
             }
-            if is_newline {
+            if self.has_ended_line {
                 break;
             }
         }
@@ -269,13 +288,34 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
         has_overflowed || self.held.is_some()
     }
 
-    /// Takes printable ASCII characters that stand alone, up to the end of the row, of the segment
-    /// or of the piece. Returns whether there were any.
-    fn take_ascii(&mut self, row: &mut Row, column: &mut u16) -> bool {
+    /// Passes the clusters of one line that end by position `end` and fit in `width` cells. Returns
+    /// the position and the column after them.
+    pub(super) fn skip(mut self, end: u64, width: u16) -> (u64, u16) {
+        self.keeps_glyphs = false;
+        let mut column = 0;
+        while self.q < end {
+            let (q, count) = (self.q, u16::try_from(end - self.q).unwrap_or(u16::MAX));
+            let limit = width.min(count.saturating_add(column));
+            if self.take_ascii(&mut Row::default(), &mut column, limit) {
+                continue;
+            }
+            match self.next_glyph(column) {
+                Some(glyph) if self.q <= end && glyph.width <= width - column => {
+                    column += glyph.width;
+                }
+                _ => return (q, column),
+            }
+        }
+        (self.q, column)
+    }
+
+    /// Takes printable ASCII characters that stand alone, up to the column `limit` or the end of
+    /// the segment or of the piece. Returns whether there were any.
+    pub(super) fn take_ascii(&mut self, row: &mut Row, column: &mut u16, limit: u16) -> bool {
         if self.source.byte().is_none() {
             return false;
         }
-        let room = usize::from(self.shape.width - *column);
+        let room = usize::from(limit - *column);
         let room = room.min(usize::try_from(self.break_at - self.q).unwrap_or(usize::MAX));
         let bytes = &self.source.piece.as_bytes()[self.source.at..];
         let is_plain = |byte: &u8| matches!(byte, b' '..=b'~');
@@ -313,7 +353,7 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
     }
 
     /// Takes the next cluster, as if it stood at a column.
-    fn next_glyph(&mut self, column: u16) -> Option<Glyph> {
+    pub(super) fn next_glyph(&mut self, column: u16) -> Option<Glyph> {
         let q = self.q;
         let (mut first, mut count) = (self.source.next()?, 1);
         if first == '\r' && self.source.byte() == Some(b'\n') {
@@ -360,6 +400,16 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
         } else {
             cluster::extends
         };
+        let may_extend = |next| self.shape.is_of_cells || cluster::may_extend(first, next);
+        if !self.source.peek().is_some_and(may_extend) {
+            return Glyph {
+                q,
+                count: 1,
+                column: 0,
+                width: cluster::width(first.encode_utf8(&mut [0; 4])),
+                shown: Shown::Char(first),
+            };
+        }
         let mut cluster = String::from(first);
         let mut count = 1;
         while let Some(next) = self.source.peek() {

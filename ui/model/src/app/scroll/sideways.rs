@@ -1,0 +1,144 @@
+//! Horizontal scrolling of views whose lines are not wrapped.
+
+use apex_core::ids::ViewId;
+use apex_core::model::entry::MetaOp;
+use apex_core::protocol::v2::ClientMessage;
+use apex_core::text::Text;
+
+use crate::app::workspace::Workspace;
+use crate::layout::wrap::{Flow, Wrap};
+use crate::view::preferences::WRAP;
+
+/// The columns that stay in view beside the cursor, so that it is never on the mark of a cut.
+const MARGIN: u16 = 5;
+
+/// Returns whether a view's lines are cut.
+pub(crate) fn is_possible(ws: &Workspace, view: ViewId) -> bool {
+    cut_flow(ws, view).is_some()
+}
+
+/// Turns wrapping off, or back to the preset's default.
+pub(crate) fn toggle(ws: &mut Workspace) {
+    if !ws.require_lead() || !ws.require_connection() {
+        return;
+    }
+    let value = match ws.geometry.options.preferences.wrap {
+        Wrap::Off if ws.session.is_acme() => "characters",
+        Wrap::Off => "words",
+        Wrap::Words | Wrap::Characters => "off",
+    };
+    let op = MetaOp::Setting {
+        key: WRAP.into(),
+        value: Some(value.into()),
+    };
+    let id = ws
+        .session
+        .request(|request| ClientMessage::MetaRequest { request, op });
+    ws.session.checked.insert(id);
+}
+
+/// Scrolls right, or left if `columns` is negative. Returns whether the view has moved.
+pub(crate) fn scroll(ws: &mut Workspace, view: ViewId, columns: i64) -> bool {
+    let Some(((flow, height), (_, buffer, shown))) = cut_flow(ws, view).zip(ws.text(view)) else {
+        return false;
+    };
+    let mut is_cut = false;
+    flow.for_rows(buffer.text(), shown.origin, height.into(), &mut |row| {
+        is_cut |= row.visible().q1 < row.end;
+    });
+    let (old, new) = (flow.left, flow.left.saturating_add_signed(columns));
+    let is_moved = new < old || new > old && is_cut;
+    if is_moved {
+        set(ws, view, new);
+    }
+    is_moved
+}
+
+/// Scrolls sideways to a position, unless it has a cell already.
+pub(super) fn reveal(ws: &mut Workspace, view: ViewId, q: u64) {
+    if let Some(((flow, _), (_, buffer, _))) = cut_flow(ws, view).zip(ws.text(view))
+        && !flow.shows(&flow.row_of(buffer.text(), q), q)
+    {
+        reveal_target(ws, view, q);
+    }
+}
+
+/// Scrolls as little as possible to show a position and the columns beside it.
+pub(crate) fn follow(ws: &mut Workspace, view: ViewId, q: u64) {
+    if let Some(((flow, _), (_, buffer, _))) = cut_flow(ws, view).zip(ws.text(view)) {
+        let width = flow.shape.width;
+        let margin = margin(width);
+        let left = new_left(flow, buffer.text(), q, margin, (margin, width - 1 - margin));
+        set(ws, view, left);
+    }
+}
+
+/// Shows a position and the selection that starts there. If it is out of view, it goes a third of
+/// the way across.
+pub(super) fn reveal_target(ws: &mut Workspace, view: ViewId, q: u64) {
+    if let Some(((flow, _), (_, buffer, shown))) = cut_flow(ws, view).zip(ws.text(view)) {
+        let (width, count) = (
+            flow.shape.width,
+            if shown.dot.q0 == q {
+                shown.dot.len()
+            } else {
+                0
+            },
+        );
+        let after = u16::try_from(count).unwrap_or(u16::MAX).min(width / 2);
+        let after = (after + margin(width)).min(width - 1);
+        let left = new_left(flow, buffer.text(), q, after, (width / 3, width / 3));
+        set(ws, view, left);
+    }
+}
+
+/// Forgets the columns of closed views, and all of them once lines wrap.
+pub(super) fn forget_unused(ws: &mut Workspace) {
+    let is_off = ws.geometry.options.preferences.wrap == Wrap::Off;
+    let state = ws.session.node().state();
+    ws.lefts
+        .retain(|view, _| is_off && state.buffer_of(*view).is_some());
+}
+
+/// Returns a first column that shows `q` with a margin before it and `after` cells after it.
+/// `cells` says where to put a position that is beyond the left edge, and the right one.
+fn new_left(flow: Flow<'_>, text: &Text, q: u64, after: u16, cells: (u16, u16)) -> u64 {
+    let fits = |left| {
+        let flow = flow.scrolled_to(left);
+        let row = flow.row_of(text, q);
+        flow.shows(&row, q) && row.column_of(q) < flow.shape.width - after
+    };
+    let column = flow.column_of(text, q);
+    let is_before = flow.left > 0 && column < flow.left + u64::from(margin(flow.shape.width));
+    if !is_before && fits(flow.left) {
+        return flow.left;
+    }
+    if fits(0) {
+        return 0;
+    }
+    // Far into a line, columns count code points, so wide characters can need several tries.
+    let cell = if is_before { cells.0 } else { cells.1 };
+    let cells = std::iter::successors(Some(u64::from(cell)), |cell| {
+        (*cell > 0).then(|| cell * 3 / 4)
+    });
+    let mut lefts = cells.map(|cell| column.saturating_sub(cell));
+    lefts.find(|left| fits(*left)).unwrap_or(column)
+}
+
+fn margin(width: u16) -> u16 {
+    MARGIN.min(width / 4)
+}
+
+fn cut_flow(ws: &Workspace, view: ViewId) -> Option<(Flow<'_>, u16)> {
+    let is_off = ws.geometry.options.preferences.wrap == Wrap::Off;
+    let found = is_off.then(|| ws.flow(view)).flatten();
+    found.filter(|(flow, _)| flow.wrap == Wrap::Off)
+}
+
+fn set(ws: &mut Workspace, view: ViewId, left: u64) {
+    if left == 0 {
+        ws.lefts.remove(&view);
+    } else {
+        ws.lefts.insert(view, left);
+    }
+}
