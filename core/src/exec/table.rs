@@ -136,6 +136,7 @@ const COMMANDS: &[Command] = &[
     Command::new("Delcol", windows::delcol)
         .help("close the column (warns once about unsaved changes)"),
     Command::new("Delete", windows::delete).help("close the window and discard unsaved changes"),
+    Command::new("Delothers", windows::delothers).help("close the other files that are saved"),
     Command::new("Deny", permissions::deny)
         .help("deny the permissions that a tool requests")
         .taking("TOOL", Completion::Tools),

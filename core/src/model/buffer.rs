@@ -50,11 +50,19 @@ pub enum OpError {
 
 const NO_VIEW: OpError = OpError::Missing("the view");
 
+const ERRORS: &str = "+Errors";
+
 /// Returns the name of the window that complaints and output about a directory go to, as in acme;
 /// the directory may end in a slash or not.
 #[must_use]
 pub fn errors_name(directory: &str) -> String {
-    alloc::format!("{}/+Errors", directory.trim_end_matches('/'))
+    alloc::format!("{}/{ERRORS}", directory.trim_end_matches('/'))
+}
+
+/// Returns whether a name is that of a directory's error window, or of its private counterpart.
+#[must_use]
+pub fn is_errors_name(name: &str) -> bool {
+    name.ends_with(ERRORS)
 }
 
 /// One text's selection and the position at which its first visible line begins.

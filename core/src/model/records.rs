@@ -66,6 +66,9 @@ registry! {
     /// The user's directory, ending in a slash. It is stored in the top row's buffer, because every
     /// tool can read the session's settings.
     USER_DIRECTORY: Record<str> = "directory", Buffer, Leader, Permanent;
+    /// The root of the project that contains the user's directory, ending in a slash. It is stored
+    /// in the top row's buffer.
+    USER_PROJECT: Record<str> = "directory.project", Buffer, Leader, Permanent;
     /// The file's EditorConfig properties.
     EDITORCONFIG: Family<str, str> = "editorconfig.*", Buffer, Daemon, Permanent;
     /// The name of the file's encoding. Absent for UTF-8.
@@ -82,6 +85,9 @@ registry! {
     OPENED_PATH: Record<str> = "opened.path", Buffer, Daemon, Permanent;
     /// Exists if the buffer was loaded without a window, so that it is released after a crash.
     WINDOWLESS: Record<str> = "opened.windowless", Buffer, Daemon, Permanent;
+    /// The leading UI's splits and panel, as words among which are the ids of the visible windows.
+    /// It is stored in the top row's buffer, and absent while only the focused window is visible.
+    PANES: Record<str> = "panes", Buffer, Leader, Permanent;
     /// Exists if the contents must stay out of the state directory and away from tools.
     PRIVATE: Record<str> = "private", Buffer, Leader, Permanent;
     /// Makes a private buffer's chain hash unpredictable. Lease entries in the metalog carry that
@@ -93,6 +99,9 @@ registry! {
     PROJECT_FILE: Record<str> = "project.file", Buffer, Daemon, Computed;
     /// The root of the file's project.
     PROJECT_ROOT: Record<str> = "project.root", Buffer, Daemon, Computed;
+    /// The paths of the files that were opened last, one per line and the latest first. They are
+    /// stored in the top row's buffer.
+    RECENT_FILES: Record<str> = "recent", Buffer, Leader, Permanent;
     /// The value of an undoable record on the other side of an undo group, or empty for none.
     UNDO_VALUE: Family<(GroupId, &'static str), str> = "undo.*", Buffer, Leader, Permanent;
 

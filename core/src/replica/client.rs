@@ -147,6 +147,12 @@ impl Client {
         }
     }
 
+    /// Returns what the daemon can do.
+    #[must_use]
+    pub const fn daemon_features(&self) -> Features {
+        self.daemon_features
+    }
+
     /// Returns whether this client leads the layout, and so the session's windows.
     #[must_use]
     pub fn is_leading(&self) -> bool {

@@ -18,6 +18,7 @@ use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::exec::path::join;
 use crate::ids::{BufferId, ColumnId, ViewId};
+use crate::model::buffer::is_errors_name;
 use crate::model::entry::{BufferKind, LayoutOp};
 use crate::model::layout::WEIGHT_DEFAULT;
 use crate::protocol::v2::{Answer, ClientMessage, Run};
@@ -156,7 +157,7 @@ impl Loader {
         let node = cx.env.node_mut();
         let created = match &window.contents {
             Contents::Text(text) => {
-                let kind = if window.name.ends_with("+Errors") {
+                let kind = if is_errors_name(&window.name) {
                     BufferKind::Scratch
                 } else {
                     BufferKind::File

@@ -1,6 +1,6 @@
 //! Commands that create, close and arrange windows and columns.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec;
@@ -12,7 +12,7 @@ use crate::exec::context::{Context, Then};
 use crate::exec::effect::Effect;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
-use crate::ids::{ColumnId, Shard, Version, ViewId, WindowId};
+use crate::ids::{BufferId, ColumnId, Shard, Version, ViewId, WindowId};
 use crate::model::buffer::Buffer;
 use crate::model::entry::{BufferKind, LayoutOp};
 use crate::model::layout::Column;
@@ -96,6 +96,37 @@ pub(crate) fn del(cx: &mut Context<'_>, call: &Call) -> Result {
 
 pub(crate) fn delete(cx: &mut Context<'_>, call: &Call) -> Result {
     with_window(cx, call, close)
+}
+
+/// Closes every other window on a file or directory. Those with unsaved changes stay.
+pub(crate) fn delothers(cx: &mut Context<'_>, call: &Call) -> Result {
+    cx.env.require_lead()?;
+    let (own, _) = cx.env.buffer(cx.env.body(call.view)?)?;
+    let (windows, _) = other_files(&cx.env, own);
+    confirm(cx, "Delothers", windows.clone(), move |cx| {
+        let (still_saved, kept_count) = other_files(&cx.env, own);
+        let checked: BTreeSet<_> = windows.into_iter().collect();
+        for window in still_saved.into_iter().filter(|id| checked.contains(id)) {
+            cx.env.node_mut().close_window(window)?;
+        }
+        cx.emit(Effect::Closed);
+        if kept_count > 0 {
+            cx.status(format!("{kept_count} left open: unsaved or in use"));
+        }
+        Ok(())
+    })
+}
+
+/// Returns the windows on other files that can be closed without loss, and how many cannot.
+fn other_files(env: &Env<'_>, own: BufferId) -> (Vec<WindowId>, usize) {
+    let others = env.state().windows().filter_map(|(window, _)| {
+        let (id, buffer) = env.buffer(ViewId::Body(window)).ok()?;
+        let is_file = matches!(buffer.kind(), BufferKind::File | BufferKind::Directory);
+        (id != own && is_file).then(|| (window, env.leads(id) && !buffer.is_unsaved()))
+    });
+    let (saved, kept): (Vec<_>, Vec<_>) = others.partition(|(_, is_saved)| *is_saved);
+    let saved = saved.into_iter().map(|(window, _)| window);
+    (saved.collect(), kept.len())
 }
 
 pub(super) fn close(cx: &mut Context<'_>, window: WindowId) -> Result {

@@ -7,14 +7,15 @@ use triomphe::Arc;
 
 use super::State;
 use crate::bytes::Bytes;
-use crate::ids::{BufferId, ViewId};
+use crate::ids::{BufferId, ViewId, WindowId};
 use crate::limits;
 use crate::model::buffer::excerpt::Excerpt;
 use crate::model::entry::BufferKind;
+use crate::model::records::PANES;
 
 /// The bytes of text below which the snapshot itself is quick enough.
 const TEXT_LEN_MIN: u64 = 512 << 10;
-/// The most windows whose text is included: the focused one, then the tallest.
+/// The most windows whose text is included: the focused one and those in panes, then the tallest.
 const WINDOW_COUNT_MAX: usize = 24;
 
 impl State {
@@ -33,7 +34,11 @@ impl State {
             .iter()
             .flat_map(|column| &column.windows)
             .collect();
-        slots.sort_by_key(|slot| Reverse((Some(slot.window) == focus, slot.weight)));
+        let panes = self.buffer(layout.top).and_then(|top| PANES.get(top));
+        let words = panes.unwrap_or_default().split(' ');
+        let in_panes = words.filter_map(|word| word.parse().ok().map(WindowId::new));
+        let visible: Vec<_> = in_panes.chain(focus).collect();
+        slots.sort_by_key(|slot| Reverse((visible.contains(&slot.window), slot.weight)));
         slots.truncate(WINDOW_COUNT_MAX);
         let bodies = slots
             .iter()
