@@ -43,7 +43,7 @@ use std::path::{Path, PathBuf};
 use apex_core::ids::BufferId;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::SaveCause;
-use apex_tests::harness::home::text;
+use apex_tests::harness::home::{tag_of, text};
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Home, Peer, Pty};
 
@@ -84,13 +84,13 @@ pub(super) fn screen(home: &Home, path: &Path) -> Pty {
 /// Waits until a window shows a file.
 #[track_caller]
 fn wait_window(pty: &Pty, path: &Path) {
-    pty.wait_for(&format!("{} Del", text(path)));
+    pty.wait_for(&tag_of(path));
 }
 
 /// Executes a word of a file's tag with the second button.
 #[track_caller]
 pub(super) fn execute(pty: &mut Pty, path: &Path, word: &str) {
-    let (name, word) = (format!("{} Del", text(path)), format!(" {word} "));
+    let (name, word) = (tag_of(path), format!(" {word} "));
     let cell = pty.wait(&format!("{word:?} in the tag of {name}"), |screen| {
         let (x, y) = screen.find(&name)?;
         let row = screen.row(y.into()) + " ";

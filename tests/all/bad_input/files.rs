@@ -8,7 +8,7 @@ use std::path::Path;
 use apex_core::ids::{AttachmentId, Shard};
 use apex_core::model::entry::SaveCause;
 use apex_tests::harness::disk::{Disk, FILLER};
-use apex_tests::harness::home::{Patience, text};
+use apex_tests::harness::home::{Patience, tag_of, text};
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Home, Peer, Pty, of_run};
 
@@ -27,7 +27,7 @@ pub(super) fn wait_errors(peer: &mut Peer, home: &Home, words: &[&str]) {
 
 pub(super) fn open(home: &Home, path: &Path) -> (Pty, Peer) {
     let pty = Pty::apex(home, &[text(path)]);
-    pty.wait_for(&format!("{} Del", text(path)));
+    pty.wait_for(&tag_of(path));
     let mut peer = Peer::follow(home);
     peer.wait_buffer(path, |_| true);
     (pty, peer)
@@ -134,7 +134,7 @@ fn a_put_over_a_file_that_changed_is_refused_and_put_with_a_bang_writes_over_it(
     // What +Errors says to execute is executed there where it stands: in the window's tag, which is
     // where it stays once the new window has its place.
     pty.wait_for("+Errors Del");
-    let (x, y) = pty.wait_for(&format!("{} Del", text(&path)));
+    let (x, y) = pty.wait_for(&tag_of(&path));
     let end = pty.wait("the tag's end", |screen| {
         u16::try_from(screen.row(y.into()).chars().count()).ok()
     });

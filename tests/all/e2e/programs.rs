@@ -120,7 +120,7 @@ fn win_sends_lines_that_are_edited_freely_until_then() {
     let home = Home::new();
     let _daemon = home.daemon();
     let mut pty = Pty::apex(&home, &[]);
-    pty.wait_for("Newcol");
+    pty.wait_for("Del Snarf");
     pty.keys(PROMPT);
     pty.keys("win env PS1=prompt: sh\r");
     pty.wait_for("/-env Del");
@@ -152,7 +152,7 @@ fn what_is_typed_beside_output_reaches_the_program_whole() {
     let program = "while echo tick; do :; done & while read line; do echo \"$line\"; done >";
     let script = home.file("program", format!("{program}{}", text(&typed)).as_bytes());
     let mut pty = Pty::apex(&home, &[]);
-    pty.wait_for("Newcol");
+    pty.wait_for("Del Snarf");
     pty.keys(PROMPT);
     pty.keys(&format!("win sh {}\r", text(&script)));
     pty.wait_for("│ tick");
@@ -172,7 +172,7 @@ fn an_editor_for_other_programs_waits_until_its_window_is_closed() {
     let home = Home::new();
     let _daemon = home.daemon();
     let mut pty = Pty::apex(&home, &[]);
-    pty.wait_for("Newcol");
+    pty.wait_for("Del Snarf");
     pty.keys(PROMPT);
     pty.keys("apex --wait $HOME/message; echo it is w'ritten'\r");
     pty.wait_for("/message Del");

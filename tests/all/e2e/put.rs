@@ -5,7 +5,7 @@ mod preserving;
 use std::fs;
 
 use apex_core::model::entry::SaveCause;
-use apex_tests::harness::home::text;
+use apex_tests::harness::home::{tag_of, text};
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Home, Peer, Pty};
 
@@ -70,7 +70,7 @@ fn files_of_all_kinds_end_equal_to_their_golden_results() {
         let path = home.file(name, &case(&format!("tidy/{name}.before")));
         home.ok(&["open", name]);
         // Gives it the keyboard. A Put needs no change before it.
-        let (x, y) = pty.wait_for(&format!("{} Del", text(&path)));
+        let (x, y) = pty.wait_for(&tag_of(&path));
         pty.click(Button::B1, (x + 1, y + 1));
         pty.keys(PUT);
         wait_fixed(&mut peer, &path);

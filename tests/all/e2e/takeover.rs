@@ -7,6 +7,7 @@ use apex_core::ids::{AttachmentId, BufferId, Shard};
 use apex_core::model::entry::{BufferOp, MetaOp, Op};
 use apex_core::protocol::v2::{ClientMessage, ErrorCode, ServerMessage};
 use apex_core::protocol::wire::decode_entry;
+use apex_tests::harness::home::tag_of;
 use apex_tests::harness::screen::Screen;
 use apex_tests::harness::{Home, Peer, Proxy, Pty, Way};
 use rustix::process::Signal;
@@ -46,7 +47,7 @@ fn leases(peer: &Peer, buffer: BufferId) -> Vec<(bool, AttachmentId)> {
 
 /// Returns the rows of a window's body, none below its text, without the scroll bar and the gutter.
 fn rows(screen: &Screen, path: &Path) -> Option<Vec<String>> {
-    let (_, y) = screen.find(&format!("{} Del", text(path)))?;
+    let (_, y) = screen.find(&tag_of(path))?;
     let all = screen.text();
     let body = all.lines().skip(usize::from(y) + 1);
     let mut rows: Vec<String> = body

@@ -21,7 +21,7 @@ const TO_TAG: &str = "\x1b[1;2S";
 
 /// Opens a shell in a window of a screen, which has the keyboard then.
 pub(crate) fn open_shell(pty: &mut Pty) {
-    pty.wait_for("Newcol");
+    pty.wait_for("Del Snarf");
     pty.keys(TO_TOP);
     pty.keys(TO_END);
     pty.keys(" Term");

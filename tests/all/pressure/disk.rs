@@ -3,7 +3,7 @@
 use std::fs;
 
 use apex_tests::harness::disk::Disk;
-use apex_tests::harness::home::{Daemon, Patience, text};
+use apex_tests::harness::home::{Daemon, Patience, tag_of, text};
 use apex_tests::harness::{Home, Peer, Pty};
 use rustix::process::{Pid, Resource, Rlimit, prlimit};
 
@@ -93,7 +93,7 @@ fn on_a_full_disk_typing_goes_on_and_all_of_it_is_kept_once_there_is_room() {
         // It cannot start one by itself.
         command.env("APEXD", home.path().join("none"));
     });
-    pty.wait_for(&format!("{} Del", text(&path)));
+    pty.wait_for(&tag_of(&path));
     let mut peer = Peer::follow(home);
     home.wait_kept();
     narrow.fill(&daemon);
@@ -157,7 +157,7 @@ fn what_a_full_disk_did_not_take_is_elsewhere_when_the_daemon_is_told_to_end() {
     let path = home.file("a.txt", b"");
     let daemon = home.daemon();
     let mut pty = Pty::apex(home, &[text(&path)]);
-    pty.wait_for(&format!("{} Del", text(&path)));
+    pty.wait_for(&tag_of(&path));
     let mut peer = Peer::follow(home);
     home.wait_kept();
     disk.fill();

@@ -6,7 +6,7 @@ use std::io::Read;
 use std::path::Path;
 
 use apex_core::model::entry::SaveCause;
-use apex_tests::harness::home::{built, text};
+use apex_tests::harness::home::{built, tag_of, text};
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Home, Peer};
 use flate2::read::GzDecoder;
@@ -61,7 +61,7 @@ fn check_component(name: &str, bytes: &[u8], expected: &str) {
     pty.keys("Edit f c.txt");
     pty.sweep(Button::B2, "Edit f c.txt");
     let path = home.files().join("c.txt");
-    pty.wait_for(&format!("{} Del", text(&path)));
+    pty.wait_for(&tag_of(&path));
     pty.keys(TO_START);
     pty.keys(TAG_OR_BODY);
 

@@ -5,7 +5,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
 use apex_core::model::entry::SaveCause;
-use apex_tests::harness::home::{Daemon, text};
+use apex_tests::harness::home::{Daemon, tag_of, text};
 use apex_tests::harness::{Home, Peer, Pty};
 
 use crate::e2e::{PUT, TIDY, TO_END, wait_end, wait_fixed, wait_saved};
@@ -94,7 +94,7 @@ fn what_a_formatter_complains_of_is_shown_with_the_name_of_the_file() {
     // A language whose formatter is not there is left alone, and the log says why.
     let path = home.file("b.rs", b"fn  x\n");
     home.ok(&["open", text(&path)]);
-    pty.wait_for(&format!("{} Del", text(&path)));
+    pty.wait_for(&tag_of(&path));
     pty.keys(PUT);
     wait_saved(&mut peer, &path, SaveCause::Put);
     home.wait_tool("fmt", |_| {

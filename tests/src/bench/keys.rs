@@ -138,8 +138,8 @@ impl Program {
         }
         let mut terminal = Terminal::spawn_for(home, command)?;
         if matches!(place, Place::Files(_)) {
-            // Alt-F hides the other windows, so the same text is visible for any count.
-            terminal.until(|screen| screen.find("Newcol").is_some())?;
+            // Alt-F zooms, so the same text is visible for any count and either layout.
+            terminal.until(|screen| screen.find("Del Snarf").is_some())?;
             terminal.press(b"\x1bf")?;
         }
         let sign = match (self, place) {

@@ -27,7 +27,7 @@ const PROGRAMS: [Program; 5] = [
     Program {
         name: "apex",
         arguments: &[],
-        greeting: "Newcol",
+        greeting: "Del Snarf",
     },
     Program {
         name: "vim",

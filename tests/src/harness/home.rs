@@ -112,9 +112,18 @@ impl Home {
 
     /// Gives new sessions acme's layout and keys.
     pub fn use_acme_preset(&self) {
+        self.write_settings("preset = 'acme'");
+    }
+
+    /// Makes new sessions tile all their windows, so that a test sees several at once.
+    pub fn use_columns(&self) {
+        self.write_settings("layout = 'columns'");
+    }
+
+    fn write_settings(&self, text: &str) {
         let directory = self.0.join("config/apex");
         fs::create_dir_all(&directory).unwrap();
-        fs::write(directory.join("settings.toml"), "preset = 'acme'").unwrap();
+        fs::write(directory.join("settings.toml"), text).unwrap();
     }
 
     /// What tells the programs that they run for this user.
@@ -489,4 +498,11 @@ impl Patience {
 #[must_use]
 pub fn text(path: &Path) -> &str {
     path.to_str().unwrap()
+}
+
+/// Returns the text on the screen that shows that a file's window is visible: the end of its name,
+/// and the first command of its tag.
+#[must_use]
+pub fn tag_of(path: &Path) -> String {
+    format!("{} Del", path.file_name().unwrap_or_default().display())
 }

@@ -8,11 +8,13 @@ mod assist;
 mod bindings;
 mod channel;
 mod clipboard;
+mod columns;
 mod commands;
 mod delivery;
 mod dialog;
 mod editor;
 mod events;
+mod file_row;
 mod fuzzy;
 mod geometry;
 mod help;
@@ -22,8 +24,11 @@ mod key_help;
 mod macros;
 mod notices;
 mod overlay;
+mod panel;
+mod panes;
 mod placement;
 mod questions;
+mod recent_files;
 mod render;
 mod resave;
 mod router;
@@ -61,6 +66,7 @@ use self::channel::Channel;
 pub use self::clipboard::LEN_MAX as TERMINAL_COPY_LEN_MAX;
 use self::delivery::Transport;
 pub use self::events::{Effect, Event, Exit, FileArgument, Opening};
+pub use self::geometry::catalog::STDIN_WINDOW;
 pub use self::key_help::key_table;
 use self::render::{Layers, Renderer};
 use self::router::Router;
@@ -345,6 +351,7 @@ impl App {
                     self.router.commands.engine.is_busy_with(Kind::Layout),
                 );
             }
+            self.router.update_windows(&mut self.ws);
             self.auto_scroll.update(&mut self.ws);
             self.terminal_views.follow_output(&mut self.ws);
             self.terminal_views.notify_programs(&mut self.ws);
@@ -442,6 +449,7 @@ impl App {
             return;
         }
         self.connection.save_views(ws, &message);
+        self.router.panel.on_message(&message);
         let events = receive(ws, message);
         self.router.recovery.after_message(ws, &events);
         self.router.terminal.check_echo(ws);
@@ -577,7 +585,7 @@ impl App {
             return self.paint(false).grid;
         }
         let frame = self.paint(true);
-        let mut grid = self.renderer.present(&self.ws, frame);
+        let mut grid = self.renderer.present(&mut self.ws, frame);
         self.router.overlays.paint(&self.ws, &mut grid);
         grid
     }

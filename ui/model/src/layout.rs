@@ -5,7 +5,9 @@
 
 use apex_core::ids::{ColumnId, ViewId, WindowId};
 
+pub(crate) mod panes;
 pub(crate) mod share;
+pub(crate) mod tree;
 pub mod wrap;
 
 /// A window whose weight is under this part of its column's weights is not shown at all.
@@ -54,6 +56,22 @@ impl Rect {
             width: self.width - cut,
             ..self
         }
+    }
+
+    /// Returns the rectangle without its first `rows` rows.
+    pub(crate) fn lowered(self, rows: u16) -> Self {
+        let cut = rows.min(self.height);
+        Self {
+            y: self.y + cut,
+            height: self.height - cut,
+            ..self
+        }
+    }
+
+    /// Returns at most `rows` rows from its top.
+    pub(crate) fn first_rows(self, rows: u16) -> Self {
+        let height = rows.min(self.height);
+        Self { height, ..self }
     }
 
     /// Returns whether a cell is inside.
@@ -152,6 +170,28 @@ pub struct WindowArea {
     pub body: Rect,
 }
 
+impl WindowArea {
+    /// Divides an area into a tag and a body. `tag_rows` is as for [`arrange`].
+    pub(crate) fn new(
+        id: WindowId,
+        area: Rect,
+        tag_rows: &mut dyn FnMut(ViewId, u16) -> u16,
+    ) -> Self {
+        let rows = if area.height > 2 {
+            tag_rows(ViewId::Tag(id), area.width.saturating_sub(1)).max(1)
+        } else {
+            1
+        };
+        let (tag, body) = (area.first_rows(rows), area.lowered(rows));
+        Self {
+            id,
+            area,
+            tag,
+            body,
+        }
+    }
+}
+
 /// What is at a cell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Target {
@@ -215,28 +255,12 @@ fn arrange_column(
     let mut y = tag.bottom();
     let mut windows = Vec::with_capacity(column.windows.len());
     for (window, height) in column.windows.iter().zip(heights) {
-        let whole = Rect { y, height, ..area };
+        windows.push(WindowArea::new(
+            window.id,
+            Rect { y, height, ..area },
+            tag_rows,
+        ));
         y += height;
-        let wanted = if height > 2 {
-            tag_rows(ViewId::Tag(window.id), area.width.saturating_sub(1)).max(1)
-        } else {
-            1
-        };
-        let tag = Rect {
-            height: wanted.min(height),
-            ..whole
-        };
-        let body = Rect {
-            y: tag.bottom(),
-            height: height - tag.height,
-            ..whole
-        };
-        windows.push(WindowArea {
-            id: window.id,
-            area: whole,
-            tag,
-            body,
-        });
     }
     ColumnArea {
         id: column.id,

@@ -10,6 +10,7 @@ use apex_core::model::state::State;
 use crate::layout::{ColumnSpec, FULL_WEIGHT, Screen, Size, WindowSpec, arrange};
 
 mod expected;
+pub(crate) mod file_row;
 pub(crate) mod floating;
 mod frame;
 pub mod grid;
@@ -20,7 +21,9 @@ mod margins;
 pub(crate) mod metrics;
 pub(crate) mod overlays;
 mod painter;
+mod panes;
 pub(crate) mod preferences;
+mod project;
 mod roles;
 mod scene;
 mod text;
@@ -30,8 +33,10 @@ pub use frame::Frame;
 use grid::Grid;
 use metrics::Options;
 pub use metrics::{TAB_DEFAULT, shape};
-pub(crate) use scene::Extras;
+pub(crate) use panes::{below_top_row, lay_out_panes, pane_areas};
+pub(crate) use project::{project, relative};
 pub use scene::{Entry, Scene, Status, Sweep, is_dirty, view_of};
+pub(crate) use scene::{Extras, status_width};
 
 /// Lays the session's windows out.
 #[must_use]

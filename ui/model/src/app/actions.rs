@@ -20,11 +20,12 @@ use apex_core::ids::ViewId;
 use super::events::Effect;
 use super::router::{Function, Router};
 use super::sync::connection;
-use super::{scroll, terminal, windows};
+use super::{panes, scroll, terminal, windows};
 use crate::input::keymap::Keymap;
 use crate::input::{
     Action, Button, Definition, Direction, Edit, Erase, Input, Motion, TextFunction,
 };
+use crate::layout::tree::Axis;
 
 /// The groups, and the rows in each, are in the order of their use to a newcomer.
 #[rustfmt::skip]
@@ -161,28 +162,51 @@ const TABLE: &[(&str, &[Row])] = &[
     ("Windows", &[
         command("windows", "Alt-W", "switch to an open window", "Windows")
             .in_terminal("Alt-Shift-W"),
+        call("previous-file", "Alt-Shift-L, Ctrl-^, Ctrl-Tab", "return to the last used file",
+            |_, ws| windows::show_previous(ws)).in_terminal("Alt-Shift-L"),
+        call("recent-files", "Alt-Shift-R", "reopen a recent file", Router::show_recent_files),
+        call("next-window", "Ctrl-PageDown", "go to the next open file",
+            |_, ws| windows::step(ws, true)),
+        call("previous-window", "Ctrl-PageUp", "go to the previous open file",
+            |_, ws| windows::step(ws, false)),
         command("new-window", "Alt-N", "open an empty window", "New"),
         command("close-window", "Alt-D", "close the window", "Del"),
-        command("split-window", "Alt-2", "open a second window on the buffer", "Zerox"),
-        command("new-column", "Alt-C", "add a column", "Newcol"),
-        call("grow-window", "Alt-G", "enlarge the window (B1 on its box)",
+        command("close-others", "Alt-Shift-D", "close the other files that are saved", "Delothers"),
+        call("toggle-panel", "Alt-Shift-E", "show or hide the output panel",
+            |ui, ws| ui.panel.toggle(ws)).in_terminal("Alt-Shift-E"),
+        call("split-right", "Alt-3, Ctrl-\\", "split the pane side by side",
+            |ui, ws| ui.split(ws, Axis::Right)).in_terminal("Alt-|"),
+        call("split-down", "Alt-2", "split the pane top and bottom",
+            |ui, ws| ui.split(ws, Axis::Down)),
+        call("close-pane", "Alt-0", "close the pane, but not its file", |_, ws| panes::close(ws)),
+        call("close-other-panes", "Alt-1", "keep only this pane", |_, ws| panes::close_others(ws)),
+        call("zoom-window", "Alt-F", "fill the screen with the pane, or stop (B3 on its box)",
+            |_, ws| windows::grow_focused(ws, Button::Third)).in_terminal("Alt-Shift-F"),
+        call("wider", "Alt->", "make the pane wider",
+            |_, ws| panes::resize_focused(ws, Axis::Right, true)),
+        call("narrower", "Alt-<", "make the pane narrower",
+            |_, ws| panes::resize_focused(ws, Axis::Right, false)),
+        call("grow-window", "Alt-G, Alt-+", "make the pane taller (B1 on its box)",
             |_, ws| windows::grow_focused(ws, Button::First)),
+        call("shrink-window", "Alt-Shift-G, Alt--", "make the pane shorter",
+            |_, ws| panes::resize_focused(ws, Axis::Down, false)),
         call("maximize-window", "Alt-M", "maximize the window (B2 on its box)",
             |_, ws| windows::grow_focused(ws, Button::Second)),
-        call("zoom-window", "Alt-F", "hide the column's other windows (B3 on its box)",
-            |_, ws| windows::grow_focused(ws, Button::Third)),
+        command("split-window", "", "open a second window on the buffer", "Zerox"),
+        command("new-column", "Alt-C", "add a column, or an empty pane on the right", "Newcol"),
         call("focus-tag", "F4, Alt-T", "switch between tag and body",
             |_, ws| windows::tag_or_body(ws)),
         call("focus-column-tag", "Alt-K", "go to the column's tag",
             |_, ws| windows::focus_column_tag(ws)),
-        call("focus-top-row", "Alt-O", "go to the top row", |_, ws| ws.set_focus(ViewId::Top)),
-        call("focus-up", "Alt-Up", "go to the window above",
+        call("focus-top-row", "Alt-O", "go to the session's tag",
+            |_, ws| ws.set_focus(ViewId::Top)),
+        call("focus-up", "Alt-Up", "go to the pane above",
             |_, ws| windows::focus_towards(ws, Direction::Up)),
-        call("focus-down", "Alt-Down", "go to the window below",
+        call("focus-down", "Alt-Down", "go to the pane below",
             |_, ws| windows::focus_towards(ws, Direction::Down)),
-        call("focus-left", "Alt-Left", "go to the column on the left",
+        call("focus-left", "Alt-Left", "go to the pane or file on the left",
             |_, ws| windows::focus_towards(ws, Direction::Left)),
-        call("focus-right", "Alt-Right", "go to the column on the right",
+        call("focus-right", "Alt-Right", "go to the pane or file on the right",
             |_, ws| windows::focus_towards(ws, Direction::Right)),
         call("move-window-up", "Alt-Shift-Up", "move the window up",
             |_, ws| windows::move_focused(ws, Direction::Up)),

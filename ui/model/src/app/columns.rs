@@ -1,11 +1,9 @@
-//! Moving the focus, and resizing and moving windows and columns.
+//! The user's actions in `layout = "columns"`: resizing and moving windows, and moving among them.
 
 use apex_core::ids::{ColumnId, ViewId, WindowId};
 use apex_core::model::entry::LayoutOp;
-use apex_core::text::Span;
 
 use super::placement;
-use super::scroll::{Reveal, reveal};
 use super::weights::{CELL_WEIGHT, change_layout, set_heights, set_weights, weight};
 use super::workspace::{NO_FOCUS, Workspace};
 use crate::input::{Button, Direction};
@@ -13,63 +11,6 @@ use crate::layout::FULL_WEIGHT;
 
 /// The fewest rows by which a window grows, as in acme.
 const GROW_ROWS_MIN: u16 = 5;
-/// The body rows that a newly shown window gets, if the column has room.
-const SHOWN_ROWS_MIN: u16 = 5;
-
-/// Focuses a window and brings its selection into view.
-pub(super) fn show(ws: &mut Workspace, window: WindowId) {
-    let view = ViewId::Body(window);
-    ws.set_focus(view);
-    ws.selected = Some(view);
-    uncover_rows(ws, window, SHOWN_ROWS_MIN);
-    reveal(ws, view, ws.dot(view).q0, Reveal::Quarter);
-}
-
-/// Returns the focus to the body after a command was executed in `view`, if that is its tag.
-pub(super) fn leave_tag(ws: &mut Workspace, view: ViewId) {
-    if let ViewId::Tag(window) = view
-        && ws.focus == Some(view)
-    {
-        ws.set_focus(ViewId::Body(window));
-    }
-}
-
-pub(super) fn tag_or_body(ws: &mut Workspace) {
-    match ws.focus {
-        Some(ViewId::Body(window)) => focus_tag(ws, window),
-        Some(ViewId::Tag(window)) => ws.set_focus(ViewId::Body(window)),
-        Some(ViewId::Column(_) | ViewId::Top) | None => {
-            let first = ws
-                .geometry
-                .screen
-                .columns
-                .iter()
-                .find_map(|column| column.windows.first());
-            if let Some(window) = ws.selected.and_then(ViewId::window).or(first.map(|w| w.id)) {
-                ws.set_focus(ViewId::Body(window));
-            }
-        }
-    }
-}
-
-/// Focuses a tag. On the first visit the cursor goes to the end, unless the window needs a name.
-fn focus_tag(ws: &mut Workspace, window: WindowId) {
-    let tag = ViewId::Tag(window);
-    ws.set_focus(tag);
-    let body = ws.text(ViewId::Body(window));
-    let is_named = body.is_none_or(|(_, body, _)| !body.name().is_empty());
-    if is_named && ws.dot(tag) == Span::at(0) {
-        let end = ws.text(tag).map_or(0, |(_, tag, _)| tag.text().len());
-        ws.set_dot(tag, Span::at(end));
-    }
-}
-
-pub(super) fn focus_column_tag(ws: &mut Workspace) {
-    let (column, _) = place_of_focus(ws);
-    if let Some(column) = ws.geometry.screen.columns.get(column) {
-        ws.set_focus(ViewId::Column(column.id));
-    }
-}
 
 /// Returns the column index and screen row of the focused view.
 fn place_of_focus(ws: &Workspace) -> (usize, u16) {
@@ -126,17 +67,11 @@ pub(super) fn focus_towards(ws: &mut Workspace, direction: Direction) {
     };
     let window = windows[index].id;
     ws.set_focus(ViewId::Body(window));
-    uncover(ws, window);
-}
-
-/// Makes at least one row of a window's body visible.
-pub(super) fn uncover(ws: &mut Workspace, window: WindowId) {
     uncover_rows(ws, window, 1);
 }
 
 /// Gives a window's body `rows` rows, taken from other windows in its column.
 pub(super) fn uncover_rows(ws: &mut Workspace, window: WindowId, rows: u16) {
-    ws.arrange();
     if !ws.session.is_acme() {
         return placement::show(ws, window, rows);
     }
@@ -152,13 +87,6 @@ pub(super) fn uncover_rows(ws: &mut Workspace, window: WindowId, rows: u16) {
     uncover_tags(&mut heights);
     take_from_tallest(&mut heights, index, missing);
     set_heights(ws, column, heights.into_iter());
-}
-
-pub(super) fn grow_focused(ws: &mut Workspace, button: Button) {
-    match ws.focus.and_then(|view| ws.window_for(view)) {
-        Some(window) => grow(ws, window, button),
-        None => ws.info(NO_FOCUS),
-    }
 }
 
 /// Enlarges a window (B1), maximizes it (B2), or hides the rest of its column (B3).

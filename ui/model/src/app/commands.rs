@@ -2,10 +2,11 @@
 
 use apex_core::exec::Kind;
 use apex_core::exec::{Effect, Engine, Env, Invocation, JobResult};
-use apex_core::ids::{Millis, ViewId};
+use apex_core::ids::{Millis, ViewId, WindowId};
 use apex_core::text::Span;
 
 use super::events;
+use super::geometry::catalog::KEYS_WINDOW;
 use super::scroll::{Reveal, reveal};
 use super::windows::uncover_rows;
 use super::workspace::Workspace;
@@ -14,7 +15,6 @@ use super::workspace::Workspace;
 const JOB_WAIT_MS: u64 = 200;
 /// The least height of a window with new output.
 const OUTPUT_ROWS_MIN: u16 = 6;
-const KEYS_WINDOW: &str = "+Keys";
 const KEYS_ROWS_MIN: u16 = 16;
 
 #[derive(Debug, Default)]
@@ -27,6 +27,8 @@ pub(super) struct Commands {
     /// When the user last started a command.
     started: Option<Millis>,
     tally: Tally,
+    /// The windows that commands have printed to, until the panel has been told.
+    pub(super) printed: Vec<WindowId>,
 }
 
 /// How often commands have focused a window, and how often they have failed.
@@ -112,10 +114,13 @@ impl Commands {
                 }
             }
             Effect::Uncover(view) => {
-                ws.arrange();
-                uncover_rows(ws, view.window()?, OUTPUT_ROWS_MIN);
+                self.printed.extend(view.window());
+                if !ws.has_panes() {
+                    uncover_rows(ws, view.window()?, OUTPUT_ROWS_MIN);
+                }
             }
             Effect::RevealEnd(view) => {
+                self.printed.extend(view.window());
                 ws.arrange();
                 reveal(ws, view, ws.dot(view).q1, Reveal::Near);
             }

@@ -13,7 +13,7 @@ mod unlisted;
 
 use apex_core::exec::{self, Invocation, UiCommand};
 use apex_core::exec::{Kind, kind_of};
-use apex_core::ids::{AttachmentId, Millis, RequestId, WindowId};
+use apex_core::ids::{AttachmentId, Millis, RequestId};
 use apex_core::protocol::v2::extension::overlay::{self, Choice, Event, Location, Update};
 use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage, Query};
 
@@ -31,14 +31,14 @@ use crate::input::{Action, Edit, Input, Mouse, MouseKind};
 use crate::view::floating::dialog::Shape;
 use crate::view::grid::Grid;
 
-const RECENT_COUNT_MAX: usize = 256;
-
 /// Where a dialog's items come from and where its result goes.
 #[derive(Debug)]
 enum Owner {
     BuiltIn(Vec<Target>),
     /// The daemon, which has been asked for its sessions, and the name that the user gave.
     Sessions(RequestId, String),
+    /// The recent files, each of which has a location.
+    Files,
     /// A command that needs arguments.
     Arguments(String),
     /// A tool that has yet to open its dialog. `unsent` waits for the tool to start.
@@ -69,8 +69,6 @@ pub(super) struct Dialogs {
     /// The tool that the user's last input went to. No other may take the keyboard.
     invited: Option<String>,
     late: LateAnswers,
-    /// Windows, most recently focused first.
-    recent: Vec<WindowId>,
     /// The session to attach to after leaving this one.
     pub(super) next_session: Option<String>,
 }
@@ -111,9 +109,19 @@ impl Dialogs {
     }
 
     pub(super) fn show_windows(&mut self, ws: &mut Workspace) {
-        let entries = sources::windows(ws, &self.recent);
+        let entries = sources::windows(ws, ws.recent.all());
         self.show(ws, "Windows", Shape::List, Owner::Lost)
             .fill(entries);
+    }
+
+    pub(super) fn show_recent_files(&mut self, ws: &mut Workspace, items: Vec<overlay::Item>) {
+        let dialog = self.show(ws, "Recent files", Shape::List, Owner::Files);
+        dialog.picker.add(0, items, true);
+    }
+
+    /// Returns whether the user's last input ran a tool's command or answered its dialog.
+    pub(super) const fn awaits_tool(&self) -> bool {
+        self.invited.is_some()
     }
 
     /// Runs `Sessions`: switches to the named session, or lets the user pick one.
@@ -255,11 +263,6 @@ impl Dialogs {
 
     /// Does a slice of work, and acts on the user's choice once it is known.
     pub(super) fn advance(&mut self, ws: &mut Workspace) -> Option<Intent> {
-        if let Some(window) = ws.last_window.filter(|id| self.recent.first() != Some(id)) {
-            self.recent.retain(|id| *id != window);
-            self.recent.insert(0, window);
-            self.recent.truncate(RECENT_COUNT_MAX);
-        }
         if ws.session.is_offline() {
             self.disconnect(ws, None);
         }

@@ -1,23 +1,37 @@
 //! The screen layout, cached so that hidden windows cost nothing per key.
 
+pub(super) mod catalog;
+pub(super) mod panes;
+pub(super) mod recent;
+
 use std::collections::BTreeMap;
 
 use apex_core::ids::{Seq, Shard, ViewId, WindowId};
 use apex_core::model::state::State;
 
-use crate::layout::{Rect, Screen, Size};
+use self::panes::Panes;
+use crate::layout::panes::Arrangement;
+use crate::layout::{Rect, Screen, Size, Target};
 use crate::view;
-use crate::view::metrics::Options;
+use crate::view::file_row::Segment;
+use crate::view::metrics::{Layout, Options};
 
 #[derive(Debug, Default)]
 pub(super) struct Geometry {
     pub(super) size: Size,
-    /// The layout of all windows.
+    /// The layout of all windows that have a place. Those behind panes have none.
     pub(super) screen: Screen,
     /// The same without hidden windows.
     pub(super) visible: Screen,
     pub(super) options: Options,
-    /// A window that is shown even if the session's layout has no room for it.
+    pub(super) panes: Panes,
+    /// The panes that the layout was computed from.
+    arranged: Arrangement,
+    /// The tag in the top row. The file row has that place while neither kind has the focus.
+    top: Option<ViewId>,
+    /// The file row in the last frame. It depends on the status, which a click clears.
+    pub(super) file_row: Vec<Segment>,
+    /// A window that is shown even if the layout has no room for it.
     required: Option<WindowId>,
     /// The gutter width of each visible body.
     gutters: BTreeMap<ViewId, u16>,
@@ -30,9 +44,11 @@ pub(super) struct Geometry {
 impl Geometry {
     /// Recomputes the layout if it is out of date.
     pub(super) fn update(&mut self, state: &State, options: Options, required: Option<WindowId>) {
-        if (options, required) != (self.options, self.required) {
+        if (options, required) != (self.options, self.required) || self.arranged != self.panes.shown
+        {
             (self.options, self.required) = (options, required);
-            self.invalidate();
+            self.arranged.clone_from(&self.panes.shown);
+            self.sources.clear();
         }
         self.lay_out(state);
         for window in self
@@ -60,10 +76,10 @@ impl Geometry {
             return;
         }
         self.gutters.clear();
-        self.screen = view::lay_out(state, self.size, self.options, None);
+        self.screen = self.screen_with(state, None);
         let required = self.required.and_then(|window| self.screen.window(window));
         if required.is_some_and(|(_, _, window)| window.body.height == 0) {
-            self.screen = view::lay_out(state, self.size, self.options, self.required);
+            self.screen = self.screen_with(state, self.required);
         }
         self.visible.clone_from(&self.screen);
         for column in &mut self.visible.columns {
@@ -74,16 +90,55 @@ impl Geometry {
                 .window(id)
                 .map_or(Shard::Window(id), |window| Shard::Buffer(window.tag))
         });
+        let panel = self.arranged.panel.map(ViewId::Body);
+        let panel = panel.and_then(|view| state.buffer_of(view));
+        // The top row's buffer holds the project, to which the tags are relative.
+        let buffers = panel.into_iter().chain(state.buffer_of(ViewId::Top));
         self.sources = tags
+            .chain(buffers.map(Shard::Buffer))
             .chain([Shard::Layout])
             .map(|shard| (shard, state.applied(shard)))
             .collect();
         self.revision += 1;
     }
 
+    fn screen_with(&self, state: &State, zoomed: Option<WindowId>) -> Screen {
+        if self.options.layout == Layout::Columns {
+            return view::lay_out(state, self.size, self.options, zoomed);
+        }
+        let shown = Arrangement {
+            zoomed: zoomed.or(self.arranged.zoomed),
+            ..self.arranged.clone()
+        };
+        view::lay_out_panes(state, self.size, self.options, &shown)
+    }
+
+    /// Chooses what the top row shows.
+    pub(super) fn follow_focus(&mut self, focus: Option<ViewId>) {
+        let is_empty = self.visible.columns.is_empty();
+        self.top = match focus {
+            _ if self.options.layout == Layout::Columns => Some(ViewId::Top),
+            Some(tag @ (ViewId::Top | ViewId::Column(_))) => Some(tag),
+            _ => is_empty.then_some(ViewId::Top),
+        };
+    }
+
+    pub(super) const fn top_view(&self) -> Option<ViewId> {
+        self.top
+    }
+
+    /// Returns what is at a cell. The file row is not a target.
+    pub(super) fn target(&self, x: u16, y: u16) -> Target {
+        match self.visible.target(x, y) {
+            Target::Text(ViewId::Top) => self.top.map_or(Target::Nothing, Target::Text),
+            target => target,
+        }
+    }
+
     /// Drops the cache. A snapshot can reuse sequence numbers for different entries.
     pub(super) fn invalidate(&mut self) {
         self.sources.clear();
+        self.panes.catalog.invalidate();
     }
 
     pub(super) const fn revision(&self) -> u64 {
@@ -98,12 +153,19 @@ impl Geometry {
             .map(|window| window.id)
     }
 
-    /// Returns the cells of a view's text, without the gutter.
+    /// Returns the cells of a view's text, without the gutter. A hidden view has no rows.
     pub(super) fn text_area(&self, view: ViewId) -> Option<Rect> {
-        let area = self
-            .visible
-            .text_area(view)
-            .or_else(|| self.screen.text_area(view))?;
+        let place = if self.top == Some(view) {
+            ViewId::Top
+        } else {
+            view
+        };
+        let behind_panes = || {
+            let area = self.visible.top.after_first_column().first_rows(0);
+            (self.options.layout == Layout::Panes).then_some(area)
+        };
+        let area = self.visible.text_area(place);
+        let area = area.or_else(|| self.screen.text_area(view).or_else(behind_panes))?;
         Some(
             area.indented(
                 self.gutters

@@ -8,6 +8,7 @@ use apex_core::replica::node::windows::Placement;
 use apex_core::text::Span;
 
 use super::bindings::{Bindings, keys_for};
+use super::geometry::catalog::HELP_WINDOW;
 use super::windows;
 use super::workspace::Workspace;
 use crate::config::nearest;
@@ -15,7 +16,6 @@ use crate::input::Input;
 use crate::input::key::Sequence;
 use crate::input::keymap::Keymap;
 
-const WINDOW: &str = "+Help";
 const ROWS_MIN: u16 = 16;
 
 macro_rules! pages {
@@ -120,7 +120,7 @@ pub(super) fn show(ws: &mut Workspace, bindings: &Bindings, topic: &str) {
         return;
     }
     let node = ws.node_mut();
-    let shown = node.scratch_window(WINDOW, Placement::LastColumn);
+    let shown = node.scratch_window(HELP_WINDOW, Placement::LastColumn);
     match shown.and_then(|(buffer, window)| node.set_scratch_text(buffer, &text).map(|()| window)) {
         Ok(window) => {
             ws.set_dot(ViewId::Body(window), Span::at(0));

@@ -1,4 +1,5 @@
-//! Sizes windows as they open, close and get the focus. `preset = "acme"` turns this off.
+//! Sizes the windows in columns as they open, close and get the focus. `preset = "acme"` turns this
+//! off.
 //!
 //! The core places a window without knowing the screen. The leading UI then compares the layout
 //! with the one that it last saw, and logs better weights.
@@ -32,7 +33,8 @@ pub(super) fn show(ws: &mut Workspace, window: WindowId, rows: u16) {
 }
 
 fn run(ws: &mut Workspace, then: impl FnOnce(&mut History, &mut Workspace)) {
-    if ws.placement.is_paused || ws.session.is_acme() || !ws.session.is_leading() {
+    let is_automatic = !ws.session.is_acme() && !ws.has_panes();
+    if ws.placement.is_paused || !is_automatic || !ws.session.is_leading() {
         ws.placement.inputs = None;
         return;
     }
@@ -52,7 +54,6 @@ fn catch_up(history: &mut History, ws: &mut Workspace) {
     let focus = inputs(ws).focus;
     if let Some(window) = focus {
         history.touch(window);
-        history.focused.insert(window, history.clock);
     }
     if history.inputs.is_some() {
         let mut new: Vec<_> = ws.state().windows().map(|(id, _)| id).collect();
@@ -60,7 +61,7 @@ fn catch_up(history: &mut History, ws: &mut Workspace) {
         let mut has_moved = false;
         for window in new {
             history.touch(window);
-            match columns::choose(history, ws, window) {
+            match columns::choose(ws, window) {
                 Ok(is_moved) => has_moved |= is_moved,
                 Err(error) => ws.error(&error),
             }
@@ -170,7 +171,6 @@ fn remember(history: &mut History, ws: &Workspace) {
         let is_open = |window: &WindowId| ws.state().window(*window).is_some();
         history.known.retain(|window, _| is_open(window));
         history.used.retain(|window, _| is_open(window));
-        history.focused.retain(|window, _| is_open(window));
     }
 }
 

@@ -9,6 +9,7 @@ use apex_core::model::state::State;
 use apex_core::replica::node::Node;
 use apex_core::text::Span;
 
+use super::file_row;
 use super::workspace::Workspace;
 use crate::view::grid::{Grid, Looks};
 use crate::view::{Expected, Extras, Frame, Scene, Status, Sweep};
@@ -58,6 +59,8 @@ impl Renderer {
         };
         let extras = Extras {
             options: ws.geometry.options,
+            file_row: file_row::segments(ws, &layers.status),
+            top: ws.geometry.top_view(),
             decorations: Some(&ws.decorations),
             matches: layers.matches,
             copying: ws.copying,
@@ -72,7 +75,8 @@ impl Renderer {
     }
 
     /// Records a frame as shown, and returns its grid.
-    pub(super) fn present(&mut self, ws: &Workspace, frame: Frame) -> Rc<Grid> {
+    pub(super) fn present(&mut self, ws: &mut Workspace, mut frame: Frame) -> Rc<Grid> {
+        ws.geometry.file_row = std::mem::take(&mut frame.file_row);
         let grid = frame.grid.clone();
         if let Some(state) = ws.session.client.node().map(Node::state) {
             self.seen.extend(frame.ends(state));

@@ -28,6 +28,8 @@ use super::notices::Notices;
 use super::overlay::Context;
 use super::overlay::prompt::{History, Prompt};
 use super::overlay::stack::{Outcome, Overlays};
+use super::panel::{self, Panel};
+use super::recent_files::RecentFiles;
 use super::resave::Resave;
 use super::sync::exit::ExitGuard;
 use super::sync::gate::{Gate, Target, Wait};
@@ -37,9 +39,10 @@ use super::task::Task;
 use super::terminal::{TerminalInput, win};
 use super::themes::Themes;
 use super::workspace::Workspace;
-use super::{help, key_help, questions, status, windows};
+use super::{file_row, help, key_help, panes, questions, status, windows};
 use crate::input::key::Key;
 use crate::input::{Action, Button, Edit, Input, Motion, Mouse, MouseKind};
+use crate::layout::tree::Axis;
 use crate::view::Status;
 
 /// The function of an action.
@@ -67,6 +70,8 @@ pub(super) struct Router {
     pub(super) themes: Themes,
     pub(super) gate: Gate,
     pub(super) recovery: Recovery,
+    pub(super) panel: Panel,
+    recent_files: RecentFiles,
     resave: Resave,
     exit_guard: ExitGuard,
 }
@@ -312,6 +317,7 @@ impl Router {
             Edit::Escape | Edit::Copy if self.commands.engine.is_cancellable() => {
                 return self.call_engine(ws, Engine::cancel);
             }
+            Edit::Escape if panel::escape(ws) => return,
             Edit::Newline if self.find.is_active(ws) => self.find.accept(ws),
             edit => focused_edit(ws, edit),
         };
@@ -387,13 +393,39 @@ impl Router {
         if mouse.kind == MouseKind::Down(Button::First) {
             self.editor.reset();
         }
+        if self.pointer.is_idle() && mouse.y == 0 && matches!(mouse.kind, MouseKind::Down(_)) {
+            let line = self.status(ws, None);
+            let kills = mouse.kind == MouseKind::Down(Button::Second) && !ws.session.is_offline();
+            if let Some(kill) = status::kill_at(ws, &line, mouse.x).filter(|_| kills) {
+                return self.route(ws, Some(kill));
+            }
+            if ws.geometry.top_view().is_none() {
+                let intent = file_row::click(ws, mouse);
+                return self.route(ws, intent);
+            }
+        }
         let intent = self.pointer.handle(ws, mouse);
         self.jumps.follow(ws);
-        let kill = intent
-            .as_ref()
-            .filter(|_| !ws.session.is_offline())
-            .and_then(|click| status::kill_at(ws, &self.status(ws, None), click, mouse.x));
-        self.route(ws, kill.or(intent));
+        self.route(ws, intent);
+    }
+
+    pub(super) fn split(&mut self, ws: &mut Workspace, axis: Axis) {
+        let intent = panes::split(ws, axis);
+        self.route(ws, intent);
+    }
+
+    pub(super) fn show_recent_files(&mut self, ws: &mut Workspace) {
+        let items = self.recent_files.items(ws);
+        self.overlays.dialogs.show_recent_files(ws, items);
+    }
+
+    /// Lets the panes, the panel and the recent files follow the session.
+    pub(super) fn update_windows(&mut self, ws: &mut Workspace) {
+        let printed = std::mem::take(&mut self.commands.printed);
+        self.panel
+            .update(ws, &printed, self.overlays.dialogs.awaits_tool());
+        panes::update(ws);
+        self.recent_files.update(ws);
     }
 
     pub(super) fn route(&mut self, ws: &mut Workspace, intent: Option<Intent>) {

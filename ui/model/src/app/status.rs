@@ -1,6 +1,5 @@
 //! The status text in the top row.
 
-use apex_core::exec::Invocation;
 use apex_core::ids::{SERVER, TermId, ViewId};
 use apex_core::model::decoration::Kind;
 use apex_core::model::term::Term;
@@ -68,7 +67,8 @@ fn urgent_status(
     progress: Option<String>,
 ) -> Option<Status> {
     if !ws.message.text.is_empty() {
-        return Some(ws.message.clone());
+        let (text, is_alarm) = (ws.relative(&ws.message.text), ws.message.is_alarm);
+        return Some(Status { text, is_alarm });
     }
     if !ws.session.is_attached() {
         return Some(plain("attaching".into()));
@@ -97,12 +97,12 @@ fn urgent_status(
     focus_status(ws).map(plain)
 }
 
-/// Describes the focused view if it is a terminal or a buffer that this UI does not lead.
 fn selection_count(ws: &Workspace) -> Option<String> {
     let count = ws.selections(ws.focus?).len();
     (count > 1).then(|| format!("{count} selections; Esc keeps one"))
 }
 
+/// Describes the focused view if it is a terminal or a buffer that this UI does not lead.
 fn focus_status(ws: &Workspace) -> Option<String> {
     let view = ws.focus?;
     if let Some((_, term)) = ws.terminal(view) {
@@ -158,6 +158,10 @@ fn annotation_status(ws: &Workspace) -> Option<Status> {
     Some(plain(line.to_owned()))
 }
 
+pub(super) fn has_running_commands(ws: &Workspace) -> bool {
+    !running_commands(ws).is_empty()
+}
+
 /// Returns the names of the running commands, separated by spaces.
 fn running_commands(ws: &Workspace) -> String {
     let state = ws.state();
@@ -171,14 +175,8 @@ fn running_commands(ws: &Workspace) -> String {
     names.join(" ")
 }
 
-/// Returns `Kill` if a B2 click at column `x` is on the name of a running command.
-pub(super) fn kill_at(ws: &Workspace, line: &StatusLine, click: &Intent, x: u16) -> Option<Intent> {
-    let Intent::Run(Invocation::Execute {
-        view: ViewId::Top, ..
-    }) = click
-    else {
-        return None;
-    };
+/// Returns `Kill` if column `x` of the top row is on the name of a running command.
+pub(super) fn kill_at(ws: &Workspace, line: &StatusLine, x: u16) -> Option<Intent> {
     let StatusLine { status, commands } = line;
     // The status is right-aligned and followed by a space.
     let start = usize::from(ws.geometry.size.width).saturating_sub(status.text.width() + 1);

@@ -17,6 +17,7 @@ mod mouse;
 mod notices;
 mod offline;
 mod overlays;
+mod panes;
 mod parts;
 mod patterns;
 mod pending;
@@ -765,11 +766,20 @@ fn marked(source: &str) -> (String, Span) {
 }
 
 impl World {
+    /// Returns a session whose windows are all tiled.
+    fn in_columns(width: u16, height: u16) -> Self {
+        let mut world = Self::new(width, height);
+        world.set("layout", "columns");
+        world
+    }
+
     fn use_acme_preset(&mut self) {
-        let op = MetaOp::Setting {
-            key: "preset".into(),
-            value: Some("acme".into()),
-        };
+        self.set("preset", "acme");
+    }
+
+    fn set(&mut self, key: &str, value: &str) {
+        let (key, value) = (key.into(), Some(value.into()));
+        let op = MetaOp::Setting { key, value };
         self.authority.node_mut().append_meta(op).unwrap();
         self.pass(1);
     }

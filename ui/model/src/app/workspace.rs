@@ -9,6 +9,7 @@ use apex_core::editing::{Context, Plan, Selections};
 use apex_core::exec;
 use apex_core::ids::{AttachmentId, BufferId, GroupId, Millis, Shard, TermId, ViewId, WindowId};
 use apex_core::model::buffer::{Buffer, View};
+use apex_core::model::records::Record;
 use apex_core::model::state::State;
 use apex_core::model::term::Term;
 use apex_core::protocol::v2::Hello;
@@ -20,13 +21,14 @@ use apex_core::text::Span;
 
 use super::events::{Effect, Exit};
 use super::geometry::Geometry;
+use super::geometry::recent::RecentWindows;
 use super::placement::history::History;
 use super::session::Session;
 use super::task::Task;
 use crate::layout::Size;
 use crate::layout::wrap::Flow;
-use crate::view::Status;
-use crate::view::metrics::Options;
+use crate::view::metrics::{Layout, Options};
+use crate::view::{self, Status};
 
 pub(super) const NO_FOCUS: &str =
     "no window has the focus; click in one or press Alt and an arrow key";
@@ -36,6 +38,7 @@ pub(super) struct Workspace {
     pub(super) session: Session,
     pub(super) geometry: Geometry,
     pub(super) placement: History,
+    pub(super) recent: RecentWindows,
     pub(super) decorations: Store,
     pub(super) now: Millis,
     pub(super) focus: Option<ViewId>,
@@ -71,6 +74,7 @@ impl Workspace {
             session: Session::new(hello),
             geometry,
             placement: History::default(),
+            recent: RecentWindows::default(),
             decorations: Store::default(),
             now: Millis::new(0),
             focus: None,
@@ -269,6 +273,44 @@ impl Workspace {
         }
     }
 
+    pub(super) fn has_panes(&self) -> bool {
+        Layout::of(self.state()) == Layout::Panes
+    }
+
+    /// Focuses the pane that was used last, or else the panel or the session's tag.
+    pub(super) fn focus_active_pane(&mut self) {
+        let panes = &mut self.geometry.panes;
+        panes.update(self.session.node().state(), None, &self.recent);
+        let window = panes.active().or(panes.shown.panel);
+        self.set_focus(window.map_or(ViewId::Top, ViewId::Body));
+        self.arrange();
+    }
+
+    /// Returns a path, or a message with paths, as the user reads it.
+    pub(super) fn relative(&self, text: &str) -> String {
+        let state = self.session.client.node().map(Node::state);
+        match state
+            .and_then(view::project)
+            .filter(|_| !self.session.is_acme())
+        {
+            Some(root) => view::relative(text, root),
+            None => text.into(),
+        }
+    }
+
+    /// Writes a record in the top row's buffer, if it differs and this UI leads that buffer.
+    pub(super) fn store_in_top_row(&mut self, record: &Record<str>, value: Option<&str>) {
+        if let Some((id, top, _)) = self.text(ViewId::Top)
+            && record.get(top) != value
+            && self.leads_text(ViewId::Top)
+            && let Err(error) = self
+                .node_mut()
+                .append_buffer(id, record.replace(value).into())
+        {
+            self.error(&error);
+        }
+    }
+
     /// Returns the focused view, or tells the user that there is none.
     pub(super) fn require_focus(&mut self) -> Option<ViewId> {
         if self.focus.is_none() {
@@ -302,24 +344,36 @@ impl Workspace {
         self.pending.views.update(node);
         let exists = |view: &ViewId| node.state().buffer_of(*view).is_some();
         if !self.focus.as_ref().is_some_and(exists) {
+            let was_closed = self.focus.is_some();
             self.focus = node.focus_view().filter(exists);
             self.focus_epoch += 1;
             self.last_window = self.last_window.or(self.focus.and_then(ViewId::window));
-            let previous = self
-                .placement
-                .last_focused(|window| exists(&ViewId::Body(window)));
-            if let Some(window) = previous.filter(|_| !self.session.is_acme()) {
+            let previous = self.recent.find(|window| exists(&ViewId::Body(window)));
+            if was_closed && self.has_panes() {
+                self.focus_after_closing();
+            } else if let Some(window) = previous.filter(|_| !self.session.is_acme()) {
                 self.set_focus(ViewId::Body(window));
             }
         }
         self.arrange();
     }
 
+    /// Moves the focus to whatever takes a closed window's place. It is never the session's tag,
+    /// where keys that were typed ahead would do harm.
+    fn focus_after_closing(&mut self) {
+        let panes = &mut self.geometry.panes;
+        panes.update(self.session.node().state(), None, &self.recent);
+        match panes.active().or(panes.shown.panel) {
+            Some(window) => self.set_focus(ViewId::Body(window)),
+            None => self.focus = None,
+        }
+    }
+
     pub(super) fn arrange(&mut self) {
         let Some(state) = self.session.client.node().map(Node::state) else {
-            return self
-                .geometry
+            self.geometry
                 .update(&State::new(), Options::default(), None);
+            return self.geometry.follow_focus(None);
         };
         let mut options = Options::of(state);
         if let Some(tag @ ViewId::Tag(_)) = self.focus
@@ -329,13 +383,19 @@ impl Workspace {
         {
             options.expanded = Some(tag);
         }
-        // Only the leader can change the session's layout to make room.
-        let is_local = options.has_trim && !self.session.is_leading();
-        self.geometry.update(
-            state,
-            options,
-            self.focus.and_then(ViewId::window).filter(|_| is_local),
-        );
+        let window = self.focus.and_then(ViewId::window);
+        let has_panes = options.layout == Layout::Panes;
+        if has_panes {
+            self.geometry.panes.update(state, window, &self.recent);
+        }
+        if let Some(window) = window {
+            self.recent.touch(window);
+        }
+        // Only the leader can change the session's columns to make room.
+        let is_local = has_panes || options.has_trim && !self.session.is_leading();
+        self.geometry
+            .update(state, options, window.filter(|_| is_local));
+        self.geometry.follow_focus(self.focus);
     }
 
     /// Exits once the daemon has confirmed the user's work, and then shows a message.

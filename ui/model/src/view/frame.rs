@@ -8,6 +8,7 @@ use apex_core::model::state::State;
 use apex_core::replica::node::decorations::Store;
 use apex_core::text::Span;
 
+use super::file_row::Segment;
 use super::grid::Grid;
 use super::metrics::Options;
 use super::painter::Painter;
@@ -20,6 +21,7 @@ use crate::layout::Screen;
 pub struct Frame {
     /// The grid.
     pub grid: Rc<Grid>,
+    pub(crate) file_row: Vec<Segment>,
     inputs: Inputs,
     painted: Vec<Painted>,
 }
@@ -67,6 +69,7 @@ impl Frame {
         painter.paint();
         Self {
             grid: Rc::new(painter.grid),
+            file_row: extras.file_row.clone().unwrap_or_default(),
             inputs,
             painted: painter.painted,
         }

@@ -92,8 +92,15 @@ pub(super) fn column(grid: &mut Grid, state: &State, column: &ColumnArea, mut fr
     grid.fill(free, Role::plain(Surface::Tag));
     if hidden > 0 {
         right_align(grid, &mut free, &format!("{hidden} more (Alt-W) "), role);
-    } else if is_untouched(state) && state.meta().label != "tutor" {
-        right_align(grid, &mut free, HINT, role);
+    } else {
+        hint(grid, state, free);
+    }
+}
+
+/// Paints the hint for beginners at the end of `free`, until the user has started working.
+pub(super) fn hint(grid: &mut Grid, state: &State, mut free: Rect) {
+    if is_untouched(state) && state.meta().label != "tutor" {
+        right_align(grid, &mut free, HINT, Role::plain(Surface::Status));
     }
 }
 

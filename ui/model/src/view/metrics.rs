@@ -10,6 +10,7 @@ use apex_core::text::Span;
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
 use super::preferences::{Numbers, Preferences};
+use super::project::project;
 use crate::layout::Rect;
 use crate::layout::wrap::{Flow, Shape, Wrap};
 
@@ -29,11 +30,33 @@ const NAME_WIDTH_MIN: usize = 16;
 /// Narrower bodies have no line numbers.
 const NUMBERED_WIDTH_MIN: u16 = 24;
 
+/// The value of the setting `layout`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Layout {
+    /// Every window has its place in the session's columns.
+    #[default]
+    Columns,
+    /// Each UI shows a few windows, and the others wait in the background.
+    Panes,
+}
+
+impl Layout {
+    pub(crate) fn of(state: &State) -> Self {
+        match state.meta().settings.get("layout").map(String::as_str) {
+            Some("panes") => Self::Panes,
+            Some("columns") => Self::Columns,
+            _ if preset::is_acme(state) => Self::Columns,
+            _ => Self::Panes,
+        }
+    }
+}
+
 /// The settings that affect the layout.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Options {
     /// Gaps, shortened paths and indicators: everything that `preset = "acme"` leaves out.
     pub(crate) has_trim: bool,
+    pub(crate) layout: Layout,
     pub(crate) preferences: Preferences,
     /// The tag that shows its whole path, because the cursor is in it.
     pub(crate) expanded: Option<ViewId>,
@@ -44,6 +67,7 @@ impl Options {
         let has_trim = !preset::is_acme(state);
         Self {
             has_trim,
+            layout: Layout::of(state),
             preferences: Preferences::of(state),
             expanded: None,
         }
@@ -71,12 +95,12 @@ impl Options {
         let id = state.buffer_of(view)?;
         let buffer = state.buffer(id)?;
         let shape = shape(state, (id, buffer), area);
-        let elided = match view {
+        let (elided, has_ellipsis) = match view {
             ViewId::Tag(window) if self.has_trim && self.expanded != Some(view) => {
                 let is_file = file(state, ViewId::Body(window)).is_some();
-                elided(&tag_text(buffer), area.width, is_file)
+                elided(&tag_text(buffer), project(state), area.width, is_file)
             }
-            _ => 0,
+            _ => (0, false),
         };
         let is_body = matches!(view, ViewId::Body(_)) && !shape.is_of_cells;
         let wrap = match self.preferences.wrap {
@@ -92,6 +116,7 @@ impl Options {
             keeps_indent: self.preferences.keeps_indent && is_body,
             left: 0,
             elided,
+            has_ellipsis,
             term: state.term(id.term()),
         })
     }
@@ -162,9 +187,13 @@ fn tag_text(tag: &Buffer) -> String {
         .slice(Span::new(0, tag.text().line_end(0).min(TAG_COUNT_MAX)))
 }
 
-/// Returns how many code points to hide at the start of a tag, so that its commands fit in a row.
-fn elided(tag: &str, width: u16, is_file: bool) -> u16 {
+/// Returns how many code points to hide at the start of a tag: the project's root, and whatever
+/// else would push the commands out of the row. The second result is whether there is more.
+fn elided(tag: &str, root: Option<&str>, width: u16, is_file: bool) -> (u16, bool) {
     let name = tag_name(tag);
+    let count = |len: usize| u16::try_from(name[..len].chars().count()).unwrap_or(0);
+    let below_root = root.and_then(|root| name.strip_prefix(root));
+    let short = below_root.filter(|rest| !rest.is_empty()).unwrap_or(name);
     let mut reserved = tag[name.len()..].width() + 1;
     if is_file {
         reserved = (reserved + usize::from(POSITION_WIDTH)).max(COMMANDS_WIDTH + INDICATOR_WIDTH);
@@ -172,8 +201,8 @@ fn elided(tag: &str, width: u16, is_file: bool) -> u16 {
     let room = usize::from(width)
         .saturating_sub(reserved)
         .max(NAME_WIDTH_MIN);
-    if name.width() <= room {
-        return 0;
+    if short.width() <= room {
+        return (count(name.len() - short.len()), false);
     }
     let mut used = 1;
     let cut = name.trim_end_matches(|c: char| {
@@ -181,5 +210,5 @@ fn elided(tag: &str, width: u16, is_file: bool) -> u16 {
         used <= room
     });
     let slash = name[cut.len()..].trim_end_matches('/').find('/');
-    u16::try_from(name[..cut.len() + slash.unwrap_or(0)].chars().count()).unwrap_or(0)
+    (count(cut.len() + slash.unwrap_or(0)), true)
 }

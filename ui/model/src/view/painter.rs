@@ -2,13 +2,12 @@
 
 use apex_core::ids::ViewId;
 use apex_core::model::entry::BufferKind;
-use unicode_width::UnicodeWidthStr as _;
 
 use super::expected::Expected;
 use super::grid::Grid;
-use super::scene::{Extras, Scene, is_dirty, selections_of, view_of};
+use super::scene::{Extras, Scene, is_dirty, selections_of, status_width, view_of};
 use super::text::{Key, Painted, TextView};
-use super::{indicators, overlays};
+use super::{file_row, indicators, overlays};
 use crate::layout::{ColumnArea, Rect, WindowArea};
 use crate::theme::{Role, Surface};
 
@@ -34,8 +33,15 @@ impl Painter<'_> {
             self.grid.cursor_shape = 0;
             return;
         }
-        self.text(ViewId::Top, area, Surface::Tag);
         let status = self.scene.status;
+        if let Some(row) = &self.extras.file_row {
+            let free = file_row::paint(&mut self.grid, area, row);
+            if status.text.is_empty() {
+                indicators::hint(&mut self.grid, self.scene.state, free);
+            }
+        } else {
+            self.text(self.extras.top.unwrap_or(ViewId::Top), area, Surface::Tag);
+        }
         if !status.text.is_empty() {
             let surface = if status.is_alarm {
                 Surface::Alarm
@@ -43,9 +49,8 @@ impl Painter<'_> {
                 Surface::Status
             };
             let text = format!(" {} ", status.text);
-            let left = area
-                .width
-                .saturating_sub(text.width().try_into().unwrap_or(u16::MAX));
+            let width = u16::try_from(status_width(status)).unwrap_or(u16::MAX);
+            let left = area.width.saturating_sub(width);
             self.grid
                 .words(area.indented(left), &text, Role::plain(surface));
         }

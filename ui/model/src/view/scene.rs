@@ -8,8 +8,10 @@ use apex_core::model::buffer::{Buffer, View};
 use apex_core::model::state::State;
 use apex_core::replica::node::decorations::Store;
 use apex_core::text::Span;
+use unicode_width::UnicodeWidthStr as _;
 
 use super::expected::Expected;
+use super::file_row::Segment;
 use super::grid::Looks;
 use super::metrics::Options;
 use crate::layout::Screen;
@@ -77,6 +79,10 @@ pub struct Scene<'a> {
 #[derive(Debug, Default)]
 pub(crate) struct Extras<'a> {
     pub(crate) options: Options,
+    /// The file row, which takes the place of the session's tag.
+    pub(crate) file_row: Option<Vec<Segment>>,
+    /// The tag in the top row, if it is not the session's.
+    pub(crate) top: Option<ViewId>,
     pub(crate) decorations: Option<&'a Store>,
     /// The terminal view that shows the editor's cursor instead of its program's.
     pub(crate) copying: Option<ViewId>,
@@ -86,6 +92,14 @@ pub(crate) struct Extras<'a> {
     pub(crate) lefts: BTreeMap<ViewId, u64>,
     /// The search matches in one view, sorted and disjoint.
     pub(crate) matches: Option<(ViewId, &'a [Span])>,
+}
+
+/// Returns the cells that a status takes at the right end of the top row.
+pub(crate) fn status_width(status: &Status) -> usize {
+    match status.text.width() {
+        0 => 0,
+        width => width + 2,
+    }
 }
 
 /// Returns whether a window on this buffer shows that it is modified.

@@ -12,7 +12,7 @@ use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
 use crate::cli::follow::Following;
 use crate::path::name_of;
-use apex_ui_model::fresh_window;
+use apex_ui_model::{STDIN_WINDOW, fresh_window};
 
 /// The most input that is accepted, in bytes.
 const INPUT_LEN_MAX: u64 = 64 << 20;
@@ -34,7 +34,7 @@ pub(super) async fn show(context: &Context) -> Result<(), CliError> {
     }
     let asker = Asker::connect(context, Missing::Start).await?;
     let mut following = Following::join(asker, context, "open").await?;
-    let first = join(&name_of(&context.directory), "+Stdin");
+    let first = join(&name_of(&context.directory), STDIN_WINDOW);
     let listing = fresh_window(following.node(), &first);
     let mut names = [first.clone()]
         .into_iter()

@@ -20,6 +20,11 @@ pub(super) const SETTINGS: &[Setting] = &[
         help: "`acme` uses acme's layout, and its Tab, Esc and search.",
     },
     Setting {
+        key: "layout",
+        default: "panes",
+        help: "`columns` tiles all windows, as the acme preset does by default.",
+    },
+    Setting {
         key: "theme",
         default: "auto",
         help: "`auto`, `light`, `dark`, `acme`, `terminal`, or a theme file's name.",
@@ -197,6 +202,7 @@ pub(super) fn value_warning(key: &str, value: &str) -> Option<String> {
             return (!is_valid).then(|| format!("invalid margin {value:?}; use a number of rows"));
         }
         "preset" => (&["standard", "acme"], &[]),
+        "layout" => (&["panes", "columns"], &[]),
         "wrap" => (&["words", "off", "characters"], &["true", "false"]),
         "line-numbers" => (&["on", "relative", "off"], &["true", "false", "yes", "no"]),
         "whitespace" => (&["on", "trailing", "off"], &["true", "false", "yes", "no"]),

@@ -10,7 +10,7 @@ use apex_core::text::Span;
 use crate::app::intent::Intent;
 use crate::app::scroll::{scroll_rows, scroll_to_part, sideways};
 use crate::app::workspace::Workspace;
-use crate::app::{clipboard, windows};
+use crate::app::{clipboard, columns, windows};
 use crate::input::{Button, Edit, Mouse, MouseKind};
 use crate::layout::Target;
 use crate::layout::wrap::Wrap;
@@ -142,7 +142,7 @@ impl Pointer {
 
     fn press(&mut self, ws: &mut Workspace, button: Button, mouse: Mouse) -> Gesture {
         let Mouse { x, y, .. } = mouse;
-        match (ws.geometry.visible.target(x, y), button) {
+        match (ws.geometry.target(x, y), button) {
             (Target::Text(view), Button::First) if mouse.is_marked && !ws.session.is_acme() => {
                 toggle_cursor(ws, view, position(ws, view, x, y));
                 corner(ws, view, x, y)
@@ -263,7 +263,7 @@ impl Pointer {
             }
             Gesture::DragWindow { window, .. } => windows::drop_window(ws, window, x, y),
             Gesture::DragColumn { column, from } if from != x => {
-                windows::drop_column(ws, column, x);
+                columns::drop_column(ws, column, x);
             }
             Gesture::Select { view, .. } => clipboard::set_primary(ws, view),
             _ => {}
@@ -369,7 +369,7 @@ pub(crate) fn side_wheel(ws: &mut Workspace, x: u16, y: u16, columns: i8) {
 
 /// Returns the view that a wheel scrolls at a screen cell.
 fn scrolled_at(ws: &Workspace, x: u16, y: u16) -> Option<ViewId> {
-    match ws.geometry.screen.target(x, y) {
+    match ws.geometry.target(x, y) {
         Target::Text(view) => Some(view.window().map_or(view, ViewId::Body)),
         Target::Scroll(window) | Target::WindowBox(window) => Some(ViewId::Body(window)),
         Target::ColumnBox(_) | Target::Nothing => None,

@@ -14,11 +14,7 @@ use crate::layout::share::Content;
 const WIDE_WIDTH: u16 = 140;
 
 /// Moves a new window to the column for its kind. Returns whether it moved.
-pub(super) fn choose(
-    history: &History,
-    ws: &mut Workspace,
-    window: WindowId,
-) -> Result<bool, NodeError> {
+pub(super) fn choose(ws: &mut Workspace, window: WindowId) -> Result<bool, NodeError> {
     let Some(layout) = ws.state().layout() else {
         return Ok(false);
     };
@@ -30,7 +26,7 @@ pub(super) fn choose(
     let (from, is_wide) = (own.id, ws.geometry.size.width >= WIDE_WIDTH);
     let target = match content(ws, window) {
         Content::File if own.windows.len() > 1 && !has_files(own) => {
-            let recent = history.last_focused(is_other_file);
+            let recent = ws.recent.find(is_other_file);
             let place = recent.and_then(|recent| layout.place(recent));
             Some(place.map_or(layout.columns[0].id, |(column, _)| column))
         }

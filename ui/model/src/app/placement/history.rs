@@ -32,19 +32,10 @@ pub(crate) struct History {
     pub(super) known: BTreeMap<WindowId, Known>,
     /// When each window was last focused or brought into view, by `clock`.
     pub(super) used: BTreeMap<WindowId, u64>,
-    /// When each window was last focused.
-    pub(super) focused: BTreeMap<WindowId, u64>,
     pub(super) clock: u64,
 }
 
 impl History {
-    /// Returns the most recently focused window that `accept` accepts.
-    pub(crate) fn last_focused(&self, accept: impl Fn(WindowId) -> bool) -> Option<WindowId> {
-        let open = self.focused.iter().filter(|(window, _)| accept(**window));
-        open.max_by_key(|(_, time)| **time)
-            .map(|(window, _)| *window)
-    }
-
     /// Returns the recorded content of a window that had no rows and, at `rows`, still has none.
     pub(super) fn still_hidden(&self, window: WindowId, rows: u16) -> Option<Content> {
         let known = self.known.get(&window)?;

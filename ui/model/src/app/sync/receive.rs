@@ -11,11 +11,20 @@ use crate::app::workspace::Workspace;
 /// Handles a message, and returns the client's events.
 pub(crate) fn receive(ws: &mut Workspace, message: ServerMessage) -> Vec<ClientEvent> {
     let (shown, sent) = (shown_buffers(&message), ws.session.outbox.len());
+    let leaders_focus = |ws: &Workspace| ws.session.client.node()?.focus_view();
+    let is_following = ws.session.is_watcher && ws.focus == leaders_focus(ws);
     let (client, outbox) = (&mut ws.session.client, &mut ws.session.outbox);
     let events = ws.pending.views.receive(client, ws.focus, message, outbox);
     ws.pending.update(client, ws.now);
     if events.iter().any(|it| matches!(it, ClientEvent::Welcome)) {
         ws.geometry.invalidate();
+    }
+    // A watcher's panes would otherwise never show the files that the leader opens.
+    if let Some(view) = leaders_focus(ws).filter(|_| is_following)
+        && ws.has_panes()
+        && ws.state().buffer_of(view).is_some()
+    {
+        ws.set_focus(view);
     }
     let is_accepted = |message| matches!(message, &ClientMessage::Decided { outcome: Ok(_), .. });
     if ws.session.is_leading() && ws.session.outbox[sent..].iter().any(is_accepted) {

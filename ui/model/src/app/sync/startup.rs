@@ -10,6 +10,10 @@ use apex_core::ids::{
 use apex_core::limits::TRANSFER_MS;
 use apex_core::model::entry::{AttachmentKind, BufferKind};
 use apex_core::model::proposal::Outcome;
+use apex_core::model::records::USER_PROJECT;
+use apex_core::protocol::features::Feature;
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::shell::ShellRequest;
 use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage};
 use apex_core::replica::client::recovery;
 use apex_core::replica::node::windows::Placement;
@@ -34,6 +38,8 @@ pub(crate) struct Startup {
     pub(crate) shown_focus: Option<ViewId>,
     /// The working directory, until it is recorded in the session.
     directory: Option<String>,
+    /// The request for the working directory's project.
+    project: Option<RequestId>,
     home: Option<Home>,
     /// The session's only window, if it is a listing that the first file replaces.
     unwanted: Option<WindowId>,
@@ -89,10 +95,8 @@ impl Startup {
             self.home = None;
             return Vec::new();
         }
-        if let Some(path) = self.directory.take_if(|_| ws.leads_text(ViewId::Top))
-            && let Err(error) = ws.node_mut().set_user_directory(&path)
-        {
-            ws.error(&error);
+        if let Some(path) = self.directory.take_if(|_| ws.leads_text(ViewId::Top)) {
+            self.record_directory(ws, path);
         }
         if let Some(path) = self.opening.directory.take() {
             self.choose_listing(ws, path);
@@ -140,6 +144,19 @@ impl Startup {
         // Keys meant for such a file stay private if it fails to open.
         self.opening.is_private |= has_private_name;
         invocations
+    }
+
+    /// Stores the working directory, and asks the daemon for its project.
+    fn record_directory(&mut self, ws: &mut Workspace, path: String) {
+        if let Err(error) = ws.node_mut().set_user_directory(&path) {
+            ws.error(&error);
+        }
+        if path != "/" && ws.session.client.daemon_features().has(Feature::Extensions) {
+            let id = ws.session.client.next_request();
+            let request = Request::Shell(ShellRequest::Project(path));
+            ws.session.extensions.push((id, request));
+            self.project = Some(id);
+        }
     }
 
     fn choose_listing(&mut self, ws: &mut Workspace, path: String) {
@@ -212,6 +229,13 @@ impl Startup {
         request: RequestId,
         answer: &Result<Answer, ErrorMessage>,
     ) {
+        if self.project.take_if(|id| *id == request).is_some()
+            && let Ok(Answer::Lines(lines)) = answer
+            && let Some(root) = lines.first()
+        {
+            let root = format!("{}/", root.trim_end_matches('/'));
+            ws.store_in_top_row(&USER_PROJECT, Some(&*root).filter(|root| *root != "/"));
+        }
         match (self.home.take_if(|home| home.request == request), answer) {
             (Some(home), Ok(Answer::Opened { buffer, .. })) => {
                 self.home = Some(Home {

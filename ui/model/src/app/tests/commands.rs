@@ -152,14 +152,14 @@ fn what_changed_on_disk_is_shown_beside_what_is_here() {
 
 #[test]
 fn a_dump_is_written_and_loaded() {
-    let mut world = World::new(80, 40);
+    let mut world = World::in_columns(80, 40);
     world.disk.insert("/t/a.txt".into(), "one\ntwo\n".into());
     world.act(0, "b3 a.txt\nb2 Newcol\ntype new é");
     execute(&mut world, "Zerox");
     execute(&mut world, "Dump d");
     let (command, dump) = world.piped.last().unwrap().clone();
     assert!(command.contains("mv /t/d.new /t/d"), "{command}");
-    let mut other = World::new(80, 40);
+    let mut other = World::in_columns(80, 40);
     other.disk.insert("/t/a.txt".into(), "one\ntwo\n".into());
     other.disk.insert("/t/d".into(), dump);
     execute(&mut other, "Load d");
@@ -227,7 +227,7 @@ fn a_command_that_runs_is_killed_by_a_click_on_its_name() {
     assert_eq!(world.status(0), "/bin/make");
     world.notify(1, "one");
     assert_eq!(world.status(0), "/bin/make | one (F3: Notices)");
-    world.act(0, "b2 make");
+    world.act(0, "press2 make");
     // The daemon of these tests kills nothing, and says so.
     let text = world.text_of("/t/+Errors").unwrap();
     assert!(text.contains("Kill"), "{text}");

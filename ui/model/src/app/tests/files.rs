@@ -85,7 +85,7 @@ fn look_takes_names_with_blanks_when_they_are_swept() {
     let view = world.uis[0].app.ws.focus.unwrap();
     // The sweep ends with a blank, which no file has: the text itself is found.
     assert_eq!(world.shown(0, view), "«a b.txt »end");
-    world.act(0, "press3 a b.txt\ndrag @13,14\nrelease3 @13,14");
+    world.act(0, "press3 a b.txt\ndrag @13,2\nrelease3 @13,2");
     let view = world.uis[0].app.ws.focus.unwrap();
     assert_eq!(world.shown(0, view), "|here\n");
 }
@@ -126,7 +126,7 @@ fn find_searches_from_the_tag_and_comes_back() {
 
 #[test]
 fn look_with_a_text_searches_for_it() {
-    check("a\nLook b\nb|", "b2 Look b .. @20,15", "a\nLook «b»\nb");
+    check("a\nLook b\nb|", "b2 Look b .. @20,3", "a\nLook «b»\nb");
 }
 
 #[test]
@@ -174,7 +174,7 @@ fn files_of_the_command_line_are_shown_at_their_address() {
 
 /// A file of ten lines, of which the first five are there when it is opened.
 fn half_read() -> (World, WindowId) {
-    let mut world = World::new(80, 40);
+    let mut world = World::in_columns(80, 40);
     let text: String = (0..10).map(|line| format!("line {line}\n")).collect();
     world.disk.insert("/t/big".into(), text);
     let window = world.open("/t/f", "big:8|");
@@ -229,7 +229,7 @@ fn where_the_user_looks_and_types_in_a_file_that_is_read_stays() {
 /// A file of which half is there, in a tall screen below the text `f big` that names it. Returns
 /// the windows of both, its own first.
 fn reading(text: &str) -> (World, [WindowId; 2]) {
-    let mut world = World::new(80, 60);
+    let mut world = World::in_columns(80, 60);
     world.disk.insert("/t/big".into(), text.into());
     let other = world.open("/t/f", "f big|");
     world.is_slow = true;
@@ -525,7 +525,7 @@ fn a_command_shows_a_file_while_it_is_read_and_then_where_it_was_asked_to() {
 
 #[test]
 fn a_word_that_a_tool_offers_is_run_by_the_tool_and_not_by_the_shell() {
-    let mut world = World::new(80, 24);
+    let mut world = World::in_columns(80, 24);
     world.open("/t/f", "Count this|\n");
     let offer = |world: &mut World, value: Option<&str>| {
         let (key, value) = ("command.Count".into(), value.map(str::to_owned));

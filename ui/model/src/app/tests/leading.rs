@@ -311,7 +311,7 @@ fn ask_as_tool(world: &mut World, buffer: BufferId) {
 
 #[test]
 fn the_first_key_in_a_text_that_a_tool_leads_takes_it_back() {
-    let mut world = World::new(80, 24);
+    let mut world = World::in_columns(80, 24);
     let window = world.open("/t/f", "text|");
     let view = ViewId::Body(window);
     let buffer = world.uis[0].app.ws.text(view).unwrap().0;

@@ -139,7 +139,7 @@ fn dragging_below_the_window_scrolls() {
 
 #[test]
 fn a_click_gives_the_keyboard_and_the_wheel_does_not() {
-    let mut world = World::new(80, 24);
+    let mut world = World::in_columns(80, 24);
     let window = world.open("/t/f", "text|");
     world.act(0, "wheel -3 sub/");
     assert_eq!(world.uis[0].app.ws.focus, Some(ViewId::Body(window)));

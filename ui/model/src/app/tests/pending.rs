@@ -386,7 +386,7 @@ fn a_proposed_word_is_one_undo_step() {
     world.act(1, "type cd\nkey Ctrl-Z");
     assert_eq!(world.text_of("/t/g").unwrap(), "one\ntwo\n");
 
-    world.act(0, "b1 two\ntype ab\nkey Home\ntype cd");
+    world.act(0, "key Alt-Right\nb1 two\ntype ab\nkey Home\ntype cd");
     world.act(1, "key Ctrl-Z");
     assert_eq!(world.text_of("/t/g").unwrap(), "one\nabtwo\n");
 }
@@ -443,7 +443,7 @@ fn selections_in_overtaken_text_stay_on_it() {
 
 #[test]
 fn a_list_of_selections_lasts_until_something_sets_the_dot() {
-    let mut world = World::new(80, 24);
+    let mut world = World::in_columns(80, 24);
     world.open("/t/g", "|elsewhere");
     let view = ViewId::Body(world.open("/t/f", "|a a"));
     world.act(0, "key Ctrl-D\nkey Ctrl-D\nb1 elsewhere");

@@ -354,7 +354,7 @@ fn a_text_that_another_ui_leads_is_changed_by_a_proposal_of_the_version_seen() {
 
 #[test]
 fn addresses_are_looked_up_as_edit_sees_them() {
-    let mut world = World::new(80, 40);
+    let mut world = World::in_columns(80, 40);
     let text = "alpha\nbeta foo gamma\necho one\n";
     world.disk.insert("/t/x.txt".into(), text.into());
     let body = "x.txt:/foo gam/ x.txt:$ x.txt:2;/o/ x.txt:?a?\nx.txt:/nosuch/ :1,2 :99 .";

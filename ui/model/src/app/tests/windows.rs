@@ -33,7 +33,7 @@ fn names(world: &World) -> Vec<Vec<String>> {
 
 #[test]
 fn new_newcol_and_zerox_make_windows() {
-    let mut world = World::new(80, 24);
+    let mut world = World::in_columns(80, 24);
     world.act(0, "b2 Newcol");
     assert_eq!(names(&world), [vec!["/t/"], vec![""]]);
     world.act(0, "type hello\nkey Alt-N");
@@ -51,7 +51,7 @@ fn new_newcol_and_zerox_make_windows() {
 
 #[test]
 fn a_zerox_keeps_a_selection_of_its_own() {
-    let mut world = World::new(80, 40);
+    let mut world = World::in_columns(80, 40);
     let window = world.open("/t/f", "ab|");
     world.act(0, "key Alt-2\nkey Ctrl-Home\ntype X");
     assert_eq!(world.shown(0, ViewId::Body(window)), "Xab|");
@@ -61,7 +61,7 @@ fn a_zerox_keeps_a_selection_of_its_own() {
 
 #[test]
 fn del_warns_once_of_a_modified_file() {
-    let mut world = World::new(80, 24);
+    let mut world = World::in_columns(80, 24);
     world.open("/t/f", "|");
     world.act(0, "type x\nkey Alt-D");
     assert_eq!(names(&world), [vec!["/t/", "/t/f", "/t/+Errors"]]);
@@ -78,7 +78,7 @@ fn del_warns_once_of_a_modified_file() {
 
 #[test]
 fn del_of_clean_unnamed_and_doubled_windows_does_not_warn() {
-    let mut world = World::new(80, 24);
+    let mut world = World::in_columns(80, 24);
     world.act(0, "key Alt-N\ntype short\nkey Alt-D");
     assert_eq!(names(&world), [vec!["/t/"]]);
     world.open("/t/f", "|");
@@ -89,7 +89,7 @@ fn del_of_clean_unnamed_and_doubled_windows_does_not_warn() {
 
 #[test]
 fn exit_warns_once_and_leaves() {
-    let mut world = World::new(80, 24);
+    let mut world = World::in_columns(80, 24);
     world.open("/t/f", "|");
     world.act(0, "type x\nkey Ctrl-Q");
     assert!(world.uis[0].left.is_none());
@@ -100,7 +100,7 @@ fn exit_warns_once_and_leaves() {
 
 #[test]
 fn delcol_and_sort_act_on_their_column() {
-    let mut world = World::new(80, 40);
+    let mut world = World::in_columns(80, 40);
     world.open("/t/b", "|");
     world.open("/t/a", "|");
     world.act(0, "b2 Sort");
@@ -112,7 +112,7 @@ fn delcol_and_sort_act_on_their_column() {
 
 #[test]
 fn boxes_grow_windows() {
-    let mut world = World::new(80, 25);
+    let mut world = World::in_columns(80, 25);
     let window = world.open("/t/f", "|");
     let handle = |world: &World| {
         let tag = world.uis[0]
@@ -142,7 +142,7 @@ fn boxes_grow_windows() {
 
 #[test]
 fn windows_are_dragged_within_and_across_columns() {
-    let mut world = World::new(80, 25);
+    let mut world = World::in_columns(80, 25);
     let window = world.open("/t/f", "|");
     let handle = |world: &World| {
         let tag = world.uis[0]
@@ -176,7 +176,7 @@ fn windows_are_dragged_within_and_across_columns() {
 
 #[test]
 fn columns_are_dragged() {
-    let mut world = World::new(100, 25);
+    let mut world = World::in_columns(100, 25);
     world.act(0, "b2 Newcol");
     let widths = |world: &World| -> Vec<u16> {
         world.uis[0]
@@ -199,7 +199,7 @@ fn columns_are_dragged() {
 
 #[test]
 fn the_keyboard_reaches_every_window() {
-    let mut world = World::new(80, 40);
+    let mut world = World::in_columns(80, 40);
     let first = world.uis[0].app.ws.geometry.screen.columns[0].windows[0].id;
     let window = world.open("/t/f", "|");
     world.act(0, "b2 Newcol");
@@ -221,7 +221,7 @@ fn the_keyboard_reaches_every_window() {
 
 #[test]
 fn f1_shows_the_keys() {
-    let mut world = World::new(80, 40);
+    let mut world = World::in_columns(80, 40);
     world.act(0, "key F1");
     assert!(world.text_of("+Keys").unwrap().contains("Ctrl-S"));
 }

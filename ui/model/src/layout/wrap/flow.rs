@@ -32,8 +32,10 @@ pub(crate) struct Flow<'a> {
     pub(crate) keeps_indent: bool,
     /// The first column in view. It is 0 if lines wrap.
     pub(crate) left: u64,
-    /// The code points at the start of the text that are shown as one ellipsis.
+    /// The code points at the start of the text that are not shown.
     pub(crate) elided: u16,
+    /// Whether an ellipsis stands for them.
+    pub(crate) has_ellipsis: bool,
     /// The terminal whose text this is. Only its scrollback is wrapped here.
     pub(crate) term: Option<&'a Term>,
 }
@@ -46,6 +48,7 @@ impl From<Shape> for Flow<'_> {
             keeps_indent: false,
             left: 0,
             elided: 0,
+            has_ellipsis: true,
             term: None,
         }
     }
@@ -210,8 +213,12 @@ impl Flow<'_> {
             q: 0,
             count: self.elided.into(),
             column: 0,
-            width: 1,
-            shown: Shown::Char('…'),
+            width: self.has_ellipsis.into(),
+            shown: if self.has_ellipsis {
+                Shown::Char('…')
+            } else {
+                Shown::Tab
+            },
         });
         let mut row = Row::default();
         let stop_at = self.term.map_or(u64::MAX, Term::screen);
@@ -286,6 +293,7 @@ mod tests {
             keeps_indent: true,
             left: 0,
             elided: 0,
+            has_ellipsis: true,
             term: None,
         }
     }

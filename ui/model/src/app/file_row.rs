@@ -1,0 +1,162 @@
+//! The top row of `layout = "panes"`: the project and the open files, beside the status.
+
+use apex_core::ids::{ViewId, WindowId};
+use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
+
+use super::geometry::catalog::{Tab, last_component};
+use super::intent::Intent;
+use super::workspace::Workspace;
+use crate::input::{Button, Mouse, MouseKind};
+use crate::layout::wrap::spelled;
+use crate::view::file_row::{Part, Segment};
+use crate::view::{self, Status};
+
+const LABEL_WIDTH_MAX: usize = 28;
+const PROJECT_WIDTH_MAX: usize = 20;
+/// The cells kept at each end for the number of files that do not fit.
+const COUNT_WIDTH: usize = 4;
+const DEFAULT_SESSION: &str = "main";
+
+/// Returns the row, unless a tag takes its place. Only the files that fit are looked at.
+pub(super) fn segments(ws: &Workspace, status: &Status) -> Option<Vec<Segment>> {
+    if ws.geometry.top_view().is_some() || !ws.session.is_attached() {
+        return None;
+    }
+    let project = Segment::new(Part::Project, format!(" {} ", project(ws)));
+    let taken = project.text.width() + view::status_width(status);
+    let room = usize::from(ws.geometry.size.width).saturating_sub(taken);
+    let tabs = &ws.geometry.panes.catalog.tabs;
+    let buffer = |window| ws.state().buffer_of(ViewId::Body(window));
+    let current = ws.focus.and_then(ViewId::window).and_then(buffer);
+    let active = ws.geometry.panes.active().and_then(buffer);
+    let position = |wanted| tabs.iter().position(|tab| buffer(tab.window) == wanted);
+    let anchor = position(current).or_else(|| position(active)).unwrap_or(0);
+    let segment = |index: usize| {
+        let (window, own) = (tabs[index].window, buffer(tabs[index].window));
+        let part = Part::Window {
+            window,
+            is_focused: own == current,
+            is_visible: ws.geometry.visible_windows().any(|id| buffer(id) == own),
+        };
+        let text = format!(" {}{} ", label(ws, tabs[index]), mark(ws, window));
+        Segment::new(part, text)
+    };
+    let mut row = vec![project];
+    row.extend(fit(tabs.len(), anchor, room, &segment));
+    Some(row)
+}
+
+/// Returns the segments around `anchor` that fit, and the numbers of those that do not.
+fn fit(
+    count: usize,
+    anchor: usize,
+    room: usize,
+    segment: &dyn Fn(usize) -> Segment,
+) -> Vec<Segment> {
+    let (mut shown, mut range) = (Vec::new(), anchor..anchor);
+    let mut used = 0;
+    // The next file comes before the earlier ones, so that the user sees where a step leads.
+    let ahead = anchor..count.min(anchor + 2);
+    for index in ahead
+        .clone()
+        .chain((0..anchor).rev())
+        .chain(ahead.end..count)
+    {
+        let (start, end) = (range.start.min(index), range.end.max(index + 1));
+        if end - start != range.len() + 1 {
+            continue;
+        }
+        let (segment, counts) = (segment(index), [start > 0, end < count]);
+        let reserved = COUNT_WIDTH * counts.into_iter().filter(|has| *has).count();
+        if used + segment.text.width() + reserved <= room {
+            used += segment.text.width();
+            shown.insert(if index < anchor { 0 } else { shown.len() }, segment);
+            range = start..end;
+        }
+    }
+    if range.start > 0 && !shown.is_empty() {
+        shown.insert(0, Segment::new(Part::More, format!("‹{} ", range.start)));
+    }
+    if range.end < count && !shown.is_empty() {
+        shown.push(Segment::new(Part::More, format!(" {}›", count - range.end)));
+    }
+    shown
+}
+
+/// Returns the name of the project, and of the session if that tells the user more.
+fn project(ws: &Workspace) -> String {
+    let session = ws.state().meta().label.as_str();
+    let root = view::project(ws.state()).map(last_component);
+    let name = match root.map(|root| root.trim_end_matches('/')) {
+        Some(name) if session == DEFAULT_SESSION || session.starts_with(name) => name.into(),
+        Some(name) => format!("{session}:{name}"),
+        None => session.into(),
+    };
+    shortened(&name, PROJECT_WIDTH_MAX)
+}
+
+/// Returns a buffer's name, with its directory if another has the same.
+fn label(ws: &Workspace, tab: Tab) -> String {
+    let buffer = ws.state().buffer_of(ViewId::Body(tab.window));
+    let path = ws.relative(buffer.map_or("", |id| ws.state().shown_name(id)));
+    let name = last_component(&path);
+    let directory = last_component(&path[..path.len() - name.len()]);
+    match name {
+        "" => "(unnamed)".into(),
+        _ if tab.is_ambiguous => shortened(&format!("{directory}{name}"), LABEL_WIDTH_MAX),
+        _ => shortened(name, LABEL_WIDTH_MAX),
+    }
+}
+
+fn mark(ws: &Workspace, window: WindowId) -> &'static str {
+    match ws.text(ViewId::Body(window)) {
+        Some((_, buffer, _)) if buffer.is_unsaved() => "•",
+        _ => "",
+    }
+}
+
+/// Spells out control characters, and cuts the middle out of a name that is too wide.
+fn shortened(name: &str, width: usize) -> String {
+    let name = spelled(name);
+    if name.width() <= width {
+        return name;
+    }
+    let within = |limit: usize| {
+        let mut used = 0;
+        move |c: char| {
+            used += c.width().unwrap_or(0);
+            used <= limit
+        }
+    };
+    let start = name.len() - name.trim_start_matches(within(width / 2)).len();
+    let end = name.trim_end_matches(within((width - 1) / 2)).len();
+    format!("{}…{}", &name[..start], &name[end..])
+}
+
+/// Handles a click in the row: B1 shows a file or the session's tag, and B2 closes a file.
+pub(super) fn click(ws: &mut Workspace, mouse: Mouse) -> Option<Intent> {
+    let mut end = 0;
+    let segment = ws.geometry.file_row.iter().find(|segment| {
+        end += segment.text.width();
+        usize::from(mouse.x) < end
+    })?;
+    match (segment.part, mouse.kind) {
+        (Part::Window { window, .. }, MouseKind::Down(Button::Second)) => {
+            return Some(Intent::command(ViewId::Body(window), "Del"));
+        }
+        (Part::Window { window, .. }, MouseKind::Down(_)) => {
+            let buffer = |window| ws.state().buffer_of(ViewId::Body(window));
+            let shown = ws
+                .geometry
+                .visible_windows()
+                .find(|id| buffer(*id) == buffer(window));
+            ws.set_focus(ViewId::Body(shown.unwrap_or(window)));
+        }
+        (Part::Project, MouseKind::Down(_)) => ws.set_focus(ViewId::Top),
+        (Part::More, MouseKind::Down(_)) => {
+            return Some(Intent::command(ws.command_view(), "Windows"));
+        }
+        _ => {}
+    }
+    None
+}

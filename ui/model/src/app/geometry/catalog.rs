@@ -1,0 +1,85 @@
+//! The session's windows, sorted into those for panes and those for the panel.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use apex_core::ids::{Seq, Shard, ViewId, WindowId};
+use apex_core::model::entry::BufferKind;
+use apex_core::model::layout::Layout;
+use apex_core::model::state::State;
+
+/// The scratch window that `apex -` fills. More of them are numbered.
+pub const STDIN_WINDOW: &str = "+Stdin";
+pub(crate) const HELP_WINDOW: &str = "+Help";
+pub(crate) const KEYS_WINDOW: &str = "+Keys";
+/// The starts of the names of scratch windows that are read like files. `win` uses a dash.
+const PAGES: [&str; 4] = [STDIN_WINDOW, HELP_WINDOW, KEYS_WINDOW, "-"];
+
+/// An entry of the file row.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Tab {
+    /// The first window on a buffer.
+    pub(crate) window: WindowId,
+    /// Whether another buffer's name ends in the same component.
+    pub(crate) is_ambiguous: bool,
+}
+
+/// It is rebuilt only when a window opens or closes, so hidden windows cost nothing per key.
+#[derive(Debug, Default)]
+pub(crate) struct Catalog {
+    layout: Option<Seq>,
+    /// The windows that panes show.
+    pub(crate) documents: BTreeSet<WindowId>,
+    /// The windows that the panel shows.
+    pub(crate) outputs: BTreeSet<WindowId>,
+    /// One for each buffer: the documents in the order of their opening, then the outputs.
+    pub(crate) tabs: Vec<Tab>,
+}
+
+impl Catalog {
+    pub(super) fn update(&mut self, state: &State) {
+        let layout = state.applied(Shard::Layout);
+        if std::mem::replace(&mut self.layout, layout) == layout {
+            return;
+        }
+        let all = || state.layout().into_iter().flat_map(Layout::windows);
+        let is_known = |id| self.documents.contains(&id) || self.outputs.contains(&id);
+        if all().count() == self.documents.len() + self.outputs.len() && all().all(is_known) {
+            return;
+        }
+        (self.outputs, self.documents) = all().partition(|window| is_output(state, *window));
+        let (mut seen, mut counts) = (BTreeSet::new(), BTreeMap::new());
+        let mut firsts = Vec::new();
+        for &window in self.documents.iter().chain(&self.outputs) {
+            let buffer = state.buffer_of(ViewId::Body(window));
+            if let Some(buffer) = buffer.filter(|buffer| seen.insert(*buffer)) {
+                let name = last_component(state.shown_name(buffer));
+                *counts.entry(name).or_insert(0) += 1;
+                firsts.push((window, name));
+            }
+        }
+        let tab = |(window, name)| Tab {
+            window,
+            is_ambiguous: counts[name] > 1,
+        };
+        self.tabs = firsts.into_iter().map(tab).collect();
+    }
+
+    pub(crate) const fn invalidate(&mut self) {
+        self.layout = None;
+    }
+}
+
+/// Returns the end of a path, with its final slash if it has one.
+pub(crate) fn last_component(path: &str) -> &str {
+    let slash = path.trim_end_matches('/').rfind('/');
+    &path[slash.map_or(0, |slash| slash + 1)..]
+}
+
+fn is_output(state: &State, window: WindowId) -> bool {
+    let id = state.buffer_of(ViewId::Body(window));
+    let id = id.filter(|id| state.term(id.term()).is_none());
+    id.and_then(|id| state.buffer(id)).is_some_and(|buffer| {
+        let name = last_component(buffer.name());
+        buffer.kind() == BufferKind::Scratch && !PAGES.iter().any(|page| name.starts_with(page))
+    })
+}

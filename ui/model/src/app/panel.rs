@@ -1,0 +1,218 @@
+//! Decides when output opens the panel, and when it is only a message.
+//!
+//! The panel opens for a new output window, for one that the user's command wrote, and for new
+//! errors or recovered text. A window that a tool updates by itself stays in the background.
+
+use std::collections::BTreeMap;
+
+use apex_core::ids::{Version, ViewId, WindowId};
+use apex_core::model::buffer::{Buffer, is_errors_name};
+use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::ServerMessage;
+use apex_core::text::Span;
+use unicode_width::UnicodeWidthStr as _;
+
+use super::geometry::catalog::last_component;
+use super::workspace::Workspace;
+use super::{panes, status};
+use crate::layout::wrap::spelled;
+
+/// The most lines of output that are joined into a message.
+const MESSAGE_LINE_COUNT_MAX: usize = 2;
+/// Longer output is no message even after its paths are shortened, in code points.
+const MESSAGE_COUNT_MAX: u64 = 1024;
+
+#[derive(Debug, Default)]
+pub(super) struct Panel {
+    /// `None` until the first update, which opens nothing.
+    outputs: Option<BTreeMap<WindowId, Output>>,
+    /// The names of the windows that tools have rewritten since the last update.
+    rewritten: Vec<String>,
+    /// The window in the panel and its height, at the last update.
+    shown: Option<(WindowId, u16)>,
+    /// The window that toggling the panel shows.
+    latest: Option<WindowId>,
+}
+
+/// An output window at the last update.
+#[derive(Clone, Copy, Debug, Default)]
+struct Output {
+    version: Version,
+    len: u64,
+    /// Where the text starts that the panel has not shown, from the latest command on.
+    unseen: u64,
+    /// Whether the user closed the panel on a command that is still running.
+    is_dismissed: bool,
+}
+
+impl Panel {
+    pub(super) fn on_message(&mut self, message: &ServerMessage) {
+        if let ServerMessage::Propose(proposal) = message {
+            let names = proposal.changes.iter().filter_map(|change| match change {
+                Change::Board { name, .. } => Some(name.clone()),
+                _ => None,
+            });
+            self.rewritten.extend(names);
+        }
+    }
+
+    /// Reacts to new output. `printed` are the windows that the user's commands have written, and
+    /// `awaits_tool` is whether the user's last input ran a tool's command.
+    pub(super) fn update(&mut self, ws: &mut Workspace, printed: &[WindowId], awaits_tool: bool) {
+        let rewritten = std::mem::take(&mut self.rewritten);
+        let before = self.outputs.take();
+        if !ws.has_panes() {
+            return;
+        }
+        ws.arrange();
+        let is_running = status::has_running_commands(ws);
+        let (mut outputs, mut news) = (BTreeMap::new(), Vec::new());
+        for &window in &ws.geometry.panes.catalog.outputs {
+            let Some((_, buffer, _)) = ws.text(ViewId::Body(window)) else {
+                continue;
+            };
+            let known = before.as_ref().map(|all| all.get(&window).copied());
+            let is_requested = printed.contains(&window)
+                || awaits_tool && rewritten.iter().any(|name| name == buffer.name());
+            let mut output = match known {
+                None if !is_requested => Output::seen(buffer),
+                known => known.flatten().unwrap_or_default(),
+            };
+            let is_shown = ws.geometry.panes.shown.panel == Some(window);
+            let was_shown = self.shown.is_some_and(|(id, _)| id == window);
+            output.is_dismissed = is_running && (output.is_dismissed || was_shown && !is_shown);
+            if !is_running && ws.message.text.is_empty() {
+                // The user has seen the message about the earlier text.
+                output.unseen = output.len;
+            }
+            let is_new = matches!(known, Some(None));
+            if output.advance(buffer, is_requested) || is_new && !is_errors_name(buffer.name()) {
+                news.push((window, output.unseen));
+            }
+            if is_shown || was_shown {
+                output.unseen = output.len;
+            }
+            outputs.insert(window, output);
+        }
+        self.outputs = Some(outputs);
+        for (window, from) in news {
+            self.latest = Some(window);
+            announce(ws, window, from);
+        }
+        self.fit(ws);
+    }
+
+    /// Opens and focuses the panel, or closes it.
+    pub(super) fn toggle(&self, ws: &mut Workspace) {
+        let outputs = &ws.geometry.panes.catalog.outputs;
+        let latest = self.latest.filter(|window| outputs.contains(window));
+        match latest.or(outputs.last().copied()) {
+            _ if !ws.has_panes() => ws.info(panes::NO_PANES),
+            _ if ws.geometry.panes.shown.panel.is_some() => panes::close_panel(ws),
+            Some(window) => ws.set_focus(ViewId::Body(window)),
+            None => ws.info("there is no output to show"),
+        }
+    }
+
+    /// Scrolls back when the panel opens or grows, so that its text fills it.
+    fn fit(&mut self, ws: &mut Workspace) {
+        let panel = ws.geometry.panes.shown.panel;
+        let shown = panel.and_then(|id| Some((id, ws.flow(ViewId::Body(id))?.1)));
+        if std::mem::replace(&mut self.shown, shown) == shown {
+            return;
+        }
+        let Some((window, height)) = shown else {
+            return;
+        };
+        self.latest = Some(window);
+        let view = ViewId::Body(window);
+        if let Some(((flow, _), (_, buffer, old))) = ws.flow(view).zip(ws.text(view)) {
+            let (text, rows) = (buffer.text(), 1 - i64::from(height.max(1)));
+            let last_page = flow.scroll(text, flow.row_start(text, text.len()), rows);
+            ws.set_origin(view, old.origin.min(last_page));
+        }
+    }
+}
+
+impl Output {
+    fn seen(buffer: &Buffer) -> Self {
+        let len = buffer.text().len();
+        Self {
+            version: buffer.version(),
+            len,
+            unseen: len,
+            is_dismissed: false,
+        }
+    }
+
+    /// Catches up with the buffer. Returns whether the user should hear of it.
+    fn advance(&mut self, buffer: &Buffer, is_requested: bool) -> bool {
+        let len = buffer.text().len();
+        let has_grown = self.version != buffer.version() && len > self.len;
+        if is_requested && has_grown {
+            self.unseen = self.len;
+        }
+        self.is_dismissed &= !is_requested;
+        (self.version, self.len, self.unseen) = (buffer.version(), len, self.unseen.min(len));
+        let is_urgent = buffer.is_unsaved() || is_errors_name(buffer.name()) && !self.is_dismissed;
+        is_requested || has_grown && is_urgent
+    }
+}
+
+/// Closes the panel for Esc, or returns from the session's or a column's tag. Returns whether the
+/// key is used up.
+pub(super) fn escape(ws: &mut Workspace) -> bool {
+    match ws.focus {
+        _ if !ws.has_panes() => false,
+        Some(ViewId::Top | ViewId::Column(_)) if ws.geometry.panes.active().is_some() => {
+            ws.focus_active_pane();
+            true
+        }
+        Some(view @ ViewId::Body(_)) if ws.selections(view).len() == 1 => {
+            // With no pane to return to, the keys that follow would land in the session's tag.
+            if ws.geometry.panes.active().is_some() {
+                panes::close_panel(ws);
+            }
+            ws.focus != Some(view)
+        }
+        _ => false,
+    }
+}
+
+/// Shows a window's output from a position on, without moving the focus.
+fn announce(ws: &mut Workspace, window: WindowId, from: u64) {
+    let panel = ws.geometry.panes.shown.panel;
+    let found = ws.text(ViewId::Body(window));
+    let Some((_, buffer, _)) = found.filter(|_| panel != Some(window)) else {
+        return;
+    };
+    let is_in_use = panel.is_some() && ws.focus.and_then(ViewId::window) == panel;
+    let text = match as_message(ws, buffer, from) {
+        Some(text) => text,
+        None if is_in_use => format!("there is output in {}", last_component(buffer.name())),
+        None => {
+            let shown = &mut ws.geometry.panes.shown;
+            (shown.panel, shown.zoomed) = (Some(window), None);
+            return ws.arrange();
+        }
+    };
+    // A failed command has already put its first line there.
+    let is_alarm = ws.last_error().is_some();
+    if !text.is_empty() && (!is_alarm || text.starts_with(&ws.relative(&ws.message.text))) {
+        ws.info(text);
+        ws.message.is_alarm = is_alarm;
+    }
+}
+
+/// Returns the end of an error window's text as one line, if that fits in the top row.
+fn as_message(ws: &Workspace, buffer: &Buffer, from: u64) -> Option<String> {
+    let at = Span::new(from, buffer.text().len());
+    if !is_errors_name(buffer.name()) || at.len() > MESSAGE_COUNT_MAX {
+        return None;
+    }
+    let text = ws.relative(&buffer.text().slice(at));
+    let lines: Vec<_> = text.lines().filter(|line| !line.is_empty()).collect();
+    let message = spelled(&lines.join("; ").replace('\t', " "));
+    let fits = message.width() + 2 <= usize::from(ws.geometry.size.width);
+    (fits && lines.len() <= MESSAGE_LINE_COUNT_MAX).then_some(message)
+}

@@ -1,0 +1,311 @@
+//! The default layout: one file per pane, the file row, and the panel for output.
+
+use super::*;
+
+/// Starts in the project /t with files that each contain their name in capitals.
+fn project(width: u16, height: u16, files: &[&str]) -> World {
+    let mut world = World::new(width, height);
+    world.uis[0]
+        .app
+        .ws
+        .node_mut()
+        .set_user_directory("/t")
+        .unwrap();
+    for name in files {
+        let text = format!("{}\n", name.to_uppercase());
+        world.disk.insert(format!("/t/{name}"), text);
+        run(&mut world, &format!("New /t/{name}"));
+    }
+    world
+}
+
+fn run(world: &mut World, command: &str) {
+    world.input(0, Input::command(command.to_owned()));
+}
+
+fn screen(world: &World, ui: usize) -> Vec<String> {
+    let text = world.uis[ui].app.grid().to_text();
+    text.lines().map(String::from).collect()
+}
+
+/// Describes the visible windows as `NAME WIDTHxHEIGHT`, with a star for the focus.
+fn visible(world: &World, ui: usize) -> String {
+    let ws = &world.uis[ui].app.ws;
+    let windows = ws
+        .geometry
+        .visible
+        .columns
+        .iter()
+        .flat_map(|it| &it.windows);
+    let described = windows.map(|window| {
+        let name = ws.relative(ws.text(ViewId::Body(window.id)).unwrap().1.name());
+        let has_focus = ws.focus.and_then(ViewId::window) == Some(window.id);
+        let (area, star) = (window.area, if has_focus { "*" } else { "" });
+        format!("{star}{name} {}x{}", area.width, area.height)
+    });
+    described.collect::<Vec<_>>().join(", ")
+}
+
+fn print(world: &mut World, name: &str, text: &str) {
+    let (name, text) = (name.into(), text.into());
+    world.propose(vec![Change::Append { name, text }]);
+}
+
+fn window_count(world: &World) -> usize {
+    world.authority.node().state().windows().count()
+}
+
+#[test]
+fn a_file_replaces_the_visible_one_and_the_row_lists_them() {
+    let mut world = project(60, 5, &["a.rs", "src/b.rs"]);
+    world.act(0, "type x\nkey Alt-Shift-L");
+    let expected = [
+        " t  t/  a.rs  b.rs•",
+        "□ a.rs Del Snarf | Look                                 1:1",
+        "│   1 A.RS",
+        "│   2",
+        "│",
+    ];
+    assert_eq!(screen(&world, 0), expected);
+    world.act(0, "b1 b.rs•");
+    assert!(screen(&world, 0)[1].starts_with("■ src/b.rs Del"));
+    world.act(0, "press2 a.rs");
+    assert_eq!(screen(&world, 0)[0], " t  t/  b.rs•");
+    world.check_hashes();
+}
+
+#[test]
+fn the_row_keeps_the_current_file_in_view_and_counts_the_rest() {
+    let names: Vec<_> = (0..15).map(|n| format!("d{n}/mod.rs")).collect();
+    let names: Vec<_> = names.iter().map(String::as_str).collect();
+    let mut world = project(50, 10, &names);
+    assert_eq!(
+        screen(&world, 0)[0],
+        " t ‹13  d12/mod.rs  d13/mod.rs  d14/mod.rs"
+    );
+    assert_eq!(visible(&world, 0), "*d14/mod.rs 50x9");
+    world.act(0, &"key Ctrl-PageUp\n".repeat(7));
+    assert_eq!(
+        screen(&world, 0)[0],
+        " t ‹7  d6/mod.rs  d7/mod.rs  d8/mod.rs  6›"
+    );
+    world.act(0, "key Alt-Right");
+    assert_eq!(visible(&world, 0), "*d8/mod.rs 50x9");
+}
+
+#[test]
+fn closing_a_file_returns_to_the_one_used_before_it() {
+    let mut world = project(80, 24, &["a", "b", "c"]);
+    run(&mut world, "New /t/a");
+    print(&mut world, "/t/+Grep", "one\ntwo\n");
+    world.act(0, "b1 two");
+    run(&mut world, "New /t/b");
+    world.act(0, "key Alt-D\ntype !");
+    assert_eq!(visible(&world, 0), "*a 80x19, +Grep 80x4");
+    assert_eq!(world.text_of("/t/a").unwrap(), "!A\n");
+}
+
+#[test]
+fn a_split_shows_the_file_twice_until_another_takes_the_pane() {
+    let mut world = project(100, 31, &["a", "b"]);
+    world.act(0, "key Alt-3");
+    assert_eq!(visible(&world, 0), "b 50x30, *b 50x30");
+    run(&mut world, "New /t/a");
+    assert_eq!(window_count(&world), 3, "the copy is closed");
+    world.act(0, "key Alt-2\nkey Alt-Left");
+    assert_eq!(visible(&world, 0), "*b 50x30, a 50x15, a 50x15");
+    world.act(0, "key Alt->\nkey Alt-Right\nkey Alt-G");
+    assert_eq!(visible(&world, 0), "b 55x30, a 45x13, *a 45x17");
+    world.act(0, "key Alt-Shift-Left");
+    assert_eq!(visible(&world, 0), "*a 55x30, a 45x13, b 45x17");
+    world.act(0, "key Alt-0");
+    assert_eq!(visible(&world, 0), "a 100x13, *b 100x17");
+    world.act(0, "key Alt-1");
+    assert_eq!(visible(&world, 0), "*b 100x30");
+    assert_eq!(window_count(&world), 3);
+    world.check_hashes();
+}
+
+#[test]
+fn a_pane_shows_what_it_showed_before_and_closes_with_its_last_file() {
+    let mut world = project(100, 31, &["a", "b", "c"]);
+    world.act(0, "key Alt-3");
+    run(&mut world, "New /t/a");
+    run(&mut world, "New /t/b");
+    run(&mut world, "Del");
+    assert_eq!(visible(&world, 0), "c 50x30, *a 50x30");
+    run(&mut world, "Del");
+    assert_eq!(visible(&world, 0), "*c 100x30");
+}
+
+#[test]
+fn zoom_fills_the_screen_until_it_is_toggled_or_the_focus_leaves() {
+    let mut world = project(100, 31, &["a", "b"]);
+    world.act(0, "key Alt-3");
+    print(&mut world, "/t/+Grep", "one\n");
+    let before = visible(&world, 0);
+    world.act(0, "key Alt-F");
+    assert_eq!(visible(&world, 0), "*b 100x30");
+    world.act(0, "key Alt-F");
+    assert_eq!(visible(&world, 0), before);
+    world.act(0, "key Alt-F\nkey Alt-Left");
+    assert_eq!(visible(&world, 0), "*b 50x27, b 50x27, +Grep 100x3");
+}
+
+#[test]
+fn dragging_a_box_moves_the_borders_of_its_pane() {
+    let mut world = project(100, 31, &["a"]);
+    world.act(0, "key Alt-3\npress1 @50,1\nrelease1 @30,1");
+    print(&mut world, "/t/+Grep", "one\n");
+    world.act(0, "press1 @0,28\nrelease1 @0,11");
+    assert_eq!(visible(&world, 0), "a 30x10, *a 70x10, +Grep 100x20");
+}
+
+#[test]
+fn the_panel_grows_with_its_text_up_to_a_limit_and_esc_dismisses_it() {
+    let mut world = project(80, 24, &["a"]);
+    print(&mut world, "/t/+Errors", "1\n2\n3\n");
+    assert_eq!(visible(&world, 0), "*a 80x18, +Errors 80x5");
+    assert_eq!(screen(&world, 0)[20..23], ["│ 1", "│ 2", "│ 3"]);
+    print(
+        &mut world,
+        "/t/+Errors",
+        &format!("{}last\n", "x\n".repeat(50)),
+    );
+    assert_eq!(visible(&world, 0), "*a 80x14, +Errors 80x9");
+    assert!(screen(&world, 0)[22].ends_with("last"));
+    world.act(0, "key Esc");
+    assert_eq!(visible(&world, 0), "*a 80x23");
+    world.act(0, "key Alt-Shift-E");
+    assert_eq!(visible(&world, 0), "a 80x14, *+Errors 80x9");
+    world.act(0, "key Esc\ntype !");
+    assert_eq!(world.text_of("/t/a").unwrap(), "!A\n");
+}
+
+#[test]
+fn a_short_error_is_a_message_and_still_reaches_the_error_window() {
+    let mut world = project(80, 24, &["a"]);
+    world.act(0, "type x\nkey Alt-D");
+    let warning = "a modified; Put to save it, or Del again to discard it";
+    assert_eq!(world.status(0), warning);
+    assert!(world.uis[0].app.status().is_alarm);
+    assert_eq!(
+        world.text_of("/t/+Errors").unwrap(),
+        format!("/t/{warning}\n")
+    );
+    world.act(0, "key End");
+    print(&mut world, "/t/+Errors", "sh: frob: not found\nexit 127\n");
+    assert_eq!(world.status(0), "sh: frob: not found; exit 127");
+    assert_eq!(visible(&world, 0), "*a 80x23");
+    print(&mut world, "/t/+Errors", "more\n");
+    assert_eq!(visible(&world, 0), "*a 80x17, +Errors 80x6");
+}
+
+#[test]
+fn output_never_takes_the_panel_or_the_keys_from_the_user() {
+    let mut world = project(80, 24, &["a"]);
+    print(&mut world, "/t/+Grep", "one\n");
+    world.act(0, "key Alt-Down");
+    print(&mut world, "/t/+Errors", "1\n2\n3\n");
+    assert_eq!(visible(&world, 0), "a 80x20, *+Grep 80x3");
+    assert_eq!(world.status(0), "there is output in +Errors");
+}
+
+#[test]
+fn a_window_that_a_tool_rewrites_stays_dismissed_but_recovered_text_is_shown() {
+    let mut world = project(80, 24, &["a"]);
+    let board = |text: &str| Change::Board {
+        name: "/t/+Todo".into(),
+        text: text.into(),
+        column: None,
+    };
+    world.propose(vec![board("one\n")]);
+    assert_eq!(visible(&world, 0), "*a 80x20, +Todo 80x3");
+    world.act(0, "key Esc");
+    world.propose(vec![board("one\ntwo\n")]);
+    assert_eq!(visible(&world, 0), "*a 80x23");
+    for _ in 0..2 {
+        print(&mut world, "/t/+Recovered", "x");
+        assert_eq!(visible(&world, 0), "*a 80x21, +Recovered 80x2");
+        world.act(0, "key Esc");
+    }
+    assert!(screen(&world, 0)[0].ends_with("+Recovered•"));
+}
+
+#[test]
+fn the_tags_of_the_session_and_the_column_appear_on_request() {
+    let mut world = project(80, 24, &["a"]);
+    world.act(0, "key Alt-O");
+    assert!(screen(&world, 0)[0].contains("Newcol Kill Putall Exit"));
+    world.act(0, "key Alt-K");
+    assert!(screen(&world, 0)[0].contains("New Cut Paste"));
+    world.act(0, "b2 Zerox\nkey Alt-1\nb1 @1,0");
+    assert_eq!(world.uis[0].app.ws.focus, Some(ViewId::Top));
+    world.act(0, "key Esc");
+    assert_eq!(screen(&world, 0)[0], " t  t/  a");
+    assert_eq!(visible(&world, 0), "*a 80x23");
+}
+
+#[test]
+fn each_ui_has_its_own_panes_and_a_new_one_gets_the_leaders() {
+    let mut world = project(100, 31, &["a", "b"]);
+    world.act(0, "key Alt-3\nkey Alt-<");
+    run(&mut world, "New /t/a");
+    print(&mut world, "/t/+Grep", "one\n");
+    let before = visible(&world, 0);
+    world.join(100, 31, Takeover::Transfer);
+    assert_eq!(visible(&world, 1), before);
+    world.act(1, "key Alt-1\nkey Alt-Right");
+    assert_eq!(visible(&world, 1), "*b 100x30");
+    assert_eq!(visible(&world, 0), before);
+    world.check_hashes();
+}
+
+#[test]
+fn a_watcher_follows_the_leader_until_it_looks_elsewhere() {
+    let mut world = project(80, 24, &["a", "b", "c"]);
+    world.join(80, 24, Takeover::Watch);
+    run(&mut world, "New /t/a");
+    assert_eq!(visible(&world, 1), "*a 80x23");
+    world.act(1, "key Alt-Right");
+    run(&mut world, "New /t/c");
+    assert_eq!(visible(&world, 1), "*b 80x23");
+}
+
+#[test]
+fn closing_the_others_spares_unsaved_and_deleted_files() {
+    let mut world = project(80, 24, &["a", "b"]);
+    world.act(0, "type x");
+    world.disk.insert("/t/c".into(), String::new());
+    run(&mut world, "New /t/c");
+    world.act(0, "key Alt-Shift-D");
+    assert_eq!(world.status(0), "1 left open: unsaved or in use");
+    assert_eq!(window_count(&world), 2);
+    run(&mut world, "New /t/b");
+    world.act(0, "key Ctrl-S");
+    run(&mut world, "New /t/c");
+    world.disk.remove("/t/b");
+    world.act(0, "key Alt-Shift-D");
+    assert!(world.status(0).starts_with("b was deleted on disk"));
+    assert_eq!(world.text_of("/t/b").unwrap(), "xB\n");
+}
+
+#[test]
+fn a_closed_file_is_reopened_from_the_recent_files_by_a_later_ui() {
+    let mut world = project(80, 24, &["a", "src/b"]);
+    run(&mut world, "Del");
+    world.join(80, 24, Takeover::Transfer);
+    world.act(1, "key Alt-Shift-R\nkey Enter");
+    assert_eq!(visible(&world, 1), "*src/b 80x23");
+}
+
+#[test]
+fn the_focused_pane_stays_usable_on_a_screen_that_shrinks() {
+    let mut world = project(80, 40, &["a"]);
+    world.act(0, "key Alt-2\nkey Alt-2\nkey Alt-2");
+    let (width, height) = (30, 5);
+    world.event(0, Event::Resize(Size { width, height }));
+    assert_eq!(visible(&world, 0), "*a 30x4");
+    world.act(0, "key Alt-3");
+    assert!(world.status(0).starts_with("there is no room"));
+}

@@ -1,0 +1,168 @@
+//! Focusing, showing and resizing windows. What depends on the layout is passed on to it.
+
+use apex_core::ids::{ViewId, WindowId};
+use apex_core::text::Span;
+
+use super::scroll::{Reveal, reveal};
+use super::workspace::{NO_FOCUS, Workspace};
+use super::{columns, panes};
+use crate::input::{Button, Direction};
+use crate::layout::tree::Axis;
+
+/// The body rows that a newly shown window gets, if the column has room.
+const SHOWN_ROWS_MIN: u16 = 5;
+
+/// Focuses a window and brings its selection into view.
+pub(super) fn show(ws: &mut Workspace, window: WindowId) {
+    let view = ViewId::Body(window);
+    ws.set_focus(view);
+    ws.selected = Some(view);
+    uncover_rows(ws, window, SHOWN_ROWS_MIN);
+    reveal(ws, view, ws.dot(view).q0, Reveal::Quarter);
+}
+
+/// Returns the focus to the body after a command was executed in `view`, if that is a tag.
+pub(super) fn leave_tag(ws: &mut Workspace, view: ViewId) {
+    match view {
+        _ if ws.focus != Some(view) => {}
+        ViewId::Tag(window) => ws.set_focus(ViewId::Body(window)),
+        ViewId::Top | ViewId::Column(_) if ws.has_panes() => ws.focus_active_pane(),
+        ViewId::Top | ViewId::Column(_) | ViewId::Body(_) => {}
+    }
+}
+
+pub(super) fn tag_or_body(ws: &mut Workspace) {
+    match ws.focus {
+        Some(ViewId::Body(window)) => focus_tag(ws, window),
+        Some(ViewId::Tag(window)) => ws.set_focus(ViewId::Body(window)),
+        _ if ws.has_panes() => ws.focus_active_pane(),
+        Some(ViewId::Column(_) | ViewId::Top) | None => {
+            let first = ws
+                .geometry
+                .screen
+                .columns
+                .iter()
+                .find_map(|column| column.windows.first());
+            if let Some(window) = ws.selected.and_then(ViewId::window).or(first.map(|w| w.id)) {
+                ws.set_focus(ViewId::Body(window));
+            }
+        }
+    }
+}
+
+/// Focuses a tag. On the first visit the cursor goes to the end, unless the window needs a name.
+fn focus_tag(ws: &mut Workspace, window: WindowId) {
+    let tag = ViewId::Tag(window);
+    ws.set_focus(tag);
+    let body = ws.text(ViewId::Body(window));
+    let is_named = body.is_none_or(|(_, body, _)| !body.name().is_empty());
+    if is_named && ws.dot(tag) == Span::at(0) {
+        let end = ws.text(tag).map_or(0, |(_, tag, _)| tag.text().len());
+        ws.set_dot(tag, Span::at(end));
+    }
+}
+
+pub(super) fn focus_column_tag(ws: &mut Workspace) {
+    let Some(layout) = ws.state().layout() else {
+        return;
+    };
+    let own = match ws.focus {
+        Some(ViewId::Column(column)) => Some(column),
+        view => view
+            .and_then(ViewId::window)
+            .and_then(|window| Some(layout.place(window)?.0)),
+    };
+    if let Some(column) = own.or(layout.columns.first().map(|column| column.id)) {
+        ws.set_focus(ViewId::Column(column));
+    }
+}
+
+pub(super) fn focus_towards(ws: &mut Workspace, direction: Direction) {
+    if ws.has_panes() {
+        panes::focus_towards(ws, direction);
+    } else {
+        columns::focus_towards(ws, direction);
+    }
+}
+
+/// Goes to the next or previous open file.
+pub(super) fn step(ws: &mut Workspace, is_forward: bool) {
+    match (ws.has_panes(), is_forward) {
+        (true, _) => panes::step(ws, is_forward),
+        (false, true) => columns::focus_towards(ws, Direction::Down),
+        (false, false) => columns::focus_towards(ws, Direction::Up),
+    }
+}
+
+/// Returns to the buffer that was used before the current one. With panes, output does not count.
+pub(super) fn show_previous(ws: &mut Workspace) {
+    let buffer = |window| ws.state().buffer_of(ViewId::Body(window));
+    let (current, panes) = (ws.last_window.and_then(buffer), &ws.geometry.panes);
+    let previous = ws.recent.find(|window| {
+        let is_output = ws.has_panes() && panes.catalog.outputs.contains(&window);
+        buffer(window).is_some_and(|buffer| Some(buffer) != current) && !is_output
+    });
+    match previous {
+        Some(window) => {
+            ws.set_focus(ViewId::Body(window));
+            uncover(ws, window);
+        }
+        None => step(ws, false),
+    }
+}
+
+/// Makes at least one row of a window's body visible.
+pub(super) fn uncover(ws: &mut Workspace, window: WindowId) {
+    uncover_rows(ws, window, 1);
+}
+
+/// Gives a window's body `rows` rows in its column. With panes it opens the panel for an output
+/// window, and a document needs the focus to be shown.
+pub(super) fn uncover_rows(ws: &mut Workspace, window: WindowId, rows: u16) {
+    ws.arrange();
+    if !ws.has_panes() {
+        return columns::uncover_rows(ws, window, rows);
+    }
+    let panes = &mut ws.geometry.panes;
+    if panes.catalog.outputs.contains(&window) && panes.shown.panel != Some(window) {
+        let old = panes.shown.panel.replace(window);
+        panes.shown.zoomed = None;
+        if old.is_some() && ws.focus.and_then(ViewId::window) == old {
+            ws.set_focus(ViewId::Body(window));
+        }
+        ws.arrange();
+    }
+}
+
+pub(super) fn grow_focused(ws: &mut Workspace, button: Button) {
+    match ws.focus.and_then(|view| ws.window_for(view)) {
+        Some(window) => grow(ws, window, button),
+        None => ws.info(NO_FOCUS),
+    }
+}
+
+/// Handles a click on a window's box.
+pub(super) fn grow(ws: &mut Workspace, window: WindowId, button: Button) {
+    match button {
+        _ if !ws.has_panes() => columns::grow(ws, window, button),
+        Button::First => panes::resize(ws, window, Axis::Down, true),
+        Button::Second | Button::Third => panes::toggle_zoom(ws, window),
+    }
+}
+
+/// Handles a window's box that was dragged to a cell.
+pub(super) fn drop_window(ws: &mut Workspace, window: WindowId, x: u16, y: u16) {
+    if ws.has_panes() {
+        panes::drop_corner(ws, window, x, y);
+    } else {
+        columns::drop_window(ws, window, x, y);
+    }
+}
+
+pub(super) fn move_focused(ws: &mut Workspace, direction: Direction) {
+    if ws.has_panes() {
+        panes::swap_towards(ws, direction);
+    } else {
+        columns::move_focused(ws, direction);
+    }
+}

@@ -1,0 +1,120 @@
+//! The visible windows of `layout = "panes"`: a tree of panes, above a panel for output.
+
+use std::collections::BTreeSet;
+
+use apex_core::ids::WindowId;
+
+use super::Rect;
+use super::tree::{PANE_COUNT_MAX, Tree};
+
+/// The rows that the panel leaves to the panes, however it is resized.
+const PANES_ROWS_MIN: u16 = 3;
+/// The panel's tag and one line.
+const PANEL_ROWS_MIN: u16 = 2;
+const PANEL_WORD: &str = "panel";
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Arrangement {
+    /// `None` if the session has only output windows.
+    pub(crate) tree: Option<Tree>,
+    pub(crate) panel: Option<WindowId>,
+    /// The height that the user has given the panel. Without one it fits its text.
+    pub(crate) panel_rows: Option<u16>,
+    /// The window that hides all others.
+    pub(crate) zoomed: Option<WindowId>,
+}
+
+impl Arrangement {
+    /// Reads a stored arrangement. Unknown words after the tree and the panel are ignored.
+    pub(crate) fn decode(text: &str) -> Option<Self> {
+        // The limit also bounds the depth of the tree.
+        let mut words = text.split(' ').take(2 * PANE_COUNT_MAX + 1);
+        let tree = Tree::parse(&mut words)?;
+        let has_panel = words.next() == Some(PANEL_WORD);
+        let panel = words.next().filter(|_| has_panel);
+        let windows = tree.windows();
+        let is_distinct = windows.iter().collect::<BTreeSet<_>>().len() == windows.len();
+        is_distinct.then(|| Self {
+            tree: Some(tree),
+            panel: panel.and_then(|id| id.parse().ok()).map(WindowId::new),
+            ..Self::default()
+        })
+    }
+
+    /// Returns the text to store, or `None` if the session's focus says it all.
+    pub(crate) fn encode(&self) -> Option<String> {
+        match (self.tree.as_ref()?, self.panel) {
+            (Tree::Pane(_), None) => None,
+            (tree, None) => Some(tree.to_string()),
+            (tree, Some(panel)) => Some(format!("{tree} {PANEL_WORD} {panel}")),
+        }
+    }
+
+    pub(crate) fn in_pane(&self, window: WindowId) -> bool {
+        self.tree.as_ref().is_some_and(|tree| tree.contains(window))
+    }
+
+    /// Returns the windows in the panes.
+    pub(crate) fn panes(&self) -> Vec<WindowId> {
+        self.tree.as_ref().map(Tree::windows).unwrap_or_default()
+    }
+
+    /// Divides an area as if nothing were zoomed. `needed` gives the height that shows all of a
+    /// window, and need not count beyond the limit that it is passed.
+    pub(crate) fn areas(
+        &self,
+        area: Rect,
+        needed: impl FnOnce(WindowId, u16) -> u16,
+    ) -> Vec<(WindowId, Rect)> {
+        let Some(tree) = &self.tree else {
+            return self.panel.iter().map(|panel| (*panel, area)).collect();
+        };
+        let Some(panel) = self.panel else {
+            return tree.areas(area);
+        };
+        let limit = area.height / 5 * 2 + 1;
+        let rows = self.panel_rows;
+        let rows = rows.unwrap_or_else(|| needed(panel, limit).min(limit));
+        let room = area.height.saturating_sub(PANES_ROWS_MIN);
+        let above = area.height - rows.max(PANEL_ROWS_MIN).min(room);
+        let mut areas = tree.areas(area.first_rows(above));
+        areas.push((panel, area.lowered(above)));
+        areas
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Sessions store this text, so it must keep its meaning.
+    #[test]
+    fn the_stored_form_is_read_and_written() {
+        let stored = "right:400 7 down:500 8 9 panel 12";
+        let arrangement = Arrangement::decode(stored).unwrap();
+        let area = Rect {
+            x: 0,
+            y: 1,
+            width: 100,
+            height: 24,
+        };
+        let areas = arrangement.areas(area, |_, _| 4).into_iter();
+        let found: Vec<_> = areas
+            .map(|(id, at)| (id.raw(), [at.x, at.y, at.width, at.height]))
+            .collect();
+        let expected = [
+            (7, [0, 1, 40, 20]),
+            (8, [40, 1, 60, 10]),
+            (9, [40, 11, 60, 10]),
+            (12, [0, 21, 100, 4]),
+        ];
+        assert_eq!(found, expected);
+        assert_eq!(arrangement.encode().as_deref(), Some(stored));
+    }
+
+    #[test]
+    fn a_repeated_window_or_an_endless_tree_is_rejected() {
+        assert_eq!(Arrangement::decode("right:500 7 7"), None);
+        assert_eq!(Arrangement::decode(&"right:500 ".repeat(100_000)), None);
+    }
+}

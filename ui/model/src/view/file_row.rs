@@ -1,0 +1,53 @@
+//! Paints the project and the open files in the top row.
+
+use apex_core::ids::WindowId;
+use unicode_width::UnicodeWidthStr as _;
+
+use super::grid::Grid;
+use crate::layout::Rect;
+use crate::theme::{Role, Surface};
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Part {
+    Project,
+    Window {
+        window: WindowId,
+        is_focused: bool,
+        is_visible: bool,
+    },
+    /// The number of files that do not fit on one side.
+    More,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Segment {
+    pub(crate) part: Part,
+    pub(crate) text: String,
+}
+
+impl Segment {
+    pub(crate) const fn new(part: Part, text: String) -> Self {
+        Self { part, text }
+    }
+}
+
+/// Paints the row, and returns the cells after it.
+pub(super) fn paint(grid: &mut Grid, mut area: Rect, segments: &[Segment]) -> Rect {
+    let plain = Role::plain(Surface::Tag);
+    grid.fill(area, plain);
+    for segment in segments {
+        let role = match segment.part {
+            Part::Project => Role::plain(Surface::Status),
+            Part::Window {
+                is_focused: true, ..
+            } => grid.looks.over(Role::default(), "ui.path.file"),
+            Part::Window {
+                is_visible: true, ..
+            } => Role::default(),
+            Part::Window { .. } | Part::More => plain,
+        };
+        grid.words(area, &segment.text, role);
+        area = area.indented(u16::try_from(segment.text.width()).unwrap_or(u16::MAX));
+    }
+    area
+}

@@ -1,0 +1,77 @@
+//! Lays out panes and the panel, whose height depends on its text.
+
+use apex_core::ids::{ViewId, WindowId};
+use apex_core::model::state::State;
+
+use super::metrics::Options;
+use crate::layout::panes::Arrangement;
+use crate::layout::{ColumnArea, Rect, Screen, Size, WindowArea, arrange};
+
+pub(crate) fn below_top_row(size: Size) -> Rect {
+    let Size { width, height } = size;
+    let (x, y) = (0, 0);
+    Rect {
+        x,
+        y,
+        width,
+        height,
+    }
+    .lowered(1)
+}
+
+/// Returns the screen, in which each pane is a column of one window without a column's tag.
+pub(crate) fn lay_out_panes(
+    state: &State,
+    size: Size,
+    options: Options,
+    shown: &Arrangement,
+) -> Screen {
+    let mut tag_rows = |view, width| options.tag_rows(state, view, width).unwrap_or(1);
+    let mut screen = arrange(size, &[], &mut tag_rows);
+    let areas = match shown.zoomed {
+        Some(window) => vec![(window, below_top_row(size))],
+        None => pane_areas(state, size, options, shown),
+    };
+    let column = |(window, area): (WindowId, Rect)| {
+        Some(ColumnArea {
+            id: state.layout()?.place(window)?.0,
+            area,
+            tag: area.first_rows(0),
+            windows: vec![WindowArea::new(window, area, &mut tag_rows)],
+        })
+    };
+    screen.columns = areas.into_iter().filter_map(column).collect();
+    screen
+}
+
+/// Returns the areas that the windows have when none is zoomed.
+pub(crate) fn pane_areas(
+    state: &State,
+    size: Size,
+    options: Options,
+    shown: &Arrangement,
+) -> Vec<(WindowId, Rect)> {
+    let area = below_top_row(size);
+    shown.areas(area, |window, limit| {
+        needed_rows(state, options, window, area.after_first_column(), limit).unwrap_or(limit)
+    })
+}
+
+/// Returns the height that shows a window's tag and up to `limit` rows of its body.
+fn needed_rows(
+    state: &State,
+    options: Options,
+    window: WindowId,
+    area: Rect,
+    limit: u16,
+) -> Option<u16> {
+    let view = ViewId::Body(window);
+    let text = state.buffer(state.buffer_of(view)?)?.text();
+    let flow = options.flow(
+        state,
+        view,
+        area.indented(options.gutter(state, view, area.width)),
+    )?;
+    let rows = u16::try_from(flow.rows(text, 0, limit.into()).len()).ok()?;
+    Some(rows + options.tag_rows(state, ViewId::Tag(window), area.width)?)
+}
