@@ -1,7 +1,9 @@
 //! `cargo xtask test`: all that must hold before a change goes in.
 
+use std::env;
 use std::ffi::OsString;
 use std::path::Path;
+use std::process::Output;
 use std::thread;
 
 use crate::ChoreError;
@@ -10,7 +12,6 @@ use crate::bench;
 use crate::dist;
 use crate::files;
 use crate::guests;
-use crate::lint;
 use crate::process::{ProcessError, Step};
 use crate::quick;
 use crate::say::say;
@@ -48,14 +49,29 @@ fn run_stages(stages: &mut Stages, skipped: &Path, is_long: bool) -> Result<(), 
     stages.run("build and lint the tests", || {
         tests(is_long).arg("--no-run").run()
     })?;
-    stages.run("lint the tools and scripts", lint::run)?;
-    stages.run("check the UI model for wasm", check_model)?;
     stages.run("API documentation", || check_documentation(is_long))?;
     if is_long {
         stages.run("released API", api::run)?;
     }
     stages.run("unit tests of the tools", test_tools)?;
-    Ok(stages.run("tests", || run_tests(skipped, is_long))?)
+    stages.run("tests, and lints of the tools and scripts", || {
+        thread::scope(|scope| {
+            let lints = scope.spawn(lint_when_idle);
+            let tests = run_tests(skipped, is_long);
+            let lints = lints.join().expect("running the lints does not panic")?;
+            say(String::from_utf8_lossy(&lints.stdout).trim_end());
+            tests?;
+            let failure = ChoreError::Lint(vec!["cargo xtask lint".into()]);
+            lints.status.success().then_some(()).ok_or(failure)
+        })
+    })
+}
+
+/// Runs `cargo xtask lint` on the time that the tests leave while they wait for their daemons.
+fn lint_when_idle() -> Result<Output, ProcessError> {
+    let xtask = env::current_exe().unwrap_or_else(|_| files::target().join("release/xtask"));
+    let script = r#"exec nice -n 19 "$0" lint 2>&1"#;
+    Step::new("sh").arg("-c").arg(script).arg(xtask).capture()
 }
 
 fn run_tests(skipped: &Path, is_long: bool) -> Result<(), ProcessError> {
@@ -95,16 +111,6 @@ fn tests(is_long: bool) -> Step {
         .env("APEX_BIN", files::target().join("release"))
         .env("PATH", toolchain::path())
         .env("RUSTC_WORKSPACE_WRAPPER", files::root().join(CLIPPY))
-}
-
-/// Type-checks the UI model for the tools' target. A browser's target would be one more to install,
-/// and the source rules keep out what only that one lacks.
-fn check_model() -> Result<(), ProcessError> {
-    toolchain::of("rust")
-        .words("check --package apex-ui-model --target-dir")
-        .arg(files::target().join("model-wasm"))
-        .folder(&files::root())
-        .run()
 }
 
 /// Only a long run documents every crate, because rustdoc makes cargo check wasmtime again.

@@ -10,8 +10,9 @@ use std::path::{Path, PathBuf};
 
 use crate::ChoreError;
 use crate::files::{self, FileError};
-use crate::process::Step;
+use crate::process::{ProcessError, Step};
 use crate::say::say;
+use crate::toolchain;
 
 const EXEMPT: &str = include_str!("../lint/exempt.txt");
 /// Directories of test inputs, which may be wrong on purpose.
@@ -52,9 +53,19 @@ pub(crate) fn run() -> Result<(), ChoreError> {
         }
     }
     if failures.is_empty() {
-        return Ok(());
+        return Ok(check_model()?);
     }
     Err(ChoreError::Lint(failures))
+}
+
+/// Type-checks the UI model for the tools' target. A browser's target would be one more to install,
+/// and the source rules keep out what only that one lacks.
+fn check_model() -> Result<(), ProcessError> {
+    toolchain::of("rust")
+        .words("check --package apex-ui-model --target-dir")
+        .arg(files::target().join("model-wasm"))
+        .folder(&files::root())
+        .run()
 }
 
 fn source_files(root: &Path) -> Result<Vec<PathBuf>, FileError> {

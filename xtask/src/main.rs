@@ -52,7 +52,7 @@ const CHORES: &str = "the tasks are
                          run simulations, and show those that fail
   bench [NAME...]        run benchmarks
   plugins [NAME...]      build the named tools in plugins/, or all tools
-  lint                   run the linters and type checkers for tools and scripts
+  lint                   run the linters and type checkers for tools, scripts and the UI model
   api [--record]         check that the released Rust items are unchanged, or record a release's
   install [--prefix DIR] build apex and install it (default: ~/.local)
   uninstall [--prefix DIR]
