@@ -8,8 +8,8 @@ use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt as _, symlink};
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
-use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Once, OnceLock};
 use std::time::{Duration, Instant};
 
 /// How long nothing may happen before a test has failed.
@@ -42,6 +42,7 @@ impl Home {
     #[must_use]
     pub fn new() -> Self {
         static NEXT: AtomicU64 = AtomicU64::new(0);
+        report_panics_at_once();
         // An earlier run with the same process ID may have left its directories behind.
         let path = loop {
             let number = NEXT.fetch_add(1, Ordering::Relaxed);
@@ -398,6 +399,18 @@ impl Ended {
     pub fn text(&self) -> String {
         String::from_utf8(self.stdout.clone()).unwrap()
     }
+}
+
+/// Writes a failure's message beside the daemon's log. The test runner shows it only at the end.
+fn report_panics_at_once() {
+    static HOOK: Once = Once::new();
+    HOOK.call_once(|| {
+        let usual = std::panic::take_hook();
+        std::panic::set_hook(Box::new(move |failure| {
+            writeln!(std::io::stderr().lock(), "---- {failure}").ok();
+            usual(failure);
+        }));
+    });
 }
 
 /// Returns cargo's target directory.
