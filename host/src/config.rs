@@ -7,6 +7,7 @@ use std::ffi::OsString;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use apex_config::settings_file::{self, SettingsFile};
 use apex_core::limits;
 use apex_sys::xdg::{self, Base};
 
@@ -145,7 +146,7 @@ impl Paths {
     /// Returns the user's settings file.
     #[must_use]
     pub fn settings(&self) -> PathBuf {
-        self.config_dir.join("settings.toml")
+        self.config_dir.join(settings_file::NAME)
     }
 
     /// Returns the user's grants.
@@ -208,50 +209,14 @@ pub fn read_settings(path: &Path) -> Result<BTreeMap<String, String>, ConfigErro
         Ok(_) => {}
     }
     let text = std::fs::read_to_string(path).map_err(unreadable)?;
-    let table: toml::Table = text
-        .parse()
-        .map_err(|error: toml::de::Error| syntax(path, &text, &error))?;
-    let mut settings = BTreeMap::new();
-    flatten(path, "", table, &mut settings)?;
-    Ok(settings)
-}
-
-fn syntax(path: &Path, text: &str, error: &toml::de::Error) -> ConfigError {
-    let start = error.span().map_or(0, |span| span.start);
-    let line = 1 + text.bytes().take(start).filter(|b| *b == b'\n').count();
-    ConfigError::Syntax(path.to_owned(), format!("line {line}: {}", error.message()))
-}
-
-fn flatten(
-    path: &Path,
-    prefix: &str,
-    table: toml::Table,
-    settings: &mut BTreeMap<String, String>,
-) -> Result<(), ConfigError> {
-    for (key, value) in table {
-        let key = format!("{prefix}{key}");
-        let text = match value {
-            toml::Value::String(text) => text,
-            toml::Value::Integer(number) => number.to_string(),
-            toml::Value::Float(number) => number.to_string(),
-            toml::Value::Boolean(truth) => truth.to_string(),
-            toml::Value::Table(inner) => {
-                flatten(path, &format!("{key}."), inner, settings)?;
-                continue;
-            }
-            toml::Value::Array(items) if key == apex_core::replica::private::PATTERNS_SETTING => {
-                let patterns: Option<Vec<&str>> = items.iter().map(toml::Value::as_str).collect();
-                patterns
-                    .ok_or_else(|| ConfigError::Value(path.to_owned(), key.clone()))?
-                    .join(":")
-            }
-            toml::Value::Datetime(_) | toml::Value::Array(_) => {
-                return Err(ConfigError::Value(path.to_owned(), key));
-            }
-        };
-        settings.insert(key, text);
+    let file = SettingsFile::parse(&text);
+    match file.errors.iter().min() {
+        Some((line, cause)) => {
+            let located = format!("line {line}: {cause}");
+            Err(ConfigError::Syntax(path.to_owned(), located))
+        }
+        None => Ok(file.values),
     }
-    Ok(())
 }
 
 #[cfg(test)]
@@ -309,6 +274,6 @@ mod tests {
         assert_eq!(settings["tool.tidy.off"], "*.md");
         assert_eq!(settings["tool.x.y"], "true");
         assert_fails(read("a = 1\nb = \n"), "line 2");
-        assert_fails(read("a = [1]\n"), "\"a\"");
+        assert_fails(read("a = [1]\n"), "a must be a string");
     }
 }

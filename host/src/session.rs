@@ -13,6 +13,7 @@ mod diverged;
 mod plumbing;
 mod rescue;
 mod services;
+mod settings;
 mod setup;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -42,6 +43,7 @@ use self::services::journal::{Change, Journal, Urgency};
 use self::services::processes::{self, Processes};
 use self::services::terminals::{self, StopCause, Terminals};
 use self::services::tools::{self, Tools};
+use self::settings::Settings;
 pub(crate) use self::setup::new_authority;
 use crate::channels::daemon;
 use crate::channels::reply::{Peer, Reply};
@@ -80,6 +82,7 @@ struct Session {
     ctx: Context,
     config: Config,
     environments: Environments,
+    settings: Settings,
     files: Files,
     processes: Processes,
     terminals: Terminals,
@@ -136,6 +139,7 @@ impl Session {
             terminals: Terminals::new(events.map(Event::Terminals), launcher, holders, routes),
             tools: Tools::new(events.map(Event::Tools), tools.clone(), link),
             journal: Journal::new(events.map(|()| Event::Journal), journals.clone()),
+            settings: Settings::new(config.settings_path.clone()),
             commands,
             ctx,
             config,
@@ -196,7 +200,10 @@ impl Session {
     async fn start(&mut self, origin: Origin) {
         let (ctx, mut warnings) = (&mut self.ctx, std::mem::take(&mut self.config.notices));
         match &origin {
-            Origin::New => warnings.extend(setup::lay_out(ctx, &self.config).await),
+            Origin::New => {
+                warnings.extend(setup::lay_out(ctx, &self.config).await);
+                self.settings.reload(ctx);
+            }
             Origin::Restored(_) => {
                 warnings.extend(rescue::found(&self.config.rescue_dirs, ctx.label()));
                 self.terminals.adopt(ctx).await;
@@ -305,6 +312,7 @@ impl Session {
                     ctx.authority.set_features(connection, features);
                 }
                 self.journal.refresh_warnings(ctx);
+                self.settings.reload(ctx);
                 plumbing::refresh(ctx, &self.config.settings_path);
                 ctx.clients.connect(connection, peer);
             }
@@ -333,6 +341,7 @@ impl Session {
                 self.journal.verify();
                 let _ = reply.send(());
             }
+            Input::ReloadSettings => self.settings.reload(ctx),
             Input::Rename(label) => {
                 ctx.append_meta(MetaOp::Label(label));
                 ctx.settle();
@@ -542,6 +551,7 @@ impl Session {
         self.deliver();
         self.commands.advance(&mut self.ctx);
         self.deliver();
+        self.settings.advance(&mut self.ctx);
         self.files.advance(&mut self.ctx);
         self.tools.advance(&mut self.ctx);
         self.deliver();
@@ -610,6 +620,7 @@ impl Session {
 
     fn publish(&mut self, except: Option<ConnectionId>, records: Vec<SharedRecord>) {
         self.has_sent |= self.ctx.clients.publish(except, &records) || self.tools.is_followed();
+        self.settings.published(&records);
         self.files.published(&self.ctx, &records);
         self.tools.published(&self.ctx, records);
     }
@@ -684,6 +695,7 @@ const fn needs_journal(input: &Input) -> bool {
         | Input::Messages(..)
         | Input::Drained(_)
         | Input::Disconnect(_)
+        | Input::ReloadSettings
         | Input::VerifyJournal(_) => true,
         Input::Follow(_)
         | Input::State(_)

@@ -206,6 +206,7 @@ fn nothing_names_a_folder_outside_of_the_project() {
 #[test]
 fn a_module_uses_only_modules_above_it() {
     for (folder, root) in [
+        ("config/src", "lib.rs"),
         ("core/src", "lib.rs"),
         ("host/src", "lib.rs"),
         ("host/sys/src", "lib.rs"),
@@ -243,6 +244,7 @@ fn host_and_ui_meet_only_on_the_wire_and_tools_see_only_wit() {
     let (core, host, ui) = ("apex_core", "apex_host", "apex_ui");
     for (folder, banned) in [
         ("core", &[host, ui][..]),
+        ("config", &[host, ui]),
         ("host", &[ui]),
         ("host/sys", &[core, host, ui]),
         ("ui", &[host]),

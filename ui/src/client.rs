@@ -4,6 +4,7 @@
 mod browser;
 pub(crate) mod desktop;
 mod jobs;
+pub(crate) mod keys;
 mod rescue;
 pub(crate) mod spool;
 pub(crate) mod themes;
@@ -21,6 +22,7 @@ use rustix::time::{ClockId, clock_gettime};
 use self::browser::Browser;
 use self::desktop::{Desktop, Place, Told};
 use self::jobs::Jobs;
+use self::keys::KeysFile;
 use self::spool::{Orphan, SpoolFile};
 use crate::keep::keep;
 use crate::link::LinkError;
@@ -72,12 +74,14 @@ pub(crate) struct Driver {
     desktop: Desktop,
     jobs: Jobs,
     browser: Browser,
+    keys: KeysFile,
 }
 
 impl Driver {
     pub(crate) fn new(start: Start, size: Size) -> Self {
         let seed = uuid::Uuid::new_v4().as_u64_pair().1;
         let mut driver = Self {
+            keys: KeysFile::new(start.opening.keys.clone()),
             model: Model::new(start.hello, start.opening, size, seed),
             connection: start.connection,
             spool: start.spool,
@@ -153,6 +157,7 @@ impl Driver {
                 }
             },
             Some(result) = self.jobs.finished() => Event::JobDone(result),
+            event = self.keys.change() => event,
             Some(url) = self.browser.failed() => {
                 self.apply(frontend, Effect::Copy(url.clone()));
                 self.handle(Event::Clipboard(url.clone()));
@@ -205,6 +210,11 @@ impl Driver {
                 let _is_taken = self.desktop.take(Place::Selection, &text);
             }
             Effect::OpenUrl(url) => self.browser.open(url),
+            Effect::CreateKeys(template) => {
+                if let Err(error) = keys::create(template) {
+                    self.handle(Event::Failed(error));
+                }
+            }
             Effect::Job(job) => {
                 if let Err(error) = self.jobs.start(job) {
                     self.handle(Event::Failed(format!(

@@ -4,7 +4,7 @@ use std::path::{self, PathBuf};
 use std::{env, fs, io};
 
 use apex_sys::xdg::Base;
-pub(crate) use apex_ui_model::config::{error_at, from_toml, nearest, toml_error};
+pub(crate) use apex_ui_model::config::from_toml;
 
 /// Returns `$XDG_CONFIG_HOME/apex`.
 pub(crate) fn directory() -> Option<PathBuf> {

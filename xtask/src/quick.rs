@@ -1,7 +1,7 @@
 //! `cargo xtask test --quick [FILTER]`: tests on an incremental, unoptimized build.
 //!
-//! A filter is a part of a test's name. The prefix `core:`, `host:`, `model:`, `ui:`, `all:` or
-//! `setup:` builds and runs only that suite. Without a filter, the unit tests run.
+//! A filter is a part of a test's name. The prefix `config:`, `core:`, `host:`, `model:`, `ui:`,
+//! `all:` or `setup:` builds and runs only that suite. Without a filter, the unit tests run.
 
 use crate::ChoreError;
 use crate::files;
@@ -9,7 +9,8 @@ use crate::guests;
 use crate::process::Step;
 
 /// The cargo arguments that select each suite. See xtask's Cargo.toml for why xtask is selected.
-const SUITES: [(&str, &str); 6] = [
+const SUITES: [(&str, &str); 7] = [
+    ("config", "-p apex-config -p xtask --lib"),
     ("core", "-p apex-core -p xtask --lib"),
     ("host", "-p apex-host -p xtask --lib"),
     ("model", "-p apex-ui-model -p xtask --lib"),
@@ -61,7 +62,7 @@ fn select(filter: &str) -> (Vec<&str>, &str) {
         Some((suite, name)) if suites.contains(&suite) && !name.starts_with(':') => {
             (vec![suite], name)
         }
-        _ if filter.is_empty() => (vec!["core", "host", "model", "ui"], filter),
+        _ if filter.is_empty() => (vec!["config", "core", "host", "model", "ui"], filter),
         _ => (suites.into(), filter),
     }
 }
@@ -85,11 +86,14 @@ mod tests {
 
     #[test]
     fn a_prefix_selects_one_suite_and_a_module_path_does_not() {
-        let every = vec!["core", "host", "model", "ui", "all", "setup"];
+        let every = vec!["config", "core", "host", "model", "ui", "all", "setup"];
         assert_eq!(select("ui:app::mouse"), (vec!["ui"], "app::mouse"));
         assert_eq!(select("all:"), (vec!["all"], ""));
         assert_eq!(select("host::put"), (every.clone(), "host::put"));
         assert_eq!(select("mouse"), (every, "mouse"));
-        assert_eq!(select(""), (vec!["core", "host", "model", "ui"], ""));
+        assert_eq!(
+            select(""),
+            (vec!["config", "core", "host", "model", "ui"], "")
+        );
     }
 }

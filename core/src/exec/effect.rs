@@ -30,7 +30,7 @@ pub enum UiCommand {
     Theme(String),
     /// Quit the UI.
     Exit,
-    /// Show the help.
+    /// List all keys and commands.
     Keys,
     /// List the notices.
     Notices,
@@ -38,7 +38,7 @@ pub enum UiCommand {
     Grants,
     /// Open a URL in the browser.
     OpenUrl(String),
-    /// Show the help for a topic.
+    /// Show the help for a topic, or the main keys if it is empty.
     Help(String),
     /// Open the command palette.
     Palette,

@@ -6,8 +6,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::builtins::{
-    build, changes, clipboard, dump, edit, files, history, local, look, next_error, permissions,
-    settings, shell, windows,
+    build, changes, clipboard, dump, edit, files, history, local, look, next_error, open,
+    permissions, settings, shell, windows,
 };
 use super::call::Call;
 use super::context::Context;
@@ -87,10 +87,6 @@ impl Command {
             completion,
             ..self
         }
-    }
-
-    const fn also(self, aliases: &'static [&'static str]) -> Self {
-        Self { aliases, ..self }
     }
 
     const fn kind(self, kind: Kind) -> Self {
@@ -182,6 +178,12 @@ const COMMANDS: &[Command] = &[
     Command::new("Grants", |cx, call| cx.in_ui(call.view, UiCommand::Grants))
         .help("show permission requests from tools")
         .immediate(),
+    Command::new("Help", |cx, call| {
+        cx.in_ui(call.view, UiCommand::Help(call.argument.clone()))
+    })
+    .help("show the main keys, a page of the manual, or TOPIC")
+    .taking("[TOPIC]", Completion::None)
+    .immediate(),
     Command::new("ID", settings::id)
         .help("print the window and buffer ids, for scripts")
         .for_tools(ToolAccess::Read),
@@ -199,9 +201,8 @@ const COMMANDS: &[Command] = &[
         "" => cx.in_ui(call.view, UiCommand::Keys),
         topic => cx.in_ui(call.view, UiCommand::Help(topic.into())),
     })
-    .help("list keys and commands, or explain TOPIC")
+    .help("list all keys and commands, or explain TOPIC")
     .taking("[TOPIC]", Completion::None)
-    .also(&["Help"])
     .immediate(),
     Command::new("Kill", shell::kill)
         .help("stop the named command (also Edit), or the latest one")
@@ -280,6 +281,9 @@ const COMMANDS: &[Command] = &[
     .taking("[NAME]", Completion::None)
     .immediate()
     .kind(Kind::Sessions),
+    Command::new("Settings", open::settings_file)
+        .help("open settings.toml")
+        .kind(Kind::Open),
     Command::new("Snarf", clipboard::snarf)
         .help("copy the selection to the clipboard")
         .kind(Kind::Copy),

@@ -39,6 +39,8 @@ registry! {
     CLAIM: Family<WindowId, Offer> = "claim.*", Session, Tool, Attachment;
     /// The tool that offers a command, and its summary.
     COMMAND: Family<str, Offer> = "command.*", Session, Tool, Attachment;
+    /// The value that a setting got from the user's `settings.toml`, until a client sets it.
+    FROM_FILE: Family<str, str> = "from-file.*", Session, Daemon, Mirror;
     /// Changes each time the session is restored from a damaged journal, so that a running UI can
     /// supply what was lost.
     SALVAGE_ID: Record<str> = "journal.salvaged", Session, Daemon, Permanent;
@@ -75,6 +77,8 @@ registry! {
     ENCODING: Record<str> = "encoding", Buffer, User, Permanent, undoable;
     /// `crlf` if most lines end that way. Absent for LF.
     EOL: Record<str> = "eol", Buffer, User, Permanent, undoable, optional;
+    /// The topic that the help window shows.
+    HELP_TOPIC: Record<str> = "help.topic", Buffer, Leader, Permanent;
     /// The version that was restored from a damaged journal.
     SALVAGED_VERSION: Record<Version> = "journal.salvaged", Buffer, Daemon, Permanent;
     /// The base version of the last merge that the text contains.

@@ -38,10 +38,12 @@ pub enum Feature {
     BufferSettings,
     /// As a leader, the peer deletes a buffer that is no longer needed when the daemon proposes it.
     Unload,
+    /// The daemon creates its settings file on request.
+    SettingsFile,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 9] = [
+const NAMES: [(Feature, &str); 10] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -51,6 +53,7 @@ const NAMES: [(Feature, &str); 9] = [
     (Feature::AgentDisk, "agent-disk"),
     (Feature::BufferSettings, "buffer-settings"),
     (Feature::Unload, "unload"),
+    (Feature::SettingsFile, "settings-file"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

@@ -92,6 +92,8 @@ pub enum DaemonRequest {
     ResolvePaths(Vec<String>),
     /// Replies with a directory's project root, then the label of that project's session.
     FindProject(String),
+    /// Creates the settings file unless it exists, and replies with a line that is its path.
+    SettingsFile,
 }
 
 /// A read-only request to a session.

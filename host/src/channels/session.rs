@@ -39,6 +39,8 @@ pub(crate) enum Input {
     /// Checks that the journal's files exist. The answer comes once the journal has started, and
     /// is dropped if it cannot start.
     VerifyJournal(oneshot::Sender<()>),
+    /// The settings file may have changed.
+    ReloadSettings,
     Rename(String),
     Stop(Stop),
 }

@@ -1,5 +1,6 @@
 //! The daemon's own task: it accepts connections, starts and stops sessions, and exits cleanly.
 
+mod settings_watch;
 mod state_watch;
 
 use std::collections::BTreeMap;
@@ -11,10 +12,12 @@ use apex_core::ids::{Millis, SessionId};
 use apex_core::protocol::request::DaemonRequest;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, Figures, SessionName, extension};
 use apex_core::replica::authority::Authority;
+use apex_sys::private;
 use tokio::sync::mpsc;
 use tokio::task::{JoinError, JoinSet, spawn_blocking};
 use tokio::time::{sleep_until, timeout};
 
+use self::settings_watch::SettingsWatch;
 use self::state_watch::StateWatch;
 use super::connection::{self, BUILD};
 use super::gate::Gate;
@@ -75,6 +78,7 @@ struct Daemon {
     /// A warning for each journal that could not be read.
     unreadable: BTreeMap<PathBuf, String>,
     state_watch: StateWatch,
+    settings_watch: SettingsWatch,
 }
 
 /// Serves until `shutdown` is done, or until it has been idle for long enough.
@@ -115,6 +119,7 @@ async fn serve(
     handle.trust = Some(TrustStore::beside(&config.paths.grants(), changes));
     let mut daemon = Daemon {
         state_watch: StateWatch::new(config.paths.sessions()),
+        settings_watch: SettingsWatch::new(config.paths.settings()),
         config,
         listener,
         gate: Gate::new(clock),
@@ -157,6 +162,11 @@ impl Daemon {
                 () = sleep_until(check_at) => self.check_socket(),
                 () = self.listener.removal() => self.check_socket(),
                 () = self.state_watch.removal() => self.check_journals().await,
+                () = self.settings_watch.change() => {
+                    for session in self.sessions.handles() {
+                        session.post(queue::Input::ReloadSettings);
+                    }
+                }
                 () = sleep_until(idle_at), if idle_end.is_some() => {
                     if self.is_idle().await {
                         return tracing::info!("idle with no clients: exiting");
@@ -268,6 +278,9 @@ impl Daemon {
             }
             DaemonRequest::ImportSession(path, label) => self.import(reply.clone(), path, label)?,
             DaemonRequest::Status => reply.send(Ok(Answer::Lines(self.status()))),
+            DaemonRequest::SettingsFile => {
+                answer_later(reply, settings_file(self.config.paths.settings()));
+            }
             DaemonRequest::Statistics => answer_later(reply, self.statistics()),
             DaemonRequest::ListTools => {
                 answer_later(reply, async move { Ok(Answer::Tools(tools.list().await)) });
@@ -544,6 +557,20 @@ fn stop(
         })
     });
     async { stopped.await.unwrap_or_default() }
+}
+
+/// Creates the settings file unless it exists, and answers with its path.
+async fn settings_file(path: PathBuf) -> Response {
+    let name = files::name_of(&path);
+    let template = apex_config::settings_file::template();
+    let created = spawn_blocking(move || private::create_missing(&path, template.as_bytes())).await;
+    match created.unwrap_or_else(|error| Err(error.into())) {
+        Ok(()) => Ok(Answer::Lines(vec![name])),
+        Err(error) => {
+            let message = format!("cannot create {name}: {error}");
+            Err(ErrorMessage::new(ErrorCode::System, message))
+        }
+    }
 }
 
 fn answer_later(reply: &Reply, answer: impl Future<Output = Response> + Send + 'static) {

@@ -1,14 +1,13 @@
 //! The first state of a new session.
 
 use apex_core::ids::{Incarnation, SessionId};
-use apex_core::model::entry::{ApplyLimits, MetaOp};
+use apex_core::model::entry::ApplyLimits;
 use apex_core::replica::authority::{Authority, Genesis};
 use uuid::Uuid;
 
 use super::config::Config;
 use super::context::Context;
 use super::services::files::first_piece;
-use crate::config::read_settings;
 use crate::storage::files::{self, Found};
 
 pub(crate) fn new_authority(label: String) -> Authority {
@@ -20,13 +19,12 @@ pub(crate) fn new_authority(label: String) -> Authority {
     })
 }
 
-/// Creates the first window and applies the user's settings. Returns warnings for the user.
+/// Creates the first window. Returns warnings for the user.
 pub(super) async fn lay_out(ctx: &mut Context, config: &Config) -> Vec<String> {
     let directory = &config.directory;
-    let (path, settings_path) = (files::path_of(directory), config.settings_path.clone());
-    let reading = move || (files::find(&path), read_settings(&settings_path));
-    let read = tokio::task::spawn_blocking(reading).await;
-    let (found, settings) = read.expect("reading a directory and a file does not panic");
+    let path = files::path_of(directory);
+    let read = tokio::task::spawn_blocking(move || files::find(&path)).await;
+    let found = read.expect("reading a directory does not panic");
     let mut warnings = Vec::new();
     let listing = match found {
         Ok(Found::Directory(listing)) => Ok(listing),
@@ -42,15 +40,6 @@ pub(super) async fn lay_out(ctx: &mut Context, config: &Config) -> Vec<String> {
             session = ctx.label(),
             "cannot create the initial layout: {error}"
         );
-    }
-    match settings {
-        Ok(settings) => {
-            for (key, value) in settings {
-                let value = Some(value);
-                ctx.append_meta(MetaOp::Setting { key, value });
-            }
-        }
-        Err(error) => warnings.push(format!("ignoring the settings file: {error}")),
     }
     warnings
 }

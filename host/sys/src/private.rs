@@ -36,6 +36,19 @@ pub fn replace(path: &Path, pieces: &[&[u8]]) -> io::Result<()> {
     draft.replace()
 }
 
+/// Creates a file and its directory, unless something has the file's name already.
+///
+/// # Errors
+/// The file or its directory cannot be written.
+pub fn create_missing(path: &Path, contents: &[u8]) -> io::Result<()> {
+    if path.symlink_metadata().is_ok() {
+        return Ok(());
+    }
+    create_dir(directory_of(path))?;
+    let mut file = options().write(true).create_new(true).open(path)?;
+    file.write_all(contents)
+}
+
 /// Writes a new diagnostic dump and returns its path.
 ///
 /// # Errors

@@ -3,8 +3,8 @@
 use apex_core::replica::private::PATTERNS_DEFAULT;
 use apex_host::tools::packages::manifest::{Manifest, ManifestError};
 use apex_host::tools::permissions::prompt::describe;
-use apex_tests::harness::home::{Patience, program};
-use apex_tests::harness::{Ended, Home, Pty};
+use apex_tests::harness::home::program;
+use apex_tests::harness::{Ended, Home};
 use apex_ui_model::default_keymap;
 
 use super::{check_current, read};
@@ -44,23 +44,6 @@ fn definition(line: &str) -> [String; 2] {
     [format!("`{term}`"), description.trim().into()]
 }
 
-/// Returns a section of the F1 help as a table.
-fn help_table(heading: &str, head: [&str; 2]) -> String {
-    let home = Home::new();
-    let mut ui = Pty::apex(&home, &[]);
-    ui.wait_for("files/ Del");
-    ui.keys("\x1bOP");
-    let patience = Patience::new();
-    loop {
-        let help = home.run(&["cat", "+Keys"]).text();
-        let lines = section(&help, heading);
-        if !lines.is_empty() {
-            return table(head, lines.into_iter().map(definition));
-        }
-        patience.check(|| ui.text());
-    }
-}
-
 /// Returns a table of keys for each group of actions.
 fn keys() -> String {
     let keymap = default_keymap();
@@ -82,7 +65,9 @@ fn keys() -> String {
 
 #[test]
 fn commands_and_keys_are_current() {
-    let commands = help_table("Built-in commands:", ["Command", "Action"]);
+    let help = apex_core::exec::help();
+    let rows = section(&help, "Built-in commands:").into_iter();
+    let commands = table(["Command", "Action"], rows.map(definition));
     check_sections("docs/commands.md", &[("commands", commands)]);
     check_sections("docs/key-bindings.md", &[("keys", keys())]);
 }

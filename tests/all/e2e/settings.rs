@@ -73,6 +73,27 @@ fn settings_are_listed_and_misspelled_keys_get_a_warning() {
 }
 
 #[test]
+fn the_configuration_files_open_with_a_template_and_saving_them_takes_effect() {
+    let home = Home::new();
+    let _daemon = home.daemon();
+    fs::write(home.files().join("a.py"), "pass\n").unwrap();
+    let mut ui = Pty::apex(&home, &["a.py"]);
+    ui.wait_for("pass");
+    ui.keys("\x1bxSettings\r");
+    ui.wait_for("# apex's settings");
+    ui.keys("pairs = false\rthme = 1\r\x13");
+    ui.wait_for("settings.toml: line 2");
+    assert!(home.run(&["settings"]).text().contains("pairs = false"));
+
+    ui.keys("\x1bpopen-keys\r");
+    ui.wait_for("# Your key bindings");
+    ui.keys("actions.F10 = 'palette'\r\x13");
+    ui.wait_for("keys.toml was reloaded");
+    ui.keys("\x1b[21~");
+    ui.wait_for("Enter accept");
+}
+
+#[test]
 fn a_program_gets_the_keys_of_sequences_and_modes_unless_they_are_reserved() {
     let home = Home::new();
     let _daemon = home.daemon();

@@ -6,6 +6,7 @@
 mod actions;
 mod assist;
 mod bindings;
+mod catalog;
 mod channel;
 mod clipboard;
 mod columns;
@@ -35,6 +36,7 @@ mod router;
 mod scroll;
 mod search;
 mod session;
+mod settings;
 mod status;
 mod sync;
 mod task;
@@ -195,6 +197,7 @@ impl App {
             Event::Quit => ws.leave(""),
             Event::Fatal(why) => self.end(why),
             Event::Surroundings(surroundings) => self.router.themes.configure(surroundings),
+            Event::Keys(file) => self.router.reload_keys(ws, &file),
             Event::ClipboardProgram(is_present) => self.router.clipboard.has_program = is_present,
             Event::JobDone(result) => self.finish_job(result),
             Event::SpoolFailed(error) => ws.error(&spool_error(&error)),
@@ -352,6 +355,7 @@ impl App {
                 );
             }
             self.router.update_windows(&mut self.ws);
+            self.router.update_help(&mut self.ws);
             self.auto_scroll.update(&mut self.ws);
             self.terminal_views.follow_output(&mut self.ws);
             self.terminal_views.notify_programs(&mut self.ws);

@@ -1,24 +1,19 @@
 //! Selects one session per project root.
 
+use apex_config::settings;
 use apex_core::protocol::v2::Answer;
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::shell::ShellRequest;
 
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
-use crate::config;
 use crate::link::LinkError;
 
 /// Returns whether the settings file turns `session.per-project` on. The daemon reports its errors.
 pub(super) fn is_default() -> bool {
-    let settings: toml::Table =
-        config::load("settings.toml", config::from_toml).unwrap_or_default();
-    let value = settings
-        .get("session.per-project")
-        .or_else(|| settings.get("session")?.get("per-project"));
-    value.is_some_and(|value| {
-        value.as_bool() == Some(true) || matches!(value.as_str(), Some("on" | "yes" | "true"))
-    })
+    let file = super::set::file::read(&mut Vec::new());
+    let value = file.values.get(settings::PER_PROJECT);
+    value.is_some_and(|value| settings::truth(value) == Some(true))
 }
 
 /// Switches the context to the session of the project that contains `path`.

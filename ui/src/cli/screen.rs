@@ -12,12 +12,13 @@ use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
 use crate::cli::output::Output;
 use crate::cli::place::{Place, absolute};
-use crate::client::Start;
 use crate::client::spool::{Orphan, SpoolFile};
+use crate::client::{self, Start};
 use crate::config;
 use crate::keep::spool_dir;
 use crate::link::LinkError;
 use crate::link::connection::Connection;
+use crate::path::name_of;
 use crate::tui::{self, UiError};
 use apex_ui_model::{FileArgument, Opening};
 
@@ -121,11 +122,8 @@ async fn attach(
             "cannot recover the edits of an earlier UI: {error}"
         ));
     }
-    let keys = config::read("keys.toml", &mut words);
+    let keys = config::read(client::keys::NAME, &mut words);
     let snippets = config::snippet_files(&mut words);
-    if !context.route.is_remote() {
-        words.extend(super::set::file::warnings());
-    }
     let mut opening = Opening::default();
     (opening.files, opening.is_remote) = (files, is_remote);
     opening.directory = (!request.has_input).then(|| directory.clone());
@@ -133,6 +131,7 @@ async fn attach(
     opening.complaint = words.into_iter().next();
     (opening.is_private, opening.waits) = (options.is_private, options.waits);
     (opening.keys, opening.snippets) = (keys, snippets);
+    opening.keys_path = client::keys::path().map(|path| name_of(&path));
     let hello = Hello {
         kind: AttachmentKind::Ui,
         name: name(),

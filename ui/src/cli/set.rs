@@ -1,19 +1,20 @@
 //! `apex set`: settings of a session.
 
+use apex_config::settings;
 use apex_core::model::entry::MetaOp;
 
 use crate::cli::ask::Context;
 use crate::cli::error::CliError;
 use crate::cli::join::Joined;
 use crate::cli::output::complain;
+use crate::client::themes;
 
 pub(super) mod file;
 pub(super) mod list;
-mod table;
 
-/// Changes a session setting, or restores its default if no value is given.
+/// Changes a session setting, or without a value lets settings.toml or the default apply again.
 #[derive(Debug, clap::Args)]
-#[command(after_long_help = table::help())]
+#[command(after_long_help = settings::help())]
 pub(super) struct Arguments {
     /// The setting. A tool's settings start with `tool.NAME.` and remain if it is removed.
     key: String,
@@ -31,7 +32,7 @@ pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), 
             "the key is empty; see `apex set --help`".into(),
         ));
     }
-    if let Some(message) = table::reserved(&arguments.key) {
+    if let Some(message) = settings::reserved(&arguments.key) {
         return Err(CliError::Usage(message));
     }
     let mut joined = Joined::join(context, "set").await?;
@@ -41,8 +42,9 @@ pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), 
     };
     joined.request("the setting", op).await?;
     if let Some(value) = &arguments.value
-        && let Some(warning) =
-            table::warning(&arguments.key).or_else(|| table::value_warning(&arguments.key, value))
+        && let Some(warning) = settings::warning(&arguments.key)
+            .or_else(|| settings::value_warning(&arguments.key, value))
+            .or_else(|| themes::warning(&arguments.key, value))
     {
         warn(&warning);
     }

@@ -2,9 +2,18 @@
 
 use std::{fs, io};
 
+use apex_config::settings;
+use apex_ui_model::theme;
+
 use crate::config;
 
 const FILE_LEN_MAX: u64 = 1 << 20;
+
+/// Returns a warning if a setting names a theme that cannot be used on this machine.
+pub(crate) fn warning(key: &str, value: &str) -> Option<String> {
+    let loaded = (key == settings::THEME).then(|| theme::file::load(value, false, read))?;
+    loaded.err().map(|error| error.to_string())
+}
 
 /// Returns the text of the user's theme file with a name, if there is one.
 pub(crate) fn read(name: &str) -> io::Result<Option<String>> {

@@ -35,7 +35,7 @@ pub mod encode {
     }
 }
 
-/// Returns the table of default keys that F1 shows.
+/// Returns the table of default keys that `Keys` shows.
 #[must_use]
 pub fn help() -> String {
     key_table(&default_keymap())

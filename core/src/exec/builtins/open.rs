@@ -6,6 +6,7 @@ use alloc::string::{String, ToString};
 use alloc::vec;
 
 use super::settings;
+use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose, Reply, ThenWith};
 use crate::exec::effect::Effect;
 use crate::exec::error::{Error, Result};
@@ -14,7 +15,7 @@ use crate::ids::{BufferId, ViewId, WindowId};
 use crate::limits::GRACE_UI_MS;
 use crate::model::buffer::Buffer;
 use crate::protocol::features::Feature;
-use crate::protocol::v2::extension::Request;
+use crate::protocol::v2::extension::{self, Request};
 use crate::protocol::v2::{Answer, ClientMessage};
 use crate::replica::anchor::{Anchor, Gravity};
 use crate::replica::node::tags::split_tag;
@@ -68,6 +69,27 @@ pub(crate) fn open(cx: &mut Context<'_>, directory: &str, path: &str, target: Ta
         path: path.into(),
     };
     cx.ask(Purpose::Open, message, then)
+}
+
+/// Runs `Settings`. The file is on the daemon's machine.
+pub(crate) fn settings_file(cx: &mut Context<'_>, call: &Call) -> Result {
+    if !call.argument.is_empty() {
+        return Err(Error::alert(
+            "Settings takes no arguments; the palette changes a single setting",
+        ));
+    }
+    cx.env.require_lead()?;
+    if !cx.env.node().daemon_features.has(Feature::SettingsFile) {
+        return Err(extension::unsupported().into());
+    }
+    cx.ask_extension(
+        Purpose::Open,
+        Request::SettingsFile,
+        |cx, reply| match reply.answer? {
+            Answer::Lines(lines) => open(cx, "/", &lines.concat(), Target::default()),
+            _ => Ok(()),
+        },
+    )
 }
 
 /// Opens each `FILE[:ADDRESS]` of a list. An existing file whose name ends like an address takes

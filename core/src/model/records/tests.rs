@@ -12,6 +12,7 @@ fn records_have_the_released_encoding() {
     let bindings = vec![("F1", "A"), ("F2", "B all")];
     for (entry, key, value) in [
         (CLAIM.at(window).entry(("a", "b")), "claim.4", "a: b"),
+        (FROM_FILE.at("a.b").entry("c"), "from-file.a.b", "c"),
         (
             TOOL_KEYS.at("a").entry(bindings),
             "keys.a",

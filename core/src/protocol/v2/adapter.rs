@@ -128,6 +128,7 @@ fn from_extension(request: extension::Request) -> Request {
         E::SetTrust { action, directory, is_explicit } => {
             Request::Daemon(DaemonRequest::SetTrust { action, directory, is_explicit })
         }
+        E::SettingsFile => Request::Daemon(DaemonRequest::SettingsFile),
         E::ResolvePaths(paths) => Request::Daemon(DaemonRequest::ResolvePaths(paths)),
         E::UnsavedPrivate(id) => {
             Request::Inspect(Some(SessionName::Id(id)), Inspection::UnsavedPrivate)

@@ -105,6 +105,9 @@ pub enum Request {
     },
     /// Lists the diagnostics of all buffers. The [`payload`] is a `Vec<Diagnostic>`.
     Diagnostics,
+    /// Creates the daemon's `settings.toml` unless it exists. Needs no session. The answer is
+    /// [`super::Answer::Lines`] with its path.
+    SettingsFile,
 }
 
 impl Request {
@@ -117,6 +120,7 @@ impl Request {
             Self::TerminalInput(_) => Feature::TerminalInput,
             Self::Shell(shell::ShellRequest::LocateFrom { .. }) => Feature::LocateFrom,
             Self::Agent(_, Compare(_) | Reload(_)) => Feature::AgentDisk,
+            Self::SettingsFile => Feature::SettingsFile,
             _ => Feature::Extensions,
         }
     }

@@ -26,6 +26,8 @@ pub enum Warning {
     Plumbing,
     /// A directory holds the files of a damaged journal.
     Quarantine,
+    /// `settings.toml` has a mistake.
+    Settings,
 }
 
 impl Warning {
@@ -33,6 +35,7 @@ impl Warning {
     const fn affixes(self) -> (&'static str, &'static str) {
         match self {
             Self::Plumbing => ("ignoring the plumbing rules: ", ""),
+            Self::Settings => ("settings.toml: ", ""),
             Self::Quarantine => (
                 "",
                 " (move or delete that directory to dismiss this warning)",

@@ -11,6 +11,7 @@ use crate::limits;
 use crate::model::entry::{Exec, MetaOp};
 use crate::model::meta::Meta;
 use crate::model::plumb;
+use crate::model::records::FROM_FILE;
 use crate::protocol::request::{
     CommandRequest, FileRequest, ProcessRequest, Request, TerminalRequest,
 };
@@ -132,6 +133,12 @@ impl Authority {
             return Err(ErrorMessage::new(ErrorCode::BadOp, error.to_string()));
         }
         if let MetaOp::Setting { key, value } = op {
+            // The setting no longer follows the file, even if its value is the same.
+            let mark = FROM_FILE.at(&key);
+            if mark.get(self.node.state().meta()).is_some() {
+                let cleared = self.node.append_meta(mark.clear().into());
+                debug_assert!(cleared.is_ok(), "a setting can always be removed");
+            }
             // A tool's settings leave with it, but those of a UI or a script are the user's. The
             // entry names no owner, so the attachment has to remember them.
             let is_owned = is_tool && !self.node.is_command(from);

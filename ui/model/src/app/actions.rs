@@ -35,7 +35,7 @@ const TABLE: &[(&str, &[Row])] = &[
             .in_terminal("Alt-Shift-P"),
         call("command-line", "F8, Alt-X", "type a command; Tab completes, Up recalls",
             |ui, _| ui.open_command_line()),
-        call("help", "F1", "show the keys and commands", |ui, ws| ui.show_keys(ws)),
+        call("help", "F1", "show or close the main keys", Router::toggle_help),
         command("save", "Ctrl-S", "save the file", "Put"),
         command("quit", "Ctrl-Q", "exit the UI", "Exit"),
         command("undo", "Ctrl-Z", "undo the last change", "Undo"),
@@ -229,6 +229,7 @@ const TABLE: &[(&str, &[Row])] = &[
             |ui, ws| ui.clipboard.accept_offer(ws)),
         call("toggle-wrap", "Alt-H Z", "wrap long lines, or cut them and scroll sideways",
             |_, ws| scroll::sideways::toggle(ws)),
+        call("open-keys", "", "open keys.toml to change key bindings", Router::open_keys),
         call("redraw", "Ctrl-L", "redraw the screen", |_, ws| ws.effects.push(Effect::Redraw)),
     ]),
     ("Terminals", &[

@@ -53,6 +53,18 @@ impl Bindings {
         }
     }
 
+    /// Replaces the user's bindings. The mode stays as it is, unless it no longer exists.
+    pub(super) fn reload(&mut self, file: &str) {
+        let old = std::mem::take(self);
+        let had_initial_mode = old.keymap.initial_mode().is_some();
+        *self = Self::new(old.keymap, file);
+        match old.mode {
+            Some(mode) if self.keymap.has_mode(&mode) => self.mode = Some(mode),
+            None if had_initial_mode => self.mode = None,
+            _ => {}
+        }
+    }
+
     pub(super) fn mode(&self) -> Option<&str> {
         self.mode.as_deref()
     }
@@ -221,13 +233,9 @@ fn is_for_letters(ws: &Workspace, view: ViewId) -> bool {
 
 /// Returns the names of the keys that perform an action or command.
 pub(super) fn keys_for(bindings: &[Binding], input: &Input) -> Vec<String> {
-    let clipboard = input.as_clipboard_key();
-    let is_same = |bound: &Input| {
-        bound == input || clipboard.is_some() && bound.as_clipboard_key() == clipboard
-    };
-    let found = bindings
-        .iter()
-        .filter(|binding| matches!(&binding.target.inputs[..], [only] if is_same(only)));
+    let found = bindings.iter().filter(
+        |binding| matches!(&binding.target.inputs[..], [only] if input.is_equivalent(only)),
+    );
     found.map(|binding| binding.keys.to_string()).collect()
 }
 

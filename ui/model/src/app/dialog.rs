@@ -24,8 +24,8 @@ use super::bindings::Bindings;
 use super::intent::Intent;
 use super::overlay::{Context, Overlay, Presence, Response};
 use super::tools::{self, ToolCommand};
-use super::windows;
 use super::workspace::Workspace;
+use super::{settings, windows};
 use crate::input::key::{Code, Key};
 use crate::input::{Action, Edit, Input, Mouse, MouseKind};
 use crate::view::floating::dialog::Shape;
@@ -41,6 +41,8 @@ enum Owner {
     Files,
     /// A command that needs arguments.
     Arguments(String),
+    /// The setting with this key, which needs a value.
+    Setting(&'static str),
     /// A tool that has yet to open its dialog. `unsent` waits for the tool to start.
     Expected {
         command: ToolCommand,
@@ -280,6 +282,7 @@ impl Dialogs {
         let location = picker.location().filter(|_| !choice.is_alternate);
         match owner {
             Owner::BuiltIn(targets) => self.choose(ws, &targets, &choice),
+            Owner::Setting(key) => settings::set(ws, key, choice.query.trim()),
             Owner::Arguments(name) => {
                 return Some(Intent::Submit(format!("{name} {}", choice.query)));
             }
@@ -320,11 +323,27 @@ impl Dialogs {
                 );
             }
             Some(Target::Input { input, .. }) => self.chosen = Some(input.clone()),
+            Some(Target::Setting(setting)) => {
+                match setting.next_choice(sources::value_of(ws, setting)) {
+                    Some(next) if !choice.is_alternate => settings::set(ws, setting.key, next),
+                    _ => self.ask_for_setting(ws, setting.key),
+                }
+            }
             Some(Target::Window(id)) if ws.state().window(*id).is_some() => windows::show(ws, *id),
             Some(Target::Window(_)) => ws.error(&"that window has been closed"),
             Some(Target::Session(name)) => self.switch_to(ws, name),
             None => {}
         }
+    }
+
+    fn ask_for_setting(&mut self, ws: &mut Workspace, key: &'static str) {
+        let options = overlay::Picker {
+            title: format!("{key} (leave empty to follow settings.toml)"),
+            query: ws.session.setting(key).unwrap_or_default().into(),
+            ..overlay::Picker::default()
+        };
+        let picker = Picker::new(options, Shape::Line, ws.now);
+        self.replace(ws, picker, Owner::Setting(key));
     }
 
     pub(super) fn on_reply(

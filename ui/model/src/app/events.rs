@@ -40,6 +40,8 @@ pub enum Event {
     Foreground(bool),
     /// What the theme depends on is known, or has changed.
     Surroundings(Surroundings),
+    /// `keys.toml` has these new contents.
+    Keys(String),
     /// There is a new connection, to a daemon with these features.
     Connected(Features),
     /// A message from the daemon.
@@ -110,6 +112,8 @@ pub enum Effect {
     },
     /// Open a URL on the user's machine.
     OpenUrl(String),
+    /// Create `keys.toml` with these contents, unless it exists.
+    CreateKeys(&'static str),
     /// Run a job, preferably on another thread, and report [`Event::JobDone`].
     Job(Job),
     /// Check which paths exist and report [`Event::Probed`].
@@ -175,6 +179,8 @@ pub struct Opening {
     pub waits: bool,
     /// The contents of `keys.toml`.
     pub keys: String,
+    /// The absolute path of `keys.toml` on the UI's machine, whether or not it exists.
+    pub keys_path: Option<String>,
     /// The names and contents of the files in `snippets/`.
     pub snippets: Vec<(String, String)>,
 }

@@ -1,4 +1,4 @@
-//! `Keys`: the list of keys, commands and action names that F1 shows.
+//! `Keys`: all keys, commands and action names as plain text. F1 shows it with the acme preset.
 
 use apex_core::exec;
 

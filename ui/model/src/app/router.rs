@@ -21,6 +21,7 @@ use super::editor::find::Find;
 use super::editor::mouse::Pointer;
 use super::editor::{self, Editor};
 use super::events::{Effect, Opening};
+use super::help::{Configuration, Help};
 use super::intent::{Intent, focused_edit};
 use super::jumps::Jumps;
 use super::macros::{Macros, Step};
@@ -39,7 +40,7 @@ use super::task::Task;
 use super::terminal::{TerminalInput, win};
 use super::themes::Themes;
 use super::workspace::Workspace;
-use super::{file_row, help, key_help, panes, questions, status, windows};
+use super::{file_row, key_help, panes, questions, settings, status, windows};
 use crate::input::key::Key;
 use crate::input::{Action, Button, Edit, Input, Motion, Mouse, MouseKind};
 use crate::layout::tree::Axis;
@@ -59,6 +60,8 @@ pub(super) struct Router {
     pub(super) editor: Editor,
     pub(super) pointer: Pointer,
     find: Find,
+    help: Help,
+    keys_path: Option<String>,
     jumps: Jumps,
     pub(super) completer: Completer,
     pub(super) clipboard: Clipboard,
@@ -85,6 +88,7 @@ impl Router {
         let mut router = Self {
             bindings,
             functions: functions.collect(),
+            keys_path: opening.keys_path.clone(),
             ..Self::default()
         };
         router.overlays.assist.library = Library::new(&opening.snippets);
@@ -227,14 +231,14 @@ impl Router {
         self.editor.end_undo_step();
     }
 
+    fn help(&mut self) -> (&mut Help, Configuration<'_>) {
+        let config = Configuration::new(&self.bindings, &self.overlays.assist.library.problems);
+        (&mut self.help, config)
+    }
+
     /// Returns the lines and entries of the user's files that were ignored.
     fn problems(&self) -> Vec<&str> {
-        let all = self
-            .bindings
-            .problems
-            .iter()
-            .chain(&self.overlays.assist.library.problems);
-        all.map(String::as_str).collect()
+        Configuration::new(&self.bindings, &self.overlays.assist.library.problems).problems()
     }
 
     /// Describes the first of them.
@@ -248,6 +252,35 @@ impl Router {
     pub(super) fn show_keys(&self, ws: &mut Workspace) {
         let text = key_help::text(ws, &self.bindings, &self.problems());
         commands::show_keys(ws, &text);
+    }
+
+    pub(super) fn toggle_help(&mut self, ws: &mut Workspace) {
+        if ws.session.is_acme() {
+            return self.show_keys(ws);
+        }
+        let (help, config) = self.help();
+        help.toggle(ws, config);
+    }
+
+    pub(super) fn update_help(&mut self, ws: &mut Workspace) {
+        let (help, config) = self.help();
+        help.update(ws, config);
+    }
+
+    pub(super) fn open_keys(&mut self, ws: &mut Workspace) {
+        let open = settings::open_keys(ws, self.keys_path.as_deref(), self.commands.is_remote);
+        self.route(ws, open);
+    }
+
+    pub(super) fn reload_keys(&mut self, ws: &mut Workspace, file: &str) {
+        if self.bindings.is_in_sequence() {
+            self.overlays.pop();
+        }
+        self.bindings.reload(file);
+        match self.first_problem() {
+            Some(problem) if !self.bindings.problems.is_empty() => ws.error(&problem),
+            _ => ws.info("keys.toml was reloaded"),
+        }
     }
 
     /// Routes the input `raw`, which the keymap has turned into `bound`.
@@ -311,6 +344,10 @@ impl Router {
     fn route_edit(&mut self, ws: &mut Workspace, edit: Edit) {
         if edit == Edit::Escape {
             self.overlays.search.clear_highlights();
+        }
+        let (help, config) = self.help();
+        if help.on_edit(ws, config, &edit) {
+            return;
         }
         let intent = match edit {
             Edit::Escape if self.find.is_active(ws) => return self.find.cancel(ws),
@@ -405,6 +442,10 @@ impl Router {
             }
         }
         let intent = self.pointer.handle(ws, mouse);
+        if intent.is_none() && self.pointer.is_idle() {
+            let (help, config) = self.help();
+            help.on_mouse(ws, config, mouse);
+        }
         self.jumps.follow(ws);
         self.route(ws, intent);
     }
@@ -440,6 +481,10 @@ impl Router {
                 {
                     self.carry_out(ws, Ready::Edit(view, edit));
                 }
+            }
+            Intent::Run(Invocation::Look { view, at }) if self.help.has_link(view, at.q0) => {
+                let (help, config) = self.help();
+                help.follow(ws, config, view, at.q0);
             }
             Intent::Run(invocation) => {
                 if let Some(picker) = dialog::built_in(ws, &invocation) {
@@ -590,7 +635,10 @@ impl Router {
                 .exit_guard
                 .exit(ws, &mut self.commands.engine, &self.recovery),
             UiCommand::Keys => self.show_keys(ws),
-            UiCommand::Help(topic) => help::show(ws, &self.bindings, &topic),
+            UiCommand::Help(topic) => {
+                let (help, config) = self.help();
+                help.show(ws, config, &topic);
+            }
             UiCommand::Palette => self.overlays.dialogs.show_palette(ws, &self.bindings),
             UiCommand::Windows => self.overlays.dialogs.show_windows(ws),
             UiCommand::Sessions(name) => self.overlays.dialogs.show_sessions(ws, &name),

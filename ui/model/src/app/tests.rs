@@ -8,6 +8,7 @@ mod editing;
 mod failures;
 mod files;
 mod frontend;
+mod help;
 mod keymaps;
 mod leading;
 mod lessons;

@@ -69,6 +69,12 @@ impl Input {
         }))
     }
 
+    /// Returns whether two inputs are equal, or are a clipboard command and its key.
+    pub(crate) fn is_equivalent(&self, other: &Self) -> bool {
+        let clipboard = self.as_clipboard_key();
+        self == other || clipboard.is_some() && other.as_clipboard_key() == clipboard
+    }
+
     /// Returns whether the input types a character, a line break or a tab.
     pub(crate) const fn is_typing(&self) -> bool {
         matches!(self, Self::Edit(Edit::Type(_) | Edit::Newline | Edit::Tab))

@@ -5,7 +5,6 @@
 
 mod file;
 mod layer;
-mod statements;
 
 pub use self::file::Problem;
 use self::layer::Mode;
@@ -82,6 +81,10 @@ impl Keymap {
     pub(crate) fn initial_mode(&self) -> Option<&str> {
         let mut modes = self.user.modes.iter();
         modes.find_map(|(name, mode)| mode.is_initial.then_some(name.as_str()))
+    }
+
+    pub(crate) fn has_mode(&self, name: &str) -> bool {
+        self.user.modes.contains_key(name)
     }
 
     /// Returns what `key` does after the keys `typed`. `tools` is asked last.

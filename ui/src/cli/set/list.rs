@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use apex_config::settings;
 use apex_core::model::records::{self, Scope};
 use serde::Serialize;
 
-use super::{file, table};
+use super::file;
 use crate::cli::ask::Context;
 use crate::cli::error::CliError;
 use crate::cli::follow::Following;
@@ -52,7 +53,7 @@ pub(crate) async fn run(
         }
         Err(error) => return Err(error),
     }
-    let known = table::SETTINGS.iter().map(|setting| Row {
+    let known = settings::SETTINGS.iter().map(|setting| Row {
         key: setting.key,
         value: values.get(setting.key).map(String::as_str),
         default: setting.default,
@@ -61,11 +62,11 @@ pub(crate) async fn run(
     let mut rows: Vec<_> = known.collect();
     for (key, value) in &values {
         if records::find(Scope::Session, key).is_none() && !rows.iter().any(|row| row.key == key) {
-            let meaning = table::warning(key).unwrap_or_else(|| "A tool's setting.".into());
+            let meaning = settings::warning(key).unwrap_or_else(|| "A tool's setting.".into());
             rows.push(Row {
                 key,
                 value: Some(value),
-                default: "unset",
+                default: settings::UNSET,
                 meaning,
             });
         }

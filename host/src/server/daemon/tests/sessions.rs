@@ -4,10 +4,11 @@ use std::fs;
 
 use apex_core::ids::{RequestId, Shard};
 use apex_core::model::entry::AttachmentKind;
+use apex_core::model::records::Setting;
 use apex_core::protocol::v2::{Answer, ClientMessage, ErrorCode, Query, SessionName, Takeover};
 use apex_core::replica::client::ui_hello;
 
-use super::harness::{Editor, HANG, Peer, TestDaemon, query};
+use super::harness::{Attachment, Editor, HANG, Peer, TestDaemon, query};
 use crate::storage::disk::testing::{assert_fails, make_fifo};
 
 const SETTINGS: &str = "XDG_CONFIG_HOME/apex/settings.toml";
@@ -71,11 +72,32 @@ async fn a_new_session_is_laid_out_and_has_the_users_settings() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_bad_settings_file_is_reported_and_ignored() {
-    let daemon = TestDaemon::start_with(SETTINGS, "a = \"b\"\nc =\n");
-    let tool = daemon.tool().await;
-    assert!(tool.state().meta().settings.is_empty());
-    assert!(tool.has_notice(&["line 2"]));
+async fn a_session_follows_the_settings_file_except_where_it_was_set() {
+    let daemon = TestDaemon::start_with(SETTINGS, "theme = 'dark'\nc =\npairs = 'off'\n");
+    let mut ui = daemon.ui().await;
+    let has = |key: &'static str, value: Option<&'static str>| {
+        move |ui: &Attachment| ui.state().meta().settings.get(key).map(String::as_str) == value
+    };
+    let set = |value: Option<&str>| {
+        let op = Setting::new("pairs", value.map(Into::into)).into();
+        move |request| ClientMessage::MetaRequest { request, op }
+    };
+    assert!(has("theme", Some("dark"))(&ui) && has("pairs", Some("off"))(&ui));
+    assert!(ui.has_notice(&["settings.toml: line 2"]));
+
+    ui.ask(set(Some("off"))).await.unwrap();
+    daemon.write(SETTINGS, "theme = 'light\npairs = 'on'\nindent = 'off'\n");
+    ui.until(|ui| ui.has_notice(&["settings.toml: line 1"]))
+        .await;
+    assert!(has("indent", Some("off"))(&ui) && has("pairs", Some("off"))(&ui));
+
+    ui.ask(set(None)).await.unwrap();
+    ui.until(has("pairs", Some("on"))).await;
+
+    daemon.write(SETTINGS, "theme = 'light'\n");
+    ui.until(has("theme", Some("light"))).await;
+    ui.until(has("indent", None)).await;
+    ui.until(|ui| !ui.has_notice(&["settings.toml"])).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

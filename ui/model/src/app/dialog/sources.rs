@@ -1,13 +1,15 @@
-//! The items of the built-in pickers: commands, windows and sessions.
+//! The items of the built-in pickers: commands and settings, windows, and sessions.
 
+use apex_config::settings::{self, SETTINGS, Setting};
+use apex_core::exec;
 use apex_core::ids::{ViewId, WindowId};
 use apex_core::model::entry::{AttachmentKind, BufferKind};
 use apex_core::protocol::v2::SessionInfo;
 use apex_core::protocol::v2::extension::overlay::{Item, Location};
 
 use crate::app::bindings::{Bindings, keys_for};
+use crate::app::catalog::{self, Command};
 use crate::app::editor::complete::{common_prefix, split_path};
-use crate::app::help;
 use crate::app::workspace::Workspace;
 use crate::input::Input;
 
@@ -19,36 +21,83 @@ pub(super) enum Target {
         input: Input,
         arguments: &'static str,
     },
+    /// Gives a setting its next choice, or prompts for a value.
+    Setting(&'static Setting),
     Window(WindowId),
     Session(String),
 }
 
 pub(super) type Entries = Vec<(Item, Target)>;
 
+/// Lists the commands and actions, then the settings.
 pub(super) fn commands(ws: &Workspace, bindings: &Bindings) -> Entries {
     let active = bindings.in_editor(ws);
-    let entry = |command: help::Command| {
-        let key = keys_for(&active, &command.input)
-            .into_iter()
-            .next()
-            .unwrap_or_default();
-        let item = Item {
-            label: command.name,
-            detail: format!("{key:10} {}", command.help),
-            location: None,
-        };
-        (
-            item,
-            Target::Input {
-                input: command.input,
-                arguments: command.arguments,
-            },
-        )
+    let entry = |command: Command| {
+        let key = keys_for(&active, &command.input).into_iter().next();
+        let item = row(command.name, &key.unwrap_or_default(), &command.help);
+        let (input, arguments) = (command.input, command.arguments);
+        (item, Target::Input { input, arguments })
     };
-    help::commands(ws.state(), &bindings.keymap)
-        .into_iter()
-        .map(entry)
-        .collect()
+    let commands = without_twins(catalog::commands(ws.state(), &bindings.keymap));
+    let settings = SETTINGS.iter().map(|setting| setting_entry(ws, setting));
+    commands.into_iter().map(entry).chain(settings).collect()
+}
+
+fn row(label: String, key_or_value: &str, help: &str) -> Item {
+    Item {
+        label,
+        detail: format!("{key_or_value:10} {help}"),
+        location: None,
+    }
+}
+
+/// Merges each action into the command of the same name, such as `next-error` into `NextError`. If
+/// the command does something else, both stay and its label says more.
+fn without_twins(all: Vec<Command>) -> Vec<Command> {
+    let mut kept: Vec<Command> = Vec::new();
+    for next in all {
+        let name = next.name.replace('-', "");
+        let is_action = !matches!(&next.input, Input::Command(line) if *line == next.name);
+        let is_twin = |known: &&mut Command| is_action && known.name.eq_ignore_ascii_case(&name);
+        match kept.iter_mut().find(is_twin) {
+            Some(twin) if next.input.is_equivalent(&twin.input) => {
+                twin.input = next.input;
+                if name != next.name {
+                    twin.help += &format!(" ({})", next.name);
+                }
+            }
+            Some(twin) => {
+                twin.name += &match twin.arguments {
+                    "" => " (command)".into(),
+                    arguments => format!(" {arguments}"),
+                };
+                kept.push(next);
+            }
+            None => kept.push(next),
+        }
+    }
+    kept
+}
+
+fn setting_entry(ws: &Workspace, setting: &'static Setting) -> (Item, Target) {
+    let label = format!("Settings: {}", setting.key);
+    let item = row(label, value_of(ws, setting), &setting.help.replace('`', ""));
+    let command = match setting.key {
+        settings::THEME => exec::find("Theme"),
+        settings::PER_PROJECT => exec::find("Settings"),
+        _ => None,
+    };
+    let target = command.map_or(Target::Setting(setting), |command| Target::Input {
+        input: Input::command(command.name),
+        arguments: command.arguments,
+    });
+    (item, target)
+}
+
+/// Returns the value of a setting that is in effect.
+pub(super) fn value_of<'a>(ws: &'a Workspace, setting: &Setting) -> &'a str {
+    let default = setting.default_in(ws.session.is_acme());
+    ws.session.setting(setting.key).unwrap_or(default)
 }
 
 /// Lists the windows with the most recently used first and the current one last.

@@ -347,7 +347,7 @@ fn help_explains_commands_keys_settings_and_pages() {
         ("put", "Put [FILE]"),
         ("Ctrl-S", "save the file"),
         ("terminal.predict", "slow-links"),
-        ("pickers", "## Completion"),
+        ("pickers", "\nCompletion\n───"),
         ("building", "Lists of locations"),
         ("finding", "Replacing across files"),
         ("search", "Recall earlier queries"),

@@ -220,8 +220,9 @@ fn the_keyboard_reaches_every_window() {
 }
 
 #[test]
-fn f1_shows_the_keys() {
-    let mut world = World::in_columns(80, 40);
+fn f1_lists_all_keys_with_the_acme_preset() {
+    let mut world = World::new(80, 40);
+    world.use_acme_preset();
     world.act(0, "key F1");
     assert!(world.text_of("+Keys").unwrap().contains("Ctrl-S"));
 }

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
+use apex_config::spelling;
+use apex_config::statements::{self, Statement};
 use toml::Value;
 
 use super::layer::{Binding, Layer, Lookup, Mode, Switch, Target};
-use super::statements::{self, Statement};
-use crate::config;
 use crate::input::action::{Definition, Input};
 use crate::input::key::{Code, Key, Sequence};
 
@@ -265,7 +265,7 @@ impl<'a> Reader<'a> {
             (_, [ENTER_MODE, ..]) => Err(format!("{ENTER_MODE} needs the name of one mode")),
             _ => {
                 let names = self.actions.iter().map(|action| action.name);
-                let nearest = config::nearest(value, names.chain([ENTER_MODE, LEAVE_MODE]));
+                let nearest = spelling::nearest(value, names.chain([ENTER_MODE, LEAVE_MODE]));
                 Err(format!("unknown action {value}; did you mean {nearest}?"))
             }
         }

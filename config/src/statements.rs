@@ -7,14 +7,18 @@ const VALUE_LINE_COUNT_MAX: usize = 500;
 
 /// A value with its full path. A section header is an empty table.
 #[derive(Debug)]
-pub(super) struct Statement {
-    pub(super) line: usize,
-    pub(super) path: Vec<String>,
-    pub(super) value: Value,
+pub struct Statement {
+    /// The number of its first line, from 1.
+    pub line: usize,
+    /// The names of its section, then those of its key.
+    pub path: Vec<String>,
+    /// The value, which is a table only if that is empty.
+    pub value: Value,
 }
 
 /// Returns the statements, and the number and cause of each line that is not TOML.
-pub(super) fn read(text: &str) -> (Vec<Statement>, Vec<(usize, String)>) {
+#[must_use]
+pub fn read(text: &str) -> (Vec<Statement>, Vec<(usize, String)>) {
     let lines: Vec<_> = text
         .trim_start_matches('\u{feff}')
         .split_inclusive('\n')

@@ -1,0 +1,12 @@
+//! The user's configuration, as the daemon, the UI and the CLI all understand it. This crate makes
+//! no system calls.
+//!
+//! Read in this order; a module imports only modules above it.
+
+pub mod spelling;
+
+pub mod statements;
+
+pub mod settings;
+
+pub mod settings_file;

@@ -1,0 +1,270 @@
+//! The table of session settings. The palette, `apex set --help`, the template of `settings.toml`
+//! and the manual follow from it.
+
+use apex_core::model::records::{self, Owner, Scope};
+use apex_core::replica::private::{PATTERNS_DEFAULT, PATTERNS_SETTING};
+
+use crate::spelling::nearest;
+
+/// The key of the setting that names the theme. Only a UI knows which themes exist.
+pub const THEME: &str = "theme";
+/// The key of the setting that is read before a session is chosen, and so only from the file.
+pub const PER_PROJECT: &str = "session.per-project";
+/// Describes the default of a setting that has no value by default.
+pub const UNSET: &str = "unset";
+
+/// A setting that apex or a bundled tool reads.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Setting {
+    /// Its name.
+    pub key: &'static str,
+    /// Its default in the standard preset, or a description of that.
+    pub default: &'static str,
+    /// What it does, in Markdown.
+    pub help: &'static str,
+    acme_default: Option<&'static str>,
+    /// Its values in the order in which the palette steps through them, if they can be listed.
+    choices: &'static [&'static str],
+    /// Other accepted spellings of the choices.
+    synonyms: &'static [&'static str],
+    /// Describes what is wrong with a value, if the values cannot be listed.
+    check: fn(&str) -> Option<String>,
+}
+
+impl Setting {
+    const fn new(key: &'static str, default: &'static str) -> Self {
+        Self {
+            key,
+            default,
+            help: "",
+            acme_default: None,
+            choices: &[],
+            synonyms: &[],
+            check: |_| None,
+        }
+    }
+
+    const fn help(self, help: &'static str) -> Self {
+        Self { help, ..self }
+    }
+
+    const fn in_acme(mut self, default: &'static str) -> Self {
+        self.acme_default = Some(default);
+        self
+    }
+
+    const fn choices(self, choices: &'static [&'static str]) -> Self {
+        Self { choices, ..self }
+    }
+
+    const fn also(self, synonyms: &'static [&'static str]) -> Self {
+        Self { synonyms, ..self }
+    }
+
+    const fn switch(self) -> Self {
+        self.choices(&["on", "off"])
+            .also(&["true", "false", "yes", "no"])
+    }
+
+    const fn checked(self, check: fn(&str) -> Option<String>) -> Self {
+        Self { check, ..self }
+    }
+
+    /// Returns the value that is in effect if the session has none.
+    #[must_use]
+    pub fn default_in(&self, is_acme: bool) -> &'static str {
+        let acme = self.acme_default.filter(|_| is_acme);
+        acme.unwrap_or(self.default)
+    }
+
+    /// Returns the choice that follows a value, if the setting has a fixed list of values.
+    #[must_use]
+    pub fn next_choice(&self, value: &str) -> Option<&'static str> {
+        let choices = Some(self.choices).filter(|choices| !choices.is_empty())?;
+        let current = choices.iter().position(|choice| *choice == value);
+        let current = current.or_else(|| {
+            let is_same = |choice: &&str| truth(choice).is_some() && truth(choice) == truth(value);
+            choices.iter().position(is_same)
+        });
+        Some(choices[current.map_or(0, |index| index + 1) % choices.len()])
+    }
+
+    /// Returns a valid value, which is the default if that can be written.
+    pub(crate) fn example(&self) -> &'static str {
+        match self.default {
+            _ if self.key == PATTERNS_SETTING => PATTERNS_DEFAULT,
+            UNSET => self.next_choice("").unwrap_or_default(),
+            default => default,
+        }
+    }
+}
+
+/// Every setting, in the order in which it is listed.
+pub const SETTINGS: &[Setting] = &[
+    Setting::new("preset", "standard")
+        .help("`acme` uses acme's layout, and its Tab, Esc and search.")
+        .choices(&["standard", "acme"]),
+    Setting::new("layout", "panes")
+        .help("`columns` tiles all windows, as the acme preset does by default.")
+        .choices(&["panes", "columns"])
+        .in_acme("columns"),
+    Setting::new(THEME, "auto")
+        .help("`auto`, `light`, `dark`, `acme`, `terminal`, or a theme file's name.")
+        .in_acme("acme"),
+    Setting::new("line-numbers", "on")
+        .help("`relative` counts from the cursor. `off` is the acme preset's default.")
+        .switch()
+        .choices(&["on", "relative", "off"])
+        .in_acme("off"),
+    Setting::new("wrap", "words")
+        .help("`off` cuts long lines. `characters`, the acme preset's default, wraps anywhere.")
+        .choices(&["words", "off", "characters"])
+        .also(&["true", "false"])
+        .in_acme("characters"),
+    Setting::new("wrap-indent", "on")
+        .help("`off` does not indent wrapped rows, which is the acme preset's default.")
+        .switch()
+        .in_acme("off"),
+    Setting::new("whitespace", "off")
+        .help("`on` shows spaces and tabs, and `trailing` only those at the end of a line.")
+        .switch()
+        .choices(&["on", "trailing", "off"]),
+    Setting::new("rulers", UNSET)
+        .help("The columns after which a ruler is shown, such as `80 100`.")
+        .checked(check_rulers),
+    Setting::new("scroll-margin", "3")
+        .help("The rows that keys keep in view around the cursor. The acme preset has 0.")
+        .checked(check_margin)
+        .in_acme("0"),
+    Setting::new("indent", "on")
+        .help("`off` disables auto-indent, as the acme preset does by default.")
+        .choices(&["on", "off"])
+        .also(&["true", "false", "no"])
+        .in_acme("off"),
+    Setting::new("pairs", "on")
+        .help("`off` stops closing brackets and quotes, as the acme preset does by default.")
+        .switch()
+        .in_acme("off"),
+    Setting::new("reflow.width", "80")
+        .help("The width for reflowing text, unless `.editorconfig` sets `max_line_length`.")
+        .checked(check_width),
+    Setting::new("completion.auto", "on")
+        .help("`off` completes only on request, as the acme preset does by default.")
+        .switch()
+        .in_acme("off"),
+    Setting::new("clipboard.ask", "no")
+        .help("`yes` reads the clipboard through your terminal (OSC 52).")
+        .choices(&["yes", "no"])
+        .also(&["false", "off"]),
+    Setting::new("terminal.copy", UNSET)
+        .help("`yes` or `no`: may terminal programs set the clipboard? Unset asks.")
+        .choices(&["yes", "no"]),
+    Setting::new("terminal.predict", "off")
+        .help("`slow-links` shows keys in a terminal before a slow echo arrives.")
+        .choices(&["slow-links", "off"])
+        .also(&["false", "no"]),
+    Setting::new("build.command", UNSET)
+        .help("Command for `Build` in a project that has not been given one."),
+    Setting::new(PER_PROJECT, "off")
+        .help("`on` in settings.toml makes `--project` the default.")
+        .switch(),
+    Setting::new("regexp.syntax", UNSET)
+        .help("`sam` limits regular expressions to the sam editor's syntax."),
+    Setting::new(PATTERNS_SETTING, "password managers' temporary files")
+        .help("Colon-separated patterns of files to open as private buffers."),
+    Setting::new("tool.tidy.off", UNSET).help("Patterns of files that tidy skips."),
+    Setting::new("tool.tidy.keep-blanks", UNSET)
+        .help("Patterns of files in which tidy keeps trailing whitespace."),
+    Setting::new("tool.tidy.keep-eof", UNSET)
+        .help("Patterns of files to which tidy adds no final newline."),
+    Setting::new("tool.fmt.off", UNSET).help("Patterns of files that fmt skips."),
+    Setting::new("tool.fmt.edition", UNSET).help("Rust edition for fmt, overriding the project's."),
+];
+
+/// Returns the section of `apex set --help` that lists the settings.
+#[must_use]
+pub fn help() -> String {
+    let entries = SETTINGS.iter().map(|setting| {
+        let Setting {
+            key, default, help, ..
+        } = setting;
+        format!("\n  {key} (default: {default})\n      {help}")
+    });
+    format!("Settings:{}", entries.collect::<String>())
+}
+
+/// Returns an error message if the key belongs to a record that the user must not write.
+#[must_use]
+pub fn reserved(key: &str) -> Option<String> {
+    let owner = match records::find(Scope::Session, key)?.owner {
+        Owner::User => return None,
+        Owner::Tool => "a tool",
+        _ => "apex",
+    };
+    Some(format!(
+        "{key} is internal state that {owner} maintains; `apex settings` lists what you can set"
+    ))
+}
+
+/// Returns a warning if a key is unknown. Tools that are not in the table may use any key.
+#[must_use]
+pub fn warning(key: &str) -> Option<String> {
+    if records::find(Scope::Session, key).is_some() {
+        return reserved(key);
+    }
+    let known = || SETTINGS.iter().map(|setting| setting.key);
+    let is_foreign = tool_of(key).is_some() && known().all(|other| tool_of(other) != tool_of(key));
+    let is_valid = is_foreign || known().any(|other| other == key);
+    (!is_valid).then(|| {
+        format!(
+            "unknown setting {key}; did you mean {}?",
+            nearest(key, known())
+        )
+    })
+}
+
+/// Returns what a value means as a switch.
+#[must_use]
+pub fn truth(value: &str) -> Option<bool> {
+    match value {
+        "on" | "yes" | "true" => Some(true),
+        "off" | "no" | "false" => Some(false),
+        _ => None,
+    }
+}
+
+/// Returns a warning if `value` is not one of a setting's values.
+#[must_use]
+pub fn value_warning(key: &str, value: &str) -> Option<String> {
+    let setting = SETTINGS.iter().find(|setting| setting.key == key)?;
+    if setting.choices.is_empty() {
+        return (setting.check)(value);
+    }
+    (!setting.choices.contains(&value) && !setting.synonyms.contains(&value)).then(|| {
+        let choices = setting.choices.join(" or ");
+        format!("unknown value {value:?} for {key}; use {choices}")
+    })
+}
+
+fn check_width(value: &str) -> Option<String> {
+    let is_valid = value.parse::<usize>().is_ok_and(|width| width > 0);
+    (!is_valid).then(|| format!("invalid width {value:?}; use a number of columns"))
+}
+
+fn check_rulers(value: &str) -> Option<String> {
+    let mut columns = value.split([' ', ',']).filter(|column| !column.is_empty());
+    let wrong = columns.find(|column| column.parse::<u16>().is_err())?;
+    Some(format!(
+        "invalid ruler {wrong:?}; use columns such as \"80 100\""
+    ))
+}
+
+fn check_margin(value: &str) -> Option<String> {
+    let is_valid = value.parse::<u16>().is_ok();
+    (!is_valid).then(|| format!("invalid margin {value:?}; use a number of rows"))
+}
+
+fn tool_of(key: &str) -> Option<&str> {
+    Some(key.strip_prefix("tool.")?.split_once('.')?.0)
+}

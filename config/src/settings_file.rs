@@ -1,0 +1,159 @@
+//! The format of `settings.toml`. A line with a mistake is reported, and the rest applies.
+
+use std::collections::BTreeMap;
+
+use apex_core::replica::private::PATTERNS_SETTING;
+use toml::Value;
+
+use crate::settings::{self, SETTINGS};
+use crate::statements::{self, Statement};
+
+/// The file's name in the configuration directory.
+pub const NAME: &str = "settings.toml";
+
+const TEMPLATE_HEAD: &str = "\
+# apex's settings. To change one, remove the # before its name and edit its value.
+# Saving this file takes effect at once, except for values that a session has been
+# given with `apex set` or the palette.
+";
+
+/// The contents of a settings file.
+#[derive(Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct SettingsFile {
+    /// The values by key. `tool.a.b = 1` and `"tool.a.b" = "1"` mean the same.
+    pub values: BTreeMap<String, String>,
+    /// The line number of each key in `values`.
+    pub lines: BTreeMap<String, usize>,
+    /// The number of each line that was ignored, and the cause.
+    pub errors: Vec<(usize, String)>,
+    /// The number of each line that applies but is probably a mistake, and the cause.
+    pub warnings: Vec<(usize, String)>,
+    /// The text of the lines in `errors`.
+    ignored: String,
+}
+
+impl SettingsFile {
+    /// Parses the text of a file.
+    #[must_use]
+    pub fn parse(text: &str) -> Self {
+        let (statements, errors) = statements::read(text);
+        let mut file = Self {
+            errors,
+            ..Self::default()
+        };
+        for statement in statements {
+            file.add(statement);
+        }
+        let lines: Vec<_> = text.split_inclusive('\n').collect();
+        file.ignored = file
+            .errors
+            .iter()
+            .map(|(line, _)| lines[line - 1])
+            .collect();
+        file
+    }
+
+    /// Returns whether the file sets a key, or may be meant to on a line that was ignored.
+    #[must_use]
+    pub fn mentions(&self, key: &str) -> bool {
+        let name = key.rsplit('.').next().unwrap_or(key);
+        self.values.contains_key(key) || self.ignored.contains(name)
+    }
+
+    fn add(&mut self, Statement { line, path, value }: Statement) {
+        let key = path.join(".");
+        if value.is_table() {
+            return;
+        }
+        if let Some(cause) = settings::reserved(&key) {
+            return self.errors.push((line, cause));
+        }
+        let Some(text) = text_of(&key, value) else {
+            let cause = format!("{key} must be a string, number or boolean");
+            return self.errors.push((line, cause));
+        };
+        let repeated = self.lines.insert(key.clone(), line);
+        let cause = settings::warning(&key)
+            .or_else(|| settings::value_warning(&key, &text))
+            .or_else(|| Some(format!("{key} is also set on line {}", repeated?)));
+        self.warnings.extend(cause.map(|cause| (line, cause)));
+        self.values.insert(key, text);
+    }
+
+    /// Describes the errors and warnings in the order of their lines, as `line 3: CAUSE`.
+    #[must_use]
+    pub fn mistakes(&self) -> Vec<String> {
+        let mut all: Vec<_> = self.errors.iter().chain(&self.warnings).collect();
+        all.sort();
+        let describe = |(line, cause): &(usize, String)| format!("line {line}: {cause}");
+        all.into_iter().map(describe).collect()
+    }
+}
+
+fn text_of(key: &str, value: Value) -> Option<String> {
+    match value {
+        Value::String(text) => Some(text),
+        Value::Integer(number) => Some(number.to_string()),
+        Value::Float(number) => Some(number.to_string()),
+        Value::Boolean(truth) => Some(truth.to_string()),
+        Value::Array(items) if key == PATTERNS_SETTING => {
+            let patterns: Option<Vec<&str>> = items.iter().map(Value::as_str).collect();
+            Some(patterns?.join(":"))
+        }
+        Value::Array(_) | Value::Datetime(_) | Value::Table(_) => None,
+    }
+}
+
+/// Returns a file that explains every setting and changes none.
+#[must_use]
+pub fn template() -> String {
+    let entries = SETTINGS.iter().map(|setting| {
+        let (key, help, example) = (setting.key, setting.help, setting.example());
+        format!("\n# {help}\n# {key} = {example:?}\n")
+    });
+    TEMPLATE_HEAD.to_owned() + &entries.collect::<String>()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_mistake_costs_only_its_own_line() {
+        let file = SettingsFile::parse(
+            "\u{feff}theme = dark\r\npairs = false\r\nthme = 'x'\nindent = [1,\n\
+             reflow.width = 72\n'command.X' = 'y'\npairs = 'on'\n[tool.tidy]\noff = '*.md'",
+        );
+        let values = file.values.iter().map(|(key, it)| format!("{key}={it}"));
+        assert_eq!(
+            values.collect::<Vec<_>>().join(" "),
+            "pairs=on reflow.width=72 thme=x tool.tidy.off=*.md"
+        );
+        let mistakes = file.mistakes();
+        let expected = [
+            "line 1: ",
+            "line 3: unknown setting thme; did you mean theme?",
+            "line 4: ",
+            "line 6: command.X is internal state",
+            "line 7: pairs is also set on line 2",
+        ];
+        assert_eq!(mistakes.len(), expected.len(), "{mistakes:?}");
+        for (mistake, start) in mistakes.iter().zip(expected) {
+            assert!(mistake.starts_with(start), "{mistake}");
+        }
+    }
+
+    #[test]
+    fn the_template_sets_nothing_and_each_of_its_examples_is_valid() {
+        let mut text = template();
+        assert_eq!(SettingsFile::parse(&text), SettingsFile::default());
+        for setting in SETTINGS {
+            let start = format!("{} = ", setting.key);
+            text = text.replace(&format!("\n# {start}"), &format!("\n{start}"));
+        }
+        let file = SettingsFile::parse(&text);
+        assert_eq!(file.mistakes(), [""; 0]);
+        assert_eq!(file.values.len(), SETTINGS.len());
+    }
+}
