@@ -1,12 +1,14 @@
 //! Decides when output opens the panel, and when it is only a message.
 //!
 //! The panel opens for a new output window, for one that the user's command wrote, and for new
-//! errors or recovered text. A window that a tool updates by itself stays in the background.
+//! errors or recovered text. A window that a tool updates by itself stays in the background. A short
+//! error is a message. So is a command's short output, until the command has succeeded.
 
 use std::collections::BTreeMap;
 
 use apex_core::ids::{Version, ViewId, WindowId};
 use apex_core::model::buffer::{Buffer, is_errors_name};
+use apex_core::model::entry::MetaOp;
 use apex_core::model::proposal::Change;
 use apex_core::protocol::v2::ServerMessage;
 use apex_core::text::Span;
@@ -32,6 +34,16 @@ pub(super) struct Panel {
     shown: Option<(WindowId, u16)>,
     /// The window that toggling the panel shows.
     latest: Option<WindowId>,
+    command: Progress,
+}
+
+/// The state of the latest command.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Progress {
+    Running,
+    Failed,
+    #[default]
+    Succeeded,
 }
 
 /// An output window at the last update.
@@ -43,6 +55,8 @@ struct Output {
     unseen: u64,
     /// Whether the user closed the panel on a command that is still running.
     is_dismissed: bool,
+    /// Whether the unseen text is that of the user's command, and has only been a message so far.
+    is_result: bool,
 }
 
 impl Panel {
@@ -56,6 +70,19 @@ impl Panel {
         }
     }
 
+    pub(super) const fn on_command(&mut self) {
+        self.command = Progress::Succeeded;
+    }
+
+    pub(super) const fn on_meta(&mut self, op: &MetaOp) {
+        self.command = match op {
+            MetaOp::ProcStart { .. } => Progress::Running,
+            MetaOp::ProcExit { code: 0, .. } => Progress::Succeeded,
+            MetaOp::ProcExit { .. } => Progress::Failed,
+            _ => return,
+        };
+    }
+
     /// Reacts to new output. `printed` are the windows that the user's commands have written, and
     /// `awaits_tool` is whether the user's last input ran a tool's command.
     pub(super) fn update(&mut self, ws: &mut Workspace, printed: &[WindowId], awaits_tool: bool) {
@@ -66,6 +93,7 @@ impl Panel {
         }
         ws.arrange();
         let is_running = status::has_running_commands(ws);
+        let has_succeeded = self.command == Progress::Succeeded && ws.last_error().is_none();
         let (mut outputs, mut news) = (BTreeMap::new(), Vec::new());
         for &window in &ws.geometry.panes.catalog.outputs {
             let Some((_, buffer, _)) = ws.text(ViewId::Body(window)) else {
@@ -81,14 +109,17 @@ impl Panel {
             let is_shown = ws.geometry.panes.shown.panel == Some(window);
             let was_shown = self.shown.is_some_and(|(id, _)| id == window);
             output.is_dismissed = is_running && (output.is_dismissed || was_shown && !is_shown);
-            if !is_running && ws.message.text.is_empty() {
+            if !is_running && !output.is_result && ws.message.text.is_empty() {
                 // The user has seen the message about the earlier text.
                 output.unseen = output.len;
             }
             let is_new = matches!(known, Some(None));
-            if output.advance(buffer, is_requested) || is_new && !is_errors_name(buffer.name()) {
-                news.push((window, output.unseen));
+            let has_news = output.advance(buffer, is_requested);
+            let is_wanted = output.is_result && has_succeeded;
+            if has_news || is_wanted || is_new && !is_errors_name(buffer.name()) {
+                news.push((window, Some(output.unseen).filter(|_| !is_wanted)));
             }
+            output.is_result &= self.command == Progress::Running && !is_shown;
             if is_shown || was_shown {
                 output.unseen = output.len;
             }
@@ -97,7 +128,7 @@ impl Panel {
         self.outputs = Some(outputs);
         for (window, from) in news {
             self.latest = Some(window);
-            announce(ws, window, from);
+            announce(ws, window, from, self.command == Progress::Failed);
         }
         self.fit(ws);
     }
@@ -141,7 +172,7 @@ impl Output {
             version: buffer.version(),
             len,
             unseen: len,
-            is_dismissed: false,
+            ..Self::default()
         }
     }
 
@@ -153,6 +184,7 @@ impl Output {
             self.unseen = self.len;
         }
         self.is_dismissed &= !is_requested;
+        self.is_result |= is_requested;
         (self.version, self.len, self.unseen) = (buffer.version(), len, self.unseen.min(len));
         let is_urgent = buffer.is_unsaved() || is_errors_name(buffer.name()) && !self.is_dismissed;
         is_requested || has_grown && is_urgent
@@ -179,15 +211,15 @@ pub(super) fn escape(ws: &mut Workspace) -> bool {
     }
 }
 
-/// Shows a window's output from a position on, without moving the focus.
-fn announce(ws: &mut Workspace, window: WindowId, from: u64) {
+/// Shows a window's output without moving the focus. The text after `from` may become a message.
+fn announce(ws: &mut Workspace, window: WindowId, from: Option<u64>, has_failed: bool) {
     let panel = ws.geometry.panes.shown.panel;
     let found = ws.text(ViewId::Body(window));
     let Some((_, buffer, _)) = found.filter(|_| panel != Some(window)) else {
         return;
     };
     let is_in_use = panel.is_some() && ws.focus.and_then(ViewId::window) == panel;
-    let text = match as_message(ws, buffer, from) {
+    let text = match from.and_then(|from| as_message(ws, buffer, from)) {
         Some(text) => text,
         None if is_in_use => format!("there is output in {}", last_component(buffer.name())),
         None => {
@@ -200,7 +232,7 @@ fn announce(ws: &mut Workspace, window: WindowId, from: u64) {
     let is_alarm = ws.last_error().is_some();
     if !text.is_empty() && (!is_alarm || text.starts_with(&ws.relative(&ws.message.text))) {
         ws.info(text);
-        ws.message.is_alarm = is_alarm;
+        ws.message.is_alarm = is_alarm || has_failed;
     }
 }
 

@@ -544,6 +544,7 @@ impl Router {
             Ready::Command(invocation) => {
                 self.editor.end_undo_step();
                 self.resave.on_command(ws, &invocation);
+                self.panel.on_command();
                 let effects = self.commands.start(ws, invocation);
                 self.route_effects(ws, effects);
             }
@@ -690,6 +691,7 @@ impl Router {
 
     pub(super) fn route_meta(&mut self, ws: &mut Workspace, op: &MetaOp) {
         self.notices.on_meta(ws, op);
+        self.panel.on_meta(op);
         questions::on_meta(ws, op);
         if let MetaOp::LeaseRefuse {
             shard: Shard::Buffer(buffer),

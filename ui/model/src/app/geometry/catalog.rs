@@ -48,8 +48,12 @@ impl Catalog {
         }
         (self.outputs, self.documents) = all().partition(|window| is_output(state, *window));
         let (mut seen, mut counts) = (BTreeSet::new(), BTreeMap::new());
+        // Ids are in the order of opening only for each client, so known windows keep their place.
+        let mut order: Vec<_> = self.tabs.iter().map(|tab| tab.window).collect();
+        order.extend(self.documents.iter().chain(&self.outputs));
+        order.sort_by_key(|window| self.outputs.contains(window));
         let mut firsts = Vec::new();
-        for &window in self.documents.iter().chain(&self.outputs) {
+        for window in order {
             let buffer = state.buffer_of(ViewId::Body(window));
             if let Some(buffer) = buffer.filter(|buffer| seen.insert(*buffer)) {
                 let name = last_component(state.shown_name(buffer));

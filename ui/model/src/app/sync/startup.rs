@@ -164,11 +164,14 @@ impl Startup {
         let listing = only_listing(ws);
         let is_listed =
             |path: &str| listing.is_some_and(|(_, name)| name == path.trim_end_matches('/'));
+        // Behind a pane, a listing would only lengthen the file row.
+        let home = format!("{}/", path.trim_end_matches('/'));
+        let is_at_home = ws.has_panes() && ws.focus.is_some_and(|view| !is_away(ws, view, &home));
         if !files.is_empty() && !ws.session.is_acme() {
             let is_wanted = files.iter().any(|file| is_listed(&file.path));
             self.unwanted = listing.map(|(window, _)| window).filter(|_| !is_wanted);
         } else if replaces.is_some()
-            || files.is_empty() && !ws.session.is_watcher && !is_listed(&path)
+            || files.is_empty() && !ws.session.is_watcher && !is_listed(&path) && !is_at_home
         {
             let request = ws.session.request(|request| ClientMessage::FileOpen {
                 request,
@@ -290,6 +293,11 @@ fn only_listing(ws: &Workspace) -> Option<(WindowId, &str)> {
         .then(|| (window, body.name().trim_end_matches('/')))
 }
 
+/// Returns whether a view is outside a directory. A shell never is, wherever it has gone.
+fn is_away(ws: &Workspace, view: ViewId, home: &str) -> bool {
+    ws.terminal(view).is_none() && !ws.directory(view).starts_with(home)
+}
+
 fn show_home(
     ws: &mut Workspace,
     buffer: BufferId,
@@ -320,8 +328,7 @@ fn show_home(
     let home = ws.directory(ViewId::Body(window));
     let is_outdated = |focus: ViewId| match replaces {
         Some(_) => focus.window() == replaces,
-        // A shell keeps the keyboard across a reattach, wherever it has changed directory to.
-        None => ws.terminal(focus).is_none() && !ws.directory(focus).starts_with(&home),
+        None => is_away(ws, focus, &home),
     };
     if ws.focus.is_none_or(is_outdated) {
         ws.set_focus(ViewId::Body(window));

@@ -202,6 +202,33 @@ fn a_short_error_is_a_message_and_still_reaches_the_error_window() {
 }
 
 #[test]
+fn short_output_opens_the_panel_only_once_its_command_has_succeeded() {
+    for (code, expected) in [(0, "*a 80x20, +Errors 80x3"), (1, "*a 80x23")] {
+        let mut world = project(80, 24, &["a"]);
+        run(&mut world, "frob");
+        let process = world.authority.node_mut().new_process();
+        let (owner, command) = (SERVER, "frob".into());
+        let start = MetaOp::ProcStart {
+            process,
+            owner,
+            command,
+        };
+        world.authority.node_mut().append_meta(start).unwrap();
+        print(&mut world, "/t/+Errors", "a:1\n");
+        assert_eq!(
+            (world.status(0), visible(&world, 0)),
+            ("a:1".into(), "*a 80x23".into())
+        );
+        let exit = MetaOp::ProcExit { process, code };
+        world.authority.node_mut().append_meta(exit).unwrap();
+        world.pass(1);
+        assert_eq!(visible(&world, 0), expected);
+        world.act(0, "key Esc\nwait 1");
+        assert_eq!(visible(&world, 0), "*a 80x23");
+    }
+}
+
+#[test]
 fn output_never_takes_the_panel_or_the_keys_from_the_user() {
     let mut world = project(80, 24, &["a"]);
     print(&mut world, "/t/+Grep", "one\n");
