@@ -3,6 +3,7 @@
 use std::fs;
 
 use apex_core::ids::{SERVER, Shard, ViewId};
+use apex_core::model::buffer::Buffer;
 use apex_core::model::proposal::Change;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
@@ -28,23 +29,23 @@ fn after_kill_9_of_the_screen_text_undo_and_views_are_there() {
     pty.keys(TO_END);
     pty.keys(" two");
     wait_end(&mut peer, &path, "}\none two");
-    // What was acknowledged is what a kill may not take; the view is the last of it.
-    let (_, buffer) = peer.buffer(&path).unwrap();
-    let views: Vec<_> = buffer.views().collect();
-    let shown = pty.text();
+    // Keys that were typed while the file loaded reach the session before the view does.
+    let is_at_end = |buffer: &Buffer| {
+        let end = Span::at(buffer.text().len());
+        buffer
+            .views()
+            .any(|(_, view)| view.dot == end && view.origin > 0)
+    };
+    let shard = Shard::Buffer(peer.wait_buffer(&path, is_at_end));
+    let killed = peer.leader(shard);
     pty.kill();
 
     let mut pty = Pty::apex(&home, &[]);
     wait_window(&pty, &path);
     pty.wait_for("one two");
-    let (id, buffer) = peer.buffer(&path).unwrap();
-    assert_eq!(buffer.views().collect::<Vec<_>>(), views, "{shown}");
-    assert!(
-        views.iter().any(|(_, view)| view.origin > 0),
-        "the window was scrolled: {views:?}"
-    );
     // All windows are the new screen's now; the keyboard is where it was.
-    peer.wait(|peer| (peer.leader(Shard::Buffer(id)) != Some(SERVER)).then_some(()));
+    peer.wait(|peer| (![killed, Some(SERVER)].contains(&peer.leader(shard))).then_some(()));
+    assert!(is_at_end(peer.buffer(&path).unwrap().1));
     for expect in ["}\none", "}\n"] {
         pty.keys(UNDO);
         wait_end(&mut peer, &path, expect);
@@ -95,9 +96,9 @@ fn after_the_screen_was_closed_commands_and_the_tool_work_and_the_daemon_leads()
     assert_eq!(of(&["hash", "--attachment", &tool, "--json"]), ours);
 
     // A screen that comes back shows all of it and leads again.
-    let pty = Pty::apex(&home, &[]);
-    wait_window(&pty, &path);
+    let mut pty = Pty::apex(&home, &[]);
     wait_window(&pty, &other);
+    pty.click(Button::B1, pty.wait_for("a.txt"));
     pty.wait_for("zero  two");
     peer.wait(|peer| (peer.leader(Shard::Buffer(id)) != Some(SERVER)).then_some(()));
 }
@@ -107,9 +108,7 @@ fn undo_of_one_step_over_two_files_survives_the_screen_that_made_it() {
     let home = Home::new();
     let paths = ["a.txt", "b.txt"].map(|name| home.file(name, b"text\n"));
     let pty = Pty::apex(&home, &paths.each_ref().map(|path| text(path)));
-    for path in &paths {
-        wait_window(&pty, path);
-    }
+    pty.wait_for("a.txt  b.txt");
     let mut peer = Peer::follow(&home);
     // Leases come one by one: a proposal of all or nothing needs both in one hand.
     for path in &paths {
