@@ -71,7 +71,7 @@ fn the_screenshot_is_current() {
     ui.wait_for("Counts the characters");
     let svg = ui.wait("colours, and no progress in the tag", |screen| {
         let is_coloured = screen.colour_of("mod")? != screen.colour_of("count;")?;
-        (is_coloured && !screen.row(2).contains('[')).then(|| screen.svg())
+        (is_coloured && !screen.row(1).contains('[')).then(|| screen.svg())
     });
     check_current("docs/screenshot.svg", &svg);
 }

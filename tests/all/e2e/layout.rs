@@ -26,28 +26,54 @@ fn a_file_gets_the_screen_and_grants_get_one_line() {
     numbered(&home, "a");
     home.install("tidy");
     let mut ui = start(&home, &["a"], 80, 24);
-    for expected in [
-        "1 tool needs permission",
-        "21 a-21.",
-        "F1: help",
-        "apex tutor",
-        " 1:1",
-    ] {
+    for expected in ["1 tool needs permission", "22 a-22.", " 1:1"] {
         ui.wait_for(expected);
     }
     ui.click(Button::B1, ui.wait_for("-20."));
     ui.wait_for(" 20:2");
     run(&mut ui, "Grants");
     ui.wait_for("Grant tidy");
-    ui.wait_for("a-20.");
+    ui.wait_for("a-2");
     run(&mut ui, "seq -f out%g 50");
     ui.wait_for("out50");
     ui.wait_for("out46");
 }
 
 #[test]
+fn paths_are_relative_to_the_repository_and_panes_survive_a_reattach() {
+    let home = Home::new();
+    fs::create_dir_all(home.files().join("src")).unwrap();
+    home.git(&["init"]);
+    numbered(&home, "src/a");
+    numbered(&home, "src/b");
+    let start_in_src = |arguments: &[&str]| {
+        Pty::program(&home, (&program("apex"), arguments), (100, 24), |command| {
+            command.cwd(home.files().join("src"));
+        })
+    };
+    let mut ui = start_in_src(&["a"]);
+    ui.wait_for("□ src/a Del");
+    ui.wait_for("F1: help");
+    ui.keys("\x1b3");
+    run(&mut ui, "New b");
+    assert_eq!(ui.wait_for("□ src/b Del"), (50, 1));
+    run(&mut ui, "no-such-program");
+    assert_eq!(ui.wait_for("not found").1, 0, "a short error is a message");
+    run(&mut ui, "echo $((6*7))!");
+    ui.wait_for("□ src/+Errors Del");
+    ui.wait_for("│ 42!");
+    ui.keys("\x11");
+    ui.end();
+    let ui = start_in_src(&[]);
+    for expected in ["□ src/a Del", "□ src/b Del", "│ 42!"] {
+        ui.wait_for(expected);
+    }
+}
+
+#[test]
 fn twenty_files_leave_room_for_the_focused_one() {
     let home = Home::new();
+    home.use_columns();
     numbered(&home, "f0");
     let mut ui = start(&home, &["f0"], 80, 24);
     for n in 1..20 {
@@ -67,6 +93,7 @@ fn twenty_files_leave_room_for_the_focused_one() {
 #[test]
 fn a_new_window_takes_empty_rows_first() {
     let home = Home::new();
+    home.use_columns();
     home.file("short", b"first\nlast\n");
     numbered(&home, "long");
     let mut ui = start(&home, &["short"], 80, 50);
@@ -78,6 +105,7 @@ fn a_new_window_takes_empty_rows_first() {
 #[test]
 fn output_gets_a_second_column_on_a_wide_screen() {
     let home = Home::new();
+    home.use_columns();
     numbered(&home, "a");
     numbered(&home, "b");
     let mut ui = start(&home, &["a"], 160, 50);
@@ -109,7 +137,7 @@ fn a_long_path_is_shortened_and_lines_wrap_at_words() {
     ui.wait_for("↪ overflowing");
     ui.keys("typed");
     let undo = ui.wait_for("Undo Put");
-    assert_eq!(undo.1, 2);
+    assert_eq!(undo.1, 1);
     ui.click(Button::B2, undo);
     ui.wait_gone("typed");
     home.ok(&["set", "line-numbers", "off"]);

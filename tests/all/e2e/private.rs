@@ -122,7 +122,7 @@ fn arguments_of_term_and_win_are_not_stored() {
         let (_, mut pty) = private_screen(&home);
         run(&mut pty, &format!("{command} -c 'echo be\"\"gun; read x'"));
         pty.wait_for("begun");
-        pty.wait_for("/-private");
+        pty.wait_for("-private Del");
         assert!(!home.ok(&["term", "ls"]).contains(SECRET));
         assert_not_stored(&home);
     }
@@ -131,6 +131,7 @@ fn arguments_of_term_and_win_are_not_stored() {
 #[test]
 fn a_private_selection_that_a_chord_passes_to_term_is_not_its_name() {
     let home = Home::new();
+    home.use_columns();
     let _daemon = home.daemon();
     let (_, mut pty) = private_screen(&home);
     home.ok(&["open", text(&home.file("guide", b"public: Term"))]);
@@ -140,7 +141,7 @@ fn a_private_selection_that_a_chord_passes_to_term_is_not_its_name() {
     for (button, action) in [(1, 'M'), (0, 'M'), (0, 'm'), (1, 'm')] {
         pty.keys(&format!("\x1b[<{button};{};{}{action}", x + 10, y + 1));
     }
-    pty.wait_for("/-private");
+    pty.wait_for("-private Del");
     assert!(!home.ok(&["term", "ls"]).contains(SECRET));
 }
 

@@ -123,7 +123,7 @@ fn win_sends_lines_that_are_edited_freely_until_then() {
     pty.wait_for("Del Snarf");
     pty.keys(PROMPT);
     pty.keys("win env PS1=prompt: sh\r");
-    pty.wait_for("/-env Del");
+    pty.wait_for("-env Del");
     pty.wait_for("│ prompt:");
     // To its end, behind the prompt.
     pty.keys("\x1b[1;5F");

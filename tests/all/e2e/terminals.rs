@@ -26,7 +26,7 @@ pub(crate) fn open_shell(pty: &mut Pty) {
     pty.keys(TO_END);
     pty.keys(" Term");
     pty.keys(EXECUTE);
-    pty.wait_for("/-");
+    pty.wait_for("Look Send");
     // Its echo would look like the answer.
     pty.keys("stty -echo; PS1=; echo the shell is r'eady'\r");
     pty.wait_for("the shell is ready");

@@ -170,7 +170,7 @@ fn ssh_ignores_login_options_and_the_agent_survives_a_reconnect() {
         &mut ui,
         "Term while read n; do ssh-add -l; echo try $n $?; done",
     );
-    ui.wait_for("/-");
+    ui.wait_for("Look Send");
     ui.keys("a\r");
     ui.wait_for("try a 1");
 

@@ -3,6 +3,7 @@
 use std::fs;
 
 use apex_tests::harness::home::program;
+use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Ended, Home, Peer};
 
 use super::{CLOSE, command, current, terminal, wait_cursor, write};
@@ -59,9 +60,10 @@ fn a_nested_call_uses_the_running_ui() {
     ui.wait_for("notes");
     command(&mut ui, "Term apex +2 notes; echo status $?");
     wait_cursor(&home, "notes:2:1");
-    ui.wait_for("status 0");
     ui.keys("!");
     ui.wait_for("!two");
+    ui.click(Button::B1, ui.wait_for("-apex"));
+    ui.wait_for("status 0");
 }
 
 #[test]

@@ -132,7 +132,7 @@ fn next_error_and_look_agree_on_the_file_or_on_why_there_is_none() {
             wait_cursor(&home, &format!("{expected}:2:1"));
             in_window(&home, &format!("{root}/{expected}"), &["exec", "Del"]);
         } else {
-            ui.wait_for(&expected);
+            ui.wait_for(&expected.replace(&format!("{root}/"), ""));
         }
     }
 }

@@ -62,10 +62,10 @@ fn break_build_fix_and_commit_a_cargo_project() {
 
     command(&mut ui, "Term");
     ui.wait_for("ready>");
-    ui.keys("git commit -qa; echo status $?\r");
+    ui.keys("git commit -qa; echo result $?\r");
     wait_cursor(&home, ".git/COMMIT_EDITMSG:1:1");
     ui.keys(&["Silence the demo", PUT, CLOSE].concat());
-    ui.wait_for("status 0");
+    ui.wait_for("result 0");
     ui.keys("git log --format='<%s>' | cat\r");
     ui.wait_for("<Silence the demo>");
     assert_eq!(
