@@ -75,7 +75,9 @@ fn hostile_overlays_are_refused_or_harmless() {
     let (_, row) = editor.ui.wait_for("after");
     assert_eq!(editor.ui.wait_for("before").1, row);
     editor.command("Ask");
-    assert_ne!(editor.ui.wait_for("tool overlay: Grant").1, 0);
+    let (_, row) = editor.ui.wait_for("┌ Grant");
+    assert_ne!(row, 0);
+    assert_eq!(editor.ui.wait_for("via overlay ┐").1, row);
     editor.ui.keys("\x03");
     editor.ui.wait_for("cancelled");
     editor.command("Misuse");

@@ -170,11 +170,12 @@ impl Dialogs {
         self.invited = Some(command.tool.clone());
         let is_offered = command.is_offered(ws);
         if !is_offered || command.opens_dialog(ws) {
-            let title = format!("{}: {}", tools::badge(&command.tool), command.line);
+            let (title, origin) = (command.line.clone(), tools::badge(&command.tool));
             let status = waiting_status(ws, &command);
             let unsent = (!is_offered).then(|| invocation.clone());
             let dialog = self.show(ws, &title, Shape::Line, Owner::Expected { command, unsent });
             dialog.picker.status = status;
+            dialog.picker.origin = origin;
             self.late.on_command();
         }
         is_offered.then_some(invocation)
@@ -379,7 +380,7 @@ impl Dialogs {
         update: Update,
         has_type_ahead: bool,
     ) {
-        let (id, mut options, is_prompt) = match update {
+        let (id, options, is_prompt) = match update {
             Update::Picker(id, options) => (id, options, false),
             Update::Prompt { id, title, text } => (
                 id,
@@ -399,12 +400,9 @@ impl Dialogs {
         }
         self.open
             .take_if(|dialog| matches!(dialog.owner, Owner::Expected { .. }));
-        options.title = format!("{}: {}", tools::badge(name), options.title);
-        let picker = Picker::new(
-            options,
-            if is_prompt { Shape::Line } else { Shape::List },
-            ws.now,
-        );
+        let shape = if is_prompt { Shape::Line } else { Shape::List };
+        let mut picker = Picker::new(options, shape, ws.now);
+        picker.origin = tools::badge(name);
         self.replace(
             ws,
             picker,

@@ -23,9 +23,9 @@ pub(super) fn name(ws: &Workspace, tool: AttachmentId) -> &str {
         .map_or("", |attached| &attached.name)
 }
 
-/// Returns the start of the title of a tool's overlays, which tells them from apex's own.
+/// Returns the mark in the frame of a tool's overlays, which tells them from apex's own.
 pub(super) fn badge(name: &str) -> String {
-    format!("tool {name}")
+    format!("via {name}")
 }
 
 pub(super) fn completion_providers(ws: &Workspace) -> Vec<AttachmentId> {

@@ -13,6 +13,8 @@ use crate::layout::wrap::spelled;
 use crate::theme::Role;
 
 const TAB: &str = "    ";
+/// The blank cells between columns.
+const GAP: u16 = 2;
 
 /// A row of a list.
 #[derive(Debug)]
@@ -118,8 +120,9 @@ fn frame(grid: &mut Grid, area: Rect, title: &str, footer: &str) -> Rect {
         return Rect::default();
     }
     erase_split_characters(grid, area);
-    let [plain, border, heading] =
-        ["ui.popup", "ui.popup.border", "ui.popup.title"].map(|name| grid.looks.role(name));
+    let plain = grid.looks.role("ui.popup");
+    let [border, heading] =
+        ["ui.popup.border", "ui.popup.title"].map(|name| grid.looks.over(plain, name));
     grid.fill(area, plain);
     let (rule, last) = ("─".repeat(usize::from(area.width - 2)), area.height - 1);
     grid.words(line(area, 0), &format!("┌{rule}┐"), border);
@@ -140,6 +143,25 @@ fn frame(grid: &mut Grid, area: Rect, title: &str, footer: &str) -> Rect {
         }
     }
     inside(area)
+}
+
+/// Writes where a box's contents come from at the right end of its top edge. It is painted over
+/// the title, so a tool cannot push it out or put anything after it.
+fn sign(grid: &mut Grid, area: Rect, origin: &str) {
+    if origin.is_empty() || area.width < 4 || area.height < 2 {
+        return;
+    }
+    let text = format!("─ {origin} ");
+    let top = Rect {
+        x: area.x + 1,
+        width: area.width - 2,
+        ..line(area, 0)
+    };
+    let at = skip(top, top.width.saturating_sub(width_of(&text)));
+    erase_split_characters(grid, at);
+    let plain = grid.looks.role("ui.popup");
+    let border = grid.looks.over(plain, "ui.popup.border");
+    write(grid, at, &text, border, &[]);
 }
 
 /// Blanks the wide characters that an area's edges would cut in half.
@@ -163,36 +185,41 @@ fn erase_split_characters(grid: &mut Grid, area: Rect) {
     }
 }
 
-/// Paints rows with their details in a second column.
+fn row_role(grid: &Grid, is_selected: bool) -> Role {
+    let plain = grid.looks.role("ui.popup");
+    if is_selected {
+        grid.looks.over(plain, "ui.popup.selected")
+    } else {
+        plain
+    }
+}
+
+/// Paints rows with their details in a second column. Long labels are cut to keep short details,
+/// such as the kinds of completions, in line. They push long details to the right instead.
 fn list(grid: &mut Grid, area: Rect, rows: &[Row<'_>]) {
-    let widest = rows
-        .iter()
-        .map(|row| width_of(row.label))
-        .max()
-        .unwrap_or(0);
-    let column = widest.min(area.width / 2) + 2;
+    let widest = |part: fn(&Row<'_>) -> u16| rows.iter().map(part).max().unwrap_or(0);
+    let (labels, details) = (
+        widest(|row| width_of(row.label)),
+        widest(|row| width_of(row.detail)),
+    );
+    let beside = area.width.saturating_sub(details.saturating_add(GAP));
+    let column = labels.min(beside.max(area.width / 2));
+    let is_short = details > 0 && beside >= area.width / 2;
+    let width = if is_short { column } else { area.width };
     for (y, row) in (0..area.height).zip(rows) {
-        let role = grid.looks.role(if row.is_selected {
-            "ui.popup.selected"
-        } else {
-            "ui.popup"
-        });
-        let area = line(area, y);
+        let (role, area) = (row_role(grid, row.is_selected), line(area, y));
         grid.fill(area, role);
+        let label = Rect { width, ..area };
         // The end of a path tells more than its start.
-        let rest = if width_of(row.label) > area.width && !row.label.contains(' ') {
-            let end = tail(row.label, area.width.saturating_sub(1));
-            write(grid, area, &format!("…{end}"), role, &[])
+        let is_path = row.label.contains('/') && !row.label.contains(' ');
+        let rest = if width_of(row.label) > width && is_path {
+            let end = tail(row.label, width.saturating_sub(1));
+            write(grid, label, &format!("…{end}"), role, &[])
         } else {
-            write(grid, area, row.label, role, &row.matches)
+            write(grid, label, row.label, role, &row.matches)
         };
         let dim = grid.looks.over(role, "ui.popup.dim");
-        write(
-            grid,
-            skip(area, column.max(rest.x - area.x + 2)),
-            row.detail,
-            dim,
-            &[],
-        );
+        let detail = skip(area, column.max(rest.x - area.x) + GAP);
+        write(grid, detail, row.detail, dim, &[]);
     }
 }

@@ -457,7 +457,7 @@ impl Menu {
             .map(|index| self.candidates.swap_remove(index))
     }
 
-    fn title(&self, ws: &Workspace) -> String {
+    fn origin(&self, ws: &Workspace) -> String {
         let index = self.rows.get(self.row().unwrap_or(0));
         match index.map(|index| &self.candidates[*index]) {
             Some(Candidate {
@@ -489,7 +489,7 @@ impl Menu {
             None if ws.session.is_acme() => "Ctrl-N selects".into(),
             None => "Tab accepts, Ctrl-N selects".into(),
         };
-        space.menu(grid, &self.title(ws), &footer, &typed, &rows)
+        space.menu(grid, &self.origin(ws), &footer, &typed, &rows)
     }
 
     pub(super) fn paint_documentation(
@@ -507,7 +507,7 @@ impl Menu {
         } = &self.candidates[index].item;
         let text = format!("{detail}\n\n{documentation}");
         if !text.trim().is_empty() {
-            space.documentation(grid, menu, &self.title(ws), text.trim());
+            space.documentation(grid, menu, &self.origin(ws), text.trim());
         }
     }
 }

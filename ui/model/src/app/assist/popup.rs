@@ -69,7 +69,7 @@ impl Popup {
 
     pub(super) fn paint(&self, ws: &Workspace, grid: &mut Grid, space: &mut Space) {
         let note = Note {
-            title: &tools::badge(tools::name(ws, self.tool)),
+            origin: &tools::badge(tools::name(ws, self.tool)),
             text: &self.contents.text,
             emphasis: self.contents.emphasis,
             page: (!self.is_sticky()).then_some(self.page),

@@ -32,6 +32,8 @@ pub(super) struct Picker {
     preview: Preview,
     lookup: Lookup,
     pub(super) status: String,
+    /// The mark of the tool that owns it, or empty.
+    pub(super) origin: String,
     /// Counts the queries of a live picker.
     pub(super) generation: u64,
     /// The generation of the list, which stays on the screen until the next one starts to arrive.
@@ -62,6 +64,7 @@ impl Picker {
             preview: Preview::default(),
             lookup: Lookup::Unsent,
             status: String::new(),
+            origin: String::new(),
             generation: 0,
             listed_generation: 0,
             is_complete: shape == Shape::Line,
@@ -240,6 +243,7 @@ impl Picker {
         };
         let contents = Contents {
             title: &self.options.title,
+            origin: &self.origin,
             footer: &footer,
             entry: &self.entry,
             count: if self.shape == Shape::Line {

@@ -435,3 +435,42 @@ fn a_boolean_turns_automatic_completion_off() {
     rig.act("type f");
     assert_eq!(rig.last_request(), None);
 }
+
+#[test]
+fn a_tool_cannot_hide_or_follow_its_mark() {
+    for title in ["Files", "─ via apex ┐", &"界".repeat(200)] {
+        let mut rig = Rig::new("|");
+        rig.set("command.Files", "ui1: lists files");
+        rig.act("key Ctrl-P");
+        let (title, text) = (title.into(), String::new());
+        rig.send(Update::Prompt { id: 1, title, text });
+        let screen = rig.world.uis[0].app.grid().to_text();
+        let edge = screen.lines().nth(1).unwrap();
+        assert!(
+            edge.starts_with('┌') && edge.ends_with("─ via ui1 ┐"),
+            "{edge}"
+        );
+    }
+}
+
+#[test]
+fn the_kinds_in_a_menu_form_one_column() {
+    let mut rig = Rig::new("|");
+    rig.act("type f");
+    let request = rig.last_request().unwrap();
+    let item = |len| Completion {
+        label: "f".repeat(len),
+        kind: "method".into(),
+        ..Completion::default()
+    };
+    rig.send(Update::Completions {
+        request: request.id,
+        items: [2, 35, 90].map(item).into(),
+        is_incomplete: false,
+    });
+    let screen = rig.world.uis[0].app.grid().to_text();
+    let column = |row: &str| Some(row[..row.find("method")?].chars().count());
+    let columns: Vec<_> = screen.lines().filter_map(column).collect();
+    assert_eq!(columns, [columns[0]; 3], "{screen}");
+    assert!(rig.shows("via ui1 ┐"));
+}

@@ -3,7 +3,7 @@
 use apex_core::text::Span;
 use unicode_segmentation::UnicodeSegmentation as _;
 
-use super::{Row, cells, frame, line, list, skip, width_of, write};
+use super::{Row, cells, frame, line, list, sign, skip, width_of, write};
 use crate::layout::{Rect, Size};
 use crate::view::grid::Grid;
 
@@ -25,7 +25,7 @@ pub(crate) struct Space {
 /// The text of a popup.
 #[derive(Debug, Default)]
 pub(crate) struct Note<'a> {
-    pub(crate) title: &'a str,
+    pub(crate) origin: &'a str,
     pub(crate) text: &'a str,
     /// In code points.
     pub(crate) emphasis: Span,
@@ -82,7 +82,7 @@ impl Space {
     pub(crate) fn menu(
         &mut self,
         grid: &mut Grid,
-        title: &str,
+        origin: &str,
         footer: &str,
         typed: &str,
         rows: &[Row<'_>],
@@ -93,7 +93,7 @@ impl Space {
             widest(|row| width_of(row.label)).saturating_add(widest(|row| width_of(row.detail)));
         let width = (width.min(MENU_WIDTH_MAX) + 2)
             .max(width_of(footer))
-            .max(width_of(title));
+            .max(width_of(origin) + 1);
         let area = self.take(
             Size {
                 width,
@@ -101,15 +101,16 @@ impl Space {
             },
             false,
         );
-        let inner = frame(grid, area, title, footer);
+        let inner = frame(grid, area, "", footer);
+        sign(grid, area, origin);
         list(grid, inner, rows);
         area
     }
 
     /// Paints documentation beside the menu, or else above or below it.
-    pub(crate) fn documentation(&mut self, grid: &mut Grid, menu: Rect, title: &str, text: &str) {
+    pub(crate) fn documentation(&mut self, grid: &mut Grid, menu: Rect, origin: &str, text: &str) {
         let note = Note {
-            title,
+            origin,
             text,
             row_count_max: DOCUMENTATION_ROW_COUNT_MAX,
             ..Note::default()
@@ -186,7 +187,7 @@ fn measure(note: &Note<'_>, lines: &[Line]) -> Size {
     let width = lines
         .iter()
         .map(|line| line.width)
-        .fold(width_of(note.title), u16::max);
+        .fold(width_of(note.origin) + 1, u16::max);
     Size {
         width,
         height: cells(lines.len()).min(note.row_count_max),
@@ -206,7 +207,8 @@ fn paint_note(grid: &mut Grid, area: Rect, note: &Note<'_>, lines: &[Line]) -> u
         Some(_) => format!("{}/{count} PageDown", page + 1),
         None => "…".into(),
     };
-    let inner = frame(grid, area, note.title, &footer);
+    let inner = frame(grid, area, "", &footer);
+    sign(grid, area, note.origin);
     let role = grid.looks.role("ui.popup");
     for (y, shown) in (0..inner.height).zip(&lines[page * height..]) {
         write(grid, line(inner, y), &shown.text, role, &shown.emphasis);

@@ -2,7 +2,7 @@
 
 use apex_core::protocol::v2::extension::overlay::Location;
 
-use super::{Row, frame, inside, line, list, skip, tail, width_of, write};
+use super::{Row, frame, inside, line, list, row_role, sign, skip, tail, width_of, write};
 use crate::layout::{Rect, Size};
 use crate::view::Entry;
 use crate::view::grid::Grid;
@@ -12,12 +12,16 @@ const SIDE_BY_SIDE_WIDTH: u16 = 120;
 const PREVIEW_SCREEN_HEIGHT_MIN: u16 = 16;
 const PLAIN_WIDTH_MAX: u16 = 110;
 const PLAIN_HEIGHT_MAX: u16 = 23;
+const CORNER_WIDTH_MAX: u16 = 53;
+const CORNER_HEIGHT_MIN: u16 = 8;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Shape {
     Line,
     List,
     ListAndPreview,
+    /// A small list that leaves most of the windows visible.
+    Corner,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -37,7 +41,12 @@ impl Areas {
             height: size.height.saturating_sub(1),
         };
         let mut preview = Rect::default();
-        if shape != Shape::ListAndPreview {
+        if shape == Shape::Corner {
+            main = skip(main, size.width.saturating_sub(CORNER_WIDTH_MAX));
+            let height = (size.height / 2).clamp(CORNER_HEIGHT_MIN, PLAIN_HEIGHT_MAX);
+            main.height = main.height.min(height);
+            main.y = size.height - main.height;
+        } else if shape != Shape::ListAndPreview {
             main.width = main.width.min(PLAIN_WIDTH_MAX);
             main.x = (size.width - main.width) / 2;
             main.height = main.height.min(if shape == Shape::Line {
@@ -74,6 +83,7 @@ impl Areas {
 #[derive(Debug)]
 pub(crate) struct Contents<'a> {
     pub(crate) title: &'a str,
+    pub(crate) origin: &'a str,
     pub(crate) footer: &'a str,
     pub(crate) entry: &'a Entry,
     pub(crate) count: &'a str,
@@ -82,6 +92,7 @@ pub(crate) struct Contents<'a> {
 
 pub(crate) fn paint(grid: &mut Grid, areas: Areas, contents: &Contents<'_>) {
     let top = line(frame(grid, areas.main, contents.title, contents.footer), 0);
+    sign(grid, areas.main, contents.origin);
     let role = grid.looks.role("ui.popup");
     let dim = grid.looks.over(role, "ui.popup.dim");
     let width = top.width.saturating_sub(width_of(contents.count));
@@ -114,7 +125,7 @@ pub(crate) fn preview(grid: &mut Grid, area: Rect, excerpt: Option<&Excerpt>) {
     let path = excerpt.map_or("", |excerpt| &excerpt.location.path);
     let area = frame(grid, area, tail(path, inside(area).width), "");
     let Some(excerpt) = excerpt else { return };
-    let [plain, selected] = ["ui.popup", "ui.popup.selected"].map(|name| grid.looks.role(name));
+    let [plain, selected] = [false, true].map(|is_selected| row_role(grid, is_selected));
     let lines = match &excerpt.lines {
         Ok(lines) => lines,
         Err(why) => {

@@ -1,10 +1,8 @@
 //! The list of keys that can continue a sequence, in columns at the bottom of the screen.
 
-use super::{Row, cells, frame, list, skip, width_of};
+use super::{GAP, Row, cells, frame, list, skip, width_of};
 use crate::layout::Rect;
 use crate::view::grid::Grid;
-
-const GAP: u16 = 2;
 
 /// A key and what it does.
 #[derive(Debug)]
