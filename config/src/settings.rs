@@ -110,7 +110,7 @@ pub const SETTINGS: &[Setting] = &[
         .choices(&["panes", "columns"])
         .in_acme("columns"),
     Setting::new(THEME, "auto")
-        .help("`auto`, `light`, `dark`, `acme`, `terminal`, or a theme file's name.")
+        .help("The name of a theme, such as `dark` or `dracula`. `Theme` lists them.")
         .in_acme("acme"),
     Setting::new("line-numbers", "on")
         .help("`relative` counts from the cursor. `off` is the acme preset's default.")

@@ -258,7 +258,7 @@ fn surroundings(report: Option<&str>) -> Event {
         .and_then(rgb::from_report)
         .or_else(|| rgb::from_variable(&env::var("COLORFGBG").ok()?))
         .unwrap_or_default();
-    Event::Surroundings(Surroundings::new(depth(), background, themes::read))
+    Event::Surroundings(Surroundings::new(depth(), background, themes::FILES))
 }
 
 /// Waits for input for less than a second. Returns whether there may be some.

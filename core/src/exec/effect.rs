@@ -26,7 +26,7 @@ pub enum UiCommand {
     Paste,
     /// Send this text, or else the selection or the clipboard, to the window's program.
     Send(String),
-    /// Choose a theme by name.
+    /// Choose a theme by name, or from a list if the name is empty.
     Theme(String),
     /// Quit the UI.
     Exit,

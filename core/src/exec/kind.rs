@@ -37,6 +37,8 @@ pub enum Kind {
     Sessions,
     /// May set variables, whose values must stay out of the journal.
     Variables,
+    /// Chooses a theme, or opens the list of them. Only a UI knows their names.
+    Themes,
 }
 
 impl Kind {

@@ -301,11 +301,9 @@ const COMMANDS: &[Command] = &[
     Command::new("Theme", |cx, call| {
         cx.in_ui(call.view, UiCommand::Theme(call.argument.clone()))
     })
-    .help("choose the colours: auto, light, dark, acme or your own")
-    .taking(
-        "NAME",
-        Completion::Words(&["acme", "auto", "dark", "light", "terminal"]),
-    )
+    .help("choose a colour theme, by name or from a list with a preview")
+    .taking("[NAME]", Completion::None)
+    .kind(Kind::Themes)
     .immediate(),
     Command::new("Trust", permissions::trust)
         .help("let tools run the project's code (--list, --revoke)")

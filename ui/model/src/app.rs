@@ -347,6 +347,8 @@ impl App {
                 }
             }
             self.router.themes.update(&mut self.ws);
+            let selected = self.router.overlays.dialogs.selected_theme();
+            self.router.themes.preview(&mut self.ws, selected);
             // Windows do not move under a pressed button.
             if self.router.pointer.is_idle() {
                 placement::update(
@@ -615,7 +617,7 @@ impl App {
     }
 
     /// Returns the loaded theme, once the session is attached.
-    pub(crate) const fn scheme(&self) -> Option<&Arc<Scheme>> {
+    pub(crate) fn scheme(&self) -> Option<&Arc<Scheme>> {
         self.router.themes.scheme()
     }
 

@@ -1,25 +1,35 @@
 //! The roles of cells, and the themes that give them colours.
 //!
-//! The view paints roles and style names. Themes are TOML files; the built-in ones are in
-//! `ui/model/themes/`. A terminal without true colour gets the nearest of 256 colours.
+//! The view paints roles and style names. A theme is a TOML file in apex's or Helix's format, or
+//! one of the bundled third-party themes. The built-in ones are in `ui/model/themes/`. A terminal
+//! without true colour gets the nearest of 256 colours.
 
+mod bundled;
 mod depth;
-pub mod file;
+mod error;
+mod file;
 #[cfg(test)]
 mod file_tests;
+mod helix;
+mod import;
+mod load;
+mod palette;
 pub mod printed;
 pub mod rgb;
 mod role;
 pub mod scheme;
 pub mod sgr;
+mod source;
 
 use std::sync::{Arc, OnceLock};
 
 pub use self::depth::Depth;
-use self::file::Reader;
+pub use self::error::ThemeError;
+pub use self::load::load;
 use self::rgb::Rgb;
 pub use self::role::{Look, Mark, Role, Surface, Tone};
 use self::scheme::Scheme;
+pub use self::source::{Files, Location};
 
 /// What a front end knows about the user's terminal and theme files.
 #[derive(Clone, Copy, Debug)]
@@ -29,18 +39,18 @@ pub struct Surroundings {
     pub depth: Depth,
     /// The colour behind the UI.
     pub background: Rgb,
-    /// Reads a theme file of the user.
-    pub read: Reader,
+    /// The user's theme files.
+    pub files: Files,
 }
 
 impl Surroundings {
     /// Describes a screen, and how to read theme files.
     #[must_use]
-    pub const fn new(depth: Depth, background: Rgb, read: Reader) -> Self {
+    pub const fn new(depth: Depth, background: Rgb, files: Files) -> Self {
         Self {
             depth,
             background,
-            read,
+            files,
         }
     }
 }
@@ -99,7 +109,7 @@ impl Colours {
             [const { [const { OnceLock::new() }; 3] }; 4];
         LOADED[self.depth as usize][self.theme as usize].get_or_init(|| {
             let name = self.depth.required_theme().unwrap_or(self.theme.name());
-            Arc::new(file::load(name, false, |_| Ok(None)).expect("built-in themes are valid"))
+            Arc::new(load(name, false, Files::NONE).expect("built-in themes are valid"))
         })
     }
 }

@@ -23,6 +23,7 @@ use self::sources::{Entries, Target};
 use super::bindings::Bindings;
 use super::intent::Intent;
 use super::overlay::{Context, Overlay, Presence, Response};
+use super::themes;
 use super::tools::{self, ToolCommand};
 use super::workspace::Workspace;
 use super::{settings, windows};
@@ -39,6 +40,8 @@ enum Owner {
     Sessions(RequestId, String),
     /// The recent files, each of which has a location.
     Files,
+    /// The themes, whose labels are their names.
+    Themes,
     /// A command that needs arguments.
     Arguments(String),
     /// The setting with this key, which needs a value.
@@ -124,6 +127,29 @@ impl Dialogs {
     /// Returns whether the user's last input ran a tool's command or answered its dialog.
     pub(super) const fn awaits_tool(&self) -> bool {
         self.invited.is_some()
+    }
+
+    /// Lists themes by name and description, with the session's selected.
+    pub(super) fn show_themes(&mut self, ws: &mut Workspace, mut all: Vec<(String, String)>) {
+        let name = themes::current(ws);
+        let current = all.iter().position(|(known, _)| known == name);
+        if current.is_none() {
+            all.insert(0, (name.into(), "current".into()));
+        }
+        let item = |(label, detail)| overlay::Item {
+            label,
+            detail,
+            location: None,
+        };
+        let picker = &mut self.show(ws, "Themes", Shape::Corner, Owner::Themes).picker;
+        picker.add(0, all.into_iter().map(item).collect(), true);
+        picker.list.step();
+        picker.list.move_by(current.unwrap_or(0).cast_signed());
+    }
+
+    pub(super) fn selected_theme(&self) -> Option<&str> {
+        let Dialog { picker, owner } = self.open.as_ref()?;
+        matches!(owner, Owner::Themes).then(|| picker.list.selected_label())?
     }
 
     /// Runs `Sessions`: switches to the named session, or lets the user pick one.
@@ -284,6 +310,10 @@ impl Dialogs {
         match owner {
             Owner::BuiltIn(targets) => self.choose(ws, &targets, &choice),
             Owner::Setting(key) => settings::set(ws, key, choice.query.trim()),
+            Owner::Themes => {
+                let name = picker.list.selected_label()?;
+                self.chosen = Some(Input::command(format!("Theme {name}")));
+            }
             Owner::Arguments(name) => {
                 return Some(Intent::Submit(format!("{name} {}", choice.query)));
             }
@@ -594,6 +624,7 @@ pub(super) fn built_in(ws: &Workspace, invocation: &Invocation) -> Option<UiComm
         _ if exec::is_tool_command(ws.state(), text) => None,
         Kind::Palette => Some(UiCommand::Palette),
         Kind::Windows => Some(UiCommand::Windows),
+        Kind::Themes => Some(UiCommand::Theme(String::new())),
         Kind::Sessions => Some(UiCommand::Sessions(String::new())),
         _ => None,
     }

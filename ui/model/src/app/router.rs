@@ -503,7 +503,8 @@ impl Router {
                 self.route(ws, Some(Intent::command(ws.command_view(), line)));
             }
             Intent::Complete(line) => {
-                let next = self.completer.complete_line(ws, &line);
+                let next = self.themes.complete(&line);
+                let next = next.or_else(|| self.completer.complete_line(ws, &line));
                 self.route(ws, next);
             }
             Intent::Suggest { typed, candidates } => {
@@ -630,6 +631,9 @@ impl Router {
                     .terminal
                     .send_line(ws, view, &text, self.clipboard.text());
                 self.route(ws, next);
+            }
+            UiCommand::Theme(name) if name.is_empty() => {
+                self.overlays.dialogs.show_themes(ws, self.themes.list());
             }
             UiCommand::Theme(name) => self.themes.choose(ws, &name),
             UiCommand::Exit => self

@@ -29,6 +29,7 @@ mod screens;
 mod script;
 mod search;
 mod snippets;
+mod themes;
 mod windows;
 
 use std::collections::{BTreeMap, VecDeque};

@@ -57,6 +57,25 @@ pub(crate) fn is_light(rgb: Rgb) -> bool {
     contrast(rgb, BLACK) > contrast(rgb, WHITE)
 }
 
+/// Returns black or white, whichever stands out more on a background.
+pub(super) fn opposite(background: Rgb) -> Rgb {
+    if is_light(background) { BLACK } else { WHITE }
+}
+
+/// Returns the sum of the differences of the channels. Unlike contrast, it also sees hue.
+pub(super) fn distance(one: Rgb, other: Rgb) -> u16 {
+    let channels = one.into_iter().zip(other);
+    channels.map(|(a, b)| u16::from(a.abs_diff(b))).sum()
+}
+
+/// Returns the colour that is `percent` of the way from one to another.
+pub(super) fn mix(from: Rgb, to: Rgb, percent: u16) -> Rgb {
+    std::array::from_fn(|index| {
+        let sum = u16::from(from[index]) * (100 - percent) + u16::from(to[index]) * percent;
+        u8::try_from(sum / 100).unwrap_or(u8::MAX)
+    })
+}
+
 /// Returns `text` in steps towards black or white, whichever stands out more on `background`.
 pub(super) fn shades(text: Rgb, background: Rgb) -> impl Iterator<Item = Rgb> {
     let goal = if is_light(background) { 0 } else { 255 };

@@ -9,6 +9,17 @@ use super::depth::Depth;
 use super::rgb::{self, Rgb};
 use super::role::{Mark, Role, Surface, Tone};
 
+/// The styles whose background must be visible on whatever is below it.
+const HIGHLIGHTS: [&str; 5] = [
+    "match",
+    "ui.popup.selected",
+    "ui.selection",
+    "ui.selection.tag",
+    "ui.tag.focused",
+];
+/// The least [`rgb::distance`] of a highlight from the background below it.
+pub(super) const HIGHLIGHT_DISTANCE_MIN: u16 = 48;
+
 /// The part of a cell's style that one theme entry sets.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Patch {
@@ -16,6 +27,17 @@ pub(super) struct Patch {
     pub(super) background: Option<Colour>,
     pub(super) underline: Option<Colour>,
     pub(super) attributes: u16,
+}
+
+impl Patch {
+    fn over(self, below: Style) -> Style {
+        Style {
+            ink: self.foreground.unwrap_or(below.ink),
+            ground: self.background.unwrap_or(below.ground),
+            line: self.underline.unwrap_or(below.line),
+            attributes: below.attributes | self.attributes,
+        }
+    }
 }
 
 /// A loaded theme.
@@ -26,26 +48,28 @@ pub struct Scheme {
     pub(super) ansi: Vec<Colour>,
     /// The lowest contrast ratio between text and its background.
     pub(super) contrast: f64,
+    /// The same for the text of windows, as opposed to tags, prompts and popups.
+    pub(super) body_contrast: f64,
+    /// Describes the first entry that was skipped because of a mistake.
+    pub(crate) warning: Option<String>,
 }
 
 impl Scheme {
     /// Returns the style of a cell: its surface, then `names`, then its mark.
     pub fn style(&self, role: Role, names: &[Rc<str>], depth: Depth) -> Style {
-        let mut style = self.text();
         // Without colours, the underline of a tag would make a selection look like a sweep.
-        if depth != Depth::Mono || role.mark == Mark::Plain {
-            style = self.over(style, surface_name(role.surface));
-        }
-        for name in names
-            .iter()
-            .map(|name| &**name)
+        let has_surface = depth != Depth::Mono || role.mark == Mark::Plain;
+        let surface = surface_names(role.surface).iter().filter(|_| has_surface);
+        let style = surface
+            .copied()
+            .chain(names.iter().map(|name| &**name))
             .chain(mark_names(role).iter().copied())
-        {
-            style = self.over(style, name);
-        }
+            .fold(self.text(), |below, name| self.over(below, name, depth));
+        let is_popup = names.first().is_some_and(|name| &**name == "ui.popup");
         match role.surface {
             Surface::Track | Surface::Thumb => style,
-            _ => self.readable(style, depth),
+            Surface::Body if !is_popup => readable(style, self.body_contrast, depth),
+            _ => readable(style, self.contrast, depth),
         }
     }
 
@@ -67,10 +91,10 @@ impl Scheme {
         if plain.ground == Colour::Default {
             return style;
         }
-        let fixed = |colour| to_rgb(colour).map_or(colour, |[r, g, b]| Colour::Rgb(r, g, b));
+        let fixed = |colour| to_rgb(colour).map_or(colour, from_rgb);
         (style.ink, style.ground) = (fixed(style.ink), fixed(style.ground));
         if !is_explicit {
-            style = self.readable(style, depth);
+            style = readable(style, self.contrast, depth);
         }
         if style.attributes & attribute::HIDDEN != 0 {
             style.ink = style.ground;
@@ -86,7 +110,7 @@ impl Scheme {
     pub fn report(&self, terminal: Rgb) -> String {
         let plain = self.text();
         let background = to_rgb(plain.ground).unwrap_or(terminal);
-        let opposite = [if rgb::is_light(background) { 0 } else { 255 }; 3];
+        let opposite = rgb::opposite(background);
         let ansi = (0..16_u8).map(|index| {
             let themed = self.ansi.get(usize::from(index)).copied().and_then(to_rgb);
             themed.unwrap_or_else(|| rgb::indexed(index))
@@ -107,38 +131,62 @@ impl Scheme {
     }
 
     fn text(&self) -> Style {
-        self.over(Style::default(), "ui.text")
+        self.patch("ui.text").over(Style::default())
     }
 
-    /// Applies the entry for a name, or else for its longest prefix that ends before a dot.
-    fn over(&self, below: Style, name: &str) -> Style {
-        let patch = std::iter::successors(Some(name), |name| Some(name.rsplit_once('.')?.0))
-            .find_map(|name| self.styles.get(name).copied())
-            .unwrap_or_default();
-        Style {
-            ink: patch.foreground.unwrap_or(below.ink),
-            ground: patch.background.unwrap_or(below.ground),
-            line: patch.underline.unwrap_or(below.line),
-            attributes: below.attributes | patch.attributes,
+    fn patch(&self, name: &str) -> Patch {
+        look_up(&self.styles, name).unwrap_or_default()
+    }
+
+    /// Applies a style. A highlight is lightened or darkened until the terminal can show it.
+    fn over(&self, below: Style, name: &str, depth: Depth) -> Style {
+        let mut patch = self.patch(name);
+        if let Some((own, below)) = patch.background.and_then(exact).zip(exact(below.ground))
+            && HIGHLIGHTS.contains(&name)
+            && self.contrast > 1.0
+        {
+            let is_visible = |shade: &Rgb| {
+                rgb::distance(depth.shown(*shade), depth.shown(below)) >= HIGHLIGHT_DISTANCE_MIN
+            };
+            patch.background = rgb::shades(own, below).find(is_visible).map(from_rgb);
         }
+        patch.over(below)
     }
+}
 
-    /// Lightens or darkens the text until it has enough contrast as the terminal will show it.
-    fn readable(&self, mut style: Style, depth: Depth) -> Style {
-        let shown = |colour| match colour {
-            Colour::Rgb(r, g, b) => Some(depth.shown([r, g, b])),
-            Colour::Default | Colour::Indexed(_) => None,
-        };
-        if let Some((text, background)) = shown(style.ink).zip(shown(style.ground)) {
-            for shade @ [r, g, b] in rgb::shades(text, background) {
-                style.ink = Colour::Rgb(r, g, b);
-                if rgb::contrast(depth.shown(shade), background) >= self.contrast {
-                    break;
-                }
+/// Lightens or darkens the text until it has enough contrast as the terminal will show it.
+fn readable(mut style: Style, contrast: f64, depth: Depth) -> Style {
+    let shown = |colour| Some(depth.shown(exact(colour)?));
+    if matches!(style.ink, Colour::Indexed(_)) && style.ink == style.ground {
+        style.ink = Colour::Default;
+    }
+    if let Some((text, background)) = shown(style.ink).zip(shown(style.ground)) {
+        for shade @ [r, g, b] in rgb::shades(text, background) {
+            style.ink = Colour::Rgb(r, g, b);
+            if rgb::contrast(depth.shown(shade), background) >= contrast {
+                break;
             }
         }
-        style
     }
+    style
+}
+
+/// Returns the entry for a name, or else for its longest prefix that ends before a dot.
+pub(super) fn look_up(styles: &BTreeMap<String, Patch>, name: &str) -> Option<Patch> {
+    std::iter::successors(Some(name), |name| Some(name.rsplit_once('.')?.0))
+        .find_map(|name| styles.get(name).copied())
+}
+
+/// Returns a colour's channels, unless the terminal chooses them.
+pub(super) const fn exact(colour: Colour) -> Option<Rgb> {
+    match colour {
+        Colour::Rgb(r, g, b) => Some([r, g, b]),
+        Colour::Default | Colour::Indexed(_) => None,
+    }
+}
+
+pub(super) const fn from_rgb([r, g, b]: Rgb) -> Colour {
+    Colour::Rgb(r, g, b)
 }
 
 pub(super) fn to_rgb(colour: Colour) -> Option<Rgb> {
@@ -149,17 +197,17 @@ pub(super) fn to_rgb(colour: Colour) -> Option<Rgb> {
     }
 }
 
-const fn surface_name(surface: Surface) -> &'static str {
+const fn surface_names(surface: Surface) -> &'static [&'static str] {
     match surface {
-        Surface::Body => "ui.text",
-        Surface::Tag => "ui.tag",
-        Surface::TagFocused => "ui.tag.focused",
-        Surface::Track => "ui.scroll",
-        Surface::Thumb => "ui.scroll.thumb",
-        Surface::Handle => "ui.box",
-        Surface::HandleModified => "ui.box.modified",
-        Surface::Status => "ui.status",
-        Surface::Alarm => "ui.alarm",
+        Surface::Body => &["ui.text"],
+        Surface::Tag => &["ui.tag"],
+        Surface::TagFocused => &["ui.tag", "ui.tag.focused"],
+        Surface::Track => &["ui.scroll"],
+        Surface::Thumb => &["ui.scroll.thumb"],
+        Surface::Handle => &["ui.box"],
+        Surface::HandleModified => &["ui.box.modified"],
+        Surface::Status => &["ui.status"],
+        Surface::Alarm => &["ui.alarm"],
     }
 }
 

@@ -133,6 +133,10 @@ impl List {
         self.selected_rank().map(|rank| rank.index)
     }
 
+    pub(super) fn selected_label(&self) -> Option<&str> {
+        Some(&self.items[self.selected()?].label)
+    }
+
     pub(super) fn selected_location(&self, directory: &str) -> Option<Location> {
         let rank = self.selected_rank()?;
         let location = self.items[rank.index].resolve(directory)?;

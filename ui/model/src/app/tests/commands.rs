@@ -121,7 +121,7 @@ fn a_theme_is_chosen_for_the_session() {
     assert_eq!(world.uis[0].app.theme().name(), "dark");
     execute(&mut world, "Theme pink");
     assert!(
-        world.status(0).contains("auto, light, dark"),
+        world.status(0).contains("Theme lists them"),
         "{}",
         world.status(0)
     );
