@@ -76,6 +76,8 @@ enum ChoreError {
     Api(String),
     /// Something other than an earlier distribution is where the new one goes.
     InTheWay(PathBuf),
+    /// The licence files of this package, which the distribution must contain, were not found.
+    NoNotice(&'static str),
 }
 
 fn main() -> ExitCode {
@@ -154,6 +156,12 @@ impl fmt::Display for ChoreError {
             Self::Guest(error) => error.fmt(f),
             Self::Lint(jobs) => write!(f, "these checks failed: {}", jobs.join(", ")),
             Self::Api(problem) => f.write_str(problem),
+            Self::NoNotice(package) => {
+                write!(
+                    f,
+                    "cannot find the licence files of {package}; run cargo fetch"
+                )
+            }
             Self::InTheWay(path) => {
                 write!(
                     f,

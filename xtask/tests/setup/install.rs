@@ -155,6 +155,8 @@ fn the_archive_matches_its_checksum_and_works_after_it_is_unpacked_and_moved() {
     let local = scratch.path().join(".local");
     succeed(command(moved.join("install.sh")).env("HOME", scratch.path()));
     fs::remove_dir_all(moved).unwrap();
+    let notices = fs::read_to_string(local.join("share/doc/apex/LICENSE-THEMES")).unwrap();
+    assert!(notices.contains("Ethan Schoonover") && notices.contains("Apache License"));
     assert!(
         User::of(&local.join("bin/apex"))
             .run(&["tools"])
