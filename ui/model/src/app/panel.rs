@@ -106,7 +106,7 @@ impl Panel {
                 None if !is_requested => Output::seen(buffer),
                 known => known.flatten().unwrap_or_default(),
             };
-            let is_shown = ws.geometry.panes.shown.panel == Some(window);
+            let is_shown = ws.geometry.panes.shown.visible_panel() == Some(window);
             let was_shown = self.shown.is_some_and(|(id, _)| id == window);
             output.is_dismissed = is_running && (output.is_dismissed || was_shown && !is_shown);
             if !is_running && !output.is_result && ws.message.text.is_empty() {
@@ -139,7 +139,7 @@ impl Panel {
         let latest = self.latest.filter(|window| outputs.contains(window));
         match latest.or(outputs.last().copied()) {
             _ if !ws.has_panes() => ws.info(panes::NO_PANES),
-            _ if ws.geometry.panes.shown.panel.is_some() => panes::close_panel(ws),
+            _ if ws.geometry.panes.shown.visible_panel().is_some() => panes::close_panel(ws),
             Some(window) => ws.set_focus(ViewId::Body(window)),
             None => ws.info("there is no output to show"),
         }
@@ -147,7 +147,7 @@ impl Panel {
 
     /// Scrolls back when the panel opens or grows, so that its text fills it.
     fn fit(&mut self, ws: &mut Workspace) {
-        let panel = ws.geometry.panes.shown.panel;
+        let panel = ws.geometry.panes.shown.visible_panel();
         let shown = panel.and_then(|id| Some((id, ws.flow(ViewId::Body(id))?.1)));
         if std::mem::replace(&mut self.shown, shown) == shown {
             return;
@@ -213,7 +213,7 @@ pub(super) fn escape(ws: &mut Workspace) -> bool {
 
 /// Shows a window's output without moving the focus. The text after `from` may become a message.
 fn announce(ws: &mut Workspace, window: WindowId, from: Option<u64>, has_failed: bool) {
-    let panel = ws.geometry.panes.shown.panel;
+    let panel = ws.geometry.panes.shown.visible_panel();
     let found = ws.text(ViewId::Body(window));
     let Some((_, buffer, _)) = found.filter(|_| panel != Some(window)) else {
         return;

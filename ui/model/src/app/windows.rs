@@ -124,7 +124,7 @@ pub(super) fn uncover_rows(ws: &mut Workspace, window: WindowId, rows: u16) {
         return columns::uncover_rows(ws, window, rows);
     }
     let panes = &mut ws.geometry.panes;
-    if panes.catalog.outputs.contains(&window) && panes.shown.panel != Some(window) {
+    if panes.catalog.outputs.contains(&window) && panes.shown.visible_panel() != Some(window) {
         let old = panes.shown.panel.replace(window);
         panes.shown.zoomed = None;
         if old.is_some() && ws.focus.and_then(ViewId::window) == old {

@@ -50,6 +50,12 @@ impl Arrangement {
         }
     }
 
+    /// Returns the window in the panel, unless a zoomed pane hides it.
+    pub(crate) fn visible_panel(&self) -> Option<WindowId> {
+        self.panel
+            .filter(|_| self.zoomed.is_none() || self.zoomed == self.panel)
+    }
+
     pub(crate) fn in_pane(&self, window: WindowId) -> bool {
         self.tree.as_ref().is_some_and(|tree| tree.contains(window))
     }

@@ -9,7 +9,7 @@ use apex_core::ids::{ViewId, WindowId};
 use apex_core::model::records::PANES;
 use apex_core::model::state::State;
 
-use super::catalog::Catalog;
+use super::catalog::{Catalog, HELP_WINDOW};
 use super::recent::RecentWindows;
 use crate::layout::panes::Arrangement;
 use crate::layout::tree::{Axis, PANE_COUNT_MAX, Tree};
@@ -26,6 +26,8 @@ pub(crate) struct Panes {
     pub(crate) next_split: Option<Axis>,
     /// The windows that exist only to fill a split.
     pub(crate) copies: BTreeSet<WindowId>,
+    /// The help window, if it is zoomed without the user having asked.
+    help: Option<WindowId>,
     is_restored: bool,
 }
 
@@ -71,6 +73,9 @@ impl Panes {
             self.active = self.hidden(recent);
             self.shown.tree = self.active.map(Tree::Pane);
         }
+        if self.shown.tree.is_none() {
+            self.shown.panel = self.shown.panel.or(self.catalog.outputs.last().copied());
+        }
         let kept = focus.or(self.active);
         self.shown.zoomed.take_if(|zoomed| Some(*zoomed) != kept);
     }
@@ -108,6 +113,9 @@ impl Panes {
             None => {
                 self.replaced.insert(window, active);
                 self.replace(active, window);
+                if self.shown.zoomed.is_none() && is_help(state, window) {
+                    (self.shown.zoomed, self.help) = (Some(window), Some(window));
+                }
             }
         }
     }
@@ -115,6 +123,9 @@ impl Panes {
     fn replace(&mut self, old: WindowId, new: WindowId) {
         if let Some(tree) = &mut self.shown.tree {
             tree.swap(old, new);
+        }
+        if self.help.take() == Some(old) {
+            self.shown.zoomed = None;
         }
         for place in [&mut self.active, &mut self.shown.zoomed] {
             if *place == Some(old) {
@@ -141,6 +152,11 @@ impl Panes {
             (None, tree) => *tree = None,
         }
     }
+}
+
+fn is_help(state: &State, window: WindowId) -> bool {
+    let buffer = state.buffer_of(ViewId::Body(window));
+    buffer.is_some() && buffer == state.buffer_named(HELP_WINDOW)
 }
 
 /// Returns how a window wants to be shown beside the active one, if `Zerox` or `Newcol` made it.

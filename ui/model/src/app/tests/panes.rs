@@ -1,5 +1,6 @@
 //! The default layout: one file per pane, the file row, and the panel for output.
 
+use super::random::{Dice, seeds};
 use super::*;
 
 /// Starts in the project /t with files that each contain their name in capitals.
@@ -335,4 +336,75 @@ fn the_focused_pane_stays_usable_on_a_screen_that_shrinks() {
     assert_eq!(visible(&world, 0), "*a 30x4");
     world.act(0, "key Alt-3");
     assert!(world.status(0).starts_with("there is no room"));
+}
+
+#[test]
+fn help_fills_the_screen_and_leaves_the_panes_as_they_were() {
+    let mut world = project(100, 31, &["a"]);
+    world.act(0, "key Alt-3");
+    print(&mut world, "/t/+Grep", "one\n");
+    let before = visible(&world, 0);
+    world.act(0, "key F1");
+    assert_eq!(visible(&world, 0), "*+Help 100x30");
+    world.act(0, "key Esc");
+    assert_eq!(visible(&world, 0), before);
+}
+
+/// Does one thing that the user, a script or the terminal can do to the screen.
+fn disturb(world: &mut World, dice: &mut Dice, actions: &[Input]) {
+    let windows: Vec<_> = world.authority.node().state().windows().collect();
+    let victim = windows.get(dice.below(8)).map(|(id, _)| *id);
+    let mut cell = |end: usize| u16::try_from(dice.below(end)).unwrap();
+    let (x, y) = (cell(120), cell(40));
+    match dice.below(12) {
+        0 => run(
+            world,
+            &format!("New /t/{}", dice.of(&["a", "b", "c", "d/a"])),
+        ),
+        1 => print(
+            world,
+            dice.of(&["/t/+Errors", "/t/+Grep"]),
+            &"x\n".repeat(y.into()),
+        ),
+        2 => world.propose(victim.map(Change::Close).into_iter().collect()),
+        3 => world.event(
+            0,
+            Event::Resize(Size {
+                width: x + 8,
+                height: y + 5,
+            }),
+        ),
+        4 => world.act(0, &format!("press1 @0,{y}\nrelease1 @{x},{}", y / 2)),
+        5 => world.act(0, dice.of(&["key Esc", "key F1", "b1 @12,0"])),
+        _ => {
+            world.input(0, dice.of(actions));
+            if world.uis[0].app.router.overlays.has_keyboard() {
+                world.act(0, "key Enter\nkey Esc");
+            }
+        }
+    }
+}
+
+#[test]
+fn the_focus_stays_visible_and_the_windows_cover_the_screen_whatever_happens() {
+    let keymap = default_keymap();
+    let actions = keymap.actions().iter().filter(|it| it.group == "Windows");
+    let actions: Vec<_> = actions.map(|action| action.input.clone()).collect();
+    for seed in seeds(4) {
+        let (mut world, mut dice) = (project(100, 31, &["a", "b", "c"]), Dice(seed));
+        for step in 0..150 {
+            disturb(&mut world, &mut dice, &actions);
+            let ws = &world.uis[0].app.ws;
+            let context = format!("seed {seed}, step {step}: {}", visible(&world, 0));
+            let Size { width, height } = ws.geometry.size;
+            let areas = ws.geometry.visible.columns.iter().map(|pane| pane.area);
+            let cells: u16 = areas.map(|area| area.width * area.height).sum();
+            assert_eq!(cells == 0, window_count(&world) == 0, "{context}");
+            assert!(cells == 0 || cells == width * (height - 1), "{context}");
+            let area = ws.focus.and_then(|view| ws.geometry.text_area(view));
+            let is_usable = area.is_some_and(|area| area.height > 0 && area.width > 0);
+            assert!(is_usable || cells == 0, "{context}");
+        }
+        world.check_hashes();
+    }
 }
