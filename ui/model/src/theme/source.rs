@@ -8,9 +8,10 @@ use std::io;
 
 use toml::{Spanned, Value};
 
+use apex_config::spelling;
+
 use super::bundled::{self, Bundled};
 use super::error::ThemeError;
-use crate::config;
 
 /// The name, description and text of each of apex's own themes.
 pub(super) const BUILT_IN: [(&str, &str, &str); 7] = [
@@ -231,7 +232,7 @@ impl Finder {
         let known = self.files.themes();
         Err(ThemeError::Unknown {
             name: name.into(),
-            nearest: config::nearest(name, known.iter().map(|(name, _)| name.as_str())).into(),
+            nearest: spelling::nearest(name, known.iter().map(|(name, _)| name.as_str())).into(),
         })
     }
 
