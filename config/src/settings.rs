@@ -91,7 +91,8 @@ impl Setting {
     }
 
     /// Returns a valid value, which is the default if that can be written.
-    pub(crate) fn example(&self) -> &'static str {
+    #[must_use]
+    pub fn example(&self) -> &'static str {
         match self.default {
             _ if self.key == PATTERNS_SETTING => PATTERNS_DEFAULT,
             UNSET => self.next_choice("").unwrap_or_default(),

@@ -134,15 +134,13 @@ fn the_tutor_begins_anew_each_time_and_its_first_steps_work() {
     let _daemon = home.daemon();
     for _ in 0..2 {
         let mut pty = Pty::apex(&home, &["tutor"]);
-        pty.wait_for("APEX IN TEN MINUTES");
-
-        let at = pty.wait_for("fruit.txt");
-        pty.click(Button::B3, at);
-        pty.wait_for("fruit.txt Del");
-        pty.keys("\x1ba");
-        pty.keys("\x1bx|sort\r");
-        pty.wait_for("fruit.txt Del Snarf Undo");
-        pty.keys("\x11\x11");
+        pty.wait_for("cherry and lime");
+        pty.wait_for("APEX IN FIVE MINUTES");
+        pty.keys("\x1b[1;3B\x06lime\r\x04\x04fig");
+        pty.wait_for("cherry and fig");
+        pty.keys("\x13");
+        pty.wait_for("practice.txt Del Snarf Undo |");
+        pty.keys("\x11");
         pty.end();
     }
 }

@@ -6,10 +6,10 @@
 mod actions;
 mod assist;
 mod bindings;
-mod catalog;
 mod channel;
 mod clipboard;
 mod columns;
+mod command_list;
 mod commands;
 mod delivery;
 mod dialog;

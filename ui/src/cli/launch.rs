@@ -61,6 +61,7 @@ pub(super) async fn run(
         takeover,
         places,
         options,
+        inputs: Vec::new(),
         has_input,
         shares_environment: outer.is_none(),
     };

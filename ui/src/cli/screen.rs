@@ -20,6 +20,7 @@ use crate::link::LinkError;
 use crate::link::connection::Connection;
 use crate::path::name_of;
 use crate::tui::{self, UiError};
+use apex_ui_model::input::Input;
 use apex_ui_model::{FileArgument, Opening};
 
 /// How the files on the command line are treated.
@@ -37,6 +38,8 @@ pub(super) struct Request {
     pub(super) takeover: Takeover,
     pub(super) places: Vec<Place>,
     pub(super) options: FileOptions,
+    /// What to do once the files are open.
+    pub(super) inputs: Vec<Input>,
     /// Whether the session already has something to show, such as standard input, and so needs no
     /// directory listing.
     pub(super) has_input: bool,
@@ -50,6 +53,7 @@ impl Request {
             takeover: Takeover::Transfer,
             places,
             options: FileOptions::default(),
+            inputs: Vec::new(),
             has_input: false,
             shares_environment: false,
         }
@@ -131,6 +135,7 @@ async fn attach(
     opening.complaint = words.into_iter().next();
     (opening.is_private, opening.waits) = (options.is_private, options.waits);
     (opening.keys, opening.snippets) = (keys, snippets);
+    opening.inputs = request.inputs;
     opening.keys_path = client::keys::path().map(|path| name_of(&path));
     let hello = Hello {
         kind: AttachmentKind::Ui,

@@ -1,26 +1,31 @@
-//! `apex tutor`: a session whose windows teach apex by having it done.
+//! `apex tutor`: a lesson above a practice file, in a session of their own.
 
 use std::fs;
 use std::path::Path;
 
+use apex_core::model::records::Setting;
 use apex_core::protocol::v2::ClientMessage;
+use apex_ui_model::input::Input;
 
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
+use crate::cli::join::Joined;
 use crate::cli::output::Output;
 use crate::cli::screen;
 use crate::keep::state_dir;
 
-/// The session of the lessons.
 const SESSION: &str = "tutor";
-/// The lessons, by the names of their files; the first one is opened.
+const LESSON: &str = "lesson.txt";
+const PRACTICE: &str = "practice.txt";
 const FILES: [(&str, &str); 3] = [
-    ("lesson.txt", include_str!("../../tutor/lesson.txt")),
-    ("fruit.txt", include_str!("../../tutor/fruit.txt")),
-    ("hello.sh", include_str!("../../tutor/hello.sh")),
+    (LESSON, include_str!("../../tutor/lesson.txt")),
+    (PRACTICE, include_str!("../../tutor/practice.txt")),
+    ("notes.txt", include_str!("../../tutor/notes.txt")),
 ];
+/// The settings that the lesson depends on, whatever the user's file says.
+const SETTINGS: [(&str, &str); 2] = [("preset", "standard"), ("layout", "panes")];
 
-/// Starts a ten-minute interactive lesson, replacing any session named `tutor`.
+/// Starts a five-minute interactive lesson, replacing any session named `tutor`.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {}
 
@@ -36,17 +41,34 @@ pub(super) async fn run(context: &Context, output: &mut Output) -> Result<(), Cl
         source: source.into(),
     })?;
     let context = Context::new(context.route.clone(), SESSION.into(), directory);
-    let mut asker = Asker::connect(&context, Missing::Start).await?;
+    create_session(&context).await?;
+    let mut request = screen::Request::new(vec![context.place(LESSON.as_ref())?]);
+    request.inputs = vec![
+        Input::action("split-down"),
+        Input::command(format!("New {PRACTICE}")),
+        Input::action("shrink-window"),
+        Input::action("focus-up"),
+    ];
+    Box::pin(screen::run(&context, request, output)).await
+}
+
+async fn create_session(context: &Context) -> Result<(), CliError> {
+    let mut asker = Asker::connect(context, Missing::Start).await?;
     let sessions = asker.sessions().await?;
     if sessions.iter().any(|info| info.label == SESSION) {
-        let delete = |request| ClientMessage::SessionDelete {
-            request,
-            label: SESSION.into(),
-        };
-        asker.order("the order to end", delete).await?;
+        let label = SESSION.into();
+        let delete = |request| ClientMessage::SessionDelete { request, label };
+        asker.order("deleting the old session", delete).await?;
     }
-    let request = screen::Request::new(vec![context.place(FILES[0].0.as_ref())?]);
-    Box::pin(screen::run(&context, request, output)).await
+    let label = SESSION.into();
+    let create = |request| ClientMessage::SessionNew { request, label };
+    asker.order("creating the session", create).await?;
+    let mut joined = Joined::join(context, "tutor").await?;
+    for (key, value) in SETTINGS {
+        let op = Setting::new(key, Some(value.into())).into();
+        joined.request("the setting", op).await?;
+    }
+    joined.leave().await
 }
 
 fn write(directory: &Path) -> std::io::Result<()> {

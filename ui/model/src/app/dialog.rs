@@ -11,6 +11,7 @@ mod query;
 mod sources;
 mod unlisted;
 
+use apex_config::settings::Setting;
 use apex_core::exec::{self, Invocation, UiCommand};
 use apex_core::exec::{Kind, kind_of};
 use apex_core::ids::{AttachmentId, Millis, RequestId};
@@ -357,7 +358,7 @@ impl Dialogs {
             Some(Target::Setting(setting)) => {
                 match setting.next_choice(sources::value_of(ws, setting)) {
                     Some(next) if !choice.is_alternate => settings::set(ws, setting.key, next),
-                    _ => self.ask_for_setting(ws, setting.key),
+                    _ => self.ask_for_setting(ws, setting),
                 }
             }
             Some(Target::Window(id)) if ws.state().window(*id).is_some() => windows::show(ws, *id),
@@ -367,10 +368,11 @@ impl Dialogs {
         }
     }
 
-    fn ask_for_setting(&mut self, ws: &mut Workspace, key: &'static str) {
+    fn ask_for_setting(&mut self, ws: &mut Workspace, setting: &Setting) {
+        let key = setting.key;
         let options = overlay::Picker {
             title: format!("{key} (leave empty to follow settings.toml)"),
-            query: ws.session.setting(key).unwrap_or_default().into(),
+            query: ws.session.setting(key).unwrap_or(setting.example()).into(),
             ..overlay::Picker::default()
         };
         let picker = Picker::new(options, Shape::Line, ws.now);

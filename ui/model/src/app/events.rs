@@ -177,6 +177,8 @@ pub struct Opening {
     pub is_private: bool,
     /// Whether the UI exits when the windows of the files are closed.
     pub waits: bool,
+    /// What to do once the files are open, before any input of the user.
+    pub inputs: Vec<Input>,
     /// The contents of `keys.toml`.
     pub keys: String,
     /// The absolute path of `keys.toml` on the UI's machine, whether or not it exists.

@@ -88,6 +88,7 @@ impl Router {
         let mut router = Self {
             bindings,
             functions: functions.collect(),
+            follow_ups: opening.inputs.iter().cloned().collect(),
             keys_path: opening.keys_path.clone(),
             ..Self::default()
         };

@@ -8,7 +8,7 @@ use apex_core::protocol::v2::SessionInfo;
 use apex_core::protocol::v2::extension::overlay::{Item, Location};
 
 use crate::app::bindings::{Bindings, keys_for};
-use crate::app::catalog::{self, Command};
+use crate::app::command_list::{self, Command};
 use crate::app::editor::complete::{common_prefix, split_path};
 use crate::app::workspace::Workspace;
 use crate::input::Input;
@@ -38,7 +38,7 @@ pub(super) fn commands(ws: &Workspace, bindings: &Bindings) -> Entries {
         let (input, arguments) = (command.input, command.arguments);
         (item, Target::Input { input, arguments })
     };
-    let commands = without_twins(catalog::commands(ws.state(), &bindings.keymap));
+    let commands = without_twins(command_list::commands(ws.state(), &bindings.keymap));
     let settings = SETTINGS.iter().map(|setting| setting_entry(ws, setting));
     commands.into_iter().map(entry).chain(settings).collect()
 }
@@ -81,7 +81,8 @@ fn without_twins(all: Vec<Command>) -> Vec<Command> {
 
 fn setting_entry(ws: &Workspace, setting: &'static Setting) -> (Item, Target) {
     let label = format!("Settings: {}", setting.key);
-    let item = row(label, value_of(ws, setting), &setting.help.replace('`', ""));
+    let value = format!("= {}", value_of(ws, setting));
+    let item = row(label, &value, &setting.help.replace('`', "\""));
     let command = match setting.key {
         settings::THEME => exec::find("Theme"),
         settings::PER_PROJECT => exec::find("Settings"),

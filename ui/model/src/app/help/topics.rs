@@ -6,7 +6,7 @@ use super::keys::{self, Configuration};
 use super::manual::{self, PAGES, excerpts};
 use super::markdown::{code, escape};
 use crate::app::bindings::keys_for;
-use crate::app::catalog::{self, Command};
+use crate::app::command_list::{self, Command};
 use crate::app::workspace::Workspace;
 use crate::input::key::Sequence;
 
@@ -59,7 +59,7 @@ pub(super) fn source(
     if let Some(page) = manual::page(topic) {
         return Ok(page);
     }
-    let all = catalog::commands(ws.state(), &config.bindings.keymap);
+    let all = command_list::commands(ws.state(), &config.bindings.keymap);
     let active = config.bindings.in_editor(ws);
     let bound = Sequence::parse(topic).ok().and_then(|keys| {
         let binding = active.iter().find(|binding| binding.keys == keys)?;
