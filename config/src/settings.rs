@@ -8,6 +8,12 @@ use crate::spelling::nearest;
 
 /// The key of the setting that names the theme. Only a UI knows which themes exist.
 pub const THEME: &str = "theme";
+/// The key of the setting that says how long lines are shown.
+pub const WRAP: &str = "wrap";
+/// The key of the setting that lists the columns of rulers.
+pub const RULERS: &str = "rulers";
+/// The most rulers that are shown.
+pub const RULER_COUNT_MAX: usize = 8;
 /// The key of the setting that is read before a session is chosen, and so only from the file.
 pub const PER_PROJECT: &str = "session.per-project";
 /// Describes the default of a setting that has no value by default.
@@ -118,7 +124,7 @@ pub const SETTINGS: &[Setting] = &[
         .switch()
         .choices(&["on", "relative", "off"])
         .in_acme("off"),
-    Setting::new("wrap", "words")
+    Setting::new(WRAP, "words")
         .help("`off` cuts long lines. `characters`, the acme preset's default, wraps anywhere.")
         .choices(&["words", "off", "characters"])
         .also(&["true", "false"])
@@ -131,7 +137,7 @@ pub const SETTINGS: &[Setting] = &[
         .help("`on` shows spaces and tabs, and `trailing` only those at the end of a line.")
         .switch()
         .choices(&["on", "trailing", "off"]),
-    Setting::new("rulers", UNSET)
+    Setting::new(RULERS, UNSET)
         .help("The columns after which a ruler is shown, such as `80 100`.")
         .checked(check_rulers),
     Setting::new("scroll-margin", "3")
@@ -235,6 +241,12 @@ pub fn truth(value: &str) -> Option<bool> {
     }
 }
 
+/// Returns the columns in a value of [`RULERS`], and the words that are not columns.
+pub fn rulers(value: &str) -> impl Iterator<Item = Result<u16, &str>> {
+    let words = value.split([' ', ',']).filter(|word| !word.is_empty());
+    words.map(|word| word.parse().or(Err(word)))
+}
+
 /// Returns a warning if `value` is not one of a setting's values.
 #[must_use]
 pub fn value_warning(key: &str, value: &str) -> Option<String> {
@@ -254,11 +266,13 @@ fn check_width(value: &str) -> Option<String> {
 }
 
 fn check_rulers(value: &str) -> Option<String> {
-    let mut columns = value.split([' ', ',']).filter(|column| !column.is_empty());
-    let wrong = columns.find(|column| column.parse::<u16>().is_err())?;
-    Some(format!(
-        "invalid ruler {wrong:?}; use columns such as \"80 100\""
-    ))
+    match rulers(value).find_map(Result::err) {
+        Some(wrong) => Some(format!(
+            "invalid ruler {wrong:?}; use columns such as \"80 100\""
+        )),
+        None => (rulers(value).count() > RULER_COUNT_MAX)
+            .then(|| format!("too many rulers; use at most {RULER_COUNT_MAX}")),
+    }
 }
 
 fn check_margin(value: &str) -> Option<String> {

@@ -101,6 +101,10 @@ fn text_of(key: &str, value: Value) -> Option<String> {
             let patterns: Option<Vec<&str>> = items.iter().map(Value::as_str).collect();
             Some(patterns?.join(":"))
         }
+        Value::Array(items) if key == settings::RULERS => {
+            let columns = items.into_iter().map(|item| text_of(key, item));
+            Some(columns.collect::<Option<Vec<_>>>()?.join(" "))
+        }
         Value::Array(_) | Value::Datetime(_) | Value::Table(_) => None,
     }
 }
@@ -141,6 +145,21 @@ mod tests {
         assert_eq!(mistakes.len(), expected.len(), "{mistakes:?}");
         for (mistake, start) in mistakes.iter().zip(expected) {
             assert!(mistake.starts_with(start), "{mistake}");
+        }
+    }
+
+    #[test]
+    fn rulers_are_a_number_a_string_or_an_array() {
+        for (written, value, mistake_count) in [
+            ("80", "80", 0),
+            ("'80, 100'", "80, 100", 0),
+            ("[80, 100]", "80 100", 0),
+            ("[80, -1]", "80 -1", 1),
+            ("'1 2 3 4 5 6 7 8 9'", "1 2 3 4 5 6 7 8 9", 1),
+        ] {
+            let file = SettingsFile::parse(&format!("rulers = {written}"));
+            assert_eq!(file.values[settings::RULERS], value);
+            assert_eq!(file.mistakes().len(), mistake_count, "{written}");
         }
     }
 

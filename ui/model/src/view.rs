@@ -22,7 +22,7 @@ pub(crate) mod metrics;
 pub(crate) mod overlays;
 mod painter;
 mod panes;
-pub(crate) mod preferences;
+mod preferences;
 mod project;
 mod roles;
 mod scene;

@@ -1,15 +1,10 @@
 //! The settings that say how text is shown.
 
+use apex_config::settings::{self, RULER_COUNT_MAX, RULERS, SETTINGS, WRAP, truth};
 use apex_core::model::preset;
 use apex_core::model::state::State;
 
 use crate::layout::wrap::Wrap;
-
-/// The key of the setting that says how long lines are shown.
-pub(crate) const WRAP: &str = "wrap";
-/// Further rulers are ignored.
-const RULER_COUNT_MAX: usize = 8;
-const SCROLL_MARGIN_DEFAULT: u16 = 3;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Preferences {
@@ -45,40 +40,36 @@ pub(crate) enum Whitespace {
 
 impl Preferences {
     pub(crate) fn of(state: &State) -> Self {
-        let is_standard = !preset::is_acme(state);
-        let setting = |key: &str| state.meta().settings.get(key).map(String::as_str);
-        let is_on = |key| setting(key).map_or(is_standard, |value| !is_off(value));
+        let is_acme = preset::is_acme(state);
+        let default = |key: &str| {
+            let known = SETTINGS.iter().find(|setting| setting.key == key);
+            known.map_or("", |setting| setting.default_in(is_acme))
+        };
+        let value = |key: &str| {
+            let own = state.meta().settings.get(key);
+            own.map_or_else(|| default(key), String::as_str)
+        };
+        let mut rulers = settings::rulers(value(RULERS)).flatten();
+        let margins = [value("scroll-margin"), default("scroll-margin")];
         Self {
-            wrap: match setting(WRAP) {
-                Some(value) if is_off(value) => Wrap::Off,
-                Some("characters") => Wrap::Characters,
-                None if !is_standard => Wrap::Characters,
+            wrap: match value(WRAP) {
+                "characters" => Wrap::Characters,
+                other if truth(other) == Some(false) => Wrap::Off,
                 _ => Wrap::Words,
             },
-            keeps_indent: is_on("wrap-indent"),
-            numbers: match setting("line-numbers") {
-                Some("relative") => Numbers::Relative,
-                _ if is_on("line-numbers") => Numbers::Absolute,
-                _ => Numbers::Off,
+            keeps_indent: truth(value("wrap-indent")) != Some(false),
+            numbers: match value("line-numbers") {
+                "relative" => Numbers::Relative,
+                other if truth(other) == Some(false) => Numbers::Off,
+                _ => Numbers::Absolute,
             },
-            whitespace: match setting("whitespace") {
-                Some("trailing") => Whitespace::Trailing,
-                Some("on" | "yes" | "true") => Whitespace::All,
+            whitespace: match value("whitespace") {
+                "trailing" => Whitespace::Trailing,
+                other if truth(other) == Some(true) => Whitespace::All,
                 _ => Whitespace::Off,
             },
-            rulers: rulers(setting("rulers").unwrap_or_default()),
-            scroll_margin: setting("scroll-margin")
-                .and_then(|value| value.parse().ok())
-                .unwrap_or(SCROLL_MARGIN_DEFAULT * u16::from(is_standard)),
+            rulers: std::array::from_fn(|_| rulers.next()),
+            scroll_margin: margins.iter().find_map(|it| it.parse().ok()).unwrap_or(0),
         }
     }
-}
-
-fn is_off(value: &str) -> bool {
-    matches!(value, "off" | "no" | "false")
-}
-
-fn rulers(value: &str) -> [Option<u16>; RULER_COUNT_MAX] {
-    let mut columns = value.split([' ', ',']).filter_map(|it| it.parse().ok());
-    std::array::from_fn(|_| columns.next())
 }

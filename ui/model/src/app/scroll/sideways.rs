@@ -1,13 +1,12 @@
 //! Horizontal scrolling of views whose lines are not wrapped.
 
+use apex_config::settings::WRAP;
 use apex_core::ids::ViewId;
-use apex_core::model::entry::MetaOp;
-use apex_core::protocol::v2::ClientMessage;
 use apex_core::text::Text;
 
+use crate::app::settings;
 use crate::app::workspace::Workspace;
 use crate::layout::wrap::{Flow, Wrap};
-use crate::view::preferences::WRAP;
 
 /// The columns that stay in view beside the cursor, so that it is never on the mark of a cut.
 const MARGIN: u16 = 5;
@@ -19,22 +18,12 @@ pub(crate) fn is_possible(ws: &Workspace, view: ViewId) -> bool {
 
 /// Turns wrapping off, or back to the preset's default.
 pub(crate) fn toggle(ws: &mut Workspace) {
-    if !ws.require_lead() || !ws.require_connection() {
-        return;
-    }
     let value = match ws.geometry.options.preferences.wrap {
         Wrap::Off if ws.session.is_acme() => "characters",
         Wrap::Off => "words",
         Wrap::Words | Wrap::Characters => "off",
     };
-    let op = MetaOp::Setting {
-        key: WRAP.into(),
-        value: Some(value.into()),
-    };
-    let id = ws
-        .session
-        .request(|request| ClientMessage::MetaRequest { request, op });
-    ws.session.checked.insert(id);
+    settings::set(ws, WRAP, value);
 }
 
 /// Scrolls right, or left if `columns` is negative. Returns whether the view has moved.
@@ -113,7 +102,7 @@ fn new_left(flow: Flow<'_>, text: &Text, q: u64, after: u16, cells: (u16, u16)) 
     if !is_before && fits(flow.left) {
         return flow.left;
     }
-    if fits(0) {
+    if column < u64::from(flow.shape.width) && fits(0) {
         return 0;
     }
     // Far into a line, columns count code points, so wide characters can need several tries.

@@ -183,6 +183,28 @@ fn the_mouse_selects_in_a_scrolled_view_and_drags_it_along() {
 }
 
 #[test]
+fn a_block_in_a_scrolled_view_keeps_its_columns_over_a_hidden_line() {
+    let mut reader = Reader::unwrapped(&format!("|{ALPHABET}\nshort\n"));
+    reader.side_wheel(10);
+    let Rect { x, y, .. } = reader.area();
+    for (kind, x, y) in [
+        (MouseKind::Down(Button::First), x + 2, y),
+        (MouseKind::Drag, x + 5, y + 1),
+    ] {
+        let mouse = Mouse {
+            x,
+            y,
+            kind,
+            is_marked: true,
+            is_shifted: false,
+        };
+        reader.world.input(0, Input::Mouse(mouse));
+    }
+    let selections = reader.app().ws.selections(reader.view);
+    assert_eq!(selections.spans().next(), Some(Span::new(12, 15)));
+}
+
+#[test]
 fn a_match_far_to_the_right_is_shown_and_cancelling_returns() {
     let line = format!("{}needle{ALPHABET}\n", "-".repeat(3000));
     let mut reader = Reader::unwrapped(&format!("|{line}{line}"));
@@ -196,7 +218,7 @@ fn a_match_far_to_the_right_is_shown_and_cancelling_returns() {
 }
 
 #[test]
-fn every_part_of_a_huge_line_can_be_reached_and_tools_are_told_only_what_is_visible() {
+fn every_part_of_a_huge_line_can_be_reached_and_little_of_it_counts_as_visible() {
     for piece in ["ab\tc", "漢字", "e\u{301}👩‍👩‍👧"] {
         let line = piece.repeat((2 << 20) / piece.len());
         let count = line.chars().count() as u64;
