@@ -195,12 +195,12 @@ pub(super) fn update(ws: &mut Workspace) {
     if !ws.has_panes() || !ws.session.is_leading() {
         return;
     }
-    let panes = &mut ws.geometry.panes;
-    let is_unused = |id: &WindowId| !panes.shown.in_pane(*id) && ws.pending.is_empty();
-    let unused: Vec<_> = panes.copies.extract_if(.., is_unused).collect();
-    for window in unused {
-        if is_spare(ws, window) && ws.node_mut().close_window(window).is_ok() {
-            ws.refresh();
+    if ws.pending.is_empty() {
+        let state = ws.session.node().state();
+        for window in ws.geometry.panes.take_unused_copies(state) {
+            if is_spare(ws, window) && ws.node_mut().close_window(window).is_ok() {
+                ws.refresh();
+            }
         }
     }
     let encoded = ws.geometry.panes.shown.encode();

@@ -6,9 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
-use toml::{Spanned, Value};
-
 use apex_config::spelling;
+use toml::{Spanned, Value};
 
 use super::bundled::{self, Bundled};
 use super::error::ThemeError;

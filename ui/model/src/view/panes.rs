@@ -26,13 +26,17 @@ pub(crate) fn lay_out_panes(
     options: Options,
     shown: &Arrangement,
 ) -> Screen {
-    let mut tag_rows = |view, width| options.tag_rows(state, view, width).unwrap_or(1);
-    let mut screen = arrange(size, &[], &mut tag_rows);
+    let mut screen = arrange(size, &[], &mut |_, _| 1);
     let areas = match shown.zoomed {
         Some(window) => vec![(window, below_top_row(size))],
         None => pane_areas(state, size, options, shown),
     };
     let column = |(window, area): (WindowId, Rect)| {
+        // A long tag leaves at least half of its pane to the body.
+        let mut tag_rows = |view, width| {
+            let rows = options.tag_rows(state, view, width).unwrap_or(1);
+            rows.min(area.height / 2)
+        };
         Some(ColumnArea {
             id: state.layout()?.place(window)?.0,
             area,

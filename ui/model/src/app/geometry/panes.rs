@@ -25,7 +25,7 @@ pub(crate) struct Panes {
     /// The axis for the window that a split has asked a command for.
     pub(crate) next_split: Option<Axis>,
     /// The windows that exist only to fill a split.
-    pub(crate) copies: BTreeSet<WindowId>,
+    copies: BTreeSet<WindowId>,
     /// The help window, if it is zoomed without the user having asked.
     help: Option<WindowId>,
     is_restored: bool,
@@ -86,6 +86,19 @@ impl Panes {
         let is_hidden = |window| documents.contains(&window) && !self.shown.in_pane(window);
         let latest = || documents.iter().copied().rfind(|id| is_hidden(*id));
         recent.find(is_hidden).or_else(latest)
+    }
+
+    /// Takes the copies that no pane shows, or will show again when the help closes.
+    pub(crate) fn take_unused_copies(&mut self, state: &State) -> Vec<WindowId> {
+        if self.copies.is_empty() {
+            return Vec::new();
+        }
+        let mut used = self.shown.panes();
+        let help = used.iter().find(|window| is_help(state, **window));
+        used.extend(help.and_then(|help| self.replaced.get(help)).copied());
+        self.copies
+            .extract_if(.., |id| !used.contains(id))
+            .collect()
     }
 
     /// Shows a hidden document in a new pane, after the active one.

@@ -403,7 +403,7 @@ fn the_focus_stays_visible_and_the_windows_cover_the_screen_whatever_happens() {
             assert!(cells == 0 || cells == width * (height - 1), "{context}");
             let area = ws.focus.and_then(|view| ws.geometry.text_area(view));
             let is_usable = area.is_some_and(|area| area.height > 0 && area.width > 0);
-            assert!(is_usable || cells == 0, "{context}");
+            assert!(is_usable || ws.focus.is_none(), "{context}");
         }
         world.check_hashes();
     }
