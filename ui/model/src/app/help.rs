@@ -24,6 +24,7 @@ use super::geometry::catalog::HELP_WINDOW;
 use super::scroll::{Reveal, reveal};
 use super::windows;
 use super::workspace::Workspace;
+use crate::input::keymap::Binding;
 use crate::input::{Button, Edit, Erase, Input, Mouse, MouseKind};
 
 /// The height of the main keys.
@@ -55,6 +56,8 @@ struct Inputs {
     topic: String,
     width: usize,
     is_led: bool,
+    /// These change when `keys.toml` is saved or a tool starts.
+    bindings: Vec<Binding>,
 }
 
 /// A reading position that does not depend on the width.
@@ -143,12 +146,12 @@ impl Help {
         ws.refresh();
     }
 
-    /// Follows changes of a visible help window's width, topic and text.
+    /// Follows changes of a visible help window's width, topic and text, and of the bindings.
     pub(super) fn update(&mut self, ws: &mut Workspace, config: Configuration<'_>) {
         let Some(window) = ws.geometry.visible_windows().find(|id| is_help(ws, *id)) else {
             return;
         };
-        let inputs = Inputs::of(ws, window);
+        let inputs = Inputs::of(ws, config, window);
         if let Some(shown) = &self.shown
             && Some(&shown.inputs) == inputs.as_ref()
         {
@@ -275,7 +278,7 @@ impl Help {
 }
 
 impl Inputs {
-    fn of(ws: &Workspace, window: WindowId) -> Option<Self> {
+    fn of(ws: &Workspace, config: Configuration<'_>, window: WindowId) -> Option<Self> {
         let view = ViewId::Body(window);
         let (id, buffer, _) = ws.text(view)?;
         let area = ws.geometry.text_area(view);
@@ -288,6 +291,7 @@ impl Inputs {
             // The cursor needs a cell after a full line.
             width: width.saturating_sub(1).into(),
             is_led: ws.leads_text(view),
+            bindings: config.bindings.in_editor(ws),
         })
     }
 }
@@ -300,7 +304,7 @@ impl Shown {
         window: WindowId,
         may_write: bool,
     ) -> Option<Self> {
-        let mut inputs = Inputs::of(ws, window)?;
+        let mut inputs = Inputs::of(ws, config, window)?;
         let source = topics::source(ws, config, &inputs.topic, inputs.width).ok();
         let can_follow = |link: &str| Destination::parse(link).is_some();
         let document = source.map(|source| Document::render(&source, inputs.width, can_follow));

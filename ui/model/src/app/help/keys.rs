@@ -184,7 +184,12 @@ fn sections(ws: &Workspace, config: Configuration<'_>) -> Vec<(&'static str, Str
 
 fn action_row(action: &Definition, keys: &[String]) -> [String; 3] {
     let keys: Vec<_> = keys.iter().map(|key| code(key)).collect();
-    [keys.join("<br>"), escape(action.help), escape(action.name)]
+    let keys = if keys.is_empty() {
+        "–".into()
+    } else {
+        keys.join("<br>")
+    };
+    [keys, escape(action.help), escape(action.name)]
 }
 
 fn tool_keys(ws: &Workspace, active: &[Binding]) -> String {

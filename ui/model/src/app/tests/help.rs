@@ -1,5 +1,7 @@
 //! The help window, the palette's settings, and reloading `keys.toml`.
 
+use apex_core::model::records::{COMMAND, TOOL_KEYS};
+
 use super::*;
 
 fn editing(width: u16, height: u16) -> (World, ViewId) {
@@ -43,6 +45,20 @@ fn f1_is_one_screen_and_f1_or_esc_returns_to_the_work() {
         assert!(!world.screen_has("+Help"));
         world.check_hashes();
     }
+}
+
+#[test]
+fn the_main_keys_include_those_of_a_tool_that_starts_later() {
+    let (mut world, _) = editing(80, 24);
+    world.act(0, "key F1");
+    assert!(!world.screen_has("Ctrl-P"));
+    let keys = TOOL_KEYS.at("ui1").set(vec![("Ctrl-P", "Files")]);
+    for change in [keys, COMMAND.at("Files").set(("ui1", "open a file"))] {
+        let op = change.into();
+        world.authority.node_mut().append_meta(op).unwrap();
+    }
+    world.pass(1);
+    assert!(world.screen_has("Ctrl-P") && world.screen_has("Esc closes"));
 }
 
 #[test]
@@ -94,6 +110,7 @@ fn new_key_bindings_apply_at_once_and_the_help_shows_them() {
     world.act(0, "key F1");
     assert!(world.help().contains("Alt-7") && world.help().contains("Ignored"));
     world.event(0, Event::Keys(String::new()));
+    assert!(!world.help().contains("Alt-7") && !world.help().contains("Ignored"));
     world.act(0, "key Esc\nkey Right\nkey F10");
     assert_eq!(world.shown(0, view), "ab|");
 }
@@ -105,7 +122,7 @@ fn the_palette_shows_toggles_and_asks_for_settings() {
         world.act(0, "key Alt-P\ntype pairs\\n");
         assert_eq!(world.setting("pairs"), Some(value));
     }
-    world.act(0, "key Alt-P\ntype wrap");
+    world.act(0, "key Alt-P\ntype settings wrap");
     assert!(world.screen_has("Settings: wrap") && world.screen_has("words"));
     world.act(0, "key Enter");
     assert_eq!(world.setting("wrap"), Some("off"));
