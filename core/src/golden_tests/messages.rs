@@ -11,7 +11,7 @@ use crate::ids::{
 use crate::model::entry::{AttachmentKind, BufferOp, ChainHash, MetaOp, Op, SaveCause};
 use crate::model::proposal::{Atomicity, Refusal};
 use crate::model::registry::{Registry, RegistryEntry, RegistryOp};
-use crate::protocol::features::Features;
+use crate::protocol::features::{Feature, Features};
 use crate::protocol::v2::{
     AckMark, Answer, AttachmentFigures, BufferInfo, ClientMessage, ErrorCode, ErrorMessage,
     Figures, Hello, Latencies, Mark, Pipe, PipeInput, PipeOutput, Query, QueueFigures, Resume,
@@ -726,12 +726,16 @@ fn the_first_frame_keeps_its_golden_bytes() {
 
 #[test]
 fn the_frame_of_features_keeps_its_golden_bytes() {
+    let file = golden!("features.txt");
+    let mut frames = Frames::new(file.bytes_of("of the third release"));
+    let third = frames.next_features().unwrap().unwrap();
+    assert!(third.has(Feature::AgentDisk) && !third.has(Feature::SettingsFile));
     let cases = [
         ("none", Features::NONE),
         ("of the second release", Features::SECOND_RELEASE),
-        ("of the third release", Features::ALL),
+        ("of the third release", third),
+        ("with the settings file", Features::ALL),
     ];
-    let file = golden!("features.txt");
     check_lines(
         file,
         &cases.map(|(what, set)| line(what, &crate::protocol::wire::encode_features(set))),
