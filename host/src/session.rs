@@ -442,6 +442,7 @@ impl Session {
             }
             Request::Subscribe(Topic::Commands) => ctx.subscriptions.add(Topic::Commands, reply),
             Request::Subscribe(Topic::ToolChannel) => self.tools.subscribe(ctx, reply),
+            Request::Subscribe(Topic::Terminals) => self.terminals.watch(ctx, reply),
             Request::Subscribe(Topic::WindowInput(id)) => terminals::subscribe(ctx, &reply, id),
             Request::Subscribe(topic @ (Topic::FileError { .. } | Topic::Saves { .. })) => {
                 self.files.subscribe(ctx, reply, topic);

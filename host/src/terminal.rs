@@ -9,6 +9,7 @@
 //!    terminates everything in it.
 //! 4. A holder process keeps the pty open, so that the next daemon can adopt the terminal.
 
+mod activity;
 mod error;
 mod holder;
 mod holders;
@@ -30,10 +31,12 @@ use std::{io, thread};
 
 use apex_core::model::term::{Frame, Term, mode};
 use apex_core::protocol::v2::Run;
+use apex_core::protocol::v2::extension::terminal::Activity;
 use tokio::runtime::{Handle, RuntimeFlavor};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, Interval, MissedTickBehavior, sleep_until};
 
+use self::activity::{Foreground, Throttle};
 pub use self::error::TerminalError;
 pub use self::holder::{HOLDER_NAME, run_holder};
 pub(crate) use self::holders::{Held, Holders};
@@ -49,6 +52,7 @@ pub use self::screen::Screen;
 use self::screen_log::ScreenLog;
 use self::spawn::Handles;
 pub(crate) use self::spawn::Launch;
+use crate::mailbox::Mailbox;
 
 /// How long after a frame the next one may come, in milliseconds; a key's echo comes at once.
 const FRAME_MS: u64 = 5;
@@ -112,6 +116,10 @@ pub struct Terminal {
     parent: Parent,
     command: String,
     shared: Shared,
+    /// Receives the events that are not journaled.
+    observer: Option<Mailbox<Activity>>,
+    foreground: Foreground,
+    notifications: Throttle,
     poll: Interval,
     /// When a line was last entered.
     entered_at: Instant,
@@ -149,7 +157,9 @@ pub fn start(
         .map(|(name, value)| (name.into(), value.into()));
     let variables = std::env::vars_os().chain(added).collect();
     let launch = Launch::new(run, variables, size.0, size.1)?;
-    let terminal = Terminal::spawn(&launch, line_count)?;
+    let shown = Term::new(launch.columns, launch.rows, launch.name.clone());
+    let shown = shown.map_err(|error| TerminalError::Start(error.to_string()))?;
+    let terminal = Terminal::spawn(&launch, &shown, line_count)?;
     terminal.keys().put(run.input.as_bytes())?;
     Ok(terminal)
 }
@@ -172,14 +182,16 @@ enum Wake {
 
 impl Terminal {
     /// Starts a program as a child of the daemon, which it does not outlive.
-    pub(crate) fn spawn(launch: &Launch, line_count: usize) -> Result<Self, TerminalError> {
-        let shown = Term::new(launch.columns, launch.rows, launch.name.clone());
-        let shown = shown.map_err(|error| TerminalError::Start(error.to_string()))?;
+    pub(crate) fn spawn(
+        launch: &Launch,
+        shown: &Term,
+        line_count: usize,
+    ) -> Result<Self, TerminalError> {
         let spawned = launch
             .spawn()
             .map_err(|error| TerminalError::Start(error.to_string()));
         let (handles, process) = spawned?;
-        Self::new(handles, Parent::Daemon(process), &shown, line_count)
+        Self::new(handles, Parent::Daemon(process), shown, line_count)
             .map_err(TerminalError::System)
     }
 
@@ -196,7 +208,7 @@ impl Terminal {
         );
         let screen = match &saved {
             Some(saved) => Screen::restore(saved, shown, line_count),
-            None => Screen::new(size, line_count),
+            None => Screen::following(shown, size, line_count),
         };
         let program = Program::new(handles.pid, handles.master, handles.input)?;
         program.resize(
@@ -215,6 +227,9 @@ impl Terminal {
             parent,
             command: shown.command.clone(),
             shared: Shared::default(),
+            observer: None,
+            foreground: Foreground::new(shown.modes),
+            notifications: Throttle::default(),
             poll,
             entered_at: now,
             directory: None,
@@ -233,7 +248,8 @@ impl Terminal {
         Ok(terminal)
     }
 
-    pub(crate) fn share(&mut self, shared: &Shared) {
+    pub(crate) fn share(&mut self, shared: &Shared, observer: Mailbox<Activity>) {
+        self.observer = Some(observer);
         self.screen.palette = shared.palette.clone();
         self.shared = shared.clone();
     }
@@ -315,6 +331,7 @@ impl Terminal {
                     self.screen.end_update();
                 }
             }
+            self.pass_notification();
             if let Some(text) = self.screen.take_copied() {
                 // Nothing waits for it, so nothing has to be permitted.
                 let (used, _) = oneshot::channel();
@@ -350,7 +367,8 @@ impl Terminal {
                 None => std::future::pending().await,
             }
         };
-        let is_polling = self.read_at.max(self.entered_at).elapsed() < ECHO_POLL_SPAN;
+        let is_polling = self.read_at.max(self.entered_at).elapsed() < ECHO_POLL_SPAN
+            || self.foreground.is_settling();
         tokio::select! {
             biased;
             control = controls.recv() => Wake::Control(control),
@@ -414,6 +432,22 @@ impl Terminal {
         self.answer();
     }
 
+    /// Reports the latest notification once it is due. Polling continues long enough for that.
+    fn pass_notification(&mut self) {
+        let admit = || self.notifications.admit(Instant::now());
+        if let Some(text) = self.screen.take_notification(admit) {
+            self.announce(Activity::Notification(text));
+        }
+    }
+
+    /// Tells the observer, and has the next frame carry the new count of alerts.
+    fn announce(&mut self, activity: Activity) {
+        self.is_changed = true;
+        if let Some(observer) = &self.observer {
+            observer.post(activity);
+        }
+    }
+
     /// Writes what the program asked the terminal.
     fn answer(&mut self) {
         let replies = self.screen.take_replies();
@@ -452,6 +486,12 @@ impl Terminal {
         self.needs_inspection = false;
         self.set_system_mode(mode::HIDDEN_INPUT, self.program.is_input_hidden());
         self.set_system_mode(mode::JOBS, self.program.has_jobs());
+        if self
+            .foreground
+            .observe(self.program.foreground_name(), Instant::now())
+        {
+            self.announce(Activity::Running(self.foreground.name()));
+        }
         let directory = self.screen.directory();
         let directory = directory.or_else(|| self.program.directory());
         if directory != self.directory {
@@ -479,7 +519,7 @@ impl Terminal {
         let mut frame = self.screen.frame(has_scrolled);
         frame.cwd.clone_from(&self.directory);
         self.set_system_mode(mode::HIDDEN_INPUT, self.program.is_input_hidden());
-        frame.modes |= self.system_modes;
+        frame.modes |= self.system_modes | self.foreground.modes();
         self.told_at = now;
         if has_scrolled {
             self.scrolled_at = now;
@@ -491,6 +531,8 @@ impl Terminal {
     /// Tells what the program printed last, and then its end.
     async fn finish(mut self, code: i32, permit: Option<oneshot::Receiver<()>>, report: &Report) {
         self.read(LAST_LEN_MAX, true);
+        self.notifications = Throttle::default();
+        self.pass_notification();
         self.is_flooding = false;
         self.screen.flush_update();
         if let Some(told) = permit {

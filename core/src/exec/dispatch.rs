@@ -86,6 +86,11 @@ pub enum Invocation {
         /// The lines.
         text: String,
     },
+    /// Start a new shell in the place of one that has exited.
+    RestartShell {
+        /// The body of the shell's window.
+        view: ViewId,
+    },
 }
 
 /// A command line and its origin.
@@ -148,6 +153,7 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
             };
             open::open(cx, "/", &path, target)
         }),
+        Invocation::RestartShell { view } => cx.spawn(view, |cx| shell::restart(cx, view)),
         Invocation::Print { directory, text } => cx.spawn(ViewId::Top, |cx| {
             cx.task().directory = directory;
             cx.print(&text, false);

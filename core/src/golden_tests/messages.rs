@@ -727,14 +727,20 @@ fn the_first_frame_keeps_its_golden_bytes() {
 #[test]
 fn the_frame_of_features_keeps_its_golden_bytes() {
     let file = golden!("features.txt");
-    let mut frames = Frames::new(file.bytes_of("of the third release"));
-    let third = frames.next_features().unwrap().unwrap();
+    let read = |what| {
+        Frames::new(file.bytes_of(what))
+            .next_features()
+            .unwrap()
+            .unwrap()
+    };
+    let third = read("of the third release");
     assert!(third.has(Feature::AgentDisk) && !third.has(Feature::SettingsFile));
     let cases = [
         ("none", Features::NONE),
         ("of the second release", Features::SECOND_RELEASE),
         ("of the third release", third),
-        ("with the settings file", Features::ALL),
+        ("with the settings file", read("with the settings file")),
+        ("with terminal activity", Features::ALL),
     ];
     check_lines(
         file,

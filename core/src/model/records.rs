@@ -14,6 +14,7 @@ pub use self::codec::{Codec, KeyBindings, Offer, PathDigest, Question, WinInput,
 pub use self::spec::{Lifetime, Owner, Scope, Spec};
 use crate::ids::{AttachmentId, GroupId, Version, WindowId};
 use crate::model::rule::Rule;
+use crate::model::term::alerts::Alerts;
 
 /// Declares a constant for each record, and lists them in [`ALL`].
 macro_rules! registry {
@@ -113,6 +114,8 @@ registry! {
     INCLUDE_DIRECTORIES: Record<str> = "incl", Window, User, Permanent;
     /// Text that an attachment shows in the window's tag, by author and name.
     TAG_SEGMENT: Family<(AttachmentId, &'static str), str> = "segment.*", Window, Tool, Attachment;
+    /// The alerts of the window's terminal when the user last looked at it.
+    SEEN_ALERTS: Record<Alerts> = "terminal.seen", Window, Leader, Permanent;
 }
 
 /// Returns the description of the record with this key, or `None` for an ordinary setting.

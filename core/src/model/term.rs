@@ -20,16 +20,22 @@ use crate::model::entry::{ApplyLimits, BufferKind, BufferOp, TermLine, TermOp};
 use crate::text::edit::Splice;
 use crate::text::{Span, count};
 
+pub(super) mod alerts;
 mod changes;
 mod frame;
 pub mod mode;
 mod style;
 
+pub use self::alerts::{Alert, Alerts};
 pub use self::frame::Frame;
 pub use self::style::{Colour, Style, attribute};
 
 /// Most rows or columns of a terminal.
 pub const SIZE_MAX: u16 = 4096;
+
+/// The names of interactive shells.
+const SHELLS: &str =
+    "ash bash csh dash elvish es fish ksh mksh nu osh pwsh rc sh tcsh xonsh yash ysh zsh";
 
 /// What the text of a terminal keeps beside its lines: nothing.
 const NO_LIMITS: ApplyLimits = ApplyLimits {
@@ -240,6 +246,24 @@ impl Term {
     #[must_use]
     pub fn program(&self) -> &str {
         program_of(&self.command)
+    }
+
+    /// Returns whether its command is a shell without arguments, which is safe to start again.
+    #[must_use]
+    pub fn is_shell(&self) -> bool {
+        let is_plain = |c: char| c.is_alphanumeric() || "/._-+@".contains(c);
+        // A relative path would name another file after the shell has changed its directory.
+        let is_fixed = self.command.starts_with('/') || !self.command.contains('/');
+        is_fixed && self.command.chars().all(is_plain) && is_shell(self.program())
+    }
+
+    /// Returns the alerts so far.
+    #[must_use]
+    pub fn alerts(&self) -> Alerts {
+        Alerts {
+            bells: self.bells,
+            finished: mode::finished_count(self.modes).wrapping_add(self.exit.is_some().into()),
+        }
     }
 
     /// Returns whether its program runs.
@@ -454,6 +478,12 @@ fn name_of(cwd: &str, command: &str) -> String {
 pub(crate) fn program_of(command: &str) -> &str {
     let word = command.split_whitespace().next().unwrap_or_default();
     word.rsplit('/').next().unwrap_or_default()
+}
+
+/// Returns whether a program's name is that of an interactive shell.
+#[must_use]
+pub fn is_shell(program: &str) -> bool {
+    SHELLS.split(' ').any(|shell| shell == program)
 }
 
 fn check_size(columns: u16, rows: u16) -> Result<(), OpError> {

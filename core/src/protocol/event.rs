@@ -2,8 +2,9 @@
 
 use super::v2::ErrorMessage;
 use super::v2::extension::exec::{Report, Submission};
+use super::v2::extension::terminal::Activity;
 use crate::bytes::Bytes;
-use crate::ids::{BufferId, Version, WindowId};
+use crate::ids::{BufferId, TermId, Version, WindowId};
 use crate::model::registry::{Registry, RegistryEntry};
 
 /// A stream of events. A subscription lasts until its connection closes, unless noted here.
@@ -32,6 +33,8 @@ pub enum Topic {
         /// How long a save waits for this tool.
         deadline_ms: u64,
     },
+    /// The commands that are running in terminals, then all further activity.
+    Terminals,
 }
 
 /// An event.
@@ -56,4 +59,6 @@ pub enum Event {
     FromTool(Bytes),
     /// The save with this id waits for the tool.
     SavePending(u64, BufferId, Version),
+    /// Something happened in a terminal that its log does not record.
+    Terminal(TermId, Activity),
 }

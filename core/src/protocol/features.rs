@@ -40,10 +40,14 @@ pub enum Feature {
     Unload,
     /// The daemon creates its settings file on request.
     SettingsFile,
+    /// The daemon reports the running commands and the notifications of terminals.
+    TerminalActivity,
+    /// The daemon starts a new shell in the place of one that has exited.
+    RestartShell,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 10] = [
+const NAMES: [(Feature, &str); 12] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -54,6 +58,8 @@ const NAMES: [(Feature, &str); 10] = [
     (Feature::BufferSettings, "buffer-settings"),
     (Feature::Unload, "unload"),
     (Feature::SettingsFile, "settings-file"),
+    (Feature::TerminalActivity, "terminal-activity"),
+    (Feature::RestartShell, "restart-shell"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

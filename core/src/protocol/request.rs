@@ -234,6 +234,8 @@ pub enum TerminalRequest {
     Resize(TermId, (u16, u16)),
     /// Passes keys to the client that runs a window's program, without logging them.
     WindowInput(WindowId, Bytes),
+    /// Starts a terminal that continues one whose shell has exited. Replies with `Opened`.
+    RestartShell(TermId),
 }
 
 /// A request about the editor commands of scripts and tools.

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use apex_core::model::term::is_shell;
 use apex_sys::process::{Process, Status};
 use rustix::process::{Pid, Signal, kill_process, kill_process_group};
 use tokio::time::{Instant, sleep};
@@ -13,8 +14,6 @@ use crate::config::KILL_WAIT_MS;
 const POLL: Duration = Duration::from_millis(20);
 /// How many times it is checked.
 const POLL_COUNT_MAX: usize = 1000;
-/// Programs that are idle unless they have a child.
-const SHELLS: &str = "ash bash csh dash elvish es fish ksh mksh nu pwsh rc sh tcsh xonsh yash zsh";
 /// Shells that have `disown`. Only they know which of their jobs should get SIGHUP.
 const DISOWNING_SHELLS: &str = "bash fish ksh osh xonsh yash zsh";
 
@@ -24,8 +23,17 @@ pub(super) fn is_busy(session: Pid) -> bool {
     let children = Process::from(session).children();
     let mut jobs = children.iter().filter_map(|child| member(child, session));
     jobs.any(|job| !job.ignores_hang_up || uses_terminal(&job))
-        || member(&session.into(), session)
-            .is_some_and(|first| SHELLS.split(' ').all(|shell| shell != first.name))
+        || member(&session.into(), session).is_some_and(|first| !is_shell(&first.name))
+}
+
+/// Returns the name of a job's first program that is still running.
+pub(super) fn name(session: Pid, job: Pid) -> Option<String> {
+    let first = member(&job.into(), session).or_else(|| {
+        let children = Process::from(session).children();
+        let mut members = children.iter().filter_map(|child| member(child, session));
+        members.find(|member| member.group == job.as_raw_pid())
+    });
+    Some(first?.name.replace(char::is_control, ""))
 }
 
 /// Waits for the exit of a session's first process, which need not be a child.

@@ -74,6 +74,11 @@ impl Program {
         self.foreground_job().is_some() || jobs::is_busy(self.pid)
     }
 
+    /// Returns the name of the program that the shell is running in the foreground.
+    pub(super) fn foreground_name(&self) -> Option<String> {
+        jobs::name(self.pid, self.foreground_job()?)
+    }
+
     pub(super) fn foreground_job(&self) -> Option<Pid> {
         tcgetpgrp(&self.keys.master)
             .ok()

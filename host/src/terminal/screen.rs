@@ -11,8 +11,10 @@ mod events;
 mod heard;
 mod lines;
 mod mended;
+mod notifications;
 mod pen;
 mod redraw;
+mod reprint;
 mod scrolled;
 mod sequences;
 mod soft_reset;
@@ -103,6 +105,8 @@ pub struct Screen {
     replies: Vec<u8>,
     /// What it wants on the user's clipboard.
     copied: Option<String>,
+    /// The latest notification that has not been taken.
+    notification: Option<String>,
 }
 
 impl std::fmt::Debug for Screen {
@@ -144,6 +148,7 @@ impl Screen {
             bells: 0,
             replies: Vec::new(),
             copied: None,
+            notification: None,
         }
     }
 
@@ -175,6 +180,7 @@ impl Screen {
             rest = &rest[end..];
             match heard {
                 Heard::Directory(directory) => self.directory = Some(directory),
+                Heard::Notification(text) => self.notification = Some(text),
                 // What fills the screen has no prompts that outlast it.
                 Heard::Prompt if self.term.mode().contains(TermMode::ALT_SCREEN) => {}
                 Heard::Prompt => {
@@ -249,6 +255,14 @@ impl Screen {
     /// Returns what the program wants on the user's clipboard since that was asked last.
     pub(super) fn take_copied(&mut self) -> Option<String> {
         self.copied.take()
+    }
+
+    /// Takes the latest notification, if there is one and `admit` agrees. It counts as a bell, so
+    /// that the terminal stays marked after the message is gone.
+    pub(super) fn take_notification(&mut self, admit: impl FnOnce() -> bool) -> Option<String> {
+        let text = self.notification.take_if(|_| admit())?;
+        self.bells += 1;
+        Some(text)
     }
 
     /// Returns what the program is to be answered.
@@ -412,6 +426,7 @@ impl Screen {
             (TermMode::BRACKETED_PASTE, mode::PASTE),
             (TermMode::MOUSE_MODE, mode::MOUSE),
             (drag, mode::DRAG),
+            (TermMode::MOUSE_MOTION, mode::MOTION),
             (TermMode::SGR_MOUSE, mode::MOUSE_DECIMAL),
             (TermMode::FOCUS_IN_OUT, mode::FOCUS),
             (TermMode::ALTERNATE_SCROLL, mode::WHEEL_KEYS),

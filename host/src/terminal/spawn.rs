@@ -88,9 +88,14 @@ impl Launch {
         };
         if run.command.is_empty() {
             launch.name = launch.command().get_shell();
-            launch.arguments = vec![launch.name.clone().into()];
+            launch.run_directly();
         }
         Ok(launch)
+    }
+
+    /// Treats the command as the name of a program, so that no `sh` stays as its parent.
+    pub(crate) fn run_directly(&mut self) {
+        self.arguments = vec![self.name.clone().into()];
     }
 
     fn command(&self) -> CommandBuilder {

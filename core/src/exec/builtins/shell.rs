@@ -13,7 +13,10 @@ use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::ids::{ProcessId, TermId, ViewId};
 use crate::model::buffer::Buffer;
+use crate::model::entry::{Body, WindowOp};
+use crate::model::records;
 use crate::model::term::program_of;
+use crate::protocol::v2::extension::Request;
 use crate::protocol::v2::{Answer, ClientMessage, Pipe, PipeInput, PipeOutput, Run};
 use crate::text::Span;
 
@@ -152,6 +155,32 @@ pub(crate) fn term(cx: &mut Context<'_>, call: &Call) -> Result {
             cx.task().report.processes.push(process);
         }
         open::opened(cx, reply, target)
+    })
+}
+
+/// Replaces a shell that has exited. The log of a terminal cannot continue after its exit, so the
+/// windows get a new terminal, and the daemon deletes the old one.
+pub(crate) fn restart(cx: &mut Context<'_>, view: ViewId) -> Result {
+    cx.env.require_lead()?;
+    let old = cx.env.buffer(view)?.0;
+    let request = Request::RestartShell(old.term());
+    cx.ask_extension(Purpose::Open, request, move |cx, reply| {
+        let Answer::Opened { buffer, .. } = reply.answer? else {
+            return Ok(());
+        };
+        cx.task().moves_focus = true;
+        let has_arrived = move |env: &Env<'_>| env.state().buffer(buffer).is_some();
+        cx.until(None, has_arrived, move |cx| {
+            cx.env.require_lead()?;
+            let windows: Vec<_> = cx.env.state().windows_of(old).collect();
+            for window in windows {
+                let node = cx.env.node_mut();
+                node.append_window(window, records::SEEN_ALERTS.clear().into())?;
+                node.append_window(window, WindowOp::Body(Body::Term(buffer.term())))?;
+            }
+            cx.env.buffer(view)?;
+            cx.focus(view, 1)
+        })
     })
 }
 

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 
 use crate::ids::{AttachmentId, GroupId, Version, WindowId};
 use crate::model::rule::Rule;
+use crate::model::term::alerts::Alerts;
 
 /// An encoding of values as text.
 pub trait Codec {
@@ -224,5 +225,22 @@ impl Codec for Rule<'_> {
 
     fn decode(text: &str) -> Option<Rule<'_>> {
         Rule::from_setting(text)
+    }
+}
+
+/// The numbers of bells and of finished commands, separated by a space.
+impl Codec for Alerts {
+    type Value<'a> = Self;
+
+    fn encode(alerts: Self) -> String {
+        format!("{} {}", alerts.bells, alerts.finished)
+    }
+
+    fn decode(text: &str) -> Option<Self> {
+        let (bells, finished) = text.split_once(' ')?;
+        Some(Self {
+            bells: bells.parse().ok()?,
+            finished: finished.parse().ok()?,
+        })
     }
 }

@@ -10,7 +10,13 @@ fn records_have_the_released_encoding() {
     let (root, reason) = ("", "lsp wants to run x");
     let question = TRUST_QUESTION.at((PathDigest::of(root), "lsp"));
     let bindings = vec![("F1", "A"), ("F2", "B all")];
+    let (bells, finished) = (2, 7);
     for (entry, key, value) in [
+        (
+            SEEN_ALERTS.entry(Alerts { bells, finished }),
+            "terminal.seen",
+            "2 7",
+        ),
         (CLAIM.at(window).entry(("a", "b")), "claim.4", "a: b"),
         (FROM_FILE.at("a.b").entry("c"), "from-file.a.b", "c"),
         (

@@ -26,6 +26,11 @@ pub const ALL_KEYS: u64 = 1 << 12;
 pub const HIDDEN_INPUT: u64 = 1 << 13;
 /// The terminal runs more than an idle shell.
 pub const JOBS: u64 = 1 << 14;
+/// Mouse motion is sent even while no button is down (`?1003`).
+pub const MOTION: u64 = 1 << 15;
+/// Where the number of finished commands begins: 16 bits that wrap around. No entry has a field
+/// for it, and older clients ignore the bits that they do not know.
+pub const FINISHED_SHIFT: u32 = 32;
 /// Where the shape of the cursor begins: three bits, numbered as in DECSCUSR; 0 is the default.
 pub const CURSOR_SHIFT: u32 = 8;
 
@@ -33,4 +38,10 @@ pub const CURSOR_SHIFT: u32 = 8;
 #[must_use]
 pub const fn cursor_shape(modes: u64) -> u8 {
     ((modes >> CURSOR_SHIFT) & 0b111) as u8
+}
+
+/// Returns how many commands have finished in the terminal's shell, modulo 65,536.
+#[must_use]
+pub const fn finished_count(modes: u64) -> u16 {
+    ((modes >> FINISHED_SHIFT) & 0xffff) as u16
 }

@@ -198,3 +198,14 @@ fn a_line_that_scrolls_in_costs_a_line() {
     }
     assert_eq!(text(&term), "one\ntwo\nthree\nfour\n");
 }
+
+#[test]
+fn only_a_shell_without_arguments_is_a_shell() {
+    let is_shell = |command: &str| Term::new(4, 2, command.into()).unwrap().is_shell();
+    for command in ["/bin/bash", "zsh", "/opt/fish-4.0/bin/fish"] {
+        assert!(is_shell(command), "{command}");
+    }
+    for command in ["make", "bash deploy.sh", "./sh", "/a;b/sh", "sh\nrm x", ""] {
+        assert!(!is_shell(command), "{command}");
+    }
+}

@@ -46,6 +46,7 @@ pub fn encode(event: Event) -> Result<Answer, ErrorMessage> {
         Event::CancelCommand(id) => Packet::Cancel(id).to_answer(),
         Event::CommandFinished(report) => Packet::Finished(report).to_answer(),
         Event::SavePending(id, buffer, version) => payload::encode(&(id, buffer, version))?,
+        Event::Terminal(term, activity) => payload::encode(&(term, activity))?,
     })
 }
 
@@ -148,6 +149,8 @@ fn from_extension(request: extension::Request) -> Request {
             Request::Terminal(TerminalRequest::WindowInput(window, bytes))
         }
         E::TerminalInput(input) => Request::Terminal(TerminalRequest::Input(input)),
+        E::WatchTerminals => Request::Subscribe(Topic::Terminals),
+        E::RestartShell(term) => Request::Terminal(TerminalRequest::RestartShell(term)),
         E::RunCommand(submission) => Request::Command(CommandRequest::Run(submission)),
         E::CommandFinished(id, report) => Request::Command(CommandRequest::Finished(id, report)),
         E::ToTool(message) => Request::Tool(ToolRequest::Message(message)),

@@ -21,7 +21,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{ClientMessage, ErrorCode, ErrorMessage};
 use crate::bytes::Bytes;
-use crate::ids::{BufferId, RequestId, SessionId, WindowId};
+use crate::ids::{BufferId, RequestId, SessionId, TermId, WindowId};
 use crate::protocol::features::Feature;
 
 /// The shell command that replaces the running daemon with the installed one.
@@ -108,6 +108,12 @@ pub enum Request {
     /// Creates the daemon's `settings.toml` unless it exists. Needs no session. The answer is
     /// [`super::Answer::Lines`] with its path.
     SettingsFile,
+    /// Subscribes to the activity of terminals. Each [`payload`] is a terminal's id and a
+    /// [`terminal::Activity`].
+    WatchTerminals,
+    /// Starts a terminal with the shell, directory and text of one whose shell has exited. Replies
+    /// like `TermNew`.
+    RestartShell(TermId),
 }
 
 impl Request {
@@ -121,6 +127,8 @@ impl Request {
             Self::Shell(shell::ShellRequest::LocateFrom { .. }) => Feature::LocateFrom,
             Self::Agent(_, Compare(_) | Reload(_)) => Feature::AgentDisk,
             Self::SettingsFile => Feature::SettingsFile,
+            Self::WatchTerminals => Feature::TerminalActivity,
+            Self::RestartShell(_) => Feature::RestartShell,
             _ => Feature::Extensions,
         }
     }

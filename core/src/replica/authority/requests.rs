@@ -39,7 +39,7 @@ impl Authority {
                 FileRequest::Open { .. } | FileRequest::Read { .. } | FileRequest::Reload(_),
             )
             | Request::Process(_)
-            | Request::Terminal(TerminalRequest::Open(..))
+            | Request::Terminal(TerminalRequest::Open(..) | TerminalRequest::RestartShell(_))
             | Request::Command(CommandRequest::Run(_)) => "make changes",
             _ => return Ok(()),
         };

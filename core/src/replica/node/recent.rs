@@ -36,8 +36,10 @@ impl Node {
                 self.is_unmended = true;
                 return;
             }
-            // A tool's part of the tag may have changed.
-            Op::Window(WindowOp::Setting { .. }) => return self.touch_shown(record),
+            // The name or a tool's part of the tag may have changed.
+            Op::Window(WindowOp::Setting { .. } | WindowOp::Body(_)) => {
+                return self.touch_shown(record);
+            }
             // What its tag says.
             Op::Term(TermOp::Create { .. } | TermOp::Cwd(_) | TermOp::Exit { .. }) => {
                 return self.touch_shown(record);

@@ -1,7 +1,9 @@
 //! The terminal service. A terminal's screen is a shard that the daemon leads, and the terminal is
 //! closed with the last window that shows it.
 
+mod activity;
 mod relay;
+mod restart;
 
 use std::collections::BTreeMap;
 use std::io;
@@ -13,7 +15,7 @@ use apex_core::ids::{Millis, Place, ProcessId, Shard, TermId};
 use apex_core::model::entry::{AttachmentKind, MetaOp, TermOp};
 use apex_core::model::term::Frame;
 use apex_core::protocol::request::TerminalRequest;
-use apex_core::protocol::v2::extension::terminal::Input;
+use apex_core::protocol::v2::extension::terminal::{Activity, Input};
 use apex_core::protocol::v2::extension::unsupported;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, Run, ServerMessage};
 use apex_core::replica::authority::Output;
@@ -21,6 +23,7 @@ use apex_core::replica::private::COMMAND_PLACEHOLDER;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 
+use self::activity::Activities;
 pub(in crate::session) use self::relay::subscribe;
 use super::launcher::{Launcher, Slot, is_from_private_window};
 use crate::channels::reply::{Reply, Response};
@@ -41,17 +44,26 @@ const HUNG_UP_CODE: i32 = 128 + 1;
 
 /// A report from a terminal's task.
 #[derive(Debug)]
-pub(in crate::session) struct Event {
-    term: TermId,
-    kind: TerminalEvent,
-    /// Lets the task send its next frame, or release its holder after an exit.
-    resume: oneshot::Sender<()>,
+pub(in crate::session) enum Event {
+    Report {
+        term: TermId,
+        kind: TerminalEvent,
+        /// Lets the task send its next frame, or release its holder after an exit.
+        resume: oneshot::Sender<()>,
+    },
+    Activity(TermId, Activity),
 }
 
 impl Event {
     /// Returns whether this is a screen update, which need not be journaled at once.
     pub(in crate::session) const fn is_frame(&self) -> bool {
-        matches!(self.kind, TerminalEvent::Frame(_))
+        matches!(
+            self,
+            Self::Report {
+                kind: TerminalEvent::Frame(_),
+                ..
+            }
+        )
     }
 }
 
@@ -75,6 +87,7 @@ pub(in crate::session) struct Terminals {
     launcher: Launcher,
     holders: Option<Holders>,
     routes: Routes,
+    activities: Activities,
 }
 
 /// The service's end of a terminal's task. Dropping it closes the terminal.
@@ -111,6 +124,7 @@ impl Terminals {
             launcher,
             holders,
             routes,
+            activities: Activities::default(),
         }
     }
 
@@ -122,6 +136,11 @@ impl Terminals {
     /// Kills a terminal's foreground job. Returns false if the process is not a running terminal.
     pub(in crate::session) fn kill(&self, process: ProcessId) -> bool {
         self.control(TermId::new(process.raw()), Control::Kill)
+    }
+
+    /// Subscribes a client to the activity of terminals.
+    pub(in crate::session) fn watch(&mut self, ctx: &mut Context, subscriber: Reply) {
+        self.activities.subscribe(ctx, subscriber);
     }
 
     fn control(&self, term: TermId, control: Control) -> bool {
@@ -145,7 +164,9 @@ impl Terminals {
                 let message = "a watching UI cannot make changes; take over first";
                 Err(ErrorMessage::new(ErrorCode::Denied, message))
             }
-            TerminalRequest::Open(run, size) => self.open(ctx, reply, &run, size),
+            TerminalRequest::Open(run, size) => self.open(ctx, reply, &run, size, None),
+            TerminalRequest::RestartShell(term) => restart::prepare(ctx.state(), term)
+                .and_then(|it| self.open(ctx, reply, &it.run, it.size, Some(&it.text))),
             _ if !may_type(ctx, reply) => {
                 let message = "another UI leads the session: take over first, then type";
                 return send_error(ctx, reply, ErrorMessage::new(ErrorCode::NotLeader, message));
@@ -169,8 +190,16 @@ impl Terminals {
         ctx.answer(reply, answer);
     }
 
-    /// Runs a program in a new terminal, for which the requester then makes a window.
-    fn open(&mut self, ctx: &mut Context, reply: &Reply, run: &Run, size: (u16, u16)) -> Response {
+    /// Runs a program in a new terminal, for which the requester then makes a window. A shell that
+    /// is restarted begins with `old_text`.
+    fn open(
+        &mut self,
+        ctx: &mut Context,
+        reply: &Reply,
+        run: &Run,
+        size: (u16, u16),
+        old_text: Option<&Frame>,
+    ) -> Response {
         self.launcher.check_limit()?;
         let failed = |error: TerminalError| ErrorMessage::new(ErrorCode::System, error.to_string());
         let environment = self.launcher.environment(ctx.label(), &run.directory);
@@ -184,6 +213,10 @@ impl Terminals {
             .node_mut()
             .new_term(size, launch.name.clone(), run.directory.clone())
             .map_err(|error| ErrorMessage::new(ErrorCode::BadOp, error.to_string()))?;
+        if let Some(frame) = old_text {
+            launch.run_directly();
+            record_frame(ctx, term, frame);
+        }
         // After a failure, the terminal is deleted like any other that has no window.
         let terminal = self.launch(ctx, term, &launch).map_err(failed)?;
         let keys = terminal.keys();
@@ -209,13 +242,13 @@ impl Terminals {
         launch: &Launch,
     ) -> Result<Terminal, TerminalError> {
         let Some(holders) = &self.holders else {
-            return Terminal::spawn(launch, scrollback_count(ctx));
+            return spawn(ctx, term, launch);
         };
         let held = holders.start(ctx.authority.session(), term, launch);
         if let Some(held) = held.map_err(TerminalError::System)? {
             return attach(ctx, term, held).map_err(TerminalError::System);
         }
-        let terminal = Terminal::spawn(launch, scrollback_count(ctx))?;
+        let terminal = spawn(ctx, term, launch)?;
         let warning = "this terminal will not survive a restart of apexd: its holder did not \
                        start; check that the state directory is writable and supports sockets";
         ctx.notify(Level::Warning, warning.into());
@@ -223,7 +256,8 @@ impl Terminals {
     }
 
     fn spawn_task(&mut self, ctx: &Context, term: TermId, mut terminal: Terminal) {
-        terminal.share(&self.shared);
+        let observer = self.mailbox.map(move |it| Event::Activity(term, it));
+        terminal.share(&self.shared, observer);
         self.shared.palette.update(ctx.state().meta());
         let (controls, receiver) = mpsc::unbounded_channel();
         let handle = Handle {
@@ -236,7 +270,7 @@ impl Terminals {
         self.open.insert(term, handle);
         let mailbox = self.mailbox.clone();
         let report: Report = Box::new(move |kind, resume| {
-            Box::pin(std::future::ready(mailbox.post(Event {
+            Box::pin(std::future::ready(mailbox.post(Event::Report {
                 term,
                 kind,
                 resume,
@@ -268,7 +302,10 @@ impl Terminals {
 
     /// Handles a task's report.
     pub(in crate::session) fn event(&mut self, ctx: &mut Context, event: Event) {
-        let Event { term, kind, resume } = event;
+        let (term, kind, resume) = match event {
+            Event::Report { term, kind, resume } => (term, kind, resume),
+            Event::Activity(term, activity) => return self.activities.publish(ctx, term, activity),
+        };
         match kind {
             TerminalEvent::Frame(frame) => {
                 record_frame(ctx, term, &frame);
@@ -347,6 +384,7 @@ impl Terminals {
                 .is_ok();
         }
         if has_deleted {
+            self.activities.forget_closed(ctx.state());
             ctx.settle();
         }
     }
@@ -458,6 +496,12 @@ fn resume_when_ready(resume: oneshot::Sender<()>, queue: Option<&SendQueue>) {
 
 fn scrollback_count(ctx: &Context) -> usize {
     usize::try_from(ctx.state().meta().limits.scrollback_count).unwrap_or(usize::MAX)
+}
+
+fn spawn(ctx: &Context, term: TermId, launch: &Launch) -> Result<Terminal, TerminalError> {
+    let missing = || TerminalError::System(io::ErrorKind::NotFound.into());
+    let shown = ctx.state().term(term).ok_or_else(missing)?;
+    Terminal::spawn(launch, shown, scrollback_count(ctx))
 }
 
 fn attach(ctx: &Context, term: TermId, held: Held) -> io::Result<Terminal> {

@@ -5,6 +5,7 @@ use apex_core::model::term::Term;
 use vte::ansi::CharsetIndex;
 
 use super::redraw::Redraw;
+use super::reprint::reprint;
 use super::{KEPT_COUNT, Screen};
 use crate::terminal::screen_log::Checkpoint;
 
@@ -31,6 +32,19 @@ impl Screen {
         self.top != self.reported.end
     }
 
+    /// Returns a screen for a new program, whose output follows the text that `shown` has.
+    pub(in crate::terminal) fn following(
+        shown: &Term,
+        size: (u16, u16),
+        line_count: usize,
+    ) -> Self {
+        let mut screen = Self::new(size, line_count);
+        screen.reported = shown.first_line..shown.first_line + shown.scrollback.len() as u64;
+        screen.top = screen.reported.end;
+        screen.feed(reprint(shown).as_bytes());
+        screen
+    }
+
     /// Replays a checkpoint. The next frame replaces the lines that `shown` already has of it.
     pub(in crate::terminal) fn restore(
         saved: &Checkpoint,
@@ -52,7 +66,7 @@ impl Screen {
         screen
             .prompts
             .retain(|line| Some(line) > shown.prompts.last());
-        (screen.bells, screen.copied) = (0, None);
+        (screen.bells, screen.copied, screen.notification) = (0, None, None);
         screen.replies.clear();
         screen
     }

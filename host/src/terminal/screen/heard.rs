@@ -1,11 +1,12 @@
-//! What programs say in sequences that the emulator passes over: where prompts stand (OSC 133), and
-//! which directory they are in (OSC 7).
+//! What programs say in sequences that the emulator passes over: where prompts stand (OSC 133),
+//! which directory they are in (OSC 7), and notifications.
 
 use std::os::unix::ffi::OsStringExt as _;
 use std::path::PathBuf;
 
 use memchr::memmem;
 
+use super::notifications::Notifications;
 use crate::storage::files;
 
 /// What a sequence begins with.
@@ -20,6 +21,8 @@ pub(super) enum Heard {
     Prompt,
     /// It is in this directory, on this machine.
     Directory(String),
+    /// A message for the user.
+    Notification(String),
 }
 
 /// Finds such sequences in a stream that is cut anywhere.
@@ -27,6 +30,7 @@ pub(super) enum Heard {
 pub(super) struct Listener {
     /// The beginning of a sequence whose end has not come.
     cut: Vec<u8>,
+    notifications: Notifications,
 }
 
 impl Listener {
@@ -36,7 +40,7 @@ impl Listener {
         if !self.cut.is_empty() {
             let before = self.cut.len();
             self.cut.extend(bytes.iter().take(SEQUENCE_LEN_MAX));
-            match find(&self.cut) {
+            match find(&self.cut, &mut self.notifications) {
                 Found::Whole(end, heard) => {
                     self.cut.clear();
                     from = end.saturating_sub(before);
@@ -50,7 +54,7 @@ impl Listener {
         }
         while let Some(at) = memmem::find(&bytes[from..], START) {
             from += at;
-            match find(&bytes[from..]) {
+            match find(&bytes[from..], &mut self.notifications) {
                 Found::Whole(end, Some(heard)) => return Some((from + end, heard)),
                 Found::Whole(end, None) => from += end,
                 Found::Cut if bytes.len() - from < SEQUENCE_LEN_MAX => {
@@ -77,7 +81,7 @@ enum Found {
     None,
 }
 
-fn find(bytes: &[u8]) -> Found {
+fn find(bytes: &[u8], notifications: &mut Notifications) -> Found {
     let Some(text) = bytes.strip_prefix(START) else {
         return if START.starts_with(bytes) {
             Found::Cut
@@ -85,8 +89,10 @@ fn find(bytes: &[u8]) -> Found {
             Found::None
         };
     };
-    // It ends with BEL, or with an escape and a backslash; another control character calls it off.
-    let Some(end) = text.iter().position(|byte| *byte < b' ') else {
+    // It ends with BEL, or with an escape and a backslash; another control character calls it off,
+    // except for the line breaks and tabs that a notification may contain.
+    let is_end = |byte: &u8| *byte < b' ' && !byte.is_ascii_whitespace();
+    let Some(end) = text.iter().position(is_end) else {
         return Found::Cut;
     };
     let len = match &text[end..] {
@@ -98,10 +104,10 @@ fn find(bytes: &[u8]) -> Found {
     let text = &text[..end];
     let heard = if text.starts_with(b"133;A") {
         Some(Heard::Prompt)
+    } else if let Some(address) = text.strip_prefix(b"7;") {
+        directory(address).map(Heard::Directory)
     } else {
-        text.strip_prefix(b"7;")
-            .and_then(directory)
-            .map(Heard::Directory)
+        notifications.read(text).map(Heard::Notification)
     };
     Found::Whole(START.len() + len, heard)
 }
@@ -167,6 +173,15 @@ mod tests {
         assert!(stream[..whole[0].0].ends_with(b"133;A\x07"));
         for piece in 1..stream.len() {
             assert_eq!(heard(stream, piece), whole, "pieces of {piece}");
+        }
+    }
+
+    #[test]
+    fn a_notification_is_heard_once_however_the_stream_is_cut() {
+        let stream = b"\x1b]99;d=0;a\x1b\\\x1b]99;p=body;b\r\nc\x07";
+        for piece in 1..=stream.len() {
+            let expected = (stream.len(), Heard::Notification("a: b c".into()));
+            assert_eq!(heard(stream, piece), [expected], "pieces of {piece}");
         }
     }
 

@@ -192,6 +192,8 @@ impl Handler for Mended<'_> {
             ..Tracked::default()
         };
         self.pen.term().reset_state();
+        // The emulator forgets its title without reporting that.
+        self.pen.term().set_title(None);
     }
 
     fn set_scrolling_region(&mut self, top: usize, bottom: Option<usize>) {

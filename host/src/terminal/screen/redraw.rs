@@ -16,6 +16,7 @@ use super::events::Said;
 use super::lines::{LOOKS, colour_of};
 use super::mended::Region;
 use super::pen::CHARSETS;
+use super::reprint::colour_parameters;
 
 const MODES: [(TermMode, &str); 13] = [
     (TermMode::INSERT, "4"),
@@ -218,11 +219,7 @@ impl Redraw {
             (48, Some(cell.bg)),
             (58, cell.underline_color()),
         ] {
-            match colour.map_or(Colour::Default, colour_of) {
-                Colour::Default => {}
-                Colour::Indexed(index) => self.out += &format!(";{code};5;{index}"),
-                Colour::Rgb(r, g, b) => self.out += &format!(";{code};2;{r};{g};{b}"),
-            }
+            self.out += &colour_parameters(code, colour.map_or(Colour::Default, colour_of));
         }
         self.out.push('m');
     }

@@ -424,3 +424,23 @@ fn a_cursor_restored_at_the_right_margin_wraps_only_after_its_text() {
         assert_eq!(text, "abcd\n   e\n\n");
     }
 }
+
+#[test]
+fn a_new_program_prints_after_the_old_text() {
+    let mut pair = Pair::new((6, 4));
+    pair.print("1\r\n2\r\n\x1b[1;31mred\x1b[m\r\nwrapped\r\n\x1b[?1003h$");
+    assert!(pair.shown.has(mode::MOTION | mode::DRAG));
+    let red = pair.shown.rows[0].clone();
+    pair.screen = Screen::following(&pair.shown, (6, 4), 50);
+    assert_eq!(pair.print("% "), "1\n2\nred\nwrapped\n$\n%\n");
+    assert_eq!(pair.shown.scrollback[2], red);
+    assert!(!pair.shown.has(mode::MOUSE));
+}
+
+#[test]
+fn a_full_reset_clears_the_title() {
+    let mut pair = Pair::new((6, 4));
+    pair.print("\x1b]2;old\x07");
+    pair.print("\x1bc");
+    assert_eq!(pair.shown.title, "");
+}

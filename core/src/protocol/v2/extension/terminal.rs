@@ -1,4 +1,6 @@
-//! Terminal input that can be sent again without being repeated.
+//! Terminal input that can be sent again without being repeated, and terminals' activity.
+
+use alloc::string::String;
 
 use serde::{Deserialize, Serialize};
 
@@ -25,4 +27,16 @@ pub struct Input {
     pub bytes: Bytes,
     /// Whether success is confirmed. Errors are always reported.
     pub wants_reply: bool,
+}
+
+/// An event in a terminal that is not journaled. Its text is one line without control characters.
+///
+/// Variants are encoded by index: add new ones at the end only. A UI skips those it does not know.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Activity {
+    /// The shell is now running this program in the foreground, or none.
+    Running(Option<String>),
+    /// A program sent a notification.
+    Notification(String),
 }

@@ -98,3 +98,20 @@ fn a_window_has_one_subscriber_for_its_keys() {
     let event = adapter::encode(ClientEvent::WindowInput(keys));
     assert_eq!(ctx.answers(&program), [Ok(Answer::Done), event]);
 }
+
+#[tokio::test]
+async fn a_missed_notification_is_kept_and_a_command_is_never_restarted() {
+    let mut ctx = Context::for_test();
+    let ui = ctx.attach(1, AttachmentKind::Ui);
+    let (mut terminals, mut events, term) = start(&mut ctx, &ui, r"printf '\033]9;done\a'");
+    while terminals.count() > 0 {
+        terminals.event(&mut ctx, events.recv().await.unwrap());
+    }
+    assert_eq!(ctx.state().term(term).unwrap().bells, 1);
+    terminals.watch(&mut ctx, ui.clone());
+    let event = ClientEvent::Terminal(term, Activity::Notification("done".into()));
+    assert_eq!(ctx.answers(&ui), [adapter::encode(event)]);
+    terminals.watch(&mut ctx, ui.clone());
+    terminals.request(&mut ctx, &ui, TerminalRequest::RestartShell(term));
+    assert!(matches!(&ctx.answers(&ui)[..], [Err(error)] if error.code == ErrorCode::BadOp));
+}
