@@ -85,6 +85,7 @@ struct Tui {
     /// `None` once the terminal has closed.
     input: Option<AsyncFd<BorrowedFd<'static>>>,
     resized: Signal,
+    suspended: Signal,
     ended: [Signal; 3],
     /// While this is caught, a file that outgrows the user's limit is an error instead of the end.
     _file_too_large: Signal,
@@ -115,6 +116,7 @@ impl Tui {
             terminal,
             input: Some(input),
             resized: signal(SignalKind::window_change())?,
+            suspended: signal(SignalKind::from_raw(rustix::process::Signal::TSTP.as_raw()))?,
             ended: [
                 signal(SignalKind::terminate())?,
                 signal(SignalKind::hangup())?,
@@ -152,6 +154,10 @@ impl Tui {
                 }
                 _ = self.resized.recv() => {
                     self.terminal.forget();
+                    return Ok(vec![Event::Resize(Terminal::size()?)]);
+                }
+                _ = self.suspended.recv() => {
+                    self.terminal.suspend()?;
                     return Ok(vec![Event::Resize(Terminal::size()?)]);
                 }
                 () = sleep_until(escape_at), if self.decoder.is_waiting() => {
@@ -213,6 +219,8 @@ impl Tui {
             Effect::Pause if self.is_answering => drop(wait_for_input(PAUSE_NS)?),
             Effect::Redraw => self.terminal.forget(),
             Effect::Ring => Terminal::ring()?,
+            Effect::Title(title) => self.terminal.set_title(title)?,
+            Effect::TrackMotion(is_wanted) => Terminal::track_motion(is_wanted)?,
             Effect::Copy(text) if text.len() > TERMINAL_COPY_LEN_MAX => {
                 let message = "copied within apex only: over 100 kB needs wl-copy, xclip or xsel";
                 return Ok(Some(Event::Failed(message.into())));

@@ -256,3 +256,20 @@ fn who_does_not_lead_does_not_type() {
     second.raw().say(&type_in(b"right\r"));
     wait_term(&mut second, term, |term| shows(term, "got right"));
 }
+
+#[test]
+fn enter_restarts_a_dead_shell_in_its_directory_below_its_old_text() {
+    let home = Home::new();
+    let _daemon = home.daemon();
+    fs::create_dir(home.files().join("sub")).unwrap();
+    let mut pty = Pty::apex_of(&home, &[], |command| command.env("SHELL", "/bin/sh"));
+    pty.keys("\x1b[19~Term\rcd sub; echo old-$((6*7))\r");
+    pty.wait_for("old-42");
+    pty.wait_for("sub/-sh");
+    pty.keys("kill -9 $$\r");
+    pty.wait_for("Enter starts a new shell");
+    pty.keys("\recho in-${PWD##*/}\r");
+    pty.wait_for("in-sub");
+    pty.wait_for("old-42");
+    assert_eq!(home.ok(&["term", "ls"]).lines().count(), 1);
+}

@@ -119,6 +119,10 @@ fn switching_sessions_keeps_unsaved_text() {
     ui.wait_for("here");
     ui.keys("unsaved \x1bsoth\r");
     ui.wait_for("elsewhere");
+    // A new session lists the directory in which apex was started.
+    ui.keys("\x1bsfresh\r");
+    ui.wait_gone("elsewhere");
+    ui.wait_for("a.txt");
     ui.keys("\x1b[19~Sessions main\r");
     ui.wait_for("unsaved here");
 }

@@ -84,10 +84,11 @@ use self::sync::receive::receive;
 use self::sync::recovery;
 use self::sync::startup::Startup;
 pub use self::sync::startup::fresh_window;
+use self::terminal::outer::Outer;
 use self::terminal::views::TerminalViews;
 use self::viewports::Viewports;
 use self::workspace::Workspace;
-use crate::input::{Edit, Input};
+use crate::input::{Edit, Input, Mouse, MouseReport};
 use crate::layout::Size;
 use crate::spool::HeldTexts;
 use crate::theme::Theme;
@@ -125,6 +126,7 @@ pub struct App {
     router: Router,
     channel: Channel,
     terminal_views: TerminalViews,
+    outer: Outer,
     auto_scroll: AutoScroll,
     renderer: Renderer,
     viewports: Viewports,
@@ -151,6 +153,7 @@ impl App {
             router,
             channel: Channel::default(),
             terminal_views: TerminalViews::default(),
+            outer: Outer::default(),
             auto_scroll: AutoScroll::default(),
             renderer: Renderer::default(),
             viewports: Viewports::default(),
@@ -170,6 +173,9 @@ impl App {
     /// Handles an event.
     pub fn update(&mut self, now: Millis, event: Event) {
         self.ws.now = now;
+        if let Event::Mouse(report, None) = event {
+            return self.hover(report);
+        }
         let is_typing = self.is_typing(&event);
         if !is_typing {
             self.run_deferred();
@@ -178,6 +184,7 @@ impl App {
         match event {
             Event::Input(input) => self.accept_input(input),
             Event::SideWheel { x, y, columns } => editor::mouse::side_wheel(ws, x, y, columns),
+            Event::Mouse(report, mouse) => self.accept_mouse(report, mouse),
             Event::Resize(size) => ws.geometry.size = size,
             Event::Foreground(has_focus) => {
                 self.terminal_views.is_in_background = !has_focus;
@@ -398,6 +405,20 @@ impl App {
         caused.or_else(|| router.gate.pop(&router.bindings.keymap, wait))
     }
 
+    fn hover(&mut self, report: MouseReport) {
+        if self.wait().is_none() && !self.router.overlays.has_keyboard() {
+            terminal::mouse::hover(&mut self.ws, report);
+        }
+    }
+
+    fn accept_mouse(&mut self, report: MouseReport, mouse: Option<Mouse>) {
+        if let Some(mouse) = mouse {
+            self.router.terminal.reported = Some(report);
+            self.accept_input(Input::Mouse(mouse));
+            self.router.terminal.reported = None;
+        }
+    }
+
     fn accept_input(&mut self, input: Input) {
         // Before the first frame, a click has no meaning.
         let is_blank = !self.ws.session.is_attached() && self.excerpt.shown.is_none();
@@ -479,6 +500,7 @@ impl App {
 
     fn route_client_event(&mut self, event: &ClientEvent) {
         let ws = &mut self.ws;
+        terminal::attention::receive(ws, event);
         if let Some(received) = self.channel.receive(&mut ws.session, event) {
             if matches!(received, channel::Received::Reset) {
                 self.viewports = Viewports::default();
@@ -594,6 +616,11 @@ impl App {
         let mut grid = self.renderer.present(&mut self.ws, frame);
         self.router.overlays.paint(&self.ws, &mut grid);
         grid
+    }
+
+    /// Takes the changes to the front end's title and mouse mode.
+    pub(crate) fn take_outer(&mut self) -> Vec<Effect> {
+        self.outer.update(&self.ws)
     }
 
     /// Returns whether deferred work has changed the screen since the last frame.

@@ -10,4 +10,4 @@ mod mouse;
 
 pub use action::{Action, Definition, Direction, Input};
 pub use edit::{Edit, Erase, Motion, TextFunction};
-pub use mouse::{Button, Mouse, MouseKind};
+pub use mouse::{Button, Mouse, MouseKind, MouseReport};

@@ -78,7 +78,9 @@ impl Model {
         self.now = now;
         let mut retry = None;
         match (&event, &mut self.phase) {
-            (_, Phase::Done) | (Event::Input(_), Phase::Ending { .. }) => return false,
+            (_, Phase::Done) | (Event::Input(_) | Event::Mouse(..), Phase::Ending { .. }) => {
+                return false;
+            }
             (Event::Connected(_), _) => self.backoff.on_connected(now),
             (Event::Message(message), _) => self.backoff.on_message(message),
             (Event::Lost(_), Phase::Running) => retry = Some(self.backoff.on_lost(now)),
@@ -86,8 +88,10 @@ impl Model {
             _ => {}
         }
         self.step = self.step.max(match event {
-            // Acknowledgements come with every key and change nothing on the screen.
-            Event::Message(ServerMessage::Acked(_)) | Event::Rest => Step::Send,
+            // Acknowledgements and mouse motion are frequent, and change nothing on the screen.
+            Event::Message(ServerMessage::Acked(_)) | Event::Mouse(_, None) | Event::Rest => {
+                Step::Send
+            }
             _ if matches!(self.step, Step::Wait | Step::Keys)
                 && self.app.is_for_program(&event) =>
             {
@@ -151,6 +155,7 @@ impl Model {
         if is_predicted || self.step == Step::Paint {
             let paint = Effect::Paint(self.app.frame(), self.app.scheme().cloned());
             self.effects.push_back(paint);
+            self.effects.extend(self.app.take_outer());
             self.send_keys();
             self.effects.push_back(Effect::Pause);
         }

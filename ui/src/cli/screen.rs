@@ -81,11 +81,23 @@ pub(super) async fn run(
         shares_environment: request.shares_environment,
         ..Request::new(Vec::new())
     };
+    let directory = context.directory.clone();
     while let Some(next) = attach(&context, request, output).await? {
+        let mut asker = Asker::connect(&context, Missing::Start).await?;
+        let exists = asker.sessions().await?.iter().any(|it| it.label == next);
+        context.first.replace(Some(asker));
         context.session = next;
-        // The root is in no project, so each project keeps its environment.
-        context.directory = "/".into();
-        request = switch.clone();
+        // The root is in no project, so each project keeps its environment. A new session starts
+        // where `apex --session` would have started it.
+        context.directory = if exists {
+            "/".into()
+        } else {
+            directory.clone()
+        };
+        request = Request {
+            has_input: exists,
+            ..switch.clone()
+        };
     }
     Ok(())
 }

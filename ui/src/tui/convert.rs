@@ -2,7 +2,7 @@
 
 use apex_ui_model::Event;
 use apex_ui_model::input::key::{Code, Key};
-use apex_ui_model::input::{Button, Edit, Input, Mouse, MouseKind};
+use apex_ui_model::input::{Button, Edit, Input, Mouse, MouseKind, MouseReport};
 use apex_ui_model::layout::Size;
 use crossterm::event::{
     self as terminal, KeyCode, KeyEvent, KeyEventKind, KeyModifiers, MouseButton, MouseEvent,
@@ -59,7 +59,7 @@ impl Converter {
             terminal::Event::Mouse(mouse) => match mouse.kind {
                 MouseEventKind::ScrollLeft => side_wheel(mouse, -6),
                 MouseEventKind::ScrollRight => side_wheel(mouse, 6),
-                _ => Event::Input(Input::Mouse(self.mouse(mouse)?)),
+                _ => Event::Mouse(report(mouse)?, self.mouse(mouse)),
             },
             terminal::Event::Paste(text) => Event::Input(Input::Edit(Edit::Insert(pasted(&text)))),
             terminal::Event::Resize(width, height) => Event::Resize(Size { width, height }),
@@ -80,17 +80,10 @@ impl Converter {
                 };
                 MouseKind::Down(self.stands_for.unwrap_or(Button::First))
             }
-            MouseEventKind::Down(button) => MouseKind::Down(plain(button)),
             MouseEventKind::Up(MouseButton::Left) => {
                 MouseKind::Up(self.stands_for.take().unwrap_or(Button::First))
             }
-            MouseEventKind::Up(button) => MouseKind::Up(plain(button)),
-            MouseEventKind::Drag(_) => MouseKind::Drag,
-            MouseEventKind::ScrollUp => MouseKind::Wheel(-3),
-            MouseEventKind::ScrollDown => MouseKind::Wheel(3),
-            MouseEventKind::Moved | MouseEventKind::ScrollLeft | MouseEventKind::ScrollRight => {
-                return None;
-            }
+            _ => report(event)?.kind?,
         };
         let marks = KeyModifiers::CONTROL | KeyModifiers::ALT;
         Some(Mouse {
@@ -101,6 +94,25 @@ impl Converter {
             is_shifted: event.modifiers.contains(KeyModifiers::SHIFT),
         })
     }
+}
+
+/// Converts a mouse event without giving its modifiers a meaning.
+fn report(event: MouseEvent) -> Option<MouseReport> {
+    let mut report = MouseReport::default();
+    report.kind = match event.kind {
+        MouseEventKind::Down(button) => Some(MouseKind::Down(plain(button))),
+        MouseEventKind::Up(button) => Some(MouseKind::Up(plain(button))),
+        MouseEventKind::Drag(_) => Some(MouseKind::Drag),
+        MouseEventKind::ScrollUp => Some(MouseKind::Wheel(-3)),
+        MouseEventKind::ScrollDown => Some(MouseKind::Wheel(3)),
+        MouseEventKind::Moved => None,
+        MouseEventKind::ScrollLeft | MouseEventKind::ScrollRight => return None,
+    };
+    (report.x, report.y) = (event.column, event.row);
+    report.ctrl = event.modifiers.contains(KeyModifiers::CONTROL);
+    report.alt = event.modifiers.contains(KeyModifiers::ALT);
+    report.shift = event.modifiers.contains(KeyModifiers::SHIFT);
+    Some(report)
 }
 
 /// Returns pasted text with the line breaks that the model expects.

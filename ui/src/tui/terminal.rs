@@ -12,6 +12,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use rustix::event::{PollFd, PollFlags, poll};
+use rustix::process::{Signal, getpid, kill_process};
 
 use self::styles::Styles;
 use apex_ui_model::layout::Size;
@@ -53,6 +54,10 @@ const GAP_COUNT_MAX: usize = 4;
 static IS_ENTERED: AtomicBool = AtomicBool::new(false);
 /// Whether the cursor has a colour of the theme.
 static IS_CURSOR_COLOURED: AtomicBool = AtomicBool::new(false);
+/// Whether the original title is on the terminal's title stack.
+static IS_TITLE_SAVED: AtomicBool = AtomicBool::new(false);
+/// Whether the terminal reports all mouse motion.
+static IS_TRACKING_MOTION: AtomicBool = AtomicBool::new(false);
 
 /// The terminal, as long as it is ours; dropping it restores it.
 #[derive(Debug)]
@@ -67,6 +72,7 @@ pub struct Terminal {
     frame: Vec<u8>,
     /// The background colour that the terminal has reported.
     background: Option<Rgb>,
+    title: Option<String>,
 }
 
 impl Terminal {
@@ -75,8 +81,6 @@ impl Terminal {
     /// # Errors
     /// When standard input or output is no terminal, or it refuses.
     pub fn enter(depth: Depth) -> io::Result<Self> {
-        crossterm::terminal::enable_raw_mode()?;
-        IS_ENTERED.store(true, Ordering::SeqCst);
         let before = std::panic::take_hook();
         std::panic::set_hook(Box::new(move |info| {
             restore();
@@ -90,10 +94,31 @@ impl Terminal {
             role: None,
             frame: Vec::with_capacity(8192),
             background: None,
+            title: None,
         };
-        let modes = MODES.map(|(set, _)| set).concat();
-        write_all((modes + CLEAR).as_bytes())?;
+        take_over()?;
         Ok(terminal)
+    }
+
+    /// Restores the terminal and stops this process. Once it continues, takes the terminal again.
+    pub(crate) fn suspend(&mut self) -> io::Result<()> {
+        let tracks_motion = IS_TRACKING_MOTION.load(Ordering::SeqCst);
+        restore();
+        kill_process(getpid(), Signal::STOP)?;
+        take_over()?;
+        self.forget();
+        write_all((title(self.title.as_deref()) + motion(tracks_motion)).as_bytes())
+    }
+
+    /// Sets the title, which must have no control characters, or restores the original.
+    pub(crate) fn set_title(&mut self, text: Option<String>) -> io::Result<()> {
+        self.title = text;
+        write_all(title(self.title.as_deref()).as_bytes())
+    }
+
+    /// Starts or stops the reports of mouse motion while no button is down.
+    pub(crate) fn track_motion(is_wanted: bool) -> io::Result<()> {
+        write_all(motion(is_wanted).as_bytes())
     }
 
     /// Returns the size of the terminal.
@@ -203,13 +228,20 @@ impl Drop for Terminal {
     }
 }
 
+fn take_over() -> io::Result<()> {
+    crossterm::terminal::enable_raw_mode()?;
+    IS_ENTERED.store(true, Ordering::SeqCst);
+    let modes = MODES.map(|(set, _)| set).concat();
+    write_all((modes + CLEAR).as_bytes())
+}
+
 /// Gives the terminal back as it was; does nothing when it is not ours.
 pub fn restore() {
     if IS_ENTERED.swap(false, Ordering::SeqCst) {
         // Without clearing, a tmux that was resized would push full rows into its scrollback.
         let resets = MODES.iter().rev().map(|(_, reset)| *reset);
-        let cursor = cursor_colour(None);
-        let sequence: String = [CLEAR, &cursor].into_iter().chain(resets).collect();
+        let changes = cursor_colour(None) + &title(None) + motion(false);
+        let sequence: String = [CLEAR, &changes].into_iter().chain(resets).collect();
         // The way out goes on, whatever a terminal that may be gone says.
         let _written = write_all(sequence.as_bytes());
         let _raw = crossterm::terminal::disable_raw_mode();
@@ -223,6 +255,32 @@ fn cursor_colour(colour: Option<Rgb>) -> String {
         Some([r, g, b]) => format!("\x1b]12;#{r:02x}{g:02x}{b:02x}\x07"),
         None if was_set => "\x1b]112\x07".into(),
         None => String::new(),
+    }
+}
+
+/// Returns the sequence that sets the title or restores the original. A title cannot be queried
+/// safely, so the terminal keeps the original on its stack.
+fn title(text: Option<&str>) -> String {
+    let was_saved = IS_TITLE_SAVED.swap(text.is_some(), Ordering::SeqCst);
+    match text {
+        Some(text) if was_saved => format!("\x1b]0;{text}\x07"),
+        Some(text) => format!("\x1b[22;0t\x1b]0;{text}\x07"),
+        // A terminal without a stack falls back to its default title.
+        None if was_saved => "\x1b]0;\x07\x1b[23;0t".into(),
+        None => String::new(),
+    }
+}
+
+/// Returns the sequence that starts or stops the reports of all motion, if that is a change.
+fn motion(is_wanted: bool) -> &'static str {
+    match (
+        IS_TRACKING_MOTION.swap(is_wanted, Ordering::SeqCst),
+        is_wanted,
+    ) {
+        (false, true) => "\x1b[?1003h",
+        // Most terminals have only one mouse mode, so resetting it also turns off the buttons.
+        (true, false) => "\x1b[?1003l\x1b[?1000h\x1b[?1002h",
+        _ => "",
     }
 }
 
@@ -450,6 +508,17 @@ mod tests {
             let colour = Colours { depth, theme }.scheme().cursor(background);
             assert_eq!(cursor_colour(colour), expected);
         }
+    }
+
+    #[test]
+    fn the_title_is_saved_once_and_restored_once() {
+        let written = [None, Some("a"), Some("b"), None, None]
+            .map(title)
+            .join("|");
+        assert_eq!(
+            written.replace('\x1b', "^").replace('\x07', "."),
+            "|^[22;0t^]0;a.|^]0;b.|^]0;.^[23;0t|"
+        );
     }
 
     #[test]

@@ -165,7 +165,8 @@ impl Dialogs {
             query: name.into(),
             ..overlay::Picker::default()
         };
-        let picker = Picker::new(options, Shape::List, ws.now);
+        let mut picker = Picker::new(options, Shape::List, ws.now);
+        picker.creates = (!ws.session.is_watcher).then_some("create this session");
         self.replace(ws, picker, Owner::Sessions(request, name.into()));
     }
 
@@ -309,6 +310,10 @@ impl Dialogs {
         let Dialog { picker, owner } = self.open.take()?;
         let location = picker.location().filter(|_| !choice.is_alternate);
         match owner {
+            // Attaching to a session creates it.
+            Owner::BuiltIn(_) if picker.creates.is_some() && choice.index.is_none() => {
+                self.switch_to(ws, choice.query.trim());
+            }
             Owner::BuiltIn(targets) => self.choose(ws, &targets, &choice),
             Owner::Setting(key) => settings::set(ws, key, choice.query.trim()),
             Owner::Themes => {
@@ -556,6 +561,7 @@ impl Dialog {
 
     fn abandon(&mut self, why: &str) {
         self.picker.abandon(why);
+        self.picker.creates = None;
         self.owner = Owner::Lost;
     }
 

@@ -11,7 +11,7 @@ use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage};
 
 use crate::backoff::Retry;
-use crate::input::Input;
+use crate::input::{Input, Mouse, MouseReport};
 use crate::layout::Size;
 use crate::shutdown::Shutdown;
 use crate::spool::Change;
@@ -34,6 +34,9 @@ pub enum Event {
         /// How far to scroll; positive to the right.
         columns: i8,
     },
+    /// A mouse event as the device reported it, and as the editor takes it. A front end sends this
+    /// instead of [`Input::Mouse`], so that programs in terminals get motion and modifiers.
+    Mouse(MouseReport, Option<Mouse>),
     /// The screen has a new size.
     Resize(Size),
     /// The UI gained or lost the keyboard focus of the desktop.
@@ -89,6 +92,10 @@ pub enum Effect {
     Redraw,
     /// Ring the bell.
     Ring,
+    /// Set the title of the UI's own window, or restore the original. It has no control characters.
+    Title(Option<String>),
+    /// Start or stop reporting mouse motion while no button is down.
+    TrackMotion(bool),
     /// Send a message to the daemon. Without a connection, drop it.
     Send(ClientMessage),
     /// Send an extension request to the daemon. Without a connection, drop it.

@@ -37,7 +37,7 @@ use super::sync::gate::{Gate, Target, Wait};
 use super::sync::pending::{self, Ready, Turn};
 use super::sync::recovery::Recovery;
 use super::task::Task;
-use super::terminal::{TerminalInput, win};
+use super::terminal::{self, TerminalInput, attention, win};
 use super::themes::Themes;
 use super::workspace::Workspace;
 use super::{file_row, key_help, panes, questions, settings, status, windows};
@@ -107,11 +107,13 @@ impl Router {
         let warning = offline.or_else(|| self.recovery.warning());
         let progress = self.commands.engine.progress(ws.now);
         let mut line = status::line(ws, &self.notices, warning, progress);
+        let marked = attention::summary(ws);
         for state in self
             .bindings
             .mode()
             .into_iter()
             .chain(self.macros.state(ws.now))
+            .chain(marked.as_deref())
         {
             line.status.text = format!("{} [{state}]", line.status.text)
                 .trim_start()
@@ -357,6 +359,7 @@ impl Router {
             }
             Edit::Escape if panel::escape(ws) => return,
             Edit::Newline if self.find.is_active(ws) => self.find.accept(ws),
+            Edit::Newline => terminal::restart(ws).or_else(|| focused_edit(ws, Edit::Newline)),
             edit => focused_edit(ws, edit),
         };
         self.route(ws, intent);

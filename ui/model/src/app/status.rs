@@ -2,14 +2,13 @@
 
 use apex_core::ids::{SERVER, TermId, ViewId};
 use apex_core::model::decoration::Kind;
-use apex_core::model::term::Term;
 use apex_core::text::Span;
 use unicode_width::UnicodeWidthStr as _;
 
 use super::intent::Intent;
 use super::notices::Notices;
 use super::questions;
-use super::terminal::{copy, win};
+use super::terminal::{self, copy, win};
 use super::workspace::Workspace;
 use crate::view::Status;
 
@@ -106,7 +105,7 @@ fn selection_count(ws: &Workspace) -> Option<String> {
 fn focus_status(ws: &Workspace) -> Option<String> {
     let view = ws.focus?;
     if let Some((_, term)) = ws.terminal(view) {
-        return Some(program_status(term));
+        return Some(terminal::status(term));
     }
     let leader = ws.session.leader_of(ws.state().buffer_of(view)?);
     if leader == SERVER {
@@ -118,15 +117,6 @@ fn focus_status(ws: &Workspace) -> Option<String> {
             ws.session.name_of(leader)
         )
     })
-}
-
-fn program_status(term: &Term) -> String {
-    match term.exit {
-        None => term.title.clone(),
-        Some(0) => "the program has exited; Del closes its window".into(),
-        Some(code @ 129..=192) => format!("the program was killed by signal {}", code - 128),
-        Some(code) => format!("the program has exited with status {code}"),
-    }
 }
 
 /// Returns the most severe diagnostic at the cursor, which may not fit at the end of its line.

@@ -1,10 +1,15 @@
 //! Input for the programs that run in terminal windows.
 
+pub(super) mod activity;
+pub(super) mod attention;
 pub(super) mod copy;
 mod echo;
+pub(super) mod mouse;
+pub(super) mod outer;
 pub(super) mod views;
 pub(super) mod win;
 
+use apex_core::exec::Invocation;
 use apex_core::ids::{TermId, ViewId};
 use apex_core::model::term::{Term, mode};
 use apex_core::text::Span;
@@ -13,7 +18,7 @@ use self::echo::Echo;
 use super::intent::Intent;
 use super::workspace::{NO_FOCUS, Workspace};
 use crate::input::key::{Code, Key};
-use crate::input::{Button, Edit, Mouse, MouseKind, encode};
+use crate::input::{Button, Edit, Mouse, MouseKind, MouseReport, encode};
 use crate::layout::Target;
 
 const READ_ONLY: &str = "terminal output is read-only; use Snarf to copy it";
@@ -25,6 +30,8 @@ pub(super) struct TerminalInput {
     pub(super) echo: Echo,
     /// The view whose program receives the mouse until the button is released.
     grab: Option<(ViewId, Button)>,
+    /// The original of the mouse event that is being routed, unless that had to wait.
+    pub(super) reported: Option<MouseReport>,
     last_used: Option<TermId>,
 }
 
@@ -106,6 +113,7 @@ impl TerminalInput {
             Some(text) if term.is_running() => {
                 self.send(ws, view, id, &encode::paste(text, term.modes));
             }
+            Some(_) if term.is_shell() => ws.error(&"the shell has exited; Enter starts a new one"),
             Some(_) => ws.error(&"the program has exited; Del closes its window"),
             None if edit == Edit::Cut => return Some(Edit::Copy),
             None => ws.error(&READ_ONLY),
@@ -173,9 +181,12 @@ impl TerminalInput {
 
     /// Offers a mouse event to the program under the pointer. Returns whether it was used.
     pub(super) fn mouse(&mut self, ws: &mut Workspace, mouse: Mouse) -> bool {
+        // The acme preset keeps Ctrl and Alt for executing and looking.
+        let reported = self.reported.filter(|_| !ws.session.is_acme());
+        let report = reported.unwrap_or_else(|| mouse.into());
         if let Some((view, button)) = self.grab {
-            self.report_mouse(ws, view, mouse);
-            if mouse.kind == MouseKind::Up(button) {
+            self.report_mouse(ws, view, report);
+            if report.kind == Some(MouseKind::Up(button)) {
                 self.grab = None;
             }
             return true;
@@ -184,38 +195,24 @@ impl TerminalInput {
             return false;
         };
         let is_used = matches!(mouse.kind, MouseKind::Down(_) | MouseKind::Wheel(_))
-            && self.report_mouse(ws, view, mouse);
-        if is_used && let MouseKind::Down(button) = mouse.kind {
+            && (reported.is_some() || !mouse.is_marked)
+            && self.report_mouse(ws, view, report);
+        if is_used && let Some(MouseKind::Down(button)) = report.kind {
             ws.set_focus(view);
             self.grab = Some((view, button));
         }
         is_used
     }
 
-    fn report_mouse(&mut self, ws: &mut Workspace, view: ViewId, mouse: Mouse) -> bool {
-        let Some(((id, term), area)) = program(ws, view).zip(ws.geometry.text_area(view)) else {
+    fn report_mouse(&mut self, ws: &mut Workspace, view: ViewId, report: MouseReport) -> bool {
+        let Some((id, modes, report)) = mouse::aim(ws, view, report) else {
             return false;
         };
-        if ws.scrolled_back.contains(&view)
-            || ws.copying == Some(view)
-            || mouse.is_marked
-            || !ws.session.is_leading()
-        {
-            return false;
-        }
-        let x = mouse
-            .x
-            .saturating_sub(area.x)
-            .min(area.width.saturating_sub(1));
-        let y = mouse
-            .y
-            .saturating_sub(area.y)
-            .min(area.height.saturating_sub(1));
-        let (modes, wheel_keys) = (term.modes, mode::ALTERNATE | mode::WHEEL_KEYS);
+        let wheel_keys = mode::ALTERNATE | mode::WHEEL_KEYS;
         let held = self.grab.map_or(Button::First, |(_, button)| button);
-        let bytes = match mouse.kind {
-            kind if modes & mode::MOUSE != 0 => encode::mouse(kind, held, (x, y), modes),
-            MouseKind::Wheel(rows) if modes & wheel_keys == wheel_keys => {
+        let bytes = match report.kind {
+            _ if modes & mode::MOUSE != 0 => encode::mouse_report(report, held, modes),
+            Some(MouseKind::Wheel(rows)) if modes & wheel_keys == wheel_keys => {
                 let key = Key::new(if rows < 0 { Code::Up } else { Code::Down });
                 Some(key.encode(modes).repeat(WHEEL_KEYS_COUNT))
             }
@@ -225,6 +222,29 @@ impl TerminalInput {
             self.send(ws, view, id, &bytes);
         }
         true
+    }
+}
+
+/// Returns what Enter does in the focused view, if that shows a shell that has exited.
+pub(super) fn restart(ws: &Workspace) -> Option<Intent> {
+    let view = ws.focus?;
+    let (_, term) = ws.terminal(view)?;
+    (term.is_shell() && !term.is_running())
+        .then_some(Intent::Run(Invocation::RestartShell { view }))
+}
+
+/// Returns the status of a terminal: its title, or how its program exited.
+pub(super) fn status(term: &Term) -> String {
+    let exit = match term.exit {
+        None => return term.title.clone(),
+        Some(0) => "has exited".into(),
+        Some(code @ 129..=192) => format!("was killed by signal {}", code - 128),
+        Some(code) => format!("has exited with status {code}"),
+    };
+    match term.exit {
+        _ if term.is_shell() => format!("Enter starts a new shell; the program {exit}"),
+        Some(0) => format!("the program {exit}; Del closes its window"),
+        _ => format!("the program {exit}"),
     }
 }
 

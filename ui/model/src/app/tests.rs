@@ -29,6 +29,7 @@ mod screens;
 mod script;
 mod search;
 mod snippets;
+mod terminals;
 mod themes;
 mod windows;
 
@@ -108,6 +109,8 @@ pub(super) struct Ui {
     pub(super) offered: String,
     /// How often the desktop was asked for its clipboard.
     pub(super) asked_count: u32,
+    title: Option<String>,
+    tracks_motion: bool,
 }
 
 pub(super) struct World {
@@ -188,6 +191,8 @@ impl World {
             copied,
             offered: String::new(),
             asked_count: 0,
+            title: None,
+            tracks_motion: false,
         });
         let ui = self.uis.len() - 1;
         let hello = self.hello(ui);

@@ -25,6 +25,7 @@ use super::geometry::recent::RecentWindows;
 use super::placement::history::History;
 use super::session::Session;
 use super::task::Task;
+use super::terminal::activity::Activities;
 use crate::layout::Size;
 use crate::layout::wrap::Flow;
 use crate::view::metrics::{Layout, Options};
@@ -40,6 +41,7 @@ pub(super) struct Workspace {
     pub(super) placement: History,
     pub(super) recent: RecentWindows,
     pub(super) decorations: Store,
+    pub(super) activities: Activities,
     pub(super) now: Millis,
     pub(super) focus: Option<ViewId>,
     /// Increases when the focus moves, so that parts can expire state that is tied to it.
@@ -76,6 +78,7 @@ impl Workspace {
             placement: History::default(),
             recent: RecentWindows::default(),
             decorations: Store::default(),
+            activities: Activities::default(),
             now: Millis::new(0),
             focus: None,
             focus_epoch: 0,

@@ -3,7 +3,7 @@
 use apex_core::model::term::mode;
 
 use super::key::{Code, Key};
-use super::mouse::{Button, MouseKind};
+use super::mouse::{Button, MouseKind, MouseReport};
 
 impl Key {
     /// Returns the bytes of the key for a program with these modes; none for a key that has none.
@@ -151,24 +151,46 @@ pub fn paste(text: &str, modes: u64) -> Vec<u8> {
 /// that is down meanwhile. None when the program does not want to know.
 #[must_use]
 pub fn mouse(kind: MouseKind, held: Button, (x, y): (u16, u16), modes: u64) -> Option<Vec<u8>> {
+    let kind = Some(kind);
+    mouse_report(
+        MouseReport {
+            x,
+            y,
+            kind,
+            ..MouseReport::default()
+        },
+        held,
+        modes,
+    )
+}
+
+/// Like [`mouse`], but also encodes modifiers and motion without a button.
+pub(crate) fn mouse_report(report: MouseReport, held: Button, modes: u64) -> Option<Vec<u8>> {
+    const NO_BUTTON: u8 = 3;
+    const MOVED: u8 = 32;
+    let MouseReport { x, y, kind, .. } = report;
     let button = |button| match button {
         Button::First => 0,
         Button::Second => 1,
         Button::Third => 2,
     };
-    let (code, is_release) = match kind {
-        MouseKind::Down(down) => (button(down), false),
-        MouseKind::Up(up) => (button(up), true),
-        MouseKind::Drag if modes & mode::DRAG != 0 => (button(held) + 32, false),
-        MouseKind::Drag => return None,
-        MouseKind::Wheel(rows) => (if rows < 0 { 64 } else { 65 }, false),
+    let is_release = matches!(kind, Some(MouseKind::Up(_)));
+    let code = match kind {
+        // The old form does not say which button came up.
+        Some(MouseKind::Up(_)) if modes & mode::MOUSE_DECIMAL == 0 => NO_BUTTON,
+        Some(MouseKind::Down(changed) | MouseKind::Up(changed)) => button(changed),
+        Some(MouseKind::Wheel(rows)) => 64 + u8::from(rows >= 0),
+        Some(MouseKind::Drag) if modes & mode::DRAG != 0 => button(held) + MOVED,
+        None if modes & mode::MOTION != 0 => NO_BUTTON + MOVED,
+        Some(MouseKind::Drag) | None => return None,
     };
+    let code =
+        code + 4 * u8::from(report.shift) + 8 * u8::from(report.alt) + 16 * u8::from(report.ctrl);
     if modes & mode::MOUSE_DECIMAL != 0 {
         let last = if is_release { 'm' } else { 'M' };
         return Some(format!("\x1b[<{code};{};{}{last}", x + 1, y + 1).into_bytes());
     }
-    // The old form has one byte for each, and does not say which button came up.
-    let code = if is_release { 3 } else { code };
+    // The old form has one byte for each number.
     let byte = |number: u16| u8::try_from(number + 33).ok();
     Some(vec![0x1b, b'[', b'M', code + 32, byte(x)?, byte(y)?])
 }

@@ -38,3 +38,35 @@ pub struct Mouse {
     /// Whether Shift was down: it looks backwards.
     pub is_shifted: bool,
 }
+
+/// A mouse event as the device reports it, which is how programs in terminals receive it. In a
+/// [`Mouse`], a modifier may have changed the button.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct MouseReport {
+    /// The column, from 0.
+    pub x: u16,
+    /// The row, from 0.
+    pub y: u16,
+    /// The event, or `None` for motion while no button is down.
+    pub kind: Option<MouseKind>,
+    /// Whether Ctrl was down.
+    pub ctrl: bool,
+    /// Whether Alt was down.
+    pub alt: bool,
+    /// Whether Shift was down.
+    pub shift: bool,
+}
+
+impl From<Mouse> for MouseReport {
+    /// Assumes that neither Ctrl nor Alt was down.
+    fn from(mouse: Mouse) -> Self {
+        Self {
+            x: mouse.x,
+            y: mouse.y,
+            kind: Some(mouse.kind),
+            shift: mouse.is_shifted,
+            ..Self::default()
+        }
+    }
+}

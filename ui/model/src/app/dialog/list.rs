@@ -30,8 +30,8 @@ pub(super) struct List {
     ranked_count: usize,
     /// The item that the user moved to. It stays selected when better ones arrive.
     chosen: Option<Rank>,
-    /// Whether the last item is a file that only the current query names.
-    has_unlisted: bool,
+    /// The rank of the last item, if only the current query names it.
+    unlisted: Option<Rank>,
 }
 
 impl List {
@@ -93,31 +93,45 @@ impl List {
 
     /// Adds the file that the query names to a complete and ranked list, as its best match.
     pub(super) fn add_unlisted(&mut self, path: &str) {
-        self.matches.insert(Rank {
-            score: Score::UNLISTED,
-            len: 0,
-            index: self.items.len(),
-        });
-        self.items.push(Item {
+        let item = Item {
             label: path.into(),
             detail: String::new(),
             location: Some(Location::default()),
-        });
+        };
+        self.push_unlisted(item, Score::UNLISTED, 0);
+    }
+
+    /// Adds an offer to create something as the worst match, unless it exists.
+    pub(super) fn add_new(&mut self, name: &str, detail: &str) {
+        if !name.is_empty() && self.items.iter().all(|item| item.label != name) {
+            let item = Item {
+                label: name.into(),
+                detail: detail.into(),
+                location: None,
+            };
+            self.push_unlisted(item, Score::WEAKEST, usize::MAX);
+        }
+    }
+
+    fn push_unlisted(&mut self, item: Item, score: Score, len: usize) {
+        let index = self.items.len();
+        self.matches
+            .insert(*self.unlisted.insert(Rank { score, len, index }));
+        self.items.push(item);
         self.ranked_count += 1;
-        self.has_unlisted = true;
     }
 
     pub(super) fn remove_unlisted(&mut self) {
-        if std::mem::take(&mut self.has_unlisted) {
+        if let Some(rank) = self.unlisted.take() {
             self.items.pop();
             self.ranked_count -= 1;
-            self.matches.pop_first();
+            self.matches.remove(&rank);
             self.chosen = None;
         }
     }
 
     pub(super) fn is_unlisted(&self, index: usize) -> bool {
-        self.has_unlisted && index + 1 == self.items.len()
+        self.unlisted.is_some_and(|rank| rank.index == index)
     }
 
     pub(super) fn match_count(&self) -> usize {

@@ -1,6 +1,7 @@
 //! A line of input with an optional list and preview. It does not know where its items come from.
 
 use apex_core::ids::{Millis, RequestId};
+use apex_core::limits::NAME_LEN_MAX;
 use apex_core::protocol::v2::extension::overlay::{self, Choice, Item, Location};
 use apex_core::protocol::v2::{Answer, ErrorMessage};
 
@@ -34,6 +35,8 @@ pub(super) struct Picker {
     pub(super) status: String,
     /// The mark of the tool that owns it, or empty.
     pub(super) origin: String,
+    /// The detail of a last row that offers to create what the query names.
+    pub(super) creates: Option<&'static str>,
     /// Counts the queries of a live picker.
     pub(super) generation: u64,
     /// The generation of the list, which stays on the screen until the next one starts to arrive.
@@ -65,6 +68,7 @@ impl Picker {
             lookup: Lookup::Unsent,
             status: String::new(),
             origin: String::new(),
+            creates: None,
             generation: 0,
             listed_generation: 0,
             is_complete: shape == Shape::Line,
@@ -178,6 +182,10 @@ impl Picker {
         if ws.session.is_offline() {
             self.lookup = Lookup::Done;
         } else if self.lookup == Lookup::Unsent {
+            let name = self.options.query.trim();
+            if let Some(detail) = self.creates.filter(|_| name.len() <= NAME_LEN_MAX) {
+                self.list.add_new(name, detail);
+            }
             self.lookup = Lookup::start(ws, &self.options.directory, &self.list.missing_paths());
         }
         self.lookup == Lookup::Done

@@ -10,6 +10,7 @@ use apex_core::protocol::v2::extension::overlay::{Item, Location};
 use crate::app::bindings::{Bindings, keys_for};
 use crate::app::command_list::{self, Command};
 use crate::app::editor::complete::{common_prefix, split_path};
+use crate::app::terminal::attention;
 use crate::app::workspace::Workspace;
 use crate::input::Input;
 
@@ -111,7 +112,6 @@ pub(super) fn windows(ws: &Workspace, recent: &[WindowId]) -> Entries {
     });
     let entry = |id| {
         let (buffer_id, buffer, view) = ws.text(ViewId::Body(id))?;
-        let is_terminal = ws.terminal(ViewId::Body(id)).is_some();
         let label = state.shown_name(buffer_id).to_owned();
         let has_preview = label.starts_with('/') && state.buffer_named(&label) == Some(buffer_id);
         let location = has_preview.then(|| Location {
@@ -120,7 +120,6 @@ pub(super) fn windows(ws: &Workspace, recent: &[WindowId]) -> Entries {
             column: 0,
         });
         let detail = match buffer.kind() {
-            _ if is_terminal => "terminal",
             BufferKind::File if buffer.is_modified() => "modified",
             _ => "",
         };
@@ -150,7 +149,30 @@ pub(super) fn windows(ws: &Workspace, recent: &[WindowId]) -> Entries {
             _ => continue,
         };
     }
+    for (item, target) in &mut entries {
+        if let Target::Window(id) = target {
+            name_terminal(ws, *id, item);
+        }
+    }
     entries
+}
+
+/// Labels a terminal with its title, and moves its directory to the detail.
+fn name_terminal(ws: &Workspace, window: WindowId, item: &mut Item) {
+    let Some(title) = attention::title(ws, window) else {
+        return;
+    };
+    let state = attention::state(ws, window).map(|state| format!("{state}; "));
+    let directory = Some(split_path(&item.label).0).filter(|path| !path.is_empty());
+    item.detail = format!(
+        "{}terminal in {}",
+        state.unwrap_or_default(),
+        directory.unwrap_or("./")
+    );
+    item.label = match attention::mark(ws, window) {
+        Some(mark) => format!("{mark} {title}"),
+        None => title,
+    };
 }
 
 /// Lists the sessions with the current one last.

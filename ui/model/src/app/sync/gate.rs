@@ -285,6 +285,7 @@ impl Target {
 fn opened_by(ws: &Workspace, invocation: &Invocation) -> Option<Target> {
     let (line, is_private) = match invocation {
         _ if is_command(ws, invocation, Kind::Terminal) => return Some(Target::Program),
+        Invocation::RestartShell { .. } => return Some(Target::Program),
         Invocation::Open {
             path, is_private, ..
         } => (

@@ -8,6 +8,7 @@ use apex_core::model::term::mode;
 use apex_core::protocol::v2::ClientMessage;
 use apex_core::text::Span;
 
+use super::attention;
 use crate::app::events::Effect;
 use crate::app::workspace::Workspace;
 
@@ -30,7 +31,7 @@ struct Known {
 }
 
 impl TerminalViews {
-    /// Scrolls to new output, and rings the bell if a program did.
+    /// Scrolls to new output, rings the bell if a program did, and clears the mark in view.
     pub(crate) fn follow_output(&mut self, ws: &mut Workspace) {
         let state = ws.session.node().state();
         self.known.retain(|id, _| state.term(*id).is_some());
@@ -61,6 +62,9 @@ impl TerminalViews {
         if has_rung {
             ws.effects.push(Effect::Ring);
         }
+        if !self.is_in_background {
+            attention::look(ws);
+        }
     }
 
     /// Tells programs about changes to their window size and focus.
@@ -75,6 +79,7 @@ impl TerminalViews {
                 .for_each(|known| known.requested_size = None);
         }
         ws.session.deliver_input(ws.now);
+        ws.activities.update(&mut ws.session);
     }
 
     /// Fits each terminal to the smallest of its visible windows.

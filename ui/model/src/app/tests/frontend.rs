@@ -54,6 +54,8 @@ impl World {
                 Effect::Copy(text) => ui.copied = text,
                 Effect::Select(text) => ui.offered = text,
                 Effect::AskClipboard { .. } => ui.asked_count += 1,
+                Effect::Title(title) => ui.title = title,
+                Effect::TrackMotion(is_wanted) => ui.tracks_motion = is_wanted,
                 Effect::HangUp(error) => ui.hung_up = Some(error),
                 Effect::Recovered => ui.is_recovered = true,
                 Effect::Keep { name, bytes } => {
@@ -80,7 +82,7 @@ impl World {
     }
 
     /// Reports an event to the first UI, and returns the names of its effects.
-    fn effects(&mut self, event: Event) -> String {
+    pub(super) fn effects(&mut self, event: Event) -> String {
         self.uis[0].handle(self.now, event);
         let mut names = Vec::new();
         loop {

@@ -1,0 +1,60 @@
+//! The daemon's reports on terminals that are not part of the session: the commands that they are
+//! running, and their notifications.
+
+use std::collections::BTreeMap;
+
+use apex_core::ids::{RequestId, TermId};
+use apex_core::protocol::v2::extension::terminal::Activity;
+use apex_core::protocol::v2::extension::{Request, payload};
+use apex_core::replica::client::ClientEvent;
+
+use crate::app::session::Session;
+
+#[derive(Debug, Default)]
+pub(crate) struct Activities {
+    subscription: Option<RequestId>,
+    /// The program that each shell is running in the foreground.
+    pub(super) running: BTreeMap<TermId, String>,
+    /// The latest notification of each terminal that the user has not looked at since.
+    pub(super) notifications: BTreeMap<TermId, String>,
+}
+
+impl Activities {
+    /// Subscribes once the session has a terminal, and forgets closed terminals.
+    pub(super) fn update(&mut self, session: &mut Session) {
+        let state = session.node().state();
+        self.running.retain(|id, _| state.term(*id).is_some());
+        self.notifications.retain(|id, _| state.term(*id).is_some());
+        if self.subscription.is_none() && !session.is_offline() && state.terms().next().is_some() {
+            let id = session.client.next_request();
+            self.subscription = Some(id);
+            session.extensions.push((id, Request::WatchTerminals));
+        }
+    }
+
+    /// Takes its share of an event. Returns a new notification and its terminal.
+    pub(super) fn receive(&mut self, event: &ClientEvent) -> Option<(TermId, String)> {
+        match event {
+            ClientEvent::Welcome | ClientEvent::Resumed => {
+                self.subscription = None;
+                self.running.clear();
+            }
+            ClientEvent::Reply {
+                request,
+                answer: Ok(answer),
+            } if self.subscription == Some(*request) => {
+                match payload::decode::<(TermId, Activity)>(answer).ok()? {
+                    (term, Activity::Running(Some(name))) => drop(self.running.insert(term, name)),
+                    (term, Activity::Running(None)) => drop(self.running.remove(&term)),
+                    (term, Activity::Notification(text)) => {
+                        self.notifications.insert(term, text.clone());
+                        return Some((term, text));
+                    }
+                    _ => {}
+                }
+            }
+            _ => {}
+        }
+        None
+    }
+}

@@ -1,0 +1,123 @@
+//! Titles, marks and notifications, by which terminals stand out from each other.
+//!
+//! A window is marked while its terminal has alerts beyond those in its `SEEN_ALERTS` record. The
+//! leading UI updates that record for the terminal that the user is looking at.
+
+use apex_core::ids::{Shard, TermId, ViewId, WindowId};
+use apex_core::model::records::SEEN_ALERTS;
+use apex_core::model::term::Alert;
+use apex_core::replica::client::ClientEvent;
+use unicode_segmentation::UnicodeSegmentation as _;
+
+use crate::app::workspace::Workspace;
+
+/// The most characters of a title. Shells put whole paths in theirs.
+const TITLE_COUNT_MAX: usize = 32;
+
+/// Returns the title of a window's terminal: the one that its program set, or else the name of the
+/// running program. Returns `None` for other windows.
+pub(crate) fn title(ws: &Workspace, window: WindowId) -> Option<String> {
+    title_of(ws, ws.terminal(ViewId::Body(window))?.0)
+}
+
+fn title_of(ws: &Workspace, id: TermId) -> Option<String> {
+    let term = ws.state().term(id)?;
+    let title = match term.title.trim() {
+        "" => running(ws, id).unwrap_or(term.program()),
+        title => title,
+    };
+    let clusters: Vec<&str> = title.graphemes(true).collect();
+    if clusters.len() <= TITLE_COUNT_MAX {
+        return Some(title.into());
+    }
+    // The start names a program or a host, and the end a file or a directory.
+    let half = TITLE_COUNT_MAX / 2;
+    let (start, end) = (&clusters[..half - 1], &clusters[clusters.len() - half..]);
+    Some(format!("{}…{}", start.concat(), end.concat()))
+}
+
+fn running(ws: &Workspace, id: TermId) -> Option<&str> {
+    let name = ws.activities.running.get(&id)?;
+    ws.state().term(id)?.is_running().then_some(name.as_str())
+}
+
+/// Returns the mark of a window whose terminal has rung or finished a command since the user last
+/// looked at it.
+pub(crate) fn mark(ws: &Workspace, window: WindowId) -> Option<char> {
+    alert(ws, window).map(|alert| describe(alert).0)
+}
+
+fn alert(ws: &Workspace, window: WindowId) -> Option<Alert> {
+    let view = ViewId::Body(window);
+    // Such a UI cannot record that it has looked.
+    if !ws.session.is_leading() && ws.focus == Some(view) {
+        return None;
+    }
+    let seen = SEEN_ALERTS.get(ws.state().window(window)?);
+    ws.terminal(view)?
+        .1
+        .alerts()
+        .since(seen.unwrap_or_default())
+}
+
+const fn describe(alert: Alert) -> (char, &'static str) {
+    match alert {
+        Alert::Finished => ('✓', "finished"),
+        _ => ('!', "rang"),
+    }
+}
+
+/// Returns what a window's terminal is doing, unless it is idle.
+pub(crate) fn state(ws: &Workspace, window: WindowId) -> Option<String> {
+    let (id, term) = ws.terminal(ViewId::Body(window))?;
+    match (ws.activities.notifications.get(&id), alert(ws, window)) {
+        (Some(text), _) => Some(text.clone()),
+        _ if !term.is_running() => Some("exited".into()),
+        (_, Some(alert)) => Some(describe(alert).1.into()),
+        _ => running(ws, id).map(|name| format!("running {name}")),
+    }
+}
+
+/// Names the marked terminals, for a screen that has no file row.
+pub(crate) fn summary(ws: &Workspace) -> Option<String> {
+    let state = ws.session.client.node()?.state();
+    let windows = state
+        .terms()
+        .filter_map(|(id, _)| state.windows_of(id.text()).next());
+    let mut marked = windows.filter_map(|window| Some((window, alert(ws, window)?)));
+    let (window, alert) = marked.next()?;
+    let ((mark, verb), title) = (describe(alert), title(ws, window)?);
+    Some(match marked.count() {
+        0 => format!("{mark} {title} {verb}"),
+        count => format!("{mark} {title} {verb}, +{count}"),
+    })
+}
+
+/// Clears the mark of the focused terminal.
+pub(super) fn look(ws: &mut Workspace) {
+    let body = ws.focus.and_then(ViewId::window).map(ViewId::Body);
+    let Some((id, term)) = body.and_then(|view| ws.terminal(view)) else {
+        return;
+    };
+    let is_due =
+        |window: &WindowId| alert(ws, *window).is_some() && ws.node().leads(Shard::Window(*window));
+    let windows: Vec<WindowId> = ws.state().windows_of(id.text()).filter(is_due).collect();
+    let alerts = term.alerts();
+    ws.activities.notifications.remove(&id);
+    for window in windows {
+        let op = SEEN_ALERTS.set(alerts).into();
+        if let Err(error) = ws.node_mut().append_window(window, op) {
+            ws.error(&error);
+        }
+    }
+}
+
+/// Takes the daemon's reports. A notification names its sender, and never replaces an error.
+pub(crate) fn receive(ws: &mut Workspace, event: &ClientEvent) {
+    if let Some((id, text)) = ws.activities.receive(event)
+        && ws.last_error().is_none()
+        && let Some(title) = title_of(ws, id)
+    {
+        ws.info(format!("terminal {title}: {text}"));
+    }
+}

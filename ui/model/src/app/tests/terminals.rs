@@ -1,0 +1,318 @@
+//! Terminals whose programs the test plays: titles, marks, the mouse and restarts.
+
+use apex_core::ids::TermId;
+use apex_core::model::entry::TermOp;
+use apex_core::model::term::mode;
+use apex_core::protocol::event;
+use apex_core::protocol::v2::SessionInfo;
+use apex_core::protocol::v2::extension::terminal::Activity;
+
+use super::*;
+use crate::app::terminal::attention;
+
+/// A UI with a file and a terminal, which has the focus.
+struct Rig {
+    world: World,
+    file: WindowId,
+    window: WindowId,
+    term: TermId,
+}
+
+impl Rig {
+    fn new(command: &str) -> Self {
+        let mut world = World::new(120, 30);
+        let file = world.open("/t/notes.txt", "|");
+        let term = start(&mut world, command);
+        let node = world.uis[0].app.ws.node_mut();
+        let window = node.new_window(term.text(), Placement::Active).unwrap();
+        let mut rig = Self {
+            world,
+            file,
+            window,
+            term,
+        };
+        rig.show(window);
+        rig
+    }
+
+    fn show(&mut self, window: WindowId) {
+        crate::app::windows::show(&mut self.world.uis[0].app.ws, window);
+        self.world.event(0, Event::Due);
+    }
+
+    fn apply(&mut self, op: TermOp) {
+        let node = self.world.authority.node_mut();
+        node.append_term(self.term, op).unwrap();
+        publish(&mut self.world);
+    }
+
+    /// Replies to the UI's latest request of a kind.
+    fn reply(&mut self, to: &extension::Request, answer: Result<Answer, ErrorMessage>) {
+        let mut requests = self.world.uis[0].requests.iter();
+        let request = requests.rfind(|(_, request)| request == to).unwrap().0;
+        self.world
+            .event(0, Event::Message(ServerMessage::Reply { request, answer }));
+    }
+
+    fn report(&mut self, activity: Activity) {
+        let answer = adapter::encode(event::Event::Terminal(self.term, activity));
+        self.reply(&extension::Request::WatchTerminals, answer);
+    }
+
+    fn mark(&self, ui: usize) -> Option<char> {
+        attention::mark(&self.world.uis[ui].app.ws, self.window)
+    }
+
+    fn title(&self) -> String {
+        attention::title(&self.world.uis[0].app.ws, self.window).unwrap()
+    }
+
+    /// Returns all input that a terminal was sent, with `^` for Escape.
+    fn input(&self, term: TermId) -> String {
+        let text = |(_, request): &(_, extension::Request)| match request {
+            extension::Request::TerminalInput(input) if input.term == term => {
+                String::from_utf8_lossy(&input.bytes).replace('\x1b', "^")
+            }
+            _ => String::new(),
+        };
+        self.world.uis[0].requests.iter().map(text).collect()
+    }
+
+    /// Returns a report at the second cell of the terminal's first row.
+    fn pointer(&self, kind: Option<MouseKind>) -> MouseReport {
+        let geometry = &self.world.uis[0].app.ws.geometry;
+        let area = geometry.text_area(ViewId::Body(self.window)).unwrap();
+        MouseReport {
+            x: area.x + 1,
+            y: area.y,
+            kind,
+            ..MouseReport::default()
+        }
+    }
+
+    /// Clicks the left button with Ctrl, and lets go of Ctrl first.
+    fn ctrl_click(&mut self) {
+        for (kind, ctrl) in [
+            (MouseKind::Down as fn(Button) -> MouseKind, true),
+            (MouseKind::Up, false),
+        ] {
+            let report = MouseReport {
+                ctrl,
+                ..self.pointer(Some(kind(Button::First)))
+            };
+            let mouse = Mouse {
+                x: report.x,
+                y: report.y,
+                kind: kind(Button::Second),
+                is_marked: ctrl,
+                is_shifted: false,
+            };
+            self.world.event(0, Event::Mouse(report, Some(mouse)));
+        }
+    }
+}
+
+fn start(world: &mut World, command: &str) -> TermId {
+    let node = world.authority.node_mut();
+    let (term, _) = node.new_term((40, 5), command.into(), "/t".into()).unwrap();
+    publish(world);
+    term
+}
+
+fn publish(world: &mut World) {
+    let mut out = Vec::new();
+    world.authority.settle(world.now, &mut out);
+    world.deliver(out);
+    world.run();
+}
+
+#[test]
+fn a_terminal_is_named_by_its_title_or_else_its_program() {
+    let mut rig = Rig::new("/bin/bash");
+    assert_eq!(rig.title(), "bash");
+    rig.report(Activity::Running(Some("make".into())));
+    assert_eq!(rig.title(), "make");
+    rig.apply(TermOp::Title(
+        "me@host: /a/very/long/path/to/the/backend".into(),
+    ));
+    assert_eq!(rig.title(), "me@host: /a/ver…h/to/the/backend");
+    rig.show(rig.file);
+    rig.world.act(0, "key Alt-Shift-W\ntype make");
+    let screen = rig.world.uis[0].app.grid().to_text();
+    assert!(screen.contains("running make; terminal in"), "{screen}");
+    rig.world.act(0, "key Enter");
+    assert_eq!(rig.world.uis[0].app.ws.last_window, Some(rig.window));
+}
+
+#[test]
+fn an_alert_marks_a_terminal_until_the_user_looks() {
+    let mut rig = Rig::new("sh");
+    rig.apply(TermOp::Bell);
+    rig.show(rig.file);
+    assert_eq!(rig.mark(0), None);
+    rig.apply(TermOp::Modes(1 << mode::FINISHED_SHIFT));
+    assert_eq!(rig.mark(0), Some('✓'));
+    rig.apply(TermOp::Bell);
+    assert_eq!(rig.mark(0), Some('!'));
+    rig.world.join(80, 24, Takeover::Watch);
+    assert_eq!(rig.mark(1), Some('!'));
+    rig.show(rig.window);
+    assert_eq!([rig.mark(0), rig.mark(1)], [None; 2]);
+
+    rig.world.act(0, "leave");
+    rig.apply(TermOp::Exit { code: 0 });
+    assert_eq!(rig.mark(0), Some('✓'));
+    rig.world.act(0, "return");
+    assert_eq!(rig.mark(0), None);
+    rig.world.check_hashes();
+}
+
+#[test]
+fn without_a_file_row_the_status_names_a_marked_terminal() {
+    let mut rig = Rig::new("sh");
+    rig.world.use_acme_preset();
+    rig.show(rig.file);
+    rig.apply(TermOp::Bell);
+    assert_eq!(rig.world.status(0), "[! sh rang]");
+}
+
+#[test]
+fn a_notification_is_a_message_that_hides_no_error() {
+    let mut rig = Rig::new("sh");
+    rig.show(rig.file);
+    rig.report(Activity::Notification("tests passed".into()));
+    assert_eq!(rig.world.status(0), "terminal sh: tests passed");
+    rig.world.event(0, Event::Failed("the disk is full".into()));
+    rig.report(Activity::Notification("all is well".into()));
+    assert_eq!(rig.world.status(0), "the disk is full");
+    let state = attention::state(&rig.world.uis[0].app.ws, rig.window);
+    assert_eq!(state.unwrap(), "all is well");
+}
+
+#[test]
+fn the_outer_title_follows_the_focus_and_has_no_control_characters() {
+    let mut rig = Rig::new("sh");
+    let title = |rig: &Rig| rig.world.uis[0].title.clone().unwrap();
+    assert_eq!(title(&rig), "sh [main]");
+    let ws = &mut rig.world.uis[0].app.ws;
+    ws.node_mut().set_user_directory("/src/shop/").unwrap();
+    rig.show(rig.file);
+    assert_eq!(title(&rig), "notes.txt - shop [main]");
+    rig.world.open("/t/a\x07\x1b[2J\u{9c}b", "|");
+    rig.apply(TermOp::Bell);
+    assert_eq!(title(&rig), "! a[2Jb - shop [main]");
+    let off = apex_core::model::records::Setting::new("title", Some("off".into()));
+    rig.world
+        .authority
+        .node_mut()
+        .append_meta(off.into())
+        .unwrap();
+    publish(&mut rig.world);
+    assert_eq!(rig.world.uis[0].title, None);
+}
+
+#[test]
+fn motion_is_tracked_and_sent_only_while_a_program_wants_it() {
+    let mut rig = Rig::new("top");
+    let buttons = mode::MOUSE | mode::DRAG | mode::MOUSE_DECIMAL;
+    rig.apply(TermOp::Modes(buttons));
+    assert!(!rig.world.uis[0].tracks_motion);
+    let motion = MouseReport {
+        alt: true,
+        ..rig.pointer(None)
+    };
+    assert_eq!(rig.world.effects(Event::Mouse(motion, None)), "");
+
+    rig.apply(TermOp::Modes(buttons | mode::MOTION));
+    assert!(rig.world.uis[0].tracks_motion);
+    let outside = MouseReport::default();
+    assert_eq!(rig.world.effects(Event::Mouse(outside, None)), "");
+    rig.world.event(0, Event::Mouse(motion, None));
+    assert_eq!(rig.input(rig.term), "^[<43;2;1M");
+    assert_eq!(rig.world.effects(Event::Mouse(motion, None)), "Request");
+
+    rig.world.act(0, "key Alt-Shift-C");
+    assert!(!rig.world.uis[0].tracks_motion);
+    rig.world.act(0, "type q");
+    assert!(rig.world.uis[0].tracks_motion);
+    rig.apply(TermOp::Exit { code: 137 });
+    assert!(!rig.world.uis[0].tracks_motion);
+}
+
+#[test]
+fn a_program_gets_a_modified_click_except_with_the_acme_preset() {
+    let mut rig = Rig::new("vim");
+    rig.apply(TermOp::Modes(mode::MOUSE | mode::MOUSE_DECIMAL));
+    rig.ctrl_click();
+    assert_eq!(rig.input(rig.term), "^[<16;2;1M^[<0;2;1m");
+    rig.world.use_acme_preset();
+    rig.ctrl_click();
+    assert!(!rig.input(rig.term)["^[<16;2;1M^[<0;2;1m".len()..].contains("^["));
+}
+
+#[test]
+fn enter_restarts_a_shell_in_its_window_and_later_keys_wait_for_it() {
+    let mut rig = Rig::new("/bin/bash");
+    rig.apply(TermOp::Exit { code: 137 });
+    assert!(rig.world.status(0).starts_with("Enter starts a new shell"));
+    rig.world.act(0, "key Enter\nkey Up\nkey Enter");
+    let new = start(&mut rig.world, "/bin/bash");
+    let opened = Answer::Opened {
+        buffer: new.text(),
+        is_new: false,
+    };
+    rig.reply(&extension::Request::RestartShell(rig.term), Ok(opened));
+    assert_eq!(rig.input(new), "^[A\r");
+    assert_eq!(rig.world.authority.node().unseen_terms(), [rig.term]);
+    assert!(!rig.world.tag(rig.window).contains("ended"));
+    rig.world.check_hashes();
+}
+
+#[test]
+fn enter_never_repeats_a_command() {
+    let mut rig = Rig::new("sh deploy.sh");
+    rig.apply(TermOp::Exit { code: 137 });
+    rig.world.act(0, "key Enter");
+    assert_eq!(
+        rig.world.status(0),
+        "the program has exited; Del closes its window"
+    );
+    let restart = extension::Request::RestartShell(rig.term);
+    assert!(
+        rig.world.uis[0]
+            .requests
+            .iter()
+            .all(|(_, it)| *it != restart)
+    );
+}
+
+#[test]
+fn the_session_picker_offers_a_new_session_after_its_matches() {
+    for (script, expected) in [
+        ("type wo", Some("work")),
+        ("type wo\nkey Down", Some("wo")),
+        ("type work\nkey Down", Some("work")),
+        ("type shopx\nkey Backspace", Some("shop")),
+        ("type main", None),
+    ] {
+        let mut world = World::new(80, 24);
+        world.update(0, Event::Input(key("Alt-S")));
+        let request = world.sent(0).into_iter().find_map(|message| match message {
+            ClientMessage::Query { request, .. } => Some(request),
+            _ => None,
+        });
+        let main = world.authority.info();
+        let work = SessionInfo {
+            label: "work".into(),
+            ..main.clone()
+        };
+        let (request, answer) = (request.unwrap(), Ok(Answer::Sessions(vec![main, work])));
+        world.event(0, Event::Message(ServerMessage::Reply { request, answer }));
+        world.act(0, &format!("{script}\nkey Enter"));
+        assert_eq!(
+            world.uis[0].app.next_session().as_deref(),
+            expected,
+            "{script}"
+        );
+    }
+}
