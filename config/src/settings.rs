@@ -164,6 +164,9 @@ pub const SETTINGS: &[Setting] = &[
         .help("`yes` reads the clipboard through your terminal (OSC 52).")
         .choices(&["yes", "no"])
         .also(&["false", "off"]),
+    Setting::new("title", "on")
+        .help("`off` leaves the title of your terminal alone.")
+        .switch(),
     Setting::new("terminal.copy", UNSET)
         .help("`yes` or `no`: may terminal programs set the clipboard? Unset asks.")
         .choices(&["yes", "no"]),

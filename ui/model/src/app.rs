@@ -174,7 +174,7 @@ impl App {
     pub fn update(&mut self, now: Millis, event: Event) {
         self.ws.now = now;
         if let Event::Mouse(report, None) = event {
-            return self.hover(report);
+            return self.router.hover(&mut self.ws, report);
         }
         let is_typing = self.is_typing(&event);
         if !is_typing {
@@ -405,18 +405,12 @@ impl App {
         caused.or_else(|| router.gate.pop(&router.bindings.keymap, wait))
     }
 
-    fn hover(&mut self, report: MouseReport) {
-        if self.wait().is_none() && !self.router.overlays.has_keyboard() {
-            terminal::mouse::hover(&mut self.ws, report);
-        }
-    }
-
     fn accept_mouse(&mut self, report: MouseReport, mouse: Option<Mouse>) {
+        self.router.terminal.reported = Some(report);
         if let Some(mouse) = mouse {
-            self.router.terminal.reported = Some(report);
             self.accept_input(Input::Mouse(mouse));
-            self.router.terminal.reported = None;
         }
+        self.router.terminal.reported = None;
     }
 
     fn accept_input(&mut self, input: Input) {

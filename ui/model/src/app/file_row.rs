@@ -1,14 +1,14 @@
 //! The top row of `layout = "panes"`: the project and the open files, beside the status.
 
 use apex_core::ids::{ViewId, WindowId};
-use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
+use unicode_width::UnicodeWidthStr as _;
 
 use super::geometry::catalog::{Tab, last_component};
 use super::intent::Intent;
+use super::terminal::attention;
 use super::workspace::Workspace;
 use crate::input::{Button, Mouse, MouseKind};
-use crate::layout::wrap::spelled;
-use crate::view::file_row::{Part, Segment};
+use crate::view::file_row::{Part, Segment, shortened};
 use crate::view::{self, Status};
 
 const LABEL_WIDTH_MAX: usize = 28;
@@ -41,9 +41,30 @@ pub(super) fn segments(ws: &Workspace, status: &Status) -> Option<Vec<Segment>> 
         let text = format!(" {}{} ", label(ws, tabs[index]), mark(ws, window));
         Segment::new(part, text)
     };
-    let mut row = vec![project];
-    row.extend(fit(tabs.len(), anchor, room, &segment));
+    let mut row = fit(tabs.len(), anchor, room, &segment);
+    for (window, mark) in attention::marks(ws) {
+        if let Some(index) = position(buffer(window)) {
+            mark_hidden(&mut row, tabs[index].window, index < anchor, mark);
+        }
+    }
+    row.insert(0, project);
     Some(row)
+}
+
+/// Puts the mark of a window that does not fit beside the number on its side.
+fn mark_hidden(row: &mut [Segment], marked: WindowId, is_before: bool, mark: &str) {
+    let is_it = |it: &Segment| matches!(it.part, Part::Window { window, .. } if window == marked);
+    if row.iter().any(is_it) {
+        return;
+    }
+    let end = if is_before {
+        row.first_mut()
+    } else {
+        row.last_mut()
+    };
+    if let Some(more) = end {
+        more.text = more.text.replace(' ', mark);
+    }
 }
 
 /// Returns the segments around `anchor` that fit, and the numbers of those that do not.
@@ -95,8 +116,11 @@ fn project(ws: &Workspace) -> String {
     shortened(&name, PROJECT_WIDTH_MAX)
 }
 
-/// Returns a buffer's name, with its directory if another has the same.
+/// Returns a terminal's title, or a buffer's name with its directory if another has the same.
 fn label(ws: &Workspace, tab: Tab) -> String {
+    if let Some(title) = attention::title(ws, tab.window) {
+        return title;
+    }
     let buffer = ws.state().buffer_of(ViewId::Body(tab.window));
     let path = ws.relative(buffer.map_or("", |id| ws.state().shown_name(id)));
     let name = last_component(&path);
@@ -111,26 +135,8 @@ fn label(ws: &Workspace, tab: Tab) -> String {
 fn mark(ws: &Workspace, window: WindowId) -> &'static str {
     match ws.text(ViewId::Body(window)) {
         Some((_, buffer, _)) if buffer.is_unsaved() => "•",
-        _ => "",
+        _ => attention::mark(ws, window).unwrap_or_default(),
     }
-}
-
-/// Spells out control characters, and cuts the middle out of a name that is too wide.
-fn shortened(name: &str, width: usize) -> String {
-    let name = spelled(name);
-    if name.width() <= width {
-        return name;
-    }
-    let within = |limit: usize| {
-        let mut used = 0;
-        move |c: char| {
-            used += c.width().unwrap_or(0);
-            used <= limit
-        }
-    };
-    let start = name.len() - name.trim_start_matches(within(width / 2)).len();
-    let end = name.trim_end_matches(within((width - 1) / 2)).len();
-    format!("{}…{}", &name[..start], &name[end..])
 }
 
 /// Handles a click in the row: B1 shows a file or the session's tag, and B2 closes a file.

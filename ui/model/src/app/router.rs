@@ -42,7 +42,7 @@ use super::themes::Themes;
 use super::workspace::Workspace;
 use super::{file_row, key_help, panes, questions, settings, status, windows};
 use crate::input::key::Key;
-use crate::input::{Action, Button, Edit, Input, Motion, Mouse, MouseKind};
+use crate::input::{Action, Button, Edit, Input, Motion, Mouse, MouseKind, MouseReport};
 use crate::layout::tree::Axis;
 use crate::view::Status;
 
@@ -425,6 +425,12 @@ impl Router {
         let source = ws.command_view();
         self.invoke(ws, |view, at| Invocation::Execute { view, at, argument });
         windows::leave_tag(ws, source);
+    }
+
+    pub(super) fn hover(&self, ws: &mut Workspace, report: MouseReport) {
+        if ws.session.is_attached() && !self.overlays.has_keyboard() {
+            terminal::mouse::hover(ws, report);
+        }
     }
 
     fn route_mouse(&mut self, ws: &mut Workspace, mouse: Mouse) {

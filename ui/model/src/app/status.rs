@@ -105,7 +105,7 @@ fn selection_count(ws: &Workspace) -> Option<String> {
 fn focus_status(ws: &Workspace) -> Option<String> {
     let view = ws.focus?;
     if let Some((_, term)) = ws.terminal(view) {
-        return Some(terminal::status(term));
+        return Some(terminal::status(ws, term));
     }
     let leader = ws.session.leader_of(ws.state().buffer_of(view)?);
     if leader == SERVER {

@@ -234,8 +234,10 @@ pub(super) fn restart(ws: &Workspace) -> Option<Intent> {
 }
 
 /// Returns the status of a terminal: its title, or how its program exited.
-pub(super) fn status(term: &Term) -> String {
+pub(super) fn status(ws: &Workspace, term: &Term) -> String {
     let exit = match term.exit {
+        // The file row has the title.
+        None if ws.has_panes() => return String::new(),
         None => return term.title.clone(),
         Some(0) => "has exited".into(),
         Some(code @ 129..=192) => format!("was killed by signal {}", code - 128),

@@ -56,7 +56,7 @@ use apex_core::text::edit::Splice;
 use super::intent::Intent;
 use super::*;
 use crate::input::key::Key;
-use crate::input::{Button, Mouse, MouseKind};
+use crate::input::{Button, MouseKind};
 use crate::{Model, view};
 
 impl App {
@@ -356,51 +356,6 @@ impl World {
         self.authority
             .reply(connection, asker.request, answer, &mut out);
         self.deliver(out);
-    }
-
-    /// Runs what the tests know of a shell.
-    fn host_pipe(&mut self, asker: Asker, pipe: &Pipe) {
-        let node = self.authority.node();
-        let input = pipe.input.map_or_else(String::new, |input| {
-            let buffer = node.state().buffer(input.buffer).unwrap();
-            assert_eq!(buffer.version(), input.version);
-            buffer.text().slice(input.at)
-        });
-        self.piped.push((pipe.command.clone(), input.clone()));
-        self.reply(asker, Answer::Started(ProcessId::new(1)));
-        let (output, code) = match pipe.command.as_str() {
-            "slow" => return self.slow.push((asker, input)),
-            "sort" => {
-                let mut lines: Vec<&str> = input.split_inclusive('\n').collect();
-                lines.sort_unstable();
-                (lines.concat(), 0)
-            }
-            "upper" => (input.to_uppercase(), 0),
-            "names" => ("b.txt:2\nc.txt\n".into(), 0),
-            "killed" => ("half".into(), 128 + 15),
-            "beside" => {
-                let name = pipe.environment.iter().find(|(name, _)| name == "samfile");
-                (format!("{}.txt\n", name.unwrap().1), 0)
-            }
-            "cat /t/d" => (self.disk["/t/d"].clone(), 0),
-            diff if diff.starts_with("diff ") => ("-other\n+mine\n".into(), 1),
-            _ => (String::new(), 127),
-        };
-        if pipe.output == PipeOutput::Answer {
-            for piece in output.split_inclusive('\n') {
-                self.reply(asker, Answer::Text(piece.into()));
-            }
-            self.reply(asker, Answer::Exited(code));
-        }
-    }
-
-    /// Lets the commands named `slow` print what they read, in capitals, and end.
-    pub(super) fn end_slow(&mut self) {
-        for (asker, input) in std::mem::take(&mut self.slow) {
-            self.reply(asker, Answer::Text(input.to_uppercase()));
-            self.reply(asker, Answer::Exited(0));
-        }
-        self.run();
     }
 
     /// Executes `Edit` with a script in the text that has the keyboard.

@@ -1,10 +1,11 @@
 //! Paints the project and the open files in the top row.
 
 use apex_core::ids::WindowId;
-use unicode_width::UnicodeWidthStr as _;
+use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
 use super::grid::Grid;
 use crate::layout::Rect;
+use crate::layout::wrap::spelled;
 use crate::theme::{Role, Surface};
 
 #[derive(Clone, Copy, Debug)]
@@ -50,4 +51,22 @@ pub(super) fn paint(grid: &mut Grid, mut area: Rect, segments: &[Segment]) -> Re
         area = area.indented(u16::try_from(segment.text.width()).unwrap_or(u16::MAX));
     }
     area
+}
+
+/// Spells out control characters, and cuts the middle out of a name that is too wide.
+pub(crate) fn shortened(name: &str, width: usize) -> String {
+    let name = spelled(name);
+    if name.width() <= width {
+        return name;
+    }
+    let within = |limit: usize| {
+        let mut used = 0;
+        move |c: char| {
+            used += c.width().unwrap_or(0);
+            used <= limit
+        }
+    };
+    let start = name.len() - name.trim_start_matches(within(width / 2)).len();
+    let end = name.trim_end_matches(within((width - 1) / 2)).len();
+    format!("{}…{}", &name[..start], &name[end..])
 }

@@ -169,10 +169,7 @@ fn name_terminal(ws: &Workspace, window: WindowId, item: &mut Item) {
         state.unwrap_or_default(),
         directory.unwrap_or("./")
     );
-    item.label = match attention::mark(ws, window) {
-        Some(mark) => format!("{mark} {title}"),
-        None => title,
-    };
+    item.label = title + attention::mark(ws, window).unwrap_or_default();
 }
 
 /// Lists the sessions with the current one last.

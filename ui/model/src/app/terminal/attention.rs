@@ -7,12 +7,12 @@ use apex_core::ids::{Shard, TermId, ViewId, WindowId};
 use apex_core::model::records::SEEN_ALERTS;
 use apex_core::model::term::Alert;
 use apex_core::replica::client::ClientEvent;
-use unicode_segmentation::UnicodeSegmentation as _;
 
 use crate::app::workspace::Workspace;
+use crate::view::file_row::shortened;
 
-/// The most characters of a title. Shells put whole paths in theirs.
-const TITLE_COUNT_MAX: usize = 32;
+/// The most cells of a title. Shells put whole paths in theirs.
+const TITLE_WIDTH_MAX: usize = 28;
 
 /// Returns the title of a window's terminal: the one that its program set, or else the name of the
 /// running program. Returns `None` for other windows.
@@ -26,14 +26,7 @@ fn title_of(ws: &Workspace, id: TermId) -> Option<String> {
         "" => running(ws, id).unwrap_or(term.program()),
         title => title,
     };
-    let clusters: Vec<&str> = title.graphemes(true).collect();
-    if clusters.len() <= TITLE_COUNT_MAX {
-        return Some(title.into());
-    }
-    // The start names a program or a host, and the end a file or a directory.
-    let half = TITLE_COUNT_MAX / 2;
-    let (start, end) = (&clusters[..half - 1], &clusters[clusters.len() - half..]);
-    Some(format!("{}…{}", start.concat(), end.concat()))
+    Some(shortened(title, TITLE_WIDTH_MAX))
 }
 
 fn running(ws: &Workspace, id: TermId) -> Option<&str> {
@@ -43,7 +36,7 @@ fn running(ws: &Workspace, id: TermId) -> Option<&str> {
 
 /// Returns the mark of a window whose terminal has rung or finished a command since the user last
 /// looked at it.
-pub(crate) fn mark(ws: &Workspace, window: WindowId) -> Option<char> {
+pub(crate) fn mark(ws: &Workspace, window: WindowId) -> Option<&'static str> {
     alert(ws, window).map(|alert| describe(alert).0)
 }
 
@@ -60,10 +53,10 @@ fn alert(ws: &Workspace, window: WindowId) -> Option<Alert> {
         .since(seen.unwrap_or_default())
 }
 
-const fn describe(alert: Alert) -> (char, &'static str) {
+const fn describe(alert: Alert) -> (&'static str, &'static str) {
     match alert {
-        Alert::Finished => ('✓', "finished"),
-        _ => ('!', "rang"),
+        Alert::Finished => ("✓", "finished"),
+        _ => ("!", "rang"),
     }
 }
 
@@ -78,13 +71,24 @@ pub(crate) fn state(ws: &Workspace, window: WindowId) -> Option<String> {
     }
 }
 
-/// Names the marked terminals, for a screen that has no file row.
+/// Returns one window of each marked terminal.
+fn alerts(ws: &Workspace) -> impl Iterator<Item = (WindowId, Alert)> {
+    let terms = ws.state().terms();
+    let windows = terms.filter_map(|(id, _)| ws.state().windows_of(id.text()).next());
+    windows.filter_map(|window| Some((window, alert(ws, window)?)))
+}
+
+/// Returns one window of each marked terminal, with its mark.
+pub(crate) fn marks(ws: &Workspace) -> impl Iterator<Item = (WindowId, &'static str)> {
+    alerts(ws).map(|(window, alert)| (window, describe(alert).0))
+}
+
+/// Names the marked terminals if the screen has no file row.
 pub(crate) fn summary(ws: &Workspace) -> Option<String> {
-    let state = ws.session.client.node()?.state();
-    let windows = state
-        .terms()
-        .filter_map(|(id, _)| state.windows_of(id.text()).next());
-    let mut marked = windows.filter_map(|window| Some((window, alert(ws, window)?)));
+    if !ws.session.is_attached() || ws.has_panes() {
+        return None;
+    }
+    let mut marked = alerts(ws);
     let (window, alert) = marked.next()?;
     let ((mark, verb), title) = (describe(alert), title(ws, window)?);
     Some(match marked.count() {

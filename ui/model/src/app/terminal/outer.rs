@@ -1,11 +1,13 @@
 //! The state of the terminal in which the UI itself runs: its title and its mouse mode.
 
+use apex_config::settings::truth;
 use apex_core::ids::ViewId;
-use apex_core::model::records::USER_DIRECTORY;
 
 use super::{attention, mouse};
 use crate::app::events::Effect;
+use crate::app::geometry::catalog::last_component;
 use crate::app::workspace::Workspace;
+use crate::view;
 
 /// The most characters of a name in the title.
 const NAME_COUNT_MAX: usize = 80;
@@ -39,38 +41,27 @@ impl Outer {
     }
 }
 
-/// Returns `WINDOW - DIRECTORY [SESSION]`, after the mark of the first terminal that has one.
+/// Returns `WINDOW - PROJECT [SESSION]`, after the mark of the first terminal that has one.
 fn title(ws: &Workspace) -> Option<String> {
-    if ws.session.setting("title") == Some("off") {
+    if ws.session.setting("title").and_then(truth) == Some(false) {
         return None;
     }
     let state = ws.state();
-    let mut terminals = state
-        .terms()
-        .flat_map(|(id, _)| state.windows_of(id.text()));
-    let mark = terminals.find_map(|window| attention::mark(ws, window));
+    let mark = attention::marks(ws).next();
     let window = ws.window_for(ws.command_view()).and_then(|window| {
-        let name = || Some(file_name(ws.text(ViewId::Body(window))?.1.name()).to_owned());
+        let name = || Some(last_component(ws.text(ViewId::Body(window))?.1.name()).to_owned());
         attention::title(ws, window).or_else(name)
     });
-    let top = state.buffer_of(ViewId::Top).and_then(|id| state.buffer(id));
-    let directory = top.and_then(|top| USER_DIRECTORY.get(top)).map(file_name);
-    let names = [window.as_deref(), directory].into_iter().flatten();
+    let project = view::project(state).map(|root| last_component(root).trim_end_matches('/'));
+    let names = [window.as_deref(), project].into_iter().flatten();
     let names: Vec<String> = names.filter(|name| !name.is_empty()).map(clean).collect();
-    let mark = mark.map(|mark| format!("{mark} ")).unwrap_or_default();
+    let mark = mark.map(|(_, mark)| format!("{mark} ")).unwrap_or_default();
     let title = format!(
         "{mark}{} [{}]",
         names.join(" - "),
         clean(&state.meta().label)
     );
     Some(title.trim_start().into())
-}
-
-fn file_name(path: &str) -> &str {
-    path.trim_end_matches('/')
-        .rsplit('/')
-        .next()
-        .unwrap_or_default()
 }
 
 /// Removes the characters that could end the escape sequence around a title.

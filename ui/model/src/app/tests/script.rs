@@ -2,6 +2,53 @@
 
 use super::*;
 
+impl World {
+    /// Runs what the tests know of a shell.
+    pub(super) fn host_pipe(&mut self, asker: Asker, pipe: &Pipe) {
+        let node = self.authority.node();
+        let input = pipe.input.map_or_else(String::new, |input| {
+            let buffer = node.state().buffer(input.buffer).unwrap();
+            assert_eq!(buffer.version(), input.version);
+            buffer.text().slice(input.at)
+        });
+        self.piped.push((pipe.command.clone(), input.clone()));
+        self.reply(asker, Answer::Started(ProcessId::new(1)));
+        let (output, code) = match pipe.command.as_str() {
+            "slow" => return self.slow.push((asker, input)),
+            "sort" => {
+                let mut lines: Vec<&str> = input.split_inclusive('\n').collect();
+                lines.sort_unstable();
+                (lines.concat(), 0)
+            }
+            "upper" => (input.to_uppercase(), 0),
+            "names" => ("b.txt:2\nc.txt\n".into(), 0),
+            "killed" => ("half".into(), 128 + 15),
+            "beside" => {
+                let name = pipe.environment.iter().find(|(name, _)| name == "samfile");
+                (format!("{}.txt\n", name.unwrap().1), 0)
+            }
+            "cat /t/d" => (self.disk["/t/d"].clone(), 0),
+            diff if diff.starts_with("diff ") => ("-other\n+mine\n".into(), 1),
+            _ => (String::new(), 127),
+        };
+        if pipe.output == PipeOutput::Answer {
+            for piece in output.split_inclusive('\n') {
+                self.reply(asker, Answer::Text(piece.into()));
+            }
+            self.reply(asker, Answer::Exited(code));
+        }
+    }
+
+    /// Lets the commands named `slow` print what they read, in capitals, and end.
+    pub(super) fn end_slow(&mut self) {
+        for (asker, input) in std::mem::take(&mut self.slow) {
+            self.reply(asker, Answer::Text(input.to_uppercase()));
+            self.reply(asker, Answer::Exited(0));
+        }
+        self.run();
+    }
+}
+
 /// Opens a window on a text, executes `Edit` with a script, and compares the body.
 fn check_edit(before: &str, script: &str, after: &str) {
     let mut world = World::new(80, 24);

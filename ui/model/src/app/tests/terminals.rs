@@ -59,7 +59,7 @@ impl Rig {
         self.reply(&extension::Request::WatchTerminals, answer);
     }
 
-    fn mark(&self, ui: usize) -> Option<char> {
+    fn mark(&self, ui: usize) -> Option<&'static str> {
         attention::mark(&self.world.uis[ui].app.ws, self.window)
     }
 
@@ -135,7 +135,7 @@ fn a_terminal_is_named_by_its_title_or_else_its_program() {
     rig.apply(TermOp::Title(
         "me@host: /a/very/long/path/to/the/backend".into(),
     ));
-    assert_eq!(rig.title(), "me@host: /a/ver…h/to/the/backend");
+    assert_eq!(rig.title(), "me@host: /a/ve…o/the/backend");
     rig.show(rig.file);
     rig.world.act(0, "key Alt-Shift-W\ntype make");
     let screen = rig.world.uis[0].app.grid().to_text();
@@ -151,20 +151,41 @@ fn an_alert_marks_a_terminal_until_the_user_looks() {
     rig.show(rig.file);
     assert_eq!(rig.mark(0), None);
     rig.apply(TermOp::Modes(1 << mode::FINISHED_SHIFT));
-    assert_eq!(rig.mark(0), Some('✓'));
+    assert_eq!(rig.mark(0), Some("✓"));
     rig.apply(TermOp::Bell);
-    assert_eq!(rig.mark(0), Some('!'));
+    assert_eq!(rig.mark(0), Some("!"));
     rig.world.join(80, 24, Takeover::Watch);
-    assert_eq!(rig.mark(1), Some('!'));
+    assert_eq!(rig.mark(1), Some("!"));
     rig.show(rig.window);
     assert_eq!([rig.mark(0), rig.mark(1)], [None; 2]);
 
     rig.world.act(0, "leave");
     rig.apply(TermOp::Exit { code: 0 });
-    assert_eq!(rig.mark(0), Some('✓'));
+    assert_eq!(rig.mark(0), Some("✓"));
     rig.world.act(0, "return");
     assert_eq!(rig.mark(0), None);
     rig.world.check_hashes();
+}
+
+#[test]
+fn the_file_row_shows_a_mark_even_if_its_terminal_does_not_fit() {
+    let mut rig = Rig::new("sh");
+    let top = |rig: &Rig| {
+        let screen = rig.world.uis[0].app.grid().to_text();
+        screen.lines().next().unwrap().to_owned()
+    };
+    rig.show(rig.file);
+    rig.apply(TermOp::Bell);
+    assert!(top(&rig).contains(" sh!"), "{}", top(&rig));
+    for number in 0..10 {
+        rig.world
+            .open(&format!("/t/a-file-with-a-long-name-{number}"), "|");
+    }
+    assert!(
+        top(&rig).contains('!') && !top(&rig).contains("sh"),
+        "{}",
+        top(&rig)
+    );
 }
 
 #[test]
