@@ -180,6 +180,27 @@ fn themes_follow_the_terminal_and_come_from_files() {
 }
 
 #[test]
+fn the_theme_picker_previews_a_file_in_helixs_directory() {
+    let home = Home::new();
+    numbered(&home, "a");
+    let path = home.path().join("config/helix/themes/zzsea.toml");
+    fs::create_dir_all(path.parent().unwrap()).unwrap();
+    fs::write(path, "'ui.text' = '#00ff00'").unwrap();
+    let mut ui = start(&home, &["a"], 80, 24);
+    let before = ui.wait("the text", |screen| screen.colour_of("a-1."));
+    run(&mut ui, "Theme");
+    ui.keys("zzsea");
+    ui.wait_for("from Helix");
+    ui.wait("the preview", |screen| {
+        screen.colour_of("a-1.").filter(|colour| *colour != before)
+    });
+    ui.keys("\x03");
+    ui.wait("the old colour", |screen| {
+        screen.colour_of("a-1.").filter(|colour| *colour == before)
+    });
+}
+
+#[test]
 fn a_new_file_with_a_bad_address_gets_the_screen() {
     let home = Home::new();
     let ui = start(&home, &["new:4:16"], 160, 24);
