@@ -540,9 +540,9 @@ impl Overlay for Dialogs {
         }
     }
 
-    fn paint(&self, _ws: &Workspace, grid: &mut Grid) {
+    fn paint(&self, ws: &Workspace, grid: &mut Grid) {
         if let Some(dialog) = &self.open {
-            dialog.picker.paint(grid);
+            dialog.picker.paint(ws, grid);
         }
     }
 

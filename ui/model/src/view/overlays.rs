@@ -14,7 +14,7 @@ pub(crate) fn prompt(grid: &mut Grid, entry: &Entry) -> Option<(u16, u16)> {
     let role = Role::plain(Surface::Status);
     grid.fill(area, role);
     let (before, after) = entry.text.split_at(entry.at);
-    let (before, after) = (spelled(before), spelled(&format!("{after}{}", entry.hint)));
+    let (before, after) = (spelled(before), spelled(after));
     let mut hidden = before
         .width()
         .saturating_sub(usize::from(area.width).saturating_sub(1));
@@ -23,7 +23,11 @@ pub(crate) fn prompt(grid: &mut Grid, entry: &Entry) -> Option<(u16, u16)> {
         hidden = hidden.saturating_sub(c.width().unwrap_or(0));
         is_hidden
     });
-    grid.words(area, &format!("{shown}{after}"), role);
+    let text = format!("{shown}{after}");
+    grid.words(area, &text, role);
+    let rest = area.indented(u16::try_from(text.width()).unwrap_or(u16::MAX));
+    let dim = grid.looks.over(role, "ui.status.hint");
+    grid.words(rest, &spelled(&entry.hint), dim);
     let x = area.x + u16::try_from(shown.width()).unwrap_or(0);
     area.contains(x, 0).then_some((x, 0))
 }

@@ -231,7 +231,7 @@ impl Picker {
         Areas::new(ws.geometry.size, self.shape)
     }
 
-    pub(super) fn paint(&self, grid: &mut Grid) {
+    pub(super) fn paint(&self, ws: &Workspace, grid: &mut Grid) {
         let areas = Areas::new(grid.size, self.shape);
         let more = if self.is_complete && self.list.is_ranked() {
             ""
@@ -262,6 +262,8 @@ impl Picker {
             rows: &self.list.rows(areas.rows.height),
         };
         dialog::paint(grid, areas, &contents);
-        dialog::preview(grid, areas.preview, self.preview.excerpt.as_ref());
+        let excerpt = self.preview.excerpt.as_ref();
+        let path = ws.relative(excerpt.map_or("", |excerpt| &excerpt.location.path));
+        dialog::preview(grid, areas.preview, &path, excerpt);
     }
 }

@@ -47,7 +47,7 @@ pub(super) fn commands(ws: &Workspace, bindings: &Bindings) -> Entries {
 fn row(label: String, key_or_value: &str, help: &str) -> Item {
     Item {
         label,
-        detail: format!("{key_or_value:10} {help}"),
+        detail: format!("{key_or_value:11} {help}"),
         location: None,
     }
 }

@@ -121,8 +121,7 @@ pub(crate) struct Excerpt {
     pub(crate) lines: Result<Vec<String>, String>,
 }
 
-pub(crate) fn preview(grid: &mut Grid, area: Rect, excerpt: Option<&Excerpt>) {
-    let path = excerpt.map_or("", |excerpt| &excerpt.location.path);
+pub(crate) fn preview(grid: &mut Grid, area: Rect, path: &str, excerpt: Option<&Excerpt>) {
     let area = frame(grid, area, tail(path, inside(area).width), "");
     let Some(excerpt) = excerpt else { return };
     let [plain, selected] = [false, true].map(|is_selected| row_role(grid, is_selected));
