@@ -11,13 +11,12 @@ pub(crate) mod walk;
 pub(crate) mod watch;
 
 use std::collections::BTreeMap;
-use std::fs::{self, File};
-use std::io::{self, Read as _};
+use std::fs;
+use std::io;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use apex_core::model::records;
-use rustix::fs::{Mode, OFlags};
 
 use crate::storage::files::name_of;
 
@@ -172,18 +171,8 @@ pub(crate) fn read_config(path: &Path) -> Result<Option<String>, ProjectError> {
 
 /// Returns the bytes of a file, or `None` if there is no regular file at `path`.
 fn read_bounded(path: &Path, len_max: u64) -> io::Result<Option<Vec<u8>>> {
-    if !path.is_file() {
-        return Ok(None);
-    }
-    // Some regular files in /proc block their reader.
-    let flags = OFlags::RDONLY | OFlags::NONBLOCK | OFlags::CLOEXEC;
-    let file = File::from(rustix::fs::open(path, flags, Mode::empty())?);
-    let (len, mut bytes) = (file.metadata()?.len(), Vec::new());
-    if len > len_max || file.take(len_max + 1).read_to_end(&mut bytes)? as u64 > len_max {
-        let message = format!("the file is larger than {} MiB", len_max >> 20);
-        return Err(io::Error::other(message));
-    }
-    Ok(Some(bytes))
+    let read = || apex_sys::file::read_bounded(path, len_max);
+    path.is_file().then(read).transpose()
 }
 
 #[cfg(test)]

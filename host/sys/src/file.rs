@@ -1,10 +1,10 @@
 //! File operations that the standard library lacks.
 
 use std::fs::{self, File};
-use std::io;
+use std::io::{self, Read as _};
 use std::path::Path;
 
-use rustix::fs::{CWD, MemfdFlags, RenameFlags, memfd_create, renameat_with};
+use rustix::fs::{CWD, MemfdFlags, Mode, OFlags, RenameFlags, memfd_create, renameat_with};
 use rustix::io::Errno;
 
 /// Creates a file in memory that has no path. The label only serves debugging.
@@ -13,6 +13,40 @@ use rustix::io::Errno;
 /// The process has no descriptors or memory left.
 pub fn anonymous(label: &str) -> io::Result<File> {
     Ok(memfd_create(label, MemfdFlags::CLOEXEC)?.into())
+}
+
+/// Reads a regular file of at most `len_max` bytes. Never waits for a pipe or a device.
+///
+/// # Errors
+/// The file cannot be read, is not a regular file, or is larger.
+pub fn read_bounded(path: &Path, len_max: u64) -> io::Result<Vec<u8>> {
+    read_opened(open_without_waiting(path, OFlags::empty())?, len_max)
+}
+
+/// Opens a file for reading. Even some regular files in /proc would block their reader.
+pub(crate) fn open_without_waiting(path: &Path, flags: OFlags) -> io::Result<File> {
+    let flags = flags | OFlags::RDONLY | OFlags::NONBLOCK | OFlags::CLOEXEC;
+    Ok(rustix::fs::open(path, flags, Mode::empty())?.into())
+}
+
+pub(crate) fn read_opened(file: File, len_max: u64) -> io::Result<Vec<u8>> {
+    const MIB: u64 = 1 << 20;
+    let metadata = file.metadata()?;
+    if !metadata.is_file() {
+        return Err(io::Error::other("it is not a regular file"));
+    }
+    if metadata.len() <= len_max {
+        // A growing buffer would leave freed memory of every size behind.
+        let mut bytes = Vec::with_capacity(usize::try_from(metadata.len()).unwrap_or(0));
+        if file.take(len_max + 1).read_to_end(&mut bytes)? as u64 <= len_max {
+            return Ok(bytes);
+        }
+    }
+    let limit = match len_max {
+        MIB.. => format!("{} MiB", len_max / MIB),
+        _ => format!("{len_max} bytes"),
+    };
+    Err(io::Error::other(format!("the file is larger than {limit}")))
 }
 
 /// Renames a file without replacing another.

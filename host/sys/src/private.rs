@@ -2,10 +2,12 @@
 
 use std::fs::{self, DirBuilder, File, OpenOptions};
 use std::io::{self, Write as _};
-use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
+use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 
-use crate::file::rename_new;
+use rustix::fs::OFlags;
+
+use crate::file::{open_without_waiting, read_opened, rename_new};
 
 /// Creates a directory and its missing parents with mode 0700.
 ///
@@ -21,6 +23,19 @@ pub fn options() -> OpenOptions {
     let mut options = OpenOptions::new();
     options.mode(0o600);
     options
+}
+
+/// Like [`crate::file::read_bounded`], for a file that only this user can have written.
+///
+/// # Errors
+/// Also if it is a symbolic link, belongs to another user, or is open to others.
+pub fn read(path: &Path, len_max: u64) -> io::Result<Vec<u8>> {
+    let file = open_without_waiting(path, OFlags::NOFOLLOW)?;
+    let metadata = file.metadata()?;
+    if metadata.uid() != rustix::process::geteuid().as_raw() || metadata.mode() & 0o077 != 0 {
+        return Err(io::Error::other("not a private file of this user"));
+    }
+    read_opened(file, len_max)
 }
 
 /// Replaces a file atomically and durably, and creates its directory if necessary.

@@ -9,8 +9,8 @@
 
 use std::fs;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
-use std::io::{self, Read as _, Write as _};
-use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _};
+use std::io::{self, Write as _};
+use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use wasmtime::component::Component;
@@ -134,7 +134,7 @@ impl Cache {
 
     fn load<T: Image>(&self, engine: &Engine, path: &Path) -> Option<T> {
         let key = self.key.as_ref()?;
-        let file = read_own(path, limits::CACHE_LEN_MAX).ok()?;
+        let file = apex_sys::private::read(path, limits::CACHE_LEN_MAX).ok()?;
         let sha256 = path.file_name()?.to_str()?.split_once('-')?.0;
         let compiled =
             verified(key, sha256, &file).and_then(|image| self.deserialize(engine, image));
@@ -215,26 +215,8 @@ fn verified<'a>(key: &[u8; MAC_LEN], sha256: &str, file: &'a [u8]) -> Option<&'a
     right.then_some(image)
 }
 
-/// Reads a file that belongs to this user and that nobody else may write to.
-fn read_own(path: &Path, len_max: u64) -> io::Result<Vec<u8>> {
-    let no_follow = rustix::fs::OFlags::NOFOLLOW.bits().cast_signed();
-    let file = fs::OpenOptions::new()
-        .read(true)
-        .custom_flags(no_follow)
-        .open(path)?;
-    let metadata = file.metadata()?;
-    let is_own = metadata.uid() == rustix::process::geteuid().as_raw();
-    if !metadata.is_file() || !is_own || metadata.mode() & 0o077 != 0 || metadata.len() > len_max {
-        return Err(io::Error::other("not a private file of this user"));
-    }
-    // A growing buffer would leave freed memory of every size behind.
-    let mut bytes = Vec::with_capacity(usize::try_from(metadata.len()).unwrap_or(0));
-    file.take(len_max).read_to_end(&mut bytes)?;
-    Ok(bytes)
-}
-
 fn read_or_make_key(path: &Path) -> io::Result<[u8; MAC_LEN]> {
-    if let Ok(bytes) = read_own(path, MAC_LEN as u64)
+    if let Ok(bytes) = apex_sys::private::read(path, MAC_LEN as u64)
         && let Ok(key) = bytes.try_into()
     {
         return Ok(key);

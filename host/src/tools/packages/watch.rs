@@ -6,12 +6,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use std::io::{self, Read as _};
-use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _};
+use std::io;
+use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use apex_sys::file::read_bounded;
 use apex_sys::watch::{Depth, Watch, Watcher};
 use tokio::sync::{mpsc, watch};
 use tokio::time::timeout;
@@ -235,11 +236,11 @@ fn is_component(path: &Path) -> bool {
 /// # Errors
 /// The component cannot be read.
 pub fn read(path: &Path) -> Result<Contents, String> {
-    let bytes = read_regular(path, limits::COMPONENT_LEN_MAX)
+    let bytes = read_bounded(path, limits::COMPONENT_LEN_MAX)
         .map_err(|error| format!("it cannot be read: {error}"))?;
     let sha256 = hash::sha256(&bytes);
     let manifest_path = path.with_extension("toml");
-    let manifest = match read_regular(&manifest_path, limits::MANIFEST_LEN_MAX) {
+    let manifest = match read_bounded(&manifest_path, limits::MANIFEST_LEN_MAX) {
         Ok(text) => manifest_text(&text),
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
             let name = manifest_path.file_name().unwrap_or_default().display();
@@ -265,25 +266,6 @@ fn manifest_text(bytes: &[u8]) -> Result<String, String> {
         return Err(format!("its manifest is longer than {len_max} bytes"));
     }
     String::from_utf8(bytes.to_vec()).map_err(|_| "its manifest is not UTF-8".to_owned())
-}
-
-/// Reads a regular file of at most so many bytes, without waiting on anything else.
-fn read_regular(path: &Path, len_max: u64) -> io::Result<Vec<u8>> {
-    let no_wait = rustix::fs::OFlags::NONBLOCK.bits().cast_signed();
-    let file = fs::OpenOptions::new()
-        .read(true)
-        .custom_flags(no_wait)
-        .open(path)?;
-    let found = file.metadata()?;
-    if !found.is_file() {
-        return Err(io::Error::other("it is not a regular file"));
-    }
-    let mut bytes = Vec::with_capacity(usize::try_from(found.len().min(len_max)).unwrap_or(0));
-    if found.len() > len_max || file.take(len_max + 1).read_to_end(&mut bytes)? as u64 > len_max {
-        let message = format!("it is longer than {len_max} bytes");
-        return Err(io::Error::other(message));
-    }
-    Ok(bytes)
 }
 
 #[cfg(not(apex_without_compat))]
