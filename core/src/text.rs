@@ -13,6 +13,7 @@ pub mod digest;
 pub mod edit;
 pub mod lines;
 pub mod name;
+pub(crate) mod reader;
 pub mod wildcard;
 
 use alloc::string::String;
@@ -226,10 +227,7 @@ impl Text {
         let q = index(q.min(self.len()));
         let (mut chunks, _, start, _) = self.rope.chunks_at_char(q);
         let first = chunks.next().unwrap_or_default();
-        let cut = first
-            .char_indices()
-            .nth(q - start)
-            .map_or(first.len(), |(at, _)| at);
+        let cut = char_to_byte_idx(first, q - start);
         core::iter::once(&first[cut..]).chain(chunks)
     }
 

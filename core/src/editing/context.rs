@@ -11,6 +11,7 @@ use crate::model::state::State;
 use crate::model::{preset, records};
 use crate::text::Text;
 use crate::text::lines::LineEnding;
+use crate::text::reader::Reader;
 
 /// Everything that an editing function reads.
 #[derive(Clone, Debug)]
@@ -119,7 +120,12 @@ impl<'a> Context<'a> {
 
     /// Returns the ending for a line break that is inserted at `q`.
     pub(super) fn ending(&self, q: u64) -> LineEnding {
+        self.ending_in(&Reader::new(&self.text), q)
+    }
+
+    /// Like [`Self::ending`], for one of many positions.
+    pub(super) fn ending_in(&self, reader: &Reader<'_>, q: u64) -> LineEnding {
         let fallback = || LineEnding::from_setting(records::EOL.get(self.buffer));
-        self.text.line_ending_at(q).unwrap_or_else(fallback)
+        reader.line_ending_at(q).unwrap_or_else(fallback)
     }
 }

@@ -7,6 +7,7 @@ use core::cell::OnceCell;
 
 use super::context::Context;
 use super::word::is_word;
+use crate::text::reader::Reader;
 use crate::text::{Span, Text};
 
 pub(super) const BRACKETS: [(char, char); 3] = [('(', ')'), ('[', ']'), ('{', '}')];
@@ -125,18 +126,28 @@ pub(super) struct Quoted {
 }
 
 /// Finds strings. It remembers those of the last line that it read.
-#[derive(Default)]
-pub(super) struct Quotes {
+pub(super) struct Quotes<'a> {
+    cx: &'a Context<'a>,
+    reader: Reader<'a>,
     line: Option<Span>,
     strings: Vec<Quoted>,
 }
 
-impl Quotes {
+impl<'a> Quotes<'a> {
+    pub(super) const fn new(cx: &'a Context<'a>) -> Self {
+        Self {
+            cx,
+            reader: Reader::new(&cx.text),
+            line: None,
+            strings: Vec::new(),
+        }
+    }
+
     /// Returns the string that has `q` between its quotes.
-    pub(super) fn around(&mut self, cx: &Context<'_>, q: u64) -> Option<Quoted> {
-        let line = cx.text.line_content(q);
+    pub(super) fn around(&mut self, q: u64) -> Option<Quoted> {
+        let line = self.reader.line_content(q);
         if self.line.replace(line) != Some(line) {
-            self.strings = strings(cx, line);
+            self.strings = strings(self.cx, &self.reader, line);
         }
         let index = self.strings.partition_point(|string| string.inside.q1 < q);
         let string = self.strings.get(index)?;
@@ -144,9 +155,9 @@ impl Quotes {
     }
 }
 
-fn strings(cx: &Context<'_>, line: Span) -> Vec<Quoted> {
+fn strings(cx: &Context<'_>, reader: &Reader<'_>, line: Span) -> Vec<Quoted> {
     let (mut strings, mut previous) = (Vec::new(), ' ');
-    let mut chars = (line.q0..line.q1).zip(cx.text.chars_from(line.q0));
+    let mut chars = (line.q0..line.q1).zip(reader.chars_from(line.q0));
     while let Some((q, c)) = chars.next() {
         if QUOTES.contains(&c) && (c != '\'' || starts_string(cx, q, previous)) {
             let mut is_escaped = false;

@@ -9,6 +9,7 @@ use super::plan::PlanError;
 use super::selection::{Selection, Selections};
 use super::{pairs, word};
 use crate::text::Text;
+use crate::text::reader::Reader;
 
 /// A destination that does not depend on how the text is wrapped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -75,7 +76,7 @@ const fn moved(from: Selection, head: u64, is_extending: bool) -> Selection {
 
 /// Returns where each head goes.
 pub(super) fn destinations(cx: &Context<'_>, target: Target) -> Vec<u64> {
-    let text = &cx.text;
+    let (text, reader) = (&cx.text, Reader::new(&cx.text));
     let heads = || cx.selections.iter().map(|selection| selection.head);
     let each = |find: &dyn Fn(u64) -> u64| heads().map(find).collect();
     // All the heads in one long gap or paragraph have the same destination, which is found once.
@@ -96,18 +97,29 @@ pub(super) fn destinations(cx: &Context<'_>, target: Target) -> Vec<u64> {
         all
     };
     match target {
-        Target::Left => each(&|q| cells::previous(cx, q)),
-        Target::Right => each(&|q| cells::next(cx, q)),
+        Target::Left => each(&|q| match starts_plainly(reader.chars_before(q)) {
+            true => q - 1,
+            false => cells::previous(cx, q),
+        }),
+        Target::Right => each(&|q| match starts_plainly(reader.chars_from(q)) {
+            true => q + 1,
+            false => cells::next(cx, q),
+        }),
         Target::WordLeft => backward(word::previous_start),
         Target::WordRight => forward(word::next_end),
         Target::Home if !cx.is_acme() && !cx.is_terminal => each(&|q| home(text, q)),
-        Target::Home | Target::LineStart => each(&|q| text.line_content(q).q0),
-        Target::LineEnd => each(&|q| text.align(text.line_end(q))),
+        Target::Home | Target::LineStart => each(&|q| reader.line_content(q).q0),
+        Target::LineEnd => each(&|q| reader.line_content(q).q1),
         Target::ParagraphUp => backward(paragraph_start),
         Target::ParagraphDown => forward(paragraph_end),
         Target::Start => each(&|_| text.content_start()),
         Target::End => each(&|_| text.len()),
     }
+}
+
+/// Returns whether the first character is certain to be a cluster of its own, in either direction.
+fn starts_plainly(chars: impl Iterator<Item = char>) -> bool {
+    chars.take(2).filter(|c| c.is_ascii() && *c != '\r').count() == 2
 }
 
 fn home(text: &Text, q: u64) -> u64 {

@@ -1,6 +1,5 @@
 //! Brackets and quotes: closing them automatically, and surrounding text with them.
 
-use alloc::format;
 use alloc::vec::Vec;
 
 use ecow::EcoString;
@@ -13,6 +12,7 @@ use super::selection::Selection;
 use super::word::is_word;
 use crate::model::entry::BufferKind;
 use crate::text::edit::Splice;
+use crate::text::reader::Reader;
 use crate::text::{Span, Text};
 
 /// The setting that turns automatic pairs `on` or `off`.
@@ -26,7 +26,8 @@ const REACH_COUNT_MAX: u64 = 256;
 pub(super) struct AutoPairs<'a> {
     cx: &'a Context<'a>,
     typed: char,
-    quotes: Quotes,
+    reader: Reader<'a>,
+    quotes: Quotes<'a>,
 }
 
 impl<'a> AutoPairs<'a> {
@@ -41,7 +42,8 @@ impl<'a> AutoPairs<'a> {
         ((closer_of(typed).is_some() || is_closer(typed)) && is_on()).then(|| Self {
             cx,
             typed,
-            quotes: Quotes::default(),
+            reader: Reader::new(&cx.text),
+            quotes: Quotes::new(cx),
         })
     }
 
@@ -59,7 +61,7 @@ impl<'a> AutoPairs<'a> {
             });
         }
         self.closes(at.head).then(|| {
-            let pair = out.replace(at.span(), format!("{}{close}", self.typed));
+            let pair = out.replace(at.span(), EcoString::from_iter([self.typed, close]));
             Selection::cursor(pair.q0 + 1).with_closers(at.closers.saturating_add(1))
         })
     }
@@ -97,7 +99,7 @@ impl<'a> AutoPairs<'a> {
     fn closes(&mut self, q: u64) -> bool {
         let (cx, typed) = (self.cx, self.typed);
         let is_quote = QUOTES.contains(&typed);
-        let has_room = cx.text.char_at(q).is_none_or(|next| {
+        let has_room = self.reader.chars_from(q).next().is_none_or(|next| {
             next.is_whitespace()
                 || CLOSE_BEFORE.contains(next)
                 || !is_quote && QUOTES.contains(&next)
@@ -108,12 +110,12 @@ impl<'a> AutoPairs<'a> {
         let is_apostrophe =
             typed == '\'' && (cx.is_prose() || delimiters::has_lone_apostrophes(cx));
         // The third quote of `"""` must not open a fourth.
-        let continues_text = cx.text.chars_before(q).next().is_some_and(|previous| {
+        let continues_text = self.reader.chars_before(q).next().is_some_and(|previous| {
             previous == typed
                 || previous == '\\'
                 || is_word(previous) && !delimiters::follows_string_prefix(cx, q)
         });
-        !is_apostrophe && !continues_text && self.quotes.around(cx, q).is_none()
+        !is_apostrophe && !continues_text && self.quotes.around(q).is_none()
     }
 }
 
@@ -175,9 +177,9 @@ fn replace_enclosing(
     let wanted = || cx.selections.iter().filter(|at| is_wanted(**at));
     let points: Vec<_> = wanted().map(|at| point_inside(&cx.text, *at)).collect();
     let brackets = Brackets::new(&cx.text, points.iter().copied());
-    let mut quotes = Quotes::default();
+    let mut quotes = Quotes::new(cx);
     let innermost = |q: &u64| {
-        let string = quotes.around(cx, *q).filter(|string| string.is_closed);
+        let string = quotes.around(*q).filter(|string| string.is_closed);
         let (string, bracketed) = (string.map(|string| string.inside), brackets.around(*q));
         let is_in_string = |at: &Span| string.is_none_or(|all| all.q0 < at.q0 && at.q1 < all.q1);
         bracketed.filter(is_in_string).or(string)

@@ -2,12 +2,13 @@
 
 use alloc::string::String;
 
-use super::cells::{self, is_blank_line, margin, skip_blanks, skip_blanks_back};
+use super::cells::{self, is_blank, is_blank_line, margin, skip_blanks};
 use super::context::Context;
 use super::delimiters::{BRACKETS, Brackets};
 use super::plan::Builder;
 use super::selection::Selection;
 use super::word::is_word;
+use crate::text::reader::Reader;
 use crate::text::{Span, Text};
 
 /// Python's statements after which a block cannot continue.
@@ -24,16 +25,33 @@ const KEYWORD_COUNT_MAX: usize = 10;
 const SEARCH_COUNT_MAX: usize = 1000;
 
 /// Replaces a selection with an indented line break.
-pub(super) fn break_line(cx: &Context<'_>, out: &mut Builder, selection: Selection) -> Selection {
-    let (text, mut at) = (&cx.text, selection.span());
-    let margin = margin(text, at.q0).clamped(at.q0);
-    let mut new = String::from(cx.ending(at.q0).as_str()) + &text.slice(margin);
+pub(super) fn break_line(
+    cx: &Context<'_>,
+    reader: &Reader<'_>,
+    out: &mut Builder,
+    selection: Selection,
+) -> Selection {
+    let mut at = selection.span();
+    let start = reader.line_content(at.q0).q0;
+    let (mut new, mut margin) = (
+        String::from(cx.ending_in(reader, at.q0).as_str()),
+        Span::at(start),
+    );
+    let head = (start..at.q0).zip(reader.chars_from(start));
+    for (q, blank) in head.take_while(|(_, c)| is_blank(*c)) {
+        new.push(blank);
+        margin.q1 = q + 1;
+    }
     let mut closer_line = String::new();
     if cx.is_source() {
-        let last = text.chars_before(skip_blanks_back(text, at.q0)).next();
-        let next = skip_blanks(text, at.q1);
+        let last = reader.chars_before(at.q0).find(|c| !is_blank(*c));
+        let next = at.q1
+            + reader
+                .chars_from(at.q1)
+                .take_while(|c| is_blank(*c))
+                .count() as u64;
         if last
-            .zip(text.char_at(next))
+            .zip(reader.chars_from(next).next())
             .is_some_and(|pair| BRACKETS.contains(&pair))
         {
             closer_line.clone_from(&new);
@@ -41,7 +59,7 @@ pub(super) fn break_line(cx: &Context<'_>, out: &mut Builder, selection: Selecti
             at.q1 = next;
         } else if opens_block(cx, last, margin) {
             new += &cx.indent().text();
-        } else if ends_block(cx, Span::new(margin.q1, at.q0), next) {
+        } else if ends_block(cx, reader, Span::new(margin.q1, at.q0), next) {
             let level = new.chars().rev().take(cx.indent_width().into());
             let spaces = level.take_while(|c| *c == ' ').count();
             new.truncate(new.len() - spaces.max(new.ends_with('\t').into()));
@@ -67,10 +85,10 @@ fn opens_block(cx: &Context<'_>, last: Option<char>, margin: Span) -> bool {
 }
 
 /// Returns whether `statement` is a complete `return` or the like, with nothing at `next` after it.
-fn ends_block(cx: &Context<'_>, statement: Span, next: u64) -> bool {
+fn ends_block(cx: &Context<'_>, reader: &Reader<'_>, statement: Span, next: u64) -> bool {
     let text = &cx.text;
     if cx.language_name() != Some("python")
-        || next != text.line_content(next).q1
+        || next != reader.line_content(next).q1
         || !EXITS.contains(&keyword(text, statement.q0).as_str())
     {
         return false;

@@ -6,6 +6,7 @@ use core::ops::Deref;
 use ecow::EcoVec;
 
 use crate::text::edit::{Bias, Mapping, Splice};
+use crate::text::reader::Reader;
 use crate::text::{Span, Text};
 
 /// A span with a direction.
@@ -195,8 +196,9 @@ impl Selections {
     /// Moves every end into the text and out of a BOM or CRLF, where a tool may have put it.
     #[must_use]
     pub fn aligned(&self, text: &Text) -> Self {
+        let reader = Reader::new(text);
         self.transform(|selection| {
-            let span = text.align_span(selection.span().clamped(text.len()));
+            let span = reader.align_span(selection.span().clamped(text.len()));
             selection.with_span(span)
         })
     }

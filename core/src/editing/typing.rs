@@ -15,22 +15,24 @@ use super::reindent::{self, Aligner};
 use super::selection::Selection;
 use crate::text::Span;
 use crate::text::edit::{self, Composition};
+use crate::text::reader::Reader;
 
-/// What a key erases at a cursor. A selection is always erased whole.
+/// The text that [`erase`] removes beside a cursor. A selection is removed whole instead.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Extent {
-    /// Nothing.
+    /// No text, so that only selections are removed, as by Cut.
     Selection,
     /// The previous grapheme cluster, a soft tab, or both halves of an empty automatic pair.
     Previous,
     /// The next grapheme cluster.
     Next,
-    /// Back to the start of a word.
+    /// The text back to the start of the previous word, which may be on an earlier line.
     PreviousWord,
-    /// Up to the end of a word or of the line. At the end, the line break and the next margin.
+    /// The text up to the end of the next word, within the line. At the end of a line, the line
+    /// break and the next line's indentation.
     NextWord,
-    /// Back to the start of the line. At the start it joins the lines, as acme does.
+    /// The text back to the start of the line. At the start, the line break before it, as in acme.
     LineStart,
 }
 
@@ -76,12 +78,15 @@ fn type_char(cx: &Context<'_>, typed: char) -> Plan {
 /// Breaks the line, and indents the new one if automatic indentation is on.
 #[must_use]
 pub fn newline(cx: &Context<'_>) -> Plan {
-    let is_indented = cx.has_auto_indent();
+    let (reader, is_indented) = (Reader::new(&cx.text), cx.has_auto_indent());
     Plan::at_each(&cx.selections, |out, selection| {
         if is_indented {
-            reindent::break_line(cx, out, selection)
+            reindent::break_line(cx, &reader, out, selection)
         } else {
-            out.insert(selection, cx.ending(selection.span().q0).as_str())
+            out.insert(
+                selection,
+                cx.ending_in(&reader, selection.span().q0).as_str(),
+            )
         }
     })
 }
@@ -143,7 +148,7 @@ fn soft_tab_width(cx: &Context<'_>) -> Option<u64> {
 /// Erases each selection, and some text beside each cursor.
 #[must_use]
 pub fn erase(cx: &Context<'_>, extent: Extent) -> Plan {
-    let text = &cx.text;
+    let (text, reader) = (&cx.text, Reader::new(&cx.text));
     let target = match extent {
         Extent::Selection | Extent::LineStart => Target::LineStart,
         Extent::Previous => Target::Left,
@@ -160,9 +165,9 @@ pub fn erase(cx: &Context<'_>, extent: Extent) -> Plan {
             Extent::Previous if pairs::is_in_empty_pair(text, from) => {
                 return remove(out, Span::new(q - 1, q + 1), from.closers - 1);
             }
-            Extent::Previous => soft_tab_start(cx, q).unwrap_or(to),
+            Extent::Previous => soft_tab_start(cx, &reader, q).unwrap_or(to),
             Extent::LineStart if to == q => cells::previous(cx, q),
-            Extent::NextWord => match text.line_content(q).q1 {
+            Extent::NextWord => match reader.line_content(q).q1 {
                 end if end == q => skip_blanks(text, cells::next(cx, q)),
                 end => to.min(end),
             },
@@ -181,9 +186,9 @@ fn remove(out: &mut Builder, span: Span, closers: u8) -> Selection {
 }
 
 /// Returns the start of the soft tab before `q`, if only spaces precede `q` on its line.
-fn soft_tab_start(cx: &Context<'_>, q: u64) -> Option<u64> {
-    let count = cx.text.chars_before(q).take_while(|c| *c == ' ').count() as u64;
-    if count == 0 || cx.text.line_content(q).q0 + count != q {
+fn soft_tab_start(cx: &Context<'_>, reader: &Reader<'_>, q: u64) -> Option<u64> {
+    let count = reader.chars_before(q).take_while(|c| *c == ' ').count() as u64;
+    if count == 0 || reader.line_content(q).q0 + count != q {
         return None;
     }
     Some(q - 1 - (count - 1) % soft_tab_width(cx)?)
