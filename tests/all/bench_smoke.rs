@@ -36,6 +36,7 @@ fn the_edit_bench_finds_a_wrong_text() {
 fn the_keys_bench_sees_each_letter_painted() {
     let places = [
         (Place::New, 1),
+        (Place::Source, 1),
         (Place::Windows(3), 1),
         (Place::Files(70), 1),
         (Place::Long(50_000), 1),

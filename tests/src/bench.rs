@@ -101,6 +101,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
             let long = [1_000_000, 1_000_000_000].map(|len| (keys::Place::Long(len), 2));
             let all = [
                 (keys::Place::New, 5),
+                (keys::Place::Source, 3),
                 (keys::Place::Windows(20), 2),
                 (keys::Place::Files(10), 3),
                 (keys::Place::Files(1000), 3),

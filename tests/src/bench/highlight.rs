@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use portable_pty::CommandBuilder;
 
-use super::keys::{LETTERS, SILENCE, START, built, time_letter};
+use super::keys::{LETTERS, SILENCE, SOURCE, START, built, time_letter};
 use super::stats::{Samples, now};
 use super::table::{Table, figure, ratio};
 use super::terminal::Terminal;
@@ -15,7 +15,6 @@ use super::{BenchError, helix};
 use crate::harness::screen::Screen;
 use crate::harness::{Home, Peer};
 
-const SOURCE: &str = include_str!("../../cases/source/rope.rs.txt");
 /// Deleting the `x` turns a name into a literal, which gets the colour of `false`.
 const FIRST_LINE: &str = "fn probe() { (false, truex, name_); }\n";
 const HELIX_CONFIG: &str =

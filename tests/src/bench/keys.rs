@@ -27,6 +27,8 @@ const FILE: &str = "bench.txt";
 pub(super) const SIGN: &str = "the first line";
 /// Bytes of the others.
 const LONG_LINE_LEN: usize = 100;
+pub(super) const SOURCE: &str = include_str!("../../cases/source/rope.rs.txt");
+const BUNDLED_TOOLS: [&str; 7] = ["syntax", "find", "git", "lsp", "tidy", "fmt", "watch"];
 /// Nothing may come for this long before the next key.
 pub(super) const SILENCE: Duration = Duration::from_millis(10);
 /// Nothing may come for this long before the first key: start-up is over.
@@ -60,6 +62,8 @@ pub enum Place {
     Windows(usize),
     /// A new file that fills its column, with this many files open in all.
     Files(usize),
+    /// The first line of a Rust file, with all of apex's bundled tools or with vim's `syntax on`.
+    Source,
 }
 
 impl Place {
@@ -70,6 +74,7 @@ impl Place {
             Self::Reading(len) => format!("{} MB, while they are read", len / 1_000_000),
             Self::Windows(count) => format!("{count} windows"),
             Self::Files(count) => format!("{count} open files"),
+            Self::Source => "Rust, tools or syntax on".into(),
         }
     }
 }
@@ -107,6 +112,7 @@ impl Program {
         match place {
             Place::New => true,
             Place::Long(_) => self != Self::Cat,
+            Place::Source => matches!(self, Self::Vim | Self::Apex),
             Place::Windows(_) | Place::Files(_) | Place::Reading(_) => self == Self::Apex,
         }
     }
@@ -119,7 +125,11 @@ impl Program {
             _ => CommandBuilder::new(name),
         };
         command.args(arguments);
+        if (self, place) == (Self::Vim, Place::Source) {
+            command.args(["-c", "syntax on"]);
+        }
         let path = match place {
+            Place::Source => source_file(home),
             Place::Long(len) | Place::Reading(len) => long_file(home, FILE, len)?,
             Place::New | Place::Windows(_) | Place::Files(_) => home.file(FILE, b""),
         };
@@ -144,7 +154,7 @@ impl Program {
         }
         let sign = match (self, place) {
             (Self::Cat, _) => "> ",
-            (_, Place::Long(_) | Place::Reading(_)) => SIGN,
+            (_, Place::Long(_) | Place::Reading(_) | Place::Source) => SIGN,
             // Its name stands in the window's tag, the others' last row.
             _ => FILE,
         };
@@ -172,6 +182,23 @@ impl Program {
             Self::Cat => b"\r\n",
             Self::Vim | Self::Nvim | Self::Kak | Self::Apex => b"\r",
         }
+    }
+}
+
+/// Commits a Rust file. Its blank lines keep a completion menu from covering counted letters.
+fn source_file(home: &Home) -> PathBuf {
+    let text = format!(" // {SIGN}{}{SOURCE}", "\n".repeat(14));
+    let path = home.file("bench.rs", text.as_bytes());
+    home.commit_files();
+    path
+}
+
+fn start_bundled_tools(home: &Home) {
+    home.ok(&["trust"]);
+    home.ok(&["new", "main"]);
+    for tool in BUNDLED_TOOLS {
+        home.add_tool(tool);
+        home.wait_tool(tool, |tool| tool["state"] == "running");
     }
 }
 
@@ -225,8 +252,10 @@ pub fn round(
     samples: &mut Samples,
 ) -> Result<Vec<u8>, BenchError> {
     let home = Home::new();
-    if program == Program::Apex {
-        home.add_tidy();
+    match (program, place) {
+        (Program::Apex, Place::Source) => start_bundled_tools(&home),
+        (Program::Apex, _) => home.add_tidy(),
+        _ => {}
     }
     round_in(&home, (program, place), count, samples)
 }
@@ -373,6 +402,11 @@ fn state_goals(table: &mut Table, results: &[Measured]) {
             "p50 relative to vim",
             1.25,
             relative(apex(Place::New), find(Program::Vim, Place::New)),
+        ),
+        (
+            "p50 with all tools relative to vim with syntax on",
+            1.0,
+            relative(apex(Place::Source), find(Program::Vim, Place::Source)),
         ),
         (
             "p50 with 1,000 open files relative to 10",
