@@ -11,7 +11,7 @@ use super::tools;
 use super::workspace::Workspace;
 use crate::input::key::{Code, Key, Sequence};
 use crate::input::keymap::{Binding, Keymap, Layer, Lookup, Scope, Switch};
-use crate::input::{Input, Mouse, MouseKind};
+use crate::input::{Definition, Input, Mouse, MouseKind};
 use crate::view::Status;
 use crate::view::floating::keys::Hint;
 
@@ -153,22 +153,23 @@ impl Bindings {
         if !matches!(scope, Scope::Terminal) {
             tools = tool_layer(ws.state());
         }
-        let mut hints: Vec<Hint> = Vec::new();
         let bindings = self.keymap.bindings(scope, &tools);
-        for binding in bindings.filter(|binding| binding.continues(&self.typed)) {
-            let rest = &binding.keys[self.typed.len()..];
-            let (name, help) = match rest {
-                [_] => self.describe(binding),
-                _ => ("…", "more keys"),
-            };
+        let bindings: Vec<_> = bindings.filter(|it| it.continues(&self.typed)).collect();
+        let mut hints: Vec<Hint> = Vec::new();
+        for binding in &bindings {
+            let (keys, rest) = binding.keys.split_at(self.typed.len() + 1);
             // A capital here would suggest Shift.
-            let key = match rest[0].text() {
-                Some(c) if c != ' ' && !rest[0].shift => c.to_string(),
-                _ => rest[0].to_string(),
+            let next = keys[self.typed.len()];
+            let key = match next.text() {
+                Some(c) if c != ' ' && !next.shift => c.to_string(),
+                _ => next.to_string(),
             };
             if hints.iter().all(|hint| hint.key != key) {
-                let (name, help) = (name.into(), help.into());
-                hints.push(Hint { key, help, name });
+                let help = match rest {
+                    [] => self.describe(binding).into(),
+                    _ => self.describe_prefix(&bindings, keys),
+                };
+                hints.push(Hint { key, help });
             }
         }
         NextKeys {
@@ -177,15 +178,27 @@ impl Bindings {
         }
     }
 
-    /// Returns a short and a long description of what a binding does.
-    fn describe<'a>(&'a self, binding: &'a Binding) -> (&'a str, &'a str) {
-        let (mut actions, inputs) = (self.keymap.actions().iter(), &binding.target.inputs[..]);
-        let action = actions.find(|action| inputs == std::slice::from_ref(&action.input));
-        match (action, inputs, &binding.target.switch) {
-            (Some(action), _, None) => (action.name, action.help),
-            (_, [Input::Command(line)], None) => (line, line),
-            _ => (&binding.source, &binding.source),
+    fn describe<'a>(&'a self, binding: &'a Binding) -> &'a str {
+        match (self.action_of(binding), &binding.target.inputs[..]) {
+            (Some(action), _) => action.help,
+            (None, [Input::Command(line)]) if binding.target.switch.is_none() => line,
+            (None, _) => &binding.source,
         }
+    }
+
+    /// Names the group of the actions whose keys start with `keys`, if they are all in one.
+    fn describe_prefix(&self, bindings: &[&Binding], keys: &[Key]) -> String {
+        let longer = bindings.iter().filter(|binding| binding.continues(keys));
+        let mut groups = longer.map(|binding| Some(self.action_of(binding)?.group));
+        let first = groups.next().flatten();
+        let shared = first.filter(|_| groups.all(|group| group == first));
+        format!("{}…", shared.unwrap_or("more keys").to_lowercase())
+    }
+
+    fn action_of(&self, binding: &Binding) -> Option<&Definition> {
+        let (mut actions, target) = (self.keymap.actions().iter(), &binding.target);
+        let action = actions.find(|action| target.inputs == std::slice::from_ref(&action.input));
+        action.filter(|_| target.switch.is_none())
     }
 
     fn scope(&self, ws: &Workspace, has_overlay: bool) -> Scope<'_> {

@@ -150,13 +150,13 @@ fn a_popup_lists_the_next_keys() {
     world.keys("Ctrl-K");
     for text in [
         "comment or uncomment the lines",
-        "more keys",
+        "moving the cursor…",
         "Edit ,s/b/B/",
     ] {
         assert!(world.screen_has(text), "{text}");
     }
     world.keys("g");
-    assert!(world.screen_has("Ctrl-K G") && !world.screen_has("more keys"));
+    assert!(world.screen_has("Ctrl-K G") && !world.screen_has("moving the"));
     world.act(0, "b1 two");
     assert!(!world.screen_has("Ctrl-K"));
     assert_eq!(world.shown(0, view), "|one two");
@@ -164,6 +164,24 @@ fn a_popup_lists_the_next_keys() {
         world.event(0, Event::Resize(Size { width, height }));
         world.keys("Ctrl-K Esc");
     }
+}
+
+#[test]
+fn the_popup_explains_the_default_sequences_and_hides_the_cursor() {
+    let (mut world, _) = with_keys("", &format!("{}|", "\n".repeat(40)));
+    world.keys("Alt-H");
+    for text in [
+        "brackets and quotes…",
+        "change to upper case",
+        "select a block right",
+    ] {
+        assert!(
+            world.screen_has(text),
+            "{}",
+            world.uis[0].app.grid().to_text()
+        );
+    }
+    assert_eq!(world.uis[0].app.grid().cursor, None);
 }
 
 #[test]

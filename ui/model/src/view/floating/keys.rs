@@ -4,25 +4,25 @@ use super::{GAP, Row, cells, frame, list, skip, width_of};
 use crate::layout::Rect;
 use crate::view::grid::Grid;
 
+/// The narrowest column in which a shortened description still says enough.
+const WIDTH_MIN: u16 = 30;
+
 /// A key and what it does.
 #[derive(Debug)]
 pub(crate) struct Hint {
     pub(crate) key: String,
     pub(crate) help: String,
-    /// Replaces the help if the list would take more than half of the screen.
-    pub(crate) name: String,
 }
 
 pub(crate) fn paint(grid: &mut Grid, title: &str, hints: &[Hint]) {
     let size = grid.size;
-    let inner_width = size.width.saturating_sub(4);
-    let mut columns = Columns::new(hints, |hint| &hint.help, inner_width);
-    if columns.height > size.height / 2 {
-        columns = Columns::new(hints, |hint| &hint.name, inner_width);
-    }
+    let rows: Vec<_> = hints.iter().map(row).collect();
+    let available = size.width.saturating_sub(4).saturating_add(GAP);
+    let count = column_count(&rows, available, size.height / 2);
     // The top row stays visible.
-    let row_count = columns.height.min(size.height.saturating_sub(3)).max(1);
-    let shown = usize::from(row_count) * usize::from(columns.count);
+    let row_count = cells(rows.len()).div_ceil(count);
+    let row_count = row_count.min(size.height.saturating_sub(3)).max(1);
+    let shown = usize::from(row_count) * usize::from(count);
     let footer = match hints.len().saturating_sub(shown) {
         0 => "Esc cancels".into(),
         hidden => format!("{hidden} more in F1; Esc cancels"),
@@ -34,44 +34,33 @@ pub(crate) fn paint(grid: &mut Grid, title: &str, hints: &[Hint]) {
         width: size.width,
         height,
     };
+    grid.cursor.take_if(|(_, y)| *y >= area.y);
     let mut rest = frame(grid, area, title, &footer);
-    for rows in columns
-        .rows
-        .chunks(row_count.into())
-        .take(columns.count.into())
-    {
-        let width = rest.width.min(columns.width);
+    for rows in rows.chunks(row_count.into()).take(count.into()) {
+        let width = rest.width.min((available / count).saturating_sub(GAP));
         list(grid, Rect { width, ..rest }, rows);
-        rest = skip(rest, width);
+        rest = skip(rest, width + GAP);
     }
 }
 
-struct Columns<'a> {
-    rows: Vec<Row<'a>>,
-    count: u16,
-    width: u16,
-    height: u16,
+fn row(hint: &Hint) -> Row<'_> {
+    Row {
+        label: &hint.key,
+        detail: &hint.help,
+        matches: (0..).take(hint.key.len()).collect(),
+        is_selected: false,
+    }
 }
 
-impl<'a> Columns<'a> {
-    fn new(hints: &'a [Hint], detail: fn(&Hint) -> &str, available: u16) -> Self {
-        let row = |hint: &'a Hint| Row {
-            label: &hint.key,
-            detail: detail(hint),
-            matches: (0..).take(hint.key.len()).collect(),
-            is_selected: false,
-        };
-        let rows: Vec<_> = hints.iter().map(row).collect();
-        let widest = |part: fn(&Row<'_>) -> u16| rows.iter().map(part).max().unwrap_or(0);
-        let width = widest(|row| width_of(row.label))
-            .saturating_add(widest(|row| width_of(row.detail)))
-            .saturating_add(2 * GAP);
-        let count = (available.saturating_add(GAP) / width).max(1);
-        Self {
-            height: cells(rows.len()).div_ceil(count),
-            rows,
-            count,
-            width,
-        }
-    }
+/// Returns as many columns as fit whole, or more and narrower ones to approach `height` rows.
+fn column_count(rows: &[Row<'_>], available: u16, height: u16) -> u16 {
+    let widest = |part: fn(&Row<'_>) -> u16| rows.iter().map(part).max().unwrap_or(0);
+    let width = widest(|row| width_of(row.label))
+        .saturating_add(widest(|row| width_of(row.detail)))
+        .saturating_add(2 * GAP);
+    let wanted = cells(rows.len()).div_ceil(height.max(1));
+    wanted
+        .min(available / WIDTH_MIN)
+        .max(available / width)
+        .max(1)
 }
