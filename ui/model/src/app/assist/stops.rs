@@ -70,6 +70,7 @@ impl Stops {
         }
         self = self.arrive(ws)?;
         let (id, _, shown) = ws.text(self.view).filter(|_| ws.focus == Some(self.view))?;
+        let last = self.spans.len() - 1;
         for (index, spans) in self.spans.iter_mut().enumerate() {
             // Text typed on a boundary belongs to the current stop.
             let gravity = if index == self.current {
@@ -77,8 +78,14 @@ impl Stops {
             } else {
                 Gravity::Inward
             };
-            *spans = Anchor::new(self.revision, spans.clone(), gravity).exact(ws.node())?;
+            let moved = Anchor::new(self.revision, spans.clone(), gravity).exact(ws.node())?;
+            let has_text = |spans: &[Span]| spans.iter().any(|span| !span.is_empty());
+            // A placeholder inside the current one is gone once its text has been replaced.
+            let is_gone =
+                (self.current + 1..last).contains(&index) && has_text(spans) && !has_text(&moved);
+            *spans = if is_gone { Vec::new() } else { moved };
         }
+        self.spans.retain(|spans| !spans.is_empty());
         self.revision = ws.node().revision(id);
         let holds_cursor = |span: &Span| span.q0 <= shown.dot.q0 && shown.dot.q1 <= span.q1;
         self.spans[self.current]

@@ -65,6 +65,22 @@ fn playing_a_macro_is_one_undo() {
 }
 
 #[test]
+fn automatic_pairs_play_as_they_were_typed() {
+    for (keys, once) in [
+        ("f ( x ) ;", "f(x);"),
+        ("\" a \" ( Backspace", "\"a\""),
+        ("( Delete", "("),
+        ("{ Enter x Ctrl-End Enter", "{\n    x\n}\n"),
+    ] {
+        let (mut world, _) = recorded("|", keys);
+        assert_eq!(text(&world), once, "{keys}");
+        world.keys("Alt-A Delete");
+        world.keys(PLAY);
+        assert_eq!(text(&world), once, "{keys}");
+    }
+}
+
+#[test]
 fn a_macro_acts_at_every_selection() {
     let (mut world, _) = recorded("|\nq q", "a b Backspace c");
     world.keys("Ctrl-End Ctrl-D Ctrl-D");

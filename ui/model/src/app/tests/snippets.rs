@@ -52,6 +52,31 @@ fn tab_expands_a_prefix_and_visits_the_stops() {
 }
 
 #[test]
+fn stops_survive_erasing_and_end_with_undo() {
+    let file = r#"{ "a": { "prefix": "nest", "body": "${1:a ${2:b}}.$3;" },
+        "b": { "prefix": "twin", "body": "<${1:x}></${1:x}>" } }"#;
+    for (before, script, expected) in [
+        ("|", "type nest\\t", "«a b».;"),
+        ("|", "type nest\\t\\t", "a «b».;"),
+        ("|", "type nest\\txy\nkey Backspace\ntype \\t!", "x.!|;"),
+        ("|", "type nest\\t\nkey Delete\ntype \\t!", ".!|;"),
+        ("|", "type nest\\t\nkey Ctrl-Z\nkey Tab", "«a b».;"),
+        ("|", "type twin\\t\nkey Ctrl-Z\ntype !", "twin!|"),
+        ("|", "type twin\\tp\nkey Esc\ntype !", "<p!|></p>"),
+        (
+            "|q q",
+            "key Ctrl-D\nkey Ctrl-D\ntype twin\\tp\\t!",
+            "<p></p>! <p></p>!|",
+        ),
+    ] {
+        let (mut world, view) = after("/t/f", before, "");
+        world.uis[0].app.router.overlays.assist.library = library(&[("plaintext.json", file)]);
+        world.act(0, script);
+        assert_eq!(world.shown(0, view), expected, "{script}");
+    }
+}
+
+#[test]
 fn snippets_belong_to_their_languages() {
     for (name, prefix, expected) in [
         ("/t/f.txt", "any", "ANY|"),
