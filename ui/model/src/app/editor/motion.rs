@@ -1,11 +1,14 @@
 //! Cursor motion. Only vertical motion is computed here, because it depends on the screen's rows.
 
 use apex_core::editing::motion::{self, Target};
-use apex_core::editing::{Context, Selections};
+use apex_core::editing::{Context, Selection, Selections};
 use apex_core::text::Text;
 
 use crate::input::Motion;
 use crate::layout::wrap::Flow;
+
+/// Laying out this many characters costs about as much as finding a row from scratch.
+const NEAR_COUNT: u64 = 128;
 
 /// Returns the selections after a motion in a view that has this flow and height.
 pub(super) fn go(
@@ -16,9 +19,14 @@ pub(super) fn go(
 ) -> Selections {
     let page = i64::from(height.saturating_sub(1).max(1));
     let to = |target| motion::go(cx, target, is_extending);
-    let by_rows = |rows| {
-        let step = |head, goal| step(cx.text(), flow, rows, head, goal);
-        motion::go_vertically(cx, is_extending, step)
+    let by_rows = |rows: i64| {
+        let is_near =
+            |a: &Selection, b: &Selection| b.head - a.head <= NEAR_COUNT * rows.unsigned_abs();
+        let groups = cx.selections().chunk_by(is_near);
+        let mut steps = groups.flat_map(|group| step(cx.text(), flow, rows, group));
+        motion::go_vertically(cx, is_extending, |head, _| {
+            steps.next().unwrap_or((head, 0))
+        })
     };
     match motion {
         Motion::Left => to(Target::Left),
@@ -36,15 +44,33 @@ pub(super) fn go(
     }
 }
 
-/// Returns the position `rows` below `head` and the goal column. From the first or last row, it is
-/// the start or end of the text.
-fn step(text: &Text, flow: Flow<'_>, rows: i64, head: u64, goal: Option<u64>) -> (u64, u64) {
-    let start = flow.row_start(text, head);
-    let goal = goal.unwrap_or_else(|| flow.column_of(text, head));
-    let to = match flow.scroll(text, start, rows) {
-        row if row != start => flow.position_at(text, row, goal),
-        _ if rows < 0 => text.content_start(),
-        _ => text.len(),
-    };
-    (to, goal)
+/// Returns the position `rows` below each head, with its goal column. From the first or last row,
+/// it is the start or end of the text. The whole group takes two passes over its rows.
+fn step(text: &Text, flow: Flow<'_>, rows: i64, group: &[Selection]) -> Vec<(u64, u64)> {
+    let first = flow.scroll(text, group[0].head, rows.min(0));
+    let (mut rest, mut sources, mut number) = (group.iter().peekable(), Vec::new(), 0);
+    flow.rows_while(text, first, &mut |row| {
+        while let Some(from) = rest.next_if(|from| from.head < row.end || row.is_last) {
+            let column = || flow.column_in(text, row, from.head);
+            sources.push((number, from.goal.unwrap_or_else(column)));
+        }
+        number += 1;
+        rest.peek().is_some()
+    });
+    let (mut rest, mut targets, mut number) = (sources.into_iter().peekable(), Vec::new(), 0);
+    flow.rows_while(text, first, &mut |row| {
+        while let Some((own, goal)) = rest.next_if(|(own, _)| own + rows <= number || row.is_last) {
+            let to = if own != number {
+                flow.position_in(text, row, goal)
+            } else if rows < 0 {
+                text.content_start()
+            } else {
+                text.len()
+            };
+            targets.push((to, goal));
+        }
+        number += 1;
+        rest.peek().is_some()
+    });
+    targets
 }

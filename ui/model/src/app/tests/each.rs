@@ -1,5 +1,7 @@
 //! Several selections of one text, as a user meets them.
 
+use apex_core::editing::Selections;
+
 use super::*;
 
 /// Opens a window on a text, executes `Edit` with a script, does what the hands do, and compares
@@ -103,6 +105,43 @@ fn each_cursor_keeps_its_column_over_short_and_wrapped_rows() {
     let heads: Vec<_> = ws.selections(view).iter().map(|at| at.head).collect();
     assert_eq!(heads, [1 + row, 103 + row]);
     assert_eq!(world.status(0), "2 selections; Esc keeps one");
+}
+
+#[test]
+fn near_and_distant_cursors_move_by_rows_as_one_cursor_does() {
+    let text = format!("short\n\n{}\n\t漢字 x\n", "word ".repeat(30)).repeat(40);
+    let mut world = World::new(40, 12);
+    let view = ViewId::Body(world.open("/t/f", &text));
+    let len = world.uis[0].app.ws.end_of(view);
+    let all = [0, 3, 6, 50, 90, 161, 700, 3000, len - 200, len - 2, len];
+    for name in ["Up", "Down", "PageUp", "PageDown"] {
+        let mut heads = |from: &[u64]| -> Vec<u64> {
+            let cursors = Selections::new(from.iter().map(|q| Span::at(*q).into()), 0);
+            world.uis[0].app.ws.set_selections(view, cursors.unwrap());
+            world.input(0, key(name));
+            let moved = world.uis[0].app.ws.selections(view);
+            moved.iter().map(|at| at.head).collect()
+        };
+        let mut alone: Vec<_> = all.iter().flat_map(|q| heads(&[*q])).collect();
+        alone.sort_unstable();
+        alone.dedup();
+        assert_eq!(heads(&all), alone, "{name}");
+    }
+}
+
+#[test]
+fn cursors_merge_and_pair_independently() {
+    let lines = ("|xx\nxx\n", ",x/xx/");
+    check_each(lines, "key End\ntype .f();", "xx.f();\nxx.f();|\n");
+    check_each(("|xyz", ",x/[yz]/"), "key Home\ntype ab", "ab|xyz");
+    let down = "key Ctrl-Alt-Down\n".repeat(4);
+    check("a|\nb\nc", &format!("{down}type !"), "a!\nb!\nc!|");
+    check(
+        "|a\nb\nother",
+        "key Ctrl-Alt-Down\nb1 other\ntype !",
+        "a\nb\n!|other",
+    );
+    check("|", "type (()\nkey Backspace", "((|)");
 }
 
 #[test]

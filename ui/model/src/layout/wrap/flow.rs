@@ -69,12 +69,19 @@ impl Flow<'_> {
         self.row_of(text, q).column_of(q).into()
     }
 
-    /// Returns the position nearest to a column of the row that starts at `start`.
-    pub(crate) fn position_at(self, text: &Text, start: u64, column: u64) -> u64 {
+    /// Like [`Self::column_of`], given the position's row.
+    pub(crate) fn column_in(self, text: &Text, row: &Row, q: u64) -> u64 {
         if self.wrap == Wrap::Off {
-            return Line::at(text, start, self.shape).position_at(column).0;
+            return self.column_of(text, q);
         }
-        let row = self.walk(text, start, true, &mut |_| false);
+        row.column_of(q).into()
+    }
+
+    /// Returns the position nearest to a column of a row, wherever the view is scrolled to.
+    pub(crate) fn position_in(self, text: &Text, row: &Row, column: u64) -> u64 {
+        if self.wrap == Wrap::Off {
+            return Line::at(text, row.start, self.shape).position_at(column).0;
+        }
         row.position_at(column.try_into().unwrap_or(u16::MAX))
     }
 
@@ -125,6 +132,11 @@ impl Flow<'_> {
             count = count.saturating_sub(1);
             count > 0
         });
+    }
+
+    /// Visits rows for [`Self::column_in`] and [`Self::position_in`], until `visit` returns false.
+    pub(crate) fn rows_while(self, text: &Text, from: u64, visit: &mut dyn FnMut(&Row) -> bool) {
+        self.walk(text, from, self.wrap != Wrap::Off, visit);
     }
 
     /// Returns whether `q` is in the `count` rows from `from`, and the end of its row or the last.
