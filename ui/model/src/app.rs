@@ -379,7 +379,7 @@ impl App {
                 if !self.ws.pending.is_empty() {
                     self.router.run_pending(&mut self.ws);
                 }
-                return;
+                return self.router.clipboard.report_timeout(&mut self.ws);
             };
             self.router.route_input(&mut self.ws, &input);
         }

@@ -143,8 +143,12 @@ impl Desktop {
         let serial = Arc::clone(&self.serial);
         let own = serial.fetch_add(1, Ordering::Relaxed) + 1;
         self.enqueue(async move {
-            // An empty clipboard is an error to most of them.
-            let text = in_time(output(programs.paste)).await.unwrap_or_default();
+            let text = match in_time(output(programs.paste)).await {
+                // The model has its own deadline, and must not take this for an empty clipboard.
+                Err(error) if error.kind() == io::ErrorKind::TimedOut => return,
+                // An empty clipboard is an error to most of them.
+                result => result.unwrap_or_default(),
+            };
             if serial.load(Ordering::Relaxed) == own {
                 let _ended = tell.send(Told::Holds(text));
             }

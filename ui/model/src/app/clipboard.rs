@@ -25,6 +25,15 @@ pub(super) enum Paste {
     Command(Box<exec::Effect>),
 }
 
+/// Whether the last read got no answer in time. Asking such a terminal again is pointless.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Silence {
+    #[default]
+    None,
+    Unreported,
+    Reported,
+}
+
 #[derive(Debug, Default)]
 pub(super) struct Clipboard {
     /// It keeps its pieces for as long as the desktop clipboard holds the same text.
@@ -37,8 +46,7 @@ pub(super) struct Clipboard {
     pub(super) has_program: bool,
     /// Set while a paste that has waited is carried out.
     pub(super) is_fresh: bool,
-    /// Whether the terminal has failed to answer a query, so that waiting is pointless.
-    is_terminal_silent: bool,
+    silence: Silence,
     waiting: Option<Paste>,
     deadline: Option<Millis>,
 }
@@ -63,7 +71,7 @@ impl Clipboard {
 
     /// Returns whether a paste must wait for [`Self::read_for`].
     pub(super) fn is_stale(&self, ws: &Workspace) -> bool {
-        let is_readable = self.has_program || may_ask_terminal(ws) && !self.is_terminal_silent;
+        let is_readable = self.has_program || may_ask_terminal(ws) && self.silence == Silence::None;
         is_readable && !self.is_fresh && self.waiting.is_none()
     }
 
@@ -79,14 +87,31 @@ impl Clipboard {
 
     /// Takes the waiting paste once the desktop has answered or the time is up.
     pub(super) fn take_ready(&mut self, now: Millis) -> Option<Paste> {
-        self.is_terminal_silent |= self.deadline.take_if(|end| *end <= now).is_some();
+        if self.deadline.take_if(|end| *end <= now).is_some() {
+            self.silence = Silence::Unreported;
+        }
         self.waiting.take_if(|_| self.deadline.is_none())
+    }
+
+    /// Reports a paste that got no answer. Call it after the input that waited for that paste,
+    /// which would clear the message.
+    pub(super) fn report_timeout(&mut self, ws: &mut Workspace) {
+        if self.silence != Silence::Unreported {
+            return;
+        }
+        self.silence = Silence::Reported;
+        if ws.last_error().is_none() {
+            ws.error(&match self.text() {
+                "" => "the clipboard did not answer; nothing was pasted",
+                _ => "the clipboard did not answer; pasted the last text that apex saw there",
+            });
+        }
     }
 
     /// Adopts the desktop clipboard if it has changed.
     pub(super) fn receive(&mut self, text: String) {
         self.deadline = None;
-        self.is_terminal_silent = false;
+        self.silence = Silence::None;
         if !text.is_empty() && text != self.desktop {
             self.desktop.clone_from(&text);
             self.clip = text.into();
