@@ -240,6 +240,20 @@ impl Client {
         node.log.occupied_shards().map(count).sum()
     }
 
+    /// Returns the buffers with such entries that are the user's own, rather than proposals.
+    pub(super) fn unsynced_buffers(&self) -> impl Iterator<Item = BufferId> {
+        self.node.iter().flat_map(|node| {
+            node.log.occupied_shards().filter_map(move |shard| {
+                let Shard::Buffer(id) = shard else {
+                    return None;
+                };
+                let mut own = own_after(node, shard, Seq::default());
+                own.any(|record| record.entry.origin.is_none())
+                    .then_some(id)
+            })
+        })
+    }
+
     /// Returns whether typed text may still have to reach a new leader. Until it has, the state
     /// either lacks that text or has a version that nobody else has.
     #[must_use]

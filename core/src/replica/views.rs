@@ -16,7 +16,7 @@ use super::node::{Node, NodeError};
 use crate::editing::{Plan, Selections};
 use crate::ids::{GroupId, Shard, ViewId};
 use crate::model::buffer::{Buffer, View};
-use crate::model::entry::Dot;
+use crate::model::entry::{BufferKind, Dot};
 use crate::model::proposal::Refusal;
 use crate::protocol::v2::{ClientMessage, ServerMessage};
 use crate::text::Span;
@@ -166,7 +166,13 @@ impl Views {
         let mut at_risk = Vec::new();
         if let Some(node) = client.node() {
             self.update(node);
-            let views = self.lists.keys().copied().chain(focus);
+            // The dots of these files may be in entries that the daemon will never have.
+            let unsynced = client
+                .unsynced_buffers()
+                .filter_map(|id| node.state().buffer(id));
+            let files = unsynced.filter(|buffer| buffer.kind() == BufferKind::File);
+            let views = files.flat_map(Buffer::views).map(|(view, _)| view);
+            let views = views.chain(self.lists.keys().copied()).chain(focus);
             let logged = views.filter(|view| !self.is_local(node, *view));
             at_risk.extend(logged.filter_map(|view| {
                 let revision = node.revision(node.buffer_of(view).ok()?);
