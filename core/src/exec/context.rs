@@ -125,7 +125,7 @@ pub(crate) struct Task {
     pub(crate) applied: Applied,
     /// The window that the task created last.
     pub(crate) created: Option<WindowId>,
-    /// Whether it is about to change where keys go, by selecting an address or closing a window.
+    /// Whether it may yet change where keys go, by moving the focus or selecting an address.
     pub(crate) moves_focus: bool,
     pub(crate) monitor: Arc<Monitor>,
     pub(super) started: Millis,

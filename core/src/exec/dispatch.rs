@@ -135,6 +135,7 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
             cx.spawn(view, |cx| execute(cx, view, at, argument));
         }
         Invocation::Look { view, at } => cx.spawn(view, |cx| {
+            cx.task().moves_focus = true;
             tools::offer_look(cx, view, at, move |cx| look::look_at(cx, view, at))
         }),
         Invocation::LookBack { view, at } => cx.spawn(view, |cx| look::look_back(cx, view, at)),
@@ -259,6 +260,7 @@ pub(super) fn run(cx: &mut Context<'_>, line: Line) -> Result {
             rest.into()
         };
         let call = Call { view, at, argument };
+        cx.task().moves_focus = cx.task().kind.moves_focus();
         if command.is_immediate {
             return (command.run)(cx, &call);
         }

@@ -237,7 +237,9 @@ impl Engine {
         self.runtime.waits.values().filter_map(|(id, wait)| {
             let task = self.runtime.tasks.get(id)?;
             let opens = matches!(wait, Wait::Request(it) if it.purpose == Purpose::Open);
-            (task.script.is_none() && (opens || task.moves_focus)).then_some(*id)
+            // While it waits for a lease, keys for that buffer queue behind it instead.
+            let moves = task.moves_focus && !matches!(wait, Wait::Driver(_));
+            (task.script.is_none() && (opens || moves)).then_some(*id)
         })
     }
 

@@ -39,9 +39,30 @@ pub enum Kind {
     Variables,
     /// Chooses a theme, or opens the list of them. Only a UI knows their names.
     Themes,
+    /// Goes to a location, for which the keys that follow are meant.
+    Location,
+    /// May move the focus in another way, such as by adding or closing a window.
+    Focus,
 }
 
 impl Kind {
+    /// Returns whether later keys must wait for the command, because it decides where they go.
+    #[must_use]
+    pub const fn moves_focus(self) -> bool {
+        matches!(
+            self,
+            Self::Terminal
+                | Self::Open
+                | Self::Layout
+                | Self::Palette
+                | Self::Windows
+                | Self::Sessions
+                | Self::Themes
+                | Self::Location
+                | Self::Focus
+        )
+    }
+
     pub(super) const fn saves(self) -> bool {
         matches!(self, Self::Save | Self::Overwrite | Self::SaveAll)
     }

@@ -124,15 +124,23 @@ const COMMANDS: &[Command] = &[
         .taking("[COMMAND]", Completion::Shell),
     Command::new("Changes", changes::list)
         .help("list recent edits as diffs, by author")
+        .kind(Kind::Focus)
         .taking("[AUTHOR]", Completion::Words(&["agent", "tool", "user"])),
     Command::new("Cut", clipboard::cut)
         .help("delete the selection and copy it to the clipboard")
         .kind(Kind::Cut),
-    Command::new("Del", windows::del).help("close the window (warns once about unsaved changes)"),
+    Command::new("Del", windows::del)
+        .help("close the window (warns once about unsaved changes)")
+        .kind(Kind::Focus),
     Command::new("Delcol", windows::delcol)
-        .help("close the column (warns once about unsaved changes)"),
-    Command::new("Delete", windows::delete).help("close the window and discard unsaved changes"),
-    Command::new("Delothers", windows::delothers).help("close the other files that are saved"),
+        .help("close the column (warns once about unsaved changes)")
+        .kind(Kind::Focus),
+    Command::new("Delete", windows::delete)
+        .help("close the window and discard unsaved changes")
+        .kind(Kind::Focus),
+    Command::new("Delothers", windows::delothers)
+        .help("close the other files that are saved")
+        .kind(Kind::Focus),
     Command::new("Deny", permissions::deny)
         .help("deny the permissions that a tool requests")
         .taking("TOOL", Completion::Tools),
@@ -177,11 +185,13 @@ const COMMANDS: &[Command] = &[
         .taking("TOOL", Completion::Tools),
     Command::new("Grants", |cx, call| cx.in_ui(call.view, UiCommand::Grants))
         .help("show permission requests from tools")
+        .kind(Kind::Focus)
         .immediate(),
     Command::new("Help", |cx, call| {
         cx.in_ui(call.view, UiCommand::Help(call.argument.clone()))
     })
     .help("show the main keys, a page of the manual, or TOPIC")
+    .kind(Kind::Focus)
     .taking("[TOPIC]", Completion::None)
     .immediate(),
     Command::new("ID", settings::id)
@@ -202,6 +212,7 @@ const COMMANDS: &[Command] = &[
         topic => cx.in_ui(call.view, UiCommand::Help(topic.into())),
     })
     .help("list all keys and commands, or explain TOPIC")
+    .kind(Kind::Focus)
     .taking("[TOPIC]", Completion::None)
     .immediate(),
     Command::new("Kill", shell::kill)
@@ -222,6 +233,7 @@ const COMMANDS: &[Command] = &[
         .kind(Kind::Variables),
     Command::new("Look", look::look)
         .help("find the next occurrence of TEXT or of the selection")
+        .kind(Kind::Focus)
         .taking("[TEXT]", Completion::None)
         .for_tools(ToolAccess::Propose),
     Command::new("Merge", changes::merge)
@@ -232,12 +244,16 @@ const COMMANDS: &[Command] = &[
         .kind(Kind::Open),
     Command::new("Newcol", windows::newcol)
         .help("add a column")
+        .kind(Kind::Focus)
         .for_tools(ToolAccess::ProposeAll),
-    Command::new("NextError", next_error::next).help("go to the next error, match or diagnostic"),
+    Command::new("NextError", next_error::next)
+        .help("go to the next error, match or diagnostic")
+        .kind(Kind::Location),
     Command::new("Notices", |cx, call| {
         cx.in_ui(call.view, UiCommand::Notices)
     })
     .help("list messages from tools and the daemon")
+    .kind(Kind::Focus)
     .immediate(),
     Command::new("Palette", |cx, call| {
         cx.in_ui(call.view, UiCommand::Palette)
@@ -249,7 +265,8 @@ const COMMANDS: &[Command] = &[
         .help("replace the selection with the clipboard")
         .kind(Kind::Paste),
     Command::new("PrevError", next_error::previous)
-        .help("go to the previous error, match or diagnostic"),
+        .help("go to the previous error, match or diagnostic")
+        .kind(Kind::Location),
     Command::new("Private", settings::private)
         .help("keep the buffer out of the journal and away from tools"),
     Command::new("Put", files::put)
@@ -319,9 +336,11 @@ const COMMANDS: &[Command] = &[
     .kind(Kind::Windows),
     Command::new("Zerox", windows::zerox)
         .help("open a second window on the same buffer")
+        .kind(Kind::Focus)
         .for_tools(ToolAccess::Propose),
     Command::new("win", shell::win)
         .help("run COMMAND or a shell in an editable window")
+        .kind(Kind::Terminal)
         .taking("[COMMAND]", Completion::Shell),
 ];
 

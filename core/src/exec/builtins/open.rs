@@ -156,7 +156,7 @@ fn show(cx: &mut Context<'_>, buffer: BufferId, target: Target) -> Result {
     };
     let view = ViewId::Body(window);
     cx.focus(view, ROWS_MIN)?;
-    cx.task().moves_focus = !target.address.is_empty();
+    cx.task().moves_focus = !target.address.is_empty() || target.awaits_load;
     if target.address.is_empty() && !target.awaits_load && cx.task().script.is_none() {
         return Ok(());
     }
@@ -199,7 +199,12 @@ pub(super) fn locate(
     find: impl FnOnce(&Buffer) -> Result<Span> + Send + 'static,
     then: impl ThenWith<Span>,
 ) -> Result {
-    let revision = cx.env.node().revision(cx.env.buffer(view)?.0);
+    let buffer = cx.env.buffer(view)?.0;
+    let revision = cx.env.node().revision(buffer);
+    // Keys for the searched buffer wait in its own queue, and Esc then cancels at once.
+    if cx.env.focus == Some(view) && cx.task().buffer == Some(buffer) {
+        cx.task().moves_focus = false;
+    }
     if cx.task().title.is_empty() {
         cx.task().title = "Look".into();
     }

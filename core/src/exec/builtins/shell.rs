@@ -1,5 +1,6 @@
 //! Starting and stopping programs.
 
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec;
@@ -11,7 +12,7 @@ use crate::exec::context::{Context, Purpose, Reply, Task, ThenWith};
 use crate::exec::effect::Effect;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
-use crate::ids::{ProcessId, TermId, ViewId};
+use crate::ids::{ProcessId, TermId, ViewId, WindowId};
 use crate::model::buffer::Buffer;
 use crate::model::entry::{Body, WindowOp};
 use crate::model::records;
@@ -132,7 +133,36 @@ fn program_variables(env: &Env<'_>, call: &Call) -> Variables {
 pub(crate) fn win(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;
     let command = format!("apex win {}", call.argument);
-    run(cx, command.trim_end(), program_variables(&cx.env, call))
+    let run = describe(cx, command.trim_end(), program_variables(&cx.env, call));
+    let known = cx.env.state().windows().map(|(id, _)| id).collect();
+    let message = |request| ClientMessage::Run { request, run };
+    cx.ask(Purpose::Other, message, |cx, reply| match reply.answer? {
+        Answer::Started(process) if cx.task().script.is_none() => focus_win(cx, process, known),
+        _ => Ok(()),
+    })
+}
+
+/// Waits until `apex win` has added its window to the `known` ones, or has exited without.
+fn focus_win(cx: &mut Context<'_>, process: ProcessId, known: BTreeSet<WindowId>) -> Result {
+    let find = move |env: &Env<'_>| {
+        let windows = env.state().windows().map(|(id, _)| id);
+        let mut added = windows.filter(|id| !known.contains(id)).map(ViewId::Body);
+        added.find(|body| {
+            let name = env.buffer(*body).map_or("", |(_, buffer)| buffer.name());
+            name.rsplit('/')
+                .next()
+                .is_some_and(|it| it.starts_with('-'))
+        })
+    };
+    let is_done = {
+        let find = find.clone();
+        move |env: &Env<'_>| {
+            find(env).is_some() || !env.state().meta().processes.contains_key(&process)
+        }
+    };
+    cx.until(None, is_done, move |cx| {
+        find(&cx.env).map_or(Ok(()), |body| cx.focus(body, 1))
+    })
 }
 
 pub(crate) fn term(cx: &mut Context<'_>, call: &Call) -> Result {

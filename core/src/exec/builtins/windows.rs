@@ -153,7 +153,6 @@ fn confirm(
         warn_of_losses(cx, command, &windows, &[])?;
         return then(cx);
     }
-    cx.task().moves_focus = true;
     cx.probe(paths.clone(), move |cx, found| {
         let mut deleted = paths;
         deleted.retain(|path| !found.contains(path));

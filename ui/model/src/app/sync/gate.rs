@@ -67,6 +67,8 @@ enum Outcome {
     Awaited {
         /// The window that it must open, if it is that kind of command.
         opens: Option<Target>,
+        /// Whether it must go to a location.
+        is_jump: bool,
         before: Tally,
     },
     Failed {
@@ -160,24 +162,32 @@ impl Gate {
     /// Call this before a command of the user's is run, queued or refused.
     pub(crate) fn expect(&mut self, ws: &Workspace, invocation: &Invocation, before: Tally) {
         let opens = opened_by(ws, invocation);
-        if opens.is_some() || matches!(self.outcome, Outcome::Known) {
-            self.outcome = Outcome::Awaited { opens, before };
+        let is_jump = is_command(ws, invocation, Kind::Location);
+        if opens.is_some() || is_jump || matches!(self.outcome, Outcome::Known) {
+            self.outcome = Outcome::Awaited {
+                opens,
+                is_jump,
+                before,
+            };
         }
     }
 
     /// Ends the wait for a command that has finished, or for a pause after its failure.
     pub(crate) fn advance(&mut self, ws: &mut Workspace, keymap: &Keymap, commands: &Commands) {
         match self.outcome {
-            Outcome::Awaited { opens, before }
-                if !commands.engine.is_moving_focus() && !pending::may_move_focus(ws) =>
-            {
+            Outcome::Awaited {
+                opens,
+                is_jump,
+                before,
+            } if !commands.engine.is_moving_focus() && !pending::may_move_focus(ws) => {
                 let cause = ws.last_error().or_else(|| {
                     (opens == Some(Target::Program)).then(|| "no terminal was opened".into())
                 });
                 self.outcome = Outcome::Known;
-                if let Some((target, cause)) = opens.zip(cause)
-                    && commands.tally().focused == before.focused
-                {
+                if commands.tally().focused != before.focused {
+                    return;
+                }
+                if let Some((target, cause)) = opens.zip(cause) {
                     self.refuse_for(ws, keymap, target, &cause);
                     let until = ws.now.after(PAUSE_MS);
                     self.outcome = Outcome::Failed {
@@ -185,10 +195,23 @@ impl Gate {
                         cause,
                         until,
                     };
+                } else if is_jump {
+                    self.miss_location(ws, keymap);
                 }
             }
             Outcome::Failed { until, .. } if until <= ws.now => self.refuse(ws, keymap, None),
             _ => {}
+        }
+    }
+
+    /// Refuses text that was typed for a location that was not found. Running out of locations is
+    /// routine, so later keys need no pause.
+    fn miss_location(&mut self, ws: &mut Workspace, keymap: &Keymap) {
+        let (target, cause) = (Target::at(ws), ws.message.text.clone());
+        if !self.typed(keymap).is_empty() {
+            self.refuse_for(ws, keymap, target, &cause);
+        } else if !ws.has_failed() && !cause.is_empty() {
+            ws.miss(cause);
         }
     }
 

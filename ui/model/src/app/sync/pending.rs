@@ -161,12 +161,12 @@ fn has_command(ws: &Workspace, kind: Kind) -> bool {
     ws.pending.tasks().any(|(_, task)| is_wanted(task))
 }
 
-/// Returns whether a queued command could open a window for later keys.
+/// Returns whether a queued command could change where later keys go.
 pub(crate) fn may_move_focus(ws: &Workspace) -> bool {
     ws.pending.tasks().any(|(_, task)| moves_focus(ws, task))
 }
 
-/// Drops the queued commands that could open a window for later keys.
+/// Drops the queued commands that could change where later keys go.
 pub(crate) fn cancel_focus_moves(ws: &mut Workspace) {
     let tasks = ws.pending.tasks();
     let mut is_kept = tasks
@@ -178,10 +178,11 @@ pub(crate) fn cancel_focus_moves(ws: &mut Workspace) {
 
 fn moves_focus(ws: &Workspace, task: &Task) -> bool {
     match task {
-        Task::Command(Invocation::Look { .. } | Invocation::LookBack { .. }, _) => true,
-        Task::Command(it, _) => {
-            is_command(ws, it, Kind::Open) || is_command(ws, it, Kind::Terminal)
-        }
+        Task::Command(
+            Invocation::Look { .. } | Invocation::LookBack { .. } | Invocation::Search { .. },
+            _,
+        ) => true,
+        Task::Command(it, _) => kind(ws, it).moves_focus(),
         Task::Edit(_) | Task::Lease(_) => false,
     }
 }
@@ -259,17 +260,20 @@ fn pieces(ws: &Workspace) -> impl Iterator<Item = (BufferId, &str)> {
     node.flat_map(|node| ws.pending.texts(node))
 }
 
-pub(crate) fn is_command(ws: &Workspace, invocation: &Invocation, kind: Kind) -> bool {
-    match invocation {
-        Invocation::Command { text, .. } => {
-            text.split_whitespace().next().map(kind_of) == Some(kind)
-        }
-        Invocation::Execute { view, at, .. } => ws.text(*view).is_some_and(|(_, buffer, _)| {
+pub(crate) fn is_command(ws: &Workspace, invocation: &Invocation, wanted: Kind) -> bool {
+    kind(ws, invocation) == wanted
+}
+
+fn kind(ws: &Workspace, invocation: &Invocation) -> Kind {
+    let kind = match invocation {
+        Invocation::Command { text, .. } => text.split_whitespace().next().map(kind_of),
+        Invocation::Execute { view, at, .. } => ws.text(*view).map(|(_, buffer, _)| {
             let text = buffer.text();
-            kind_of(&text.slice(word_at(text, at.q0.min(text.len())))) == kind
+            kind_of(&text.slice(word_at(text, at.q0.min(text.len()))))
         }),
-        _ => false,
-    }
+        _ => None,
+    };
+    kind.unwrap_or_default()
 }
 
 /// Returns the view of an invocation that must stay in order with typing. Kill never waits.

@@ -342,7 +342,10 @@ fn what_was_typed_into_a_window_that_closes_when_its_file_was_read_is_recovered(
 #[test]
 fn what_was_typed_into_a_window_that_closes_while_its_text_stays_is_recovered() {
     let (mut world, _) = reading("one\ntwo\n");
-    world.act(0, "key Alt-2\nkey Alt-D\ntype cd");
+    let node = world.uis[0].app.ws.node_mut();
+    let buffer = node.state().buffer_named("/t/big").unwrap();
+    node.new_window(buffer, Placement::Active).unwrap();
+    world.act(0, "key Alt-D\ntype cd");
     world.act(0, "b1 f big\ntype x");
     let here = world.uis[0].app.ws.focus;
     world.read_on();

@@ -333,6 +333,115 @@ fn keys_wait_for_an_open_that_is_queued_behind_edits() {
     assert_eq!(world.text_of("/t/h").unwrap(), "b");
 }
 
+/// Returns a world in which the user is in /t/f, and the file /t/g with an error is not open yet.
+fn with_error(list: &str) -> World {
+    let mut world = World::new(120, 40);
+    world.disk.insert("/t/g".into(), "one\ntwo\n".into());
+    world.open("/t/f", "|old");
+    let (name, text) = ("/t/+Errors".into(), list.into());
+    world.propose(vec![Change::Append { name, text }]);
+    let state = world.uis[0].app.ws.state();
+    let errors = state.buffer_named("/t/+Errors").unwrap();
+    let window = state.windows_of(errors).next().unwrap();
+    world.uis[0].app.ws.set_focus(ViewId::Body(window));
+    world.act(0, "key Ctrl-Home");
+    world
+}
+
+impl World {
+    /// Reports inputs to the first UI as one batch, before it carries out any effect.
+    fn burst(&mut self, first: Input, text: &str) {
+        for input in [first].into_iter().chain(text.chars().map(Input::typed)) {
+            self.uis[0].handle(self.now, Event::Input(input));
+        }
+        self.run();
+    }
+}
+
+#[test]
+fn keys_follow_a_jump_to_its_location() {
+    for jump in ["Alt-.", "F6"] {
+        for is_slow in [false, true] {
+            let mut world = with_error("g:2:2: wrong\n");
+            world.is_slow = is_slow;
+            world.burst(key(jump), "ab");
+            world.read_on();
+            let text = world.text_of("/t/g").unwrap();
+            assert_eq!(text, "one\ntabwo\n", "{jump}, slow: {is_slow}");
+        }
+    }
+}
+
+#[test]
+fn keys_follow_a_jump_that_is_queued_behind_edits() {
+    let mut world = with_error("g:1:1: first\nh:1:2: second\n");
+    world.disk.insert("/t/h".into(), "12".into());
+    world.is_slow = true;
+    world.act(0, "key Alt-.");
+    world.read_on();
+    world.disk.insert("/t/slow".into(), "1234".into());
+    world.act(0, "key Alt-X\ntype New slow\\n");
+    world.press(0, "a Alt-. b");
+    world.run();
+    world.read_on();
+    assert_eq!(world.text_of("/t/slow").unwrap(), "a1234");
+    assert_eq!(world.text_of("/t/h").unwrap(), "1b2");
+}
+
+#[test]
+fn text_for_a_location_that_does_not_exist_is_recovered() {
+    let mut world = with_error("g:1:1: first\nmissing:1:1: second\n");
+    world.act(0, "key Alt-.");
+    world.burst(key("Alt-."), "words");
+    assert_eq!(world.text_of("/t/g").unwrap(), "one\ntwo\n");
+    assert!(world.text_of("/t/+Recovered").unwrap().contains("words"));
+}
+
+#[test]
+fn keys_do_not_enter_a_window_that_is_saved_and_closed() {
+    let mut world = World::new(80, 24);
+    world.open("/t/f", "|");
+    world.open("/t/g", "|");
+    world.press(0, "a Ctrl-S Alt-D b");
+    world.run();
+    assert_eq!((&*world.disk["/t/g"], world.text_of("/t/g")), ("a", None));
+    assert_eq!(world.text_of("/t/f").unwrap(), "b");
+}
+
+#[test]
+fn every_command_that_moves_the_focus_declares_it() {
+    for command in exec::commands() {
+        let mut world = World::new(120, 40);
+        let view = ViewId::Body(world.open("/t/f", "|"));
+        world.update(0, Event::Input(Input::command(command.name)));
+        world.run();
+        let has_moved = world.uis[0].app.ws.focus != Some(view);
+        let is_declared = exec::kind_of(command.name).moves_focus();
+        assert!(
+            is_declared || !has_moved,
+            "{} needs Kind::Focus",
+            command.name
+        );
+    }
+}
+
+#[test]
+fn a_paste_without_an_answer_from_the_clipboard_says_so() {
+    let mut world = World::new(80, 24);
+    let view = ViewId::Body(world.open("/t/f", "|"));
+    world.update(0, Event::Clipboard("old".into()));
+    world.update(0, Event::ClipboardProgram(true));
+    world.act(0, "key Ctrl-V\ntype !\nwait 2000");
+    assert_eq!(world.shown(0, view), "old!|");
+    assert!(world.status(0).starts_with("the clipboard did not answer"));
+    world.act(0, "key Ctrl-V");
+    world.update(0, Event::Clipboard("new".into()));
+    assert_eq!(
+        (&*world.shown(0, view), &*world.status(0)),
+        ("old!new|", "")
+    );
+}
+
 #[test]
 fn keys_for_an_open_that_fails_are_recovered_until_the_user_pauses() {
     let mut world = after_unheard("New /forbidden");
@@ -438,6 +547,22 @@ fn selections_in_overtaken_text_stay_on_it() {
             assert_eq!(text, expected, "{keys}, disruption {index}");
             assert_eq!(world.text_of("/t/+Recovered"), None);
         }
+    }
+}
+
+#[test]
+fn the_cursor_of_a_file_that_was_just_left_survives_a_takeover() {
+    for (index, disrupt) in DISRUPTIONS.iter().enumerate() {
+        let mut world = World::new(80, 24);
+        let other = ViewId::Body(world.open("/t/g", "|"));
+        let view = ViewId::Body(world.open("/t/f", "|ab."));
+        world.press(0, "Right xy Left");
+        world.uis[0].app.ws.set_focus(other);
+        disrupt(&mut world);
+        world.uis[0].app.ws.set_focus(view);
+        world.act(0, "type #");
+        let text = world.text_of("/t/f").unwrap().replace('!', "");
+        assert_eq!(text, "ax#yb.", "disruption {index}");
     }
 }
 
