@@ -108,6 +108,8 @@ impl Editor {
                     reveal(ws, view, head, Reveal::Cursor);
                 }
             }
+            // An edit that has waited must not hide the report of a conflict.
+            Err(_) if ws.last_error().is_some() => {}
             Err(error) if edit.changes_text() => ws.error(&error),
             Err(error) => ws.miss(error.to_string()),
         }
@@ -258,7 +260,7 @@ fn has_selection(cx: &Context<'_>) -> bool {
 }
 
 /// Returns what an edit puts on the clipboard.
-fn copy(cx: &Context<'_>, edit: &Edit) -> Option<Clip> {
+pub(super) fn copy(cx: &Context<'_>, edit: &Edit) -> Option<Clip> {
     let has_text = || cx.text().len() > cx.text().content_start();
     match edit {
         Edit::Cut | Edit::Copy | Edit::CopyOrLine { .. } if has_selection(cx) => {
@@ -270,7 +272,7 @@ fn copy(cx: &Context<'_>, edit: &Edit) -> Option<Clip> {
 }
 
 /// Returns `None` for an edit that affects neither the text nor the selections.
-fn plan(
+pub(super) fn plan(
     ws: &Workspace,
     view: ViewId,
     cx: &Context<'_>,

@@ -48,10 +48,15 @@ impl World {
     /// Replaces the daemon by one that has lost everything after a checkpoint. No UI is connected.
     pub(super) fn restart(&mut self, checkpoint: Checkpoint) {
         (0..self.uis.len()).for_each(|ui| self.cut(ui));
+        self.replace_daemon(checkpoint);
+    }
+
+    /// Like [`Self::restart`], once every UI has lost its connection. Returns the new checkpoint.
+    pub(super) fn replace_daemon(&mut self, checkpoint: Checkpoint) -> Checkpoint {
         let run = Incarnation(uuid::Uuid::from_u128(self.uis[0].connection.raw().into()));
         let items = Vec::new();
         self.authority = Authority::recover(Kept { checkpoint, items }, run, self.now).unwrap();
-        self.checkpoint();
+        self.checkpoint()
     }
 
     pub(super) fn sync_journal_to(&mut self, place: Place) {

@@ -1,6 +1,7 @@
 //! Hands that do anything: nothing panics, both ends hold the same state, and all of it can be
 //! undone.
 
+mod reference;
 mod selections;
 mod session;
 
