@@ -59,8 +59,8 @@ impl Reference {
         self.apply(Plan::new(vec![all], cursors.unwrap_or(Span::at(0).into())));
     }
 
-    /// Returns `None` if the edit would leave the file too large or without a fence. `screen` is the
-    /// real view, for its rows.
+    /// Returns `None` if the edit would leave the file too large or without a fence. `screen` is
+    /// the real view, for its rows.
     pub(super) fn predict(
         &self,
         screen: (&Workspace, ViewId),
