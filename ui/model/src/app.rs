@@ -77,7 +77,7 @@ use self::sync::awaited::Awaited;
 use self::sync::connection::{self, Connection};
 use self::sync::excerpt::Excerpt;
 use self::sync::exit;
-use self::sync::gate::{Target, Verdict, Wait};
+use self::sync::gate::Wait;
 use self::sync::overdue::Overdue;
 use self::sync::pending::{self, Turn};
 use self::sync::receive::receive;
@@ -220,11 +220,7 @@ impl App {
                     self.route_client_event(&event);
                 }
             }
-            Event::Due => {
-                self.router.macros.resume();
-                self.router.terminal.echo.expire(now);
-                self.router.pointer.tick(ws);
-            }
+            Event::Due => self.router.on_deadline(ws),
         }
         if is_typing && self.ws.pending.is_empty() && self.router.gate.is_empty() {
             self.terminal_views.follow_output(&mut self.ws);
@@ -371,38 +367,14 @@ impl App {
             if self.startup.is_finished() {
                 self.router.observe_jumps(&self.ws);
             }
-            if self.wait().is_none() && self.router.play_step(&mut self.ws) {
-                continue;
+            if !self.router.route_held(&mut self.ws, &self.startup) {
+                return;
             }
-            let Some(input) = self.next_held_input() else {
-                // Refused input may have left text to recover.
-                if !self.ws.pending.is_empty() {
-                    self.router.run_pending(&mut self.ws);
-                }
-                return self.router.clipboard.report_timeout(&mut self.ws);
-            };
-            self.router.route_input(&mut self.ws, &input);
         }
     }
 
     fn wait(&self) -> Option<Wait> {
-        let startup = (!self.startup.is_finished()).then_some(Wait::Startup);
-        startup.or_else(|| self.router.wait(&self.ws))
-    }
-
-    fn next_held_input(&mut self) -> Option<Input> {
-        let playing = self.router.macros.is_playing().then_some(Wait::Brief);
-        let (wait, router) = (self.wait().or(playing), &mut self.router);
-        let caused = || {
-            router
-                .overlays
-                .dialogs
-                .chosen
-                .take()
-                .or_else(|| router.follow_ups.pop_front())
-        };
-        let caused = wait.is_none().then(caused).flatten();
-        caused.or_else(|| router.gate.pop(&router.bindings.keymap, wait))
+        self.router.wait(&self.ws, &self.startup)
     }
 
     fn accept_mouse(&mut self, report: MouseReport, mouse: Option<Mouse>) {
@@ -416,35 +388,8 @@ impl App {
     fn accept_input(&mut self, input: Input) {
         // Before the first frame, a click has no meaning.
         let is_blank = !self.ws.session.is_attached() && self.excerpt.shown.is_none();
-        if is_blank && matches!(input, Input::Mouse(_))
-            || self.router.interrupts_macro(&mut self.ws, &input)
-        {
-            return;
-        }
-        let is_behind = !self.router.follow_ups.is_empty() || self.router.macros.is_playing();
-        let wait = self.wait().or(is_behind.then_some(Wait::Brief));
-        let (ws, router) = (&mut self.ws, &mut self.router);
-        // Keys for a tool's dialog may be a password.
-        let secret = (wait == Some(Wait::Dialog)).then_some(Target::Program);
-        match router.gate.admit(ws, &router.bindings.keymap, wait, input) {
-            Verdict::Held => {}
-            Verdict::Pass(input) => {
-                router.route_input(ws, &input);
-                if secret.is_some() && !router.overlays.dialogs.is_waiting() {
-                    router.follow_ups.clear();
-                    router.gate.refuse(ws, &router.bindings.keymap, secret);
-                }
-            }
-            Verdict::Cancel(Some(_)) if wait == Some(Wait::Startup) => {
-                ws.leave("");
-            }
-            Verdict::Cancel(input) => {
-                let files = (wait == Some(Wait::Startup)).then(|| self.startup.abandon());
-                router.cancel_wait(ws, files.or(secret));
-                if let Some(input) = input {
-                    router.route_input(ws, &input);
-                }
-            }
+        if !(is_blank && matches!(input, Input::Mouse(_))) {
+            self.router.accept(&mut self.ws, &mut self.startup, input);
         }
     }
 
@@ -670,19 +615,12 @@ impl App {
     #[must_use]
     pub fn deadline(&self) -> Option<Millis> {
         let deadlines = [
-            self.router.commands.engine.deadline(),
-            self.router.commands.busy_until(self.ws.now),
+            self.router.deadline(self.ws.now),
             self.ws.pending.deadline(),
             self.startup.deadline(),
             self.overdue.deadline(self.ws.now),
             self.ws.session.delivery.deadline(),
             self.ws.session.delivery.direct.busy_until(self.ws.now),
-            self.router.overlays.deadline(self.ws.now),
-            self.router.macros.deadline(self.ws.now),
-            self.router.gate.deadline(self.ws.now),
-            self.router.clipboard.deadline(),
-            self.router.pointer.deadline(),
-            self.router.terminal.echo.deadline(),
         ];
         deadlines.into_iter().flatten().min()
     }

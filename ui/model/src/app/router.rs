@@ -1,9 +1,11 @@
 //! Routes the user's input, and the intents and command effects that follow from it, to the parts.
 
+mod held;
+
 use std::collections::{BTreeMap, VecDeque};
 
 use apex_core::exec::{self, Engine, Env, Invocation, Kind, UiCommand};
-use apex_core::ids::{Shard, ViewId};
+use apex_core::ids::{Millis, Shard, ViewId};
 use apex_core::model::entry::MetaOp;
 use apex_core::protocol::v2::extension::channel::ToUi;
 use apex_core::protocol::v2::extension::overlay::Update;
@@ -33,7 +35,7 @@ use super::panel::{self, Panel};
 use super::recent_files::RecentFiles;
 use super::resave::Resave;
 use super::sync::exit::ExitGuard;
-use super::sync::gate::{Gate, Target, Wait};
+use super::sync::gate::Gate;
 use super::sync::pending::{self, Ready, Turn};
 use super::sync::recovery::Recovery;
 use super::task::Task;
@@ -55,7 +57,7 @@ pub(super) struct Router {
     pub(super) bindings: Bindings,
     functions: BTreeMap<Action, Function>,
     /// The remaining inputs of a key that stands for several. They precede any later key.
-    pub(super) follow_ups: VecDeque<Input>,
+    follow_ups: VecDeque<Input>,
     pub(super) macros: Macros,
     pub(super) editor: Editor,
     pub(super) pointer: Pointer,
@@ -122,25 +124,25 @@ impl Router {
         line
     }
 
-    /// Returns why input cannot be routed now.
-    pub(super) fn wait(&self, ws: &Workspace) -> Option<Wait> {
-        let is_busy = self.clipboard.deadline().is_some()
-            || ws.session.delivery.direct.busy_until(ws.now).is_some()
-            || self.commands.busy_until(ws.now).is_some();
-        let dialog = self.overlays.dialogs.is_waiting().then_some(Wait::Dialog);
-        dialog
-            .or(self.gate.wait())
-            .or(is_busy.then_some(Wait::Brief))
+    /// Returns when the parts have work to do without any input.
+    pub(super) fn deadline(&self, now: Millis) -> Option<Millis> {
+        let deadlines = [
+            self.commands.engine.deadline(),
+            self.commands.busy_until(now),
+            self.overlays.deadline(now),
+            self.macros.deadline(now),
+            self.gate.deadline(now),
+            self.clipboard.deadline(),
+            self.pointer.deadline(),
+            self.terminal.echo.deadline(),
+        ];
+        deadlines.into_iter().flatten().min()
     }
 
-    /// Gives up on what the held input waits for, so that it cannot take the focus later.
-    pub(super) fn cancel_wait(&mut self, ws: &mut Workspace, target: Option<Target>) {
-        self.follow_ups.clear();
-        self.stop_playing(ws);
-        pending::cancel_focus_moves(ws);
-        self.call_engine(ws, Engine::cancel_focus_moves);
-        ws.info("cancelled");
-        self.gate.refuse(ws, &self.bindings.keymap, target);
+    pub(super) fn on_deadline(&mut self, ws: &mut Workspace) {
+        self.macros.resume();
+        self.terminal.echo.expire(ws.now);
+        self.pointer.tick(ws);
     }
 
     pub(super) fn run_pending(&mut self, ws: &mut Workspace) {
@@ -193,7 +195,7 @@ impl Router {
 
     /// Plays the next step of a macro, if the last one has had its effect. Returns whether it did,
     /// or the macro has ended.
-    pub(super) fn play_step(&mut self, ws: &mut Workspace) -> bool {
+    fn play_step(&mut self, ws: &mut Workspace) -> bool {
         let engine = &self.commands.engine;
         let is_busy = !ws.pending.is_applied() || engine.is_cancellable() || engine.is_opening();
         if !self.macros.is_playing() || self.macros.is_paused() || is_busy {
@@ -215,7 +217,7 @@ impl Router {
 
     /// Stops a macro that is taking long if an input asks for that. Returns whether the input is
     /// used up.
-    pub(super) fn interrupts_macro(&mut self, ws: &mut Workspace, input: &Input) -> bool {
+    fn interrupts_macro(&mut self, ws: &mut Workspace, input: &Input) -> bool {
         if !self.macros.is_slow(ws.now) {
             return false;
         }

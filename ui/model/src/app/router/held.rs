@@ -1,0 +1,89 @@
+//! Decides whether input is routed now or held, and in which order held input follows.
+
+use apex_core::exec::Engine;
+
+use super::Router;
+use crate::app::sync::gate::{Target, Verdict, Wait};
+use crate::app::sync::pending;
+use crate::app::sync::startup::Startup;
+use crate::app::workspace::Workspace;
+use crate::input::Input;
+
+impl Router {
+    /// Returns why input cannot be routed now.
+    pub(crate) fn wait(&self, ws: &Workspace, startup: &Startup) -> Option<Wait> {
+        let is_busy = self.clipboard.deadline().is_some()
+            || ws.session.delivery.direct.busy_until(ws.now).is_some()
+            || self.commands.busy_until(ws.now).is_some();
+        let dialog = self.overlays.dialogs.is_waiting().then_some(Wait::Dialog);
+        let starting = (!startup.is_finished()).then_some(Wait::Startup);
+        starting
+            .or(dialog)
+            .or(self.gate.wait())
+            .or(is_busy.then_some(Wait::Brief))
+    }
+
+    /// Gives up on what the held input waits for, so that it cannot take the focus later.
+    fn cancel_wait(&mut self, ws: &mut Workspace, target: Option<Target>) {
+        self.follow_ups.clear();
+        self.stop_playing(ws);
+        pending::cancel_focus_moves(ws);
+        self.call_engine(ws, Engine::cancel_focus_moves);
+        ws.info("cancelled");
+        self.gate.refuse(ws, &self.bindings.keymap, target);
+    }
+
+    /// Routes a new input, holds it, or takes it as a request to stop waiting.
+    pub(crate) fn accept(&mut self, ws: &mut Workspace, startup: &mut Startup, input: Input) {
+        if self.interrupts_macro(ws, &input) {
+            return;
+        }
+        let is_behind = !self.follow_ups.is_empty() || self.macros.is_playing();
+        let wait = self.wait(ws, startup).or(is_behind.then_some(Wait::Brief));
+        // Keys for a tool's dialog may be a password.
+        let secret = (wait == Some(Wait::Dialog)).then_some(Target::Program);
+        match self.gate.admit(ws, &self.bindings.keymap, wait, input) {
+            Verdict::Held => {}
+            Verdict::Pass(input) => {
+                self.route_input(ws, &input);
+                if secret.is_some() && !self.overlays.dialogs.is_waiting() {
+                    self.follow_ups.clear();
+                    self.gate.refuse(ws, &self.bindings.keymap, secret);
+                }
+            }
+            Verdict::Cancel(Some(_)) if wait == Some(Wait::Startup) => ws.leave(""),
+            Verdict::Cancel(input) => {
+                let files = (wait == Some(Wait::Startup)).then(|| startup.abandon());
+                self.cancel_wait(ws, files.or(secret));
+                if let Some(input) = input {
+                    self.route_input(ws, &input);
+                }
+            }
+        }
+    }
+
+    /// Routes the next step of a macro, or else the next held input. Returns whether there was one.
+    pub(crate) fn route_held(&mut self, ws: &mut Workspace, startup: &Startup) -> bool {
+        let wait = self.wait(ws, startup);
+        if wait.is_none() && self.play_step(ws) {
+            return true;
+        }
+        let wait = wait.or(self.macros.is_playing().then_some(Wait::Brief));
+        // What the last key has caused precedes later keys.
+        let caused = || {
+            let chosen = self.overlays.dialogs.chosen.take();
+            chosen.or_else(|| self.follow_ups.pop_front())
+        };
+        let caused = wait.is_none().then(caused).flatten();
+        if let Some(input) = caused.or_else(|| self.gate.pop(&self.bindings.keymap, wait)) {
+            self.route_input(ws, &input);
+            return true;
+        }
+        // Refused input may have left text to recover.
+        if !ws.pending.is_empty() {
+            self.run_pending(ws);
+        }
+        self.clipboard.report_timeout(ws);
+        false
+    }
+}
