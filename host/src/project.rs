@@ -136,6 +136,9 @@ pub(crate) fn settings(file: &Path) -> BTreeMap<String, String> {
     if let Some(root) = file.parent().and_then(root) {
         settings.extend([records::PROJECT_ROOT.entry(&name_of(root))]);
     }
+    if let Some(work_tree) = git::work_tree(&file) {
+        settings.extend([records::PROJECT_GIT.entry(&name_of(work_tree))]);
+    }
     match editorconfig::properties(&file) {
         Ok(properties) => {
             for (key, value) in properties {

@@ -14,6 +14,7 @@ mod editor_access;
 mod files;
 mod filters;
 mod find;
+mod first_start;
 mod fmt;
 mod git;
 mod grants;

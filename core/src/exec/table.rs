@@ -177,6 +177,9 @@ const COMMANDS: &[Command] = &[
         .help("quit the UI and leave the session running")
         .immediate()
         .kind(Kind::Exit),
+    Command::new("FormatOnSave", permissions::format_on_save)
+        .help("format and tidy each file when you save it")
+        .taking("[on|off]", Completion::Words(&["on", "off"])),
     Command::new("Get", edit::get)
         .help("reload the file, or load FILE into this window")
         .taking("[FILE]", Completion::Files),

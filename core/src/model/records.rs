@@ -102,6 +102,8 @@ registry! {
     PROJECT_ERROR: Record<str> = "project.error", Buffer, Daemon, Computed;
     /// The file's path with symbolic links resolved.
     PROJECT_FILE: Record<str> = "project.file", Buffer, Daemon, Computed;
+    /// The root of the git work tree that contains the file.
+    PROJECT_GIT: Record<str> = "project.git", Buffer, Daemon, Computed;
     /// The root of the file's project.
     PROJECT_ROOT: Record<str> = "project.root", Buffer, Daemon, Computed;
     /// The paths of the files that were opened last, one per line and the latest first. They are

@@ -44,10 +44,12 @@ pub enum Feature {
     TerminalActivity,
     /// The daemon starts a new shell in the place of one that has exited.
     RestartShell,
+    /// The UI reports or resolves the obstacles to tools' commands.
+    BlockedCommands,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 12] = [
+const NAMES: [(Feature, &str); 13] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -60,6 +62,7 @@ const NAMES: [(Feature, &str); 12] = [
     (Feature::SettingsFile, "settings-file"),
     (Feature::TerminalActivity, "terminal-activity"),
     (Feature::RestartShell, "restart-shell"),
+    (Feature::BlockedCommands, "blocked-commands"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

@@ -211,6 +211,12 @@ impl Authority {
         self.attachments.set_features(connection, features);
     }
 
+    /// Returns a connection's features.
+    #[must_use]
+    pub fn features(&self, connection: ConnectionId) -> Features {
+        self.attachments.features(connection)
+    }
+
     /// Handles a replication message: one that [`crate::protocol::v2::adapter::decode`] does not
     /// turn into a request. `secret` is a new random value, which a `Hello` uses.
     pub fn replicate(

@@ -9,6 +9,7 @@ use apex_core::limits::APPEND_LEN_MAX;
 use apex_core::model::decoration::{Layer, LayerId};
 use apex_core::model::state::State;
 use apex_core::protocol::event::Event;
+use apex_core::protocol::features::Features;
 use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
 use apex_core::protocol::v2::{ServerMessage, adapter};
 use tokio::sync::Notify;
@@ -45,6 +46,7 @@ struct Members {
 struct Subscriber {
     queue: SendQueue,
     request: RequestId,
+    features: Features,
     backlog: Mutex<Backlog>,
     changed: Notify,
 }
@@ -72,10 +74,17 @@ impl Channel {
     }
 
     /// Subscribes a UI, replacing its previous subscription.
-    pub(crate) fn subscribe(&self, ui: AttachmentId, queue: SendQueue, request: RequestId) {
+    pub(crate) fn subscribe(
+        &self,
+        ui: AttachmentId,
+        queue: SendQueue,
+        request: RequestId,
+        features: Features,
+    ) {
         let subscriber = Arc::new(Subscriber {
             queue,
             request,
+            features,
             backlog: Mutex::default(),
             changed: Notify::new(),
         });
@@ -107,6 +116,11 @@ impl Channel {
 
     pub(crate) fn is_subscribed(&self, ui: AttachmentId) -> bool {
         lock(&self.0).uis.contains_key(&ui)
+    }
+
+    /// Returns the features of a UI, if it is subscribed.
+    pub(crate) fn features(&self, ui: AttachmentId) -> Option<Features> {
+        lock(&self.0).uis.get(&ui).map(|ui| ui.features)
     }
 
     /// Sends a message to one UI, or to all of them. It must encode to at most 4 MiB.
@@ -295,7 +309,7 @@ mod tests {
     async fn a_ui_that_stops_reading_is_unsubscribed() {
         let (channel, queue) = (Channel::default(), SendQueue::new());
         let port = channel.connect(TOOL);
-        channel.subscribe(UI, queue.clone(), RequestId::new(1));
+        channel.subscribe(UI, queue.clone(), RequestId::new(1), Features::ALL);
         let large = ToUi::Overlay(TOOL, Update::CommandFinished("x".repeat(1 << 20)));
         for _ in 0..40 {
             channel.send_to_ui(None, &large);
@@ -312,7 +326,7 @@ mod tests {
     #[tokio::test]
     async fn a_slow_ui_receives_only_the_latest_version_of_each_layer() {
         let (channel, queue) = (Channel::default(), SendQueue::new());
-        channel.subscribe(UI, queue.clone(), RequestId::new(1));
+        channel.subscribe(UI, queue.clone(), RequestId::new(1), Features::ALL);
         let filler = ToUi::Overlay(TOOL, Update::CommandFinished("x".repeat(OUTLET_SHARE_LEN)));
         channel.send_to_ui(None, &filler);
         let id = |name: &str| LayerId {

@@ -53,6 +53,14 @@ impl Repository {
     }
 }
 
+/// Returns the root of the work tree that a canonical file is in. Git's own files are in none.
+pub(super) fn work_tree(file: &Path) -> Option<&Path> {
+    file.ancestors()
+        .skip(1)
+        .take_while(|directory| !directory.ends_with(".git"))
+        .find(|directory| directory.join(".git").exists())
+}
+
 /// Returns the paths that determine the staged version, attributes and settings of the files in a
 /// canonical directory. Most of them need not exist.
 pub(crate) fn state_files(directory: &Path) -> Vec<PathBuf> {

@@ -14,12 +14,20 @@ pub struct Settings {
     pub edition: String,
 }
 
+impl Settings {
+    /// Returns whether the user wants a file left alone.
+    pub fn excludes(&self, path: &str) -> bool {
+        let name = path.rsplit('/').next().unwrap_or(path);
+        is_listed(&self.off, name) || is_listed(&self.off, path)
+    }
+}
+
 /// Returns the command line that formats the file of a path; none where there is nothing to do.
 #[must_use]
 pub fn command(path: &str, settings: &Settings) -> Option<Vec<String>> {
     let name = path.rsplit('/').next()?;
     let (_, ending) = name.rsplit_once('.')?;
-    if is_listed(&settings.off, name) || is_listed(&settings.off, path) {
+    if settings.excludes(path) {
         return None;
     }
     let edition = match settings.edition.as_str() {

@@ -1,4 +1,4 @@
-//! Runs the formatter of a file's language when the user saves the file.
+//! Runs the formatter of a file's language, on request and when the user saves the file.
 
 mod formatters;
 
@@ -11,6 +11,8 @@ mod rust;
 mod plan;
 
 mod run;
+
+mod command;
 
 mod tool;
 

@@ -1,7 +1,9 @@
 //! One run of a formatter: its command line and input, and the meaning of its output.
 
+use std::rc::Rc;
+
 use apex_sdk::{
-    BufferInfo, Error, ErrorKind, ExitStatus, Level, Output, Result, desk, log, programs, project,
+    BufferInfo, Error, ErrorKind, ExitStatus, Jobs, Output, Result, desk, programs, project,
 };
 
 use crate::formatters::{Settings, command};
@@ -30,61 +32,67 @@ pub enum Outcome {
 }
 
 impl Run {
-    /// Returns the run that the project wants for a buffer, if any.
-    pub fn prepare(buffer: &BufferInfo) -> Result<Option<Self>> {
+    /// Returns the run that the project wants for a buffer. If there is none, the error is
+    /// [`ErrorKind::Unsupported`].
+    pub fn prepare(buffer: &BufferInfo) -> Result<Self> {
+        let skip = |reason: &str| Err(Error::new(ErrorKind::Unsupported, reason));
         let value = |key: &str| desk::setting(key).unwrap_or_default();
         let settings = Settings {
             off: value("tool.fmt.off"),
             edition: value("tool.fmt.edition"),
         };
-        let has_server = value(&format!("tool.lsp.formats.{}", buffer.id)) == "on";
-        if has_server || command(&buffer.name, &settings).is_none() {
-            return Ok(None);
+        if command(&buffer.name, &Settings::default()).is_none() {
+            return skip("there is no formatter for this kind of file");
         }
         let file = buffer.settings()?;
         // Trust applies to the resolved path, so the formatter must find its configuration there.
-        let path = file.get("project.file");
-        let Some(path) = path.filter(|_| !file.contains_key("encoding")) else {
-            return Ok(None);
+        let Some(path) = file.get("project.file") else {
+            return skip("this is not a file");
         };
-        let directory = &path[..path.rfind('/').unwrap_or(0).max(1)];
-        let root = file.get("project.root").map_or(directory, String::as_str);
+        if [&buffer.name, path]
+            .iter()
+            .any(|name| settings.excludes(name))
+        {
+            return skip("the setting tool.fmt.off excludes this file");
+        }
+        // A formatter would corrupt other bytes.
+        if buffer.is_lossy() || file.contains_key("encoding") {
+            return skip("the file is not UTF-8");
+        }
+        let root = file
+            .get("project.root")
+            .map_or(parent(path), String::as_str);
         let lookup = |name: &str| project::config_files(buffer.id, name).map_err(|it| it.message);
         let plan = plan(path, root, &settings, &lookup).map_err(Error::failed)?;
         let Some(Plan { words, needs_trust }) = plan else {
-            let line = format!("skipped {path}: ignored, or no style is configured");
-            log(Level::Info, &line);
-            return Ok(None);
+            return skip("the project ignores this file, or configures no style for it");
         };
         let mut input = String::new();
         for chunk in buffer.chunks() {
             input += &chunk?;
             if input.len() > INPUT_LEN_MAX {
-                log(Level::Info, &format!("{path} is too long to format"));
-                return Ok(None);
+                return skip("the file is too long to format");
             }
         }
         if input.contains('\0') {
-            return Ok(None);
+            return skip("the file is binary");
         }
         if needs_trust {
             project::require_trust(buffer.id, &words[0])?;
         }
-        Ok(Some(Self {
+        Ok(Self {
+            directory: existing_directory(&words, path).into(),
             argv: words,
-            directory: directory.into(),
             input,
-        }))
+        })
     }
 
-    /// Adds advice to a failure to start, if the formatter is not installed.
-    pub fn explain(&self, error: Error) -> Error {
-        if error.kind() == ErrorKind::NotFound
-            && programs::is_installed(&self.argv, &self.directory) == Ok(false)
-        {
-            return Error::failed(format!("{}; install it or set tool.fmt.off", error.message));
-        }
-        error
+    /// Starts the formatter. If it is not installed, the error is [`ErrorKind::NotFound`].
+    pub fn start<T>(self, jobs: &mut Jobs<(T, Rc<Self>)>, purpose: T) -> Result {
+        let run = Rc::new(self);
+        let argv: Vec<&str> = run.argv.iter().map(String::as_str).collect();
+        let purpose = (purpose, Rc::clone(&run));
+        jobs.start(&argv, &run.directory, run.input.as_bytes(), purpose)
     }
 
     /// Interprets the formatter's output for the file at `path`.
@@ -128,6 +136,22 @@ impl Run {
                 .replace("<standard input>", path),
         )
     }
+}
+
+/// Returns the nearest directory above a file that exists. That of a new file may not.
+fn existing_directory<'a>(argv: &[String], path: &'a str) -> &'a str {
+    let is_missing = |directory| {
+        programs::is_installed(argv, directory).is_err_and(|it| it.kind() == ErrorKind::NotFound)
+    };
+    let mut directory = parent(path);
+    while directory != "/" && is_missing(directory) {
+        directory = parent(directory);
+    }
+    directory
+}
+
+fn parent(path: &str) -> &str {
+    &path[..path.rfind('/').unwrap_or(0).max(1)]
 }
 
 /// Recognizes rustup's proxy for a `rustfmt` that is not installed. Its exit code is the same as

@@ -1,7 +1,8 @@
 //! Schedules a formatter for each saved file, and proposes its result.
 //!
 //! A task is queued, then running, then proposed. If the text changes meanwhile, the task is queued
-//! again, or deferred while the buffer has unsaved changes.
+//! again, or deferred while the buffer has unsaved changes. Saves are left alone unless the
+//! user has granted the optional permission to save files.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::mem;
@@ -10,10 +11,11 @@ use std::rc::Rc;
 use apex_sdk::proposals::{self, Change, Replacement};
 use apex_sdk::types::Saved;
 use apex_sdk::{
-    BufferId, BufferInfo, ErrorKind, Event, Jobs, Level, Output, Progress, Result, Save, SaveCause,
-    SaveHook, Tool, editor, log, session,
+    BufferId, Call, ErrorKind, Event, Jobs, Level, Output, Progress, Result, Save, SaveCause,
+    SaveHook, Tool, desk, editor, log, permissions, session,
 };
 
+use crate::command::Commands;
 use crate::run::{Outcome, Run};
 
 const HOOK_ORDER: u32 = 200;
@@ -30,7 +32,10 @@ struct Task {
 
 #[derive(Default)]
 pub struct Fmt {
+    commands: Commands,
     hook: SaveHook,
+    /// Until then, no Put waits for this tool.
+    is_hooked: bool,
     /// The Puts that wait for a task of their buffer.
     puts: BTreeMap<BufferId, u64>,
     queued: VecDeque<Task>,
@@ -44,10 +49,10 @@ pub struct Fmt {
 
 impl Tool for Fmt {
     const FOLLOW: &[&str] = &["buffer:*"];
+    const COMMANDS: &[(&str, &str)] = &[("Fmt", "formats the file without a language server")];
 
-    fn start(&mut self) -> Result {
-        self.hook.register(HOOK_ORDER);
-        Ok(())
+    fn command(&mut self, call: Call) -> Result<Progress> {
+        self.commands.start(call).map(|()| Progress::Pending)
     }
 
     fn before_put(&mut self, put: u64, buffer: BufferId) -> Result<Progress> {
@@ -58,6 +63,7 @@ impl Tool for Fmt {
     }
 
     fn event(&mut self, event: Event) -> Result {
+        self.commands.handle(&event);
         if let Some(((task, run), output)) = self.running.handle(&event) {
             let path = task.save.path.clone();
             if let Err(error) = output.and_then(|output| self.finish(task, &run, output)) {
@@ -83,6 +89,10 @@ impl Tool for Fmt {
 
     /// Starts queued tasks, and continues the Puts that have nothing left to wait for.
     fn flush(&mut self) -> Result {
+        if !self.is_hooked && formats_on_save() {
+            self.hook.register(HOOK_ORDER);
+            self.is_hooked = true;
+        }
         let mut result = Ok(());
         while self.running.running().len() < RUNNING_COUNT_MAX
             && let Some(task) = self.queued.pop_front()
@@ -136,15 +146,17 @@ impl Fmt {
     }
 
     fn begin(&mut self, task: Task) -> Result {
-        // A formatter would corrupt bytes that are not valid UTF-8.
-        let Some(buffer) = task.save.current()?.filter(|buffer| !buffer.is_lossy()) else {
+        let claim = desk::setting(&format!("tool.lsp.formats.{}", task.save.buffer));
+        let is_wanted = formats_on_save() && claim.is_none_or(|value| value != "on");
+        let Some(buffer) = task.save.current()?.filter(|_| is_wanted) else {
             return Ok(());
         };
         if buffer.version != task.save.version {
             self.retry(task);
             return Ok(());
         }
-        let Err(error) = self.spawn(&task, &buffer) else {
+        let run = Run::prepare(&buffer);
+        let Err(error) = run.and_then(|run| run.start(&mut self.running, task.clone())) else {
             return Ok(());
         };
         match error.kind() {
@@ -152,21 +164,16 @@ impl Fmt {
             ErrorKind::PendingGrant => {
                 self.deferred.insert(buffer.id, Task { attempt: 1, ..task });
             }
-            ErrorKind::NotGranted => log_skipped(&task.save.path, &error.message),
+            ErrorKind::NotGranted | ErrorKind::Unsupported => {
+                log_skipped(&task.save.path, &error.message);
+            }
+            ErrorKind::NotFound => {
+                let problem = format!("{}; install it or set tool.fmt.off", error.message);
+                self.report_once(&task.save, problem)?;
+            }
             _ => self.report_once(&task.save, error.message)?,
         }
         Ok(())
-    }
-
-    fn spawn(&mut self, task: &Task, buffer: &BufferInfo) -> Result {
-        let Some(run) = Run::prepare(buffer)?.map(Rc::new) else {
-            return Ok(());
-        };
-        let argv: Vec<&str> = run.argv.iter().map(String::as_str).collect();
-        let purpose = (task.clone(), Rc::clone(&run));
-        self.running
-            .start(&argv, &run.directory, run.input.as_bytes(), purpose)
-            .map_err(|error| run.explain(error))
     }
 
     fn finish(&mut self, task: Task, run: &Run, output: Output) -> Result {
@@ -197,6 +204,10 @@ impl Fmt {
         }
         Ok(())
     }
+}
+
+fn formats_on_save() -> bool {
+    permissions::is_granted("file.put", "buffer:/")
 }
 
 fn show_errors(save: &Save, text: String) -> Result {

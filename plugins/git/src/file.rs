@@ -38,7 +38,13 @@ impl File {
                 encoding: settings.get("encoding").cloned(),
             })
         };
-        locate().ok_or_else(|| Error::failed("this window does not show a file of a project"))
+        let file = locate()
+            .ok_or_else(|| Error::failed("this window does not show a file of a project"))?;
+        // Starting git would ask the user for trust, with nothing to gain.
+        if !settings.contains_key("project.git") {
+            return Err(Error::failed("this file is not in a git repository"));
+        }
+        Ok(file)
     }
 
     /// Runs a command line from [`argv`] in the file's directory.

@@ -70,6 +70,8 @@ pub struct Server {
     pub changed: Signal,
     /// When something last happened that can change its diagnostics.
     pub touched_at: Cell<Instant>,
+    /// Whether it is down because the user has withdrawn the project's trust.
+    pub lacks_trust: Cell<bool>,
     status: RefCell<Status>,
     connection: Connection,
     capabilities: RefCell<Capabilities>,
@@ -91,6 +93,7 @@ impl Server {
             running_command: RefCell::default(),
             changed: Signal::default(),
             touched_at: Instant::now().into(),
+            lacks_trust: Cell::default(),
             status: Status::Starting.into(),
             connection: Connection::default(),
             capabilities: RefCell::default(),

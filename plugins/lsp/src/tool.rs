@@ -33,7 +33,7 @@ impl Tool for Lsp {
         ("Completions", "prints the completions at the cursor"),
         ("Def", "goes to the definition"),
         ("Diagnostics", "lists the project's errors and warnings"),
-        ("Format", "formats the file with its language server"),
+        ("Format", "formats the file"),
         ("Hover", "shows the type and documentation at the cursor"),
         ("Impl", "goes to the implementations"),
         (
@@ -68,7 +68,10 @@ impl Tool for Lsp {
         if let ("Diagnostics", Some(ids)) = (call.name(), call.arguments().strip_prefix("--wait")) {
             return freshness::run(call.clone(), ids, &mut self.workspace);
         }
-        let served = self.workspace.require(call.body()?.id)?;
+        let served = match self.workspace.require(call.body()?.id) {
+            Err(error) if call.name() == "Format" => return Err(format::without_server(error)),
+            served => served?,
+        };
         let context = Rc::new(Context::new(call, served));
         let (signatures, servers) = (
             Rc::clone(&self.signatures),
@@ -106,7 +109,7 @@ impl Tool for Lsp {
             Event::Named(named) => workspace.queue(named.buffer),
             Event::Window(window) => workspace.queue(window.buffer),
             Event::BufferSetting(buffer) => workspace.queue(buffer),
-            Event::Trust => workspace.queue_all(),
+            Event::Trust => workspace.retry_untrusted(),
             Event::CompletionRequested(request) => {
                 let Some(served) = workspace.served().get(&request.buffer) else {
                     return overlays::complete(request.id, &[], false);

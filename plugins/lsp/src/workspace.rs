@@ -85,11 +85,16 @@ impl Workspace {
         self.queue_all();
     }
 
+    /// Tries again to serve the buffers whose project was not trusted.
+    pub fn retry_untrusted(&mut self) {
+        self.restart(|server| server.lacks_trust.get());
+    }
+
     pub fn queue(&mut self, buffer: BufferId) {
         self.queued.insert(buffer);
     }
 
-    pub fn queue_all(&mut self) {
+    fn queue_all(&mut self) {
         self.queued
             .extend(session::buffers().iter().map(|buffer| buffer.id));
     }
@@ -113,6 +118,9 @@ impl Workspace {
 
     /// Returns a buffer's servers, or why it has none.
     pub fn require(&mut self, buffer: BufferId) -> Result<Served> {
+        if self.servers.iter().any(|server| server.lacks_trust.get()) {
+            self.retry_untrusted();
+        }
         match self.served.get(&buffer) {
             Some(served) if !self.queued.contains(&buffer) => Ok(served.clone()),
             _ => self.refresh(buffer),
@@ -265,7 +273,8 @@ impl Workspace {
         };
         if !is_installed(&file.project)? && !is_beside_file()? {
             let message = format!("{} is not installed; {}", config.name, config.remedy());
-            self.warn(&message);
+            // Not everyone wants a server. A command that needs it reports this too.
+            self.note(Level::Debug, &message);
             return Err(Error::failed(message));
         }
         let root = root::find(&Disk, &config.roots, &file.project, parent(&file.path));
@@ -300,7 +309,11 @@ impl Workspace {
     }
 
     fn warn(&mut self, text: &str) {
-        let notify = || desk::notify(Level::Warning as u32, text).ok();
+        self.note(Level::Warning, text);
+    }
+
+    fn note(&mut self, level: Level, text: &str) {
+        let notify = || desk::notify(level as u32, text).ok();
         self.warnings.entry(text.into()).or_insert_with(notify);
     }
 }

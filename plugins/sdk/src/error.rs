@@ -21,7 +21,7 @@ pub enum ErrorKind {
     Stale,
     /// A size or rate limit was exceeded.
     Limit,
-    /// This version of apex does not support the request.
+    /// This version of apex does not support the request, or a command does not apply to the file.
     Unsupported,
     /// Another client changed the same text.
     Conflict,
@@ -66,6 +66,11 @@ impl Error {
             12 => ErrorKind::Retry,
             _ => ErrorKind::Failed,
         }
+    }
+
+    /// Returns whether a permission or the project's trust is refused, or not yet given.
+    pub fn is_not_allowed(&self) -> bool {
+        matches!(self.kind(), ErrorKind::NotGranted | ErrorKind::PendingGrant)
     }
 
     /// Returns whether a proposal failed only because the text or its leader changed meanwhile.

@@ -40,7 +40,7 @@ pub enum Event {
     BufferSetting(BufferId),
     /// The result of [`crate::viewports::visible`] changed.
     Viewports,
-    /// The user answered a question about trust. Retry the calls that were pending.
+    /// The user answered a question about trust, or took back a refusal. Retry the failed calls.
     Trust,
     /// The proposal with this id was accepted or refused.
     Decided(u64, Result<Vec<Landed>>),

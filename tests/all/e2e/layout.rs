@@ -24,7 +24,7 @@ fn run(ui: &mut Pty, command: &str) {
 fn a_file_gets_the_screen_and_grants_get_one_line() {
     let home = Home::new();
     numbered(&home, "a");
-    home.install("tidy");
+    home.install("plumb");
     let mut ui = start(&home, &["a"], 80, 24);
     for expected in ["1 tool needs permission", "22 a-22.", " 1:1"] {
         ui.wait_for(expected);
@@ -32,7 +32,7 @@ fn a_file_gets_the_screen_and_grants_get_one_line() {
     ui.click(Button::B1, ui.wait_for("-20."));
     ui.wait_for(" 20:2");
     run(&mut ui, "Grants");
-    ui.wait_for("Grant tidy");
+    ui.wait_for("Grant plumb");
     ui.wait_for("a-2");
     run(&mut ui, "seq -f out%g 50");
     ui.wait_for("out50");

@@ -102,15 +102,12 @@ fn what_a_formatter_complains_of_is_shown_with_the_name_of_the_file() {
             .contains("there is no program rustfmt here")
     });
     assert_eq!(on_disk(&path), "fn  x\n");
-    // A missing directory is not a missing formatter.
+    // The formatter does not need the directory of a new file.
     home.ok(&["open", "gone/c.go"]);
     pty.wait_for("c.go Del");
-    pty.keys(&format!("x{PUT}"));
-    let gone = home.files().join("gone");
-    let end = format!("not formatted: there is no directory {}\n", text(&gone));
-    peer.wait_buffer(&gone.join("+Errors"), |buffer| {
-        buffer.text().to_string().contains(&end)
-    });
+    pty.keys(&format!("x  y{PUT}"));
+    let path = home.files().join("gone/c.go");
+    peer.wait_buffer(&path, |buffer| *buffer.text() == "x y".into());
 }
 
 #[test]

@@ -8,11 +8,13 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::PathBuf;
 
+use apex_core::model::records::TRUST_QUESTION;
 use apex_core::text::Span;
 use apex_tests::harness::home::text;
 use apex_tests::harness::screen::Screen;
 use apex_tests::harness::{Editor, Home, Peer};
 
+use super::first_start::trust_for;
 use crate::e2e::{PUT, TO_END};
 
 const TO_START: &str = "\x1b[1;5H";
@@ -118,18 +120,38 @@ fn git_runs_only_while_the_project_is_trusted() {
     let hook = home.file("hook", b"#!/bin/sh\n: >\"$0.ran\"\nexit 1\n");
     fs::set_permissions(&hook, fs::Permissions::from_mode(0o700)).unwrap();
     home.git(&["config", "core.fsmonitor", text(&hook)]);
-    let editor = Editor::open(home, "git", &path);
+    home.ok(&["trust", "--deny"]);
+    let mut editor = Editor::open(home, "git", &path);
     Peer::follow(&editor.home).wait_buffer(&path, |buffer| buffer.saved().is_some());
+    editor.ui.keys("\x1bj");
+    editor.ui.wait_for("NextHunk needs a trusted project");
+    editor.home.ok(&["trust", "--revoke"]);
     for command in ["Diff", "Blame", "RevertHunk"] {
         let refused = editor.window(&["exec", command]);
         assert!(refused.stderr.contains("not trusted"), "{refused:?}");
     }
     assert!(!hook.with_extension("ran").exists());
-    editor.home.ok(&["trust"]);
+    editor.ui.keys(TO_END);
+    editor.ui.keys("\x1bj");
+    trust_for(&mut editor.ui, "NextHunk");
+    editor.wait_selection(Span::at(0));
     wait_sign(&editor, "beta", Some('~'));
     assert!(hook.with_extension("ran").exists());
     editor.home.ok(&["trust", "--deny"]);
     wait_sign(&editor, "beta", None);
+}
+
+#[test]
+fn a_file_outside_a_repository_causes_no_question() {
+    let home = Home::new();
+    let path = home.file("a.txt", b"text\n");
+    let editor = Editor::open(home, "git", &path);
+    let mut peer = Peer::follow(&editor.home);
+    peer.wait_buffer(&path, |buffer| buffer.saved().is_some());
+    let refused = editor.window(&["exec", "Diff"]).stderr;
+    assert!(refused.contains("not in a git repository"), "{refused}");
+    let peer = Peer::follow(&editor.home);
+    assert_eq!(TRUST_QUESTION.members(peer.state().meta()).count(), 0);
 }
 
 #[test]

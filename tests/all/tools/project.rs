@@ -5,9 +5,8 @@ use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
 
 use apex_core::model::records::TRUST_QUESTION;
-use apex_tests::harness::home::{Daemon, program, text};
-use apex_tests::harness::pty::Button;
-use apex_tests::harness::{Home, Peer, Pty};
+use apex_tests::harness::home::{Daemon, text};
+use apex_tests::harness::{Home, Peer};
 
 use super::state;
 use crate::e2e::{PUT, screen};
@@ -142,21 +141,6 @@ fn fmt_obeys_the_project_and_reports_a_missing_formatter_once() {
 }
 
 #[test]
-fn the_trust_notice_fits_in_80_columns() {
-    let fixture = Fixture::new("fmt");
-    fixture.script(PRETTIER, UPPERCASE);
-    let path = fixture.write("p/a.json", "text\n");
-    let apex = program("apex");
-    let mut pty = Pty::program(&fixture.home, (&apex, &[text(&path)]), (80, 24), |_| {});
-    pty.wait_for("a.json Del");
-    pty.keys(PUT);
-    pty.wait_for("Do you trust this project?");
-    // A key clears the message about the save.
-    pty.keys("x");
-    pty.wait_for("untrusted project: run `apex trust`");
-}
-
-#[test]
 fn project_code_runs_only_after_the_user_answers_the_question() {
     let mut fixture = Fixture::new("fmt");
     fixture.script(PRETTIER, UPPERCASE);
@@ -165,9 +149,8 @@ fn project_code_runs_only_after_the_user_answers_the_question() {
     pty.keys(PUT);
     pty.wait_for("Do you trust this project?");
     assert!(!fixture.path("p/src/ran").exists());
-    let (x, y) = pty.wait_for("Trust /");
-    pty.click(Button::B2, (x + 1, y));
-    pty.wait_gone("+Trust");
+    pty.wait_for("Alt-Shift-Y yes");
+    pty.keys("\x1bY");
     fixture.wait_file("p/src/a.json", "TEXT\n");
     assert_eq!(
         fixture.home.ok(&["trust", "--list"]),

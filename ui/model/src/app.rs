@@ -24,6 +24,7 @@ mod jumps;
 mod key_help;
 mod macros;
 mod notices;
+mod obstacles;
 mod overlay;
 mod panel;
 mod panes;
@@ -43,6 +44,7 @@ mod task;
 mod terminal;
 mod themes;
 mod tools;
+mod trust;
 mod viewports;
 mod weights;
 mod windows;
@@ -473,8 +475,9 @@ impl App {
                 }
                 self.router.overlays.dialogs.on_reply(ws, *request, answer);
                 self.startup.on_reply(ws, *request, answer);
+                let trusted = self.router.overlays.trust.on_reply(ws, *request, answer);
                 let next = self.router.completer.on_reply(ws, *request, answer);
-                self.router.route(&mut self.ws, next);
+                self.router.route(&mut self.ws, next.or(trusted));
             }
             ClientEvent::Decided { id, outcome } => {
                 if !ws.pending.on_decided(&ws.session.client, *id, outcome)

@@ -3,6 +3,7 @@
 use alloc::borrow::ToOwned as _;
 use alloc::format;
 use alloc::string::{String, ToString};
+use alloc::vec::Vec;
 
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose, Reply};
@@ -12,7 +13,8 @@ use crate::ids::ViewId;
 use crate::model::records::TRUST_QUESTION;
 use crate::protocol::v2::extension::Request;
 use crate::protocol::v2::extension::trust::Action;
-use crate::protocol::v2::{Answer, ClientMessage, ToolOrder};
+use crate::protocol::v2::wording::Availability;
+use crate::protocol::v2::{Answer, ClientMessage, Query, ToolInfo, ToolOrder};
 use crate::text::Span;
 use crate::text::name::{one_line, unquote};
 
@@ -20,6 +22,11 @@ use crate::text::name::{one_line, unquote};
 pub const TRUST_WINDOW: &str = "+Trust";
 /// The word after a tool's name that grants only its required permissions.
 const NEEDED: &str = "needed";
+/// The bundled tools that change a file when it is saved, once the user grants all that they
+/// request. That is an option, so apex does not remind the user of their requests.
+pub const ON_SAVE_TOOLS: [&str; 2] = [FMT, TIDY];
+const FMT: &str = "fmt";
+const TIDY: &str = "tidy";
 
 pub(crate) fn grant(cx: &mut Context<'_>, call: &Call) -> Result {
     answer_tool(cx, call, true)
@@ -58,6 +65,55 @@ fn order_of(answer: &str, is_granted: bool, is_known: impl Fn(&str) -> bool) -> 
         None if is_granted => Some(ToolOrder::Grant(answer.into())),
         None => Some(ToolOrder::Deny(answer.into())),
     }
+}
+
+pub(crate) fn format_on_save(cx: &mut Context<'_>, call: &Call) -> Result {
+    match call.argument.trim() {
+        "" | "on" => {
+            let orders = ON_SAVE_TOOLS.map(|name| ToolOrder::Grant(name.into()));
+            let done = "saving now formats and tidies; FormatOnSave off undoes this";
+            send_orders(cx, orders.into(), done)
+        }
+        "off" => {
+            let list = |request| ClientMessage::Query {
+                request,
+                session: None,
+                query: Query::Tools,
+            };
+            cx.ask(Purpose::Query, list, |cx, reply| {
+                let orders = match reply.answer? {
+                    Answer::Tools(tools) => tools.iter().filter_map(order_to_stop).collect(),
+                    _ => Vec::new(),
+                };
+                send_orders(cx, orders, "saving no longer formats or tidies")
+            })
+        }
+        _ => Err(Error::alert("usage: FormatOnSave [on|off]")),
+    }
+}
+
+/// Returns the order that stops a tool from running on save. `fmt` still formats on request.
+fn order_to_stop(tool: &ToolInfo) -> Option<ToolOrder> {
+    match (tool.name.as_str(), tool.availability()) {
+        (_, Availability::NotGranted | Availability::Denied | Availability::Invalid) => None,
+        (FMT, _) => Some(ToolOrder::GrantNeeded(FMT.into())),
+        (TIDY, _) => Some(ToolOrder::Revoke(TIDY.into())),
+        _ => None,
+    }
+}
+
+/// Sends orders one at a time, and says `done` if all succeed.
+fn send_orders(cx: &mut Context<'_>, mut orders: Vec<ToolOrder>, done: &'static str) -> Result {
+    if orders.is_empty() {
+        cx.say(done);
+        return Ok(());
+    }
+    let order = orders.remove(0);
+    let message = |request| ClientMessage::Tool { request, order };
+    cx.ask(Purpose::Other, message, move |cx, reply| {
+        reply.answer?;
+        send_orders(cx, orders, done)
+    })
 }
 
 pub(crate) fn trust(cx: &mut Context<'_>, call: &Call) -> Result {

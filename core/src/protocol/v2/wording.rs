@@ -7,7 +7,10 @@
 use alloc::format;
 use alloc::string::String;
 
-use super::{ErrorCode, ErrorMessage, ToolLoad};
+use super::{ErrorCode, ErrorMessage, ToolInfo, ToolLoad};
+
+/// Follows the description of a permission that a tool can do without.
+pub const OPTIONAL_MARK: &str = " (optional)";
 
 /// Tells a deliberate stop from a temporary refusal, which has the same code.
 const PREFIX: &str = "the daemon stopped;";
@@ -68,7 +71,40 @@ pub fn is_file_error(text: &str, name: &str) -> bool {
 /// Returns whether a line of a tool's request is for a permission that it can do without.
 #[must_use]
 pub fn is_optional_permission(line: &str) -> bool {
-    line.contains(" (optional)")
+    line.contains(OPTIONAL_MARK)
+}
+
+/// Whether a tool can run commands, and if not, why.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Availability {
+    /// It runs, or is about to.
+    Running,
+    /// It starts when it has been compiled.
+    Compiling,
+    /// The user has not answered its request for permissions.
+    NotGranted,
+    /// The user has denied that request.
+    Denied,
+    /// It has crashed too often, and stays stopped until it is reloaded.
+    Crashed,
+    /// Its file cannot be loaded.
+    Invalid,
+}
+
+impl ToolInfo {
+    /// Returns the meaning of the `state` field.
+    #[must_use]
+    pub fn availability(&self) -> Availability {
+        match self.state.as_str() {
+            "compiling" => Availability::Compiling,
+            "waiting" => Availability::NotGranted,
+            "denied" => Availability::Denied,
+            "failed" | "held" | "stopped" => Availability::Crashed,
+            "invalid" => Availability::Invalid,
+            _ => Availability::Running,
+        }
+    }
 }
 
 impl ToolLoad {

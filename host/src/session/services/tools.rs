@@ -146,9 +146,13 @@ impl Tools {
                 "only a UI can open the tool channel",
             );
         };
-        self.link
-            .channel
-            .subscribe(ui.attachment, queue.clone(), ui.id);
+        let features = ui.connection().map(|it| ctx.authority.features(it));
+        self.link.channel.subscribe(
+            ui.attachment,
+            queue.clone(),
+            ui.id,
+            features.unwrap_or_default(),
+        );
         self.decorations.replay(ctx.authority.node(), ui.attachment);
         // This replaces the subscription of the same UI's earlier connection.
         let is_old = |topic: &Topic, old: &Reply| {

@@ -10,12 +10,22 @@ use std::path::{Path, PathBuf};
 use super::manifest::Manifest;
 use crate::tools::hash;
 use crate::tools::permissions::capability::{Permission, TRUSTED_PROJECT};
+use crate::tools::permissions::grants::Extent;
 
 /// Every set of permissions that a bundled tool has requested, as manifests separated by empty
 /// lines. The grants file stores only a digest, and this list gives the permissions behind it.
 const HISTORY: &str = include_str!("bundled/permissions.txt");
-/// These tools run no programs and have no network access.
-const GRANTED_BY_DEFAULT: [&str; 2] = ["org.apex.syntax", "org.apex.find"];
+/// What is granted before the user has answered. None of these tools has network access or changes
+/// a file unless the user asks, and programs that run a project's code still need trust.
+const DEFAULTS: [(&str, Extent); 6] = [
+    ("org.apex.find", Extent::All),
+    // Its optional permission makes it format on save.
+    ("org.apex.fmt", Extent::Needed),
+    ("org.apex.git", Extent::All),
+    ("org.apex.lsp", Extent::All),
+    ("org.apex.syntax", Extent::All),
+    ("org.apex.watch", Extent::All),
+];
 
 /// Returns whether a component, given by its manifest and hash, ships with this daemon.
 pub(super) fn is_bundled(manifest: &Manifest, sha256: &str) -> bool {
@@ -32,14 +42,27 @@ pub(super) fn is_bundled(manifest: &Manifest, sha256: &str) -> bool {
     history().any(|known| known.id == manifest.id) && directories(&daemon).iter().any(has_copy)
 }
 
-/// Returns whether a component may run before the user has answered.
-pub(super) fn is_granted_by_default(manifest: &Manifest, sha256: &str) -> bool {
-    GRANTED_BY_DEFAULT.contains(&manifest.id.as_str()) && is_bundled(manifest, sha256)
+/// Returns what a component is granted before the user has answered, if anything.
+pub(super) fn default_extent(manifest: &Manifest, sha256: &str) -> Option<Extent> {
+    let (_, extent) = DEFAULTS.iter().find(|(id, _)| *id == manifest.id)?;
+    is_bundled(manifest, sha256).then_some(*extent)
 }
 
-/// Returns whether a manifest requests nothing beyond the earlier version with this digest.
+/// Returns what the answer for the earlier version with this digest means for a manifest, unless
+/// that requests more.
+pub(super) fn inherit(manifest: &Manifest, earlier_digest: &str, answer: Extent) -> Option<Extent> {
+    let earlier =
+        history().find(|old| old.id == manifest.id && old.wants_digest() == earlier_digest)?;
+    let is_partial = matches!(answer, Extent::Needed | Extent::Least);
+    // Such an answer withheld nothing if nothing was optional.
+    if is_partial && !earlier.wants.iter().any(|want| want.is_optional) {
+        return asks_no_more(manifest, &earlier, false).then_some(Extent::All);
+    }
+    asks_no_more(manifest, &earlier, is_partial).then_some(answer)
+}
+
 /// With `is_partial` the user granted only required permissions, so none may have become required.
-pub(super) fn asks_no_more(manifest: &Manifest, earlier_digest: &str, is_partial: bool) -> bool {
+fn asks_no_more(manifest: &Manifest, earlier: &Manifest, is_partial: bool) -> bool {
     let covers = |old: &Permission, new: &Permission| {
         let is_narrowed = old.directory == "*" && new.directory == TRUSTED_PROJECT;
         old.cap == new.cap
@@ -48,14 +71,8 @@ pub(super) fn asks_no_more(manifest: &Manifest, earlier_digest: &str, is_partial
             && (old.directory == new.directory || is_narrowed)
             && !(is_partial && old.is_optional && !new.is_optional)
     };
-    history()
-        .find(|old| old.id == manifest.id && old.wants_digest() == earlier_digest)
-        .is_some_and(|old| {
-            manifest
-                .wants
-                .iter()
-                .all(|new| old.wants.iter().any(|old| covers(old, new)))
-        })
+    let is_covered = |new| earlier.wants.iter().any(|old| covers(old, new));
+    manifest.wants.iter().all(is_covered)
 }
 
 /// Returns where a daemon's own tools are: in a tarball, under a prefix, or in a checkout.
@@ -90,7 +107,7 @@ mod tests {
             let text = fs::read_to_string(plugins.join(format!("{name}/{name}.toml"))).unwrap();
             let manifest = Manifest::parse(&text).unwrap();
             assert!(
-                asks_no_more(&manifest, &manifest.wants_digest(), false),
+                inherit(&manifest, &manifest.wants_digest(), Extent::All).is_some(),
                 "append the new permissions of {name} to bundled/permissions.txt"
             );
         }
@@ -102,18 +119,35 @@ mod tests {
             .filter(|known| known.id == "org.apex.fmt")
             .collect();
         let (anywhere, trusted_only) = (&versions[0], &versions[1]);
-        assert!(asks_no_more(trusted_only, &anywhere.wants_digest(), false));
-        assert!(!asks_no_more(anywhere, &trusted_only.wants_digest(), false));
-        assert!(!asks_no_more(anywhere, "unknown", false));
+        assert!(asks_no_more(trusted_only, anywhere, false));
+        assert!(!asks_no_more(anywhere, trusted_only, false));
+        assert_eq!(inherit(anywhere, "unknown", Extent::All), None);
 
-        let mut tidy = history().find(|known| known.id == "org.apex.tidy").unwrap();
-        let digest = tidy.wants_digest();
+        let earlier = history().find(|known| known.id == "org.apex.tidy").unwrap();
+        let mut tidy = earlier.clone();
         tidy.wants.remove(0);
-        assert!(asks_no_more(&tidy, &digest, true));
+        assert!(asks_no_more(&tidy, &earlier, true));
         tidy.wants
             .iter_mut()
             .for_each(|want| want.is_optional = false);
-        assert!(asks_no_more(&tidy, &digest, false));
-        assert!(!asks_no_more(&tidy, &digest, true));
+        assert!(asks_no_more(&tidy, &earlier, false));
+        assert!(!asks_no_more(&tidy, &earlier, true));
+    }
+
+    #[test]
+    fn an_answer_for_fmt_keeps_its_meaning_now_that_saving_is_optional() {
+        let versions: Vec<_> = history()
+            .filter(|known| known.id == "org.apex.fmt")
+            .collect();
+        let (always_saved, current) = (&versions[1], &versions[2]);
+        for (earlier, answer, expected) in [
+            (always_saved, Extent::All, Extent::All),
+            (always_saved, Extent::Needed, Extent::All),
+            (always_saved, Extent::None, Extent::None),
+            (current, Extent::Needed, Extent::Needed),
+        ] {
+            let inherited = inherit(current, &earlier.wants_digest(), answer);
+            assert_eq!(inherited, Some(expected));
+        }
     }
 }

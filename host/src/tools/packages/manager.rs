@@ -75,19 +75,24 @@ impl PackageManager {
         Ok(self.grants()?.grant_dev(path)?)
     }
 
-    /// Denies the optional permissions if only the required ones were granted, and otherwise all.
-    /// Returns what remains granted.
+    /// Denies the optional permissions if the user granted only the required ones, and otherwise
+    /// all. Returns what remains granted.
     pub(crate) fn deny(
         &self,
         path: &Path,
         package: &Package,
         status: GrantStatus,
     ) -> Result<Extent> {
-        let extent = match status {
-            GrantStatus::Answered(Extent::Needed | Extent::Least) => Extent::Least,
-            _ => Extent::None,
-        };
         let mut grants = self.grants()?;
+        let is_partial = matches!(
+            status,
+            GrantStatus::Answered(Extent::Needed | Extent::Least)
+        );
+        let extent = if is_partial && grants.has_answer(&package.manifest.id) {
+            Extent::Least
+        } else {
+            Extent::None
+        };
         if status == GrantStatus::GrantedDev {
             // A development grant would override the denial.
             grants.revoke(&package.manifest.id, path)?;
@@ -100,7 +105,7 @@ impl PackageManager {
         let mut grants = self.grants()?;
         grants.revoke(&package.manifest.id, path)?;
         // Without any answer, the default would grant it again.
-        if package.is_granted_by_default() {
+        if package.default_extent().is_some() {
             grants.record(package, Extent::None)?;
         }
         Ok(())

@@ -5,7 +5,7 @@ use std::path::Path;
 use super::bundled;
 use super::manifest::Manifest;
 use super::watch::Contents;
-use crate::tools::permissions::grants::{Applicant, GrantKey};
+use crate::tools::permissions::grants::{Applicant, Extent, GrantKey};
 
 /// Identifies a version without holding the component's bytes.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -50,12 +50,12 @@ impl Applicant for Package {
         }
     }
 
-    fn inherits(&self, earlier_permissions: &str, is_partial: bool) -> bool {
-        bundled::asks_no_more(&self.manifest, earlier_permissions, is_partial)
-            && bundled::is_bundled(&self.manifest, &self.sha256)
+    fn inherit(&self, earlier_permissions: &str, answer: Extent) -> Option<Extent> {
+        bundled::inherit(&self.manifest, earlier_permissions, answer)
+            .filter(|_| bundled::is_bundled(&self.manifest, &self.sha256))
     }
 
-    fn is_granted_by_default(&self) -> bool {
-        bundled::is_granted_by_default(&self.manifest, &self.sha256)
+    fn default_extent(&self) -> Option<Extent> {
+        bundled::default_extent(&self.manifest, &self.sha256)
     }
 }

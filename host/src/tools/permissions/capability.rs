@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use apex_core::protocol::v2::wording::OPTIONAL_MARK;
 use apex_core::text::wildcard;
 use apex_wasi::network::{self, Endpoint};
 
@@ -156,7 +157,7 @@ impl fmt::Display for Permission {
             write!(f, " in {}", self.directory)?;
         }
         if self.is_optional {
-            f.write_str(" (optional)")?;
+            f.write_str(OPTIONAL_MARK)?;
         }
         if !self.reason.is_empty() {
             write!(f, ": {}", self.reason)?;

@@ -18,12 +18,12 @@ const FILE_LEN_MAX: u64 = 4 << 20;
 pub(crate) trait Applicant {
     fn key(&self) -> GrantKey;
 
-    /// Returns whether an answer for an earlier version, with this hash of its permissions, still
-    /// applies. With `is_partial` that answer granted only the required permissions.
-    fn inherits(&self, earlier_permissions: &str, is_partial: bool) -> bool;
+    /// Returns what an answer for an earlier version, with this hash of its permissions, means for
+    /// this one, if it still applies.
+    fn inherit(&self, earlier_permissions: &str, answer: Extent) -> Option<Extent>;
 
-    /// Returns whether it may run before the user has answered.
-    fn is_granted_by_default(&self) -> bool;
+    /// Returns what it is granted before the user has answered, if anything.
+    fn default_extent(&self) -> Option<Extent>;
 }
 
 /// What an answer applies to.
@@ -178,20 +178,25 @@ impl Grants {
         let key = tool.key();
         let of_id = || self.file.grants.iter().filter(|grant| grant.id == key.id);
         let is_dev = self.is_dev(path);
-        let answer = of_id().find(|grant| grant.matches(&key)).or_else(|| {
+        let exact = of_id().find(|grant| grant.matches(&key));
+        let answer = exact.map(|grant| grant.extent).or_else(|| {
             let latest = of_id().next_back().filter(|_| !is_dev)?;
-            let is_partial = matches!(latest.extent, Extent::Needed | Extent::Least);
-            tool.inherits(&latest.wants, is_partial).then_some(latest)
+            tool.inherit(&latest.wants, latest.extent)
         });
-        match answer.map(|grant| grant.extent) {
+        match answer {
             None | Some(Extent::None) if is_dev => GrantStatus::GrantedDev,
             Some(extent) => GrantStatus::Answered(extent),
             None if of_id().any(|grant| grant.extent != Extent::None) => GrantStatus::Changed,
-            None if of_id().next().is_none() && tool.is_granted_by_default() => {
-                GrantStatus::Answered(Extent::All)
-            }
-            None => GrantStatus::Unknown,
+            None if self.has_answer(&key.id) => GrantStatus::Unknown,
+            None => tool
+                .default_extent()
+                .map_or(GrantStatus::Unknown, GrantStatus::Answered),
         }
+    }
+
+    /// Returns whether the user has answered for any version of a tool.
+    pub(crate) fn has_answer(&self, id: &str) -> bool {
+        self.file.grants.iter().any(|grant| grant.id == id)
     }
 
     fn is_dev(&self, path: &Path) -> bool {

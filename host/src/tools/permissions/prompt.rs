@@ -2,6 +2,8 @@
 
 use std::borrow::Borrow;
 
+use apex_core::protocol::v2::wording::OPTIONAL_MARK;
+
 use super::capability::{Cap, HERE, OPEN_PROJECT, Permission, TRUSTED_PROJECT};
 
 /// Returns one line that says what a permission allows, followed by the author's reason.
@@ -9,8 +11,7 @@ use super::capability::{Cap, HERE, OPEN_PROJECT, Permission, TRUSTED_PROJECT};
 pub fn describe(want: &Permission) -> String {
     let mut line = action(want);
     if want.is_optional {
-        // UIs look for this marker to offer `Grant NAME needed`.
-        line.push_str(" (optional)");
+        line.push_str(OPTIONAL_MARK);
     }
     if !want.reason.is_empty() {
         line.push_str(": ");

@@ -23,9 +23,24 @@ pub(crate) enum TrustError {
     Untrusted {
         shown: PathBuf,
         program: String,
-        /// The project to ask about, if the user has not decided.
-        undecided: Option<PathBuf>,
+        /// The directory that a decision applies to.
+        root: PathBuf,
+        cause: Cause,
     },
+}
+
+/// Why a directory is not trusted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Cause {
+    Undecided,
+    /// Also undecided, but tools may not ask about a directory such as the user's home.
+    NotProject,
+    Denied,
+}
+
+/// Returns the line that tells the user why a tool needs trust.
+pub(crate) fn reason(tool: &str, program: &str) -> String {
+    format!("{tool} wants to run {program}")
 }
 
 /// Returns the trusted root of a canonical directory. `given` is the directory before links were
@@ -46,9 +61,12 @@ pub(crate) fn check(
     Err(TrustError::Untrusted {
         shown: if given.starts_with(root) { root } else { given }.into(),
         program: visible(program, 100),
-        undecided: project
-            .filter(|_| status == TrustStatus::Undecided)
-            .map(Path::to_owned),
+        root: root.into(),
+        cause: match (status, project) {
+            (TrustStatus::Undecided, Some(_)) => Cause::Undecided,
+            (TrustStatus::Undecided, None) => Cause::NotProject,
+            _ => Cause::Denied,
+        },
     })
 }
 
@@ -57,6 +75,8 @@ pub(crate) struct TrustGate<Q> {
     store: Option<TrustStore>,
     changes: Option<watch::Receiver<()>>,
     questions: Vec<(PathBuf, Q)>,
+    /// The roots in which the tool was refused without a question, oldest first.
+    refused: Vec<PathBuf>,
 }
 
 impl<Q> TrustGate<Q> {
@@ -65,6 +85,7 @@ impl<Q> TrustGate<Q> {
             changes: store.as_ref().map(TrustStore::subscribe),
             store,
             questions: Vec::new(),
+            refused: Vec::new(),
         }
     }
 
@@ -86,6 +107,23 @@ impl<Q> TrustGate<Q> {
     pub(crate) fn asked(&mut self, root: PathBuf, question: Q) -> Option<Q> {
         self.questions.push((root, question));
         (self.questions.len() > QUESTION_COUNT_MAX).then(|| self.questions.remove(0).1)
+    }
+
+    /// Notes a refusal, so that the tool can be told if the user decides otherwise.
+    pub(crate) fn refused(&mut self, root: PathBuf) {
+        self.refused.retain(|other| *other != root);
+        self.refused.push(root);
+        if self.refused.len() > QUESTION_COUNT_MAX {
+            self.refused.remove(0);
+        }
+    }
+
+    /// Removes and returns the refused roots that are now trusted.
+    pub(crate) fn take_reconsidered(&mut self) -> Vec<PathBuf> {
+        let refused = std::mem::take(&mut self.refused).into_iter();
+        let (trusted, refused) = refused.partition(|root| self.is_trusted(root));
+        self.refused = refused;
+        trusted
     }
 
     pub(crate) fn is_trusted(&self, root: &Path) -> bool {

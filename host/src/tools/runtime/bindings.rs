@@ -55,6 +55,10 @@ impl Code {
 }
 
 impl Error {
+    pub(super) const fn is(&self, code: Code) -> bool {
+        self.code == code as u32
+    }
+
     /// Tells the tool that the same call may succeed later.
     pub(super) const fn retryable(mut self) -> Self {
         self.retry = true;

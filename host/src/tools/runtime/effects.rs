@@ -32,6 +32,8 @@ pub(super) enum Effect {
     KillChild(u64),
     /// Asks the user whether a program may run the code of the project at this root.
     AskTrust(PathBuf, String),
+    /// Tells the tool if the user comes to trust this root, about which it may not ask.
+    AwaitTrust(PathBuf),
     /// The import that queues an action must limit how many there are.
     Run(Action),
     /// Like `Run`, once the tool's earlier proposals are decided.

@@ -6,14 +6,16 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use apex_core::ids::{AttachmentId, BufferId, Version, ViewId, WindowId};
+use apex_core::limits::MESSAGE_LEN_MAX;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::state::State;
 use apex_core::protocol::request::Request;
+use apex_core::protocol::v2::extension::overlay::Obstacle;
 use apex_wasi::data::Data;
 use tokio::time::Instant;
 use wasmtime_wasi::WasiCtxBuilder;
 
-use super::bindings::{Code, Result, check_limit, missing};
+use super::bindings::{Code, Error, Result, check_limit, missing};
 use super::children::Children;
 use super::decorator::Decorator;
 use super::effects::{Action, Effect};
@@ -23,10 +25,11 @@ use super::repositories::RepositoryWatches;
 use super::requests::{Pending, REQUEST_COUNT_MAX, Requests};
 use crate::channels::session_link::SessionLink;
 use crate::channels::tool_port::ToolPort;
+use crate::storage::files::name_of;
 use crate::tools::log::{Printed, ToolLog, visible};
 use crate::tools::permissions::capability::Cap;
 use crate::tools::permissions::live::Permissions;
-use crate::tools::permissions::trust_gate::{self, TrustError};
+use crate::tools::permissions::trust_gate::{self, Cause, TrustError};
 use crate::tools::{interface, limits};
 use crate::trust::TrustStore;
 
@@ -74,6 +77,8 @@ pub struct Guest {
     pub(super) effects: Vec<Effect>,
     /// The last warning logged in this call, for the command that the call finishes next.
     pub(super) warning: Option<String>,
+    /// The first failed check of trust in this call, for a command that fails because of it.
+    lack_of_trust: Option<Obstacle>,
     /// The number of undecided proposals, including those of this call.
     pub(super) undecided: usize,
     /// Deadlines by tag. A timer has none until the call that set it has returned.
@@ -95,6 +100,7 @@ impl Guest {
             state,
             effects: Vec::new(),
             warning: None,
+            lack_of_trust: None,
             undecided: 0,
             timers: BTreeMap::new(),
             line_ends: BTreeMap::new(),
@@ -121,6 +127,7 @@ impl Guest {
     pub(super) fn begin_call(&mut self) {
         self.effects.clear();
         self.warning = None;
+        self.lack_of_trust = None;
         self.identity.log.begin_call();
     }
 
@@ -160,22 +167,50 @@ impl Guest {
 
     /// Like [`trust_gate::check`]. If the user has not decided, queues a question.
     pub(super) fn check_trust(&mut self, dir: &Path, given: &Path, name: &str) -> Result<PathBuf> {
-        trust_gate::check(self.identity.trust.as_ref(), dir, given, name).map_err(|why| {
-            let message = why.to_string();
-            match why {
-                TrustError::InvalidFile => Code::Failed.error(message),
-                TrustError::Untrusted {
-                    undecided: Some(root),
-                    program,
-                    ..
-                } => {
-                    // At the limit the tool gets the same error, and asks when it retries.
-                    drop(self.request(Effect::AskTrust(root, program)));
-                    Code::PendingGrant.error(message)
-                }
-                TrustError::Untrusted { .. } => Code::NotGranted.error(message),
-            }
-        })
+        let why = match trust_gate::check(self.identity.trust.as_ref(), dir, given, name) {
+            Ok(root) => return Ok(root),
+            Err(why) => why,
+        };
+        let message = why.to_string();
+        let TrustError::Untrusted {
+            root,
+            program,
+            cause,
+            ..
+        } = why
+        else {
+            return Err(Code::Failed.error(message));
+        };
+        self.lack_of_trust.get_or_insert(match cause {
+            Cause::Denied => Obstacle::Distrusted,
+            Cause::Undecided | Cause::NotProject => Obstacle::Undecided {
+                root: name_of(&root),
+                reason: trust_gate::reason(&self.identity.tool, &program),
+            },
+        });
+        let (code, effect) = match cause {
+            Cause::Undecided => (Code::PendingGrant, Effect::AskTrust(root, program)),
+            Cause::NotProject | Cause::Denied => (Code::NotGranted, Effect::AwaitTrust(root)),
+        };
+        // At the limit the tool gets the same error, and asks when it retries.
+        drop(self.request(effect));
+        Err(code.error(message))
+    }
+
+    /// Tells a command's UI that it has finished. Returns its error, unless the UI deals with that.
+    pub(super) fn end_command(&mut self, call: u64, error: Option<Error>) -> Option<String> {
+        let error = error.and_then(|error| {
+            let message = visible(&error.message, MESSAGE_LEN_MAX);
+            let obstacle = if error.is(Code::NotGranted) || error.is(Code::PendingGrant) {
+                self.lack_of_trust.clone()
+            } else {
+                error.is(Code::Unsupported).then_some(Obstacle::Unsupported)
+            };
+            let is_passed = obstacle.is_some_and(|it| self.overlays.block(call, &message, it));
+            (!is_passed).then_some(message)
+        });
+        self.overlays.end_command(call);
+        error
     }
 
     pub(super) fn count_effects(&self, is_counted: impl Fn(&Effect) -> bool) -> usize {

@@ -9,6 +9,7 @@ mod desk;
 mod editor;
 mod files;
 mod overlays;
+mod permissions;
 mod process;
 mod project;
 mod repository;

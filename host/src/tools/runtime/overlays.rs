@@ -5,8 +5,9 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use apex_core::ids::AttachmentId;
 use apex_core::model::entry::Exec;
+use apex_core::protocol::features::{Feature, Features};
 use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
-use apex_core::protocol::v2::extension::overlay::{CompletionRequest, Event, Update};
+use apex_core::protocol::v2::extension::overlay::{CompletionRequest, Event, Obstacle, Update};
 
 use super::bindings::{Code, Result};
 use crate::channels::tool_channel::Channel;
@@ -47,6 +48,7 @@ pub(super) struct Completing {
 struct Command {
     call: u64,
     ui: AttachmentId,
+    features: Features,
     /// Taken when the command finishes.
     name: Option<String>,
 }
@@ -63,14 +65,32 @@ pub(super) struct Overlays {
 }
 
 impl Overlays {
-    /// Notes a command that a UI has run.
-    pub(super) fn begin_command(&mut self, name: &str, exec: &Exec) {
+    /// Notes a command that a UI with these features has run.
+    pub(super) fn begin_command(&mut self, name: &str, exec: &Exec, features: Features) {
         self.commands.push_front(Command {
             call: exec.id.raw(),
             ui: exec.asked_by,
+            features,
             name: Some(name.into()),
         });
         self.commands.truncate(RECENT_COUNT_MAX);
+    }
+
+    /// Passes a command's error to its UI. Returns false if no UI that understands this ran it.
+    pub(super) fn block(&mut self, call: u64, error: &str, obstacle: Obstacle) -> bool {
+        let mut commands = self.commands.iter();
+        let found =
+            commands.find(|it| it.call == call && it.features.has(Feature::BlockedCommands));
+        let Some((ui, name)) = found.and_then(|it| Some((it.ui, it.name.clone()?))) else {
+            return false;
+        };
+        let blocked = Update::CommandBlocked {
+            name,
+            error: error.into(),
+            obstacle,
+        };
+        self.outbox.push((Some(ui), blocked));
+        true
     }
 
     pub(super) fn end_command(&mut self, call: u64) {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 use std::time::Duration;
 
-use apex_sdk::{BufferId, Level, Progress, Result, desk, editor, session};
+use apex_sdk::{BufferId, Error, ErrorKind, Level, Progress, Result, desk, editor, session};
 use lsp_types::TextEdit;
 use lsp_types::request::{Formatting, Request as _};
 use serde_json::json;
@@ -26,11 +26,22 @@ const UPDATE_COUNT_MAX: usize = 8;
 pub async fn run(context: &Context) -> Result {
     let server = match put_formatter(&context.servers, &context.document) {
         Some(server) => server,
-        None => context.server(Formatting::METHOD).await?,
+        None => context
+            .server(Formatting::METHOD)
+            .await
+            .map_err(without_server)?,
     };
     let transaction = Transaction::new(server.snapshot());
     let changes = request(server, &context.document).await?;
     report(&context.call, &transaction.apply(changes).await?)
+}
+
+/// Marks the reason that no server formats a file, so that the UI tries `fmt` instead.
+pub fn without_server(error: Error) -> Error {
+    if error.is_not_allowed() {
+        return error;
+    }
+    Error::new(ErrorKind::Unsupported, error.message)
 }
 
 async fn request(server: &Server, document: &Document) -> Result<Vec<DocumentChange>> {

@@ -63,6 +63,10 @@ async fn supervise(server: &Rc<Server>) -> String {
     loop {
         let child = match Child::spawn(&server.config.command, &server.root) {
             Ok(child) => child,
+            Err(error) if error.is_not_allowed() => {
+                server.lacks_trust.set(true);
+                return error.message;
+            }
             Err(error) => return format!("{}; then run `Lsp restart`", error.message),
         };
         let started = Instant::now();

@@ -67,6 +67,8 @@ const TABLE: &[(&str, &[Row])] = &[
         call("jump-back", "Ctrl-O", "go back to before the last jump", |ui, ws| ui.jump(ws, true)),
         call("jump-forward", "Alt-I", "go forward in the jump history",
             |ui, ws| ui.jump(ws, false)),
+        call("trust-question", "Alt-Shift-Y, Alt-Shift-N", "show the question about trust again",
+            |ui, ws| ui.overlays.trust.reopen(ws)),
         command("build", "Alt-B", "build the project", "Build"),
         command("next-error", "Alt-.", "go to the next error or location", "NextError"),
         command("previous-error", "Alt-,", "go to the previous error or location", "PrevError"),

@@ -10,6 +10,7 @@ mod preview;
 mod query;
 mod sources;
 mod unlisted;
+mod waiting;
 
 use apex_config::settings::Setting;
 use apex_core::exec::{self, Invocation, UiCommand};
@@ -51,6 +52,8 @@ enum Owner {
     Expected {
         command: ToolCommand,
         unsent: Option<Invocation>,
+        /// The request that finds out why it has not started.
+        inquiry: Option<RequestId>,
     },
     Tool {
         tool: AttachmentId,
@@ -103,6 +106,7 @@ impl Dialogs {
             Some(Owner::Expected {
                 command,
                 unsent: None,
+                ..
             }) => self.late.cancel(command),
             _ => {}
         }
@@ -199,38 +203,20 @@ impl Dialogs {
         let is_offered = command.is_offered(ws);
         if !is_offered || command.opens_dialog(ws) {
             let (title, origin) = (command.line.clone(), tools::badge(&command.tool));
-            let status = waiting_status(ws, &command);
+            let status = waiting::status(ws, &command);
             let unsent = (!is_offered).then(|| invocation.clone());
-            let dialog = self.show(ws, &title, Shape::Line, Owner::Expected { command, unsent });
+            let inquiry = (!is_offered).then(|| waiting::list_tools(ws));
+            let owner = Owner::Expected {
+                command,
+                unsent,
+                inquiry,
+            };
+            let dialog = self.show(ws, &title, Shape::Line, owner);
             dialog.picker.status = status;
             dialog.picker.origin = origin;
             self.late.on_command();
         }
         is_offered.then_some(invocation)
-    }
-
-    /// Catches the query after a key of the bundled `find` while that is being built or is missing.
-    pub(super) fn on_unbound(&mut self, ws: &mut Workspace, input: &Input) {
-        let Input::Key(key) = input else { return };
-        let name = match key.code {
-            _ if self.is_open() || ws.session.is_acme() => return,
-            Code::Char('p') if key.ctrl => "Files",
-            Code::Char('/') if key.alt => "Grep",
-            _ => return,
-        };
-        if !exec::is_tool_command(ws.state(), name) {
-            let command = ToolCommand {
-                tool: "find".into(),
-                line: name.into(),
-            };
-            let status = waiting_status(ws, &command);
-            let unsent = Some(Invocation::Command {
-                view: ws.command_view(),
-                text: name.into(),
-            });
-            let dialog = self.show(ws, name, Shape::Line, Owner::Expected { command, unsent });
-            dialog.picker.status = status;
-        }
     }
 
     /// Returns whether input must wait for the dialog or its items.
@@ -298,7 +284,10 @@ impl Dialogs {
             self.disconnect(ws, None);
         }
         let dialog = self.open.as_mut()?;
-        if let Owner::Expected { command, unsent } = &mut dialog.owner {
+        if let Owner::Expected {
+            command, unsent, ..
+        } = &mut dialog.owner
+        {
             let invocation = unsent.take_if(|_| command.is_offered(ws))?;
             if command.opens_dialog(ws) {
                 // Running it opens a new placeholder, which must not count as cancelling this one.
@@ -392,6 +381,19 @@ impl Dialogs {
     ) {
         let Some(dialog) = &mut self.open else { return };
         dialog.picker.on_reply(request, answer);
+        if let Owner::Expected {
+            command,
+            unsent: Some(_),
+            inquiry,
+        } = &dialog.owner
+            && *inquiry == Some(request)
+            && let Ok(Answer::Tools(all)) = answer
+        {
+            match waiting::explain(&command.tool, all) {
+                Ok(status) => dialog.picker.status = status,
+                Err(remedy) => dialog.abandon(&remedy),
+            }
+        }
         if let Owner::Sessions(id, name) = &dialog.owner
             && *id == request
         {
@@ -603,22 +605,6 @@ impl Dialog {
                 },
             );
         }
-    }
-}
-
-/// Explains why keys have no effect yet, and how to get the keyboard back.
-fn waiting_status(ws: &Workspace, command: &ToolCommand) -> String {
-    let tool = &command.tool;
-    match ws
-        .state()
-        .meta()
-        .grants
-        .get(tool)
-        .map(|grant| grant.is_granted)
-    {
-        _ if command.is_offered(ws) => "waiting for the tool; Esc cancels".into(),
-        Some(None) => format!("{tool} needs permission; press Esc, then run Grants"),
-        _ => format!("{tool} is not running (see `apex tools`); keys wait for it, Esc cancels"),
     }
 }
 

@@ -1,6 +1,7 @@
-//! The `+Grants` and `+Trust` windows, which list the session's unanswered questions.
+//! The `+Grants` and `+Trust` windows, which list the session's unanswered questions. They open by
+//! themselves only with the acme preset.
 
-use apex_core::exec::TRUST_WINDOW;
+use apex_core::exec::{ON_SAVE_TOOLS, TRUST_WINDOW};
 use apex_core::model::entry::MetaOp;
 use apex_core::model::meta::Grant;
 use apex_core::model::records::{Question, TRUST_QUESTION};
@@ -41,10 +42,29 @@ pub(super) fn show_grants(ws: &mut Workspace) {
     update_questions(ws, GRANTS_WINDOW, &questions(ws), GRANTS_ROWS_MAX);
 }
 
-/// Returns the line that stands in for `+Grants` until the user opens it.
-pub(super) fn grants_notice(ws: &Workspace) -> Option<String> {
-    let grants = ws.state().meta().grants.values();
-    let tools = match grants.filter(|grant| grant.is_granted.is_none()).count() {
+/// Returns the line that reminds the user of unanswered questions.
+pub(super) fn reminder(ws: &Workspace) -> Option<String> {
+    trust_reminder(ws).or_else(|| grants_reminder(ws))
+}
+
+/// `Trust` acts on the project of the current window, so other projects are not mentioned.
+fn trust_reminder(ws: &Workspace) -> Option<String> {
+    let is_here = |root: &str| {
+        let directory = ws.directory(ws.command_view());
+        let below = directory.strip_prefix(root);
+        below.is_some_and(|below| below.is_empty() || below.starts_with('/'))
+    };
+    let mut questions = TRUST_QUESTION.members(ws.state().meta());
+    let is_due = !ws.session.is_acme() && questions.any(|(_, question)| is_here(question.root));
+    is_due.then(|| "project not trusted (Alt-X Trust)".into())
+}
+
+fn grants_reminder(ws: &Workspace) -> Option<String> {
+    let grants = ws.state().meta().grants.iter();
+    let open = grants.filter(|(tool, grant)| {
+        grant.is_granted.is_none() && !ON_SAVE_TOOLS.contains(&tool.as_str())
+    });
+    let tools = match open.count() {
         0 => return None,
         1 => "1 tool needs".into(),
         count => format!("{count} tools need"),
@@ -60,6 +80,9 @@ fn update_grants(ws: &mut Workspace) {
 }
 
 fn update_trust(ws: &mut Workspace) {
+    if !ws.session.is_acme() && ws.state().buffer_named(TRUST_WINDOW).is_none() {
+        return;
+    }
     let members = TRUST_QUESTION.members(ws.state().meta());
     let mut questions: Vec<_> = members.map(|(_, question)| question).collect();
     // Several tools may ask about one project. Their keys are adjacent.

@@ -21,6 +21,8 @@ pub(super) struct Resave {
     /// The user's latest command for a tool, until it finishes.
     running: Option<ToolCommand>,
     save: Option<Save>,
+    /// Whether the next command takes the place of the running one.
+    is_handed_over: bool,
 }
 
 #[derive(Debug)]
@@ -37,8 +39,15 @@ impl Resave {
         self.save = None;
     }
 
+    /// Keeps the save for the next command, which finishes the job of the running one.
+    pub(super) fn hand_over(&mut self) {
+        self.is_handed_over = self.running.take().is_some();
+    }
+
     pub(super) fn on_command(&mut self, ws: &Workspace, invocation: &Invocation) {
-        self.cancel();
+        if !std::mem::take(&mut self.is_handed_over) {
+            self.cancel();
+        }
         if let Some(command) = ToolCommand::of(ws, invocation) {
             self.running = Some(command);
         } else if self.running.is_some() {

@@ -5,7 +5,7 @@ mod held;
 use std::collections::{BTreeMap, VecDeque};
 
 use apex_core::exec::{self, Engine, Env, Invocation, Kind, UiCommand};
-use apex_core::ids::{Millis, Shard, ViewId};
+use apex_core::ids::{AttachmentId, Millis, Shard, ViewId};
 use apex_core::model::entry::MetaOp;
 use apex_core::protocol::v2::extension::channel::ToUi;
 use apex_core::protocol::v2::extension::overlay::Update;
@@ -28,6 +28,7 @@ use super::intent::{Intent, focused_edit};
 use super::jumps::Jumps;
 use super::macros::{Macros, Step};
 use super::notices::Notices;
+use super::obstacles::{Failure, Obstacles, Remedy};
 use super::overlay::Context;
 use super::overlay::prompt::{History, Prompt};
 use super::overlay::stack::{Outcome, Overlays};
@@ -42,7 +43,7 @@ use super::task::Task;
 use super::terminal::{self, TerminalInput, attention, win};
 use super::themes::Themes;
 use super::workspace::Workspace;
-use super::{file_row, key_help, panes, questions, settings, status, windows};
+use super::{file_row, key_help, panes, questions, settings, status, tools, windows};
 use crate::input::key::Key;
 use crate::input::{Action, Button, Edit, Input, Motion, Mouse, MouseKind, MouseReport};
 use crate::layout::tree::Axis;
@@ -78,6 +79,7 @@ pub(super) struct Router {
     pub(super) panel: Panel,
     recent_files: RecentFiles,
     resave: Resave,
+    obstacles: Obstacles,
     exit_guard: ExitGuard,
 }
 
@@ -300,6 +302,7 @@ impl Router {
                 self.editor.end_undo_step();
             }
             self.jumps.on_input();
+            self.obstacles.on_input();
             self.resave.cancel();
         }
         let was_searching = self.overlays.search.is_open();
@@ -310,7 +313,10 @@ impl Router {
         };
         let input = match self.overlays.handle(&mut cx, raw, bound) {
             Outcome::Used(intent) => return self.route(ws, intent),
-            Outcome::Left(None) => return self.overlays.dialogs.on_unbound(ws, raw),
+            Outcome::Left(None) => {
+                let command = tools::command_for_unbound(ws, raw);
+                return self.route(ws, command.filter(|_| !self.overlays.dialogs.is_open()));
+            }
             Outcome::Left(Some(input)) => input,
         };
         if was_searching {
@@ -499,6 +505,7 @@ impl Router {
                 help.follow(ws, config, view, at.q0);
             }
             Intent::Run(invocation) => {
+                let invocation = self.obstacles.admit(ws, invocation);
                 if let Some(picker) = dialog::built_in(ws, &invocation) {
                     self.route_ui_command(ws, ws.command_view(), picker);
                 } else if let Some(invocation) = self.overlays.dialogs.admit(ws, invocation) {
@@ -675,6 +682,39 @@ impl Router {
         if self.overlays.assist.advance(ws) {
             self.completer.complete_at_cursor(ws);
         }
+        let is_busy = self.overlays.has_keyboard() || !self.gate.is_empty();
+        self.overlays.trust.advance(ws, is_busy);
+    }
+
+    /// Follows up on the end of a tool's command.
+    fn route_result(&mut self, ws: &mut Workspace, tool: AttachmentId, update: &Update) {
+        let next = match update {
+            Update::CommandFinished(name) => {
+                self.obstacles.on_finished(name);
+                self.resave.on_finished(ws, tool, name)
+            }
+            Update::CommandBlocked {
+                name,
+                error,
+                obstacle,
+            } => {
+                let failure = Failure {
+                    error: format!("{}: {error}", tools::name(ws, tool)),
+                    obstacle: obstacle.clone(),
+                };
+                match self.obstacles.on_blocked(ws, name, failure) {
+                    Some(Remedy::Ask(question)) => return self.overlays.trust.ask(question),
+                    Some(Remedy::HandOver(invocation)) => {
+                        self.resave.hand_over();
+                        Some(invocation)
+                    }
+                    Some(Remedy::Report(invocation)) => Some(invocation),
+                    None => None,
+                }
+            }
+            _ => None,
+        };
+        self.route(ws, next.map(Intent::Run));
     }
 
     pub(super) fn route_channel(&mut self, ws: &mut Workspace, received: Received) {
@@ -688,10 +728,7 @@ impl Router {
             }
             Received::Message(ToUi::ToolStopped(tool)) => Some(tool),
             Received::Message(ToUi::Overlay(tool, update)) => {
-                if let Update::CommandFinished(name) = &update {
-                    let save = self.resave.on_finished(ws, tool, name);
-                    self.route(ws, save.map(Intent::Run));
-                }
+                self.route_result(ws, tool, &update);
                 if let Some(update) = self.overlays.assist.on_update(ws, tool, update) {
                     self.overlays
                         .dialogs

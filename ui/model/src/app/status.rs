@@ -34,7 +34,7 @@ pub(super) fn line(
         return alone(status);
     }
     let notice = notices.status(ws.geometry.size.width);
-    let notice = notice.or_else(|| questions::grants_notice(ws).map(plain));
+    let notice = notice.or_else(|| questions::reminder(ws).map(plain));
     let annotation = selection_count(ws)
         .or_else(|| diagnostic_status(ws))
         .map(plain);

@@ -31,6 +31,7 @@ mod search;
 mod snippets;
 mod terminals;
 mod themes;
+mod trust;
 mod windows;
 
 use std::collections::{BTreeMap, VecDeque};

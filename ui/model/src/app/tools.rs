@@ -1,15 +1,19 @@
 //! What the session's settings say about tools' overlays, and how to reach them.
 
+pub(super) mod bundled;
+
 use apex_core::exec::search::{is_word, run_at};
 use apex_core::exec::{self, Invocation};
 use apex_core::ids::AttachmentId;
-use apex_core::model::records;
 use apex_core::model::state::State;
+use apex_core::model::{preset, records};
 use apex_core::protocol::v2::extension::channel::ToTool;
 use apex_core::protocol::v2::extension::overlay::Event;
 
 use super::channel;
+use super::intent::Intent;
 use super::workspace::Workspace;
+use crate::input::Input;
 
 pub(super) fn send(ws: &mut Workspace, tool: AttachmentId, event: Event) {
     channel::send(&mut ws.session, ToTool::Overlay(tool, event));
@@ -41,8 +45,8 @@ pub(super) fn completion_providers(ws: &Workspace) -> Vec<AttachmentId> {
         .collect()
 }
 
-/// Returns the tool that has announced a key for a command but does not offer it yet. Such a
-/// command waits for the tool, and never reaches the shell.
+/// Returns the tool that has announced a key for a command, or is bundled with it, but does not
+/// offer it yet. Such a command waits for the tool, and never reaches the shell.
 pub(super) fn starting_tool<'a>(state: &'a State, name: &str) -> Option<&'a str> {
     let is_name = name.starts_with(char::is_uppercase) && name.chars().all(char::is_alphanumeric);
     if !is_name || exec::find(name).is_some() || state.meta().tool_of(name).is_some() {
@@ -58,6 +62,16 @@ pub(super) fn starting_tool<'a>(state: &'a State, name: &str) -> Option<&'a str>
                 .any(|command| command == Some(name))
                 .then_some(tool)
         })
+        // Users of acme may have scripts with these names.
+        .or_else(|| bundled::tool_of(name).filter(|_| !preset::is_acme(state)))
+}
+
+/// Returns the command of an unbound key that a bundled tool would bind if it were running.
+pub(super) fn command_for_unbound(ws: &Workspace, input: &Input) -> Option<Intent> {
+    let Input::Key(key) = input else { return None };
+    let name = bundled::command_for(*key)?;
+    starting_tool(ws.state(), name)?;
+    Some(Intent::command(ws.command_view(), name))
 }
 
 /// A command line that is meant for a tool.

@@ -3,6 +3,7 @@
 pub(crate) mod cursor;
 pub(crate) mod dialog;
 pub(crate) mod keys;
+pub(crate) mod question;
 
 use unicode_segmentation::UnicodeSegmentation as _;
 use unicode_width::UnicodeWidthStr as _;

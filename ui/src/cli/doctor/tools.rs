@@ -3,6 +3,7 @@
 use std::env;
 use std::path::{Path, PathBuf};
 
+use apex_core::exec::ON_SAVE_TOOLS;
 use apex_core::protocol::v2::ToolInfo;
 use rustix::fs::{Access, access};
 
@@ -53,6 +54,9 @@ fn check_tool(tool: &ToolInfo) -> Finding {
     } = tool;
     let argument = apex_core::text::name::quote(name);
     match state.as_str() {
+        "waiting" if ON_SAVE_TOOLS.contains(&name.as_str()) => Finding::ok(format!(
+            "{name}: off; `apex tool grant {name}` runs it on save"
+        )),
         "waiting" => Finding::warning(
             format!("{name} is waiting for your permission"),
             format!("read `apex tool wants {argument}`, then run `apex tool grant {argument}`"),

@@ -56,8 +56,8 @@ pub(super) async fn install(output: &mut Output) -> Result<(), CliError> {
         }
     }
     output.line(format_args!(
-        "installed {} in {}\nsyntax and find are granted; for the others run \
-         `apex tool grant NAME`",
+        "installed {} in {}\nto format and tidy on save, run `apex tool grant fmt` and \
+         `apex tool grant tidy`",
         TOOLS.join(", "),
         destination.display()
     ))

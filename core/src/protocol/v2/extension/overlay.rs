@@ -49,6 +49,25 @@ pub enum Update {
         is_incomplete: bool,
     },
     Resolved(Resolution),
+    /// A command that the UI ran has failed, and the UI may be able to help. The UI shows the
+    /// error if it cannot. `CommandFinished` follows.
+    CommandBlocked {
+        name: String,
+        error: String,
+        obstacle: Obstacle,
+    },
+}
+
+/// What kept a tool from running a command.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Obstacle {
+    /// The user has not decided whether to trust the project at `root`.
+    Undecided { root: String, reason: String },
+    /// The user has refused to trust the project.
+    Distrusted,
+    /// The tool cannot do this for the file, but another one might.
+    Unsupported,
 }
 
 /// The user's input to a tool's overlays.

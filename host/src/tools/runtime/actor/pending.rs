@@ -21,13 +21,15 @@ use super::registrations::Registrations;
 use crate::channels::reply::Delivery;
 use crate::storage::files::name_of;
 use crate::tools::log::visible;
-use crate::tools::permissions::trust_gate::TrustGate;
+use crate::tools::permissions::trust_gate::{self, TrustGate};
 use crate::tools::runtime::bindings::exports::commands::Command;
 use crate::tools::runtime::bindings::{Entry, Event};
 use crate::tools::runtime::changes;
 use crate::tools::runtime::effects::Action;
 use crate::tools::runtime::guest::Identity;
 
+/// The level of a notice that is listed, but not shown in the top row.
+const LISTED: u8 = 0;
 /// The level of a notice that reports a problem.
 const WARNING: u8 = 2;
 const COMMAND_LEN_MAX: usize = 64;
@@ -217,28 +219,34 @@ impl PendingRequests {
         self.send_removals();
     }
 
-    /// Publishes a new question. The notice reaches clients without a `+Trust` window.
+    /// Publishes a new question. The notice is for clients that do not show questions.
     pub(super) fn ask_trust(&mut self, path: PathBuf, program: &str) {
         if self.trust.is_asking(&path) {
             return;
         }
         let (root, tool) = (&name_of(&path), Arc::clone(&self.identity.tool));
-        let reason = &format!("{tool} wants to run {program}");
+        let reason = &trust_gate::reason(&tool, program);
         let record = records::TRUST_QUESTION.at((PathDigest::of(root), &tool));
         self.set(record.set(Question { root, reason }));
         let detail = visible(&format!("{reason} in {root}"), MESSAGE_LEN_MAX / 2);
-        // The top row of an 80-column screen shows 36 characters of the first line.
-        let notice = self.warn(format!("untrusted project: run `apex trust`\n{detail}"));
+        let text = format!("untrusted project: run `apex trust`\n{detail}");
+        let notice = self.identity.counters.notices.next();
+        self.notify(notice, LISTED, text);
         if let Some(oldest) = self.trust.asked(path, (record.clear(), notice)) {
             self.withdraw(oldest);
         }
     }
 
-    /// Withdraws the questions that the user has answered, and returns an event for each.
+    /// Withdraws the questions that the user has answered. Returns an event for each, and for each
+    /// refusal that the user has taken back.
     pub(super) fn take_trust_answers(&mut self) -> Vec<Arc<Entry>> {
-        let answered = self.trust.take_answered().into_iter();
-        let events = answered.map(|(root, is_trusted, question)| {
+        let reconsidered = self.trust.take_reconsidered().into_iter();
+        let mut answers: BTreeMap<_, _> = reconsidered.map(|root| (root, true)).collect();
+        for (root, is_trusted, question) in self.trust.take_answered() {
             self.withdraw(question);
+            answers.insert(root, is_trusted);
+        }
+        let events = answers.into_iter().map(|(root, is_trusted)| {
             let body = serde_json::json!({ "root": name_of(&root), "trusted": is_trusted });
             Entry::unlogged(Shard::Meta, Event::other("trust", &body))
         });

@@ -214,6 +214,7 @@ impl<'w, 'a> Worker<'w, 'a> {
                 Effect::RemoveRule(number) => pending.remove_rule(number),
                 Effect::Set(setting) => pending.set(setting),
                 Effect::AskTrust(root, program) => pending.ask_trust(root, &program),
+                Effect::AwaitTrust(root) => pending.trust.refused(root),
                 Effect::Print(call, text) => self.running.print(call, text, pending),
                 Effect::Finish(call, result) => self.running.finish(call, result, pending),
                 Effect::Follow(new) => patterns = Some(new),
@@ -432,8 +433,9 @@ impl<'w, 'a> Worker<'w, 'a> {
         self.enter();
         self.running.begin(exec, &self.feed.state);
         self.instance.guest().requests.begin_command(call);
-        if self.config.link.channel.is_subscribed(exec.asked_by) {
-            self.instance.guest().overlays.begin_command(name, exec);
+        if let Some(features) = self.config.link.channel.features(exec.asked_by) {
+            let overlays = &mut self.instance.guest().overlays;
+            overlays.begin_command(name, exec, features);
         }
         let executed = events::executed(exec, &self.feed.state);
         let answer = self.instance.run(name, &executed).await;
@@ -447,9 +449,8 @@ impl<'w, 'a> Worker<'w, 'a> {
         let guest = self.instance.guest();
         if !matches!(answer, Ok(false)) {
             guest.requests.output_lens.remove(&call);
-            let result = CommandResult::new(answer.err().map(|error| error.message));
+            let result = CommandResult::new(guest.end_command(call, answer.err()));
             self.running.finish(call, result, self.pending);
-            guest.overlays.end_command(call);
             self.flush_overlays();
         } else if guest.interface == interface::FIRST {
             let detached = CommandRequest::ToolDetached(exec.id);

@@ -106,12 +106,10 @@ impl wit::desk::Host for Guest {
 
     fn done(&mut self, call: u64, outcome: Result) {
         let is_running = self.requests.output_lens.remove(&call).is_some();
-        let error = outcome.err();
         let result = CommandResult {
-            error: error.map(|why| visible(&why.message, MESSAGE_LEN_MAX)),
+            error: self.end_command(call, outcome.err()),
             warning: self.warning.take_if(|_| is_running),
         };
-        self.overlays.end_command(call);
         self.queue_cancellation(Effect::Finish(call, result));
     }
 }

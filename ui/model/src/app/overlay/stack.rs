@@ -10,6 +10,7 @@ use crate::app::dialog::Dialogs;
 use crate::app::intent::Intent;
 use crate::app::search::Search;
 use crate::app::terminal::copy::CopyMode;
+use crate::app::trust::TrustPrompt;
 use crate::app::workspace::Workspace;
 use crate::input::Input;
 use crate::view::grid::Grid;
@@ -22,6 +23,7 @@ pub(crate) struct Overlays {
     pub(crate) assist: Assist,
     pub(crate) search: Search,
     pub(crate) dialogs: Dialogs,
+    pub(crate) trust: TrustPrompt,
     pushed: Vec<Box<dyn Overlay>>,
 }
 
@@ -35,7 +37,13 @@ pub(crate) enum Outcome {
 
 impl Overlays {
     fn layers(&self) -> impl Iterator<Item = &dyn Overlay> {
-        let fixed: [&dyn Overlay; 4] = [&self.copy_mode, &self.assist, &self.search, &self.dialogs];
+        let fixed: [&dyn Overlay; 5] = [
+            &self.copy_mode,
+            &self.assist,
+            &self.search,
+            &self.dialogs,
+            &self.trust,
+        ];
         let pushed = self.pushed.iter().map(|overlay| &**overlay as &dyn Overlay);
         fixed.into_iter().chain(pushed)
     }
@@ -64,11 +72,12 @@ impl Overlays {
         raw: &Input,
         mut bound: Option<Input>,
     ) -> Outcome {
-        let fixed: [&mut dyn Overlay; 4] = [
+        let fixed: [&mut dyn Overlay; 5] = [
             &mut self.copy_mode,
             &mut self.assist,
             &mut self.search,
             &mut self.dialogs,
+            &mut self.trust,
         ];
         for index in (0..fixed.len() + self.pushed.len()).rev() {
             let pushed = index.checked_sub(fixed.len());

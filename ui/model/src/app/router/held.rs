@@ -35,7 +35,7 @@ impl Router {
 
     /// Routes a new input, holds it, or takes it as a request to stop waiting.
     pub(crate) fn accept(&mut self, ws: &mut Workspace, startup: &mut Startup, input: Input) {
-        if self.interrupts_macro(ws, &input) {
+        if self.overlays.trust.on_arrival(ws, &input) || self.interrupts_macro(ws, &input) {
             return;
         }
         let is_behind = !self.follow_ups.is_empty() || self.macros.is_playing();

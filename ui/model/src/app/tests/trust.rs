@@ -1,0 +1,350 @@
+//! Commands that a tool cannot run yet, with the test playing the tools and the daemon's answers.
+
+use apex_core::model::records::{PathDigest, Question, TRUST_QUESTION};
+use apex_core::protocol::v2::extension::channel::ToUi;
+use apex_core::protocol::v2::extension::overlay::{Obstacle, Update};
+use apex_core::protocol::v2::extension::trust::Action;
+use apex_core::protocol::v2::{Query, ToolInfo};
+
+use super::*;
+use crate::app::channel::Received;
+
+const TITLE: &str = "Do you trust this project?";
+const YES: &str = "key Alt-Shift-Y";
+
+/// A UI on one file. The tools borrow the UI's own attachment and name.
+struct Rig {
+    world: World,
+    window: WindowId,
+}
+
+impl Rig {
+    fn new(commands: &[&str]) -> Self {
+        let mut world = World::new(80, 24);
+        let window = world.open("/t/a.py", "|");
+        let mut rig = Self { world, window };
+        for command in commands {
+            rig.set(&format!("command.{command}"), Some("ui1: does it"));
+        }
+        if !commands.is_empty() {
+            rig.set("keys.ui1", Some("F12 Def\nAlt-= Format"));
+        }
+        rig
+    }
+
+    fn set(&mut self, key: &str, value: Option<&str>) {
+        let (key, value) = (key.into(), value.map(Into::into));
+        let node = self.world.authority.node_mut();
+        node.append_meta(MetaOp::Setting { key, value }).unwrap();
+        self.world.pass(0);
+    }
+
+    /// Publishes or withdraws the question of a tool that wants to start by itself.
+    fn set_question(&mut self, root: &str, is_open: bool) {
+        let reason = "git wants to run git";
+        let record = TRUST_QUESTION.at((PathDigest::of(root), "git"));
+        let (key, value) = record.entry(Question { root, reason });
+        self.set(&key, is_open.then_some(&value));
+    }
+
+    fn act(&mut self, script: &str) -> String {
+        self.world.act(0, script);
+        self.world.shown(0, ViewId::Body(self.window))
+    }
+
+    fn shows(&self, text: &str) -> bool {
+        self.world.uis[0].app.grid().to_text().contains(text)
+    }
+
+    fn send(&mut self, update: Update) {
+        let app = &mut self.world.uis[0].app;
+        let tool = app.ws.node().attachment();
+        let message = Received::Message(ToUi::Overlay(tool, update));
+        app.router.route_channel(&mut app.ws, message);
+        self.world.update(0, Event::Due);
+        self.world.run();
+    }
+
+    fn block(&mut self, name: &str, obstacle: Obstacle) {
+        self.send(Update::CommandBlocked {
+            name: name.into(),
+            error: format!("no {name}"),
+            obstacle,
+        });
+        self.send(Update::CommandFinished(name.into()));
+    }
+
+    fn reply(&mut self, request: RequestId, answer: Answer) {
+        let answer = Ok(answer);
+        let reply = ServerMessage::Reply { request, answer };
+        self.world.event(0, Event::Message(reply));
+    }
+
+    /// Confirms and returns the decision that the UI has sent, if any.
+    fn decision(&mut self) -> Option<Action> {
+        let mut sent = std::mem::take(&mut self.world.uis[0].requests).into_iter();
+        let (id, action) = sent.find_map(|(id, request)| match request {
+            extension::Request::SetTrust {
+                action, directory, ..
+            } if directory == "/t" => Some((id, action)),
+            _ => None,
+        })?;
+        self.reply(id, Answer::Done);
+        Some(action)
+    }
+
+    /// Returns the commands that tools were given.
+    fn executed(&self) -> Vec<&str> {
+        let execs = self.world.authority.node().state().meta().execs.iter();
+        execs.map(|exec| exec.text.as_str()).collect()
+    }
+}
+
+fn undecided() -> Obstacle {
+    Obstacle::Undecided {
+        root: "/t".into(),
+        reason: "lsp wants to run pyright".into(),
+    }
+}
+
+#[test]
+fn a_yes_continues_the_command_and_a_no_does_not() {
+    for (key, action, count) in [("Y", Action::Trust, 2), ("N", Action::Deny, 1)] {
+        let mut rig = Rig::new(&["Def"]);
+        rig.act("key F12");
+        rig.block("Def", undecided());
+        assert!(rig.shows(TITLE) && !rig.shows("Alt-Shift-Y"));
+        rig.act("wait 400");
+        assert!(rig.shows("Alt-Shift-Y yes  Alt-Shift-N no  Esc later"));
+        assert!(rig.shows("/t  Def is waiting: lsp wants to run pyright"));
+        assert_eq!(rig.act(&format!("key Alt-Shift-{key}")), "|");
+        assert_eq!(rig.executed(), ["Def"], "the answer is stored first");
+        assert_eq!(rig.decision(), Some(action));
+        assert_eq!(rig.executed(), vec!["Def"; count]);
+        assert!(!rig.shows(TITLE) && !rig.world.uis[0].app.status().is_alarm);
+    }
+}
+
+#[test]
+fn typing_and_pasting_close_the_question_and_reach_the_file() {
+    for (script, text) in [
+        ("type y", "y|"),
+        ("type \\n", "\n|"),
+        ("paste Y", "Y|"),
+        ("key Esc", "|"),
+    ] {
+        let mut rig = Rig::new(&["Def"]);
+        rig.act("key F12");
+        rig.block("Def", undecided());
+        assert_eq!(rig.act(&format!("wait 400\n{script}\n{YES}")), text);
+        assert!(!rig.shows(TITLE));
+        assert_eq!(rig.decision(), None);
+    }
+}
+
+#[test]
+fn an_early_or_repeating_key_does_not_answer() {
+    let mut rig = Rig::new(&["Def"]);
+    rig.act("key F12");
+    rig.block("Def", undecided());
+    rig.act(&format!("{YES}\nwait 300\n").repeat(5));
+    assert!(rig.shows(TITLE));
+    assert_eq!(rig.decision(), None);
+}
+
+#[test]
+fn a_key_that_waited_for_the_tool_does_not_answer() {
+    let mut rig = Rig::new(&[]);
+    rig.set("keys.ui1", Some("F12 Def"));
+    rig.set_question("/t", true);
+    rig.act(&format!("wait 400\nkey F12\nwait 5000\n{YES}\nwait 5000"));
+    rig.set("command.Def", Some("ui1: does it"));
+    rig.block("Def", undecided());
+    rig.act("wait 5000");
+    assert_eq!(rig.executed(), ["Def"]);
+    assert_eq!(rig.decision(), None);
+}
+
+#[test]
+fn a_macro_does_not_repeat_an_answer() {
+    let mut rig = Rig::new(&["Def"]);
+    rig.world.input(0, Input::action("record-macro"));
+    rig.act("key F12");
+    rig.block("Def", undecided());
+    rig.act(&format!("wait 400\n{YES}"));
+    assert_eq!(rig.decision(), Some(Action::Trust));
+    rig.world.input(0, Input::action("record-macro"));
+    rig.world.input(0, Input::action("play-macro"));
+    rig.block("Def", undecided());
+    rig.act("wait 5000");
+    assert_eq!(rig.executed(), ["Def"; 3]);
+    assert_eq!(rig.decision(), None);
+}
+
+#[test]
+fn a_command_is_not_continued_after_the_user_has_moved_on() {
+    let mut rig = Rig::new(&["Def"]);
+    rig.act("key F12\ntype x");
+    rig.block("Def", undecided());
+    assert_eq!(
+        rig.world.status(0),
+        "Def needs a trusted project; run Trust"
+    );
+    rig.act("key F12");
+    rig.block("Def", undecided());
+    rig.act(&format!("wait 400\n{YES}\ntype x"));
+    assert_eq!(rig.decision(), Some(Action::Trust));
+    assert_eq!(rig.executed(), ["Def"; 2]);
+}
+
+#[test]
+fn a_refusal_is_explained_without_asking_again() {
+    let mut rig = Rig::new(&["Def"]);
+    rig.act("key F12");
+    rig.block("Def", Obstacle::Distrusted);
+    assert_eq!(
+        rig.world.status(0),
+        "Def needs a trusted project; run Trust"
+    );
+    assert!(!rig.shows(TITLE));
+}
+
+#[test]
+fn a_tools_own_question_appears_once_in_a_pause() {
+    let mut rig = Rig::new(&[]);
+    rig.act("type a");
+    rig.set_question("/t", true);
+    rig.act("wait 900\ntype b\nwait 900");
+    assert!(!rig.shows(TITLE));
+    rig.act("wait 100\nwait 400");
+    assert!(rig.shows("/t  git wants to run git, which can run the project's code"));
+    assert_eq!(rig.act("type c\nwait 60000"), "abc|");
+    assert!(!rig.shows(TITLE) && rig.world.text_of("+Trust").is_none());
+    assert_eq!(rig.world.status(0), "project not trusted (Alt-X Trust)");
+    rig.act(&format!("{YES}\nwait 600\n{YES}"));
+    assert!(rig.shows(TITLE), "its key brings it back");
+    assert_eq!(rig.decision(), None);
+    rig.set_question("/t", false);
+    assert_eq!(rig.world.status(0), "");
+}
+
+#[test]
+fn the_next_project_needs_its_own_answer_and_an_answer_elsewhere_ends_the_question() {
+    let mut rig = Rig::new(&[]);
+    rig.set_question("/t", true);
+    rig.set_question("/other", true);
+    rig.act("wait 400");
+    rig.set_question("/t", false);
+    assert!(rig.shows("/other") && !rig.shows("Alt-Shift-Y"));
+    rig.set_question("/other", false);
+    assert!(!rig.shows(TITLE));
+}
+
+#[test]
+fn the_acme_preset_asks_in_a_window() {
+    let mut rig = Rig::new(&[]);
+    rig.world.use_acme_preset();
+    rig.set_question("/t", true);
+    rig.act("wait 5000");
+    assert!(rig.world.text_of("+Trust").unwrap().contains("Distrust /t"));
+    assert!(!rig.shows("Alt-Shift-Y"));
+}
+
+#[test]
+fn the_question_fits_any_screen_and_holds_no_control_characters() {
+    for (width, height) in [(0, 0), (1, 1), (5, 2), (40, 9), (80, 24)] {
+        let mut rig = Rig::new(&[]);
+        rig.set_question(&format!("/{}\x1b\n\u{202e}end", "世".repeat(90)), true);
+        rig.world.event(0, Event::Resize(Size { width, height }));
+        rig.act("wait 400");
+        let screen = rig.world.uis[0].app.grid().to_text();
+        assert!(!screen.contains(['\x1b', '\u{202e}']));
+        assert!(width < 40 || screen.contains("end") && screen.contains("Alt-Shift-Y"));
+    }
+}
+
+#[test]
+fn format_falls_back_to_fmt_for_any_obstacle_and_without_lsp() {
+    for obstacle in [Obstacle::Unsupported, Obstacle::Distrusted, undecided()] {
+        let mut rig = Rig::new(&["Format", "Fmt"]);
+        rig.act("key Alt-=");
+        rig.block("Format", obstacle);
+        assert_eq!(rig.executed(), ["Format", "Fmt"]);
+        assert!(!rig.shows(TITLE) && rig.world.text_of("/t/+Errors").is_none());
+    }
+    let mut rig = Rig::new(&["Fmt"]);
+    rig.set("keys.ui1", None);
+    rig.act("key Alt-=");
+    assert_eq!(rig.executed(), ["Fmt"]);
+}
+
+#[test]
+fn without_a_formatter_format_asks_for_trust_and_then_gives_both_reasons() {
+    let mut rig = Rig::new(&["Format", "Fmt"]);
+    rig.act("key Alt-=");
+    rig.block("Format", undecided());
+    rig.block("Fmt", Obstacle::Unsupported);
+    assert!(rig.shows("Format is waiting"));
+    rig.act(&format!("wait 400\n{YES}"));
+    rig.decision();
+    rig.block("Format", Obstacle::Unsupported);
+    rig.block("Fmt", Obstacle::Unsupported);
+    assert_eq!(rig.executed(), ["Format", "Fmt", "Format", "Fmt"]);
+    let errors = rig.world.text_of("/t/+Errors").unwrap();
+    assert_eq!(errors, "ui1: no Fmt; ui1: no Format\n");
+}
+
+#[test]
+fn a_save_that_overtakes_format_is_repeated_after_fmt() {
+    let mut rig = Rig::new(&["Format", "Fmt"]);
+    rig.act("type a\nkey Alt-=\nkey Ctrl-S");
+    rig.block("Format", Obstacle::Unsupported);
+    let node = rig.world.uis[0].app.ws.node_mut();
+    let (group, splice) = (node.new_group(), Splice::new(Span::at(0), "tool "));
+    node.replace(ViewId::Body(rig.window), splice, Span::at(0), group)
+        .unwrap();
+    rig.send(Update::CommandFinished("Fmt".into()));
+    assert_eq!(rig.world.disk["/t/a.py"], "tool a");
+}
+
+#[test]
+fn a_command_of_a_tool_that_is_not_running_says_why_and_avoids_the_shell() {
+    for (state, expected) in [
+        ("compiling", "lsp is being compiled"),
+        ("waiting", "lsp needs permission; run Grants"),
+        ("denied", "lsp is denied; run Grant lsp"),
+        ("failed", "lsp has crashed; run `apex tool reload lsp`"),
+        ("", "lsp is not installed"),
+    ] {
+        for input in [key("F12"), Input::command("Def")] {
+            let mut rig = Rig::new(&[]);
+            rig.world.update(0, Event::Input(input));
+            let mut sent = rig.world.sent(0).into_iter();
+            let inquiry = sent.find_map(|message| match message {
+                ClientMessage::Query {
+                    request,
+                    query: Query::Tools,
+                    ..
+                } => Some(request),
+                _ => None,
+            });
+            let tool = (!state.is_empty()).then(|| ToolInfo {
+                name: "lsp".into(),
+                state: state.into(),
+                id: String::new(),
+                path: String::new(),
+                sha256: String::new(),
+                note: String::new(),
+                restarts: 0,
+                calls: 0,
+                entries: 0,
+                memory_len: 0,
+                attachments: Vec::new(),
+            });
+            rig.reply(inquiry.unwrap(), Answer::Tools(Vec::from_iter(tool)));
+            assert!(rig.shows(expected), "{state}");
+            assert_eq!(rig.act("key Esc\ntype x"), "x|");
+            assert_eq!(rig.world.ran, []);
+        }
+    }
+}

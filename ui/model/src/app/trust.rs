@@ -1,0 +1,283 @@
+//! Asks whether to trust a project, and then continues the command that needed it.
+//!
+//! A yes lets the project run code as the user, so it must not be given by accident:
+//!
+//! 1. The question never takes the keyboard. Any other input closes it and has its usual effect.
+//! 2. The answers are not keys that type, and count only after the question has been visible.
+//! 3. They are read where input enters the UI, which held keys and macros do not pass again.
+
+use std::collections::BTreeSet;
+
+use apex_core::exec::Invocation;
+use apex_core::ids::{Millis, RequestId};
+use apex_core::model::records::TRUST_QUESTION;
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::trust::Action;
+use apex_core::protocol::v2::{Answer, ErrorMessage};
+use apex_core::text::name::one_line;
+
+use super::intent::Intent;
+use super::overlay::{Context, Overlay, Presence, Response};
+use super::terminal;
+use super::workspace::Workspace;
+use crate::input::key::{Code, Key};
+use crate::input::{Input, Mouse, MouseKind};
+use crate::view::floating::question::{self, Contents};
+use crate::view::grid::Grid;
+
+const YES: &str = "Alt-Shift-Y";
+const NO: &str = "Alt-Shift-N";
+/// How long the question is visible before it can be answered.
+const REACTION_MS: u64 = 400;
+/// The pause in input after which a question appears that no command is waiting for. It is longer
+/// than the delay before a key repeats.
+const PAUSE_MS: u64 = 1000;
+/// A narrower screen needs the room for the keys.
+const TITLE_SCREEN_WIDTH_MIN: u16 = 72;
+
+#[derive(Debug)]
+pub(super) struct Question {
+    pub(super) root: String,
+    /// Names the tool and its program.
+    pub(super) reason: String,
+    pub(super) command: Option<Command>,
+}
+
+/// A command to run again if the answer is yes.
+#[derive(Debug)]
+pub(super) struct Command {
+    pub(super) name: String,
+    pub(super) invocation: Invocation,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Stage {
+    #[default]
+    Hidden,
+    /// It is visible, and can be answered from this time on.
+    Appearing(Millis),
+    Answerable,
+}
+
+/// An answer that the daemon has yet to store.
+#[derive(Debug)]
+struct Sent {
+    request: RequestId,
+    action: Action,
+    root: String,
+    command: Option<Command>,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct TrustPrompt {
+    question: Option<Question>,
+    stage: Stage,
+    sent: Option<Sent>,
+    /// The roots that the user has been asked about. Only a command asks again.
+    asked: BTreeSet<String>,
+    /// When the current pause in input is long enough.
+    pause_end: Option<Millis>,
+}
+
+impl TrustPrompt {
+    pub(super) fn ask(&mut self, question: Question) {
+        (self.question, self.stage) = (Some(question), Stage::Hidden);
+    }
+
+    /// Shows a question again. This action has the keys of the answers, which would otherwise edit
+    /// the file when they come too late.
+    pub(super) fn reopen(&mut self, ws: &mut Workspace) {
+        self.asked.clear();
+        self.pause_end = None;
+        self.question = self.next_question(ws);
+        match self.question {
+            Some(_) => self.stage = Stage::Appearing(ws.now.after(PAUSE_MS)),
+            None => ws.info("no tool is asking for trust; see Trust --list"),
+        }
+    }
+
+    fn next_question(&self, ws: &Workspace) -> Option<Question> {
+        let mut open = TRUST_QUESTION.members(ws.state().meta());
+        let (_, new) = open.find(|(_, it)| !self.asked.contains(it.root))?;
+        Some(Question {
+            root: new.root.into(),
+            reason: new.reason.into(),
+            command: None,
+        })
+    }
+
+    /// Picks up the tools' questions, and shows or hides the current one. With `is_busy`, an
+    /// overlay has the keyboard or input is held.
+    pub(super) fn advance(&mut self, ws: &Workspace, is_busy: bool) {
+        let mut open = TRUST_QUESTION.members(ws.state().meta());
+        let is_obsolete = |question: &mut Question| {
+            question.command.is_none() && open.all(|(_, it)| it.root != question.root)
+        };
+        if self.question.take_if(is_obsolete).is_some() {
+            self.stage = Stage::Hidden;
+        }
+        // The acme preset has a window for these.
+        if self.question.is_none() && !ws.session.is_acme() {
+            self.question = self.next_question(ws);
+        }
+        let Some(question) = &self.question else {
+            return;
+        };
+        let is_welcome = question.command.is_some()
+            || self.pause_end.is_none_or(|end| end <= ws.now)
+                && ws.session.is_leading()
+                && ws.last_error().is_none()
+                && !terminal::has_focus(ws);
+        self.stage = match self.stage {
+            _ if is_busy || !is_welcome || ws.session.is_offline() => Stage::Hidden,
+            Stage::Hidden => Stage::Appearing(ws.now.after(REACTION_MS)),
+            Stage::Appearing(until) if ws.now < until => self.stage,
+            Stage::Appearing(_) | Stage::Answerable => {
+                self.asked.insert(question.root.clone());
+                Stage::Answerable
+            }
+        };
+    }
+
+    /// Sees each input as it arrives from the front end. Returns whether it is used up.
+    pub(super) fn on_arrival(&mut self, ws: &mut Workspace, input: &Input) -> bool {
+        let is_visible = self.stage != Stage::Hidden;
+        let is_used = match *input {
+            Input::Key(key) if is_visible => {
+                if let Some(action) = answer_of(key) {
+                    self.answer(ws, action);
+                    return true;
+                }
+                key.code == Code::Esc
+            }
+            Input::Mouse(mouse) => is_visible && is_press(mouse) && mouse.y < question::HEIGHT,
+            _ => false,
+        };
+        if is_used && let Some(question) = &self.question {
+            self.asked.insert(question.root.clone());
+        }
+        self.dismiss(ws, input);
+        is_used
+    }
+
+    fn answer(&mut self, ws: &mut Workspace, action: Action) {
+        if self.stage != Stage::Answerable {
+            // A key that is held down must not get through when it repeats.
+            self.stage = Stage::Appearing(ws.now.after(PAUSE_MS));
+            return;
+        }
+        self.stage = Stage::Hidden;
+        let Some(Question { root, command, .. }) = self.question.take() else {
+            return;
+        };
+        let (request, directory) = (ws.session.client.next_request(), root.clone());
+        let set = Request::SetTrust {
+            action,
+            directory,
+            is_explicit: true,
+        };
+        ws.session.extensions.push((request, set));
+        self.sent = Some(Sent {
+            request,
+            action,
+            root,
+            command,
+        });
+    }
+
+    /// Closes the question, and drops the waiting command, because the user has moved on.
+    fn dismiss(&mut self, ws: &Workspace, input: &Input) {
+        if matches!(*input, Input::Mouse(mouse) if !is_press(mouse)) {
+            return;
+        }
+        (self.question, self.stage) = (None, Stage::Hidden);
+        self.pause_end = Some(ws.now.after(PAUSE_MS));
+        if let Some(sent) = &mut self.sent {
+            sent.command = None;
+        }
+    }
+
+    /// Returns the waiting command once the daemon has stored a yes.
+    pub(super) fn on_reply(
+        &mut self,
+        ws: &mut Workspace,
+        request: RequestId,
+        answer: &Result<Answer, ErrorMessage>,
+    ) -> Option<Intent> {
+        let sent = self.sent.take_if(|sent| sent.request == request)?;
+        match answer {
+            Err(error) => ws.error(&error.message),
+            Ok(_) if sent.action == Action::Trust => {
+                ws.info(format!("trusted {}", one_line(&sent.root)));
+                return Some(Intent::Run(sent.command?.invocation));
+            }
+            Ok(_) => ws.info("not trusted; run Trust to change that"),
+        }
+        None
+    }
+}
+
+impl Overlay for TrustPrompt {
+    fn presence(&self) -> Presence {
+        match self.stage {
+            Stage::Hidden => Presence::Hidden,
+            Stage::Appearing(_) | Stage::Answerable => Presence::Passive,
+        }
+    }
+
+    fn handle(&mut self, cx: &mut Context<'_>, raw: &Input, _bound: Option<&Input>) -> Response {
+        self.dismiss(cx.ws, raw);
+        Response::Pass
+    }
+
+    fn paint(&self, _ws: &Workspace, grid: &mut Grid) {
+        let Some(Question {
+            root,
+            reason,
+            command,
+        }) = &self.question
+        else {
+            return;
+        };
+        let detail = match command {
+            Some(Command { name, .. }) => {
+                format!("{name} is waiting: {reason}, which can run the project's code")
+            }
+            None => format!("{reason}, which can run the project's code"),
+        };
+        let answers = [(YES, "yes"), (NO, "no"), ("Esc", "later")];
+        let contents = Contents {
+            title: match grid.size.width {
+                TITLE_SCREEN_WIDTH_MIN.. => "Do you trust this project?",
+                _ => "Trust?",
+            },
+            answers: match self.stage {
+                Stage::Answerable => &answers,
+                Stage::Hidden | Stage::Appearing(_) => &[],
+            },
+            subject: root,
+            detail: &detail,
+        };
+        question::paint(grid, &contents);
+    }
+
+    fn deadline(&self, now: Millis) -> Option<Millis> {
+        match self.stage {
+            Stage::Hidden => self
+                .pause_end
+                .filter(|end| self.question.is_some() && now < *end),
+            Stage::Appearing(until) => Some(until),
+            Stage::Answerable => None,
+        }
+    }
+}
+
+fn answer_of(key: Key) -> Option<Action> {
+    let mut answers = [(YES, Action::Trust), (NO, Action::Deny)].into_iter();
+    let found = answers.find(|(name, _)| Key::parse(name) == Ok(key.canonical()));
+    found.map(|(_, action)| action)
+}
+
+const fn is_press(mouse: Mouse) -> bool {
+    matches!(mouse.kind, MouseKind::Down(_))
+}

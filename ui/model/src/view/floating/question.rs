@@ -1,0 +1,50 @@
+//! A question from apex itself. It has no frame and replaces the top row, which no tool can cover.
+
+use super::{line, skip, tail, width_of, write};
+use crate::layout::Rect;
+use crate::theme::{Role, Surface};
+use crate::view::grid::Grid;
+
+pub(crate) const HEIGHT: u16 = 2;
+const GAP: u16 = 2;
+
+/// The first row has only apex's own words.
+#[derive(Debug)]
+pub(crate) struct Contents<'a> {
+    pub(crate) title: &'a str,
+    /// Keys and their meanings. Those that do not fit are left out.
+    pub(crate) answers: &'a [(&'a str, &'a str)],
+    /// What the question is about. It is clipped last, and at its start.
+    pub(crate) subject: &'a str,
+    pub(crate) detail: &'a str,
+}
+
+pub(crate) fn paint(grid: &mut Grid, contents: &Contents<'_>) {
+    let area = Rect {
+        x: 0,
+        y: 0,
+        width: grid.size.width,
+        height: grid.size.height.min(HEIGHT),
+    };
+    let plain = Role::plain(Surface::TagFocused);
+    let strong = grid.looks.over(plain, "markup.bold");
+    grid.fill(area, plain);
+    let area = skip(area, 1);
+
+    let mut rest = write(grid, line(area, 0), contents.title, strong, &[]);
+    for (key, meaning) in contents.answers {
+        if GAP + width_of(key) + 1 + width_of(meaning) > rest.width {
+            break;
+        }
+        rest = write(grid, skip(rest, GAP), key, strong, &[]);
+        rest = write(grid, skip(rest, 1), meaning, plain, &[]);
+    }
+
+    let mut rest = line(area, 1);
+    if width_of(contents.subject) > rest.width {
+        rest = write(grid, rest, "…", strong, &[]);
+    }
+    rest = write(grid, rest, tail(contents.subject, rest.width), strong, &[]);
+    write(grid, skip(rest, GAP), contents.detail, plain, &[]);
+    grid.cursor = grid.cursor.filter(|(_, y)| *y >= HEIGHT);
+}
