@@ -121,10 +121,12 @@ fn a_refused_or_revoked_tool_stays_off_and_its_key_says_so() {
         home.ok(&["tool", order, tool]);
     }
     home.ok(&["daemon", "stop"]);
+    for tool in ["fmt", "git"] {
+        home.wait_tool(tool, |tool| state(tool) == "denied");
+    }
     home.file("a.txt", b"text\n");
     let mut ui = start(&home, "a.txt");
     ui.wait_for("text");
     ui.keys("\x1bj");
     ui.wait_for("git is denied; run Grant git");
-    home.wait_tool("fmt", |tool| state(tool) == "denied");
 }

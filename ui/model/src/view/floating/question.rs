@@ -26,7 +26,9 @@ pub(crate) fn paint(grid: &mut Grid, contents: &Contents<'_>) {
         width: grid.size.width,
         height: grid.size.height.min(HEIGHT),
     };
-    let plain = Role::plain(Surface::TagFocused);
+    let plain = grid
+        .looks
+        .over(Role::plain(Surface::TagFocused), "ui.question");
     let strong = grid.looks.over(plain, "markup.bold");
     grid.fill(area, plain);
     let area = skip(area, 1);
