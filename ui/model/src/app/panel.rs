@@ -1,8 +1,8 @@
 //! Decides when output opens the panel, and when it is only a message.
 //!
 //! The panel opens for a new output window, for one that the user's command wrote, and for new
-//! errors or recovered text. A window that a tool updates by itself stays in the background. A short
-//! error is a message. So is a command's short output, until the command has succeeded.
+//! errors or recovered text. A window that a tool updates by itself stays in the background. A
+//! short error is a message. So is a command's short output, until the command has succeeded.
 
 use std::collections::BTreeMap;
 
