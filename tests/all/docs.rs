@@ -14,6 +14,7 @@ use markdown::mdast::Node;
 mod links;
 mod reference;
 mod screenshot;
+mod shape;
 mod walkthrough;
 
 fn root() -> PathBuf {

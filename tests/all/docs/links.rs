@@ -13,14 +13,14 @@ const SOURCE_FOLDERS: [&str; 7] = ["core/", "docs/", "host/", "tests/", "ui/", "
 
 /// The references in a Markdown file, and the anchors that it defines.
 #[derive(Default)]
-struct Page {
-    links: Vec<String>,
+pub(super) struct Page {
+    pub(super) links: Vec<String>,
     source_paths: Vec<String>,
-    anchors: Vec<String>,
+    pub(super) anchors: Vec<String>,
 }
 
 impl Page {
-    fn parse(markdown: &str) -> Self {
+    pub(super) fn parse(markdown: &str) -> Self {
         let mut page = Self::default();
         let is_path = |code: &str| SOURCE_FOLDERS.iter().any(|folder| code.starts_with(folder));
         for node in nodes(markdown) {
@@ -46,7 +46,7 @@ fn anchor(heading: &str) -> String {
     anchor
 }
 
-fn markdown_files(folder: &Path) -> Vec<PathBuf> {
+pub(super) fn markdown_files(folder: &Path) -> Vec<PathBuf> {
     let mut files = Vec::new();
     for entry in fs::read_dir(folder).unwrap() {
         let path = entry.unwrap().path();
@@ -102,29 +102,4 @@ fn missing_files_anchors_and_source_paths_are_reported() {
         broken_references(&root().join("README.md"), markdown),
         ["ARCHITECTURE.md#no", "#no", "no.svg", "core/no.rs"]
     );
-}
-
-#[test]
-fn every_page_is_in_the_index_once() {
-    let docs = root().join("docs");
-    let index = read("docs/README.md");
-    let (_, groups) = index.split_once("\n## ").unwrap();
-    let links = Page::parse(groups).links;
-    for file in markdown_files(&docs) {
-        let count = links.iter().filter(|link| docs.join(link) == file).count();
-        let expected = usize::from(file != docs.join("README.md"));
-        assert_eq!(count, expected, "{} in docs/README.md", file.display());
-    }
-}
-
-#[test]
-fn the_readme_links_to_every_group_of_the_index() {
-    let links = Page::parse(&read("README.md")).links;
-    let index = Page::parse(&read("docs/README.md"));
-    let (_title, groups) = index.anchors.split_first().unwrap();
-    assert!(!groups.is_empty());
-    for group in groups {
-        let link = format!("docs/README.md#{group}");
-        assert!(links.contains(&link), "README.md does not link to {link}");
-    }
 }
