@@ -8,6 +8,7 @@ use std::panic::catch_unwind;
 use apex_core::editing::clip::Clip;
 use apex_core::journal::Checkpoint;
 use apex_core::limits::TRANSFER_MS;
+use apex_core::replica::views::Views;
 
 use super::reference::{FENCE, Reference, outline};
 use super::*;
@@ -186,7 +187,6 @@ impl Run {
             file.reset(&mut world, &file.original.clone(), &mut dice);
         }
         world.join(130, 14, Takeover::Transfer);
-        // In a file, the other user's cursor would become the session's at each takeover.
         world.uis[1].app.ws.set_focus(ViewId::Top);
         Self {
             stored: world.checkpoint(),
@@ -293,6 +293,10 @@ impl Run {
     /// Returns whether the step was possible.
     fn take(&mut self, step: Step) -> bool {
         let (world, letter) = (&mut self.world, ('一'..).nth(self.steps.len()).unwrap());
+        if matches!(step, Step::TakeOver(1) | Step::Steal(1)) {
+            // Any cursors of the other user's would become the session's.
+            world.uis[1].app.ws.pending.views = Views::default();
+        }
         match step {
             Step::Letter => {
                 self.typed.push(letter);
@@ -342,7 +346,9 @@ impl Run {
 
     /// Delivers all messages, and lets every timeout pass.
     fn settle(&mut self) {
-        self.take(Step::FinishLoading);
+        if self.take(Step::FinishLoading) {
+            self.steps.push(Step::FinishLoading);
+        }
         for ms in [0, TRANSFER_MS, TRANSFER_MS, TRANSFER_MS, TRANSFER_MS] {
             self.world.pass(ms);
             self.has_conflict |= shows_conflict(&self.world);
