@@ -126,7 +126,7 @@ const TABLE: &[(&str, &[Row])] = &[
             |cx| Ok(lines::select(cx))),
         select("select-next", "Ctrl-D", "select the word, then add its next occurrence",
             cursors::add_next_occurrence),
-        select("skip-occurrence", "Alt-H D", "skip to the next occurrence",
+        select("skip-occurrence", "Alt-H D", "skip this occurrence",
             cursors::skip_occurrence),
         select("select-all-occurrences", "Alt-H A, Ctrl-Shift-L",
             "select all occurrences", cursors::select_occurrences),

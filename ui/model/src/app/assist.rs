@@ -116,6 +116,7 @@ impl Assist {
         input: &Input,
         bound: Option<&Input>,
     ) -> bool {
+        let is_tab_free = self.is_tab_free(ws);
         let Some(menu) = &mut self.menu else {
             return false;
         };
@@ -125,7 +126,7 @@ impl Assist {
             _ if !menu.is_visible() => return false,
             (Some(1), _) | (_, Some(Input::Action(Action::COMPLETE))) => menu.move_by(ws, 1),
             (_, Some(Input::Edit(Edit::Escape))) => self.menu = None,
-            (_, Some(Input::Edit(Edit::Tab))) if !ws.session.is_acme() => {
+            (_, Some(Input::Edit(Edit::Tab))) if is_tab_free => {
                 self.accept_row(ws, editor);
             }
             _ if !menu.is_active() => return false,
@@ -135,6 +136,11 @@ impl Assist {
             _ => return false,
         }
         true
+    }
+
+    /// Returns whether Tab accepts a row that is not selected. In a snippet it means the next stop.
+    fn is_tab_free(&self, ws: &Workspace) -> bool {
+        !ws.session.is_acme() && self.stops.is_none()
     }
 
     fn popup_key(&mut self, bound: Option<&Input>) -> bool {
@@ -482,7 +488,8 @@ impl Overlay for Assist {
         };
         let mut space = Space::around(grid.size, x, y);
         let menu = self.menu.as_ref().filter(|menu| menu.is_visible());
-        let painted = menu.map(|menu| (menu, menu.paint(ws, grid, &mut space)));
+        let painted =
+            menu.map(|menu| (menu, menu.paint(ws, grid, &mut space, self.is_tab_free(ws))));
         if let Some(popup) = &self.popup {
             popup.paint(ws, grid, &mut space);
         }

@@ -470,7 +470,13 @@ impl Menu {
     }
 
     /// Paints the menu and returns its area.
-    pub(super) fn paint(&self, ws: &Workspace, grid: &mut Grid, space: &mut Space) -> Rect {
+    pub(super) fn paint(
+        &self,
+        ws: &Workspace,
+        grid: &mut Grid,
+        space: &mut Space,
+        is_tab_free: bool,
+    ) -> Rect {
         let typed = self.caret.text_from(ws, self.caret.word_start);
         let (query, height) = (Query::new(&typed), space.menu_row_count());
         let first = (self.row().unwrap_or(0) + 1).saturating_sub(height);
@@ -486,8 +492,8 @@ impl Menu {
         let rows: Vec<_> = self.rows.iter().skip(first).take(height).map(row).collect();
         let footer = match self.row() {
             Some(row) => format!("{}/{} Enter accepts", row + 1, self.rows.len()),
-            None if ws.session.is_acme() => "Ctrl-N selects".into(),
-            None => "Tab accepts, Ctrl-N selects".into(),
+            None if is_tab_free => "Tab accepts, Ctrl-N selects".into(),
+            None => "Ctrl-N selects".into(),
         };
         space.menu(grid, &self.origin(ws), &footer, &typed, &rows)
     }

@@ -77,6 +77,16 @@ fn stops_survive_erasing_and_end_with_undo() {
 }
 
 #[test]
+fn in_a_snippet_tab_accepts_only_a_selected_row() {
+    for (select, expected) in [("", "fn add(|) {"), ("key Ctrl-N\n", "fn addition|() {")] {
+        let (mut world, view) = after("/t/f.rs", "|\naddition", "type fn\\tadd\nwait 1000");
+        assert!(world.screen_has("Ctrl-N selects") && !world.screen_has("Tab accepts"));
+        world.act(0, &format!("{select}key Tab"));
+        assert_eq!(world.shown(0, view).lines().next(), Some(expected));
+    }
+}
+
+#[test]
 fn snippets_belong_to_their_languages() {
     for (name, prefix, expected) in [
         ("/t/f.txt", "any", "ANY|"),
