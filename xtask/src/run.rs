@@ -13,8 +13,8 @@ use crate::toolchain;
 
 /// The internal task that runs [`provide_tools`].
 pub(crate) const BACKGROUND_TASK: &str = "provide-tools";
-/// The tools that are granted unless the user has denied them. They run no programs.
-const GRANTED: [&str; 4] = ["find", "syntax", "tidy", "watch"];
+/// The tools that are built first, because the user misses them soonest.
+const FIRST: [&str; 2] = ["find", "syntax"];
 
 /// Builds apex and replaces this process with it. The tools are built in the background.
 pub(crate) fn run(files: &[OsString]) -> Result<(), ChoreError> {
@@ -43,14 +43,14 @@ pub(crate) fn run(files: &[OsString]) -> Result<(), ChoreError> {
         .into())
 }
 
-/// Builds and grants the bundled tools. The daemon loads each as soon as it is built.
+/// Builds the bundled tools. The daemon loads each as soon as it is built.
 pub(crate) fn provide_tools(program: &Path) -> Result<(), ChoreError> {
     let notify = |text: &str| {
         say(text);
         apex(program).arg("notify").arg(text).succeeds();
     };
     let mut tools = guests::bundled_names()?;
-    tools.sort_by_key(|tool| !GRANTED.contains(&tool.as_str()));
+    tools.sort_by_key(|tool| !FIRST.contains(&tool.as_str()));
     for tool in tools {
         if let Err(error) = guests::build_named(&[tool.clone().into()]) {
             say(&error.to_string());
@@ -58,16 +58,11 @@ pub(crate) fn provide_tools(program: &Path) -> Result<(), ChoreError> {
         } else if apex(program).arg("status").succeeds() {
             // Unlike `status`, `tools` would start a daemon that the user has stopped.
             let table = apex(program).arg("tools").output()?;
-            match state_of(&tool, &table) {
-                None => {
-                    notify("this daemon uses other tools; run `cargo xtask run daemon restart`");
-                }
-                Some("waiting") if GRANTED.contains(&tool.as_str()) => {
-                    if apex(program).words("tool grant").arg(&tool).run().is_err() {
-                        notify(&format!("cannot grant {tool}; see {}", log().display()));
-                    }
-                }
-                Some(_) => {}
+            let mut names = table
+                .lines()
+                .filter_map(|row| row.split_whitespace().next());
+            if !names.any(|name| name == tool) {
+                notify("this daemon uses other tools; run `cargo xtask run daemon restart`");
             }
         }
     }
@@ -80,12 +75,4 @@ fn apex(program: &Path) -> Step {
 
 fn log() -> PathBuf {
     files::target().join("tools.log")
-}
-
-/// Returns a tool's state from the output of `apex tools`.
-fn state_of<'a>(tool: &str, table: &'a str) -> Option<&'a str> {
-    table.lines().find_map(|row| {
-        let mut cells = row.split_whitespace();
-        (cells.next()? == tool).then(|| cells.next())?
-    })
 }
