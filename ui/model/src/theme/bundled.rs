@@ -19,7 +19,7 @@ const SOLARIZED: &str = "Ethan Schoonover, MIT";
 const TOKYO_NIGHT: &str = "Folke Lemaitre, Apache-2.0";
 
 /// The names are Helix's, so that its users' themes find their parents.
-pub(super) const ALL: [Bundled; 28] = [
+pub(super) const ALL: [Bundled; 27] = [
     Bundled::new("ayu_dark", AYU),
     Bundled::new("ayu_light", AYU),
     Bundled::new("ayu_mirage", AYU),
@@ -35,7 +35,6 @@ pub(super) const ALL: [Bundled; 28] = [
     Bundled::new("gruvbox", GRUVBOX).preset("gruvbox_dark"),
     Bundled::new("gruvbox_light", GRUVBOX),
     Bundled::new("kanagawa", "rebelot, MIT"),
-    Bundled::new("monokai", "Wimer Hazenberg, no licence"),
     Bundled::new("nord", "Sven Greb, MIT"),
     Bundled::new("onedark", GITHUB).preset("one_dark"),
     Bundled::new("onelight", GITHUB).preset("one_light"),
