@@ -93,7 +93,9 @@ impl Panel {
         }
         ws.arrange();
         let is_running = status::has_running_commands(ws);
-        let has_succeeded = self.command == Progress::Succeeded && ws.last_error().is_none();
+        // Tools show their results in windows of their own, and print mostly errors.
+        let is_error = awaits_tool || ws.last_error().is_some();
+        let has_succeeded = self.command == Progress::Succeeded && !is_error;
         let (mut outputs, mut news) = (BTreeMap::new(), Vec::new());
         for &window in &ws.geometry.panes.catalog.outputs {
             let Some((_, buffer, _)) = ws.text(ViewId::Body(window)) else {
