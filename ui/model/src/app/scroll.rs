@@ -166,6 +166,10 @@ fn new_origin(ws: &Workspace, view: ViewId, q: u64, how: Reveal) -> Option<u64> 
         // The end of long output fills its window.
         return Some(origin.min(flow.scroll(text, text.len(), 1 - height)));
     }
+    if near.is_none() && buffer.kind() == BufferKind::File && !ws.session.is_acme() {
+        // A jump to the end leaves only the margin empty.
+        return Some(origin.min(flow.scroll(text, text.len(), 1 + margin - height)));
+    }
     Some(origin)
 }
 

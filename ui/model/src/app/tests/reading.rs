@@ -342,6 +342,14 @@ fn a_jump_scrolls_only_if_its_target_lacks_context() {
 }
 
 #[test]
+fn a_jump_to_the_end_leaves_only_the_margin_empty() {
+    let mut reader = Reader::long(&[]);
+    reader.act("key Ctrl-End");
+    let cursor = reader.world.uis[0].app.grid().cursor.unwrap();
+    assert_eq!(reader.area().bottom() - 1 - cursor.1, 3);
+}
+
+#[test]
 fn the_acme_preset_has_no_margins_and_no_indentation() {
     let mut reader = Reader::long(&[]);
     reader.world.use_acme_preset();
