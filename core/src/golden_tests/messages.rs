@@ -740,7 +740,8 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
         ("of the second release", Features::SECOND_RELEASE),
         ("of the third release", third),
         ("with the settings file", read("with the settings file")),
-        ("with terminal activity", Features::ALL),
+        ("with terminal activity", read("with terminal activity")),
+        ("with blocked commands", Features::ALL),
     ];
     check_lines(
         file,
