@@ -45,7 +45,7 @@ fn a_tool_sees_scrolling() {
     ui.keys(TO_END);
     ui.wait_for("500 line");
     ui.wait("the position of the first visible line", |screen| {
-        let row = screen.row(3);
+        let row = screen.row(2);
         let line: u64 = row.split_whitespace().nth(1)?.parse().ok()?;
         row.contains(&format!("top {} of", (line - 1) * 5))
             .then_some(())

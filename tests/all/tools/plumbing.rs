@@ -4,6 +4,7 @@ use std::path::Path;
 
 use apex_core::ids::ViewId;
 use apex_core::text::Span;
+use apex_tests::harness::home::tag_of;
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Home, Peer};
 
@@ -38,7 +39,7 @@ fn commands_of_a_window_go_to_the_tool_that_takes_them_and_else_mean_the_usual()
 
     // What it leaves is done, with the argument that was given by the chord.
     pty.sweep(Button::B1, "gamma");
-    let tag = format!("{} Del Snarf | ", path.display());
+    let tag = tag_of(&path) + " Snarf | ";
     let (x, y) = pty.wait_for(&tag);
     let (x, y) = (usize::from(x) + tag.len() + 1, y + 1);
     pty.keys(&format!(

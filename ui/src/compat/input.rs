@@ -97,7 +97,11 @@ mod tests {
         let keymap = default_keymap();
         for binding in BINDINGS {
             let key = convert::key(KeyEvent::new(binding.code, binding.modifiers)).unwrap();
-            let action = binding.action.to_model();
+            let action = match binding.action {
+                // It runs Zerox, and with panes also places the new window.
+                Action::Command("Zerox") => apex_ui_model::input::Input::action("split-down"),
+                _ => binding.action.to_model(),
+            };
             assert_eq!(keymap.resolve(key.into()), Some(action), "{key}");
             let Input::Key(back) = key.into() else {
                 panic!("{key}");

@@ -3,7 +3,6 @@
 use std::fs;
 
 use apex_tests::harness::home::program;
-use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Ended, Home, Peer};
 
 use super::{CLOSE, command, current, terminal, wait_cursor, write};
@@ -62,7 +61,8 @@ fn a_nested_call_uses_the_running_ui() {
     wait_cursor(&home, "notes:2:1");
     ui.keys("!");
     ui.wait_for("!two");
-    ui.click(Button::B1, ui.wait_for("-apex"));
+    // Alt-Left returns to the terminal.
+    ui.keys("\x1b[1;3D");
     ui.wait_for("status 0");
 }
 
