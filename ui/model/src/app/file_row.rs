@@ -1,9 +1,9 @@
 //! The top row of `layout = "panes"`: the project and the open files, beside the status.
 
-use apex_core::ids::{ViewId, WindowId};
+use apex_core::ids::{BufferId, ViewId, WindowId};
 use unicode_width::UnicodeWidthStr as _;
 
-use super::geometry::catalog::{Tab, last_component};
+use super::geometry::catalog::{Catalog, Tab, last_component};
 use super::intent::Intent;
 use super::terminal::attention;
 use super::workspace::Workspace;
@@ -25,11 +25,13 @@ pub(super) fn segments(ws: &Workspace, status: &Status) -> Option<Vec<Segment>> 
     let project = Segment::new(Part::Project, format!(" {} ", project(ws)));
     let taken = project.text.width() + view::status_width(status);
     let room = usize::from(ws.geometry.size.width).saturating_sub(taken);
-    let tabs = &ws.geometry.panes.catalog.tabs;
+    let Catalog {
+        tabs, positions, ..
+    } = &ws.geometry.panes.catalog;
     let buffer = |window| ws.state().buffer_of(ViewId::Body(window));
     let current = ws.focus.and_then(ViewId::window).and_then(buffer);
     let active = ws.geometry.panes.active().and_then(buffer);
-    let position = |wanted| tabs.iter().position(|tab| buffer(tab.window) == wanted);
+    let position = |buffer: Option<BufferId>| positions.get(&buffer?).copied();
     let anchor = position(current).or_else(|| position(active)).unwrap_or(0);
     let segment = |index: usize| {
         let (window, own) = (tabs[index].window, buffer(tabs[index].window));

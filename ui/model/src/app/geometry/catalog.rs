@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::ids::{Seq, Shard, ViewId, WindowId};
+use apex_core::ids::{BufferId, Seq, Shard, ViewId, WindowId};
 use apex_core::model::entry::BufferKind;
 use apex_core::model::layout::Layout;
 use apex_core::model::state::State;
@@ -33,6 +33,8 @@ pub(crate) struct Catalog {
     pub(crate) outputs: BTreeSet<WindowId>,
     /// One for each buffer: the documents in the order of their opening, then the outputs.
     pub(crate) tabs: Vec<Tab>,
+    /// The index of each buffer's tab.
+    pub(crate) positions: BTreeMap<BufferId, usize>,
 }
 
 impl Catalog {
@@ -47,15 +49,16 @@ impl Catalog {
             return;
         }
         (self.outputs, self.documents) = all().partition(|window| is_output(state, *window));
-        let (mut seen, mut counts) = (BTreeSet::new(), BTreeMap::new());
         // Ids are in the order of opening only for each client, so known windows keep their place.
         let mut order: Vec<_> = self.tabs.iter().map(|tab| tab.window).collect();
         order.extend(self.documents.iter().chain(&self.outputs));
         order.sort_by_key(|window| self.outputs.contains(window));
-        let mut firsts = Vec::new();
+        let (mut firsts, mut counts) = (Vec::new(), BTreeMap::new());
+        self.positions.clear();
         for window in order {
             let buffer = state.buffer_of(ViewId::Body(window));
-            if let Some(buffer) = buffer.filter(|buffer| seen.insert(*buffer)) {
+            if let Some(buffer) = buffer.filter(|buffer| !self.positions.contains_key(buffer)) {
+                self.positions.insert(buffer, firsts.len());
                 let name = last_component(state.shown_name(buffer));
                 *counts.entry(name).or_insert(0) += 1;
                 firsts.push((window, name));
