@@ -108,7 +108,8 @@ fn undo_of_one_step_over_two_files_survives_the_screen_that_made_it() {
     let home = Home::new();
     let paths = ["a.txt", "b.txt"].map(|name| home.file(name, b"text\n"));
     let pty = Pty::apex(&home, &paths.each_ref().map(|path| text(path)));
-    pty.wait_for("a.txt  b.txt");
+    pty.wait_for(" a.txt ");
+    wait_window(&pty, &paths[1]);
     let mut peer = Peer::follow(&home);
     // Leases come one by one: a proposal of all or nothing needs both in one hand.
     for path in &paths {

@@ -44,6 +44,8 @@ pub(crate) struct Startup {
     /// The session's only window, if it is a listing that the first file replaces.
     unwanted: Option<WindowId>,
     opened_count: usize,
+    /// The file that gets the focus, if there are several. They can arrive in any order.
+    last_path: Option<String>,
     /// Whether the last file has an address, which is resolved when it has loaded.
     has_address: bool,
     deadline: Option<Millis>,
@@ -131,6 +133,7 @@ impl Startup {
         let mut invocations = Vec::new();
         let mut has_private_name = false;
         for file in self.opening.files.drain(..) {
+            self.last_path = (self.opened_count > 0).then(|| file.path.clone());
             self.opened_count += 1;
             has_private_name |= is_private_name(ws.state(), &file.path);
             self.has_address = !file.address.is_empty();
@@ -220,6 +223,13 @@ impl Startup {
         let is_ready = (is_leading || ws.session.is_watcher)
             && tally.focused + tally.failed >= self.opened_count;
         self.is_finished = !is_working && (is_ready || self.deadline <= Some(ws.now));
+        if let Some(path) = self.last_path.take_if(|_| self.is_finished)
+            && let Some(buffer) = ws.state().buffer_named(&path)
+            && let Some(window) = ws.node().window_of_buffer(buffer)
+        {
+            ws.set_focus(ViewId::Body(window));
+            uncover(ws, window);
+        }
         let wanted_files = self.opened_count + self.opening.files.len() > 0;
         if self.is_finished && wanted_files && tally.focused == 0 && !ws.session.is_watcher {
             gate.refuse(ws, keymap, Some(self.abandon()));

@@ -419,6 +419,40 @@ fn begin(directory: &str, files: &[&str]) -> World {
 }
 
 #[test]
+fn the_last_file_on_the_command_line_is_shown_even_if_it_opens_first() {
+    let mut world = World::new(80, 24);
+    world.disk.insert("/here/mine".into(), "text\n".into());
+    world.enter(80, 24, Takeover::Transfer);
+    let files = ["/here/new", "/here/mine"].map(|path| FileArgument {
+        path: path.into(),
+        address: String::new(),
+    });
+    world.uis[1].app.startup.opening.files = files.into();
+    let is_open = |message: &mut ClientMessage| matches!(message, ClientMessage::FileOpen { .. });
+    let mut opens = Vec::new();
+    for ui in [0, 1].repeat(20) {
+        while let Some(message) = world.uis[ui].from_daemon.pop_front() {
+            world.update(ui, Event::Message(message));
+        }
+        let mut sent = world.sent(ui);
+        opens.extend(sent.extract_if(.., is_open));
+        for message in sent {
+            world.tell_daemon(ui, message);
+        }
+        if let Some((place, _)) = world.authority.take_items().pop() {
+            world.sync_journal_to(place);
+        }
+    }
+    assert_eq!(opens.len(), 2);
+    for message in opens.into_iter().rev() {
+        world.tell_daemon(1, message);
+        world.run();
+    }
+    world.act(1, "type !");
+    assert_eq!(world.text_of("/here/mine").unwrap(), "!text\n");
+}
+
+#[test]
 fn who_went_elsewhere_before_the_first_directory_was_there_stays_there() {
     let mut world = about_to_begin("/here", &[]);
     world.act(0, "key Alt-O");
