@@ -57,6 +57,8 @@ fn an_outline_lists_the_headings_follows_the_text_and_leads_back_to_it() {
     pty.keys("### Three");
     let three = "a.md:3   One\na.md:9     Two and more\na.md:11      Three\n";
     wait_outline(&mut peer, &path, three);
+    // The panel moves when it grows.
+    pty.wait_for("a.md:11 ");
     let cell = pty.wait_for("a.md:9 ");
     pty.click(Button::B3, cell);
     let at = NOTES.find("Two").unwrap() as u64;
@@ -78,6 +80,7 @@ fn an_outline_outlives_its_tool_and_stays_closed_when_it_is_closed() {
     pty.keys(TO_END);
     pty.keys("# Three");
     wait_end(&mut peer, &outline(&path), "Three\n");
+    pty.wait_for("a.md:11 ");
     execute(&mut pty, &outline(&path), "Del");
     peer.wait(|peer| peer.buffer(&outline(&path)).is_none().then_some(()));
     // Once the tool has followed the second text, it has looked at the first one too.

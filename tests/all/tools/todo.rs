@@ -47,6 +47,8 @@ fn a_window_follows_the_lines_to_do_until_it_is_closed() {
     pty.keys("two FIXME\r");
     wait_list(&mut peer, &path, &[(2, "ä // TODO: one"), (4, "two FIXME")]);
 
+    // The panel moves when it grows.
+    pty.wait_for("a.txt:4: two FIXME");
     execute(&mut pty, Path::new(LIST), "Del");
     peer.wait(|peer| peer.buffer(Path::new(LIST)).is_none().then_some(()));
     // It stays closed, whatever is typed, until it is asked for again.
