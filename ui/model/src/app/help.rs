@@ -20,7 +20,7 @@ pub(super) use self::keys::Configuration;
 use self::markdown::{Document, Style};
 use self::topics::{Destination, OVERVIEW};
 use super::events::Effect;
-use super::geometry::catalog::HELP_WINDOW;
+use super::geometry::catalog::{HELP_WINDOW, is_help};
 use super::scroll::{Reveal, reveal};
 use super::windows;
 use super::workspace::Workspace;
@@ -148,7 +148,11 @@ impl Help {
 
     /// Follows changes of a visible help window's width, topic and text, and of the bindings.
     pub(super) fn update(&mut self, ws: &mut Workspace, config: Configuration<'_>) {
-        let Some(window) = ws.geometry.visible_windows().find(|id| is_help(ws, *id)) else {
+        let Some(window) = ws
+            .geometry
+            .visible_windows()
+            .find(|id| is_help(ws.state(), *id))
+        else {
             return;
         };
         let inputs = Inputs::of(ws, config, window);
@@ -378,12 +382,9 @@ fn create_window(ws: &mut Workspace, topic: &str) -> Result<WindowId, NodeError>
     Ok(window)
 }
 
-fn is_help(ws: &Workspace, window: WindowId) -> bool {
-    let body = ws.text(ViewId::Body(window));
-    body.is_some_and(|(_, buffer, _)| buffer.name() == HELP_WINDOW)
-}
-
 /// Returns the help window if its body or tag has the focus.
 fn focused_window(ws: &Workspace) -> Option<WindowId> {
-    ws.focus?.window().filter(|window| is_help(ws, *window))
+    ws.focus?
+        .window()
+        .filter(|window| is_help(ws.state(), *window))
 }

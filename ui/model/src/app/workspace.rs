@@ -282,11 +282,16 @@ impl Workspace {
 
     /// Focuses the pane that was used last, or else the panel or the session's tag.
     pub(super) fn focus_active_pane(&mut self) {
-        let panes = &mut self.geometry.panes;
-        panes.update(self.session.node().state(), None, &self.recent);
-        let window = panes.active().or(panes.shown.panel);
+        let window = self.pane_to_focus();
         self.set_focus(window.map_or(ViewId::Top, ViewId::Body));
         self.arrange();
+    }
+
+    /// Updates the panes, and returns the window in the active one or else in the panel.
+    fn pane_to_focus(&mut self) -> Option<WindowId> {
+        let panes = &mut self.geometry.panes;
+        panes.update(self.session.node().state(), None, &self.recent);
+        panes.active().or(panes.shown.panel)
     }
 
     /// Returns a path, or a message with paths, as the user reads it.
@@ -364,9 +369,7 @@ impl Workspace {
     /// Moves the focus to whatever takes a closed window's place. It is never the session's tag,
     /// where keys that were typed ahead would do harm.
     fn focus_after_closing(&mut self) {
-        let panes = &mut self.geometry.panes;
-        panes.update(self.session.node().state(), None, &self.recent);
-        match panes.active().or(panes.shown.panel) {
+        match self.pane_to_focus() {
             Some(window) => self.set_focus(ViewId::Body(window)),
             None => self.focus = None,
         }

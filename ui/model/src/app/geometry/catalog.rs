@@ -82,6 +82,12 @@ pub(crate) fn last_component(path: &str) -> &str {
     &path[slash.map_or(0, |slash| slash + 1)..]
 }
 
+pub(crate) fn is_help(state: &State, window: WindowId) -> bool {
+    let id = state.buffer_of(ViewId::Body(window));
+    id.and_then(|id| state.buffer(id))
+        .is_some_and(|buffer| buffer.name() == HELP_WINDOW)
+}
+
 fn is_output(state: &State, window: WindowId) -> bool {
     let id = state.buffer_of(ViewId::Body(window));
     let id = id.filter(|id| state.term(id.term()).is_none());

@@ -9,7 +9,7 @@ use apex_core::ids::{ViewId, WindowId};
 use apex_core::model::records::PANES;
 use apex_core::model::state::State;
 
-use super::catalog::{Catalog, HELP_WINDOW};
+use super::catalog::{Catalog, is_help};
 use super::recent::RecentWindows;
 use crate::layout::panes::Arrangement;
 use crate::layout::tree::{Axis, PANE_COUNT_MAX, Tree};
@@ -165,11 +165,6 @@ impl Panes {
             (None, tree) => *tree = None,
         }
     }
-}
-
-fn is_help(state: &State, window: WindowId) -> bool {
-    let buffer = state.buffer_of(ViewId::Body(window));
-    buffer.is_some() && buffer == state.buffer_named(HELP_WINDOW)
 }
 
 /// Returns how a window wants to be shown beside the active one, if `Zerox` or `Newcol` made it.
