@@ -27,7 +27,7 @@ pub struct Setting {
     pub key: &'static str,
     /// Its default in the standard preset, or a description of that.
     pub default: &'static str,
-    /// What it does, in Markdown.
+    /// The description, in Markdown.
     pub help: &'static str,
     acme_default: Option<&'static str>,
     /// Its values in the order in which the palette steps through them, if they can be listed.

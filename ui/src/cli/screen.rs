@@ -38,7 +38,7 @@ pub(super) struct Request {
     pub(super) takeover: Takeover,
     pub(super) places: Vec<Place>,
     pub(super) options: FileOptions,
-    /// What to do once the files are open.
+    /// Inputs to route once the files are open.
     pub(super) inputs: Vec<Input>,
     /// Whether the session already has something to show, such as standard input, and so needs no
     /// directory listing.

@@ -15,8 +15,8 @@ use crate::tools::permissions::grants::Extent;
 /// Every set of permissions that a bundled tool has requested, as manifests separated by empty
 /// lines. The grants file stores only a digest, and this list gives the permissions behind it.
 const HISTORY: &str = include_str!("bundled/permissions.txt");
-/// What is granted before the user has answered. None of these tools has network access or changes
-/// a file unless the user asks, and programs that run a project's code still need trust.
+/// The grants before the user has answered. None of these tools has network access or changes a
+/// file unless the user asks, and programs that run a project's code still need trust.
 const DEFAULTS: [(&str, Extent); 6] = [
     ("org.apex.find", Extent::All),
     // Its optional permission makes it format on save.

@@ -184,7 +184,7 @@ pub struct Opening {
     pub is_private: bool,
     /// Whether the UI exits when the windows of the files are closed.
     pub waits: bool,
-    /// What to do once the files are open, before any input of the user.
+    /// Inputs to route once the files are open, before any of the user's.
     pub inputs: Vec<Input>,
     /// The contents of `keys.toml`.
     pub keys: String,

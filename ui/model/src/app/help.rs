@@ -47,7 +47,7 @@ struct Shown {
     document: Option<Document>,
 }
 
-/// What the styles and links were derived from.
+/// The values that the styles and links were derived from.
 #[derive(Debug, PartialEq, Eq)]
 struct Inputs {
     window: WindowId,

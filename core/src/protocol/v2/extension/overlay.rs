@@ -58,7 +58,7 @@ pub enum Update {
     },
 }
 
-/// What kept a tool from running a command.
+/// The reason why a tool could not run a command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Obstacle {

@@ -12,7 +12,7 @@ use crate::view;
 /// The most characters of a name in the title.
 const NAME_COUNT_MAX: usize = 80;
 
-/// What the front end was last told.
+/// The state that was last sent to the front end.
 #[derive(Debug, Default)]
 pub(crate) struct Outer {
     title: Option<String>,

@@ -21,7 +21,7 @@ pub(super) struct Reference {
     view: ViewId,
 }
 
-/// What an edit would do.
+/// The expected result of an edit.
 pub(super) struct Prediction {
     plan: Plan,
     copied: Option<Clip>,
