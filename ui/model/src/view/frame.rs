@@ -12,6 +12,7 @@ use super::file_row::Segment;
 use super::grid::Grid;
 use super::metrics::Options;
 use super::painter::Painter;
+use super::project::project;
 use super::scene::{Entry, Extras, Scene, Status};
 use super::text::Painted;
 use crate::layout::Screen;
@@ -33,6 +34,8 @@ struct Inputs {
     status: Status,
     entry: Option<Entry>,
     options: Options,
+    /// The root that the paths in tags are relative to.
+    project: Option<String>,
     decorations: Option<u64>,
     matches: Option<(ViewId, Vec<Span>)>,
 }
@@ -44,6 +47,7 @@ impl Frame {
             status: scene.status.clone(),
             entry: scene.entry.cloned(),
             options: extras.options,
+            project: project(scene.state).map(Into::into),
             decorations: extras.decorations.map(Store::revision),
             matches: extras.matches.map(|(view, spans)| (view, spans.to_vec())),
         };

@@ -408,3 +408,19 @@ fn the_focus_stays_visible_and_the_windows_cover_the_screen_whatever_happens() {
         world.check_hashes();
     }
 }
+
+#[test]
+fn tags_are_repainted_when_the_project_becomes_known() {
+    let mut world = project(80, 24, &["src/a"]);
+    let tag = |world: &mut World| {
+        let text = world.uis[0].app.frame().to_text();
+        text.lines().nth(1).unwrap().to_owned()
+    };
+    assert!(tag(&mut world).starts_with("□ src/a Del"));
+    let record = &apex_core::model::records::USER_PROJECT;
+    world.uis[0]
+        .app
+        .ws
+        .store_in_top_row(record, Some("/t/src/"));
+    assert!(tag(&mut world).starts_with("□ a Del"));
+}
