@@ -26,7 +26,25 @@ const ADDITIONS: &[(Version, &[&str])] = &[
             "viewports",
         ],
     ),
-    ((1, 2), &["permissions", "programs", "repository"]),
+    (
+        (1, 2),
+        &[
+            "directories",
+            "highlighter",
+            "highlighting",
+            "http",
+            "http-responses",
+            "keymaps",
+            "panels",
+            "permissions",
+            "programs",
+            "repository",
+            "selections",
+            "service-provider",
+            "services",
+            "storage",
+        ],
+    ),
 ];
 
 /// Returns the additions that a component can use. Imports are static, so newer ones are left out.
@@ -56,7 +74,7 @@ mod tests {
         let count = |name| version_of(name).map(|version| features(version).count());
         assert_eq!(count("apex:tool/desk@1.0.0"), Some(0));
         assert_eq!(count("apex:tool/desk@1.1.0"), Some(10));
-        assert_eq!(count("apex:tool/desk@1.2.0"), Some(13));
+        assert_eq!(count("apex:tool/desk@1.2.0"), Some(24));
         assert_eq!(count("wasi:cli/run@0.2.3"), None);
     }
 }

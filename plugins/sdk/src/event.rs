@@ -2,8 +2,8 @@
 
 use crate::types::{self, Edited, FileChanged, Named, Opened, Other, Saved, Selection, TermOutput};
 use crate::{
-    BufferId, Call, Choice, CompletionRequest, FileChange, Landed, LineMatch, Response, Result,
-    WindowId,
+    BufferId, Call, Choice, CompletionRequest, FileChange, HttpResponse, Landed, LineMatch,
+    Response, Result, WindowId,
 };
 
 /// An event for [`crate::Tool::event`].
@@ -64,6 +64,8 @@ pub enum Event {
     FileRestored(BufferId),
     /// The change that [`crate::repository::watch`] asked for has happened.
     Repository(BufferId),
+    /// The result of the [`crate::http::fetch`] with this id.
+    Http(u64, Result<HttpResponse>),
 }
 
 /// An event of a child process.

@@ -39,6 +39,36 @@ impl Layer {
         self.push(at, 2, style, text);
     }
 
+    /// Shows text inside a line, before a position.
+    pub fn inline(&mut self, q: u64, style: &str, text: String) {
+        self.push(Span { q0: q, q1: q }, 7, style, text);
+    }
+
+    /// Shows lines of text above the line where a span starts.
+    pub fn lines_above(&mut self, at: Span, style: &str, text: String) {
+        self.push(at, 8, style, text);
+    }
+
+    /// Shows lines of text below the line where a span ends.
+    pub fn lines_below(&mut self, at: Span, style: &str, text: String) {
+        self.push(at, 9, style, text);
+    }
+
+    /// Lets the user hide the lines of a span after its first.
+    pub fn foldable(&mut self, at: Span) {
+        self.push(at, 10, "", String::new());
+    }
+
+    /// Like [`Self::foldable`], but the lines are hidden at first.
+    pub fn folded(&mut self, at: Span) {
+        self.push(at, 11, "", String::new());
+    }
+
+    /// Paints the whole width of each line that a span touches.
+    pub fn rows(&mut self, at: Span, style: &str) {
+        self.push(at, 12, style, String::new());
+    }
+
     /// Adds a diagnostic.
     pub fn diagnostic(&mut self, at: Span, severity: Severity, text: String) {
         self.items.push(Decoration {

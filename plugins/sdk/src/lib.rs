@@ -41,6 +41,7 @@ mod error;
 mod event;
 mod layer;
 mod mirror;
+mod panel;
 #[doc(hidden)]
 pub mod runtime;
 mod save;
@@ -48,9 +49,12 @@ mod tool;
 
 pub use bindings::apex::tool::types::{BufferId, BufferInfo, Error, Span, Splice, WindowId};
 pub use bindings::apex::tool::*;
+pub use bindings::exports::apex::tool::highlighter::StyledSpan;
+pub use bindings::exports::apex::tool::http_responses::HttpResponse;
 pub use bindings::exports::apex::tool::outcomes::Landed;
 pub use bindings::exports::apex::tool::overlay_events::{Choice, CompletionRequest};
 pub use bindings::exports::apex::tool::responses::{FileChange, LineMatch, Response};
+pub use bindings::exports::apex::tool::service_provider::ServiceCall;
 pub use buffer::{Settings, show_output};
 pub use call::{Call, Selector};
 pub use child::{Child, Jobs, Output};

@@ -3,13 +3,14 @@
 use std::marker::PhantomData;
 
 use crate::bindings::exports::apex::tool::{
-    alarms, children, commands, follower, lifecycle, outcomes, overlay_events, plumber, responses,
-    save_hook, transfer,
+    alarms, children, commands, follower, highlighter, http_responses, lifecycle, outcomes,
+    overlay_events, plumber, responses, save_hook, service_provider, transfer,
 };
 use crate::types::Entry;
 use crate::{
-    Call, ChildEvent, Choice, CompletionRequest, Event, ExitStatus, FileChange, Landed, Level,
-    LineMatch, OverlayEvent, Progress, RequestEvent, Response, Result, Tool, event, log,
+    Call, ChildEvent, Choice, CompletionRequest, Event, ExitStatus, FileChange, HttpResponse,
+    Landed, Level, LineMatch, OverlayEvent, Progress, RequestEvent, Response, Result, ServiceCall,
+    StyledSpan, Tool, event, log,
 };
 
 /// Makes a type that implements [`Tool`] the tool of this component.
@@ -216,5 +217,24 @@ impl<I: Instance> overlay_events::Guest for Exports<I> {
 
     fn completion_selected(request: u64, index: u32) {
         Self::send(Event::CompletionSelected { request, index });
+    }
+}
+
+impl<I: Instance> http_responses::Guest for Exports<I> {
+    fn received(id: u64, outcome: Result<HttpResponse>) {
+        Self::send(Event::Http(id, outcome));
+    }
+}
+
+impl<I: Instance> service_provider::Guest for Exports<I> {
+    fn answer(call: ServiceCall) -> Result<String> {
+        // `flush` would run with only the caller's permissions.
+        I::with(|tool| tool.answer(call))
+    }
+}
+
+impl<I: Instance> highlighter::Guest for Exports<I> {
+    fn highlight(language: String, text: String) -> Vec<StyledSpan> {
+        I::with(|tool| tool.highlight(&language, &text))
     }
 }

@@ -1,6 +1,6 @@
 //! The trait that every tool implements.
 
-use crate::{BufferId, Call, Error, Event, Result};
+use crate::{BufferId, Call, Error, Event, Result, ServiceCall, StyledSpan};
 
 /// Whether a command or save hook has finished.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,6 +51,16 @@ pub trait Tool: Default + 'static {
     /// Handles text that matched a rule from [`crate::desk::add_rule`]. False passes it on.
     fn plumb(&mut self, _port: &str, _call: Call) -> Result<bool> {
         Ok(false)
+    }
+
+    /// Answers another tool's call of a service from [`crate::services::provide`].
+    fn answer(&mut self, call: ServiceCall) -> Result<String> {
+        Err(Error::failed(format!("{} is not implemented", call.name)))
+    }
+
+    /// Colours code, if [`crate::highlighting::provide_highlighting`] offered that.
+    fn highlight(&mut self, _language: &str, _text: &str) -> Vec<StyledSpan> {
+        Vec::new()
     }
 
     /// Returns at most 1 MiB of state for the tool's next instance or version.

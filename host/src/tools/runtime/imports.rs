@@ -6,14 +6,22 @@
 mod config;
 mod decorations;
 mod desk;
+mod directories;
 mod editor;
 mod files;
+mod highlighting;
+mod http;
+mod keymaps;
 mod overlays;
+mod panels;
 mod permissions;
 mod process;
 mod project;
 mod repository;
+mod selections;
+mod services;
 mod session;
+mod storage;
 mod terminal;
 
 pub(super) use self::overlays::event as overlay_event;
