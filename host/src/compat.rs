@@ -4,6 +4,7 @@ pub(crate) mod engine;
 pub(crate) mod events;
 pub(crate) mod follow;
 pub(crate) mod limits;
+mod manifest;
 pub(crate) mod process;
 pub(crate) mod tools;
 pub(crate) mod watch;

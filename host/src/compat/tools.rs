@@ -2,15 +2,13 @@
 
 use std::path::Path;
 
+use super::manifest::Manifest;
 use crate::tools::packages::install::{InstallError, Installed, Pin};
-use crate::tools::packages::manifest::Manifest;
 use crate::tools::packages::package::Package;
 pub use crate::tools::packages::{cache, install, watch};
-use crate::tools::permissions::capability::Cap;
 use crate::tools::permissions::grants::{Extent, GrantStatus, Grants, GrantsError};
-use crate::tools::permissions::live::{Denial, Permissions};
-pub use crate::tools::permissions::{follow, programs, prompt};
-pub use crate::tools::runtime::{check, clock, engine, events, guest, loader, replica};
+pub use crate::tools::permissions::{follow, programs};
+pub use crate::tools::runtime::{check, clock, engine, events, guest, replica};
 
 #[doc(hidden)]
 pub mod filter {
@@ -20,17 +18,30 @@ pub mod filter {
 
 #[doc(hidden)]
 pub mod grants {
+    pub use crate::compat::manifest::Rights;
     pub use crate::tools::permissions::grants::{
         Extent, GrantStatus as Standing, Grants, GrantsError,
     };
-    pub use crate::tools::permissions::live::{Denial, Permissions as Rights};
+    pub use crate::tools::permissions::live::Denial;
+}
+
+#[doc(hidden)]
+pub mod loader {
+    pub use crate::compat::manifest::{Loaded, Loader};
+    pub use crate::tools::runtime::loader::LoadError;
 }
 
 #[doc(hidden)]
 pub mod manifest {
+    pub use crate::compat::manifest::{Cap, Manifest, Want};
     pub use crate::tools::hash::{digest, hex};
-    pub use crate::tools::packages::manifest::*;
-    pub use crate::tools::permissions::capability::{Cap, HERE, Permission as Want};
+    pub use crate::tools::packages::manifest::ManifestError;
+    pub use crate::tools::permissions::capability::HERE;
+}
+
+#[doc(hidden)]
+pub mod prompt {
+    pub use crate::compat::manifest::describe;
 }
 
 #[doc(hidden)]
@@ -47,7 +58,7 @@ pub mod share {
 fn package(manifest: &Manifest, sha256: &str) -> Package {
     Package {
         sha256: sha256.into(),
-        manifest: manifest.clone(),
+        manifest: manifest.current(),
         manifest_text: String::new(),
     }
 }
@@ -69,25 +80,14 @@ impl Grants {
 }
 
 #[doc(hidden)]
-impl Permissions {
-    #[must_use]
-    pub fn new(manifest: &Manifest, standing: GrantStatus) -> Self {
-        Self::of(&manifest.wants, standing)
-    }
-
-    pub fn change(&self, manifest: &Manifest, standing: GrantStatus) {
-        self.set(&manifest.wants, standing);
-    }
-
-    pub fn check_run(&self, program: &programs::Program) -> Result<(), Denial> {
-        self.check_by(Cap::Run, &program.to_string(), |it| it.covers_run(program))
-    }
-}
-
-#[doc(hidden)]
 impl Installed {
     pub fn install(&mut self, from: &Path) -> Result<(Pin, Option<Manifest>), InstallError> {
         let (pin, package) = self.copy(from)?;
-        Ok((pin, package.map(|package| package.manifest)))
+        let manifest = package.map(|package| Manifest::released(package.manifest));
+        let manifest = manifest.transpose().map_err(|error| InstallError::NoTool {
+            path: from.to_owned(),
+            why: error.to_string(),
+        })?;
+        Ok((pin, manifest))
     }
 }

@@ -148,6 +148,7 @@ fn permission(name: &str) -> [String; 3] {
         "env" => "LANG",
         "net.connect" => "example.org:443",
         "terminal.input" => "term:*",
+        "service.call" => "syntax.node",
         _ => "buffer:*",
     };
     let directory = if name == "process.run" { "*" } else { "" };

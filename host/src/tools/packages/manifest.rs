@@ -9,6 +9,7 @@ use crate::tools::permissions::capability::{self, Cap, Permission, is_variable};
 
 /// A tool's description of itself, with the permissions that it requests.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct Manifest {
     /// A reverse domain name, such as `org.apex.tidy`.
     pub id: String,
@@ -309,6 +310,8 @@ mod tests {
             ("process.run", "* -c"),
             ("env", "A=b"),
             ("net.connect", "example.org"),
+            ("keys.bind", "term:*"),
+            ("service.call", "syntax"),
         ] {
             let text = format!("[[want]]\ncap = \"{cap}\"\nscope = \"{scope}\"\n");
             assert!(error(&text).contains(cap), "{cap} {scope}");

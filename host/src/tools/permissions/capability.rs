@@ -18,6 +18,7 @@ pub(crate) const OPEN_PROJECT: &str = "open-project";
 
 /// A capability. Each import checks one of these.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
 pub enum Cap {
     /// Reads shards and receives their events.
     Follow,
@@ -43,9 +44,13 @@ pub enum Cap {
     Connect,
     /// Types into terminals, which is as powerful as running any program.
     Type,
+    /// Binds keys in the windows of buffers, to the tool's own commands.
+    Bind,
+    /// Calls a service of another tool.
+    Call,
 }
 
-const NAMES: [(Cap, &str); 12] = [
+const NAMES: [(Cap, &str); 14] = [
     (Cap::Follow, "shard.follow"),
     (Cap::Propose, "shard.propose"),
     (Cap::Put, "file.put"),
@@ -58,6 +63,8 @@ const NAMES: [(Cap, &str); 12] = [
     (Cap::Variable, "env"),
     (Cap::Connect, "net.connect"),
     (Cap::Type, "terminal.input"),
+    (Cap::Bind, "keys.bind"),
+    (Cap::Call, "service.call"),
 ];
 
 impl Cap {
@@ -85,7 +92,7 @@ impl Cap {
                 matches!(scope, "meta" | "layout") || is_buffer || is_term,
                 "\"meta\", \"layout\", \"buffer:GLOB\" or \"term:GLOB\"",
             ),
-            Self::Propose | Self::Put | Self::Get => (is_buffer, "\"buffer:GLOB\""),
+            Self::Propose | Self::Put | Self::Get | Self::Bind => (is_buffer, "\"buffer:GLOB\""),
             Self::Open => (
                 scope.starts_with(['/', '*']),
                 "a glob of absolute paths such as \"/home/*\", or \"*\"",
@@ -104,6 +111,10 @@ impl Cap {
             ),
             Self::Connect => (Endpoint::parse(scope).is_some(), network::EXPECTED),
             Self::Type => (is_term, "\"term:GLOB\""),
+            Self::Call => (
+                is_service(&scope.replace('*', "x")),
+                "a tool and one of its services such as \"syntax.node\", or \"syntax.*\"",
+            ),
             Self::Notify => (scope.is_empty(), "no scope"),
         };
         is_valid.then_some(()).ok_or(expected)
@@ -112,11 +123,13 @@ impl Cap {
 
 /// A capability with its scope: one `[[want]]` of a manifest.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct Permission {
     /// The kind of action.
     pub cap: Cap,
     /// What it applies to: `buffer:GLOB` for most, a path glob for `file.open`, a command line for
-    /// `process.run`, a name for `env`, a host and a port for `net.connect`, empty for `notify`.
+    /// `process.run`, a name for `env` and `service.call`, a host and a port for `net.connect`,
+    /// empty for `notify`.
     pub scope: String,
     /// For `process.run` only: a glob of working directories, or `trusted-project`.
     pub directory: String,
@@ -176,6 +189,12 @@ pub(crate) fn digest(permissions: &[Permission]) -> String {
     lines.sort();
     lines.dedup();
     sha256(lines.concat())
+}
+
+/// Returns whether a name has the form `TOOL.SERVICE`.
+fn is_service(name: &str) -> bool {
+    let parts = name.rsplit_once('.');
+    parts.is_some_and(|(tool, service)| !tool.is_empty() && !service.is_empty())
 }
 
 pub(crate) fn is_variable(name: &str) -> bool {

@@ -55,6 +55,8 @@ fn action(want: &Permission) -> String {
         Cap::Variable => format!("Read the environment variable {scope}"),
         Cap::Connect => format!("Connect to {scope} over the network"),
         Cap::Type => format!("Type into {}, which can run any command", subjects(scope)),
+        Cap::Bind => format!("Give keys a new meaning in {}", subjects(scope)),
+        Cap::Call => format!("Call the service {scope} of another tool"),
     }
 }
 
