@@ -741,7 +741,8 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
         ("of the third release", third),
         ("with the settings file", read("with the settings file")),
         ("with terminal activity", read("with terminal activity")),
-        ("with blocked commands", Features::ALL),
+        ("with blocked commands", read("with blocked commands")),
+        ("with decoration kinds", Features::ALL),
     ];
     check_lines(
         file,

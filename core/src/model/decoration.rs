@@ -1,9 +1,10 @@
-//! Styles, gutter signs, end-of-line text and diagnostics that tools attach to buffers.
+//! Styles, signs, virtual text, foldable ranges and diagnostics that tools attach to buffers.
 //!
 //! They are derived data, outside the logs and the hashes. The daemon and each UI keep a store
 //! and move it through the edits that their own node has seen.
 
 mod layer;
+mod literal;
 mod mapping;
 #[cfg(test)]
 mod tests;
@@ -13,6 +14,8 @@ use alloc::string::String;
 use serde::{Deserialize, Serialize};
 
 pub use self::layer::{Item, Kind, Layer, Severity};
+pub use self::literal::{LiteralError, is_literal, literal_style};
+pub use self::mapping::Mapping;
 use crate::ids::{AttachmentId, BufferId, Version, WindowId};
 use crate::text::Span;
 

@@ -46,10 +46,12 @@ pub enum Feature {
     RestartShell,
     /// The UI reports or resolves the obstacles to tools' commands.
     BlockedCommands,
+    /// The UI decodes the kinds of decorations that interface 1.2 added.
+    DecorationKinds,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 13] = [
+const NAMES: [(Feature, &str); 14] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -63,6 +65,7 @@ const NAMES: [(Feature, &str); 13] = [
     (Feature::TerminalActivity, "terminal-activity"),
     (Feature::RestartShell, "restart-shell"),
     (Feature::BlockedCommands, "blocked-commands"),
+    (Feature::DecorationKinds, "decoration-kinds"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

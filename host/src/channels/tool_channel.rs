@@ -9,7 +9,7 @@ use apex_core::limits::APPEND_LEN_MAX;
 use apex_core::model::decoration::{Layer, LayerId};
 use apex_core::model::state::State;
 use apex_core::protocol::event::Event;
-use apex_core::protocol::features::Features;
+use apex_core::protocol::features::{Feature, Features};
 use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
 use apex_core::protocol::v2::{ServerMessage, adapter};
 use tokio::sync::Notify;
@@ -125,10 +125,7 @@ impl Channel {
 
     /// Sends a message to one UI, or to all of them. It must encode to at most 4 MiB.
     pub(crate) fn send_to_ui(&self, ui: Option<AttachmentId>, message: &ToUi) {
-        let bytes = Bytes::from(message.encode());
-        if bytes.len() > APPEND_LEN_MAX {
-            return tracing::error!("dropped an oversized message to a UI");
-        }
+        let Some(bytes) = encode(message) else { return };
         for (id, subscriber) in &lock(&self.0).uis {
             if ui.is_none_or(|ui| ui == *id) {
                 subscriber.send(bytes.clone());
@@ -137,16 +134,24 @@ impl Channel {
     }
 
     /// Sends a layer of decorations, in place of any older version that still waits for a slow UI.
+    /// An older UI gets only the items that it can decode.
     pub(crate) fn send_layer(&self, ui: Option<AttachmentId>, id: LayerId, layer: Option<Layer>) {
         // Without the byte for `None`, this starts every message about the layer and no other.
         let mut prefix = ToUi::Decorations(id.clone(), None).encode();
         prefix.pop();
+        let reduced = layer.as_ref().and_then(Layer::reduced);
+        let reduced = reduced.and_then(|it| encode(&ToUi::Decorations(id.clone(), Some(it))));
+        let Some(whole) = encode(&ToUi::Decorations(id, layer)) else {
+            return;
+        };
         for (other, subscriber) in &lock(&self.0).uis {
             if ui.is_none_or(|ui| ui == *other) {
+                let is_old = !subscriber.features.has(Feature::DecorationKinds);
+                let bytes = reduced.as_ref().filter(|_| is_old).unwrap_or(&whole);
                 lock(&subscriber.backlog).withdraw(&prefix);
+                subscriber.send(bytes.clone());
             }
         }
-        self.send_to_ui(ui, &ToUi::Decorations(id, layer));
     }
 
     pub(crate) fn decorations(&self) -> Arc<Exchange> {
@@ -167,6 +172,15 @@ impl Channel {
             inbox,
         }
     }
+}
+
+fn encode(message: &ToUi) -> Option<Bytes> {
+    let bytes = Bytes::from(message.encode());
+    if bytes.len() > APPEND_LEN_MAX {
+        tracing::error!("dropped an oversized message to a UI");
+        return None;
+    }
+    Some(bytes)
 }
 
 impl Members {
@@ -297,8 +311,10 @@ impl Drop for Port {
 #[cfg(test)]
 mod tests {
     use apex_core::ids::{BufferId, Version};
+    use apex_core::model::decoration::{Item, Kind};
     use apex_core::protocol::v2::extension::overlay::{Event, Update};
     use apex_core::protocol::wire::Frames;
+    use apex_core::text::Span;
 
     use super::*;
 
@@ -364,6 +380,38 @@ mod tests {
                 ToUi::from_answer(&answer) == Some(message),
                 "message {index}"
             );
+        }
+    }
+
+    #[tokio::test]
+    async fn an_older_ui_receives_only_the_kinds_that_it_can_decode() {
+        let id = LayerId {
+            buffer: BufferId::new(1),
+            tool: TOOL,
+            name: "main".into(),
+        };
+        let layer = |kinds: &[Kind]| {
+            let items = kinds.iter().map(|kind| Item {
+                at: Span::new(0, 1),
+                kind: *kind,
+                style: 0,
+                text: "x".into(),
+            });
+            Some(Layer::new(Version::new(1), Vec::new(), items.collect()))
+        };
+        let kinds = [Kind::Sign, Kind::Inline, Kind::RowStyle];
+        for (features, count) in [(Features::SECOND_RELEASE, 1), (Features::ALL, 3)] {
+            let (channel, queue) = (Channel::default(), SendQueue::new());
+            channel.subscribe(UI, queue.clone(), RequestId::new(1), features);
+            channel.send_layer(None, id.clone(), layer(&kinds));
+            let mut bytes = Vec::new();
+            queue.next(&mut bytes).await;
+            let Ok(Some(ServerMessage::Reply { answer, .. })) = Frames::new(bytes).next_server()
+            else {
+                panic!("the UI received no reply");
+            };
+            let expected = ToUi::Decorations(id.clone(), layer(&kinds[..count]));
+            assert_eq!(ToUi::from_answer(&answer.unwrap()), Some(expected));
         }
     }
 

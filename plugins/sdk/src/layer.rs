@@ -13,7 +13,8 @@ pub enum Severity {
     Error,
 }
 
-/// Decorations for one version of a buffer. Styles are theme names, such as `keyword`.
+/// Decorations for one version of a buffer. Styles are theme names, such as `keyword`, or
+/// literals, such as `#000000 on #ff8800 bold`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Layer {
     styles: Vec<String>,
@@ -39,9 +40,14 @@ impl Layer {
         self.push(at, 2, style, text);
     }
 
-    /// Shows text inside a line, before a position.
+    /// Shows text inside a line, at a position. It stays with the text before it, like a type.
     pub fn inline(&mut self, q: u64, style: &str, text: String) {
         self.push(Span { q0: q, q1: q }, 7, style, text);
+    }
+
+    /// Shows text inside a line, before a span. It stays with the span, like a parameter's name.
+    pub fn label(&mut self, at: Span, style: &str, text: String) {
+        self.push(at, 7, style, text);
     }
 
     /// Shows lines of text above the line where a span starts.

@@ -52,6 +52,71 @@ pub enum Kind {
     LineEnd,
     /// An underline, a sign and a message.
     Diagnostic(Severity),
+    /// Text inside a line, before the span. It stays with the span's text, or with the text before
+    /// it if the span is empty.
+    Inline,
+    /// One row of text above the line where the span starts.
+    LineAbove,
+    /// One row of text below the line where the span starts.
+    LineBelow,
+    /// Lines that the user can hide behind the first of them.
+    Foldable,
+    /// Foldable lines that are hidden at first.
+    Folded,
+    /// A style for the whole width of each line of the span.
+    RowStyle,
+}
+
+impl Kind {
+    /// All kinds, in the order of their numbers in the tool interface.
+    pub(crate) const ALL: [Self; 13] = [
+        Self::Style,
+        Self::Sign,
+        Self::LineEnd,
+        Self::Diagnostic(Severity::Hint),
+        Self::Diagnostic(Severity::Information),
+        Self::Diagnostic(Severity::Warning),
+        Self::Diagnostic(Severity::Error),
+        Self::Inline,
+        Self::LineAbove,
+        Self::LineBelow,
+        Self::Foldable,
+        Self::Folded,
+        Self::RowStyle,
+    ];
+
+    /// Returns the kind that has a number in the tool interface.
+    #[must_use]
+    pub fn from_number(number: u32) -> Option<Self> {
+        Self::ALL.get(usize::try_from(number).ok()?).copied()
+    }
+
+    pub(crate) const fn number(self) -> usize {
+        match self {
+            Self::Style => 0,
+            Self::Sign => 1,
+            Self::LineEnd => 2,
+            Self::Diagnostic(severity) => 3 + severity as usize,
+            Self::Inline => 7,
+            Self::LineAbove => 8,
+            Self::LineBelow => 9,
+            Self::Foldable => 10,
+            Self::Folded => 11,
+            Self::RowStyle => 12,
+        }
+    }
+
+    /// Returns whether interface 1.1 has it. The UIs of that release can decode no others.
+    #[must_use]
+    pub const fn is_basic(self) -> bool {
+        self.number() < Self::Inline.number()
+    }
+
+    /// Returns whether it marks lines that can be folded.
+    #[must_use]
+    pub const fn is_fold(self) -> bool {
+        matches!(self, Self::Foldable | Self::Folded)
+    }
 }
 
 /// One decoration.
@@ -65,6 +130,28 @@ pub struct Item {
     pub style: usize,
     /// The sign, text or message.
     pub text: String,
+}
+
+impl Item {
+    /// Moves the item through an edit. Returns whether it still has anything to decorate.
+    fn follow(&mut self, mapping: &Mapping) -> bool {
+        let old = self.at;
+        let Span { q0, q1 } = mapping.span(old);
+        self.at = match self.kind {
+            Kind::Inline if mapping.is_deleted(old.q0) => return false,
+            Kind::Inline if !old.is_empty() => Span::new(mapping.before(old.q0), q1),
+            // The span may end where a line starts, and typing there must not add that line.
+            Kind::Foldable | Kind::Folded | Kind::RowStyle => {
+                Span::new(q0, mapping.before(old.q1).max(q0))
+            }
+            _ => Span::new(q0, q1),
+        };
+        match self.kind {
+            Kind::Style | Kind::Foldable | Kind::Folded => !self.at.is_empty(),
+            Kind::RowStyle => old.is_empty() || !self.at.is_empty(),
+            _ => true,
+        }
+    }
 }
 
 /// Decorations at one version of a buffer, sorted by their start.
@@ -113,6 +200,30 @@ impl Layer {
             .filter(move |item| item.at.q1 >= at.q0)
     }
 
+    /// Returns the items that start at or after a position, in logarithmic time.
+    #[must_use]
+    pub fn starting_from(&self, q: u64) -> &[Item] {
+        &self.items[self.items.partition_point(|item| item.at.q0 < q)..]
+    }
+
+    /// Returns the items that start in a span, in logarithmic time.
+    #[must_use]
+    pub fn starting_in(&self, at: Span) -> &[Item] {
+        let rest = self.starting_from(at.q0);
+        &rest[..rest.partition_point(|item| item.at.q0 < at.q1)]
+    }
+
+    /// Returns the layer with only its [basic](Kind::is_basic) items, if it has others.
+    #[must_use]
+    pub fn reduced(&self) -> Option<Self> {
+        let basic = || self.items.iter().filter(|item| item.kind.is_basic());
+        (basic().count() < self.items.len()).then(|| Self {
+            version: self.version,
+            styles: self.styles.clone(),
+            items: basic().cloned().collect(),
+        })
+    }
+
     /// Returns its size in bytes, as limits count it.
     #[must_use]
     pub fn size(&self) -> usize {
@@ -120,15 +231,26 @@ impl Layer {
         texts.map(|text| ITEM_LEN + text.len()).sum()
     }
 
-    /// Moves the layer to the next version. Styles whose text was deleted are dropped. Other items
-    /// stay, because a tool need not repeat a diagnostic that has not changed.
+    /// Moves the layer to the next version. Styles, folds and inline text are dropped with their
+    /// text. Other items stay, because a tool need not repeat a diagnostic that has not changed.
     pub fn apply(&mut self, change: &[Splice]) {
-        let mapping = Mapping::new(change);
-        self.items.retain_mut(|item| {
-            item.at = mapping.span(item.at);
-            item.kind != Kind::Style || !item.at.is_empty()
-        });
         self.version = self.version.next();
+        let Some((first, last)) = change.first().zip(change.last()) else {
+            return;
+        };
+        // Most items are before or after the whole edit, and need no search.
+        let (mapping, changed) = (Mapping::new(change), Span::new(first.at.q0, last.at.q1));
+        let after = self.items.partition_point(|item| item.at.q0 <= changed.q1);
+        let shift = mapping.position(changed.q1).wrapping_sub(changed.q1);
+        for Item { at, .. } in &mut self.items[after..] {
+            (at.q0, at.q1) = (at.q0.wrapping_add(shift), at.q1.wrapping_add(shift));
+        }
+        let is_gone = |item: &mut Item| item.at.q1 >= changed.q0 && !item.follow(&mapping);
+        let kept = after - self.items.extract_if(..after, is_gone).count();
+        // Inline text can stay before an insertion that an earlier item has moved past.
+        let moved = self.items[..kept].iter().rev();
+        let count = moved.take_while(|item| item.at.q0 >= changed.q0).count();
+        self.items[kept - count..kept].sort_by_key(|item| item.at.q0);
     }
 
     /// Drops the items that start outside a range, and cuts styles at its ends.

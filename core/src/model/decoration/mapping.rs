@@ -6,15 +6,20 @@ use crate::text::Span;
 use crate::text::edit::Splice;
 
 /// The range of one splice before and after the edit.
+#[derive(Debug)]
 struct Step {
     old: Span,
     new: Span,
 }
 
-pub(super) struct Mapping(Vec<Step>);
+/// An edit, as decorations follow it.
+#[derive(Debug)]
+pub struct Mapping(Vec<Step>);
 
 impl Mapping {
-    pub(super) fn new(splices: &[Splice]) -> Self {
+    /// Indexes an edit, in linear time.
+    #[must_use]
+    pub fn new(splices: &[Splice]) -> Self {
         let (mut old_end, mut new_end) = (0, 0);
         let steps = splices.iter().map(|splice| {
             let start = new_end + (splice.at.q0 - old_end);
@@ -33,9 +38,28 @@ impl Mapping {
         Span::new(self.position(at.q0), self.position(at.q1))
     }
 
-    fn position(&self, q: u64) -> u64 {
-        let before = &self.0[..self.0.partition_point(|step| step.old.q0 <= q)];
-        before.last().map_or(q, |step| {
+    /// Returns where a position goes. It moves past text that is inserted at it or replaces it.
+    #[inline]
+    #[must_use]
+    pub fn position(&self, q: u64) -> u64 {
+        self.after(self.0.partition_point(|step| step.old.q0 <= q), q)
+    }
+
+    /// Like [`Self::position`], but stays before a splice that starts at it.
+    pub(super) fn before(&self, q: u64) -> u64 {
+        self.after(self.0.partition_point(|step| step.old.q0 < q), q)
+    }
+
+    /// Returns whether one splice deletes the text on both sides of a position.
+    pub(super) fn is_deleted(&self, q: u64) -> bool {
+        let next = self.0.get(self.0.partition_point(|step| step.old.q1 <= q));
+        next.is_some_and(|step| step.old.q0 < q)
+    }
+
+    /// Returns a position after the first `count` splices.
+    #[inline]
+    fn after(&self, count: usize, q: u64) -> u64 {
+        self.0[..count].last().map_or(q, |step| {
             step.new.q1.saturating_add(q.saturating_sub(step.old.q1))
         })
     }

@@ -3,8 +3,9 @@
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::{Item, Kind, Layer, Severity};
+use super::{Item, Kind, Layer, Severity, literal_style};
 use crate::ids::Version;
+use crate::model::term::{Colour, attribute};
 use crate::text::Span;
 use crate::text::edit::Splice;
 
@@ -55,4 +56,64 @@ fn a_patch_cuts_styles_at_the_ends_of_its_range() {
         .iter()
         .map(|item| &patched.styles()[item.style]);
     assert!(names.eq(["old", "new", "old"]));
+}
+
+#[test]
+fn inline_text_stays_with_its_side_and_goes_with_its_text() {
+    let mut hints = layer(Kind::Inline, "", &[[2, 2], [2, 4], [6, 6], [8, 8]]);
+    hints.apply(&[Splice::new(Span::at(2), "x")]);
+    assert_eq!(spans(&hints), [[2, 5], [3, 3], [7, 7], [9, 9]]);
+    hints.apply(&[Splice::new(Span::new(6, 9), "")]);
+    assert_eq!(spans(&hints), [[2, 5], [3, 3], [6, 6]]);
+}
+
+#[test]
+fn ranges_of_lines_do_not_grow_at_their_end_and_go_with_their_text() {
+    for kind in [Kind::Foldable, Kind::Folded, Kind::RowStyle] {
+        let mut ranges = layer(kind, "", &[[0, 4], [6, 8]]);
+        ranges.apply(&[
+            Splice::new(Span::at(4), "x"),
+            Splice::new(Span::new(6, 8), ""),
+        ]);
+        assert_eq!(spans(&ranges), [[0, 4]]);
+    }
+}
+
+#[test]
+fn items_stay_sorted_through_every_small_edit() {
+    let all = || (0..5).flat_map(|q0| (q0..5).map(move |q1| Span::new(q0, q1)));
+    let items = all().flat_map(|at| {
+        Kind::ALL.map(|kind| Item {
+            at,
+            kind,
+            style: 0,
+            text: "".into(),
+        })
+    });
+    let original = Layer::new(Version::default(), Vec::new(), items.collect());
+    for (at, text) in all().flat_map(|at| [(at, ""), (at, "xy")]) {
+        let mut moved = original.clone();
+        moved.apply(&[Splice::new(at, text)]);
+        assert!(moved.items().is_sorted_by_key(|item| item.at.q0), "{at:?}");
+        assert!(moved.items().iter().all(|item| item.at.q0 <= item.at.q1));
+    }
+}
+
+#[test]
+fn kinds_keep_their_numbers() {
+    for (number, kind) in Kind::ALL.into_iter().enumerate() {
+        assert_eq!((kind.number(), kind.is_basic()), (number, number < 7));
+    }
+}
+
+#[test]
+fn a_literal_style_has_optional_colours_and_modifiers() {
+    let style = literal_style("#ff8800 on #012 bold italic").unwrap();
+    assert_eq!(style.ink, Colour::Rgb(255, 136, 0));
+    assert_eq!(style.ground, Colour::Rgb(0, 17, 34));
+    assert_eq!(style.attributes, attribute::BOLD | attribute::ITALIC);
+    assert_eq!(literal_style("on #000").unwrap().ink, Colour::Default);
+    for bad in ["#12", "#ggg", "#123 on", "#123 #456", "on bold", "#123 big"] {
+        assert!(literal_style(bad).is_err(), "{bad}");
+    }
 }

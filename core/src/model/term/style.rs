@@ -1,5 +1,7 @@
 //! How a terminal's text looks: colours and attributes, packed into the number of an entry.
 
+use alloc::vec::Vec;
+
 use crate::model::entry::{TermLine, TermRun};
 
 /// A colour that a program asked for.
@@ -40,6 +42,24 @@ pub mod attribute {
     pub const ADDRESS: u16 = 1 << 10;
     /// Is no text of the screen: its ink is that of the lines under the runs behind it.
     pub const LINE: u16 = 1 << 11;
+
+    /// The attributes that themes and tools can name.
+    pub const NAMES: [(&str, u16); 7] = [
+        ("bold", BOLD),
+        ("dim", DIM),
+        ("italic", ITALIC),
+        ("underline", UNDERLINED),
+        ("undercurl", WAVE),
+        ("reverse", INVERSE),
+        ("strike", STRUCK),
+    ];
+
+    /// Returns the attribute that has one of the [`NAMES`].
+    #[must_use]
+    pub fn named(name: &str) -> Option<u16> {
+        let known = NAMES.iter().find(|(known, _)| *known == name);
+        known.map(|(_, bit)| *bit)
+    }
 }
 
 /// How a run of text looks.
@@ -60,6 +80,18 @@ pub struct Style {
 const COLOUR_BITS: u32 = 26;
 
 impl Colour {
+    /// Parses `#rrggbb` or `#rgb`.
+    #[must_use]
+    pub fn from_hexadecimal(text: &str) -> Option<Self> {
+        let digit = |c: char| u8::try_from(c.to_digit(16)?).ok();
+        let digits: Option<Vec<_>> = text.strip_prefix('#')?.chars().map(digit).collect();
+        match digits?[..] {
+            [r, g, b] => Some(Self::Rgb(r * 17, g * 17, b * 17)),
+            [r1, r0, g1, g0, b1, b0] => Some(Self::Rgb(r1 * 16 + r0, g1 * 16 + g0, b1 * 16 + b0)),
+            _ => None,
+        }
+    }
+
     const fn pack(self) -> u64 {
         match self {
             Self::Default => 0,

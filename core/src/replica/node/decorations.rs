@@ -11,8 +11,8 @@ use crate::model::decoration::{Diagnostic, Kind, Layer, LayerId, Severity};
 #[derive(Debug)]
 struct Stored {
     layer: Layer,
-    /// The number of diagnostics, by severity.
-    counts: [usize; 4],
+    /// The number of items of each kind when the layer was set.
+    counts: [usize; Kind::ALL.len()],
 }
 
 /// The layers of all buffers.
@@ -30,11 +30,9 @@ impl Store {
             self.layers.remove(&id);
             return;
         };
-        let mut counts = [0; 4];
+        let mut counts = [0; Kind::ALL.len()];
         for item in layer.items() {
-            if let Kind::Diagnostic(severity) = item.kind {
-                counts[severity as usize] += 1;
-            }
+            counts[item.kind.number()] += 1;
         }
         self.layers.insert(id, Stored { layer, counts });
     }
@@ -89,11 +87,22 @@ impl Store {
         self.of_buffer(buffer).map(|stored| &stored.layer)
     }
 
+    /// Like [`Self::layers`], but skips those that were set without any item of these kinds.
+    pub fn layers_with<'a>(
+        &'a self,
+        buffer: BufferId,
+        kinds: &'a [Kind],
+    ) -> impl Iterator<Item = &'a Layer> {
+        self.of_buffer(buffer)
+            .filter(|stored| kinds.iter().any(|kind| stored.counts[kind.number()] > 0))
+            .map(|stored| &stored.layer)
+    }
+
     /// Returns how many diagnostics of a severity a buffer has.
     #[must_use]
     pub fn count(&self, buffer: BufferId, severity: Severity) -> usize {
         self.of_buffer(buffer)
-            .map(|stored| stored.counts[severity as usize])
+            .map(|stored| stored.counts[Kind::Diagnostic(severity).number()])
             .sum()
     }
 

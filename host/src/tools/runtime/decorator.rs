@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use apex_core::ids::{AttachmentId, Shard};
-use apex_core::model::decoration::{Layer, LayerId};
+use apex_core::model::decoration::{Layer, LayerId, is_literal};
 use apex_core::model::state::State;
 use serde_json::json;
 use tokio::sync::{Semaphore, watch};
@@ -69,7 +69,8 @@ impl Decorator {
             check_limit(siblings.count() + 1, LAYER_COUNT_MAX, "layers per buffer")?;
             let used: usize = others().map(|(_, size)| size).sum();
             check_limit(used + size, TOOL_LEN_MAX, "bytes per tool")?;
-            let is_new = |name: &&String| !self.styles.contains(*name);
+            // A tool that shows the colours in a file has no fixed set of literals.
+            let is_new = |name: &&String| !is_literal(name) && !self.styles.contains(*name);
             let new: BTreeSet<_> = layer.styles().iter().filter(is_new).cloned().collect();
             let count = layer.styles().len().max(self.styles.len() + new.len());
             check_limit(count, STYLE_COUNT_MAX, "style names")?;

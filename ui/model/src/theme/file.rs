@@ -11,16 +11,6 @@ use super::palette::{Palette, literal};
 use super::scheme::{Patch, Scheme};
 use super::source::{Format, Source};
 
-const MODIFIERS: [(&str, u16); 7] = [
-    ("bold", attribute::BOLD),
-    ("dim", attribute::DIM),
-    ("italic", attribute::ITALIC),
-    ("underline", attribute::UNDERLINED),
-    ("undercurl", attribute::WAVE),
-    ("reverse", attribute::INVERSE),
-    ("strike", attribute::STRUCK),
-];
-
 #[derive(Default, Deserialize)]
 #[serde(default, deny_unknown_fields, rename_all = "kebab-case")]
 struct Contents {
@@ -125,13 +115,10 @@ fn style(palette: &Palette<'_>, value: &Value) -> Result<Patch, String> {
 }
 
 fn modifier(name: &Value) -> Result<u16, String> {
-    let known = MODIFIERS
-        .iter()
-        .find(|(known, _)| name.as_str() == Some(*known));
-    known.map(|(_, bit)| *bit).ok_or_else(|| {
+    name.as_str().and_then(attribute::named).ok_or_else(|| {
         format!(
             "unknown modifier {name}; use {}",
-            MODIFIERS.map(|(name, _)| name).join(", ")
+            attribute::NAMES.map(|(name, _)| name).join(", ")
         )
     })
 }

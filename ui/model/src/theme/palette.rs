@@ -19,19 +19,9 @@ impl<'a> Palette<'a> {
 }
 
 pub(super) fn literal(text: &str) -> Result<Colour, String> {
-    let colour = match text.strip_prefix('#') {
-        Some(digits) => hexadecimal(digits),
-        None if text == "default" => Some(Colour::Default),
-        None => text.parse().ok().map(Colour::Indexed),
+    let colour = match text {
+        "default" => Some(Colour::Default),
+        _ => Colour::from_hexadecimal(text).or_else(|| text.parse().ok().map(Colour::Indexed)),
     };
     colour.ok_or_else(|| format!("unknown colour {text:?}; use #rrggbb, 0 to 255 or default"))
-}
-
-fn hexadecimal(digits: &str) -> Option<Colour> {
-    let digit = |c: char| u8::try_from(c.to_digit(16)?).ok();
-    match digits.chars().map(digit).collect::<Option<Vec<_>>>()?[..] {
-        [r, g, b] => Some(Colour::Rgb(r * 17, g * 17, b * 17)),
-        [r1, r0, g1, g0, b1, b0] => Some(Colour::Rgb(r1 * 16 + r0, g1 * 16 + g0, b1 * 16 + b0)),
-        _ => None,
-    }
 }

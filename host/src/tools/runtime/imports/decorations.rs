@@ -1,10 +1,11 @@
 //! The `decorations` and `viewports` interfaces.
 
 use apex_core::ids::{BufferId, Version};
-use apex_core::model::decoration::{Item, Kind, Layer, LayerId, Severity};
+use apex_core::model::decoration::{Item, Kind, Layer, LayerId, is_literal, literal_style};
 use apex_core::text::Span;
 
 use crate::channels::decorations::{Change, ITEM_COUNT_MAX};
+use crate::tools::interface;
 use crate::tools::runtime::bindings::wit::decorations::{self, Decoration};
 use crate::tools::runtime::bindings::wit::types;
 use crate::tools::runtime::bindings::wit::viewports::{self, Viewport};
@@ -13,6 +14,8 @@ use crate::tools::runtime::decorator::check_limit;
 use crate::tools::runtime::effects::Effect;
 use crate::tools::runtime::guest::Guest;
 
+/// The first version with literal styles, and with kinds that are not [basic](Kind::is_basic).
+const EXTENDED: interface::Version = (1, 2);
 const NAME_LEN_MAX: usize = 64;
 const TEXT_LEN_MAX: usize = 4096;
 /// The most items times the edits that they must be moved through, which the session has to do.
@@ -31,17 +34,26 @@ impl decorations::Host for Guest {
         items: Vec<Decoration>,
     ) -> Result {
         let target = self.readable(buffer)?;
-        check_limit(items.len(), ITEM_COUNT_MAX, "items per layer")?;
+        let count = items.iter().map(item_count).sum();
+        check_limit(count, ITEM_COUNT_MAX, "items per layer")?;
         let longest = styles.iter().map(String::len).max().unwrap_or(0);
         check_limit(longest, NAME_LEN_MAX, "bytes per name")?;
         let len = match target.version().raw().checked_sub(base) {
             Some(0) => target.text().len(),
-            Some(age) if age.saturating_mul(items.len() as u64) <= MOVE_COUNT_MAX => POSITION_MAX,
+            Some(age) if age.saturating_mul(count as u64) <= MOVE_COUNT_MAX => POSITION_MAX,
             _ => return Err(Code::Stale.error(format!("version {base} is unknown or too old"))),
         };
-        let items = items.into_iter().map(|it| item(it, styles.len(), len));
-        let items = items.collect::<Result<_>>()?;
-        let mut new = Layer::new(Version::new(base), styles, items);
+        let is_extended = self.interface >= EXTENDED;
+        for style in styles.iter().filter(|it| is_extended && is_literal(it)) {
+            literal_style(style)
+                .map_err(|error| Code::OutOfRange.error(format!("style {style:?}: {error}")))?;
+        }
+        let mut all = Vec::with_capacity(count);
+        for decoration in items {
+            let kind = kind(decoration.kind, is_extended)?;
+            push(&mut all, item(decoration, kind, styles.len(), len)?);
+        }
+        let mut new = Layer::new(Version::new(base), styles, all);
         let mut within = within.map(|at| span(at, len)).transpose()?;
         if let Some(at) = &mut within {
             // A range that reaches the end of the text includes the items there.
@@ -98,19 +110,46 @@ fn span(at: types::Span, len: u64) -> Result<Span> {
     Ok(Span::new(at.q0, at.q1).clamped(len))
 }
 
-fn item(decoration: Decoration, style_count: usize, len: u64) -> Result<Item> {
-    let kind = match decoration.kind {
-        0 => Kind::Style,
-        1 => Kind::Sign,
-        2 => Kind::LineEnd,
-        3 => Kind::Diagnostic(Severity::Hint),
-        4 => Kind::Diagnostic(Severity::Information),
-        5 => Kind::Diagnostic(Severity::Warning),
-        6 => Kind::Diagnostic(Severity::Error),
-        other => return Err(Code::Unsupported.error(format!("unknown decoration kind {other}"))),
+fn kind(number: u32, is_extended: bool) -> Result<Kind> {
+    let message = match Kind::from_number(number) {
+        Some(kind) if is_extended || kind.is_basic() => return Ok(kind),
+        Some(_) => format!("decoration kind {number} needs a tool built for interface 1.2"),
+        None => format!("unknown decoration kind {number}"),
     };
+    Err(Code::Unsupported.error(message))
+}
+
+/// Returns how many items [`push`] makes of a decoration.
+fn item_count(decoration: &Decoration) -> usize {
+    match Kind::from_number(decoration.kind) {
+        Some(Kind::LineAbove | Kind::LineBelow) => rows(&decoration.text).count(),
+        _ => 1,
+    }
+}
+
+/// Adds an item. Virtual lines become one item for each row, at a position in the line that they
+/// adjoin, so that a UI finds and counts them without reading their text.
+fn push(items: &mut Vec<Item>, item: Item) {
+    let Span { q0, q1 } = item.at;
+    let q = match item.kind {
+        Kind::LineAbove => q0,
+        Kind::LineBelow => q1.saturating_sub(1).max(q0),
+        _ => return items.push(item),
+    };
+    items.extend(rows(&item.text).map(|row| Item {
+        at: Span::at(q),
+        text: row.into(),
+        ..item
+    }));
+}
+
+fn rows(text: &str) -> impl Iterator<Item = &str> {
+    text.lines().chain(text.is_empty().then_some(""))
+}
+
+fn item(decoration: Decoration, kind: Kind, style_count: usize, len: u64) -> Result<Item> {
     let style = decoration.style as usize;
-    if style >= style_count && !matches!(kind, Kind::Diagnostic(_)) {
+    if style >= style_count && !matches!(kind, Kind::Diagnostic(_)) && !kind.is_fold() {
         return Err(Code::OutOfRange.error(format!("`styles` has no index {style}")));
     }
     let text = decoration.text;
