@@ -4,6 +4,7 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use apex_core::ids::{Shard, ViewId, WindowId};
 use apex_core::text::Span;
@@ -11,6 +12,7 @@ use rustix::process::{Signal, kill_process};
 
 use super::home::{Ended, Home, Patience, program, text};
 use super::peer::Peer;
+use super::proxy::Proxy;
 use super::pty::Pty;
 
 /// The leading UI of a session in which a tool runs. The tool must offer a command.
@@ -62,6 +64,16 @@ impl Editor {
     /// Replaces the UI with a new one, which takes over while the old one is attached.
     pub fn take_over(&mut self) {
         self.replace_ui(|editor| Pty::apex(&editor.home, &[text(&editor.path)]));
+    }
+
+    /// Like [`Self::take_over`], over a link with a round trip of 200 ms. Call it only once.
+    pub fn take_over_slowly(&mut self) {
+        let proxy = Proxy::slow(&self.home, Duration::from_millis(200));
+        self.replace_ui(|editor| {
+            Pty::apex_of(&editor.home, &[text(&editor.path)], |ui| {
+                ui.env("APEX_RUNTIME_DIR", proxy.runtime());
+            })
+        });
     }
 
     /// Like [`Self::take_over`], from another user through a stand-in for ssh.

@@ -8,7 +8,8 @@ use std::net::Shutdown;
 use std::os::unix::fs::DirBuilderExt;
 use std::os::unix::net::{UnixListener, UnixStream};
 use std::path::PathBuf;
-use std::sync::{Arc, Condvar, Mutex, MutexGuard};
+use std::sync::{Arc, Condvar, Mutex, MutexGuard, mpsc};
+use std::time::{Duration, Instant};
 
 use apex_core::protocol::v2::{ClientMessage, ServerMessage};
 use apex_core::protocol::wire::{Frames, Preamble, PreambleReader};
@@ -66,16 +67,22 @@ impl Proxy {
     /// Starts one in front of the user's daemon, which runs already.
     #[must_use]
     pub fn new(home: &Home) -> Self {
-        Self::start(home, None)
+        Self::start(home, None, Duration::ZERO)
+    }
+
+    /// Like [`Self::new`], but delays everything by half of a round trip in each direction.
+    #[must_use]
+    pub fn slow(home: &Home, round_trip: Duration) -> Self {
+        Self::start(home, None, round_trip / 2)
     }
 
     /// Like [`Self::new`], but presents the daemon as one that lacks extensions.
     #[must_use]
     pub fn old_daemon(home: &Home) -> Self {
-        Self::start(home, Some(Preamble::new("apexd 0.1.0")))
+        Self::start(home, Some(Preamble::new("apexd 0.1.0")), Duration::ZERO)
     }
 
-    fn start(home: &Home, preamble: Option<Preamble>) -> Self {
+    fn start(home: &Home, preamble: Option<Preamble>, delay: Duration) -> Self {
         let runtime = home.path().join("proxy");
         DirBuilder::new().mode(0o700).create(&runtime).unwrap();
         let listener = UnixListener::bind(runtime.join("apexd.sock")).unwrap();
@@ -90,11 +97,11 @@ impl Proxy {
                 };
                 let whole = [&program, &daemon].map(|end| end.try_clone().unwrap());
                 all.lock().unwrap().extend(whole);
-                let ends = (program.try_clone().unwrap(), daemon.try_clone().unwrap());
-                pass(Way::Up, (program, daemon), None, &of_connections);
+                let [up, down] = [&program, &daemon].map(|from| delayed(from, delay));
+                pass(Way::Up, (up, daemon), None, &of_connections);
                 pass(
                     Way::Down,
-                    (ends.1, ends.0),
+                    (down, program),
                     preamble.clone(),
                     &of_connections,
                 );
@@ -160,6 +167,30 @@ impl Proxy {
         let passed = waited.unwrap().0;
         found.unwrap_or_else(|| panic!("{what} did not pass; passed: {passed:#?}"))
     }
+}
+
+/// Returns a stream that repeats what another one reads, after a delay.
+#[expect(clippy::disallowed_methods, reason = "the delay is the link's latency")]
+fn delayed(from: &UnixStream, delay: Duration) -> UnixStream {
+    let mut from = from.try_clone().unwrap();
+    if delay.is_zero() {
+        return from;
+    }
+    let (mut input, output) = UnixStream::pair().unwrap();
+    let (sender, receiver) = mpsc::channel();
+    std::thread::spawn(move || {
+        let mut bytes = vec![0; 64 << 10];
+        while let Ok(len @ 1..) = from.read(&mut bytes) {
+            sender.send((Instant::now(), bytes[..len].to_vec())).ok();
+        }
+    });
+    std::thread::spawn(move || {
+        receiver.into_iter().try_for_each(|(sent, bytes)| {
+            std::thread::sleep(delay.saturating_sub(sent.elapsed()));
+            input.write_all(&bytes)
+        })
+    });
+    output
 }
 
 /// Lets one direction of a connection pass: a thread reads, another one writes, so that what is
