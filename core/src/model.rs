@@ -8,6 +8,8 @@ pub mod role;
 
 pub mod rule;
 
+pub mod panel;
+
 pub mod records;
 
 pub mod proposal;

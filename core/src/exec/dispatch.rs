@@ -15,7 +15,7 @@ use super::error::Result;
 use super::path::{directory_of, join};
 use super::search::{is_word, run_at, swept};
 use super::table::{self, Completion};
-use crate::ids::{BufferId, Shard, ViewId, WindowId};
+use crate::ids::{BufferId, Shard, Version, ViewId, WindowId};
 use crate::model::buffer::Buffer;
 use crate::model::entry::{BufferKind, BufferOp, Exec};
 use crate::replica::node::decide::FollowUp;
@@ -91,6 +91,18 @@ pub enum Invocation {
         /// The body of the shell's window.
         view: ViewId,
     },
+    /// Run a command line that a tool has supplied. It fails unless that tool offers the command,
+    /// so it never reaches a built-in command, another tool or the shell.
+    Tool {
+        /// The view in which it runs.
+        view: ViewId,
+        /// The text that the user pointed at, with its version. The default is the selection.
+        place: Option<(Version, Span)>,
+        /// The tool's name.
+        tool: String,
+        /// The command and its arguments.
+        text: String,
+    },
 }
 
 /// A command line and its origin.
@@ -155,6 +167,12 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
             open::open(cx, "/", &path, target)
         }),
         Invocation::RestartShell { view } => cx.spawn(view, |cx| shell::restart(cx, view)),
+        Invocation::Tool {
+            view,
+            place,
+            tool,
+            text,
+        } => cx.spawn(view, |cx| tools::run_own(cx, &tool, view, place, text)),
         Invocation::Print { directory, text } => cx.spawn(ViewId::Top, |cx| {
             cx.task().directory = directory;
             cx.print(&text, false);

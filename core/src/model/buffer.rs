@@ -65,6 +65,12 @@ pub fn is_errors_name(name: &str) -> bool {
     name.ends_with(ERRORS)
 }
 
+/// Returns whether a name is that of a window with recovered text.
+#[must_use]
+pub fn is_recovered_name(name: &str) -> bool {
+    name.ends_with("+Recovered")
+}
+
 /// One text's selection and the position at which its first visible line begins.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct View {
@@ -174,7 +180,7 @@ impl Buffer {
     /// `+Recovered` that is not empty.
     #[must_use]
     pub fn is_unsaved(&self) -> bool {
-        let is_recovered = self.kind == BufferKind::Scratch && self.name.ends_with("+Recovered");
+        let is_recovered = self.kind == BufferKind::Scratch && is_recovered_name(&self.name);
         self.is_modified() || (is_recovered && !self.text.is_empty())
     }
 

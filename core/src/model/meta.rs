@@ -128,6 +128,13 @@ impl Meta {
         records::COMMAND.at(word).get(self).map(|(tool, _)| tool)
     }
 
+    /// Returns whether a tool with this name is attached.
+    #[must_use]
+    pub fn has_tool(&self, name: &str) -> bool {
+        let mut attachments = self.attachments.values();
+        attachments.any(|it| it.kind == AttachmentKind::Tool && it.name == name)
+    }
+
     /// Returns who leads a shard; none for a shard that the metalog does not know.
     #[must_use]
     pub fn lease(&self, shard: Shard) -> Option<Lease> {

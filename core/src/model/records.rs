@@ -10,9 +10,12 @@ mod spec;
 mod tests;
 
 pub use self::access::{Family, Record, Setting, Store};
-pub use self::codec::{Codec, KeyBindings, Offer, PathDigest, Question, WinInput, Words};
+pub use self::codec::{
+    Codec, KeyBindings, Offer, PathDigest, Question, ScopedCommand, WinInput, Words,
+};
 pub use self::spec::{Lifetime, Owner, Scope, Spec};
 use crate::ids::{AttachmentId, GroupId, Version, WindowId};
+use crate::model::panel::Dock;
 use crate::model::rule::Rule;
 use crate::model::term::alerts::Alerts;
 
@@ -42,6 +45,8 @@ registry! {
     COMMAND: Family<str, Offer> = "command.*", Session, Tool, Attachment;
     /// The value that a setting got from the user's `settings.toml`, until a client sets it.
     FROM_FILE: Family<str, str> = "from-file.*", Session, Daemon, Mirror;
+    /// The command that a click in the gutter runs, by tool.
+    GUTTER_CLICK: Family<str, ScopedCommand> = "gutter-click.*", Session, Tool, Attachment;
     /// Changes each time the session is restored from a damaged journal, so that a running UI can
     /// supply what was lost.
     SALVAGE_ID: Record<str> = "journal.salvaged", Session, Daemon, Permanent;
@@ -72,6 +77,8 @@ registry! {
     /// The root of the project that contains the user's directory, ending in a slash. It is stored
     /// in the top row's buffer.
     USER_PROJECT: Record<str> = "directory.project", Buffer, Leader, Permanent;
+    /// Makes a scratch buffer a tool's panel.
+    DOCK: Record<Dock<'static>> = "dock", Buffer, Leader, Permanent;
     /// The file's EditorConfig properties.
     EDITORCONFIG: Family<str, str> = "editorconfig.*", Buffer, Daemon, Permanent;
     /// The name of the file's encoding. Absent for UTF-8.
@@ -93,6 +100,9 @@ registry! {
     /// The leading UI's splits and panel, as words among which are the ids of the visible windows.
     /// It is stored in the top row's buffer, and absent while only the focused window is visible.
     PANES: Record<str> = "panes", Buffer, Leader, Permanent;
+    /// The widths that the user has given the left and the right panels, or 0 for none. They are
+    /// stored in the top row's buffer.
+    PANEL_WIDTHS: Record<str> = "panes.widths", Buffer, Leader, Permanent;
     /// Exists if the contents must stay out of the state directory and away from tools.
     PRIVATE: Record<str> = "private", Buffer, Leader, Permanent;
     /// Makes a private buffer's chain hash unpredictable. Lease entries in the metalog carry that

@@ -15,6 +15,7 @@ mod error;
 mod excerpt;
 mod hash;
 mod names;
+mod panels;
 mod private;
 pub mod snapshot;
 

@@ -12,6 +12,7 @@ pub mod hashes;
 pub mod marks;
 mod mending;
 pub(super) mod moves;
+mod panels;
 pub(super) mod private;
 pub mod recent;
 pub mod rewriting;
@@ -77,6 +78,7 @@ pub enum NodeError {
 fn describe_missing(what: &str) -> String {
     match what {
         private::DAEMON_SUPPORT => crate::replica::private::unsupported().message,
+        panels::WRITE_ACCESS => crate::model::panel::READ_ONLY.into(),
         _ => alloc::format!("{what} does not exist"),
     }
 }
@@ -322,6 +324,9 @@ impl Node {
         id: BufferId,
         op: BufferOp,
     ) -> Result<&SharedRecord, NodeError> {
+        if panels::is_write(&op) {
+            self.check_writable(id)?;
+        }
         if let BufferOp::Name { name, .. } = &op {
             self.protect(id, name)?;
         }

@@ -1,13 +1,15 @@
 //! Passing commands and looks to tools.
 
 use alloc::boxed::Box;
+use alloc::format;
+use alloc::string::String;
 
 use crate::exec::context::{Context, Then};
 use crate::exec::effect::Effect;
 use crate::exec::env::Env;
-use crate::exec::error::Result;
+use crate::exec::error::{Error, Result};
 use crate::exec::search::swept;
-use crate::ids::{ExecId, RequestId, ViewId};
+use crate::ids::{ExecId, RequestId, Version, ViewId};
 use crate::model::entry::{Exec, MetaOp};
 use crate::model::meta::Meta;
 use crate::model::plumb::{self, CLAIM_MS, DECLINED_MS};
@@ -41,6 +43,33 @@ pub(crate) fn entry(
 pub(crate) fn run(cx: &mut Context<'_>, exec: Exec) -> Result {
     let op = MetaOp::Exec(Box::new(exec));
     cx.request(|request| ClientMessage::MetaRequest { request, op })
+}
+
+/// Runs a command line that a tool has supplied, if the command is its own.
+pub(crate) fn run_own(
+    cx: &mut Context<'_>,
+    tool: &str,
+    view: ViewId,
+    place: Option<(Version, Span)>,
+    text: String,
+) -> Result {
+    let word = text.split_whitespace().next().unwrap_or_default();
+    let meta = cx.env.state().meta();
+    if meta.tool_of(word) != Some(tool) {
+        return Err(Error::alert(if meta.has_tool(tool) {
+            format!("{tool} has no command {word}")
+        } else {
+            format!("{tool} is not running; see `apex tools`")
+        }));
+    }
+    cx.task().title = word.into();
+    cx.in_turn(move |cx| {
+        let mut exec = entry(&cx.env, view, cx.env.dot(view), &text, None)?;
+        (exec.version, exec.at) = place.unwrap_or((exec.version, exec.at));
+        let is_private = cx.has_private_body();
+        cx.expect_output(is_private);
+        run(cx, exec)
+    })
 }
 
 /// Offers a command to the tool that has claimed its window, if any.

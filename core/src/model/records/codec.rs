@@ -5,6 +5,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::ids::{AttachmentId, GroupId, Version, WindowId};
+use crate::model::panel::{Dock, Side};
 use crate::model::rule::Rule;
 use crate::model::term::alerts::Alerts;
 
@@ -213,6 +214,47 @@ impl Codec for WinInput {
     fn decode(text: &str) -> Option<Self> {
         let (owner, mode) = text.split_once(' ')?;
         Some(Self::new(AttachmentId::decode(owner)?, mode == "hidden"))
+    }
+}
+
+/// The fields, separated by tabs. Later releases may add more.
+impl Codec for Dock<'_> {
+    type Value<'a> = Dock<'a>;
+
+    fn encode(dock: Dock<'_>) -> String {
+        let size = dock.size.to_string();
+        let side = dock.side.name();
+        [dock.tool, side, &size, dock.activate, dock.toggle].join("\t")
+    }
+
+    fn decode(text: &str) -> Option<Dock<'_>> {
+        let mut fields = text.split('\t');
+        let (tool, side) = (fields.next()?, fields.next()?);
+        Some(Dock {
+            tool,
+            side: Side::ALL.into_iter().find(|it| it.name() == side)?,
+            size: fields.next()?.parse().ok()?,
+            activate: fields.next()?,
+            toggle: fields.next()?,
+        })
+    }
+}
+
+/// A command line, and on each further line a permission's scope within which it applies.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct ScopedCommand;
+
+impl Codec for ScopedCommand {
+    type Value<'a> = (&'a str, Vec<&'a str>);
+
+    fn encode((command, scopes): Self::Value<'_>) -> String {
+        format!("{command}\n{}", scopes.join("\n"))
+    }
+
+    fn decode(text: &str) -> Option<Self::Value<'_>> {
+        let (command, scopes) = text.split_once('\n')?;
+        Some((command, scopes.lines().collect()))
     }
 }
 

@@ -3,6 +3,7 @@ use alloc::string::String;
 use alloc::vec;
 
 use super::*;
+use crate::model::panel::Side;
 
 #[test]
 fn records_have_the_released_encoding() {
@@ -47,6 +48,17 @@ fn records_have_the_released_encoding() {
     ] {
         assert_eq!(entry, (key.into(), value.into()));
     }
+}
+
+#[test]
+fn the_records_of_panels_keep_their_encoding() {
+    let mut dock = Dock::new("tree", Side::Right);
+    (dock.size, dock.activate) = (30, "Open it");
+    let stored = BTreeMap::from([DOCK.entry(dock)]);
+    assert_eq!(stored["dock"], "tree\tright\t30\tOpen it\t");
+    assert_eq!(DOCK.get(&stored), Some(dock));
+    let click = GUTTER_CLICK.at("a").entry(("B c", vec!["*.c", "*.h"]));
+    assert_eq!(click, ("gutter-click.a".into(), "B c\n*.c\n*.h".into()));
 }
 
 #[test]

@@ -4,17 +4,19 @@
 //! the daemon may set and unload: from any other author those are ordinary layers.
 
 use alloc::format;
-use alloc::string::String;
+use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use crate::ids::{AttachmentId, BufferId, GroupId, SERVER, Version};
+use crate::model::panel::{Dock, Docking};
 use crate::model::proposal::{Change, Proposal, Refusal};
-use crate::model::records::{self, Scope, Setting};
+use crate::model::records::{self, Codec as _, Scope, Setting};
 use crate::protocol::features::{Feature, Features};
 
 const SETTING_PREFIX: &str = "setting:";
 const UNLOAD: &str = "unload:";
 const GROUP_PREFIX: &str = "undo-group:";
+const DOCK_PREFIX: &str = "dock:";
 
 /// A proposed change as the leader sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -26,6 +28,8 @@ pub(crate) enum Operation<'a> {
     /// Puts the proposal's edits into an undo group of its author. An older leader ignores it, and
     /// makes them an undo step of their own.
     JoinGroup(BufferId, GroupId),
+    /// Made by [`Change::dock`]. An older leader ignores it, and shows ordinary output.
+    Dock(Docking<'a>),
     /// A change that means what its variant says.
     Plain(&'a Change),
 }
@@ -37,6 +41,9 @@ impl<'a> Operation<'a> {
             && AttachmentId::issuer_of(group) == author
         {
             return Self::JoinGroup(*buffer, GroupId::new(group));
+        }
+        if let Some(docking) = change.docking() {
+            return Self::Dock(docking);
         }
         let (SERVER, Change::Annotate { buffer, layer, .. }) = (author, change) else {
             return Self::Plain(change);
@@ -63,7 +70,7 @@ impl<'a> Operation<'a> {
                 (!is_optional).then_some(Feature::BufferSettings)
             }
             Self::Unload(_) => Some(Feature::Unload),
-            Self::JoinGroup(..) | Self::Plain(_) => None,
+            Self::JoinGroup(..) | Self::Dock(_) | Self::Plain(_) => None,
         }
     }
 }
@@ -97,6 +104,35 @@ impl Change {
     #[must_use]
     pub fn unload(buffer: BufferId, base: Version) -> Self {
         empty_layer(buffer, base, UNLOAD.into())
+    }
+
+    /// Returns a change that docks a scratch buffer, which an earlier change of the same proposal
+    /// may create. It therefore travels as a layer of `top`, the top row's buffer. The name of a
+    /// hosted tool's own layer cannot have its tabs.
+    #[must_use]
+    pub fn dock(top: BufferId, base: Version, docking: Docking<'_>) -> Self {
+        let current = docking
+            .current
+            .map_or_else(String::new, |it| it.to_string());
+        let (name, focus) = (docking.name, docking.takes_focus);
+        let dock = Dock::encode(docking.dock);
+        let layer = format!("{DOCK_PREFIX}{name}\t{current}\t{focus}\t{dock}");
+        empty_layer(top, base, layer)
+    }
+
+    /// Decodes a change that [`Self::dock`] has made.
+    #[must_use]
+    pub fn docking(&self) -> Option<Docking<'_>> {
+        let Self::Annotate { layer, .. } = self else {
+            return None;
+        };
+        let mut fields = layer.strip_prefix(DOCK_PREFIX)?.splitn(4, '\t');
+        Some(Docking {
+            name: fields.next()?,
+            current: fields.next()?.parse().ok(),
+            takes_focus: fields.next()?.parse().ok()?,
+            dock: Dock::decode(fields.next()?)?,
+        })
     }
 
     pub(crate) fn join_group(buffer: BufferId, base: Version, group: GroupId) -> Self {

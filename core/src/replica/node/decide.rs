@@ -8,6 +8,7 @@ use alloc::string::{String, ToString};
 use alloc::vec;
 use alloc::vec::Vec;
 
+use super::panels::WRITE_ACCESS;
 use super::recent::CarryError;
 use super::undoing::Direction;
 use super::windows::Placement;
@@ -291,6 +292,11 @@ impl Node {
                     Landed::default()
                 }
                 Operation::JoinGroup(buffer, _) => self.landed(Some(buffer), None),
+                Operation::Dock(docking) => {
+                    let (buffer, window) = self.dockable(docking.name)?;
+                    self.dock((buffer, window), docking).map_err(refused)?;
+                    self.landed(Some(buffer), Some(window))
+                }
                 Operation::Plain(change) => {
                     self.apply_change((proposal.author, group), change, &versions, &mut follow_ups)?
                 }
@@ -365,6 +371,9 @@ impl Node {
             }
             let kind = self.state.buffer(id).map(Buffer::kind);
             let group = (kind != Some(BufferKind::Tag)).then_some(group);
+            // Nobody can undo the rows of a panel.
+            let group = group.filter(|_| self.state.dock(id).is_none());
+            self.hold_rows(id).map_err(refused)?;
             self.append_edit(id, splices, group).map_err(refused)?;
         }
         Ok(())
@@ -377,6 +386,9 @@ impl Node {
         splices: Vec<Splice>,
     ) -> Result<Vec<Splice>, Refusal> {
         let buffer = self.target(id)?;
+        if !splices.is_empty() {
+            self.check_writable(id).map_err(refused)?;
+        }
         if canary::is_on(Canary::StaleApplied) {
             return Ok(splices);
         }
@@ -705,6 +717,7 @@ fn is_closing(change: &Change) -> bool {
 /// Converts a node's error into the refusal for the proposal's author.
 pub(in crate::replica) fn refused(error: NodeError) -> Refusal {
     match error {
+        NodeError::Missing(WRITE_ACCESS) => Refusal::Refused(error.to_string()),
         NodeError::Missing(what) => Refusal::NotFound(what.into()),
         NodeError::Log(crate::log::LogError::NotLeader { .. }) => {
             Refusal::Retry(String::from("the leader is changing"))

@@ -159,10 +159,12 @@ impl Node {
         Some((id, self.state.buffer(id)?))
     }
 
-    /// Returns what a window shows if the user may name it: a terminal names itself.
+    /// Returns what a window shows if the user may name it: a terminal or a panel names itself.
     fn nameable(&self, window: WindowId) -> Option<(BufferId, &Buffer)> {
         let body = self.body_buffer(window);
-        body.filter(|(id, _)| self.state.term(id.term()).is_none())
+        body.filter(|(id, _)| {
+            self.state.term(id.term()).is_none() && self.state.dock(*id).is_none()
+        })
     }
 
     /// Returns the window whose name the user is editing.

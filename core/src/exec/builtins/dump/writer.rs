@@ -55,8 +55,8 @@ impl Writer {
     fn window(&mut self, env: &Env<'_>, window: WindowId, column: usize, top: f64) -> Result {
         let view = ViewId::Body(window);
         let (id, buffer) = env.buffer(view)?;
-        // Load would open the file as an ordinary buffer.
-        if buffer.is_private() {
+        // Load would open either as an ordinary file.
+        if buffer.is_private() || env.state().dock(id).is_some() {
             return Ok(());
         }
         let original = self.buffers.iter().position(|other| *other == id);

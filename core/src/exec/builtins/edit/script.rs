@@ -105,6 +105,8 @@ impl Script {
         let windows = state.layout().into_iter().flat_map(Layout::windows);
         let (terminals, texts): (Vec<_>, Vec<_>) = windows
             .map(ViewId::Body)
+            // A loop over files would otherwise fail at a panel, which is read-only.
+            .filter(|view| Some(*view) == body || state.dock_of(*view).is_none())
             .filter(|view| seen.insert(state.buffer_of(*view)))
             .map(|view| {
                 body.filter(|body| state.buffer_of(*body) == state.buffer_of(view))
