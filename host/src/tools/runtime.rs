@@ -31,6 +31,8 @@ mod overlays;
 
 mod decorator;
 
+mod panels;
+
 mod repositories;
 
 pub mod guest;

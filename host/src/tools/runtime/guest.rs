@@ -5,9 +5,10 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use apex_core::ids::{AttachmentId, BufferId, Version, ViewId, WindowId};
+use apex_core::ids::{AttachmentId, BufferId, ProposalId, Version, ViewId, WindowId};
 use apex_core::limits::MESSAGE_LEN_MAX;
 use apex_core::model::buffer::Buffer;
+use apex_core::model::proposal::Change;
 use apex_core::model::state::State;
 use apex_core::protocol::request::Request;
 use apex_core::protocol::v2::extension::overlay::Obstacle;
@@ -21,6 +22,7 @@ use super::decorator::Decorator;
 use super::effects::{Action, Effect};
 use super::engine::Meter;
 use super::overlays::Overlays;
+use super::panels::Panels;
 use super::repositories::RepositoryWatches;
 use super::requests::{Pending, REQUEST_COUNT_MAX, Requests};
 use crate::channels::session_link::SessionLink;
@@ -88,6 +90,7 @@ pub struct Guest {
     pub(super) children: Children,
     pub(super) requests: Requests,
     pub(super) decorator: Decorator,
+    pub(super) panels: Panels,
     pub(super) repositories: RepositoryWatches,
     pub(super) overlays: Overlays,
 }
@@ -107,6 +110,7 @@ impl Guest {
             children: Children::new(),
             requests: Requests::new(identity.port.clone()),
             decorator: Decorator::new(identity.me, identity.link.channel.decorations()),
+            panels: Panels::default(),
             repositories: RepositoryWatches::default(),
             overlays: Overlays::default(),
             identity,
@@ -215,6 +219,27 @@ impl Guest {
 
     pub(super) fn count_effects(&self, is_counted: impl Fn(&Effect) -> bool) -> usize {
         self.effects.iter().filter(|it| is_counted(it)).count()
+    }
+
+    /// Checks that this call may make another proposal.
+    pub(super) fn check_proposal(&self) -> Result {
+        let most = limits::PROPOSALS_PER_CALL_MAX;
+        if self.count_effects(|it| matches!(it, Effect::Propose(..))) >= most {
+            return Err(Code::Limit.error(format!("at most {most} proposals in one call")));
+        }
+        let most = limits::UNDECIDED_COUNT_MAX;
+        if self.undecided >= most {
+            let message = format!("{most} proposals are undecided; wait for outcomes");
+            return Err(Code::Limit.error(message).retryable());
+        }
+        Ok(())
+    }
+
+    pub(super) fn queue_proposal(&mut self, changes: Vec<Change>) -> ProposalId {
+        let id = ProposalId::new(self.identity.counters.proposals.next());
+        self.undecided += 1;
+        self.effects.push(Effect::Propose(id, changes));
+        id
     }
 
     /// Checks that this call may make another request.

@@ -25,6 +25,7 @@ mod storage;
 mod terminal;
 
 pub(super) use self::overlays::event as overlay_event;
+pub(super) use self::panels::follow as follow_panels;
 pub(super) use self::session::followable;
 use super::bindings::wit;
 use super::exports::Callback;

@@ -248,6 +248,16 @@ impl<'w, 'a> Worker<'w, 'a> {
         overlays.flush(&self.config.link.channel, self.pending.identity.me);
     }
 
+    async fn follow_panels(&mut self) -> Result<(), End> {
+        let guest = self.instance.guest();
+        if guest.panels.by_name.is_empty() {
+            return Ok(());
+        }
+        guest.state.clone_from(&self.feed.state);
+        imports::follow_panels(guest);
+        self.commit().await
+    }
+
     /// Delivers the backlog, batch by batch.
     async fn catch_up(&mut self) -> Result<(), End> {
         while let Some(step) = self.feed.step() {
@@ -267,6 +277,7 @@ impl<'w, 'a> Worker<'w, 'a> {
                         files.follow(&self.feed.state);
                     }
                     self.apply_reset().await?;
+                    self.follow_panels().await?;
                 }
             }
             if *self.config.stop.borrow() || self.needs_renewal() {
@@ -295,6 +306,7 @@ impl<'w, 'a> Worker<'w, 'a> {
         let applied = self.apply(entries).await;
         applied.inspect_err(|_| self.feed.state = before)?;
         self.feed.commit(batch.state, batch.upto);
+        self.follow_panels().await?;
         while let Some(exec) = self.execs.next_command(&self.feed.state) {
             self.dispatch_command(&exec).await?;
         }
@@ -352,7 +364,10 @@ impl<'w, 'a> Worker<'w, 'a> {
         while let Some(delivery) = self.connection.pop() {
             match delivery {
                 Delivery::Message(ServerMessage::ProposeResult { id, outcome }) => {
-                    if let Some(kinds) = self.pending.decided(id) {
+                    let (kinds, guest) = (self.pending.decided(id), self.instance.guest());
+                    if guest.panels.decided(&self.feed.state, id, outcome.is_ok()) {
+                        self.follow_panels().await?;
+                    } else if let Some(kinds) = kinds {
                         let outcome = changes::decided(outcome, &kinds);
                         self.call(&Callback::Decided(id.raw(), outcome)).await?;
                     }
@@ -433,6 +448,8 @@ impl<'w, 'a> Worker<'w, 'a> {
         self.enter();
         self.running.begin(exec, &self.feed.state);
         self.instance.guest().requests.begin_command(call);
+        let panels = &mut self.instance.guest().panels;
+        panels.begin_command(&self.feed.state, exec);
         if let Some(features) = self.config.link.channel.features(exec.asked_by) {
             let overlays = &mut self.instance.guest().overlays;
             overlays.begin_command(name, exec, features);

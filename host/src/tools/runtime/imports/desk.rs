@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use apex_core::ids::{ProposalId, RuleId, WindowId};
+use apex_core::ids::{RuleId, WindowId};
 use apex_core::limits::MESSAGE_LEN_MAX;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::MetaOp;
@@ -116,20 +116,9 @@ impl wit::desk::Host for Guest {
 
 impl wit::proposals::Host for Guest {
     fn propose(&mut self, changes: Vec<wit::proposals::Change>) -> Result<u64> {
-        let most = limits::PROPOSALS_PER_CALL_MAX;
-        if self.count_effects(|it| matches!(it, Effect::Propose(..))) >= most {
-            return Err(Code::Limit.error(format!("at most {most} proposals in one call")));
-        }
-        let most = limits::UNDECIDED_COUNT_MAX;
-        if self.undecided >= most {
-            let message = format!("{most} proposals are undecided; wait for outcomes");
-            return Err(Code::Limit.error(message).retryable());
-        }
+        self.check_proposal()?;
         let changes = changes::convert(changes, &self.state, &self.identity.permissions)?;
-        let id = ProposalId::new(self.identity.counters.proposals.next());
-        self.undecided += 1;
-        self.effects.push(Effect::Propose(id, changes));
-        Ok(id.raw())
+        Ok(self.queue_proposal(changes).raw())
     }
 }
 
