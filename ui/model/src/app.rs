@@ -18,6 +18,7 @@ mod events;
 mod file_row;
 mod fuzzy;
 mod geometry;
+mod gutter;
 mod help;
 mod intent;
 mod jumps;
@@ -34,6 +35,7 @@ mod recent_files;
 mod render;
 mod resave;
 mod router;
+mod rows;
 mod scroll;
 mod search;
 mod session;
@@ -364,6 +366,7 @@ impl App {
             self.router.update_windows(&mut self.ws);
             self.router.update_help(&mut self.ws);
             self.auto_scroll.update(&mut self.ws);
+            self.router.rows.update(&mut self.ws);
             self.terminal_views.follow_output(&mut self.ws);
             self.terminal_views.notify_programs(&mut self.ws);
             if self.startup.is_finished() {

@@ -21,6 +21,7 @@ mod margins;
 pub(crate) mod metrics;
 pub(crate) mod overlays;
 mod painter;
+mod panels;
 mod panes;
 mod preferences;
 mod project;

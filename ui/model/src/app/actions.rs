@@ -180,7 +180,7 @@ const TABLE: &[(&str, &[Row])] = &[
             |ui, ws| ui.split(ws, Axis::Right)).in_terminal("Alt-|"),
         call("split-down", "Alt-2", "split the pane top and bottom",
             |ui, ws| ui.split(ws, Axis::Down)),
-        call("close-pane", "Alt-0", "close the pane, but not its file", |_, ws| panes::close(ws)),
+        call("close-pane", "Alt-0", "close the pane, but not its file", Router::close_pane),
         call("close-other-panes", "Alt-1", "keep only this pane", |_, ws| panes::close_others(ws)),
         call("zoom-window", "Alt-F", "fill the screen with the pane, or stop (B3 on its box)",
             |_, ws| windows::grow_focused(ws, Button::Third)).in_terminal("Alt-Shift-F"),

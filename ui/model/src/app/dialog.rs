@@ -190,7 +190,9 @@ impl Dialogs {
         let Some(command) = ToolCommand::of(ws, &invocation) else {
             return Some(invocation);
         };
-        if let Invocation::Command { view, .. } | Invocation::Execute { view, .. } = &invocation
+        if let Invocation::Command { view, .. }
+        | Invocation::Execute { view, .. }
+        | Invocation::Tool { view, .. } = &invocation
             && ws.state().is_private_view(*view)
             && command.opens_dialog(ws)
         {

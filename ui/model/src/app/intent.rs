@@ -30,6 +30,18 @@ impl Intent {
             text: text.into(),
         })
     }
+
+    /// Runs a command line that a tool has supplied. In a panel it applies to the row that is
+    /// current now, however long it waits.
+    pub(super) fn tool(ws: &Workspace, view: ViewId, tool: &str, line: &str) -> Self {
+        let panel = ws.state().dock_of(view).and_then(|_| ws.text(view));
+        Self::Run(Invocation::Tool {
+            view,
+            place: panel.map(|(_, buffer, shown)| (buffer.version(), shown.dot)),
+            tool: tool.into(),
+            text: line.into(),
+        })
+    }
 }
 
 /// Directs an edit from a key to the focused view.

@@ -83,7 +83,8 @@ impl Jumps {
         for mark in self.back.iter_mut().chain(&mut self.forward) {
             mark.at.update(ws.node());
         }
-        let Some(now) = Mark::at_cursor(ws) else {
+        let is_in_panel = ws.state().dock_of(ws.command_view()).is_some();
+        let Some(now) = Mark::at_cursor(ws).filter(|_| !is_in_panel) else {
             return;
         };
         let is_jump = match &self.here {

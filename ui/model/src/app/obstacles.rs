@@ -66,7 +66,9 @@ impl Obstacles {
 
     /// Notes a command, and returns the one to run.
     pub(super) fn admit(&mut self, ws: &Workspace, invocation: Invocation) -> Invocation {
-        let (Invocation::Command { view, .. } | Invocation::Execute { view, .. }) = invocation
+        let (Invocation::Command { view, .. }
+        | Invocation::Execute { view, .. }
+        | Invocation::Tool { view, .. }) = invocation
         else {
             return invocation;
         };

@@ -202,6 +202,7 @@ pub(super) fn escape(ws: &mut Workspace) -> bool {
             ws.focus_active_pane();
             true
         }
+        Some(view) if ws.state().dock_of(view).is_some() => false,
         Some(view @ ViewId::Body(_)) if ws.selections(view).len() == 1 => {
             // With no pane to return to, the keys that follow would land in the session's tag.
             if ws.geometry.panes.active().is_some() {

@@ -2,7 +2,8 @@
 
 use apex_core::ids::{ViewId, WindowId};
 use apex_core::model::entry::BufferKind;
-use apex_core::model::records::PANES;
+use apex_core::model::panel::Side;
+use apex_core::model::records::{PANEL_WIDTHS, PANES};
 
 use super::intent::Intent;
 use super::workspace::{NO_FOCUS, Workspace};
@@ -47,9 +48,14 @@ pub(super) fn split(ws: &mut Workspace, axis: Axis) -> Option<Intent> {
     ))
 }
 
-/// Closes the focused pane or the panel. Its window stays open in the background.
-pub(super) fn close(ws: &mut Workspace) {
-    let Some(window) = focused(ws) else { return };
+/// Closes the focused pane or the panel. Its window stays open in the background, unless it is a
+/// tool's panel.
+pub(super) fn close(ws: &mut Workspace) -> Option<Intent> {
+    let body = ws.focus.and_then(ViewId::window).map(ViewId::Body);
+    if let Some(body) = body.filter(|body| ws.state().dock_of(*body).is_some()) {
+        return Some(Intent::command(body, "Del"));
+    }
+    let window = focused(ws)?;
     let shown = &mut ws.geometry.panes.shown;
     match &mut shown.tree {
         _ if shown.panel == Some(window) => close_panel(ws),
@@ -59,6 +65,7 @@ pub(super) fn close(ws: &mut Workspace) {
         }
         _ => ws.info("this is the only pane; Del closes its window"),
     }
+    None
 }
 
 pub(super) fn close_others(ws: &mut Workspace) {
@@ -121,7 +128,7 @@ pub(super) fn drop_corner(ws: &mut Workspace, window: WindowId, x: u16, y: u16) 
     }
 }
 
-/// Moves the nearest border for which `to` returns a place. The panel's top is the outermost one.
+/// Moves the nearest border for which `to` returns a place. The panels' are the outermost ones.
 fn move_border(
     ws: &mut Workspace,
     window: WindowId,
@@ -129,24 +136,53 @@ fn move_border(
     to: &dyn Fn(Border) -> Option<u16>,
 ) -> bool {
     let whole = view::below_top_row(ws.geometry.size);
-    let panel = ws.geometry.panes.shown.panel;
-    let panel_top = panel.and_then(|id| area_of(ws, id)).map(|area| area.y);
-    let above = whole.first_rows(panel_top.unwrap_or(u16::MAX) - whole.y);
+    let strip = ws.geometry.panes.shown.strip();
+    let panel_top = strip.first().and_then(|id| area_of(ws, *id)).map(|it| it.y);
     let shown = &mut ws.geometry.panes.shown;
+    let centre = shown.docks.centre(whole);
+    let above = centre.first_rows(panel_top.unwrap_or(u16::MAX) - whole.y);
+    let own_side = shown.docks.side_of(window).filter(|it| *it != Side::Bottom);
     shown.zoomed = None;
     let tree = shown.tree.as_mut();
     let mut has_moved = tree.is_some_and(|tree| tree.move_border(above, window, axis, to));
-    let follows_pane = panel != Some(window);
+    let follows_pane = !strip.contains(&window);
     let border = panel_top.map(|at| Border { at, follows_pane });
     if let Some(top) = border
-        .filter(|_| !has_moved && axis == Axis::Down)
+        .filter(|_| !has_moved && axis == Axis::Down && own_side.is_none())
         .and_then(to)
     {
         shown.panel_rows = Some(whole.bottom().saturating_sub(top));
         has_moved = true;
     }
+    for side in [Side::Left, Side::Right] {
+        let follows_pane = (side == Side::Left) == own_side.is_some();
+        let is_candidate = axis == Axis::Right && own_side.is_none_or(|own| own == side);
+        let at = shown.docks.edge(whole, side);
+        let at = at.filter(|_| is_candidate && !has_moved);
+        if let Some(x) = at.and_then(|at| to(Border { at, follows_pane })) {
+            shown.docks.move_edge(whole, side, x);
+            has_moved = true;
+        }
+    }
     ws.arrange();
     has_moved
+}
+
+/// Returns the side whose panels end at a column of the screen.
+pub(super) fn edge_at(ws: &Workspace, x: u16) -> Option<Side> {
+    let (whole, shown) = (
+        view::below_top_row(ws.geometry.size),
+        &ws.geometry.panes.shown,
+    );
+    let mut sides = Side::ALL.into_iter();
+    let side = sides.find(|side| shown.docks.edge(whole, *side) == Some(x));
+    side.filter(|_| ws.has_panes() && shown.zoomed.is_none())
+}
+
+pub(super) fn drag_edge(ws: &mut Workspace, side: Side, x: u16) {
+    let whole = view::below_top_row(ws.geometry.size);
+    ws.geometry.panes.shown.docks.move_edge(whole, side, x);
+    ws.arrange();
 }
 
 /// Focuses the neighbouring pane or the panel. Without one, steps through the open files.
@@ -205,6 +241,8 @@ pub(super) fn update(ws: &mut Workspace) {
     }
     let encoded = ws.geometry.panes.shown.encode();
     ws.store_in_top_row(&PANES, encoded.as_deref());
+    let widths = ws.geometry.panes.shown.docks.encode();
+    ws.store_in_top_row(&PANEL_WIDTHS, widths.as_deref());
 }
 
 /// Returns whether closing a window loses nothing: its buffer has another, and its tag is unedited.

@@ -36,13 +36,14 @@ fn run(ws: &mut Workspace, then: impl FnOnce(&mut History, &mut Workspace)) {
     let is_automatic = !ws.session.is_acme() && !ws.has_panes();
     if ws.placement.is_paused || !is_automatic || !ws.session.is_leading() {
         ws.placement.inputs = None;
-        return;
+        return ws.placement.pinned.clear();
     }
     ws.arrange();
     let mut history = std::mem::take(&mut ws.placement);
     if history.inputs != Some(inputs(ws)) {
         catch_up(&mut history, ws);
     }
+    history.pinned.clear();
     then(&mut history, ws);
     if history.inputs != Some(inputs(ws)) {
         remember(&mut history, ws);
@@ -61,7 +62,7 @@ fn catch_up(history: &mut History, ws: &mut Workspace) {
         let mut has_moved = false;
         for window in new {
             history.touch(window);
-            match columns::choose(ws, window) {
+            match columns::choose(history, ws, window) {
                 Ok(is_moved) => has_moved |= is_moved,
                 Err(error) => ws.error(&error),
             }
@@ -160,6 +161,7 @@ fn remember(history: &mut History, ws: &Workspace) {
             let known = Known {
                 column: column.id,
                 rows,
+                is_panel: ws.state().dock_of(ViewId::Body(id)).is_some(),
                 content: history
                     .still_hidden(id, rows)
                     .unwrap_or_else(|| content(ws, id)),

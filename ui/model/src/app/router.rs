@@ -35,6 +35,7 @@ use super::overlay::stack::{Outcome, Overlays};
 use super::panel::{self, Panel};
 use super::recent_files::RecentFiles;
 use super::resave::Resave;
+use super::rows::{self, Rows};
 use super::sync::exit::ExitGuard;
 use super::sync::gate::Gate;
 use super::sync::pending::{self, Ready, Turn};
@@ -43,7 +44,7 @@ use super::task::Task;
 use super::terminal::{self, TerminalInput, attention, win};
 use super::themes::Themes;
 use super::workspace::Workspace;
-use super::{file_row, key_help, panes, questions, settings, status, tools, windows};
+use super::{file_row, gutter, key_help, panes, questions, settings, status, tools, windows};
 use crate::input::key::Key;
 use crate::input::{Action, Button, Edit, Input, Motion, Mouse, MouseKind, MouseReport};
 use crate::layout::tree::Axis;
@@ -77,6 +78,7 @@ pub(super) struct Router {
     pub(super) gate: Gate,
     pub(super) recovery: Recovery,
     pub(super) panel: Panel,
+    pub(super) rows: Rows,
     recent_files: RecentFiles,
     resave: Resave,
     obstacles: Obstacles,
@@ -459,6 +461,14 @@ impl Router {
                 return self.route(ws, intent);
             }
         }
+        if self.pointer.is_idle() {
+            if let rows::Outcome::Used(intent) = self.rows.on_mouse(ws, mouse) {
+                return self.route(ws, intent);
+            }
+            if let Some(command) = gutter::click(ws, mouse) {
+                return self.route(ws, Some(command));
+            }
+        }
         let intent = self.pointer.handle(ws, mouse);
         if intent.is_none() && self.pointer.is_idle() {
             let (help, config) = self.help();
@@ -470,6 +480,11 @@ impl Router {
 
     pub(super) fn split(&mut self, ws: &mut Workspace, axis: Axis) {
         let intent = panes::split(ws, axis);
+        self.route(ws, intent);
+    }
+
+    pub(super) fn close_pane(&mut self, ws: &mut Workspace) {
+        let intent = panes::close(ws);
         self.route(ws, intent);
     }
 
@@ -494,6 +509,10 @@ impl Router {
                 self.clipboard.read_for(ws, Paste::Chord(intent));
             }
             Intent::Edit(view, edit) => {
+                let edit = match rows::on_edit(ws, view, edit) {
+                    rows::Outcome::Used(next) => return self.route(ws, next),
+                    rows::Outcome::Left(edit) => edit,
+                };
                 if let Some(edit) = self.terminal.filter(ws, view, edit, self.clipboard.text())
                     && let Some(edit) = pending::admit_edit(ws, view, edit)
                 {

@@ -18,6 +18,7 @@ mod mouse;
 mod notices;
 mod offline;
 mod overlays;
+mod panels;
 mod panes;
 mod parts;
 mod patterns;

@@ -85,6 +85,10 @@ impl ToolCommand {
     pub(super) fn of(ws: &Workspace, invocation: &Invocation) -> Option<Self> {
         let line = match invocation {
             Invocation::Command { text, .. } => text.trim().to_owned(),
+            Invocation::Tool { tool, text, .. } => {
+                let (tool, line) = (tool.clone(), text.trim().to_owned());
+                return Some(Self { tool, line }).filter(|it| it.is_offered(ws));
+            }
             Invocation::Execute { view, at, argument } => {
                 let (_, buffer, shown) = ws.text(*view)?;
                 let mut at = exec::search::swept(at.clamped(buffer.text().len()), shown.dot);

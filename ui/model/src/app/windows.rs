@@ -100,7 +100,8 @@ pub(super) fn show_previous(ws: &mut Workspace) {
     let (current, panes) = (ws.last_window.and_then(buffer), &ws.geometry.panes);
     let previous = ws.recent.find(|window| {
         let is_output = ws.has_panes() && panes.catalog.outputs.contains(&window);
-        buffer(window).is_some_and(|buffer| Some(buffer) != current) && !is_output
+        let is_panel = ws.state().dock_of(ViewId::Body(window)).is_some();
+        buffer(window).is_some_and(|buffer| Some(buffer) != current) && !is_output && !is_panel
     });
     match previous {
         Some(window) => {

@@ -1,11 +1,14 @@
-//! The visible windows of `layout = "panes"`: a tree of panes, above a panel for output.
+//! The visible windows of `layout = "panes"`: a tree of panes, above a panel for output and
+//! between the panels of tools.
 
 use std::collections::BTreeSet;
 
 use apex_core::ids::WindowId;
+use apex_core::model::panel::Side;
 
-use super::Rect;
+use super::docks::Docks;
 use super::tree::{PANE_COUNT_MAX, Tree};
+use super::{Rect, shares};
 
 /// The rows that the panel leaves to the panes, however it is resized.
 const PANES_ROWS_MIN: u16 = 3;
@@ -20,6 +23,7 @@ pub(crate) struct Arrangement {
     pub(crate) panel: Option<WindowId>,
     /// The height that the user has given the panel. Without one it fits its text.
     pub(crate) panel_rows: Option<u16>,
+    pub(crate) docks: Docks,
     /// The window that hides all others.
     pub(crate) zoomed: Option<WindowId>,
 }
@@ -66,26 +70,42 @@ impl Arrangement {
     }
 
     /// Divides an area as if nothing were zoomed. `needed` gives the height that shows all of a
-    /// window, and need not count beyond the limit that it is passed.
+    /// window at a width, and need not count beyond the limit that it is passed.
     pub(crate) fn areas(
         &self,
         area: Rect,
-        needed: impl FnOnce(WindowId, u16) -> u16,
+        needed: impl FnOnce(WindowId, u16, u16) -> u16,
     ) -> Vec<(WindowId, Rect)> {
-        let Some(tree) = &self.tree else {
-            return self.panel.iter().map(|panel| (*panel, area)).collect();
-        };
-        let Some(panel) = self.panel else {
-            return tree.areas(area);
-        };
+        let (centre, strip) = (self.docks.centre(area), self.strip());
         let limit = area.height / 5 * 2 + 1;
-        let rows = self.panel_rows;
-        let rows = rows.unwrap_or_else(|| needed(panel, limit).min(limit));
-        let room = area.height.saturating_sub(PANES_ROWS_MIN);
-        let above = area.height - rows.max(PANEL_ROWS_MIN).min(room);
-        let mut areas = tree.areas(area.first_rows(above));
-        areas.push((panel, area.lowered(above)));
+        let above = match &self.tree {
+            None => 0,
+            Some(_) if strip.is_empty() => area.height,
+            Some(_) => {
+                let rows = self.panel_rows.unwrap_or_else(|| {
+                    let width = centre.width / u16::try_from(strip.len()).unwrap_or(1);
+                    let output = self.panel.map_or(0, |panel| needed(panel, width, limit));
+                    output.max(self.docks.height()).min(limit)
+                });
+                let room = area.height.saturating_sub(PANES_ROWS_MIN);
+                area.height - rows.max(PANEL_ROWS_MIN).min(room)
+            }
+        };
+        let panes = self.tree.as_ref();
+        let mut areas = panes.map_or_else(Vec::new, |it| it.areas(centre.first_rows(above)));
+        let mut rest = centre.lowered(above);
+        for (window, width) in strip.iter().zip(shares(rest.width, &vec![1; strip.len()])) {
+            areas.push((*window, Rect { width, ..rest }));
+            rest = rest.indented(width);
+        }
+        areas.extend(self.docks.side_areas(area));
         areas
+    }
+
+    /// Returns the windows below the panes, from the left: tools' panels, then the output.
+    pub(crate) fn strip(&self) -> Vec<WindowId> {
+        let docked = self.docks.at(Side::Bottom).map(|it| it.window);
+        docked.chain(self.panel).collect()
     }
 }
 
@@ -104,7 +124,7 @@ mod tests {
             width: 100,
             height: 24,
         };
-        let areas = arrangement.areas(area, |_, _| 4).into_iter();
+        let areas = arrangement.areas(area, |_, _, _| 4).into_iter();
         let found: Vec<_> = areas
             .map(|(id, at)| (id.raw(), [at.x, at.y, at.width, at.height]))
             .collect();

@@ -12,6 +12,7 @@ use super::file_row::Segment;
 use super::grid::Grid;
 use super::metrics::Options;
 use super::painter::Painter;
+use super::panels;
 use super::project::project;
 use super::scene::{Entry, Extras, Scene, Status};
 use super::text::Painted;
@@ -37,6 +38,7 @@ struct Inputs {
     /// The root that the paths in tags are relative to.
     project: Option<String>,
     decorations: Option<u64>,
+    stale_panels: Vec<ViewId>,
     matches: Option<(ViewId, Vec<Span>)>,
 }
 
@@ -49,6 +51,7 @@ impl Frame {
             options: extras.options,
             project: project(scene.state).map(Into::into),
             decorations: extras.decorations.map(Store::revision),
+            stale_panels: panels::stale(scene),
             matches: extras.matches.map(|(view, spans)| (view, spans.to_vec())),
         };
         // Clusters are numbered per grid, so a grid that has any is not reused.

@@ -81,6 +81,8 @@ impl Options {
                 let lines = file.text().line_of(file.text().len()) + 1;
                 u16::try_from(lines.ilog10() + 1).unwrap_or(0).max(3) + 2
             }
+            // Each row of a panel starts with a space.
+            None if state.dock_of(view).is_some() => 0,
             _ => self.gap(width),
         }
     }
@@ -105,6 +107,7 @@ impl Options {
         let is_body = matches!(view, ViewId::Body(_)) && !shape.is_of_cells;
         let wrap = match self.preferences.wrap {
             _ if shape.is_of_cells => Wrap::Characters,
+            _ if state.dock(id).is_some() => Wrap::Off,
             // Commands, messages and questions must be readable without scrolling.
             Wrap::Off if buffer.kind() != BufferKind::File && self.has_trim => Wrap::Words,
             Wrap::Off if buffer.kind() != BufferKind::File => Wrap::Characters,

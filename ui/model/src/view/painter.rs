@@ -7,7 +7,7 @@ use super::expected::Expected;
 use super::grid::Grid;
 use super::scene::{Extras, Scene, is_dirty, selections_of, status_width, view_of};
 use super::text::{Key, Painted, TextView};
-use super::{file_row, indicators, overlays};
+use super::{file_row, indicators, overlays, panels};
 use crate::layout::{ColumnArea, Rect, WindowArea};
 use crate::theme::{Role, Surface};
 
@@ -118,7 +118,8 @@ impl Painter<'_> {
             .seen
             .get(&view)
             .is_some_and(|seen| *seen != buffer.version());
-        if buffer.kind() == BufferKind::Scratch && has_grown && body.shown.q1 < len {
+        let is_output = buffer.kind() == BufferKind::Scratch && scene.state.dock_of(view).is_none();
+        if is_output && has_grown && body.shown.q1 < len {
             let last = Rect {
                 y: bar.bottom() - 1,
                 ..bar
@@ -163,7 +164,7 @@ impl Painter<'_> {
             None => {
                 let flow = extras.options.flow(state, id, key.area)?;
                 let flow = flow.scrolled_to(key.left);
-                TextView {
+                let mut painted = TextView {
                     scene,
                     extras,
                     buffer,
@@ -171,7 +172,12 @@ impl Painter<'_> {
                     selections: selections.as_deref().unwrap_or_default(),
                     key,
                 }
-                .paint(&mut self.grid)
+                .paint(&mut self.grid);
+                if state.dock(buffer_id).is_some() {
+                    panels::paint(&mut self.grid, scene, &key, buffer.text());
+                    painted.cursor = None;
+                }
+                painted
             }
         };
         if let Some((typed, y)) = expected.zip(painted.program_y) {

@@ -56,8 +56,9 @@ pub(crate) fn pane_areas(
     shown: &Arrangement,
 ) -> Vec<(WindowId, Rect)> {
     let area = below_top_row(size);
-    shown.areas(area, |window, limit| {
-        needed_rows(state, options, window, area.after_first_column(), limit).unwrap_or(limit)
+    shown.areas(area, |window, width, limit| {
+        let area = Rect { width, ..area }.after_first_column();
+        needed_rows(state, options, window, area, limit).unwrap_or(limit)
     })
 }
 

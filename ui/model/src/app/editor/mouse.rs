@@ -5,19 +5,20 @@ use apex_core::editing::enclosed::double_click;
 use apex_core::editing::{Selection, Selections};
 use apex_core::exec::Invocation;
 use apex_core::ids::{ColumnId, Millis, ViewId, WindowId};
+use apex_core::model::panel::Side;
 use apex_core::text::Span;
 
 use crate::app::intent::Intent;
 use crate::app::scroll::{scroll_rows, scroll_to_part, sideways};
 use crate::app::workspace::Workspace;
-use crate::app::{clipboard, columns, windows};
+use crate::app::{clipboard, columns, panes, windows};
 use crate::input::{Button, Edit, Mouse, MouseKind};
 use crate::layout::Target;
 use crate::layout::wrap::Wrap;
 use crate::theme::Mark;
 use crate::view::Sweep;
 
-const DOUBLE_CLICK_MS: u64 = 500;
+pub(crate) const DOUBLE_CLICK_MS: u64 = 500;
 /// The delay and interval of scrolling while a button is held, as in acme.
 const REPEAT_DELAY_MS: u64 = 200;
 const REPEAT_INTERVAL_MS: u64 = 80;
@@ -58,6 +59,11 @@ enum Gesture {
     DragColumn {
         column: ColumnId,
         from: u16,
+    },
+    /// The edge of the panels at a side. It is a scroll bar too, which a plain click scrolls.
+    DragEdge {
+        side: Side,
+        scroll: Option<(ViewId, i64)>,
     },
     /// Dragging and releasing do nothing.
     Inert,
@@ -170,6 +176,10 @@ impl Pointer {
                 let top = ws.geometry.text_area(view).map_or(y, |area| area.y);
                 let rows = i64::from(y.saturating_sub(top)).max(1);
                 let rows = if button == Button::First { -rows } else { rows };
+                if let Some(side) = panes::edge_at(ws, x).filter(|_| button == Button::First) {
+                    let scroll = Some((view, rows));
+                    return Gesture::DragEdge { side, scroll };
+                }
                 scroll_rows(ws, view, rows);
                 self.repeat = Some((ws.now.after(REPEAT_DELAY_MS), Repeat::Scroll(view, rows)));
                 Gesture::Inert
@@ -237,6 +247,10 @@ impl Pointer {
             }
             Gesture::Sweep { view, to, .. } => *to = position(ws, *view, x, y),
             Gesture::DragThumb(view) => drag_thumb(ws, *view, y),
+            Gesture::DragEdge { side, scroll } if panes::edge_at(ws, x) != Some(*side) => {
+                *scroll = None;
+                panes::drag_edge(ws, *side, x);
+            }
             _ => {}
         }
     }
@@ -265,6 +279,10 @@ impl Pointer {
             Gesture::DragColumn { column, from } if from != x => {
                 columns::drop_column(ws, column, x);
             }
+            Gesture::DragEdge {
+                scroll: Some((view, rows)),
+                ..
+            } => scroll_rows(ws, view, rows),
             Gesture::Select { view, .. } => clipboard::set_primary(ws, view),
             _ => {}
         }

@@ -1,4 +1,4 @@
-//! The session's windows, sorted into those for panes and those for the panel.
+//! The session's windows, sorted into those for panes, those for the panel and tools' panels.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -31,6 +31,8 @@ pub(crate) struct Catalog {
     pub(crate) documents: BTreeSet<WindowId>,
     /// The windows that the panel shows.
     pub(crate) outputs: BTreeSet<WindowId>,
+    /// The panels of tools. They have no tabs.
+    pub(crate) docked: BTreeSet<WindowId>,
     /// One for each buffer: the documents in the order of their opening, then the outputs.
     pub(crate) tabs: Vec<Tab>,
     /// The index of each buffer's tab.
@@ -40,17 +42,25 @@ pub(crate) struct Catalog {
 impl Catalog {
     pub(super) fn update(&mut self, state: &State) {
         let layout = state.applied(Shard::Layout);
-        if std::mem::replace(&mut self.layout, layout) == layout {
+        let is_docked = |window: &WindowId| state.dock_of(ViewId::Body(*window)).is_some();
+        // An output window can become a panel without a change of the layout.
+        let has_docked = self.outputs.iter().any(is_docked);
+        if std::mem::replace(&mut self.layout, layout) == layout && !has_docked {
             return;
         }
         let all = || state.layout().into_iter().flat_map(Layout::windows);
-        let is_known = |id| self.documents.contains(&id) || self.outputs.contains(&id);
-        if all().count() == self.documents.len() + self.outputs.len() && all().all(is_known) {
+        let sets = [&self.documents, &self.outputs, &self.docked];
+        let is_known = |id| sets.iter().any(|set| set.contains(&id));
+        let count: usize = sets.iter().map(|set| set.len()).sum();
+        if !has_docked && all().count() == count && all().all(is_known) {
             return;
         }
-        (self.outputs, self.documents) = all().partition(|window| is_output(state, *window));
+        self.docked = all().filter(is_docked).collect();
+        let others = all().filter(|window| !self.docked.contains(window));
+        (self.outputs, self.documents) = others.partition(|window| is_output(state, *window));
         // Ids are in the order of opening only for each client, so known windows keep their place.
         let mut order: Vec<_> = self.tabs.iter().map(|tab| tab.window).collect();
+        order.retain(|window| !self.docked.contains(window));
         order.extend(self.documents.iter().chain(&self.outputs));
         order.sort_by_key(|window| self.outputs.contains(window));
         let (mut firsts, mut counts) = (Vec::new(), BTreeMap::new());

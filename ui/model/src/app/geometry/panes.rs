@@ -6,11 +6,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use apex_core::ids::{ViewId, WindowId};
-use apex_core::model::records::PANES;
+use apex_core::model::records::{PANEL_WIDTHS, PANES};
 use apex_core::model::state::State;
 
 use super::catalog::{Catalog, is_help};
 use super::recent::RecentWindows;
+use crate::layout::docks::{Docked, Docks};
 use crate::layout::panes::Arrangement;
 use crate::layout::tree::{Axis, PANE_COUNT_MAX, Tree};
 
@@ -49,8 +50,15 @@ impl Panes {
         if !std::mem::replace(&mut self.is_restored, true) {
             let stored = PANES.get(top).and_then(Arrangement::decode);
             self.shown = stored.unwrap_or_default();
+            self.shown.docks = Docks::decode(PANEL_WIDTHS.get(top).unwrap_or_default());
         }
         self.catalog.update(state);
+        let docked = self.catalog.docked.iter().filter_map(|&window| {
+            let dock = state.dock_of(ViewId::Body(window))?;
+            let (side, size) = (dock.side, dock.size);
+            Some(Docked { window, side, size })
+        });
+        self.shown.docks.panels = docked.collect();
         for window in self.shown.panes() {
             if !self.catalog.documents.contains(&window) {
                 self.vacate(window, recent);

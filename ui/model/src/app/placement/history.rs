@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 
 use apex_core::ids::{ColumnId, Seq, WindowId};
+use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::ServerMessage;
 
 use crate::layout::Size;
 use crate::layout::share::Content;
@@ -13,6 +15,7 @@ pub(super) struct Known {
     pub(super) column: ColumnId,
     pub(super) rows: u16,
     pub(super) content: Content,
+    pub(super) is_panel: bool,
 }
 
 /// The inputs of an update, which has nothing to do while they stay the same.
@@ -33,9 +36,21 @@ pub(crate) struct History {
     /// When each window was last focused or brought into view, by `clock`.
     pub(super) used: BTreeMap<WindowId, u64>,
     pub(super) clock: u64,
+    /// The names of the output windows whose column was requested since the last update.
+    pub(super) pinned: Vec<String>,
 }
 
 impl History {
+    pub(crate) fn on_message(&mut self, message: &ServerMessage) {
+        if let ServerMessage::Propose(proposal) = message {
+            let names = proposal.changes.iter().filter_map(|change| match change {
+                Change::Board { name, column, .. } => column.map(|_| name.clone()),
+                _ => None,
+            });
+            self.pinned.extend(names);
+        }
+    }
+
     /// Returns the recorded content of a window that had no rows and, at `rows`, still has none.
     pub(super) fn still_hidden(&self, window: WindowId, rows: u16) -> Option<Content> {
         let known = self.known.get(&window)?;

@@ -38,6 +38,7 @@ impl Router {
         if self.overlays.trust.on_arrival(ws, &input) || self.interrupts_macro(ws, &input) {
             return;
         }
+        self.rows.on_arrival(ws, &input, self.gate.is_empty());
         let is_behind = !self.follow_ups.is_empty() || self.macros.is_playing();
         let wait = self.wait(ws, startup).or(is_behind.then_some(Wait::Brief));
         // Keys for a tool's dialog may be a password.

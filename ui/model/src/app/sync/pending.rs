@@ -284,7 +284,8 @@ fn ordered_view(ws: &Workspace, invocation: &Invocation) -> Option<ViewId> {
         | Invocation::Execute { view, .. }
         | Invocation::Look { view, .. }
         | Invocation::LookBack { view, .. }
-        | Invocation::Search { view, .. } => Some(*view),
+        | Invocation::Search { view, .. }
+        | Invocation::Tool { view, .. } => Some(*view),
         _ => None,
     }
 }

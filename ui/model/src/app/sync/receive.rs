@@ -11,6 +11,8 @@ use crate::app::workspace::Workspace;
 /// Handles a message, and returns the client's events.
 pub(crate) fn receive(ws: &mut Workspace, message: ServerMessage) -> Vec<ClientEvent> {
     let (shown, sent) = (shown_buffers(&message), ws.session.outbox.len());
+    let panel = focused_panel(&message);
+    ws.placement.on_message(&message);
     let leaders_focus = |ws: &Workspace| ws.session.client.node()?.focus_view();
     let is_following = ws.session.is_watcher && ws.focus == leaders_focus(ws);
     let (client, outbox) = (&mut ws.session.client, &mut ws.session.outbox);
@@ -28,13 +30,23 @@ pub(crate) fn receive(ws: &mut Workspace, message: ServerMessage) -> Vec<ClientE
     }
     let is_accepted = |message| matches!(message, &ClientMessage::Decided { outcome: Ok(_), .. });
     if ws.session.is_leading() && ws.session.outbox[sent..].iter().any(is_accepted) {
-        for buffer in shown {
+        let panel = panel.and_then(|name| ws.state().buffer_named(&name));
+        for buffer in shown.into_iter().chain(panel) {
             if let Some(window) = ws.node().window_of_buffer(buffer) {
                 windows::show(ws, window);
             }
         }
     }
     events
+}
+
+/// Returns the name of the panel that a proposal asks to focus.
+fn focused_panel(message: &ServerMessage) -> Option<String> {
+    let ServerMessage::Propose(proposal) = message else {
+        return None;
+    };
+    let mut dockings = proposal.changes.iter().filter_map(Change::docking);
+    dockings.find(|it| it.takes_focus).map(|it| it.name.into())
 }
 
 /// Returns the buffers that a proposal asks to show.

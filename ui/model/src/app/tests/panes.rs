@@ -4,7 +4,7 @@ use super::random::{Dice, seeds};
 use super::*;
 
 /// Starts in the project /t with files that each contain their name in capitals.
-fn project(width: u16, height: u16, files: &[&str]) -> World {
+pub(super) fn project(width: u16, height: u16, files: &[&str]) -> World {
     let mut world = World::new(width, height);
     world.uis[0]
         .app
@@ -24,13 +24,13 @@ fn run(world: &mut World, command: &str) {
     world.input(0, Input::command(command.to_owned()));
 }
 
-fn screen(world: &World, ui: usize) -> Vec<String> {
+pub(super) fn screen(world: &World, ui: usize) -> Vec<String> {
     let text = world.uis[ui].app.grid().to_text();
     text.lines().map(String::from).collect()
 }
 
 /// Describes the visible windows as `NAME WIDTHxHEIGHT`, with a star for the focus.
-fn visible(world: &World, ui: usize) -> String {
+pub(super) fn visible(world: &World, ui: usize) -> String {
     let ws = &world.uis[ui].app.ws;
     let windows = ws
         .geometry

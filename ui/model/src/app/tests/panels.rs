@@ -1,0 +1,369 @@
+//! Tools' panels, and clicks in the gutter.
+
+use apex_core::ids::{AttachmentId, ProposalId, Version};
+use apex_core::model::entry::AttachmentKind;
+use apex_core::model::panel::{Dock, Docking, Side};
+use apex_core::model::proposal::{Atomicity, Proposal};
+use apex_core::model::records::{COMMAND, GUTTER_CLICK, Setting};
+
+use super::panes::{project, screen, visible};
+use super::*;
+
+const TREE: &str = " ▾ src\n   ▸ deep\n     lib.rs\n   README\n";
+const CONNECTION: ConnectionId = ConnectionId::new(99);
+
+/// The tool `tree`, with the commands `Open` and `Toggle`.
+struct Tool {
+    id: AttachmentId,
+    proposal_count: u64,
+}
+
+impl Tool {
+    fn start(world: &mut World) -> Self {
+        let hello = Hello {
+            session: SessionName::Label("main".into()),
+            kind: AttachmentKind::Tool,
+            name: "tree".into(),
+            takeover: Takeover::Watch,
+            is_follower: false,
+            resume: None,
+        };
+        world.receive(CONNECTION, ClientMessage::Hello(hello));
+        for name in ["Open", "Toggle"] {
+            set(world, COMMAND.at(name).set(("tree", "")));
+        }
+        Self {
+            id: world.authority.attachment_of(CONNECTION).unwrap(),
+            proposal_count: 0,
+        }
+    }
+
+    fn propose(&mut self, world: &mut World, changes: Vec<Change>) {
+        self.proposal_count += 1;
+        let proposal = Proposal {
+            author: self.id,
+            id: ProposalId::new(self.proposal_count),
+            atomicity: Atomicity::All,
+            changes,
+        };
+        world.receive(CONNECTION, ClientMessage::Propose(proposal));
+        world.run();
+    }
+
+    fn show(&mut self, world: &mut World, docking: Docking<'_>, text: &str) {
+        let top = world.authority.node().buffer_of(ViewId::Top).unwrap();
+        let (name, text, column) = (docking.name.into(), text.into(), None);
+        let dock = Change::dock(top, Version::default(), docking);
+        self.propose(world, vec![Change::Board { name, text, column }, dock]);
+    }
+
+    fn edit(&mut self, world: &mut World, at: Span, text: &str) {
+        let state = world.authority.node().state();
+        let buffer = state.buffer_named("+tree").unwrap();
+        let edit = Change::Edit {
+            buffer,
+            base: state.buffer(buffer).unwrap().version(),
+            splices: vec![Splice::new(at, text)],
+        };
+        self.propose(world, vec![edit]);
+    }
+}
+
+fn set(world: &mut World, setting: Setting) {
+    let (request, op) = (RequestId::default(), setting.into());
+    world.receive(CONNECTION, ClientMessage::MetaRequest { request, op });
+    world.run();
+}
+
+fn docking(name: &str, side: Side) -> Docking<'_> {
+    let mut dock = Dock::new("tree", side);
+    (dock.activate, dock.toggle) = ("Open", "Toggle");
+    let mut docking = Docking::new(name, dock);
+    docking.takes_focus = true;
+    docking
+}
+
+fn with_tree(width: u16, height: u16, text: &str) -> (World, Tool) {
+    let mut world = project(width, height, &["a.rs"]);
+    let mut tool = Tool::start(&mut world);
+    tool.show(&mut world, docking("+tree", Side::Left), text);
+    (world, tool)
+}
+
+/// Returns the text of the highlighted cells.
+fn current(world: &World, ui: usize) -> String {
+    let grid = world.uis[ui].app.grid();
+    let cells = (0..grid.size.height).flat_map(|y| grid.row(y));
+    let marked = cells.filter(|cell| {
+        let names = grid.looks.names(cell.role.look);
+        names.last().is_some_and(|name| name.contains(".select"))
+    });
+    let chars = marked.filter_map(|cell| match grid.content(*cell) {
+        view::grid::Content::Char(c) => Some(c),
+        _ => None,
+    });
+    chars.collect::<String>().trim().into()
+}
+
+/// Returns the commands that tools were sent, each with the line that it points at now.
+fn commands(world: &World) -> Vec<String> {
+    let state = world.authority.node().state();
+    let described = state.meta().execs.iter().map(|exec| {
+        let text = state.buffer(exec.buffer).unwrap().text();
+        let line = text.slice(text.line_content(exec.at.q0));
+        format!("{} {}", exec.text, line.trim())
+    });
+    described.collect()
+}
+
+fn numbered(count: u32) -> String {
+    let rows: Vec<_> = (0..count).map(|n| format!(" row {n}\n")).collect();
+    rows.concat()
+}
+
+#[test]
+fn a_panel_is_a_sidebar_without_a_tab() {
+    let (mut world, _) = with_tree(80, 6, &TREE.replace("lib.rs", &"x".repeat(40)));
+    let expected = [
+        " t  t/  a.rs",
+        "□ +tree Del Snarf | Look  □ a.rs Del Snarf | Look",
+        "│ ▾ src                   │   1 A.RS",
+        "│   ▸ deep                │   2",
+        "│     xxxxxxxxxxxxxxxxxxx›│",
+        "│   README                │",
+    ];
+    assert_eq!(screen(&world, 0), expected);
+    assert_eq!(current(&world, 0), "▾ src");
+    world.act(0, "key Esc\nkey Esc");
+    assert_eq!(visible(&world, 0), "*a.rs 54x5, +tree 26x5");
+    world.act(0, "key Alt-Left");
+    world.disk.insert("/t/b.rs".into(), String::new());
+    world.input(0, Input::command("New /t/b.rs"));
+    assert_eq!(visible(&world, 0), "*b.rs 54x5, +tree 26x5");
+    for key in ["Alt-0", "Alt-D"] {
+        let (mut world, _) = with_tree(80, 6, TREE);
+        world.act(0, &format!("key {key}"));
+        assert_eq!(visible(&world, 0), "*a.rs 80x5");
+        world.check_hashes();
+    }
+}
+
+#[test]
+fn keys_move_among_the_rows_without_the_tool() {
+    let (mut world, _) = with_tree(80, 24, TREE);
+    for (key, row) in [
+        ("Up", "▾ src"),
+        ("Right", "▸ deep"),
+        ("Down", "lib.rs"),
+        ("Right", "lib.rs"),
+        ("Left", "▾ src"),
+        ("End", "README"),
+        ("Down", "README"),
+        ("Left", "README"),
+        ("Home", "▾ src"),
+        ("PageDown", "README"),
+    ] {
+        world.act(0, &format!("key {key}"));
+        assert_eq!(current(&world, 0), row, "{key}");
+    }
+    assert_eq!(commands(&world), [""; 0]);
+}
+
+#[test]
+fn keys_and_clicks_run_the_commands_of_the_panel() {
+    for (script, expected) in [
+        ("key Left", "Toggle ▾ src"),
+        ("key Down\nkey Right", "Toggle ▸ deep"),
+        ("key Down\nkey Enter", "Open ▸ deep"),
+        ("b1 lib.rs", "Open lib.rs"),
+        ("b1 lib.rs\nb1 lib.rs", "Open lib.rs"),
+        ("b1 ▸", "Toggle ▸ deep"),
+        ("b2 lib.rs\nb3 README\nb1 @5,20\nkey Enter", "Open README"),
+    ] {
+        let (mut world, _) = with_tree(80, 24, TREE);
+        world.act(0, &format!("{script}\nwait 6000"));
+        assert_eq!(commands(&world), [expected], "{script}");
+        assert_eq!(world.ran, []);
+    }
+}
+
+#[test]
+fn a_held_click_keeps_to_its_row() {
+    let (mut world, mut tool) = with_tree(80, 24, TREE);
+    let (x, y) = world.find(0, "README");
+    let mouse = Mouse {
+        x,
+        y,
+        kind: MouseKind::Down(Button::First),
+        is_marked: false,
+        is_shifted: false,
+    };
+    let app = &mut world.uis[0].app;
+    let (ws, rows) = (&app.ws, &mut app.router.rows);
+    rows.on_arrival(ws, &Input::Mouse(mouse), true);
+    tool.edit(&mut world, Span::at(7), "     new\n");
+    let app = &mut world.uis[0].app;
+    app.router.route_input(&mut app.ws, &Input::Mouse(mouse));
+    world.pass(1);
+    assert_eq!(commands(&world), ["Open README"]);
+}
+
+#[test]
+fn nothing_but_its_tool_changes_a_panel() {
+    let (mut world, _) = with_tree(80, 24, TREE);
+    for script in [
+        "type x",
+        "key Backspace",
+        "key Ctrl-X",
+        "paste y",
+        "key Ctrl-Down",
+    ] {
+        world.act(0, script);
+        assert!(world.status(0).contains("read-only"), "{script}");
+    }
+    world.edit(0, ",d");
+    let (name, text) = ("+tree".into(), "more".into());
+    world.propose(vec![Change::Append { name, text }]);
+    world.act(0, "key Ctrl-Z");
+    assert_eq!(world.text_of("+tree").unwrap(), TREE);
+    let (mut world, _) = with_tree(80, 24, TREE);
+    world.act(0, "key Esc");
+    world.edit(0, "X/tree|a.rs/ ,x/R/ c/r/");
+    assert_eq!(world.text_of("/t/a.rs").unwrap(), "A.rS\n");
+    assert_eq!(world.text_of("+tree").unwrap(), TREE);
+}
+
+#[test]
+fn a_command_line_runs_only_if_it_is_the_tools_own() {
+    let (mut world, mut tool) = with_tree(80, 24, TREE);
+    let mut docking = docking("+tree", Side::Left);
+    for line in ["touch x", "Del"] {
+        docking.dock.activate = line;
+        tool.show(&mut world, docking, TREE);
+        world.act(0, "key Enter");
+        assert!(world.status(0).starts_with("tree has no command"), "{line}");
+    }
+    world.receive(CONNECTION, ClientMessage::Detach);
+    world.act(0, "wait 1\nkey Down\nkey Right");
+    assert_eq!(world.status(0), "tree is not running; see `apex tools`");
+    assert_eq!((world.ran.len(), commands(&world).len()), (0, 0));
+}
+
+#[test]
+fn the_current_row_stays_in_view_unless_the_user_scrolls_away() {
+    let (mut world, mut tool) = with_tree(80, 12, &numbered(100));
+    let top = |world: &World| {
+        screen(world, 0)[2]
+            .chars()
+            .skip(2)
+            .take(6)
+            .collect::<String>()
+    };
+    world.act(0, "key End");
+    assert_eq!(top(&world), "row 90");
+    world.act(0, "wheel 5 row 95");
+    assert_eq!(top(&world), "row 90");
+    world.act(0, "key Home\nwheel 20 row 5");
+    tool.edit(&mut world, Span::at(0), " first\n");
+    assert_eq!((&*top(&world), &*current(&world, 0)), ("row 20", ""));
+    world.act(0, "key Down");
+    assert_eq!(current(&world, 0), "row 1");
+    let mut docking = docking("+tree", Side::Left);
+    (docking.current, docking.takes_focus) = (Some(60), false);
+    tool.show(&mut world, docking, &numbered(100));
+    assert_eq!(current(&world, 0), "row 60");
+    tool.show(&mut world, docking, &numbered(3));
+    assert_eq!((&*top(&world), &*current(&world, 0)), ("row 0 ", "row 2"));
+    tool.show(&mut world, docking, "");
+    world.act(0, "key Down\nkey Enter\nkey Left");
+    assert_eq!(commands(&world), [""; 0]);
+}
+
+#[test]
+fn panels_stack_resize_and_survive_a_takeover() {
+    let (mut world, mut tool) = with_tree(120, 31, TREE);
+    world.act(0, "key End");
+    for (name, side) in [
+        ("+b", Side::Left),
+        ("+r", Side::Right),
+        ("+s", Side::Bottom),
+    ] {
+        let mut docking = docking(name, side);
+        docking.takes_focus = false;
+        tool.show(&mut world, docking, "");
+    }
+    let all = "a.rs 56x19, +s 56x11, *+tree 32x15, +b 32x15, +r 32x30";
+    assert_eq!(visible(&world, 0), all);
+    world.act(0, "press1 @32,5\ndrag @40,5\nrelease1 @40,5\nkey Alt->");
+    world.act(0, "press1 @88,5\ndrag @119,5\nrelease1 @119,5");
+    let all = "a.rs 63x19, +s 63x11, *+tree 45x15, +b 45x15, +r 12x30";
+    assert_eq!(visible(&world, 0), all);
+    world.join(120, 31, Takeover::Transfer);
+    assert_eq!(visible(&world, 1), all);
+    assert_eq!(current(&world, 1), "README");
+    world.check_hashes();
+}
+
+#[test]
+fn without_room_a_panel_shows_only_while_it_has_the_focus() {
+    let (mut world, mut tool) = with_tree(30, 8, TREE);
+    assert_eq!(visible(&world, 0), "*+tree 30x7");
+    world.act(0, "key Esc");
+    assert_eq!(visible(&world, 0), "*a.rs 30x7");
+    for (name, side) in [
+        ("+r", Side::Right),
+        ("+s", Side::Bottom),
+        ("+t", Side::Bottom),
+    ] {
+        tool.show(&mut world, docking(name, side), TREE);
+    }
+    for (width, height) in [(0, 0), (1, 1), (2, 3), (33, 2), (45, 4), (200, 5)] {
+        world.event(0, Event::Resize(Size { width, height }));
+        world.act(
+            0,
+            "key Down\nkey PageDown\nkey Alt-Left\nkey Alt-<\nkey Alt-G",
+        );
+    }
+    world.check_hashes();
+}
+
+#[test]
+fn with_columns_a_side_has_a_column_of_its_own() {
+    let mut world = project(120, 24, &[]);
+    world.set("layout", "columns");
+    let mut tool = Tool::start(&mut world);
+    tool.show(&mut world, docking("+tree", Side::Left), TREE);
+    assert_eq!(visible(&world, 0), "*+tree 32x22, /t/ 88x22");
+    world.input(0, Input::command("New /t/b.rs"));
+    assert!(visible(&world, 0).starts_with("+tree 32x22, /t/ 88x"));
+    world.act(0, "b3 README\nkey Alt-D");
+    assert!(visible(&world, 0).starts_with("/t/ 120x"));
+    world.check_hashes();
+}
+
+#[test]
+fn an_output_window_opens_in_the_requested_column() {
+    let mut world = World::in_columns(160, 40);
+    let layout = |world: &World| world.authority.node().state().layout().unwrap().clone();
+    let (name, text) = ("+out".into(), "x\n".into());
+    let column = Some(layout(&world).columns[0].id);
+    world.propose(vec![Change::Board { name, text, column }]);
+    let columns = layout(&world).columns;
+    assert_eq!((columns.len(), columns[0].windows.len()), (1, 2));
+}
+
+#[test]
+fn a_click_in_the_gutter_runs_the_command_and_leaves_the_selection() {
+    let mut world = project(80, 24, &[]);
+    Tool::start(&mut world);
+    let click = GUTTER_CLICK.at("tree");
+    set(&mut world, click.set(("Toggle", vec!["buffer:*.c"])));
+    let other = ViewId::Body(world.open("/t/a.txt", "|one\ntwo\n"));
+    world.act(0, "b1 @3,3");
+    assert_eq!(world.shown(0, other), "one\n|two\n");
+    let source = ViewId::Body(world.open("/t/a.c", "«one»\ntwo\n"));
+    world.act(0, "b1 @3,3\nwait 6000");
+    assert_eq!(world.shown(0, source), "«one»\ntwo\n");
+    world.act(0, "b1 @3,20");
+    assert_eq!(commands(&world), ["Toggle two"]);
+}

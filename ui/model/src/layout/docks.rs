@@ -1,0 +1,157 @@
+//! The places of tools' panels: stacked at the left and the right, or in the strip at the bottom.
+
+use apex_core::ids::WindowId;
+use apex_core::model::panel::Side;
+
+use super::{Rect, shares};
+
+/// The columns that the sides leave to the panes, however they are resized.
+const CENTRE_WIDTH_MIN: u16 = 20;
+/// A side that would be narrower is hidden. Its panel fills the screen while it has the focus.
+const WIDTH_MIN: u16 = 12;
+/// The tag and the rows of a panel at the bottom that has no size of its own.
+const HEIGHT_DEFAULT: u16 = 11;
+
+/// A tool's panel.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Docked {
+    pub(crate) window: WindowId,
+    pub(crate) side: Side,
+    /// The size that the tool prefers, or 0.
+    pub(crate) size: u16,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Docks {
+    /// In the order of their opening.
+    pub(crate) panels: Vec<Docked>,
+    /// The widths that the user has given the left and the right side, or 0.
+    widths: [u16; 2],
+}
+
+impl Docks {
+    /// Reads stored widths.
+    pub(crate) fn decode(text: &str) -> Self {
+        let mut widths = text.split(' ').map(|word| word.parse().unwrap_or(0));
+        Self {
+            panels: Vec::new(),
+            widths: std::array::from_fn(|_| widths.next().unwrap_or(0)),
+        }
+    }
+
+    /// Returns the widths to store, if the user has set any.
+    pub(crate) fn encode(&self) -> Option<String> {
+        let [left, right] = self.widths;
+        (self.widths != [0; 2]).then(|| format!("{left} {right}"))
+    }
+
+    pub(crate) fn side_of(&self, window: WindowId) -> Option<Side> {
+        let docked = self.panels.iter().find(|it| it.window == window);
+        docked.map(|it| it.side)
+    }
+
+    pub(crate) fn at(&self, side: Side) -> impl Iterator<Item = &Docked> {
+        self.panels.iter().filter(move |it| it.side == side)
+    }
+
+    /// Returns the rows that the panels at the bottom want, with their tags.
+    pub(crate) fn height(&self) -> u16 {
+        let heights = self.at(Side::Bottom).map(|it| match it.size {
+            0 => HEIGHT_DEFAULT,
+            size => size.saturating_add(1),
+        });
+        heights.max().unwrap_or(0)
+    }
+
+    /// Returns the part of an area that is between the sides.
+    pub(crate) fn centre(&self, area: Rect) -> Rect {
+        let mut room = area.width.saturating_sub(CENTRE_WIDTH_MIN);
+        let [left, right] = [0, 1].map(|index| {
+            let sizes = self.at(Side::ALL[index]).map(|it| it.size);
+            let wanted = sizes.max().map(|size| match self.widths[index] {
+                0 => initial_width(size, area.width),
+                width => width,
+            });
+            let width = wanted.unwrap_or(0).min(room);
+            let width = if width < WIDTH_MIN { 0 } else { width };
+            room -= width;
+            width
+        });
+        Rect {
+            x: area.x + left,
+            width: area.width - left - right,
+            ..area
+        }
+    }
+
+    /// Returns the areas of the panels at the sides. Hidden ones have no rows.
+    pub(crate) fn side_areas(&self, area: Rect) -> Vec<(WindowId, Rect)> {
+        let centre = self.centre(area);
+        let sides = [
+            (Side::Left, area.x, centre.x - area.x),
+            (Side::Right, centre.right(), area.right() - centre.right()),
+        ];
+        let mut areas = Vec::new();
+        for (side, x, width) in sides {
+            let rows = if width == 0 { 0 } else { area.height };
+            let heights = shares(rows, &vec![1; self.at(side).count()]);
+            let mut rest = Rect { x, width, ..area };
+            for (docked, height) in self.at(side).zip(heights) {
+                areas.push((docked.window, rest.first_rows(height)));
+                rest = rest.lowered(height);
+            }
+        }
+        areas
+    }
+
+    /// Returns the first column after the border between a side and the centre, if it is visible.
+    pub(crate) fn edge(&self, area: Rect, side: Side) -> Option<u16> {
+        let centre = self.centre(area);
+        match side {
+            Side::Left => (centre.x > area.x).then_some(centre.x),
+            Side::Right => (centre.right() < area.right()).then_some(centre.right()),
+            _ => None,
+        }
+    }
+
+    /// Moves that border, as far as both the centre and the other side keep their room.
+    pub(crate) fn move_edge(&mut self, area: Rect, side: Side, x: u16) {
+        let centre = self.centre(area);
+        let (index, wanted, shared) = match side {
+            Side::Left => (0, x.saturating_sub(area.x), centre.right() - area.x),
+            _ => (1, area.right().saturating_sub(x), area.right() - centre.x),
+        };
+        let room = shared.saturating_sub(CENTRE_WIDTH_MIN);
+        self.widths[index] = wanted.min(room).max(WIDTH_MIN);
+    }
+}
+
+/// Returns the width of a side that the user has not resized. `size` is the tool's wish, or 0.
+pub(crate) fn initial_width(size: u16, screen_width: u16) -> u16 {
+    let wanted = if size == 0 { 32 } else { size };
+    wanted.min((screen_width / 3).max(20)).max(WIDTH_MIN)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Sessions store this text, so it must keep its meaning.
+    #[test]
+    fn the_stored_widths_are_read_and_written() {
+        let mut docks = Docks::decode("40 0");
+        let panels = [Side::Left, Side::Right].map(|side| Docked {
+            window: WindowId::new(1),
+            side,
+            size: 25,
+        });
+        docks.panels = panels.into();
+        let centre = docks.centre(Rect {
+            width: 120,
+            ..Rect::default()
+        });
+        assert_eq!((centre.x, centre.right()), (40, 95));
+        assert_eq!(docks.encode().as_deref(), Some("40 0"));
+        assert_eq!(Docks::decode("x").encode(), None);
+    }
+}

@@ -1,0 +1,50 @@
+//! Paints what a tool's panel has besides its text: the current row, or that the tool has stopped.
+
+use apex_core::ids::ViewId;
+use apex_core::model::panel;
+use apex_core::text::Text;
+
+use super::grid::{Content, Grid};
+use super::scene::Scene;
+use super::text::Key;
+use crate::layout::Rect;
+
+/// Returns the visible panels whose tool is not running.
+pub(super) fn stale(scene: &Scene<'_>) -> Vec<ViewId> {
+    let windows = scene.screen.columns.iter().flat_map(|it| &it.windows);
+    let views = windows.map(|window| ViewId::Body(window.id));
+    views.filter(|view| is_stale(scene, *view)).collect()
+}
+
+/// Styles the cells of a panel that has just been painted.
+pub(super) fn paint(grid: &mut Grid, scene: &Scene<'_>, key: &Key, text: &Text) {
+    if is_stale(scene, key.id) {
+        add_style(grid, key.area, "ui.virtual");
+    }
+    let first = text.line_of(key.view.origin);
+    let row = panel::row_at(text, key.view.dot.q0).and_then(|row| row.checked_sub(first));
+    if let Some(row) = row.and_then(|row| u16::try_from(row).ok()) {
+        let style = if key.has_focus {
+            "ui.popup.selected"
+        } else {
+            "ui.selection"
+        };
+        add_style(grid, key.area.lowered(row).first_rows(1), style);
+    }
+}
+
+fn is_stale(scene: &Scene<'_>, view: ViewId) -> bool {
+    let dock = scene.state.dock_of(view);
+    dock.is_some_and(|dock| !scene.state.meta().has_tool(dock.tool))
+}
+
+fn add_style(grid: &mut Grid, area: Rect, name: &str) {
+    for y in area.y..area.bottom() {
+        for x in area.x..area.right() {
+            let cell = grid.row(y).get(usize::from(x));
+            if cell.is_some_and(|cell| grid.content(*cell) != Content::Half) {
+                grid.add_style(x, y, name);
+            }
+        }
+    }
+}
