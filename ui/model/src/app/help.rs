@@ -4,6 +4,7 @@
 //! text and the topic. Each UI derives the styles and links from the topic, and the leading one
 //! lays the text out again when the window's width changes.
 
+mod api;
 mod keys;
 mod manual;
 mod markdown;

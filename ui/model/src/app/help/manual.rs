@@ -2,6 +2,7 @@
 
 use pulldown_cmark::{Event, Tag};
 
+use super::api;
 use super::markdown::{self, anchor};
 
 /// The name and Markdown of each page.
@@ -21,8 +22,10 @@ const ALIASES: &[(&str, &str)] = &[
 pub(super) fn page(name: &str) -> Option<String> {
     let alias = ALIASES.iter().find(|(alias, _)| *alias == name);
     let name = alias.map_or(name, |(_, name)| name);
-    let (_, source) = PAGES.iter().find(|(known, _)| *known == name)?;
-    Some(with_full_links(name, source))
+    match PAGES.iter().find(|(known, _)| *known == name) {
+        Some((_, source)) => Some(with_full_links(name, source)),
+        None => api::page(name),
+    }
 }
 
 /// Makes the links within a page work from anywhere.

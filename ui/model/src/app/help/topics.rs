@@ -2,6 +2,7 @@
 
 use apex_config::spelling::nearest;
 
+use super::api;
 use super::keys::{self, Configuration};
 use super::manual::{self, PAGES, excerpts};
 use super::markdown::{code, escape};
@@ -26,6 +27,9 @@ impl Destination {
     pub(super) fn parse(link: &str) -> Option<Self> {
         if link.starts_with("https://") || link.starts_with("http://") {
             return Some(Self::Url(link.into()));
+        }
+        if let Some(topic) = api::topic_of(link) {
+            return Some(Self::Topic(topic));
         }
         let (name, section) = link.split_once(".md")?;
         is_page(name).then(|| Self::Topic(format!("{name}{section}")))
@@ -78,11 +82,16 @@ pub(super) fn source(
         }
         text += "\n\n";
     }
+    // Many functions have the name of a common word, so a short name is the last choice.
+    text += &api::definitions(|interface, name| topic.split_once('.') == Some((interface, name)));
     let spellings = [format!("`{topic}`"), format!("`{topic} ")];
     text += &excerpts(|passage| spellings.iter().any(|code| passage.contains(code)));
     if text.is_empty() {
         let lowercase = topic.to_lowercase();
         text = excerpts(|passage| passage.to_lowercase().contains(&lowercase));
+    }
+    if text.is_empty() {
+        text = api::definitions(|_, name| name == topic);
     }
     if text.is_empty() {
         let names = all.iter().map(|command| command.name.as_str());

@@ -83,6 +83,23 @@ fn links_are_followed_by_key_and_mouse_and_backspace_returns() {
 }
 
 #[test]
+fn the_api_reference_is_reached_by_name_and_by_links_to_wit_files() {
+    let (mut world, _) = editing(100, 60);
+    for (script, expected) in [
+        ("key F8\ntype Help api\\n\nb1 desk", "log: func(level: u32"),
+        ("key F8\ntype Help timers.cancel\\n", "Cancels a timer."),
+        ("key F8\ntype Help api/types#span\\n", "q0: u64"),
+        (
+            "key F8\ntype Help tool-services\\n\nb1 responses",
+            "A line that matches a search.",
+        ),
+    ] {
+        world.act(0, script);
+        assert!(world.screen_has(expected), "{script}");
+    }
+}
+
+#[test]
 fn a_page_follows_the_width_and_another_ui_finds_its_styles() {
     let (mut world, _) = editing(80, 40);
     world.act(0, "key F8\ntype Help key-bindings#modes\\n");
