@@ -6,6 +6,7 @@ mod dev;
 mod new;
 mod share;
 mod top;
+mod wit;
 
 use std::ffi::{OsStr, OsString};
 
@@ -58,6 +59,14 @@ enum Order {
         lang: new::Language,
         /// The name of the tool and of its new directory.
         name: String,
+    },
+    /// Writes the WIT files that define the interface between apex and its tools.
+    ///
+    /// `Help api` in the editor shows the same definitions.
+    Wit {
+        /// The directory to write them in. No existing file is changed.
+        #[arg(default_value = "wit")]
+        directory: PathBuf,
     },
     /// Describes a component and checks it against its manifest.
     Check {
@@ -179,6 +188,7 @@ pub(super) async fn run(
             );
             return output.line(&line);
         }
+        Order::Wit { directory } => return wit::write(&directory, output),
         Order::Check { file } => return apexd::check(&file, output).await,
         Order::Test {
             file,
