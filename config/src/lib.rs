@@ -5,6 +5,8 @@
 
 pub mod spelling;
 
+pub mod keys;
+
 pub mod statements;
 
 pub mod settings;

@@ -10,6 +10,8 @@ pub mod rule;
 
 pub mod panel;
 
+pub mod keymap;
+
 pub mod records;
 
 pub mod proposal;

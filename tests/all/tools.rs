@@ -20,6 +20,7 @@ mod git;
 mod grants;
 mod hostile;
 mod json;
+mod keymaps;
 mod load;
 mod logins;
 mod lsp;

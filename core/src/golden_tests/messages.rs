@@ -742,7 +742,8 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
         ("with the settings file", read("with the settings file")),
         ("with terminal activity", read("with terminal activity")),
         ("with blocked commands", read("with blocked commands")),
-        ("with decoration kinds", Features::ALL),
+        ("with decoration kinds", read("with decoration kinds")),
+        ("with command steps", Features::ALL),
     ];
     check_lines(
         file,

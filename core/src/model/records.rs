@@ -15,6 +15,7 @@ pub use self::codec::{
 };
 pub use self::spec::{Lifetime, Owner, Scope, Spec};
 use crate::ids::{AttachmentId, GroupId, Version, WindowId};
+use crate::model::keymap::Keymap;
 use crate::model::panel::Dock;
 use crate::model::rule::Rule;
 use crate::model::term::alerts::Alerts;
@@ -52,6 +53,10 @@ registry! {
     SALVAGE_ID: Record<str> = "journal.salvaged", Session, Daemon, Permanent;
     /// The default key bindings in a tool's manifest.
     TOOL_KEYS: Family<str, KeyBindings> = "keys.*", Session, Daemon, Mirror;
+    /// The keymaps of running tools, by attachment and a name that the daemon chooses. One whose
+    /// attachment has left is void.
+    TOOL_KEYMAP: Family<(AttachmentId, &'static str), Keymap> = "tool-keymap.*",
+        Session, Tool, Attachment;
     /// The rules in the user's `plumbing.toml`, by position.
     PLUMBING_RULE: Family<usize, Rule<'static>> = "plumbing.rule.*", Session, Daemon, Mirror;
     /// The colours with which the daemon answers the queries of programs in terminals. The leading

@@ -48,10 +48,12 @@ pub enum Feature {
     BlockedCommands,
     /// The UI decodes the kinds of decorations that interface 1.2 added.
     DecorationKinds,
+    /// The daemon reports the steps and the end of a tool's command to the UI that ran it.
+    CommandSteps,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 14] = [
+const NAMES: [(Feature, &str); 15] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -66,6 +68,7 @@ const NAMES: [(Feature, &str); 14] = [
     (Feature::RestartShell, "restart-shell"),
     (Feature::BlockedCommands, "blocked-commands"),
     (Feature::DecorationKinds, "decoration-kinds"),
+    (Feature::CommandSteps, "command-steps"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

@@ -7,9 +7,11 @@ use apex_core::bytes::Bytes;
 use apex_core::ids::{AttachmentId, RequestId};
 use apex_core::limits::APPEND_LEN_MAX;
 use apex_core::model::decoration::{Layer, LayerId};
+use apex_core::model::entry::Exec;
 use apex_core::model::state::State;
 use apex_core::protocol::event::Event;
 use apex_core::protocol::features::{Feature, Features};
+use apex_core::protocol::v2::extension::call::{Origin, Step};
 use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
 use apex_core::protocol::v2::{ServerMessage, adapter};
 use tokio::sync::Notify;
@@ -159,7 +161,20 @@ impl Channel {
     }
 
     pub(crate) fn send_to_tools(&self, ui: AttachmentId, message: &ToTool) {
-        lock(&self.0).send_to_tools(ui, message);
+        let members = lock(&self.0);
+        members.send_to_tools(ui, message);
+        // Keys do not wait for a tool that is restarting, or that runs outside the daemon.
+        if let ToTool::Origin(tool, origin) = message
+            && !members.tools.contains_key(tool)
+            && let Some(subscriber) = members.uis.get(&ui)
+        {
+            let finished = ToUi::Step {
+                request: origin.request,
+                after: None,
+                step: Step::Finish,
+            };
+            subscriber.send(finished.encode().into());
+        }
     }
 
     /// Connects an instance of a tool.
@@ -288,14 +303,33 @@ impl Port {
         }
     }
 
+    /// Takes the origin that a UI sent ahead of a command, and drops its earlier ones, whose
+    /// commands never arrived.
+    pub(crate) fn take_origin(&self, exec: &Exec) -> Option<Origin> {
+        let mut messages = lock(&self.inbox.messages);
+        let origin = messages.iter().rev().find_map(|message| match message {
+            (ui, ToTool::Origin(_, origin)) if *ui == exec.asked_by && origin.describes(exec) => {
+                Some(origin.clone())
+            }
+            _ => None,
+        })?;
+        messages.retain(|(ui, message)| match message {
+            ToTool::Origin(_, other) => *ui != exec.asked_by || other.request > origin.request,
+            _ => true,
+        });
+        Some(origin)
+    }
+
     fn take(&self, state: &State) -> Option<(AttachmentId, ToTool)> {
         let mut messages = lock(&self.inbox.messages);
         let ready = messages.iter().position(|(_, message)| {
-            message.required_version().is_none_or(|(id, version)| {
-                state
-                    .buffer(id)
-                    .is_some_and(|buffer| buffer.version() >= version)
-            })
+            let is_origin = matches!(message, ToTool::Origin(..));
+            !is_origin
+                && message.required_version().is_none_or(|(id, version)| {
+                    state
+                        .buffer(id)
+                        .is_some_and(|buffer| buffer.version() >= version)
+                })
         })?;
         messages.remove(ready)
     }

@@ -29,6 +29,10 @@ mod requests;
 
 mod overlays;
 
+mod calls;
+
+mod keymaps;
+
 mod decorator;
 
 mod panels;

@@ -68,6 +68,7 @@ use apex_core::replica::client::{Client, ClientEvent};
 
 pub use self::actions::default_keymap;
 use self::bindings::Bindings;
+use self::bindings::tool_keymaps::ToolKeymaps;
 use self::channel::Channel;
 pub use self::clipboard::LEN_MAX as TERMINAL_COPY_LEN_MAX;
 use self::delivery::Transport;
@@ -421,6 +422,7 @@ impl App {
         }
         self.connection.save_views(ws, &message);
         self.router.panel.on_message(&message);
+        self.router.calls.on_message(ws, &message);
         let events = receive(ws, message);
         self.router.recovery.after_message(ws, &events);
         self.router.terminal.check_echo(ws);
@@ -461,13 +463,19 @@ impl App {
                     self.router.editor.end_undo_step();
                     self.router.notices.load(ws.state().meta());
                     questions::update_all(ws);
+                    self.router.bindings.load_tools(ws);
                 }
             }
             ClientEvent::Entries(records) => {
+                let mut has_keymaps = false;
                 for record in records {
                     if let Op::Meta(op) = &record.entry.op {
                         self.router.route_meta(&mut self.ws, op);
+                        has_keymaps |= ToolKeymaps::depend_on(op);
                     }
+                }
+                if has_keymaps {
+                    self.router.bindings.load_tools(&self.ws);
                 }
             }
             ClientEvent::Reply { request, answer } => {
@@ -495,7 +503,8 @@ impl App {
             ClientEvent::Diverged(divergence) => recovery::dump_divergence(ws, divergence),
             ClientEvent::Error(error) if ws.session.is_attached() => ws.error(error),
             ClientEvent::Error(error) => connection::on_attach_refused(ws, error),
-            ClientEvent::Overtaken { .. } | ClientEvent::FollowUp(_) => {}
+            ClientEvent::FollowUp(follow_up) => self.router.expect_follow_up(ws, follow_up),
+            ClientEvent::Overtaken { .. } => {}
         }
         self.router
             .call_engine(&mut self.ws, |engine, env| engine.handle(env, event));
@@ -516,9 +525,12 @@ impl App {
         let overdue = self.overdue.warning(&self.ws, &self.router.commands.engine);
         let is_alarm = overdue.is_some();
         // A dialog explains its own wait.
-        let is_held =
-            self.router.gate.is_announced(self.ws.now) && self.wait() != Some(Wait::Dialog);
-        let held = is_held.then(|| "keys wait for the window; Esc cancels".to_owned());
+        let held = match self.wait() {
+            _ if !self.router.gate.is_announced(self.ws.now) => None,
+            Some(Wait::Dialog) => None,
+            Some(Wait::Tool) => Some("keys wait for the tool; Esc cancels".to_owned()),
+            _ => Some("keys wait for the window; Esc cancels".to_owned()),
+        };
         let text = match (overdue, held) {
             (Some(overdue), Some(_)) => Some(format!("{overdue}; Esc cancels")),
             (overdue, held) => overdue.or(held),

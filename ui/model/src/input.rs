@@ -8,6 +8,7 @@ pub mod key;
 pub mod keymap;
 mod mouse;
 
+pub(crate) use action::ToolUse;
 pub use action::{Action, Definition, Direction, Input};
 pub use edit::{Edit, Erase, Motion, TextFunction};
 pub use mouse::{Button, Mouse, MouseKind, MouseReport};

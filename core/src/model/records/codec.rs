@@ -5,6 +5,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::ids::{AttachmentId, GroupId, Version, WindowId};
+use crate::model::keymap::Keymap;
 use crate::model::panel::{Dock, Side};
 use crate::model::rule::Rule;
 use crate::model::term::alerts::Alerts;
@@ -255,6 +256,18 @@ impl Codec for ScopedCommand {
     fn decode(text: &str) -> Option<Self::Value<'_>> {
         let (command, scopes) = text.split_once('\n')?;
         Some((command, scopes.lines().collect()))
+    }
+}
+
+impl Codec for Keymap {
+    type Value<'a> = Self;
+
+    fn encode(keymap: Self) -> String {
+        keymap.to_setting()
+    }
+
+    fn decode(text: &str) -> Option<Self> {
+        Self::from_setting(text)
     }
 }
 

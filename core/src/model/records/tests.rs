@@ -62,6 +62,19 @@ fn the_records_of_panels_keep_their_encoding() {
 }
 
 #[test]
+fn a_keymap_keeps_its_encoding_and_unknown_lines_are_skipped() {
+    let record = TOOL_KEYMAP.at((AttachmentId::new(3), "1"));
+    let lines = "read\t*\nbind\t*.md\nkey\tg g\t\tcursor-start\nkey\ti\tGo on\t\t";
+    for scope in ["window\t4", "output\t+tree", "mode\tnormal"] {
+        let text = alloc::format!("{scope}\n{lines}");
+        let keymap = Keymap::decode(&(text.clone() + "\nlater\tx")).unwrap();
+        let modes = keymap.bindings.iter().map(|it| it.mode.as_deref());
+        assert!(modes.eq([None, Some("")]));
+        assert_eq!(record.entry(keymap), ("tool-keymap.3.1".into(), text));
+    }
+}
+
+#[test]
 fn mirroring_writes_only_differences_within_the_family() {
     let map = |entries: &[(&str, &str)]| -> BTreeMap<String, String> {
         entries

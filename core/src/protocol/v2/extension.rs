@@ -5,6 +5,7 @@
 //! Variants are encoded by index: add new ones at the end only, each with a new [`Feature`].
 
 pub mod agent;
+pub mod call;
 pub mod channel;
 pub mod exec;
 pub mod history;
@@ -129,6 +130,7 @@ impl Request {
             Self::SettingsFile => Feature::SettingsFile,
             Self::WatchTerminals => Feature::TerminalActivity,
             Self::RestartShell(_) => Feature::RestartShell,
+            Self::ToTool(channel::ToTool::Origin(..)) => Feature::CommandSteps,
             _ => Feature::Extensions,
         }
     }

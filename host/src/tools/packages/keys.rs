@@ -2,13 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use apex_config::keys::SPECIAL;
 use apex_core::model::records;
 use serde::Deserialize;
 
 const KEY_COUNT_MAX: usize = 64;
 const BINDING_LEN_MAX: usize = 200;
-const KEY_NAMES: &str =
-    "Space Enter Tab Backspace Esc Up Down Left Right Home End Insert Delete PageUp PageDown";
 
 #[derive(Deserialize)]
 struct File {
@@ -44,7 +43,7 @@ fn is_shortcut(mut name: &str) -> bool {
         name = rest;
     }
     let is_key = name.parse::<char>().is_ok_and(|c| c.is_ascii_graphic())
-        || KEY_NAMES.split(' ').any(|known| known == name);
+        || SPECIAL.split(' ').any(|known| known == name);
     has_modifier && is_key
         || matches!(
             name.strip_prefix('F').map(str::parse::<u8>),

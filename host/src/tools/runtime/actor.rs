@@ -16,6 +16,7 @@ mod registrations;
 mod registry;
 mod renewal;
 mod restarts;
+mod steps;
 mod worker;
 
 use std::convert::Infallible;
@@ -109,6 +110,7 @@ impl<'a> Actor<'a> {
                 Ok(()) => {}
                 Err(End::Crashed(crash)) => {
                     self.pending.interrupt_commands(&self.feed.state);
+                    self.pending.remove_keymaps(&self.feed.state);
                     // The effects of the calls before the crash remain valid.
                     self.connection.send(&mut self.pending).await?;
                     let delay = self.plan_restart(&crash)?;

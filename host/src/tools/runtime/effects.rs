@@ -8,6 +8,7 @@ use apex_core::ids::{ProposalId, TermId};
 use apex_core::model::entry::MetaOp;
 use apex_core::model::proposal::Change;
 use apex_core::model::records::Setting;
+use apex_core::protocol::v2::extension::call::Step;
 
 use crate::tools::permissions::follow::Patterns;
 
@@ -21,6 +22,10 @@ pub(super) enum Effect {
     AddRule(u64, MetaOp),
     RemoveRule(u64),
     Set(Setting),
+    /// Changes the record of a keymap.
+    Bind(Setting),
+    /// Takes a step in the UI that ran a command.
+    Step(u64, Step),
     /// Adds to the output of a command.
     Print(u64, String),
     Finish(u64, CommandResult),
@@ -45,7 +50,12 @@ impl Effect {
     pub(super) const fn is_request(&self) -> bool {
         let has_own_limit = matches!(
             self,
-            Self::Propose(..) | Self::Print(..) | Self::Run(_) | Self::Defer(_)
+            Self::Propose(..)
+                | Self::Bind(_)
+                | Self::Step(..)
+                | Self::Print(..)
+                | Self::Run(_)
+                | Self::Defer(_)
         );
         !has_own_limit && !self.is_cancellation()
     }
@@ -63,6 +73,7 @@ impl Effect {
         matches!(
             self,
             Self::Propose(..)
+                | Self::Step(..)
                 | Self::Type(..)
                 | Self::StartChild(_)
                 | Self::Run(_)

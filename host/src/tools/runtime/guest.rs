@@ -11,16 +11,19 @@ use apex_core::model::buffer::Buffer;
 use apex_core::model::proposal::Change;
 use apex_core::model::state::State;
 use apex_core::protocol::request::Request;
+use apex_core::protocol::v2::extension::call::Step;
 use apex_core::protocol::v2::extension::overlay::Obstacle;
 use apex_wasi::data::Data;
 use tokio::time::Instant;
 use wasmtime_wasi::WasiCtxBuilder;
 
 use super::bindings::{Code, Error, Result, check_limit, missing};
+use super::calls::Calls;
 use super::children::Children;
 use super::decorator::Decorator;
 use super::effects::{Action, Effect};
 use super::engine::Meter;
+use super::keymaps::Keymaps;
 use super::overlays::Overlays;
 use super::panels::Panels;
 use super::repositories::RepositoryWatches;
@@ -87,6 +90,8 @@ pub struct Guest {
     pub(super) timers: BTreeMap<u64, Option<Instant>>,
     /// Caches each buffer's kind of line ending for one version.
     pub(super) line_ends: BTreeMap<BufferId, (Version, u32)>,
+    pub(super) calls: Calls,
+    pub(super) keymaps: Keymaps,
     pub(super) children: Children,
     pub(super) requests: Requests,
     pub(super) decorator: Decorator,
@@ -107,6 +112,8 @@ impl Guest {
             undecided: 0,
             timers: BTreeMap::new(),
             line_ends: BTreeMap::new(),
+            calls: Calls::default(),
+            keymaps: Keymaps::default(),
             children: Children::new(),
             requests: Requests::new(identity.port.clone()),
             decorator: Decorator::new(identity.me, identity.link.channel.decorations()),
@@ -214,7 +221,15 @@ impl Guest {
             (!is_passed).then_some(message)
         });
         self.overlays.end_command(call);
+        self.calls.end(call);
         error
+    }
+
+    /// Queues a step for the UI that ran an unfinished command.
+    pub(super) fn take_step(&mut self, call: u64, step: Step) -> Result {
+        self.calls.count_step(call)?;
+        self.effects.push(Effect::Step(call, step));
+        Ok(())
     }
 
     pub(super) fn count_effects(&self, is_counted: impl Fn(&Effect) -> bool) -> usize {

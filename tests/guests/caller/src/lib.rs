@@ -1,6 +1,8 @@
 //! `Call NAME,ARGUMENT,...` makes one call and prints its result, or `error CODE`.
 //! `Call why,NAME,...` prints the message of an error instead.
 
+mod keys;
+
 use std::collections::BTreeMap;
 
 use apex_sdk::proposals::{self, Annotation, Change, Layer};
@@ -53,6 +55,7 @@ impl Caller {
         let body = call.body()?;
         match *words {
             ["why", ref rest @ ..] => return self.call(call, rest),
+            ["keys", ref rest @ ..] => return keys::call(call, rest).map(Reply::Text),
             ["buffer", id] => drop(session::buffer(id.parse().unwrap())?),
             ["unload", buffer] => files::unload(buffer.parse().unwrap()),
             ["release"] => editor::release_lease(body.id),

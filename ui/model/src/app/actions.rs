@@ -4,7 +4,8 @@
 //! To add an action, add a row. It names one of:
 //!
 //! - an [`Edit`], which acts at the selections, can wait in the queue of pending input, and can be
-//!   repeated. For a function of `apex_core::editing`, use `change` or `select`;
+//!   repeated. For a function of `apex_core::editing`, use `change` or `select`. Tools may run
+//!   these and `text`, but not an `edit`, which can use the clipboard;
 //! - a command line;
 //! - a function of the UI, which runs at once.
 
@@ -23,7 +24,7 @@ use super::sync::connection;
 use super::{panes, scroll, terminal, windows};
 use crate::input::keymap::Keymap;
 use crate::input::{
-    Action, Button, Definition, Direction, Edit, Erase, Input, Motion, TextFunction,
+    Action, Button, Definition, Direction, Edit, Erase, Input, Motion, TextFunction, ToolUse,
 };
 use crate::layout::tree::Axis;
 
@@ -32,19 +33,20 @@ use crate::layout::tree::Axis;
 const TABLE: &[(&str, &[Row])] = &[
     ("Essentials", &[
         command("palette", "Alt-P", "find a command or action by name", "Palette")
-            .in_terminal("Alt-Shift-P"),
+            .in_terminal("Alt-Shift-P").reserved(),
         call("command-line", "F8, Alt-X", "type a command; Tab completes, Up recalls",
-            |ui, _| ui.open_command_line()),
-        call("help", "F1", "show or close the main keys", Router::toggle_help),
+            |ui, _| ui.open_command_line()).reserved(),
+        call("help", "F1", "show or close the main keys", Router::toggle_help).reserved(),
         command("save", "Ctrl-S", "save the file", "Put"),
-        command("quit", "Ctrl-Q", "exit the UI", "Exit"),
+        command("quit", "Ctrl-Q", "exit the UI", "Exit").reserved(),
         command("undo", "Ctrl-Z", "undo the last change", "Undo"),
         command("redo", "Ctrl-Y, Alt-Z", "redo the last undone change", "Redo"),
         edit("cut", "Ctrl-X", "cut the selection, or the line", Edit::Cut),
         edit("copy", "Ctrl-C", "copy the selection, or the line", Edit::Copy),
         edit("paste", "Ctrl-V", "paste the clipboard", Edit::Paste { selects: false })
             .in_terminal("Alt-Shift-V"),
-        edit("escape", "Esc", "cancel or deselect; in a tag, select the typed text", Edit::Escape),
+        edit("escape", "Esc", "cancel or deselect; in a tag, select the typed text", Edit::Escape)
+            .reserved(),
         call("execute", "F5, Alt-Enter, Alt-E", "execute the selection or word (B2)",
             |ui, ws| ui.execute(ws, None)),
         call("look", "F6, Alt-L", "open or search for the selection or word (B3)",
@@ -63,28 +65,28 @@ const TABLE: &[(&str, &[Row])] = &[
         call("look-back", "Shift-F6", "search backwards for the selection or word",
             |ui, ws| ui.invoke(ws, |view, at| Invocation::LookBack { view, at })),
         call("go-to-line", "Ctrl-G", "go to a line", Router::go_to_line),
-        edit("matching-bracket", "Ctrl-]", "go to the matching bracket", Edit::MatchingBracket),
+        text("matching-bracket", "Ctrl-]", "go to the matching bracket", Edit::MatchingBracket),
         call("jump-back", "Ctrl-O", "go back to before the last jump", |ui, ws| ui.jump(ws, true)),
         call("jump-forward", "Alt-I", "go forward in the jump history",
             |ui, ws| ui.jump(ws, false)),
         call("trust-question", "Alt-Shift-Y, Alt-Shift-N", "show the question about trust again",
-            |ui, ws| ui.overlays.trust.reopen(ws)),
+            |ui, ws| ui.overlays.trust.reopen(ws)).reserved(),
         command("build", "Alt-B", "build the project", "Build"),
         command("next-error", "Alt-.", "go to the next error or location", "NextError"),
         command("previous-error", "Alt-,", "go to the previous error or location", "PrevError"),
     ]),
     ("Editing", &[
         call("complete", "Ctrl-Space, Insert", "complete a word or file name", Router::complete),
-        edit("newline", "Enter, Shift-Enter, Ctrl-J", "insert a line break", Edit::Newline),
-        edit("tab", "Tab, Ctrl-I", "indent at the cursor, or indent the selected lines", Edit::Tab),
-        edit("delete-back", "Backspace, Ctrl-H, Shift-Backspace", "delete the previous character",
+        text("newline", "Enter, Shift-Enter, Ctrl-J", "insert a line break", Edit::Newline),
+        text("tab", "Tab, Ctrl-I", "indent at the cursor, or indent the selected lines", Edit::Tab),
+        text("delete-back", "Backspace, Ctrl-H, Shift-Backspace", "delete the previous character",
             Edit::Erase(Erase::Char)),
-        edit("delete-forward", "Delete", "delete the next character", Edit::Erase(Erase::Next)),
-        edit("delete-word", "Ctrl-W, Alt-Backspace, Ctrl-Backspace", "delete the previous word",
+        text("delete-forward", "Delete", "delete the next character", Edit::Erase(Erase::Next)),
+        text("delete-word", "Ctrl-W, Alt-Backspace, Ctrl-Backspace", "delete the previous word",
             Edit::Erase(Erase::Word)),
         change("delete-next-word", "Ctrl-Delete, Alt-Delete", "delete the next word",
             |cx| Ok(typing::erase(cx, Extent::NextWord))),
-        edit("delete-to-line-start", "Ctrl-U", "delete to the start of the line",
+        text("delete-to-line-start", "Ctrl-U", "delete to the start of the line",
             Edit::Erase(Erase::Line)),
         change("upper-case", "Alt-H U", "change to upper case",
             |cx| Ok(case::change(cx, str::to_uppercase))),
@@ -121,7 +123,7 @@ const TABLE: &[(&str, &[Row])] = &[
             |cx| Ok(lines::sort(cx))),
     ]),
     ("Selections", &[
-        edit("select-all", "Alt-A", "select all", Edit::SelectAll),
+        text("select-all", "Alt-A", "select all", Edit::SelectAll),
         select("select-line", "Alt-H L", "select the line, or one more",
             |cx| Ok(lines::select(cx))),
         select("select-next", "Ctrl-D", "select the word, then add its next occurrence",
@@ -228,7 +230,7 @@ const TABLE: &[(&str, &[Row])] = &[
         call("execute-with-argument", "F7", "execute, passing the last selection (2-1 chord)",
             |ui, ws| ui.execute(ws, Some(ws.last_selection()))),
         call("allow-copy", "F9", "allow a program's request to set the clipboard",
-            |ui, ws| ui.clipboard.accept_offer(ws)),
+            |ui, ws| ui.clipboard.accept_offer(ws)).reserved(),
         call("toggle-wrap", "Alt-H Z", "wrap long lines, or cut them and scroll sideways",
             |_, ws| scroll::sideways::toggle(ws)),
         call("open-keys", "", "open keys.toml to change key bindings", Router::open_keys),
@@ -324,6 +326,7 @@ impl Row {
             keys,
             terminal_keys: "",
             input,
+            tools: ToolUse::Denied,
         };
         Self {
             definition,
@@ -336,14 +339,27 @@ impl Row {
         self.definition.terminal_keys = keys;
         self
     }
+
+    /// Keeps tools from binding the action's keys, whichever the user has chosen.
+    const fn reserved(mut self) -> Self {
+        self.definition.tools = ToolUse::Reserved;
+        self
+    }
 }
 
 const fn edit(name: Str, keys: Str, help: Str, edit: Edit) -> Row {
     Row::new(name, keys, help, Input::Edit(edit))
 }
 
+/// An edit that only moves, selects or changes text.
+const fn text(name: Str, keys: Str, help: Str, edit: Edit) -> Row {
+    let mut row = Row::new(name, keys, help, Input::Edit(edit));
+    row.definition.tools = ToolUse::Allowed;
+    row
+}
+
 const fn change(name: Str, keys: Str, help: Str, function: Pure<Plan>) -> Row {
-    edit(
+    text(
         name,
         keys,
         help,
@@ -352,7 +368,7 @@ const fn change(name: Str, keys: Str, help: Str, function: Pure<Plan>) -> Row {
 }
 
 const fn select(name: Str, keys: Str, help: Str, function: Pure<Selections>) -> Row {
-    edit(
+    text(
         name,
         keys,
         help,
@@ -361,11 +377,11 @@ const fn select(name: Str, keys: Str, help: Str, function: Pure<Selections>) -> 
 }
 
 const fn motion(name: Str, keys: Str, help: Str, motion: Motion) -> Row {
-    edit(name, keys, help, Edit::Move(motion))
+    text(name, keys, help, Edit::Move(motion))
 }
 
 const fn extend(name: Str, keys: Str, help: Str, motion: Motion) -> Row {
-    edit(name, keys, help, Edit::Extend(motion))
+    text(name, keys, help, Edit::Extend(motion))
 }
 
 const fn command(name: Str, keys: Str, help: Str, line: Str) -> Row {

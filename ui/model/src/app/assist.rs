@@ -138,6 +138,19 @@ impl Assist {
         true
     }
 
+    /// Returns whether the menu or a snippet has a use for an input, which no tool may then take.
+    pub(super) fn claims(&self, ws: &Workspace, bound: &Input) -> bool {
+        let menu = self.menu.as_ref().filter(|menu| menu.is_visible());
+        let is_active = menu.is_some_and(Menu::is_active);
+        match bound {
+            Input::Edit(Edit::Tab) => {
+                is_active || self.stops.is_some() || menu.is_some() && self.is_tab_free(ws)
+            }
+            Input::Edit(Edit::Newline | Edit::Move(Motion::Up | Motion::Down)) => is_active,
+            _ => false,
+        }
+    }
+
     /// Returns whether Tab accepts a row that is not selected. In a snippet it means the next stop.
     fn is_tab_free(&self, ws: &Workspace) -> bool {
         !ws.session.is_acme() && self.stops.is_none()

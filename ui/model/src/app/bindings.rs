@@ -1,17 +1,22 @@
 //! Decides what a key does, given the focus, the mode, the keys before it and the running tools.
 
+pub(super) mod tool_keymaps;
+
 use apex_core::exec;
 use apex_core::ids::ViewId;
 use apex_core::model::records;
 use apex_core::model::state::State;
 
+use self::tool_keymaps::ToolKeymaps;
+use super::geometry::catalog::is_help;
+use super::intent::is_listing;
 use super::overlay::next_keys::NextKeys;
 use super::terminal::{self, win};
 use super::tools;
 use super::workspace::Workspace;
 use crate::input::key::{Code, Key, Sequence};
-use crate::input::keymap::{Binding, Keymap, Layer, Lookup, Scope, Switch};
-use crate::input::{Definition, Input, Mouse, MouseKind};
+use crate::input::keymap::{Binding, Keymap, Layer, Lookup, Scope, Switch, ToolLayers};
+use crate::input::{Definition, Edit, Input, Mouse, MouseKind};
 use crate::view::Status;
 use crate::view::floating::keys::Hint;
 
@@ -20,11 +25,21 @@ pub(super) struct Bindings {
     pub(super) keymap: Keymap,
     /// The lines of `keys.toml` that were ignored.
     pub(super) problems: Vec<String>,
+    pub(super) tools: ToolKeymaps,
     mode: Option<String>,
     /// The start of a sequence that waits for its next key.
     typed: Sequence,
     /// Whether the next key goes to the focused program even if it is reserved.
     is_quoting: bool,
+}
+
+/// The receiver of a key, apart from a program in a terminal.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Keyboard {
+    Window,
+    /// The window's completion menu or snippet, which has a use for this key.
+    Assist,
+    Overlay,
 }
 
 /// The result of an input.
@@ -58,6 +73,7 @@ impl Bindings {
         let old = std::mem::take(self);
         let had_initial_mode = old.keymap.initial_mode().is_some();
         *self = Self::new(old.keymap, file);
+        self.tools = old.tools;
         match old.mode {
             Some(mode) if self.keymap.has_mode(&mode) => self.mode = Some(mode),
             None if had_initial_mode => self.mode = None,
@@ -65,8 +81,16 @@ impl Bindings {
         }
     }
 
-    pub(super) fn mode(&self) -> Option<&str> {
-        self.mode.as_deref()
+    /// Reads the keymaps of tools again, after they or the user's bindings have changed.
+    pub(super) fn load_tools(&mut self, ws: &Workspace) {
+        if ws.session.is_attached() {
+            self.tools.load(ws.state(), &self.keymap);
+        }
+    }
+
+    /// Returns the mode to show: a tool's if it applies in the focused view, or else the user's.
+    pub(super) fn mode(&self, ws: &Workspace) -> Option<String> {
+        self.tools.mode_label(ws).or_else(|| self.mode.clone())
     }
 
     pub(super) fn is_in_sequence(&self) -> bool {
@@ -79,15 +103,15 @@ impl Bindings {
     }
 
     /// Returns the first input that an input stands for, without acting on it.
-    pub(super) fn peek(&self, ws: &Workspace, input: Input, has_overlay: bool) -> Option<Input> {
+    pub(super) fn peek(&self, ws: &Workspace, input: Input, to: Keyboard) -> Option<Input> {
         let Input::Key(key) = input else {
             return Some(input);
         };
-        self.lookup(ws, key, has_overlay)?.into_input()
+        self.lookup(ws, key, to)?.into_input()
     }
 
     /// Applies the keymap to an input, which may continue a sequence or change the mode.
-    pub(super) fn press(&mut self, ws: &mut Workspace, input: &Input, has_overlay: bool) -> Press {
+    pub(super) fn press(&mut self, ws: &mut Workspace, input: &Input, to: Keyboard) -> Press {
         let &Input::Key(key) = input else {
             let was_in_sequence = self.is_in_sequence();
             (self.typed, self.is_quoting) = Default::default();
@@ -104,7 +128,7 @@ impl Bindings {
             }
             return Press::Single(Some(input.clone()));
         };
-        let found = self.lookup(ws, key, has_overlay);
+        let found = self.lookup(ws, key, to);
         let typed = std::mem::take(&mut self.typed);
         self.is_quoting = false;
         let mut target = match found {
@@ -112,7 +136,7 @@ impl Bindings {
             Some(Lookup::Prefix(keys)) => {
                 ws.message = Status::default();
                 self.typed = keys;
-                return Press::Prefix(self.next_keys(ws, has_overlay));
+                return Press::Prefix(self.next_keys(ws, to));
             }
             _ => return self.unbound(ws, &typed, key),
         };
@@ -124,7 +148,9 @@ impl Bindings {
         }
         match target.switch {
             Some(Switch::Enter(mode)) => self.mode = Some(mode),
+            Some(Switch::Leave) if self.tools.mode_label(ws).is_some() => self.tools.set_mode(None),
             Some(Switch::Leave) => self.mode = None,
+            Some(Switch::Tool(tool, mode)) => self.tools.switch(tool, mode),
             None if typed.is_empty() && target.inputs.len() <= 1 => {
                 return Press::Single(target.inputs.pop());
             }
@@ -137,7 +163,7 @@ impl Bindings {
     fn unbound(&self, ws: &mut Workspace, typed: &Sequence, key: Key) -> Press {
         let name = key.canonical();
         if typed.is_empty() {
-            if let Some(mode) = self.mode().filter(|_| key.text().is_some()) {
+            if let Some(mode) = self.mode(ws).filter(|_| key.text().is_some()) {
                 ws.info(format!("{name} is not bound in the mode {mode}"));
             }
             return Press::Single(None);
@@ -148,8 +174,9 @@ impl Bindings {
         Press::Used(Vec::new())
     }
 
-    fn next_keys(&self, ws: &Workspace, has_overlay: bool) -> NextKeys {
-        let (scope, mut tools) = (self.scope(ws, has_overlay), Layer::default());
+    fn next_keys(&self, ws: &Workspace, to: Keyboard) -> NextKeys {
+        let layers = self.tools.layers(ws);
+        let (scope, mut tools) = (self.scope(ws, to, &layers), Layer::default());
         if !matches!(scope, Scope::Terminal) {
             tools = tool_layer(ws.state());
         }
@@ -201,19 +228,23 @@ impl Bindings {
         action.filter(|_| target.switch.is_none())
     }
 
-    fn scope(&self, ws: &Workspace, has_overlay: bool) -> Scope<'_> {
+    fn scope<'a>(&'a self, ws: &Workspace, to: Keyboard, tools: &'a ToolLayers<'a>) -> Scope<'a> {
+        let (has_overlay, mode) = (to == Keyboard::Overlay, self.mode.as_deref());
         if !has_overlay && terminal::has_focus(ws) {
             Scope::Terminal
         } else if has_overlay || ws.focus.is_some_and(|view| is_for_letters(ws, view)) {
             Scope::Overlay
+        } else if to == Keyboard::Assist || tools.layers.is_empty() {
+            Scope::Editor(mode)
         } else {
-            Scope::Editor(self.mode())
+            Scope::Tools(mode, tools)
         }
     }
 
     /// A key that a program should receive is bound to itself.
-    fn lookup(&self, ws: &Workspace, key: Key, has_overlay: bool) -> Option<Lookup> {
-        let scope = self.scope(ws, has_overlay);
+    fn lookup(&self, ws: &Workspace, key: Key, to: Keyboard) -> Option<Lookup> {
+        let tools = self.tools.layers(ws);
+        let scope = self.scope(ws, to, &tools);
         let is_first = self.typed.is_empty();
         let for_program = || Lookup::Bound(Input::Key(key).into());
         let found = self.keymap.lookup(scope, &self.typed, key, |keys| {
@@ -226,7 +257,8 @@ impl Bindings {
                 let reserved = found.filter(|_| !(self.is_quoting || is_free || is_passed));
                 reserved.or_else(|| Some(for_program()))
             }
-            _ if has_overlay || win::control_key(ws, key).is_none() => found,
+            Scope::Tools(..) if opens_for_tool(ws, &tools, &self.typed, key) => None,
+            _ if to == Keyboard::Overlay || win::control_key(ws, key).is_none() => found,
             _ => found.filter(|_| !is_first).or_else(|| Some(for_program())),
         }
     }
@@ -242,6 +274,18 @@ impl Bindings {
 /// Returns whether a view has a use of its own for letters, which no mode may take from it.
 fn is_for_letters(ws: &Workspace, view: ViewId) -> bool {
     win::is_input_hidden(ws, view) || ws.copying == Some(view)
+}
+
+/// Returns whether a tool binds keys to `newline` where that opens a file or follows a link.
+fn opens_for_tool(ws: &Workspace, tools: &ToolLayers<'_>, typed: &[Key], key: Key) -> bool {
+    let view = ws.command_view();
+    let opens = is_listing(ws, view) || view.window().is_some_and(|id| is_help(ws.state(), id));
+    let bound = |key: Key| {
+        let keys = [typed, &[key]].concat();
+        tools.layers.iter().find_map(|layer| layer.lookup(&keys))
+    };
+    let input = || key.forms().find_map(bound)?.into_input();
+    opens && input() == Some(Input::Edit(Edit::Newline))
 }
 
 /// Returns the names of the keys that perform an action or command.

@@ -5,7 +5,9 @@ use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
 use apex_core::replica::client::ClientEvent;
 
+use super::events::Effect;
 use super::session::Session;
+use super::workspace::Workspace;
 
 #[derive(Debug)]
 pub(super) enum Received {
@@ -51,4 +53,15 @@ pub(super) fn send(session: &mut Session, message: ToTool) {
             .extensions
             .push((RequestId::default(), Request::ToTool(message)));
     }
+}
+
+/// Sends a message before the entries and requests that have not left yet.
+pub(super) fn send_ahead(ws: &mut Workspace, message: ToTool) {
+    // The daemon ignores the messages of a UI that has not subscribed.
+    let is_subscription =
+        |(_, request): &mut (RequestId, Request)| *request == Request::OpenChannel;
+    let earlier = ws.session.extensions.extract_if(.., is_subscription);
+    let requests = earlier.chain([(RequestId::default(), Request::ToTool(message))]);
+    ws.effects
+        .extend(requests.map(|(id, request)| Effect::Request(id, request)));
 }

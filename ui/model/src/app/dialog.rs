@@ -75,6 +75,8 @@ pub(super) struct Dialogs {
     open: Option<Dialog>,
     /// The input that the user chose in the palette, until it is routed.
     pub(super) chosen: Option<Input>,
+    /// The tool that has been sent the answer to its dialog, until the router has seen that.
+    pub(super) answered: Option<AttachmentId>,
     /// The tool that the user's last input went to. No other may take the keyboard.
     invited: Option<String>,
     late: LateAnswers,
@@ -327,6 +329,8 @@ impl Dialogs {
                 } else {
                     Event::Picked(id, choice)
                 };
+                // Keys that follow a location wait for its file instead.
+                self.answered = location.is_none().then_some(tool);
                 tools::send(ws, tool, event);
                 return location.map(open);
             }

@@ -59,6 +59,8 @@ struct Inputs {
     is_led: bool,
     /// These change when `keys.toml` is saved or a tool starts.
     bindings: Vec<Binding>,
+    /// These also change with the window that the user came from.
+    local_keys: String,
 }
 
 /// A reading position that does not depend on the width.
@@ -297,6 +299,7 @@ impl Inputs {
             width: width.saturating_sub(1).into(),
             is_led: ws.leads_text(view),
             bindings: config.bindings.in_editor(ws),
+            local_keys: keys::local_keys(ws, config),
         })
     }
 }

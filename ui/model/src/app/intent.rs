@@ -73,7 +73,7 @@ pub(super) fn focused_edit(ws: &mut Workspace, edit: Edit) -> Option<Intent> {
     Some(Intent::Edit(ws.require_focus()?, edit))
 }
 
-fn is_listing(ws: &Workspace, view: ViewId) -> bool {
+pub(super) fn is_listing(ws: &Workspace, view: ViewId) -> bool {
     ws.text(view)
         .is_some_and(|(_, buffer, _)| buffer.kind() == BufferKind::Directory)
 }

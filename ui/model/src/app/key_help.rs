@@ -49,6 +49,11 @@ pub(super) fn text(ws: &Workspace, bindings: &Bindings, problems: &[&str]) -> St
         }
     }
     text += &section("Keys of tools", &lines);
+    for keymap in bindings.tools.all() {
+        let line = |it: &Binding| format!("{:KEYS_WIDTH$} {}\n", it.keys, it.source);
+        let lines: String = keymap.layer.iter().map(line).collect();
+        text += &section(&format!("Keys of {}", keymap.title(ws)), &lines);
+    }
     text += &section("Your key bindings", &keymap.help());
     let name = |action: &Definition| format!("{:KEYS_WIDTH$}  {}\n", action.name, action.help);
     let names: String = keymap.actions().iter().map(name).collect();

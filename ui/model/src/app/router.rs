@@ -1,6 +1,7 @@
 //! Routes the user's input, and the intents and command effects that follow from it, to the parts.
 
 mod held;
+mod steps;
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -36,6 +37,7 @@ use super::panel::{self, Panel};
 use super::recent_files::RecentFiles;
 use super::resave::Resave;
 use super::rows::{self, Rows};
+use super::sync::calls::Calls;
 use super::sync::exit::ExitGuard;
 use super::sync::gate::Gate;
 use super::sync::pending::{self, Ready, Turn};
@@ -76,6 +78,7 @@ pub(super) struct Router {
     pub(super) notices: Notices,
     pub(super) themes: Themes,
     pub(super) gate: Gate,
+    pub(super) calls: Calls,
     pub(super) recovery: Recovery,
     pub(super) panel: Panel,
     pub(super) rows: Rows,
@@ -105,7 +108,8 @@ impl Router {
 
     /// Returns what an input would do. A key that a program gets stays a key.
     pub(super) fn peek(&self, ws: &Workspace, input: Input) -> Option<Input> {
-        self.bindings.peek(ws, input, self.overlays.has_keyboard())
+        let to = self.keyboard(ws, &input);
+        self.bindings.peek(ws, input, to)
     }
 
     /// Returns the text for the top row. `offline` describes a lost connection.
@@ -113,10 +117,9 @@ impl Router {
         let warning = offline.or_else(|| self.recovery.warning());
         let progress = self.commands.engine.progress(ws.now);
         let mut line = status::line(ws, &self.notices, warning, progress);
-        let marked = attention::summary(ws);
-        for state in self
-            .bindings
-            .mode()
+        let (marked, mode) = (attention::summary(ws), self.bindings.mode(ws));
+        for state in mode
+            .as_deref()
             .into_iter()
             .chain(self.macros.state(ws.now))
             .chain(marked.as_deref())
@@ -136,6 +139,7 @@ impl Router {
             self.overlays.deadline(now),
             self.macros.deadline(now),
             self.gate.deadline(now),
+            self.calls.deadline(),
             self.clipboard.deadline(),
             self.pointer.deadline(),
             self.terminal.echo.deadline(),
@@ -165,8 +169,9 @@ impl Router {
             // The popup of next keys.
             self.overlays.pop();
         }
-        let has_overlay = self.overlays.has_keyboard();
-        match self.bindings.press(ws, input, has_overlay) {
+        self.calls.on_input(self.overlays.dialogs.is_open());
+        let to = self.keyboard(ws, input);
+        match self.bindings.press(ws, input, to) {
             Press::Single(bound) => self.route_recorded(ws, input, bound),
             Press::Prefix(popup) => self.overlays.push(popup),
             Press::Used(inputs) => self.follow_ups.extend(inputs),
@@ -195,49 +200,6 @@ impl Router {
             (_, Some(input)) => Step::Input(input),
         };
         self.macros.record(ws, step, view);
-    }
-
-    /// Plays the next step of a macro, if the last one has had its effect. Returns whether it did,
-    /// or the macro has ended.
-    fn play_step(&mut self, ws: &mut Workspace) -> bool {
-        let engine = &self.commands.engine;
-        let is_busy = !ws.pending.is_applied() || engine.is_cancellable() || engine.is_opening();
-        if !self.macros.is_playing() || self.macros.is_paused() || is_busy {
-            return false;
-        }
-        self.overlays.assist.is_suspended = true;
-        match self.macros.next_step(ws) {
-            Some(Step::Input(input)) => self.route_input(ws, &input),
-            Some(Step::Assist(choice)) => {
-                self.overlays
-                    .assist
-                    .replay(ws, &mut self.editor, choice.clone());
-                self.macros.record(ws, Step::Assist(choice), ws.focus);
-            }
-            None => self.stop_playing(ws),
-        }
-        true
-    }
-
-    /// Stops a macro that is taking long if an input asks for that. Returns whether the input is
-    /// used up.
-    fn interrupts_macro(&mut self, ws: &mut Workspace, input: &Input) -> bool {
-        if !self.macros.is_slow(ws.now) {
-            return false;
-        }
-        let bound = self.bindings.keymap.resolve(input.clone());
-        let is_cancel = matches!(bound, Some(Input::Edit(Edit::Escape | Edit::Copy)));
-        if is_cancel || bound.is_some_and(|bound| bound.kind() == Kind::Exit) {
-            self.stop_playing(ws);
-            ws.info("the macro was stopped");
-        }
-        is_cancel
-    }
-
-    fn stop_playing(&mut self, ws: &mut Workspace) {
-        self.macros.stop(ws);
-        self.overlays.assist.is_suspended = false;
-        self.editor.end_undo_step();
     }
 
     fn help(&mut self) -> (&mut Help, Configuration<'_>) {
@@ -286,6 +248,7 @@ impl Router {
             self.overlays.pop();
         }
         self.bindings.reload(file);
+        self.bindings.load_tools(ws);
         match self.first_problem() {
             Some(problem) if !self.bindings.problems.is_empty() => ws.error(&problem),
             _ => ws.info("keys.toml was reloaded"),
@@ -329,6 +292,10 @@ impl Router {
             Input::Action(action) => self.call(ws, action),
             Input::Mouse(mouse) => self.route_mouse(ws, mouse),
             Input::Command(line) => self.route(ws, Some(Intent::command(ws.command_view(), line))),
+            Input::Tool { tool, line } => {
+                let intent = Intent::tool(ws, ws.command_view(), &tool, &line);
+                self.route(ws, Some(intent));
+            }
             Input::Edit(edit) => self.route_edit(ws, edit),
         }
     }
@@ -609,6 +576,7 @@ impl Router {
 
     pub(super) fn route_effects(&mut self, ws: &mut Workspace, effects: Vec<exec::Effect>) {
         for effect in effects {
+            self.watch_for_call(ws, &effect);
             let Some(effect) = self.commands.apply(ws, effect) else {
                 continue;
             };
@@ -721,6 +689,9 @@ impl Router {
                     error: format!("{}: {error}", tools::name(ws, tool)),
                     obstacle: obstacle.clone(),
                 };
+                if !self.gate.is_empty() {
+                    self.obstacles.on_input();
+                }
                 match self.obstacles.on_blocked(ws, name, failure) {
                     Some(Remedy::Ask(question)) => return self.overlays.trust.ask(question),
                     Some(Remedy::HandOver(invocation)) => {
@@ -755,8 +726,9 @@ impl Router {
                 }
                 return;
             }
-            Received::Message(_) => return,
+            Received::Message(message) => return self.calls.on_channel(message),
         };
+        self.calls.forget(stopped);
         self.overlays.assist.disconnect(stopped);
         self.overlays.dialogs.disconnect(ws, stopped);
     }
@@ -764,6 +736,7 @@ impl Router {
     pub(super) fn route_meta(&mut self, ws: &mut Workspace, op: &MetaOp) {
         self.notices.on_meta(ws, op);
         self.panel.on_meta(op);
+        self.calls.on_meta(ws, op);
         questions::on_meta(ws, op);
         if let MetaOp::LeaseRefuse {
             shard: Shard::Buffer(buffer),

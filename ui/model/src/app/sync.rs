@@ -1,6 +1,7 @@
 //! Keeps the user's work safe through start-up, takeovers, disconnects and daemon restarts.
 
 pub(super) mod awaited;
+pub(super) mod calls;
 mod closed;
 pub(super) mod connection;
 pub(super) mod excerpt;

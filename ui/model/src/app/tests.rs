@@ -32,6 +32,7 @@ mod search;
 mod snippets;
 mod terminals;
 mod themes;
+mod tool_keys;
 mod trust;
 mod windows;
 

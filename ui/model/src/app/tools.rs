@@ -4,7 +4,7 @@ pub(super) mod bundled;
 
 use apex_core::exec::search::{is_word, run_at};
 use apex_core::exec::{self, Invocation};
-use apex_core::ids::AttachmentId;
+use apex_core::ids::{AttachmentId, ViewId};
 use apex_core::model::state::State;
 use apex_core::model::{preset, records};
 use apex_core::protocol::v2::extension::channel::ToTool;
@@ -12,6 +12,7 @@ use apex_core::protocol::v2::extension::overlay::Event;
 
 use super::channel;
 use super::intent::Intent;
+use super::terminal::win;
 use super::workspace::Workspace;
 use crate::input::Input;
 
@@ -30,6 +31,17 @@ pub(super) fn name(ws: &Workspace, tool: AttachmentId) -> &str {
 /// Returns the mark in the frame of a tool's overlays, which tells them from apex's own.
 pub(super) fn badge(name: &str) -> String {
     format!("via {name}")
+}
+
+/// Returns whether a tool's keymaps and actions may apply in a view: a body that is not private,
+/// and whose input goes to no program and to no other tool.
+pub(super) fn is_open_to(ws: &Workspace, view: ViewId, tool: AttachmentId) -> bool {
+    let dock = ws.state().dock_of(view);
+    matches!(view, ViewId::Body(_))
+        && dock.is_none_or(|dock| dock.tool == name(ws, tool))
+        && ws.terminal(view).is_none()
+        && !win::has_program(ws, view)
+        && !ws.state().is_private_view(view)
 }
 
 pub(super) fn completion_providers(ws: &Workspace) -> Vec<AttachmentId> {

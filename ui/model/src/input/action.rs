@@ -23,6 +23,13 @@ pub enum Input {
     Command(Cow<'static, str>),
     /// An action that is a function of the UI.
     Action(Action),
+    /// A command line from a tool's keymap. It runs only as a command of that tool.
+    Tool {
+        /// The tool's name.
+        tool: String,
+        /// The command and its arguments.
+        line: String,
+    },
 }
 
 impl Input {
@@ -121,6 +128,18 @@ pub struct Definition {
     pub terminal_keys: &'static str,
     /// The input that performs it.
     pub input: Input,
+    pub(crate) tools: ToolUse,
+}
+
+/// The rights of tools to an action and to its keys.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ToolUse {
+    /// It only moves, selects or edits text, so tools may run it.
+    Allowed,
+    /// Tools may not run it.
+    Denied,
+    /// Tools may not take its keys either, because it quits, answers a question or is a way out.
+    Reserved,
 }
 
 /// A direction on the screen.

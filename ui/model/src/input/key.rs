@@ -3,6 +3,8 @@
 use std::fmt;
 use std::ops::Deref;
 
+use apex_config::keys::{Base, KeyName, unknown};
+
 /// A key without its modifiers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -27,7 +29,7 @@ pub enum Code {
     PageDown,
 }
 
-/// The first name of a key is the one that apex prints.
+/// The names that apex prints.
 const NAMES: &[(&str, Code)] = &[
     ("Space", Code::Char(' ')),
     ("Enter", Code::Enter),
@@ -45,9 +47,6 @@ const NAMES: &[(&str, Code)] = &[
     ("Delete", Code::Delete),
     ("PageUp", Code::PageUp),
     ("PageDown", Code::PageDown),
-    ("Return", Code::Enter),
-    ("Escape", Code::Esc),
-    ("Del", Code::Delete),
 ];
 
 /// A key press. Convert it to an `Input` to pass it to the UI, which applies the key bindings.
@@ -82,33 +81,25 @@ impl Key {
     /// # Errors
     /// A message that shows valid names.
     pub fn parse(name: &str) -> Result<Self, String> {
-        let key = Self::parse_any(name).filter(|key| key.text().is_none_or(|c| c == ' '));
+        let key = KeyName::parse(name).and_then(Self::named);
+        let key = key.filter(|key| key.text().is_none_or(|c| c == ' '));
         key.ok_or_else(|| unknown(name))
     }
 
-    /// Also accepts a plain character. Letter case never matters: a capital is `Shift-G`.
-    fn parse_any(name: &str) -> Option<Self> {
-        let (mut key, mut rest) = (Self::new(Code::Esc), name);
-        while let Some((modifier, tail)) = rest.split_once(['-', '+']) {
-            match modifier.to_ascii_lowercase().as_str() {
-                "ctrl" | "control" => key.ctrl = true,
-                "alt" => key.alt = true,
-                "shift" => key.shift = true,
-                _ => break,
-            }
-            rest = tail;
-        }
-        let number = rest
-            .strip_prefix(['F', 'f'])
-            .and_then(|number| number.parse().ok());
-        let code = match (rest.parse::<char>(), number) {
-            (Ok(c), _) => Some(Code::Char(c.to_ascii_lowercase())),
-            (_, Some(number @ 1..=24)) => Some(Code::F(number)),
-            _ => NAMES
-                .iter()
-                .find_map(|(known, code)| known.eq_ignore_ascii_case(rest).then_some(*code)),
+    /// Returns the key that a name stands for, in canonical form.
+    fn named(name: KeyName) -> Option<Self> {
+        let code = match name.base {
+            Base::Char(c) => Code::Char(c),
+            Base::F(number) => Code::F(number),
+            Base::Special(special) => NAMES.iter().find(|(known, _)| *known == special)?.1,
+            _ => return None,
         };
-        key.code = code?;
+        let key = Self {
+            code,
+            ctrl: name.ctrl,
+            alt: name.alt,
+            shift: name.shift,
+        };
         Some(key.canonical())
     }
 
@@ -132,7 +123,7 @@ impl Key {
 
     /// Returns the forms to look the key up by. A character falls back to its binding without
     /// Shift, unless it is a plain capital letter, which a mode must tell from the small one.
-    pub(super) fn forms(self) -> impl Iterator<Item = Self> {
+    pub(crate) fn forms(self) -> impl Iterator<Item = Self> {
         let key = self.canonical();
         let is_capital = key.text().is_some_and(|c| c.is_ascii_alphabetic());
         let falls_back = key.shift && matches!(key.code, Code::Char(_)) && !is_capital;
@@ -171,10 +162,6 @@ impl fmt::Display for Key {
     }
 }
 
-fn unknown(name: &str) -> String {
-    format!("unknown key {name}; use a name such as Ctrl-G, Alt-Shift-Up, F9 or PageDown")
-}
-
 /// Keys that are pressed one after another, in canonical form.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Sequence(Vec<Key>);
@@ -182,19 +169,9 @@ pub(crate) struct Sequence(Vec<Key>);
 impl Sequence {
     /// Parses one or more key names, separated by spaces.
     pub(crate) fn parse(names: &str) -> Result<Self, String> {
-        // The name of one key can contain a space, as in "Alt- ".
-        if let Some(key) = Key::parse_any(names) {
-            return Ok(Self(vec![key]));
-        }
-        let parse = |name| Key::parse_any(name).ok_or_else(|| unknown(name));
-        let keys: Vec<_> = names
-            .split_whitespace()
-            .map(parse)
-            .collect::<Result<_, _>>()?;
-        if keys.is_empty() {
-            return Err(unknown("\"\""));
-        }
-        Ok(Self(keys))
+        let keys = KeyName::parse_sequence(names)?.into_iter().map(Key::named);
+        let keys = keys.collect::<Option<_>>();
+        keys.map(Self).ok_or_else(|| unknown(names))
     }
 }
 

@@ -1,15 +1,18 @@
 //! Keymaps: tables from sequences of keys to inputs.
 //!
-//! A keymap is a stack of layers: the current mode, the user's bindings, the defaults, and the keys
-//! of tools. The first layer that knows a sequence decides what it does.
+//! A keymap is a stack of layers: the keymaps of tools, the current mode, the user's bindings, the
+//! defaults, and the keys in tools' manifests. The first layer that knows a sequence decides what
+//! it does.
 
 mod file;
 mod layer;
 
+use apex_core::exec::Kind;
+
 pub use self::file::Problem;
 use self::layer::Mode;
-pub(crate) use self::layer::{Binding, Layer, Lookup, Switch};
-use super::action::{Definition, Input};
+pub(crate) use self::layer::{Binding, Layer, Lookup, Switch, Target};
+use super::action::{Definition, Input, ToolUse};
 use super::key::{Code, Key, Sequence};
 
 /// The default key bindings, and the user's from `keys.toml`.
@@ -26,11 +29,21 @@ pub struct Keymap {
 pub(crate) enum Scope<'a> {
     /// A window, in a mode or in none.
     Editor(Option<&'a str>),
+    /// A window in which keymaps of tools apply. A tool's mode takes the place of the user's.
+    Tools(Option<&'a str>, &'a ToolLayers<'a>),
     /// A line of input or a picker. Modes do not apply there, and neither do the keys that enter
     /// them, so Esc still closes it.
     Overlay,
     /// A program in a terminal.
     Terminal,
+}
+
+/// The keymaps of tools that apply in a window, the highest first.
+#[derive(Debug, Default)]
+pub(crate) struct ToolLayers<'a> {
+    pub(crate) layers: Vec<&'a Layer>,
+    /// Whether one of them is a mode, in which other keys do not type.
+    pub(crate) is_modal: bool,
 }
 
 impl Keymap {
@@ -87,6 +100,31 @@ impl Keymap {
         self.user.modes.contains_key(name)
     }
 
+    /// Returns the action with this name, if tools may run it.
+    pub(crate) fn action_for_tools(&self, name: &str) -> Option<&Definition> {
+        let mut actions = self.actions.iter();
+        actions.find(|action| action.name == name && action.tools == ToolUse::Allowed)
+    }
+
+    /// Returns the bindings whose keys no tool may take, both the default ones and the user's.
+    pub(crate) fn reserved(&self) -> Vec<&Binding> {
+        let is_reserved = |input: &Input| {
+            let mut actions = self.actions.iter();
+            input.kind() == Kind::Exit
+                || actions.any(|it| it.tools == ToolUse::Reserved && it.input == *input)
+        };
+        let modes = self.user.modes.values().map(|mode| &mode.layer);
+        let layers = [&self.defaults, &self.user.editor].into_iter().chain(modes);
+        let all = layers.flat_map(Layer::iter);
+        all.filter(|binding| binding.target.inputs.iter().any(is_reserved))
+            .collect()
+    }
+
+    /// Returns whether the user has given a binding's keys a meaning outside modes and terminals.
+    pub(crate) fn is_bound_by_user(&self, binding: &Binding) -> bool {
+        self.user.editor.hides(binding)
+    }
+
     /// Returns what `key` does after the keys `typed`. `tools` is asked last.
     pub(crate) fn lookup(
         &self,
@@ -113,10 +151,13 @@ impl Keymap {
             return found;
         }
         let found = found.or_else(|| Some(Lookup::Bound(Input::typed(key.text()?).into())));
-        match self.mode(scope) {
-            Some(mode) if key.forms().all(|key| mode.layer.lookup(&[key]).is_none()) => {
-                mode.fall_through(key, found)
+        let binds = |layer: &Layer| key.forms().any(|key| layer.lookup(&[key]).is_some());
+        match (scope, self.mode(scope)) {
+            (Scope::Tools(_, tools), _) if tools.layers.iter().copied().any(binds) => found,
+            (Scope::Tools(_, tools), _) if tools.is_modal => {
+                Mode::default().fall_through(key, found)
             }
+            (_, Some(mode)) if !binds(&mode.layer) => mode.fall_through(key, found),
             _ => found,
         }
     }
@@ -148,18 +189,23 @@ impl Keymap {
 
     fn mode(&self, scope: Scope<'_>) -> Option<&Mode> {
         match scope {
-            Scope::Editor(name) => self.user.modes.get(name?),
+            Scope::Tools(_, tools) if tools.is_modal => None,
+            Scope::Editor(name) | Scope::Tools(name, _) => self.user.modes.get(name?),
             Scope::Overlay | Scope::Terminal => None,
         }
     }
 
-    fn layers(&self, scope: Scope<'_>) -> impl Iterator<Item = &Layer> {
+    fn layers<'a>(&'a self, scope: Scope<'a>) -> impl Iterator<Item = &'a Layer> {
+        let tools = match scope {
+            Scope::Tools(_, tools) => tools.layers.as_slice(),
+            _ => &[],
+        };
         let base = match scope {
             Scope::Terminal => [&self.user.terminal, &self.terminal_defaults],
-            Scope::Editor(_) | Scope::Overlay => [&self.user.editor, &self.defaults],
+            _ => [&self.user.editor, &self.defaults],
         };
         let mode = self.mode(scope).map(|mode| &mode.layer);
-        mode.into_iter().chain(base)
+        tools.iter().copied().chain(mode).chain(base)
     }
 
     /// Returns whether the acme preset leaves a key to programs even if it is reserved by default.

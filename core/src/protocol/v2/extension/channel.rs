@@ -6,8 +6,8 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-use super::{overlay, payload};
-use crate::ids::{AttachmentId, BufferId, Version};
+use super::{call, overlay, payload};
+use crate::ids::{AttachmentId, BufferId, ProposalId, RequestId, Version};
 use crate::model::decoration::{Layer, LayerId, Viewport};
 use crate::protocol::v2::Answer;
 
@@ -23,6 +23,18 @@ pub enum ToUi {
     Overlay(AttachmentId, overlay::Update),
     /// Replaces or removes a layer of decorations.
     Decorations(LayerId, Option<Layer>),
+    /// The next step of a command. Only a UI that has sent the command's origin gets it.
+    Step {
+        /// The request in the origin.
+        request: RequestId,
+        /// The tool's last proposal, if that is undecided. The step waits until the UI has been
+        /// asked to decide on it, or has received [`Self::Decided`].
+        after: Option<ProposalId>,
+        /// The step.
+        step: call::Step,
+    },
+    /// A tool's proposals up to this one are decided.
+    Decided(AttachmentId, ProposalId),
 }
 
 /// A message from a UI to tools.
@@ -35,6 +47,8 @@ pub enum ToTool {
     Overlay(AttachmentId, overlay::Event),
     /// The text that the UI shows. The daemon keeps it for the tools.
     Viewports(Vec<Viewport>),
+    /// The origin of a command for this tool, whose entry follows.
+    Origin(AttachmentId, call::Origin),
 }
 
 impl ToUi {
@@ -58,7 +72,7 @@ impl ToTool {
     /// Returns the tool that the message is for, or `None` if it is for all of them.
     #[must_use]
     pub const fn recipient(&self) -> Option<AttachmentId> {
-        if let Self::Overlay(tool, _) = self {
+        if let Self::Overlay(tool, _) | Self::Origin(tool, _) = self {
             Some(*tool)
         } else {
             None

@@ -7,10 +7,12 @@ use apex_core::model::buffer::{Buffer, errors_name};
 use apex_core::model::entry::{AttachmentKind, Exec};
 use apex_core::model::state::State;
 use apex_core::protocol::request::CommandRequest;
+use apex_core::protocol::v2::extension::call::{Origin, Step};
 use apex_core::protocol::v2::extension::exec::Report;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 
 use super::pending::PendingRequests;
+use super::steps::Caller;
 use crate::tools::runtime::bindings::directory;
 use crate::tools::runtime::effects::CommandResult;
 
@@ -24,6 +26,8 @@ struct Running {
     errors_window: String,
     /// The output so far, if a script ran the command.
     script_output: Option<String>,
+    /// The UI whose keys wait for the command.
+    caller: Option<Caller>,
 }
 
 impl RunningCommands {
@@ -31,7 +35,7 @@ impl RunningCommands {
         self.0.is_empty()
     }
 
-    pub(super) fn begin(&mut self, exec: &Exec, state: &State) {
+    pub(super) fn begin(&mut self, exec: &Exec, origin: Option<&Origin>, state: &State) {
         if self.0.len() >= RUNNING_COUNT_MAX {
             self.0.pop_first();
         }
@@ -40,6 +44,7 @@ impl RunningCommands {
         let command = Running {
             errors_window: errors_window(exec, state),
             script_output: is_script.then(String::new),
+            caller: origin.map(|origin| (exec.asked_by, origin.request)),
         };
         self.0.insert(exec.id.raw(), command);
     }
@@ -53,6 +58,12 @@ impl RunningCommands {
         }
     }
 
+    pub(super) fn step(&self, call: u64, step: Step, pending: &mut PendingRequests) {
+        if let Some(caller) = self.0.get(&call).and_then(|command| command.caller) {
+            pending.steps.push(caller, step);
+        }
+    }
+
     /// Shows the command's error, if any, and sends its result to the script that ran it.
     pub(super) fn finish(
         &mut self,
@@ -60,6 +71,7 @@ impl RunningCommands {
         result: CommandResult,
         pending: &mut PendingRequests,
     ) {
+        self.step(call, Step::Finish, pending);
         let Some(command) = self.0.remove(&call) else {
             return;
         };

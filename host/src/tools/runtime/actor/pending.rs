@@ -18,6 +18,7 @@ use apex_core::protocol::v2::{ClientMessage, ServerMessage};
 
 use super::config::End;
 use super::registrations::Registrations;
+use super::steps::Steps;
 use crate::channels::reply::Delivery;
 use crate::storage::files::name_of;
 use crate::tools::log::visible;
@@ -43,6 +44,7 @@ pub(super) struct PendingRequests {
     undecided: BTreeMap<ProposalId, Vec<&'static str>>,
     /// In order, each with the newest proposal that was undecided when it was queued.
     deferred: VecDeque<(Option<ProposalId>, Action)>,
+    pub(super) steps: Steps,
     notices: Registrations<NoticeId>,
     rules: Registrations<RuleId>,
     /// The keys to remove when the tool stops.
@@ -60,6 +62,7 @@ impl PendingRequests {
             last_request: RequestId::default(),
             undecided: BTreeMap::new(),
             deferred: VecDeque::new(),
+            steps: Steps::default(),
             notices: Registrations::default(),
             rules: Registrations::default(),
             settings: BTreeSet::new(),
@@ -75,6 +78,7 @@ impl PendingRequests {
             }
             Delivery::Message(ServerMessage::ProposeResult { id, .. }) => drop(self.decided(id)),
             Delivery::Message(ServerMessage::Reply { request, answer }) => {
+                self.steps.keymap_requests.remove(&request);
                 self.notices.replied(request, answer.is_ok());
                 self.rules.replied(request, answer.is_ok());
                 self.send_removals();
@@ -135,6 +139,9 @@ impl PendingRequests {
         while let Some((_, action)) = self.deferred.pop_front_if(|(newest, _)| is_ready(*newest)) {
             action.run();
         }
+        let (channel, me) = (&self.identity.link.channel, self.identity.me);
+        let has_deferred = !self.deferred.is_empty();
+        self.steps.send(channel, me, &self.undecided, has_deferred);
     }
 
     pub(super) fn notify_script(&mut self, request: CommandRequest) {
@@ -173,6 +180,25 @@ impl PendingRequests {
     pub(super) fn set(&mut self, setting: Setting) {
         self.settings.insert(setting.key.clone());
         self.request(setting.into());
+    }
+
+    pub(super) fn set_keymap(&mut self, setting: Setting) {
+        self.set(setting);
+        self.steps.keymap_requests.insert(self.last_request);
+    }
+
+    /// Removes the previous instance's keymaps, and any that a killed daemon has left behind.
+    pub(super) fn remove_keymaps(&mut self, state: &State) {
+        let owner = |key: &str| records::TOOL_KEYMAP.parameter(key).map(|(tool, _)| tool);
+        let own = self.settings.extract_if(.., |key| owner(key).is_some());
+        let is_gone = |tool| !state.meta().attachments.contains_key(&tool);
+        let stored = state.meta().settings.keys();
+        let left = stored
+            .filter(|key| owner(key).is_some_and(is_gone))
+            .cloned();
+        for key in own.chain(left).collect::<Vec<_>>() {
+            self.request(MetaOp::Setting { key, value: None });
+        }
     }
 
     pub(super) fn remove_settings(&mut self) {

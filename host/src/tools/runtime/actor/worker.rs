@@ -90,6 +90,7 @@ impl<'w, 'a> Worker<'w, 'a> {
             .map(|(key, value)| (key.clone(), value.clone()))
             .collect();
         pending.remove_all_rules();
+        pending.remove_keymaps(&feed.state);
         status.calls.fetch_add(1, Ordering::Relaxed);
         let mut instance = Instance::new(&tool.loaded, data, Arc::clone(&status.busy_ns)).await?;
         let refused = |error: Error| {
@@ -123,6 +124,9 @@ impl<'w, 'a> Worker<'w, 'a> {
             pending,
             instance,
         };
+        let names = worker.command_names.clone();
+        let mistakes = worker.instance.guest().keymaps.set_commands(names);
+        mistakes.iter().for_each(|line| config.log(line));
         worker.commit().await?;
         worker.apply_reset().await?;
         worker.usage_at_start = Usage::of(status);
@@ -133,6 +137,7 @@ impl<'w, 'a> Worker<'w, 'a> {
     pub(super) async fn run(&mut self) -> Result<End, End> {
         loop {
             self.catch_up().await?;
+            self.refresh_keymaps();
             self.connection.send(self.pending).await?;
             if self.needs_renewal() {
                 return Ok(End::Renewed);
@@ -213,6 +218,8 @@ impl<'w, 'a> Worker<'w, 'a> {
                 Effect::AddRule(number, op) => pending.add_rule(number, op),
                 Effect::RemoveRule(number) => pending.remove_rule(number),
                 Effect::Set(setting) => pending.set(setting),
+                Effect::Bind(setting) => pending.set_keymap(setting),
+                Effect::Step(call, step) => self.running.step(call, step, pending),
                 Effect::AskTrust(root, program) => pending.ask_trust(root, &program),
                 Effect::AwaitTrust(root) => pending.trust.refused(root),
                 Effect::Print(call, text) => self.running.print(call, text, pending),
@@ -240,6 +247,13 @@ impl<'w, 'a> Worker<'w, 'a> {
         match patterns.and_then(|new| self.subscription.change(new, &self.feed.state)) {
             Some(reset) => Box::pin(self.apply(vec![reset])).await,
             None => Ok(()),
+        }
+    }
+
+    fn refresh_keymaps(&mut self) {
+        let (keymaps, me) = (&mut self.instance.guest().keymaps, self.pending.identity.me);
+        for setting in keymaps.refresh(me, &self.config.tool.permissions) {
+            self.pending.set_keymap(setting);
         }
     }
 
@@ -446,7 +460,9 @@ impl<'w, 'a> Worker<'w, 'a> {
     async fn run_command(&mut self, name: &str, exec: &Exec) -> Result<(), End> {
         let call = exec.id.raw();
         self.enter();
-        self.running.begin(exec, &self.feed.state);
+        let (origin, state) = (self.port.take_origin(exec), &self.feed.state);
+        self.running.begin(exec, origin.as_ref(), state);
+        self.instance.guest().calls.begin(exec, origin, state);
         self.instance.guest().requests.begin_command(call);
         let panels = &mut self.instance.guest().panels;
         panels.begin_command(&self.feed.state, exec);

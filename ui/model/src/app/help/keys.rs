@@ -1,10 +1,13 @@
 //! The two pages that follow from the bindings in effect: the main keys, and all keys by group.
 
 use apex_core::exec;
+use apex_core::ids::ViewId;
 use apex_core::model::records;
 
 use super::markdown::{anchor, code, escape};
+use crate::app::bindings::tool_keymaps::ToolKeymap;
 use crate::app::bindings::{Bindings, keys_for, tool_layer};
+use crate::app::geometry::catalog::is_help;
 use crate::app::workspace::Workspace;
 use crate::input::keymap::{Binding, Layer, Scope};
 use crate::input::{Definition, Input};
@@ -87,7 +90,7 @@ impl<'a> Configuration<'a> {
     }
 }
 
-/// Returns the page that F1 shows. It fits 22 rows of 78 columns.
+/// Returns the page that F1 shows. It fits 22 rows of 78 columns, below any keys of tools.
 pub(super) fn overview(ws: &Workspace, config: Configuration<'_>, width: usize) -> String {
     let (active, actions) = (
         config.bindings.in_editor(ws),
@@ -108,14 +111,14 @@ pub(super) fn overview(ws: &Workspace, config: Configuration<'_>, width: usize) 
         lines.extend(rows.iter().filter_map(cells));
         lines
     });
-    let mut page = String::new();
+    let mut page = local_keys(ws, config);
     if width >= SIDE_BY_SIDE_WIDTH {
         for index in 0..left.len().max(right.len()) {
             let [left, right] = [&left, &right].map(|it| it.get(index).map_or("| | ", |it| it));
             page += &format!("{left}{right}|\n");
         }
     } else {
-        page = format!("{}|\n\n{}|\n", left.join("|\n"), right.join("|\n"));
+        page += &format!("{}|\n\n{}|\n", left.join("|\n"), right.join("|\n"));
     }
     let link = |(title, _): &(&str, String)| format!("[{title}](keys.md#{})", anchor(title));
     let links: Vec<_> = sections(ws, config).iter().map(link).collect();
@@ -169,7 +172,7 @@ fn sections(ws: &Workspace, config: Configuration<'_>) -> Vec<(&'static str, Str
     let own = keymap.help();
     let own = (!own.is_empty()).then(|| format!("~~~~~~\n{own}~~~~~~\n"));
     sections.extend([
-        (TOOLS, tool_keys(ws, &active)),
+        (TOOLS, tool_keys(ws, &active) + &tool_keymaps(ws, config)),
         (
             TERMINAL,
             format!("The program receives every key except these.\n\n{reserved}"),
@@ -206,6 +209,27 @@ fn tool_keys(ws: &Workspace, active: &[Binding]) -> String {
             .then(|| [keys, escape(summary), escape(line)])
     });
     table(["Keys", "Action", "Command"], rows)
+}
+
+/// Lists the keys of tools that apply in the window from which the user came to the help.
+pub(super) fn local_keys(ws: &Workspace, config: Configuration<'_>) -> String {
+    let window = ws.recent.find(|window| !is_help(ws.state(), window));
+    let keymaps = window.map(|window| config.bindings.tools.at(ws, ViewId::Body(window)));
+    let tables = keymaps.into_iter().flatten().map(|it| keymap_table(ws, it));
+    tables.map(|table| table + "\n").collect()
+}
+
+fn tool_keymaps(ws: &Workspace, config: Configuration<'_>) -> String {
+    let tables = config.bindings.tools.all().iter();
+    tables
+        .map(|keymap| format!("\n{}", keymap_table(ws, keymap)))
+        .collect()
+}
+
+fn keymap_table(ws: &Workspace, keymap: &ToolKeymap) -> String {
+    let bindings = keymap.layer.iter().filter(|it| !it.target.is_nothing());
+    let rows = bindings.map(|it| [code(&it.keys.to_string()), escape(&it.source)]);
+    table(["Key", &escape(&keymap.title(ws))], rows)
 }
 
 /// Returns a table, or nothing if there are no rows.

@@ -1,13 +1,15 @@
 //! Decides whether input is routed now or held, and in which order held input follows.
 
-use apex_core::exec::Engine;
+use apex_core::exec::{Engine, Kind};
 
 use super::Router;
+use crate::app::bindings::Keyboard;
+use crate::app::macros::Step;
 use crate::app::sync::gate::{Target, Verdict, Wait};
 use crate::app::sync::pending;
 use crate::app::sync::startup::Startup;
 use crate::app::workspace::Workspace;
-use crate::input::Input;
+use crate::input::{Edit, Input};
 
 impl Router {
     /// Returns why input cannot be routed now.
@@ -17,15 +19,33 @@ impl Router {
             || self.commands.busy_until(ws.now).is_some();
         let dialog = self.overlays.dialogs.is_waiting().then_some(Wait::Dialog);
         let starting = (!startup.is_finished()).then_some(Wait::Startup);
+        let has_dialog = self.overlays.dialogs.is_open();
         starting
             .or(dialog)
             .or(self.gate.wait())
+            .or(self.calls.wait().filter(|_| !has_dialog))
             .or(is_busy.then_some(Wait::Brief))
+    }
+
+    /// Returns the receiver of an input.
+    pub(super) fn keyboard(&self, ws: &Workspace, input: &Input) -> Keyboard {
+        let is_claimed = || {
+            let bound = self.bindings.keymap.resolve(input.clone());
+            bound.is_some_and(|bound| self.overlays.assist.claims(ws, &bound))
+        };
+        if self.overlays.has_keyboard() {
+            Keyboard::Overlay
+        } else if !self.bindings.tools.all().is_empty() && is_claimed() {
+            Keyboard::Assist
+        } else {
+            Keyboard::Window
+        }
     }
 
     /// Gives up on what the held input waits for, so that it cannot take the focus later.
     fn cancel_wait(&mut self, ws: &mut Workspace, target: Option<Target>) {
         self.follow_ups.clear();
+        self.calls.forget(None);
         self.stop_playing(ws);
         pending::cancel_focus_moves(ws);
         self.call_engine(ws, Engine::cancel_focus_moves);
@@ -63,8 +83,12 @@ impl Router {
         }
     }
 
-    /// Routes the next step of a macro, or else the next held input. Returns whether there was one.
+    /// Routes the next step of a tool's command or of a macro, or else the next held input. Returns
+    /// whether there was one.
     pub(crate) fn route_held(&mut self, ws: &mut Workspace, startup: &Startup) -> bool {
+        if self.take_step(ws) {
+            return true;
+        }
         let wait = self.wait(ws, startup);
         if wait.is_none() && self.play_step(ws) {
             return true;
@@ -86,5 +110,48 @@ impl Router {
         }
         self.clipboard.report_timeout(ws);
         false
+    }
+
+    /// Plays the next step of a macro, if the last one has had its effect. Returns whether it did,
+    /// or the macro has ended.
+    fn play_step(&mut self, ws: &mut Workspace) -> bool {
+        let engine = &self.commands.engine;
+        let is_busy = !ws.pending.is_applied() || engine.is_cancellable() || engine.is_opening();
+        if !self.macros.is_playing() || self.macros.is_paused() || is_busy {
+            return false;
+        }
+        self.overlays.assist.is_suspended = true;
+        match self.macros.next_step(ws) {
+            Some(Step::Input(input)) => self.route_input(ws, &input),
+            Some(Step::Assist(choice)) => {
+                self.overlays
+                    .assist
+                    .replay(ws, &mut self.editor, choice.clone());
+                self.macros.record(ws, Step::Assist(choice), ws.focus);
+            }
+            None => self.stop_playing(ws),
+        }
+        true
+    }
+
+    /// Stops a macro that is taking long if an input asks for that. Returns whether the input is
+    /// used up.
+    fn interrupts_macro(&mut self, ws: &mut Workspace, input: &Input) -> bool {
+        if !self.macros.is_slow(ws.now) {
+            return false;
+        }
+        let bound = self.bindings.keymap.resolve(input.clone());
+        let is_cancel = matches!(bound, Some(Input::Edit(Edit::Escape | Edit::Copy)));
+        if is_cancel || bound.is_some_and(|bound| bound.kind() == Kind::Exit) {
+            self.stop_playing(ws);
+            ws.info("the macro was stopped");
+        }
+        is_cancel
+    }
+
+    fn stop_playing(&mut self, ws: &mut Workspace) {
+        self.macros.stop(ws);
+        self.overlays.assist.is_suspended = false;
+        self.editor.end_undo_step();
     }
 }

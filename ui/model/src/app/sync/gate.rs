@@ -2,7 +2,8 @@
 //!
 //! Held input is uninterpreted, and is not spooled because it could be a password. It is replayed
 //! when its target is ready. If the target does not appear, or the user stops waiting, it is
-//! refused with a message. No timeout sends it anywhere else.
+//! refused with a message. No timeout sends it anywhere else, except in the wait for a tool's
+//! command, which may take minutes and need not move the focus.
 
 use std::collections::VecDeque;
 
@@ -32,6 +33,8 @@ pub(crate) enum Wait {
     Startup,
     /// The user's last command may yet move the focus.
     Command,
+    /// A tool has not finished a command, and the keys that follow are probably for it too.
+    Tool,
     /// A dialog has not appeared, or lacks the items to choose from.
     Dialog,
     /// The last command opened no window, and the user may not have noticed.
@@ -151,7 +154,11 @@ impl Gate {
     pub(crate) fn pop(&mut self, keymap: &Keymap, wait: Option<Wait>) -> Option<Input> {
         let cancels = |it: &Input| keymap.resolve(it.clone()).is_some_and(|it| is_cancel(&it));
         let index = match wait {
-            None => return self.inputs.pop_front(),
+            None => {
+                // A series of short waits is not a long one, which Esc would cancel.
+                self.since = None;
+                return self.inputs.pop_front();
+            }
             // The user cancelled the dialog while its key was still held.
             Some(Wait::Dialog) => self.inputs.iter().position(cancels)?,
             Some(_) => return None,
@@ -274,7 +281,10 @@ impl Gate {
 
     /// Notes the current wait, after each event.
     pub(crate) fn observe(&mut self, ws: &Workspace, wait: Option<Wait>) {
-        let is_open_ended = matches!(wait, Some(Wait::Startup | Wait::Command | Wait::Dialog));
+        let is_open_ended = matches!(
+            wait,
+            Some(Wait::Startup | Wait::Command | Wait::Tool | Wait::Dialog)
+        );
         self.since =
             (is_open_ended && ws.session.is_attached()).then(|| self.since.unwrap_or(ws.now));
     }

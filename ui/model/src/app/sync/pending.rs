@@ -9,6 +9,7 @@ use apex_core::text::Span;
 
 use crate::app::scroll::{Reveal, reveal};
 use crate::app::task::Task;
+use crate::app::tools::ToolCommand;
 use crate::app::workspace::Workspace;
 use crate::input::Edit;
 use crate::spool::HeldTexts;
@@ -182,7 +183,7 @@ fn moves_focus(ws: &Workspace, task: &Task) -> bool {
             Invocation::Look { .. } | Invocation::LookBack { .. } | Invocation::Search { .. },
             _,
         ) => true,
-        Task::Command(it, _) => kind(ws, it).moves_focus(),
+        Task::Command(it, _) => kind(ws, it).moves_focus() || ToolCommand::of(ws, it).is_some(),
         Task::Edit(_) | Task::Lease(_) => false,
     }
 }

@@ -21,6 +21,11 @@ fn mode(ws: &Workspace, view: ViewId) -> Option<Mode> {
     Mode::of(ws.state().meta(), window)
 }
 
+/// Returns whether a view's lines go to a program.
+pub(crate) fn has_program(ws: &Workspace, view: ViewId) -> bool {
+    mode(ws, view).is_some()
+}
+
 /// Returns whether the program in a view is reading a secret.
 pub(crate) fn is_input_hidden(ws: &Workspace, view: ViewId) -> bool {
     mode(ws, view) == Some(Mode::Hidden)

@@ -1,5 +1,7 @@
 //! One layer of a keymap: a list of bindings.
 
+use apex_core::ids::AttachmentId;
+
 use crate::input::action::Input;
 use crate::input::key::{Code, Key, Sequence};
 
@@ -15,6 +17,8 @@ pub(crate) struct Target {
 pub(crate) enum Switch {
     Enter(String),
     Leave,
+    /// Enters a tool's mode, or leaves it if the name is empty.
+    Tool(AttachmentId, String),
 }
 
 impl Target {
@@ -45,7 +49,7 @@ impl From<Switch> for Target {
 pub(crate) struct Binding {
     pub(crate) keys: Sequence,
     pub(crate) target: Target,
-    /// The target as the user wrote it. It is empty in a default binding.
+    /// The target as the user wrote it, or a description of a tool's. It is empty by default.
     pub(crate) source: String,
 }
 
@@ -61,6 +65,11 @@ impl Binding {
     /// Returns whether `keys` are an incomplete start of this binding.
     pub(crate) fn continues(&self, keys: &[Key]) -> bool {
         self.keys.len() > keys.len() && self.keys.starts_with(keys) && !self.target.is_nothing()
+    }
+
+    /// Returns whether this binding would hide another, or use its only key within a sequence.
+    pub(crate) fn takes_keys_of(&self, other: &Self) -> bool {
+        other.conflicts_with(&self.keys) || matches!(*other.keys, [key] if self.keys.contains(&key))
     }
 
     /// Returns whether some keys would mean both this binding and one for `keys`.

@@ -1,0 +1,136 @@
+//! The names of keys, as in `keys.toml`, and the keys and actions that tools may use.
+//!
+//! The UI's table of actions decides what tools may do. The daemon cannot import it, and uses the
+//! lists here to tell a tool about a mistake at once. A test in the UI keeps them equal.
+
+/// The names of the keys that are not characters or function keys.
+pub const SPECIAL: &str =
+    "Space Enter Tab Backspace Esc Up Down Left Right Home End Insert Delete PageUp PageDown";
+
+/// Other names of keys, with their usual ones.
+const ALIASES: [(&str, &str); 3] = [("Return", "Enter"), ("Escape", "Esc"), ("Del", "Delete")];
+
+/// The default keys that no tool can bind.
+pub const RESERVED: &[&str] = &[
+    "Alt-P",
+    "F8",
+    "Alt-X",
+    "F1",
+    "Ctrl-Q",
+    "Esc",
+    "Alt-Shift-Y",
+    "Alt-Shift-N",
+    "F9",
+];
+
+/// The actions that a tool may run or bind, separated by spaces.
+pub const TOOL_ACTIONS: &str = "matching-bracket newline tab delete-back delete-forward \
+    delete-word delete-next-word delete-to-line-start upper-case lower-case title-case reflow \
+    toggle-comment indent outdent move-line-up move-line-down duplicate-line delete-line \
+    open-line-below open-line-above join-lines sort-lines select-all select-line select-next \
+    skip-occurrence select-all-occurrences split-into-lines add-cursor-above add-cursor-below \
+    select-block-up select-block-down select-block-left select-block-right surround-parentheses \
+    surround-brackets surround-braces surround-double-quotes surround-single-quotes \
+    surround-backticks remove-surround cursor-left cursor-right cursor-up cursor-down \
+    cursor-word-left cursor-word-right cursor-line-start cursor-line-end cursor-paragraph-up \
+    cursor-paragraph-down cursor-page-up cursor-page-down cursor-start cursor-end select-left \
+    select-right select-up select-down select-word-left select-word-right select-line-start \
+    select-line-end select-paragraph-up select-paragraph-down select-page-up select-page-down \
+    select-start select-end";
+
+/// A key without its modifiers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Base {
+    /// A character. A letter of ASCII is in lower case.
+    Char(char),
+    /// A function key from 1 to 24.
+    F(u8),
+    /// One of [`SPECIAL`] other than Space, which is a character.
+    Special(&'static str),
+}
+
+/// The meaning of a key's name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct KeyName {
+    /// The key.
+    pub base: Base,
+    /// Whether Ctrl is held.
+    pub ctrl: bool,
+    /// Whether Alt is held.
+    pub alt: bool,
+    /// Whether Shift is held.
+    pub shift: bool,
+}
+
+impl KeyName {
+    /// Parses a name such as `Ctrl-G` or `ctrl+g`. Letter case never matters: a capital is
+    /// `Shift-G`.
+    #[must_use]
+    pub fn parse(mut name: &str) -> Option<Self> {
+        let (mut ctrl, mut alt, mut shift) = (false, false, false);
+        while let Some((modifier, rest)) = name.split_once(['-', '+']) {
+            match modifier.to_ascii_lowercase().as_str() {
+                "ctrl" | "control" => ctrl = true,
+                "alt" => alt = true,
+                "shift" => shift = true,
+                _ => break,
+            }
+            name = rest;
+        }
+        if name.eq_ignore_ascii_case("BackTab") {
+            (name, shift) = ("Tab", true);
+        }
+        Some(Self {
+            base: Base::parse(name)?,
+            ctrl,
+            alt,
+            shift,
+        })
+    }
+
+    /// Parses one or more names, separated by spaces.
+    ///
+    /// # Errors
+    /// A message that shows valid names.
+    pub fn parse_sequence(names: &str) -> Result<Vec<Self>, String> {
+        // The name of one key can contain a space, as in "Alt- ".
+        if let Some(key) = Self::parse(names) {
+            return Ok(vec![key]);
+        }
+        if names.trim().is_empty() {
+            return Err(unknown("\"\""));
+        }
+        let parse = |name| Self::parse(name).ok_or_else(|| unknown(name));
+        names.split_whitespace().map(parse).collect()
+    }
+
+    /// Returns whether the key types a character if nothing is bound to it.
+    #[must_use]
+    pub const fn is_text(self) -> bool {
+        matches!(self.base, Base::Char(_)) && !self.ctrl && !self.alt
+    }
+}
+
+impl Base {
+    fn parse(name: &str) -> Option<Self> {
+        if let Ok(c) = name.parse::<char>() {
+            return Some(Self::Char(c.to_ascii_lowercase()));
+        }
+        if let Some(Ok(number @ 1..=24)) = name.strip_prefix(['F', 'f']).map(str::parse) {
+            return Some(Self::F(number));
+        }
+        let mut names = SPECIAL.split(' ').map(|it| (it, it)).chain(ALIASES);
+        match names.find(|(known, _)| known.eq_ignore_ascii_case(name))? {
+            (_, "Space") => Some(Self::Char(' ')),
+            (_, usual) => Some(Self::Special(usual)),
+        }
+    }
+}
+
+/// Returns the message for a name that is not a key's.
+#[must_use]
+pub fn unknown(name: &str) -> String {
+    format!("unknown key {name}; use a name such as Ctrl-G, Alt-Shift-Up, F9 or PageDown")
+}

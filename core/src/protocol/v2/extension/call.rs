@@ -1,0 +1,102 @@
+//! A tool's command as the UI that ran it sees it, on the [channel](super::channel).
+//!
+//! The UI sends an [`Origin`] just before the command's entry, and then receives [`Step`]s until
+//! the command has finished. These types are encoded by position, so their fields cannot change.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use serde::{Deserialize, Serialize};
+
+use crate::editing::{Selection, Selections};
+use crate::ids::{BufferId, RequestId, Version, ViewId};
+use crate::model::entry::Exec;
+use crate::text::Span;
+
+/// The most selections that a tool can read or set. They must fit into one message.
+pub const SELECTION_COUNT_MAX: usize = 4096;
+
+/// The context of a command that only its UI knows.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Origin {
+    /// The request that carries the command's entry. It identifies the command to the UI.
+    pub request: RequestId,
+    view: ViewId,
+    at: Span,
+    name: String,
+    /// The selections in the body of the command's window, unless there are too many.
+    pub selections: Option<SelectionList>,
+}
+
+impl Origin {
+    /// Returns the origin of the command that a request carries.
+    #[must_use]
+    pub fn new(request: RequestId, exec: &Exec, selections: Option<SelectionList>) -> Self {
+        Self {
+            request,
+            view: exec.view,
+            at: exec.at,
+            name: name_of(exec).into(),
+            selections,
+        }
+    }
+
+    /// Returns whether it describes a command. The UI cannot know the id that the daemon assigns.
+    #[must_use]
+    pub fn describes(&self, exec: &Exec) -> bool {
+        (self.view, self.at, self.name.as_str()) == (exec.view, exec.at, name_of(exec))
+    }
+}
+
+fn name_of(exec: &Exec) -> &str {
+    exec.text.split_whitespace().next().unwrap_or_default()
+}
+
+/// A view's selections at one version of its buffer.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct SelectionList {
+    /// The buffer.
+    pub buffer: BufferId,
+    /// The version that the positions refer to.
+    pub version: Version,
+    /// The anchor and the head of each.
+    ranges: Vec<(u64, u64)>,
+    primary: usize,
+}
+
+impl SelectionList {
+    /// Returns `None` if there are more than [`SELECTION_COUNT_MAX`] selections.
+    #[must_use]
+    pub fn new(buffer: BufferId, version: Version, selections: &Selections) -> Option<Self> {
+        (selections.len() <= SELECTION_COUNT_MAX).then(|| Self {
+            buffer,
+            version,
+            ranges: selections.iter().map(|it| (it.anchor, it.head)).collect(),
+            primary: selections.primary_index(),
+        })
+    }
+
+    /// Returns the selections, unless the peer sent none.
+    #[must_use]
+    pub fn selections(&self) -> Option<Selections> {
+        let ranges = self.ranges.iter();
+        let list = ranges.map(|&(anchor, head)| Selection::new(anchor, head));
+        Selections::new(list, self.primary)
+    }
+}
+
+/// Something that a command does in its UI. Encoded by index: add variants at the end only.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Step {
+    /// The command has finished, so the keys that were typed after it can follow.
+    Finish,
+    /// Replaces the selections in the body of the command's window.
+    Select(SelectionList),
+    /// Runs the action with this name there.
+    Action(String),
+    /// Enters one of the tool's modes, or leaves it if the name is empty.
+    Mode(String),
+}

@@ -1,0 +1,71 @@
+//! The selections with which an instance's unfinished commands began.
+
+use std::collections::BTreeMap;
+
+use apex_core::ids::{ViewId, WindowId};
+use apex_core::model::entry::Exec;
+use apex_core::model::state::State;
+use apex_core::protocol::v2::extension::call::{Origin, SelectionList};
+
+use super::bindings::{Code, Result, check_limit};
+
+/// Beyond this, the oldest command is forgotten.
+const CALL_COUNT_MAX: usize = 64;
+const STEP_COUNT_MAX: usize = 1024;
+
+#[derive(Debug, Default)]
+pub(super) struct Calls(BTreeMap<u64, Call>);
+
+#[derive(Debug)]
+pub(super) struct Call {
+    pub(super) window: Option<WindowId>,
+    /// `None` if there are too many, or the window has none that a tool may see.
+    pub(super) selections: Option<SelectionList>,
+    /// Whether a UI ran it that takes steps.
+    has_origin: bool,
+    step_count: usize,
+}
+
+impl Calls {
+    /// Notes a command. Without an origin, only the logged selection is known.
+    pub(super) fn begin(&mut self, exec: &Exec, origin: Option<Origin>, state: &State) {
+        if self.0.len() >= CALL_COUNT_MAX {
+            self.0.pop_first();
+        }
+        let window = exec.view.window();
+        let logged = || {
+            let view = ViewId::Body(window?);
+            let id = state.buffer_of(view)?;
+            let buffer = state.buffer(id)?;
+            SelectionList::new(id, buffer.version(), &buffer.view(view)?.dot.into())
+        };
+        let call = Call {
+            window,
+            has_origin: origin.is_some(),
+            selections: origin.map_or_else(logged, |origin| origin.selections),
+            step_count: 0,
+        };
+        self.0.insert(exec.id.raw(), call);
+    }
+
+    pub(super) fn end(&mut self, call: u64) {
+        self.0.remove(&call);
+    }
+
+    pub(super) fn get(&self, call: u64) -> Result<&Call> {
+        let missing = || Code::NotFound.error(format!("command {call} is not running"));
+        self.0.get(&call).ok_or_else(missing)
+    }
+
+    /// Checks that a command can take another step in its UI, and counts that step.
+    pub(super) fn count_step(&mut self, call: u64) -> Result {
+        let Some(call) = self.0.get_mut(&call).filter(|call| call.has_origin) else {
+            let message = "this needs an unfinished command that was run in a UI";
+            return Err(Code::NotFound.error(message));
+        };
+        let what = "selections, actions and changes of mode in one command";
+        check_limit(call.step_count + 1, STEP_COUNT_MAX, what)?;
+        call.step_count += 1;
+        Ok(())
+    }
+}

@@ -1,0 +1,121 @@
+//! `keymaps` and `selections`: the order of keys on a slow link, and a hostile tool's calls.
+
+use std::fs;
+
+use apex_core::model::records::TOOL_KEYMAP;
+use apex_tests::harness::{Editor, Home, Peer};
+
+use super::workspace::Workspace;
+
+/// Lets `caller` bind keys in `*.txt`, and waits for its new instance.
+fn allow_binding(home: &Home) {
+    let mut peer = Peer::follow(home);
+    let old = peer.wait_attached("caller");
+    let manifest = home.plugins().join("caller.toml");
+    let want = "\n[[want]]\ncap = \"keys.bind\"\nscope = \"buffer:*.txt\"\n";
+    fs::write(&manifest, fs::read_to_string(&manifest).unwrap() + want).unwrap();
+    home.ok(&["tool", "grant", "caller"]);
+    peer.wait(|peer| {
+        let meta = peer.state().meta();
+        let mut all = meta.attachments.iter();
+        let is_new = all.any(|(id, it)| *id > old && it.name == "caller");
+        let is_ready = !meta.attachments.contains_key(&old) && meta.tool_of("Call").is_some();
+        (is_new && is_ready).then_some(())
+    });
+}
+
+#[track_caller]
+fn wait_keymaps(home: &Home, count: usize) {
+    Peer::follow(home)
+        .wait(|peer| (TOOL_KEYMAP.members(peer.state().meta()).count() == count).then_some(()));
+}
+
+#[test]
+fn keys_stay_in_order_on_a_slow_link_and_keymaps_end_with_their_instance() {
+    let home = Home::new();
+    let path = home.file("a.txt", b"ab ab\n");
+    let mut editor = Editor::open(home, "caller", &path);
+    allow_binding(&editor.home);
+    let bind = |editor: &Editor, keymap: &str| {
+        let ended = editor.window(&["exec", &format!("Call keys,bind,{keymap}")]);
+        assert_eq!(ended.text(), "");
+    };
+    let wait_text = |home: &Home, expected: &str| {
+        Peer::follow(home).wait_buffer(&path, |buffer| buffer.text().to_string() == expected);
+    };
+    bind(&editor, "mode,m,w:Call keys;wrap:,i:::,k:Call poison:");
+    bind(&editor, "window,own,Alt-J:Call keys;mode;own;m:");
+    wait_keymaps(&editor.home, 2);
+
+    editor.take_over_slowly();
+    editor.ui.keys("\x04\x04\x1bjwix");
+    wait_text(&editor.home, "[ABx] [ABx]\n");
+    editor.ui.keys("\x1a\x1a");
+    wait_text(&editor.home, "ab ab\n");
+
+    editor.ui.keys("\x1b[1;5F\x1bj");
+    editor.ui.wait_for("[caller: m]");
+    editor.ui.keys("k");
+    wait_keymaps(&editor.home, 0);
+    editor.sync();
+    editor.ui.keys("w");
+    wait_text(&editor.home, "ab ab\nw");
+
+    bind(&editor, "window,own,w::newline");
+    wait_keymaps(&editor.home, 1);
+    editor.kill_daemon();
+    wait_keymaps(&editor.home, 0);
+}
+
+#[test]
+fn keymaps_and_selections_stay_within_the_grant_and_the_limits() {
+    let mut ws = Workspace::new("caller", false);
+    let check = |ws: &Workspace, calls: &[(&str, &str)]| {
+        for (call, expected) in calls {
+            ws.check(&[(&format!("keys,{call}"), expected)]);
+        }
+    };
+    let (denied, missing, invalid, limit) = ("error 1", "error 3", "error 4", "error 6");
+    #[rustfmt::skip]
+    check(&ws, &[
+        ("bind,window,own,x::", denied), ("bind,mode,m,x::", denied), ("mode,own,m", denied),
+        ("bind,output,+other,x::", denied), ("bind,output,@/a.txt,x::", denied),
+        ("bind,output,+own.txt,x:Call:,g g::cursor-start", ""),
+        ("current,own", "0-0"), ("current,99999", missing),
+        ("select,own,0,1,1,0", missing), ("select,99999,0,1,1,0", missing),
+        ("select,own,1,1,1,0", invalid), ("select,own,0,9,1,0", invalid),
+        ("select,own,0,1,0,0", invalid), ("select,own,0,1,1,1", invalid),
+        ("select,own,0,1,4097,0", limit),
+        ("action,own,indent", missing), ("action,99999,indent", missing),
+    ]);
+    for action in "paste copy cut undo save execute look quit play-macro none".split(' ') {
+        let (run, bind) = (
+            format!("action,own,{action}"),
+            format!("bind,output,+own.txt,x::{action}"),
+        );
+        check(&ws, &[(&run, denied), (&bind, denied)]);
+    }
+    allow_binding(&ws.home);
+    #[rustfmt::skip]
+    check(&ws, &[
+        ("bind,window,99999,x::", missing), ("bind,window,own,j k::", invalid),
+        ("bind,mode,m,ctrl+q::", denied), ("bind,mode,m,g Escape::", denied),
+        ("bind,mode,m,Alt-Shift-Y::", denied), ("bind,mode,m,x:Put:", denied),
+        ("bind,mode,m,x:Other:", denied), ("bind,mode,m,x:Call:indent", invalid),
+        ("bind,mode,m,Hyper-X::", invalid), ("bind,mode,m,g::,G g::", invalid),
+        ("bind,mode,m,x:Call\tx:", invalid), ("bind,mode,m,x:::a b", invalid),
+        ("bind,mode,*33,x::", invalid), ("bind,mode,m,x:*201:", limit),
+        ("bind,mode,m,a b c d e::", limit), ("bind,output,*4097,x::", limit),
+        ("mode,own,m", missing), ("mode,99999,", missing),
+        ("fill,a,1,257", limit), ("fill,a,16,256", ""), ("fill,b,1,1", limit),
+        ("fill,a,128,1", ""), ("fill,b,1,1", limit), ("fill,a,128,0", ""),
+        ("bind,window,own,x::", ""),
+    ]);
+    wait_keymaps(&ws.home, 1);
+    ws.open("b.rs");
+    #[rustfmt::skip]
+    check(&ws, &[
+        ("bind,window,own,x::", denied), ("select,own,0,0,1,0", denied),
+        ("action,own,indent", denied),
+    ]);
+}
