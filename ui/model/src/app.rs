@@ -16,6 +16,7 @@ mod dialog;
 mod editor;
 mod events;
 mod file_row;
+mod folding;
 mod fuzzy;
 mod geometry;
 mod gutter;
@@ -26,6 +27,7 @@ mod key_help;
 mod macros;
 mod notices;
 mod obstacles;
+mod outlines;
 mod overlay;
 mod panel;
 mod panes;
@@ -236,9 +238,7 @@ impl App {
         let wait = self.wait();
         self.router.gate.observe(&self.ws, wait);
         self.overdue.update(&self.ws, &self.router.commands.engine);
-        if let Some(node) = self.ws.session.client.node() {
-            self.ws.decorations.advance(node);
-        }
+        self.ws.follow_decorations();
     }
 
     /// Sends the first messages of a connection.
@@ -310,6 +310,7 @@ impl App {
         if self.deferred == Deferred::Settle {
             let before = self.ws.geometry.revision();
             self.settle();
+            self.ws.follow_decorations();
             self.deferred = if self.ws.geometry.revision() == before {
                 Deferred::Nothing
             } else {

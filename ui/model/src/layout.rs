@@ -6,6 +6,7 @@
 use apex_core::ids::{ColumnId, ViewId, WindowId};
 
 pub(crate) mod docks;
+pub(crate) mod folds;
 pub(crate) mod panes;
 pub(crate) mod share;
 pub(crate) mod tree;

@@ -171,6 +171,33 @@ mod tests {
         assert_eq!(shown(selected, Depth::Mono), "0;7");
     }
 
+    fn stacked(theme: &str, names: &[&str], depth: Depth) -> String {
+        let scheme = load(theme, false, Files::NONE).unwrap();
+        let names: Vec<_> = names.iter().map(|name| (*name).into()).collect();
+        sgr::parameters(scheme.style(Role::default(), &names, depth), depth)
+    }
+
+    #[test]
+    fn a_literal_style_is_reduced_to_the_colours_that_there_are() {
+        for (theme, depth, expected) in [
+            ("dark", Depth::True, "0;38;2;255;0;0;48;2;205;0;0;1"),
+            ("dark", Depth::Indexed, "0;38;5;196;48;5;160;1"),
+            ("terminal", Depth::Sixteen, "0;91;41;1"),
+            ("mono", Depth::Mono, "0;1"),
+            ("mono", Depth::True, "0;1"),
+        ] {
+            let found = stacked(theme, &["#ff0000 on #cd0000 bold"], depth);
+            assert_eq!(found, expected, "{theme} {depth:?}");
+        }
+    }
+
+    #[test]
+    fn a_row_without_a_background_gets_a_shade_of_its_text_colour() {
+        let row = |style| stacked("acme", &[style, scheme::SHADED_ROW], Depth::True);
+        assert!(row("#000000").ends_with("48;2;214;214;196"));
+        assert!(row("on #ffeeee").ends_with("48;2;255;238;238"));
+    }
+
     #[test]
     fn no_colour_is_asked_for_where_none_is_wanted_whatever_the_theme() {
         for theme in Theme::ALL {

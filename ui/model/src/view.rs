@@ -13,6 +13,7 @@ mod expected;
 pub(crate) mod file_row;
 pub(crate) mod floating;
 mod frame;
+mod glyphs;
 pub mod grid;
 mod guides;
 mod indicators;

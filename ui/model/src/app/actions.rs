@@ -21,7 +21,7 @@ use apex_core::ids::ViewId;
 use super::events::Effect;
 use super::router::{Function, Router};
 use super::sync::connection;
-use super::{panes, scroll, terminal, windows};
+use super::{folding, panes, scroll, terminal, windows};
 use crate::input::keymap::Keymap;
 use crate::input::{
     Action, Button, Definition, Direction, Edit, Erase, Input, Motion, TextFunction, ToolUse,
@@ -162,6 +162,14 @@ const TABLE: &[(&str, &[Row])] = &[
             "surround with, or change the pair to, backticks", |cx| pairs::surround(cx, '`')),
         change("remove-surround", "Alt-H S D", "remove the enclosing brackets or quotes",
             pairs::unwrap),
+    ]),
+    ("Folding", &[
+        call("toggle-fold", "Alt-Shift-H, Alt-H F F", "fold or unfold the block",
+            |_, ws| folding::toggle(ws)),
+        call("fold", "Alt-H F Left", "fold the block, then its parent", |_, ws| folding::fold(ws)),
+        call("unfold", "Alt-H F Right", "unfold the block", |_, ws| folding::unfold(ws)),
+        call("fold-all", "Alt-H F A", "fold all blocks", |_, ws| folding::fold_all(ws)),
+        call("unfold-all", "Alt-H F U", "unfold all blocks", |_, ws| folding::unfold_all(ws)),
     ]),
     ("Windows", &[
         command("windows", "Alt-W", "switch to an open window", "Windows")

@@ -7,6 +7,7 @@ pub(super) mod find;
 mod history;
 mod motion;
 pub(super) mod mouse;
+mod paging;
 pub(super) mod splices;
 
 use apex_core::editing::clip::Clip;
@@ -18,8 +19,9 @@ use apex_core::text::Span;
 
 use self::history::{History, Step};
 use super::clipboard::Clipboard;
+use super::folding;
 use super::intent::Intent;
-use super::scroll::{Reveal, reveal, scroll_page};
+use super::scroll::{Reveal, reveal};
 use super::workspace::Workspace;
 use crate::input::{Edit, Erase, Motion};
 
@@ -86,10 +88,20 @@ impl Editor {
         if *edit == Edit::Escape {
             return self.escape(ws, view);
         }
+        if !edit.changes_text() {
+            ws.follow_decorations();
+        }
         if let Edit::Move(page @ (Motion::PageUp | Motion::PageDown))
         | Edit::Extend(page @ (Motion::PageUp | Motion::PageDown)) = edit
+            && paging::turn(
+                ws,
+                view,
+                *page == Motion::PageDown,
+                *edit == Edit::Extend(*page),
+            )
         {
-            scroll_page(ws, view, *page == Motion::PageDown);
+            self.typed_from = None;
+            return None;
         }
         let cx = ws.editing(view)?;
         let (copied, before) = (copy(&cx, edit), cx.selections().clone());
@@ -127,8 +139,12 @@ impl Editor {
         let (dot, after) = (before.primary().span(), plan.selections.clone());
         let start = plan.splices.first().map(|splice| splice.at.q0);
         let group = self.undo_group(ws, view, dot);
+        let note = folding::replacement_note(ws, view, &plan.splices);
         if start.is_none() && after == before || !ws.apply(view, plan, group) {
             return;
+        }
+        if let Some(note) = note {
+            ws.info(note);
         }
         self.typed_from = match edit {
             Edit::Change(_) => None,

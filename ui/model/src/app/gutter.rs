@@ -27,12 +27,11 @@ pub(super) fn click(ws: &Workspace, mouse: Mouse) -> Option<Intent> {
         let mut scopes = scopes.iter();
         scopes.any(|scope| wildcard::matches(scope, &subject))
     })?;
-    let (text, (flow, height)) = (buffer.text(), ws.flow(view)?);
-    let rows = flow.rows(text, flow.row_start(text, shown.origin), height.into());
-    let row = rows.get(usize::from(mouse.y.checked_sub(area.y)?))?;
+    let (text, at) = (buffer.text(), (shown.origin, mouse.y.checked_sub(area.y)?));
+    let start = ws.flow(view)?.0.read_row(text, at, |row| row.start)?;
     Some(Intent::Run(Invocation::Tool {
         view,
-        place: Some((buffer.version(), text.line_content(row.start))),
+        place: Some((buffer.version(), text.line_content(start))),
         tool: tool.into(),
         text: line.into(),
     }))

@@ -11,6 +11,7 @@ use apex_core::text::Span;
 
 use super::file_row;
 use super::workspace::Workspace;
+use crate::layout::wrap::Decor;
 use crate::view::grid::{Grid, Looks};
 use crate::view::{Expected, Extras, Frame, Scene, Status, Sweep};
 
@@ -64,6 +65,7 @@ impl Renderer {
             decorations: Some(&ws.decorations),
             matches: layers.matches,
             copying: ws.copying,
+            decors: decors(ws),
             lefts: ws.lefts.clone(),
             selections: multiple_selections(ws),
         };
@@ -87,6 +89,12 @@ impl Renderer {
         }
         grid
     }
+}
+
+fn decors(ws: &Workspace) -> BTreeMap<ViewId, Decor<'_>> {
+    let views = ws.geometry.visible_windows().map(ViewId::Body);
+    let views = views.filter(|_| ws.session.client.node().is_some());
+    views.map(|view| (view, ws.decor(view))).collect()
 }
 
 /// Returns the selections of the visible bodies and the focused view, where there are several.

@@ -46,7 +46,9 @@ use super::task::Task;
 use super::terminal::{self, TerminalInput, attention, win};
 use super::themes::Themes;
 use super::workspace::Workspace;
-use super::{file_row, gutter, key_help, panes, questions, settings, status, tools, windows};
+use super::{
+    file_row, folding, gutter, key_help, panes, questions, scroll, settings, status, tools, windows,
+};
 use crate::input::key::Key;
 use crate::input::{Action, Button, Edit, Input, Motion, Mouse, MouseKind, MouseReport};
 use crate::layout::tree::Axis;
@@ -417,6 +419,9 @@ impl Router {
         if mouse.kind == MouseKind::Down(Button::First) {
             self.editor.reset();
         }
+        if self.pointer.is_idle() && folding::click(ws, mouse) {
+            return;
+        }
         if self.pointer.is_idle() && mouse.y == 0 && matches!(mouse.kind, MouseKind::Down(_)) {
             let line = self.status(ws, None);
             let kills = mouse.kind == MouseKind::Down(Button::Second) && !ws.session.is_offline();
@@ -714,7 +719,7 @@ impl Router {
                 None
             }
             Received::Message(ToUi::Decorations(id, layer)) => {
-                return ws.decorations.set(id, layer);
+                return scroll::set_layer(ws, id, layer);
             }
             Received::Message(ToUi::ToolStopped(tool)) => Some(tool),
             Received::Message(ToUi::Overlay(tool, update)) => {

@@ -5,12 +5,14 @@ pub(super) mod sideways;
 use std::collections::BTreeMap;
 
 use apex_core::ids::{Version, ViewId};
+use apex_core::model::decoration::{Kind, Layer, LayerId};
 use apex_core::model::entry::BufferKind;
 use apex_core::text::Span;
 
 use super::workspace::Workspace;
 use crate::layout::Rect;
-use crate::layout::wrap::Wrap;
+use crate::layout::folds::hides;
+use crate::layout::wrap::{Top, Wrap};
 
 /// The fewest rows of context on each side of a jump's target.
 const JUMP_MARGIN_MIN: u16 = 3;
@@ -90,14 +92,16 @@ pub(super) fn scroll_page(ws: &mut Workspace, view: ViewId, is_down: bool) {
 
 /// Scrolls down by `rows`, or up if it is negative.
 pub(super) fn scroll_rows(ws: &mut Workspace, view: ViewId, rows: i64) {
+    ws.follow_decorations();
     let Some((flow, _)) = ws.flow(view) else {
         return;
     };
     let Some((_, buffer, old)) = ws.text(view) else {
         return;
     };
-    let origin = flow.scroll(buffer.text(), old.origin, rows);
-    ws.set_origin(view, origin);
+    let text = buffer.text();
+    let top = flow.scroll_screen(text, flow.top(text, old.origin), rows);
+    ws.set_top(view, top);
 }
 
 /// Scrolls to a fraction of the buffer.
@@ -111,14 +115,43 @@ pub(super) fn scroll_to_part(ws: &mut Workspace, view: ViewId, numerator: u64, d
     let len = u128::from(buffer.text().len());
     let at = len * u128::from(numerator) / u128::from(denominator.max(1));
     let at = u64::try_from(at).unwrap_or(u64::MAX);
-    let origin = flow.row_start(buffer.text(), at);
-    ws.set_origin(view, origin);
+    let start = flow.row_start(buffer.text(), at);
+    ws.set_top(view, Top { start, skip: 0 });
+}
+
+/// Replaces or removes a layer. If its text pushes the cursor out of view, the view follows.
+pub(super) fn set_layer(ws: &mut Workspace, id: LayerId, layer: Option<Layer>) {
+    let mut items = layer.iter().flat_map(Layer::items);
+    let adds_text =
+        items.any(|item| matches!(item.kind, Kind::Inline | Kind::LineAbove | Kind::LineBelow));
+    // Scrolling would stop a watcher from following the leader.
+    let view = ws.focus.filter(|view| {
+        adds_text
+            && ws.state().buffer_of(*view) == Some(id.buffer)
+            && (ws.leads_text(*view) || ws.is_local(*view))
+    });
+    let cursor = view.and_then(|view| visible_cursor(ws, view));
+    ws.decorations.set(id, layer);
+    if let Some((view, q)) = view.zip(cursor) {
+        reveal(ws, view, q, Reveal::Near);
+    }
+}
+
+fn visible_cursor(ws: &Workspace, view: ViewId) -> Option<u64> {
+    let ((flow, height), (_, buffer, shown)) = ws.flow(view).zip(ws.text(view))?;
+    let (text, q) = (buffer.text(), ws.selections(view).primary().head);
+    flow.screen_index(text, flow.top(text, shown.origin), q, height)?;
+    flow.shows(&flow.row_of(text, q), q).then_some(q)
 }
 
 /// Scrolls a position into view, unless it is already visible with enough context.
 pub(super) fn reveal(ws: &mut Workspace, view: ViewId, q: u64, how: Reveal) {
-    if let Some(origin) = new_origin(ws, view, q, how) {
-        ws.set_origin(view, origin);
+    ws.follow_decorations();
+    if how == Reveal::Quarter {
+        ws.outlines.open(view, |fold| hides(fold.hidden, q));
+    }
+    if let Some(top) = new_top(ws, view, q, how) {
+        ws.set_top(view, top);
     }
     match how {
         Reveal::Near => sideways::reveal(ws, view, q),
@@ -127,50 +160,52 @@ pub(super) fn reveal(ws: &mut Workspace, view: ViewId, q: u64, how: Reveal) {
     }
 }
 
-fn new_origin(ws: &Workspace, view: ViewId, q: u64, how: Reveal) -> Option<u64> {
+fn new_top(ws: &Workspace, view: ViewId, q: u64, how: Reveal) -> Option<Top> {
     let ((flow, height), (_, buffer, old)) = ws.flow(view).zip(ws.text(view))?;
     let (text, height) = (buffer.text(), height.max(1));
     let margin = margin(ws, view, how).min((height - 1) / 2);
-    let origin = flow.row_start(text, old.origin);
+    let top = flow.top(text, old.origin);
     let is_far = matches!(how, Reveal::Undone | Reveal::Quarter);
     // If everything from the origin on was deleted, scroll back to the remaining text.
-    let is_empty = is_far && origin > 0 && origin >= text.len();
+    let is_empty = is_far && top.start > 0 && top.start >= text.len();
     let index = flow
-        .row_index(text, origin, q, height)
+        .screen_index(text, top, q, height)
         .filter(|_| !is_empty);
-    let has_top = index.is_some_and(|index| index >= margin || origin == 0);
+    let has_top = index.is_some_and(|index| index >= margin || top == Top::default());
     if has_top && index < Some(height - margin) {
         return None;
     }
     // The context ends with the text, so the margin never scrolls past its end.
-    let row = flow.row_start(text, q);
+    let row = flow.top_of(text, q);
     let shows_end = |index| {
-        flow.row_index(text, row, text.len(), height - index)
+        flow.screen_index(text, row, text.len(), height - index)
             .is_some()
     };
     if has_top && index.is_some_and(shows_end) {
         return None;
     }
     let (margin, height) = (i64::from(margin), i64::from(height));
+    let scroll = |from, rows| flow.scroll_screen(text, from, rows);
     let near = if is_far {
         None
-    } else if row < origin || index.is_some() && !has_top {
-        (flow.scroll(text, origin, -height) <= row).then(|| flow.scroll(text, row, -margin))
+    } else if row < top || index.is_some() && !has_top {
+        (scroll(top, -height) <= row).then(|| scroll(row, -margin))
     } else {
-        let below = flow.scroll(text, flow.scroll(text, row, margin), 1 - height);
-        (below <= flow.scroll(text, origin, height)).then_some(below)
+        let below = scroll(scroll(row, margin), 1 - height);
+        (below <= scroll(top, height)).then_some(below)
     };
-    let origin = near.unwrap_or_else(|| flow.scroll(text, row, -margin.max(height / 4)));
+    let top = near.unwrap_or_else(|| scroll(row, -margin.max(height / 4)));
+    let end = || flow.top_of(text, text.len());
     if buffer.kind() == BufferKind::Scratch && ws.terminal(view).is_none() && !ws.session.is_acme()
     {
         // The end of long output fills its window.
-        return Some(origin.min(flow.scroll(text, text.len(), 1 - height)));
+        return Some(top.min(scroll(end(), 1 - height)));
     }
     if near.is_none() && buffer.kind() == BufferKind::File && !ws.session.is_acme() {
         // A jump to the end leaves only the margin empty.
-        return Some(origin.min(flow.scroll(text, text.len(), 1 + margin - height)));
+        return Some(top.min(scroll(end(), 1 + margin - height)));
     }
-    Some(origin)
+    Some(top)
 }
 
 /// Returns the rows of context that a position should have on each side.

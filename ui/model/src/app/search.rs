@@ -409,7 +409,8 @@ impl Search {
             .text(view)
             .filter(|(_, buffer, _)| buffer.version() == version)?;
         let (text, area) = (buffer.text(), ws.geometry.text_area(view)?);
-        if let Some((flow, height)) = ws.flow(view).filter(|_| sideways::is_possible(ws, view)) {
+        let has_gaps = sideways::is_possible(ws, view) || !ws.decor(view).hidden.is_empty();
+        if let Some((flow, height)) = ws.flow(view).filter(|_| has_gaps) {
             let spans = flow.visible_spans(text, shown.origin, height.into());
             let all = |span| pattern.all(text, span, usize::MAX);
             return Some((view, spans.into_iter().flat_map(all).collect()));

@@ -3,6 +3,7 @@
 
 mod coding;
 mod commands;
+mod decorations;
 mod each;
 mod editing;
 mod failures;

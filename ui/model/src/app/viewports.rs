@@ -8,7 +8,7 @@ use super::channel;
 use super::workspace::Workspace;
 use crate::view::Frame;
 
-/// A longer viewport has lines that are cut, and is reported without their hidden parts.
+/// A longer viewport has lines that are cut or folded, and is reported without the hidden parts.
 const WHOLE_COUNT_MAX: u64 = 1 << 16;
 
 /// The viewports that the daemon has. It moves them through edits, so most keys send nothing.

@@ -22,12 +22,13 @@ use apex_core::text::Span;
 use super::events::{Effect, Exit};
 use super::geometry::Geometry;
 use super::geometry::recent::RecentWindows;
+use super::outlines::Outlines;
 use super::placement::history::History;
 use super::session::Session;
 use super::task::Task;
 use super::terminal::activity::Activities;
 use crate::layout::Size;
-use crate::layout::wrap::Flow;
+use crate::layout::wrap::{Decor, Flow, Top};
 use crate::view::metrics::{Layout, Options};
 use crate::view::{self, Status};
 
@@ -41,6 +42,7 @@ pub(super) struct Workspace {
     pub(super) placement: History,
     pub(super) recent: RecentWindows,
     pub(super) decorations: Store,
+    pub(super) outlines: Outlines,
     pub(super) activities: Activities,
     pub(super) now: Millis,
     pub(super) focus: Option<ViewId>,
@@ -78,6 +80,7 @@ impl Workspace {
             placement: History::default(),
             recent: RecentWindows::default(),
             decorations: Store::default(),
+            outlines: Outlines::default(),
             activities: Activities::default(),
             now: Millis::new(0),
             focus: None,
@@ -165,7 +168,31 @@ impl Workspace {
         let area = self.geometry.text_area(id)?;
         let flow = self.geometry.options.flow(self.state(), id, area)?;
         let left = self.lefts.get(&id).copied().unwrap_or(0);
-        Some((flow.scrolled_to(left), area.height))
+        let flow = flow.scrolled_to(left).decorated(self.decor(id));
+        Some((flow, area.height))
+    }
+
+    /// Returns a view's decorations. After an edit it has none until [`Self::follow_decorations`].
+    pub(super) fn decor(&self, view: ViewId) -> Decor<'_> {
+        let origin = self.text(view).map_or(0, |(_, _, shown)| shown.origin);
+        let sources = (self.node(), &self.decorations);
+        self.outlines.decor(sources, view, origin)
+    }
+
+    /// Moves decorations and folds through new edits, and opens the folds that selections are in.
+    pub(super) fn follow_decorations(&mut self) {
+        let Some(node) = self.session.client.node() else {
+            return;
+        };
+        self.decorations.advance(node);
+        self.outlines.follow(node);
+        let views = &self.pending.views;
+        for view in self.geometry.visible_windows().map(ViewId::Body) {
+            let none = || Selections::from(Span::default());
+            let selections = || views.selections(node, view).unwrap_or_else(none);
+            self.outlines
+                .update((node, &self.decorations), view, selections);
+        }
     }
 
     pub(super) fn terminal(&self, view: ViewId) -> Option<(TermId, &Term)> {
@@ -233,6 +260,12 @@ impl Workspace {
     ) -> Option<Anchor<T>> {
         let revision = self.node().revision(self.state().buffer_of(view)?);
         Some(Anchor::new(revision, place, gravity))
+    }
+
+    /// Scrolls a view to a screen row, which may be a virtual line.
+    pub(super) fn set_top(&mut self, view: ViewId, top: Top) {
+        self.set_origin(view, top.start);
+        self.outlines.set_top(self.session.node(), view, top);
     }
 
     pub(super) fn set_origin(&mut self, view: ViewId, origin: u64) {

@@ -6,17 +6,25 @@
 //!    a line of a gigabyte costs no more than a page.
 //! 3. What a terminal cannot show as it is (controls, raw bytes, lone marks) is spelled out.
 //! 4. A CRLF is one newline glyph, and a leading BOM has no glyph.
+//! 5. Inline text stays in the row of the cluster after it, and is cut if the two do not fit. Every
+//!    row therefore starts at a position of its own.
 
+mod decor;
+mod decorated;
 mod flow;
+mod page;
 mod rows;
 mod screen;
 mod unwrapped;
 
 use apex_core::text::Text;
 
+pub(crate) use self::decor::{Decor, Inlay, Virtual};
+pub(crate) use self::decorated::DecoratedRow;
 pub(crate) use self::flow::{Flow, Wrap};
-pub(crate) use self::rows::spelled;
+pub(crate) use self::page::Top;
 pub use self::rows::{Glyph, Row, SEGMENT_COUNT, Shape, Shown};
+pub(crate) use self::rows::{spelled, virtual_glyphs};
 
 /// Lays out the rows from `from`, which must begin a row; at most `count`, at least one.
 #[must_use]
@@ -26,7 +34,7 @@ pub fn rows(text: &Text, from: u64, shape: Shape, count: usize) -> Vec<Row> {
 
 /// Shows rows one after another, all in the same memory: what a frame is made of.
 pub fn for_rows(text: &Text, from: u64, shape: Shape, count: usize, show: &mut dyn FnMut(&Row)) {
-    Flow::from(shape).for_rows(text, from, count, show);
+    Flow::from(shape).for_rows(text, from, count, &mut |row| show(row));
 }
 
 /// Returns whether a position is in one of the `count` rows from `from`, and where they end.

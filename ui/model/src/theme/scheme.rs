@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use apex_core::model::decoration::literal_style;
 use apex_core::model::term::{Colour, Style, attribute};
 
 use super::depth::Depth;
@@ -19,6 +20,12 @@ const HIGHLIGHTS: [&str; 5] = [
 ];
 /// The least [`rgb::distance`] of a highlight from the background below it.
 pub(super) const HIGHLIGHT_DISTANCE_MIN: u16 = 48;
+
+/// The style on top of one that is for a whole row. If neither has a background, the row gets a
+/// shade of its text colour, so that styles such as `diff.plus` suit rows in every theme.
+pub(crate) const SHADED_ROW: &str = "ui.row";
+/// The share of the text colour in that shade.
+const SHADE_PERCENT: u16 = 16;
 
 /// The part of a cell's style that one theme entry sets.
 #[derive(Clone, Copy, Debug, Default)]
@@ -66,8 +73,14 @@ impl Scheme {
             .chain(mark_names(role).iter().copied())
             .fold(self.text(), |below, name| self.over(below, name, depth));
         let is_popup = names.first().is_some_and(|name| &**name == "ui.popup");
+        // Like a program, a tool that sets both colours gets them as they are.
+        let own = names.iter().rfind(|name| &***name != SHADED_ROW);
+        let own = own.and_then(|name| literal_style(name).ok());
+        let is_explicit = role.mark == Mark::Plain
+            && own.is_some_and(|own| own.ink != Colour::Default && own.ground != Colour::Default);
         match role.surface {
             Surface::Track | Surface::Thumb => style,
+            _ if is_explicit => style,
             Surface::Body if !is_popup => readable(style, self.body_contrast, depth),
             _ => readable(style, self.contrast, depth),
         }
@@ -138,9 +151,37 @@ impl Scheme {
         look_up(&self.styles, name).unwrap_or_default()
     }
 
+    /// Returns a style that a tool has spelled out. A theme without colours keeps only modifiers.
+    fn literal(&self, text: &str, depth: Depth) -> Patch {
+        let style = literal_style(text).unwrap_or_default();
+        let is_coloured = |patch: &Patch| patch.foreground.or(patch.background).is_some();
+        let shown = |colour| {
+            let own = exact(colour).filter(|_| self.styles.values().any(is_coloured))?;
+            let distance = |index: &u8| rgb::distance(rgb::indexed(*index), own);
+            match depth {
+                Depth::Sixteen => (0..16).min_by_key(distance).map(Colour::Indexed),
+                _ => Some(colour),
+            }
+        };
+        Patch {
+            foreground: shown(style.ink),
+            background: shown(style.ground),
+            underline: None,
+            attributes: style.attributes,
+        }
+    }
+
     /// Applies a style. A highlight is lightened or darkened until the terminal can show it.
     fn over(&self, below: Style, name: &str, depth: Depth) -> Style {
-        let mut patch = self.patch(name);
+        let named = look_up(&self.styles, name);
+        let mut patch = named.unwrap_or_else(|| self.literal(name, depth));
+        if name == SHADED_ROW
+            && below.ground == self.text().ground
+            && let Some((ground, ink)) = exact(below.ground).zip(exact(below.ink))
+        {
+            let shade = from_rgb(rgb::mix(ground, ink, SHADE_PERCENT));
+            patch.background.get_or_insert(shade);
+        }
         if let Some((own, below)) = patch.background.and_then(exact).zip(exact(below.ground))
             && HIGHLIGHTS.contains(&name)
             && self.contrast > 1.0

@@ -1,12 +1,17 @@
-//! Paints what surrounds a body's text: signs, line numbers, wrap marks and end-of-line text.
+//! Paints what surrounds a body's text: signs, line numbers, marks and end-of-line text.
+
+use std::cmp::Reverse;
 
 use apex_core::model::decoration::{Item, Kind, Layer, Severity};
-use apex_core::text::Span;
-use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
+use apex_core::text::{Span, Text};
+use unicode_width::UnicodeWidthChar as _;
 
+use super::glyphs;
 use super::grid::Grid;
 use crate::layout::Rect;
-use crate::layout::wrap::spelled;
+use crate::layout::folds::{line_at, line_count, placeholder, range_from};
+use crate::layout::wrap::{Decor, DecoratedRow, Virtual};
+use crate::theme::Role;
 
 /// The blank cells before end-of-line text.
 const GAP_WIDTH: u16 = 2;
@@ -18,20 +23,53 @@ const TEXT_WIDTH_MIN: u16 = 4;
 pub(super) struct Line {
     /// The position of its first visible character.
     pub(super) start: u64,
+    /// The first position after it. The lines of a closed fold come next.
+    limit: u64,
+    /// The last position of those lines, or else its own.
+    last: u64,
+    hidden_count: u64,
     /// Whether it starts above the window.
-    pub(super) is_cut: bool,
+    is_cut: bool,
+    /// Whether its last row is visible.
+    has_ended: bool,
     /// Its first screen row.
-    pub(super) y: u16,
+    y: u16,
     /// The cells after the text in its last row.
     pub(super) rest: Rect,
+    /// The role of those cells.
+    role: Role,
 }
 
-/// A decoration and the name of its style.
+/// A decoration's text and style.
 #[derive(Clone, Copy)]
 struct Styled<'a> {
-    item: &'a Item,
-    style: &'a str,
+    content: Virtual<'a>,
     severity: Option<Severity>,
+}
+
+/// Adds a painted row to the last line, or starts a new one with it.
+pub(super) fn add_row(
+    lines: &mut Vec<Line>,
+    text: &Text,
+    row: &DecoratedRow<'_>,
+    rest: Rect,
+    role: Role,
+) {
+    let is_cut = lines.is_empty() && row.start > 0 && text.char_at(row.start - 1) != Some('\n');
+    let earlier = lines.pop_if(|line| !line.has_ended);
+    lines.push(Line {
+        start: earlier.map_or(row.start, |line| line.start),
+        limit: row.limit(),
+        last: row
+            .hidden
+            .map_or(row.limit().saturating_sub(1), |fold| fold.q1),
+        hidden_count: row.hidden.map_or(0, |fold| line_count(text, fold)),
+        is_cut: earlier.map_or(is_cut, |line| line.is_cut),
+        has_ended: row.ends_line,
+        y: earlier.map_or(rest.y, |line| line.y),
+        rest,
+        role,
+    });
 }
 
 pub(super) const fn sign(severity: Severity) -> char {
@@ -57,7 +95,10 @@ pub(super) fn numbers(
         grid.looks.role("ui.gutter.current"),
     );
     let last_x = gutter.x + gutter.width.saturating_sub(2);
-    for (line, mut number) in lines.iter().zip(first..) {
+    let mut next = first;
+    for line in lines {
+        let mut number = next;
+        next += 1 + line.hidden_count;
         for y in line.y + u16::from(!line.is_cut)..=line.rest.y {
             grid.set(Rect::cell(last_x, y), '↪', plain);
         }
@@ -81,68 +122,109 @@ pub(super) fn numbers(
     }
 }
 
-/// Paints the most severe sign and end-of-line text of each line. `visible` includes its end.
-pub(super) fn decorations(
+/// Marks the headers of folds in the gutter's last column.
+pub(super) fn fold_marks(
     grid: &mut Grid,
     gutter: Rect,
     lines: &[Line],
-    layers: &[&Layer],
-    visible: Span,
+    text: &Text,
+    decor: Decor<'_>,
 ) {
+    let layers = decor.fold_layers();
+    if layers.is_empty() && decor.hidden.is_empty() {
+        return;
+    }
+    let role = grid.looks.role("ui.gutter.fold");
+    for line in lines.iter().filter(|line| !line.is_cut) {
+        let whole = match line.has_ended {
+            true => Span::new(line.start, line.limit),
+            false => line_at(text, line.start),
+        };
+        let mark = match decor.fold_after(whole.q1 - 1) {
+            Some(_) => '▸',
+            None if range_from(&layers, whole).is_some() => '▾',
+            None => continue,
+        };
+        grid.set(Rect::cell(gutter.right() - 1, line.y), mark, role);
+    }
+}
+
+/// Paints each line's most severe sign, the placeholder of its fold and its end-of-line texts. The
+/// header of a closed fold also shows the signs of the hidden lines.
+pub(super) fn decorations(grid: &mut Grid, gutter: Rect, lines: &[Line], layers: &[&Layer]) {
+    let Some((top, bottom)) = lines.first().zip(lines.last()) else {
+        return;
+    };
+    let visible = Span::new(top.start, bottom.last.max(top.start));
     let index_of = |q| {
         lines
             .partition_point(|line| line.start <= q)
             .saturating_sub(1)
     };
-    let (mut signs, mut texts) = (vec![None; lines.len()], vec![None; lines.len()]);
+    let (mut signs, mut texts) = (vec![None; lines.len()], vec![Vec::new(); lines.len()]);
     for layer in layers {
-        for item in layer
-            .touching(visible)
-            .filter(|item| item.kind != Kind::Style)
-        {
-            let styled = Styled::new(layer, item);
-            let first = index_of(item.at.q0);
+        for item in layer.touching(visible) {
             let last = match item.kind {
                 Kind::Sign => item.at.q1.saturating_sub(1).max(item.at.q0),
-                _ => item.at.q0,
+                Kind::LineEnd | Kind::Diagnostic(_) => item.at.q0,
+                _ => continue,
             };
             if last < visible.q0 {
                 continue;
             }
+            let (styled, first) = (Styled::new(layer, item), index_of(item.at.q0));
             if item.kind != Kind::LineEnd {
                 for slot in &mut signs[first..=index_of(last)] {
                     styled.offer(slot);
                 }
             }
-            if item.kind != Kind::Sign {
-                styled.offer(&mut texts[first]);
+            if item.kind != Kind::Sign && item.at.q0 < lines[first].limit {
+                texts[first].push(styled);
             }
         }
     }
-    for ((line, sign), text) in lines.iter().zip(signs).zip(texts) {
+    for ((line, sign), texts) in lines.iter().zip(signs).zip(texts) {
         if let Some(sign) = sign.filter(|_| gutter.width > 0) {
             sign.paint_sign(grid, Rect::cell(gutter.x, line.y));
         }
-        if let Some(text) = text {
-            text.paint_text(grid, line.rest.indented(GAP_WIDTH));
+        line.paint_end(grid, texts);
+    }
+}
+
+impl Line {
+    /// Paints the placeholder, and then as many texts as fit, the most severe first.
+    fn paint_end(&self, grid: &mut Grid, mut texts: Vec<Styled<'_>>) {
+        let mut rest = self.rest;
+        if self.hidden_count > 0 {
+            // The cells of a selected line break are already marked.
+            let below = grid.row(rest.y).get(usize::from(rest.x + 1));
+            let below = below.map_or(self.role, |cell| cell.role);
+            let role = glyphs::virtual_role(grid, below, "ui.virtual.fold");
+            let label = placeholder(self.hidden_count);
+            rest = rest.indented(1 + glyphs::note(grid, rest.indented(1), &label, role));
+        }
+        texts.sort_by_key(|text| Reverse(text.severity));
+        texts.dedup_by_key(|text| text.content.text);
+        for Styled { content, .. } in texts {
+            let at = rest.indented(GAP_WIDTH);
+            if at.width < TEXT_WIDTH_MIN {
+                return;
+            }
+            if !content.text.is_empty() {
+                let role = glyphs::virtual_role(grid, self.role, content.style);
+                rest = at.indented(glyphs::note(grid, at, content.text, role));
+            }
         }
     }
 }
 
 impl<'a> Styled<'a> {
     fn new(layer: &'a Layer, item: &'a Item) -> Self {
-        let (style, severity) = match item.kind {
-            Kind::Diagnostic(severity) => (severity.name(), Some(severity)),
-            _ => (
-                layer.styles().get(item.style).map_or("", String::as_str),
-                None,
-            ),
-        };
-        Self {
-            item,
-            style,
-            severity,
+        let (mut content, mut severity) = (Virtual::of(layer, item), None);
+        if let Kind::Diagnostic(own) = item.kind {
+            (content.style, severity) = (own.name(), Some(own));
         }
+        Self { content, severity }
     }
 
     fn offer(self, slot: &mut Option<Self>) {
@@ -152,32 +234,13 @@ impl<'a> Styled<'a> {
     }
 
     fn paint_sign(self, grid: &mut Grid, at: Rect) {
-        if let Some(c) = self.severity.map(sign).or(self.item.text.chars().next()) {
+        if let Some(c) = self.severity.map(sign).or(self.content.text.chars().next()) {
             let is_safe = c.width() == Some(1) && !c.is_control();
             grid.set(
                 at,
                 if is_safe { c } else { '?' },
-                grid.looks.role(self.style),
+                grid.looks.role(self.content.style),
             );
         }
-    }
-
-    fn paint_text(self, grid: &mut Grid, mut at: Rect) {
-        if at.width < TEXT_WIDTH_MIN {
-            return;
-        }
-        let role = grid.looks.over(grid.looks.role("ui.virtual"), self.style);
-        let line = self.item.text.lines().next().unwrap_or_default();
-        let text = spelled(
-            &line
-                .chars()
-                .take(usize::from(at.width) + 1)
-                .collect::<String>(),
-        );
-        if text.width() > usize::from(at.width) {
-            at.width -= 1;
-            grid.set(Rect::cell(at.right(), at.y), '…', role);
-        }
-        grid.words(at, &text, role);
     }
 }

@@ -12,7 +12,7 @@ use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 use super::preferences::{Numbers, Preferences};
 use super::project::project;
 use crate::layout::Rect;
-use crate::layout::wrap::{Flow, Shape, Wrap};
+use crate::layout::wrap::{Decor, Flow, Shape, Wrap};
 
 /// Cells between tab stops where no setting says otherwise; acme's.
 pub const TAB_DEFAULT: u16 = 4;
@@ -121,6 +121,7 @@ impl Options {
             elided,
             has_ellipsis,
             term: state.term(id.term()),
+            decor: Decor::default(),
         })
     }
 

@@ -143,6 +143,7 @@ impl Painter<'_> {
         let expected = scene.expected.and_then(|typed| typed.of(buffer_id));
         let width = extras.options.gutter(state, id, area.width);
         let selections = selections_of(scene, extras, id);
+        let decor = extras.decors.get(&id).copied().unwrap_or_default();
         let key = Key {
             id,
             buffer: buffer_id,
@@ -153,6 +154,8 @@ impl Painter<'_> {
             surface,
             view: view_of(scene, buffer, id),
             left: extras.lefts.get(&id).copied().unwrap_or(0),
+            skip: decor.skip,
+            folds: decor.revision,
             has_focus: scene.focus == Some(id),
             is_copying: self.extras.copying == Some(id),
             sweep: scene.sweep.filter(|sweep| sweep.view == id),
@@ -163,7 +166,7 @@ impl Painter<'_> {
             Some(painted) => Painted { key, ..painted },
             None => {
                 let flow = extras.options.flow(state, id, key.area)?;
-                let flow = flow.scrolled_to(key.left);
+                let flow = flow.scrolled_to(key.left).decorated(decor);
                 let mut painted = TextView {
                     scene,
                     extras,

@@ -7,13 +7,14 @@ use std::iter::Peekable;
 
 use apex_core::editing::Selection;
 use apex_core::model::buffer::Buffer;
-use apex_core::model::decoration::{Kind, Layer, Severity};
+use apex_core::model::decoration::{Item, Kind, Layer, Severity};
 use apex_core::model::term::Styles;
 use apex_core::text::{Span, Text};
 
 use super::grid::Looks;
 use super::scene::Sweep;
-use crate::layout::wrap::{Glyph, Shown};
+use crate::layout::wrap::{Decor, Glyph, Shown, Virtual};
+use crate::theme::scheme::SHADED_ROW;
 use crate::theme::{Mark, Role, Surface, Tone};
 
 /// The styles of underlines, by severity.
@@ -95,6 +96,10 @@ impl Track<'_> {
 pub(super) struct Roles<'a> {
     pub(super) marks: Marks<'a>,
     pub(super) plain: Role,
+    /// The role of the current row, below all other styles.
+    pub(super) base: Role,
+    /// The lines that have a row style, from their start to their line feed, bottom first.
+    rows: Vec<(Span, Role)>,
     /// The styles of a terminal's text, from its first visible row.
     pub(super) printed: Option<Peekable<Styles<'a>>>,
     looks: &'a Looks,
@@ -111,6 +116,8 @@ impl<'a> Roles<'a> {
         Self {
             marks,
             plain,
+            base: plain,
+            rows: Vec::new(),
             printed: None,
             looks,
             tracks: Vec::new(),
@@ -128,15 +135,36 @@ impl<'a> Roles<'a> {
         );
     }
 
-    /// Adds the styles and underlines of decorations that touch `visible`.
-    pub(super) fn add_layers(&mut self, layers: &[&'a Layer], text: &Text, visible: Span) {
+    /// Adds the styles, row styles and underlines of decorations that touch `visible`.
+    pub(super) fn add_layers(
+        &mut self,
+        layers: &[&'a Layer],
+        text: &Text,
+        visible: Span,
+        decor: Decor<'_>,
+    ) {
+        let is_shown = |item: &&Item| {
+            let fold = decor.fold_over(item.at.q0);
+            fold.is_none_or(|fold| item.at.q1 > fold.q1 + 1)
+        };
+        for layer in decor.layers(&[Kind::RowStyle]) {
+            let lines = Span::new(text.line_start(text.line_of(visible.q0)), visible.q1);
+            let items = layer.touching(lines).filter(|it| it.kind == Kind::RowStyle);
+            for item in items.filter(is_shown) {
+                let Span { q0, q1 } = item.at;
+                let end = text.line_end(q1.saturating_sub(1).max(q0));
+                let role = self.looks.over(self.plain, Virtual::of(layer, item).style);
+                let at = Span::new(text.line_start(text.line_of(q0)), end);
+                self.rows.push((at, self.looks.over(role, SHADED_ROW)));
+            }
+        }
         let mut underlines = [const { Vec::new() }; Severity::Error as usize + 1];
         for &layer in layers {
             let mut spans = Vec::new();
             for item in layer.touching(visible) {
                 match item.kind {
-                    Kind::Style => spans.push((item.at, item.style)),
-                    Kind::Diagnostic(severity) => {
+                    Kind::Style if is_shown(&item) => spans.push((item.at, item.style)),
+                    Kind::Diagnostic(severity) if is_shown(&item) => {
                         underlines[severity as usize].push((underlined(text, item.at), 0));
                     }
                     _ => {}
@@ -161,6 +189,14 @@ impl<'a> Roles<'a> {
     }
 
     pub(super) fn start_row(&mut self, buffer: &Buffer, row: Span) {
+        let style = self
+            .rows
+            .iter()
+            .rfind(|(at, _)| (at.q0..=at.q1).contains(&row.q0));
+        let base = style.map_or(self.plain, |(_, role)| *role);
+        if std::mem::replace(&mut self.base, base) != base {
+            self.current_end = 0;
+        }
         self.notes.clear();
         for (_, _, layer) in buffer.layers() {
             self.current_end = 0;
@@ -196,6 +232,20 @@ impl<'a> Roles<'a> {
         }
     }
 
+    /// Returns the role below inline text at a position, which is selected if both sides are.
+    pub(super) fn between(&self, q: u64) -> Role {
+        let Marks {
+            dot, selections, ..
+        } = self.marks;
+        let next = selections.get(selections.partition_point(|it| it.span().q1 <= q));
+        let mut spans = next.map(|it| it.span()).into_iter().chain([dot]);
+        let mark = match spans.any(|at| at.q0 < q && q < at.q1) {
+            true => Mark::Selected,
+            false => Mark::Plain,
+        };
+        Role { mark, ..self.base }
+    }
+
     fn mark(&self, run: &mut Run) -> Mark {
         if let Some(sweep) = self.marks.sweep.filter(|sweep| run.is_in(sweep.at)) {
             sweep.mark
@@ -214,7 +264,7 @@ impl<'a> Roles<'a> {
     }
 
     fn styled(&mut self, run: &mut Run) -> Role {
-        let (mut role, looks) = (self.plain, self.looks);
+        let (mut role, looks) = (self.base, self.looks);
         if let Some(printed) = &mut self.printed {
             while printed
                 .next_if(|(at, _)| at.is_empty() || at.q1 <= run.glyph.q0)

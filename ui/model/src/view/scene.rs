@@ -15,6 +15,7 @@ use super::file_row::Segment;
 use super::grid::Looks;
 use super::metrics::Options;
 use crate::layout::Screen;
+use crate::layout::wrap::Decor;
 use crate::theme::Mark;
 
 /// A sweep of the second or third button, as far as it has come.
@@ -84,6 +85,8 @@ pub(crate) struct Extras<'a> {
     /// The tag in the top row, if it is not the session's.
     pub(crate) top: Option<ViewId>,
     pub(crate) decorations: Option<&'a Store>,
+    /// The inline text, virtual lines and folds of each body.
+    pub(crate) decors: BTreeMap<ViewId, Decor<'a>>,
     /// The terminal view that shows the editor's cursor instead of its program's.
     pub(crate) copying: Option<ViewId>,
     /// The selections of the views that have several.

@@ -6,8 +6,7 @@ use apex_core::model::buffer::{Buffer, View};
 use apex_core::model::decoration::Layer;
 use apex_core::model::entry::BufferKind;
 use apex_core::model::term::{Term, mode};
-use apex_core::text::{Span, Text};
-use unicode_width::UnicodeWidthChar as _;
+use apex_core::text::Span;
 
 use super::expected::Extent;
 use super::grid::Grid;
@@ -15,9 +14,9 @@ use super::margins::{self, Line};
 use super::preferences::{Numbers, Preferences};
 use super::roles::{Marks, Roles};
 use super::scene::{Extras, Scene, Sweep, spans_of};
-use super::{guides, metrics};
+use super::{glyphs, guides, metrics};
 use crate::layout::Rect;
-use crate::layout::wrap::{Flow, Glyph, Row, Shown, Wrap};
+use crate::layout::wrap::{DecoratedRow, Flow, Glyph, Row, Shown};
 use crate::theme::{Mark, Role, Surface};
 
 /// Everything that the cells of a view depend on, apart from what the whole frame depends on.
@@ -34,6 +33,10 @@ pub(super) struct Key {
     pub(super) view: View,
     /// The column that it is scrolled to if its lines are cut.
     pub(super) left: u64,
+    /// The rows that it is scrolled past its origin.
+    pub(super) skip: usize,
+    /// The revision of its folds.
+    pub(super) folds: u64,
     pub(super) has_focus: bool,
     pub(super) is_copying: bool,
     pub(super) sweep: Option<Sweep>,
@@ -77,8 +80,8 @@ impl<'a> TextView<'a> {
             ..
         } = self.key;
         let (text, layers) = (self.buffer.text(), self.layers());
-        let origin = self.flow.row_start(text, view.origin);
-        let mut roles = self.roles(origin, &layers);
+        let top = self.flow.top(text, view.origin);
+        let mut roles = self.roles(top.start, &layers);
         grid.fill(gutter, roles.plain);
         grid.fill(area, roles.plain);
         let program = self
@@ -91,35 +94,27 @@ impl<'a> TextView<'a> {
         let (mut cursor, mut screen_y) = (None, None);
         let mut place = Rect { height: 1, ..area };
         let mut lines: Vec<Line> = Vec::with_capacity(area.height.into());
-        let mut is_continued = origin > 0 && text.char_at(origin - 1) != Some('\n');
-        let (mut end, mut last) = (origin, origin);
-        let preferences = self.preferences();
-        self.flow
-            .for_rows(text, origin, area.height.into(), &mut |row| {
-                roles.start_row(self.buffer, row.visible());
-                let rest = paint_row(grid, place, row, &mut roles);
-                guides::whitespace(grid, place, text, row, preferences.whitespace);
-                match lines.last_mut().filter(|_| is_continued) {
-                    Some(line) => line.rest = rest,
-                    None => lines.push(Line {
-                        start: row.start,
-                        is_cut: is_continued,
-                        y: place.y,
-                        rest,
-                    }),
-                }
-                is_continued = self.flow.wrap != Wrap::Off && newline(row).is_none();
-                if has_cursor && self.flow.shows(row, view.dot.q0) {
-                    let column = row.column_of(view.dot.q0).min(area.width.saturating_sub(1));
-                    cursor = Some((area.x + column, place.y));
-                }
-                if screen == Some(row.start) {
-                    screen_y = Some(place.y);
-                }
-                (end, last) = (row.end, last_position(row));
-                place.y += 1;
-            });
-        self.paint_margins(grid, &lines, &layers, Span::new(origin, last));
+        let mut end = top.start;
+        let (flow, preferences) = (self.flow, self.preferences());
+        flow.for_screen_rows(text, top, area.height, &mut |row, line| {
+            let at = place;
+            (end, place.y) = (row.end, place.y + 1);
+            if let Some(line) = line {
+                return glyphs::line(grid, at, line, flow);
+            }
+            roles.start_row(self.buffer, row.visible());
+            let rest = paint_row(grid, at, row, flow.left, &mut roles);
+            guides::whitespace(grid, at, text, row, preferences.whitespace);
+            margins::add_row(&mut lines, text, row, rest, roles.base);
+            if has_cursor && flow.shows(row, view.dot.q0) {
+                let column = row.column_of(view.dot.q0).min(area.width.saturating_sub(1));
+                cursor = Some((area.x + column, at.y));
+            }
+            if screen == Some(row.start) {
+                screen_y = Some(at.y);
+            }
+        });
+        self.paint_margins(grid, &lines, &layers);
         guides::rulers(grid, area, &preferences.rulers, self.flow.left);
         let at = screen_y
             .zip(program)
@@ -127,7 +122,7 @@ impl<'a> TextView<'a> {
         let at = at.filter(|(x, y)| area.contains(*x, *y));
         Painted {
             key: self.key,
-            shown: Span::new(origin, end),
+            shown: Span::new(top.start, end),
             free: free_cells(area, &lines),
             cursor: cursor.or(at),
             program_y: at.and(screen_y),
@@ -175,26 +170,33 @@ impl<'a> TextView<'a> {
             roles.add_path(metrics::file_name(self.buffer));
         }
         if !layers.is_empty() {
-            roles.add_layers(layers, text, lines_from(text, origin, key.area.height));
+            let (decor, height) = (self.flow.decor, key.area.height);
+            let end = match decor.hidden {
+                [] => text.line_start(text.line_of(origin) + u64::from(height)),
+                _ => self.flow.sight(text, origin, u64::MAX, height.into()).1,
+            };
+            roles.add_layers(layers, text, Span::new(origin, end), decor);
         }
         roles
     }
 
-    fn paint_margins(&self, grid: &mut Grid, lines: &[Line], layers: &[&Layer], visible: Span) {
+    fn paint_margins(&self, grid: &mut Grid, lines: &[Line], layers: &[&Layer]) {
         let (key, text) = (&self.key, self.buffer.text());
+        let Some(first) = lines.first() else { return };
         if key.gutter.width > 0 && matches!(key.id, ViewId::Body(_)) && self.term().is_none() {
             let current = key.has_focus.then(|| text.line_of(key.view.dot.q0) + 1);
             margins::numbers(
                 grid,
                 key.gutter,
                 lines,
-                text.line_of(visible.q0) + 1,
+                text.line_of(first.start) + 1,
                 current,
                 self.extras.options.preferences.numbers == Numbers::Relative,
             );
+            margins::fold_marks(grid, key.gutter, lines, text, self.flow.decor);
         }
-        if !layers.is_empty() {
-            margins::decorations(grid, key.gutter, lines, layers, visible);
+        if !layers.is_empty() || !self.flow.decor.hidden.is_empty() {
+            margins::decorations(grid, key.gutter, lines, layers);
         }
     }
 }
@@ -212,29 +214,25 @@ fn free_cells(area: Rect, lines: &[Line]) -> Rect {
         })
 }
 
-fn lines_from(text: &Text, origin: u64, count: u16) -> Span {
-    Span::new(
-        origin,
-        text.line_start(text.line_of(origin) + u64::from(count)),
-    )
-}
-
-/// Returns the last position that belongs to a row. Those past the text belong to its last row.
-const fn last_position(row: &Row) -> u64 {
-    if row.is_last {
-        u64::MAX
-    } else {
-        row.end.saturating_sub(1)
-    }
-}
-
 fn newline(row: &Row) -> Option<&Glyph> {
     let last = row.glyphs.last();
     last.filter(|glyph| glyph.shown == Shown::Newline)
 }
 
 /// Paints a row, and returns the cells after its text.
-fn paint_row(grid: &mut Grid, place: Rect, row: &Row, roles: &mut Roles<'_>) -> Rect {
+fn paint_row(
+    grid: &mut Grid,
+    place: Rect,
+    row: &DecoratedRow<'_>,
+    left: u64,
+    roles: &mut Roles<'_>,
+) -> Rect {
+    if roles.base != roles.plain {
+        grid.fill(place, roles.base);
+    }
+    for inlay in &row.inlays {
+        glyphs::inlay(grid, place, inlay, left, roles.between(inlay.q));
+    }
     // A terminal may be wider than its window.
     for glyph in row
         .glyphs
@@ -246,9 +244,9 @@ fn paint_row(grid: &mut Grid, place: Rect, row: &Row, roles: &mut Roles<'_>) -> 
             width: glyph.width,
             ..place
         };
-        put(grid, at, glyph, roles.of(glyph));
+        glyphs::put(grid, at, glyph, roles.of(glyph));
     }
-    let rest = place.indented(row.column_of(row.end));
+    let rest = place.indented(row.width());
     let newline = newline(row);
     let end = newline.map_or(row.end, |glyph| glyph.q);
     if roles.marks.has_cursor(end) && row.holds(end) {
@@ -256,7 +254,7 @@ fn paint_row(grid: &mut Grid, place: Rect, row: &Row, roles: &mut Roles<'_>) -> 
             rest.first_column(),
             Role {
                 mark: Mark::Selected,
-                ..roles.plain
+                ..roles.base
             },
         );
     }
@@ -264,28 +262,7 @@ fn paint_row(grid: &mut Grid, place: Rect, row: &Row, roles: &mut Roles<'_>) -> 
     if let Some(mark @ (Mark::Selected | Mark::Executing | Mark::Looking)) =
         newline.map(|glyph| roles.of(glyph).mark)
     {
-        grid.fill(
-            rest,
-            Role {
-                mark,
-                ..roles.plain
-            },
-        );
+        grid.fill(rest, Role { mark, ..roles.base });
     }
     rest
-}
-
-fn put(grid: &mut Grid, at: Rect, glyph: &Glyph, role: Role) {
-    match &glyph.shown {
-        // A wide character in a column of one cell would push the next column aside.
-        Shown::Char(c) if !c.is_ascii() && c.width().unwrap_or(1) > usize::from(glyph.width) => {
-            grid.words(at, "?", role);
-        }
-        Shown::Char(c) => grid.set(at, *c, role),
-        Shown::Cluster(cluster) => grid.set_cluster(at, cluster.clone(), role),
-        Shown::Tab => grid.fill(at, role),
-        Shown::Newline => {}
-        Shown::Spelled(text) => grid.words(at, text, role),
-        Shown::Byte(byte) => grid.words(at, &format!("\\x{byte:02X}"), role),
-    }
 }

@@ -28,7 +28,7 @@ pub(super) fn go(
             steps.next().unwrap_or((head, 0))
         })
     };
-    match motion {
+    let moved = match motion {
         Motion::Left => to(Target::Left),
         Motion::Right => to(Target::Right),
         Motion::WordLeft => to(Target::WordLeft),
@@ -41,7 +41,33 @@ pub(super) fn go(
         Motion::Down => by_rows(1),
         Motion::PageUp => by_rows(-page),
         Motion::PageDown => by_rows(page),
-    }
+    };
+    let is_forward = match motion {
+        // Like any jump, this opens the fold that it ends in.
+        Motion::End => return moved,
+        _ if flow.decor.hidden.is_empty() => return moved,
+        Motion::Right | Motion::WordRight | Motion::Down | Motion::PageDown => true,
+        _ => false,
+    };
+    moved.transform(|to| pass_fold(cx.text(), flow, to, is_forward, is_extending))
+}
+
+/// Moves a head that has entered a closed fold to the fold's other side.
+fn pass_fold(
+    text: &Text,
+    flow: Flow<'_>,
+    to: Selection,
+    is_forward: bool,
+    is_extending: bool,
+) -> Selection {
+    let head = match flow.decor.fold_over(to.head) {
+        None => return to,
+        Some(fold) if is_forward && (is_extending || fold.q1 < text.len()) => {
+            (fold.q1 + 1).min(text.len())
+        }
+        Some(fold) => text.align(fold.q0),
+    };
+    Selection::new(if is_extending { to.anchor } else { head }, head).with_goal(to.goal)
 }
 
 /// Returns the position `rows` below each head, with its goal column. From the first or last row,

@@ -350,7 +350,10 @@ fn corner(ws: &Workspace, view: ViewId, x: u16, y: u16) -> Option<Corner> {
     let (text, (flow, _)) = (cx.text(), ws.flow(view)?);
     let beyond = if flow.wrap != Wrap::Off || q == text.line_content(q).q1 {
         let pointed = flow.left + u64::from(x.saturating_sub(ws.geometry.text_area(view)?.x));
-        pointed.saturating_sub(flow.column_of(text, q))
+        let row = flow.row_of(text, q);
+        let after = row.inlays.iter().filter(|it| it.q == q && !it.leads);
+        let inlaid: u64 = after.map(|inlay| u64::from(inlay.width)).sum();
+        pointed.saturating_sub(flow.column_of(text, q) + inlaid)
     } else {
         0
     };
@@ -418,14 +421,19 @@ fn position(ws: &Workspace, view: ViewId, x: u16, y: u16) -> u64 {
         return 0;
     };
     let text = buffer.text();
-    let origin = flow.row_start(text, old.origin);
-    if y < area.y {
-        return text.align(origin);
-    }
-    let rows = flow.rows(text, origin, height.max(1).into());
-    let index = usize::from(y - area.y);
-    match rows.get(index) {
-        Some(row) => row.position_at(x.saturating_sub(area.x)),
-        None => rows.last().map_or(origin, |row| row.end),
-    }
+    let top = flow.top(text, old.origin);
+    let Some(index) = y.checked_sub(area.y) else {
+        return text.align(top.start);
+    };
+    let (mut passed, mut q) = (0, top.start);
+    // A virtual line stands for the row of text that it adjoins.
+    flow.for_screen_rows(text, top, height.min(index + 1), &mut |row, _| {
+        q = match passed == index {
+            true => row.position_at(x.saturating_sub(area.x)),
+            false if row.is_last => row.position_at(u16::MAX),
+            false => row.end,
+        };
+        passed += 1;
+    });
+    q
 }

@@ -6,7 +6,7 @@ use apex_core::text::Text;
 
 use crate::app::settings;
 use crate::app::workspace::Workspace;
-use crate::layout::wrap::{Flow, Wrap};
+use crate::layout::wrap::{Flow, Glyph, Wrap, virtual_glyphs};
 
 /// The columns that stay in view beside the cursor, so that it is never on the mark of a cut.
 const MARGIN: u16 = 5;
@@ -32,8 +32,14 @@ pub(crate) fn scroll(ws: &mut Workspace, view: ViewId, columns: i64) -> bool {
         return false;
     };
     let mut is_cut = false;
-    flow.for_rows(buffer.text(), shown.origin, height.into(), &mut |row| {
-        is_cut |= row.visible().q1 < row.end;
+    let (text, right) = (buffer.text(), flow.left + u64::from(flow.shape.width));
+    let is_beyond = |glyph: Glyph| u64::from(glyph.column + glyph.width) > right;
+    let top = flow.top(text, shown.origin);
+    flow.for_screen_rows(text, top, height, &mut |row, line| {
+        is_cut |= match line {
+            Some(line) => virtual_glyphs(line.text, flow.shape.tab).any(is_beyond),
+            None => row.visible().q1 < row.shown_end() || row.inlays.iter().any(|it| it.is_cut),
+        };
     });
     let (old, new) = (flow.left, flow.left.saturating_add_signed(columns));
     let is_moved = new < old || new > old && is_cut;

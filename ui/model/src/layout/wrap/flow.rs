@@ -1,9 +1,11 @@
-//! Walks and scrolls visual rows, which may be wrapped, indented, cut or elided.
+//! Walks and scrolls visual rows, which may be wrapped, indented, cut, elided or folded.
 
 use apex_core::model::term::Term;
 use apex_core::text::{Span, Text};
 use unicode_segmentation::UnicodeSegmentation as _;
 
+use super::decor::Decor;
+use super::decorated::DecoratedRow;
 use super::rows::{Glyph, Row, Shape, Shown, layout, segment_start};
 use super::screen;
 use super::unwrapped::{self, Line};
@@ -38,6 +40,7 @@ pub(crate) struct Flow<'a> {
     pub(crate) has_ellipsis: bool,
     /// The terminal whose text this is. Only its scrollback is wrapped here.
     pub(crate) term: Option<&'a Term>,
+    pub(crate) decor: Decor<'a>,
 }
 
 impl From<Shape> for Flow<'_> {
@@ -50,11 +53,16 @@ impl From<Shape> for Flow<'_> {
             elided: 0,
             has_ellipsis: true,
             term: None,
+            decor: Decor::default(),
         }
     }
 }
 
-impl Flow<'_> {
+impl<'a> Flow<'a> {
+    pub(crate) const fn decorated(self, decor: Decor<'a>) -> Self {
+        Self { decor, ..self }
+    }
+
     /// Returns the flow scrolled sideways to a column, unless its lines wrap.
     pub(crate) fn scrolled_to(self, left: u64) -> Self {
         let left = if self.wrap == Wrap::Off { left } else { 0 };
@@ -64,13 +72,13 @@ impl Flow<'_> {
     /// Returns the column of a position in its row, wherever the view is scrolled to.
     pub(crate) fn column_of(self, text: &Text, q: u64) -> u64 {
         if self.wrap == Wrap::Off {
-            return Line::at(text, q, self.shape).column_of(q);
+            return Line::at(text, q, self.shape, self.decor).column_of(q);
         }
         self.row_of(text, q).column_of(q).into()
     }
 
     /// Like [`Self::column_of`], given the position's row.
-    pub(crate) fn column_in(self, text: &Text, row: &Row, q: u64) -> u64 {
+    pub(crate) fn column_in(self, text: &Text, row: &DecoratedRow<'_>, q: u64) -> u64 {
         if self.wrap == Wrap::Off {
             return self.column_of(text, q);
         }
@@ -80,13 +88,15 @@ impl Flow<'_> {
     /// Returns the position nearest to a column of a row, wherever the view is scrolled to.
     pub(crate) fn position_in(self, text: &Text, row: &Row, column: u64) -> u64 {
         if self.wrap == Wrap::Off {
-            return Line::at(text, row.start, self.shape).position_at(column).0;
+            return Line::at(text, row.start, self.shape, self.decor)
+                .position_at(column)
+                .0;
         }
         row.position_at(column.try_into().unwrap_or(u16::MAX))
     }
 
     /// Lays out the row that holds `q`.
-    pub(crate) fn row_of(self, text: &Text, q: u64) -> Row {
+    pub(crate) fn row_of(self, text: &'a Text, q: u64) -> DecoratedRow<'a> {
         self.walk(text, self.row_start(text, q), true, &mut |_| false)
     }
 
@@ -103,7 +113,7 @@ impl Flow<'_> {
         self.for_rows(text, self.row_start(text, from), count, &mut |row| {
             let Span { q0, q1 } = row.visible();
             let q0 = q0.saturating_sub(CUT_CONTEXT_COUNT).max(row.start);
-            let q1 = (q1 + CUT_CONTEXT_COUNT).min(row.end);
+            let q1 = (q1 + CUT_CONTEXT_COUNT).min(row.shown_end());
             match spans.last_mut() {
                 Some(last) if last.q1 == q0 => last.q1 = q1,
                 _ => spans.push(Span::new(q0, q1)),
@@ -115,7 +125,7 @@ impl Flow<'_> {
     /// Lays out at least one and at most `count` rows. `from` must start a row.
     pub(crate) fn rows(self, text: &Text, from: u64, count: usize) -> Vec<Row> {
         let mut found = Vec::new();
-        self.for_rows(text, from, count, &mut |row| found.push(row.clone()));
+        self.for_rows(text, from, count, &mut |row| found.push(Row::clone(row)));
         found
     }
 
@@ -125,7 +135,7 @@ impl Flow<'_> {
         text: &Text,
         from: u64,
         mut count: usize,
-        show: &mut dyn FnMut(&Row),
+        show: &mut dyn FnMut(&DecoratedRow<'_>),
     ) {
         self.walk(text, from, true, &mut |row| {
             show(row);
@@ -135,7 +145,12 @@ impl Flow<'_> {
     }
 
     /// Visits rows for [`Self::column_in`] and [`Self::position_in`], until `visit` returns false.
-    pub(crate) fn rows_while(self, text: &Text, from: u64, visit: &mut dyn FnMut(&Row) -> bool) {
+    pub(crate) fn rows_while(
+        self,
+        text: &Text,
+        from: u64,
+        visit: &mut dyn FnMut(&DecoratedRow<'_>) -> bool,
+    ) {
         self.walk(text, from, self.wrap != Wrap::Off, visit);
     }
 
@@ -151,21 +166,16 @@ impl Flow<'_> {
         (last.holds(q), last.end)
     }
 
-    /// Returns how many rows are above the one that holds `q`, if it is in the `count` from `from`.
-    pub(crate) fn row_index(self, text: &Text, from: u64, q: u64, count: u16) -> Option<u16> {
-        let mut index = 0;
-        let last = self.walk(text, from, false, &mut |row| {
-            index += u16::from(!row.holds(q));
-            index < count && !row.holds(q)
-        });
-        (last.holds(q) && index < count).then_some(index)
-    }
-
     /// Returns the start of the row that holds `q`.
     pub(crate) fn row_start(self, text: &Text, q: u64) -> u64 {
+        self.bare_row_of(text, q).start
+    }
+
+    /// Returns the row that holds `q`, without its glyphs.
+    pub(super) fn bare_row_of(self, text: &'a Text, q: u64) -> DecoratedRow<'a> {
         let q = q.min(text.len());
         let from = self.segment_start(text, q);
-        self.walk(text, from, false, &mut |row| !row.holds(q)).start
+        self.walk(text, from, false, &mut |row| !row.holds(q))
     }
 
     /// Returns the start of the row `delta` rows below, or above if negative. Stops at both ends.
@@ -196,6 +206,7 @@ impl Flow<'_> {
 
     /// Returns the latest position at or before `q` from which rows can be visited.
     fn segment_start(self, text: &Text, q: u64) -> u64 {
+        let q = self.decor.shown(q);
         if self.wrap == Wrap::Off {
             return text.line_start(text.line_of(q));
         }
@@ -204,23 +215,20 @@ impl Flow<'_> {
     }
 
     /// Visits rows until `visit` returns false or the text ends. Returns the last one.
-    fn walk(
+    pub(super) fn walk(
         self,
-        text: &Text,
+        text: &'a Text,
         from: u64,
         keeps_glyphs: bool,
-        visit: &mut dyn FnMut(&Row) -> bool,
-    ) -> Row {
+        visit: &mut dyn FnMut(&DecoratedRow<'_>) -> bool,
+    ) -> DecoratedRow<'a> {
         if self.wrap == Wrap::Off {
             let left = keeps_glyphs.then_some(self.left);
-            return unwrapped::walk(text, from, self.shape, left, visit);
+            return unwrapped::walk(text, from, (self.shape, self.decor), left, visit);
         }
         let is_elided = from == 0 && (1..text.len()).contains(&self.elided.into());
-        let mut rows = layout(
-            text,
-            if is_elided { self.elided.into() } else { from },
-            self.shape,
-        );
+        let start = |q| layout(text, q, self.shape).decorated(text, self.decor);
+        let mut rows = start(if is_elided { self.elided.into() } else { from });
         rows.held = is_elided.then(|| Glyph {
             q: 0,
             count: self.elided.into(),
@@ -232,7 +240,7 @@ impl Flow<'_> {
                 Shown::Tab
             },
         });
-        let mut row = Row::default();
+        let mut row = DecoratedRow::default();
         let stop_at = self.term.map_or(u64::MAX, Term::screen);
         let mut is_continued =
             self.keeps_indent && from > 0 && text.char_at(from - 1) != Some('\n');
@@ -245,14 +253,23 @@ impl Flow<'_> {
             indent = is_continued.then(|| indent.unwrap_or_else(|| self.indent(text, rows.at())));
             rows.indent = indent.unwrap_or(0);
             let has_overflowed = rows.fill_row(&mut row);
+            std::mem::swap(&mut row.inlays, &mut rows.inlays);
             is_continued = self.keeps_indent && !rows.has_ended_line;
+            row.ends_line = rows.has_ended_line || row.is_last;
+            let fold = rows
+                .has_ended_line
+                .then(|| self.decor.fold_after(row.end - 1));
+            row.hide(fold.flatten(), text.len());
             if has_overflowed
                 && self.wrap == Wrap::Words
                 && let Some(end) = self.word_start(text, &row)
             {
                 row.end = end;
                 row.glyphs.retain(|glyph| glyph.q < end);
-                rows = layout(text, end, self.shape);
+                row.inlays.retain(|inlay| inlay.q < end);
+                rows = start(end);
+            } else if row.hidden.is_some() {
+                rows = start(row.end);
             }
             if !visit(&row) || row.is_last {
                 return row;
@@ -307,6 +324,7 @@ mod tests {
             elided: 0,
             has_ellipsis: true,
             term: None,
+            decor: Decor::default(),
         }
     }
 

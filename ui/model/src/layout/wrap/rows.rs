@@ -7,8 +7,12 @@ use apex_core::text::{Span, Text, cluster, escaped_byte};
 use unicode_segmentation::UnicodeSegmentation;
 use unicode_width::UnicodeWidthChar;
 
+use super::decor::{Decor, Inlay, width_of};
+
 /// Code points after which a line is broken whatever its width.
 pub const SEGMENT_COUNT: u64 = 1 << 14;
+/// The most cells of one inline text.
+const INLAY_WIDTH_MAX: u16 = 256;
 
 /// How a text is laid out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -193,6 +197,11 @@ pub(super) struct Rows<'t, I: Iterator<Item = &'t str>> {
     pub(super) indent: u16,
     /// Whether the last row ended its line.
     pub(super) has_ended_line: bool,
+    decor: Decor<'t>,
+    /// No inline text is left before this position.
+    inlay_at: u64,
+    /// The inline text of the last row.
+    pub(super) inlays: Vec<Inlay<'t>>,
 }
 
 /// Starts to lay out at a row start.
@@ -225,7 +234,20 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
             keeps_glyphs: true,
             indent: 0,
             has_ended_line: false,
+            decor: Decor::default(),
+            inlay_at: u64::MAX,
+            inlays: Vec::new(),
         }
+    }
+
+    /// Makes room for inline text from here on.
+    pub(super) fn decorated(mut self, text: &Text, decor: Decor<'t>) -> Self {
+        if decor.has_inlays {
+            let is_first = self.q == 1 && text.content_start() == 1;
+            self.inlay_at = decor.next_inlay(if is_first { 0 } else { self.q });
+            self.decor = decor;
+        }
+        self
     }
 
     /// Returns where the next cluster is.
@@ -243,6 +265,7 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
         row.start = start;
         row.is_last = false;
         row.glyphs.clear();
+        self.inlays.clear();
         if self.q == 0 && self.source.peek() == Some(BOM) {
             self.source.next();
             self.q = 1;
@@ -258,6 +281,8 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
                 if self.source.byte().is_none() {
                     // A full last row has a row after it, where typing goes on.
                     row.is_last = !is_full;
+                    let inlays = self.inlays_before(self.q, u64::MAX);
+                    self.place(inlays, column.into(), self.shape.width);
                     break;
                 }
                 if is_full && !self.source.is_at_newline() {
@@ -265,17 +290,14 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
                     break;
                 }
             }
-            let room = self.shape.width - column;
             let Some(mut glyph) = self.held.take().or_else(|| self.next_glyph(column)) else {
                 break;
             };
-            if glyph.width > room && column > self.indent {
+            if !self.fit(&mut glyph, column) {
                 self.held = Some(glyph);
                 break;
             }
-            glyph.column = column;
-            glyph.width = glyph.width.min(room);
-            column += glyph.width;
+            column = glyph.column + glyph.width;
             self.has_ended_line = glyph.shown == Shown::Newline;
             if self.keeps_glyphs {
                 row.glyphs.push(glyph);
@@ -286,6 +308,85 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
         }
         row.end = self.at();
         has_overflowed || self.held.is_some()
+    }
+
+    /// Puts a cluster and the inline text before it at a column, and cuts them to the row's width.
+    /// Returns false if they belong in the next row instead.
+    fn fit(&mut self, glyph: &mut Glyph, column: u16) -> bool {
+        let (width, end) = (self.shape.width, glyph.q + u64::from(glyph.count));
+        let inlays = self.inlays_before(glyph.q, end);
+        let is_moved_tab = glyph.shown == Shown::Tab && !inlays.is_empty();
+        let own = if is_moved_tab { 1 } else { glyph.width };
+        let is_too_wide = own + width_of(&inlays) > width - column;
+        if is_too_wide && column > self.indent && glyph.shown != Shown::Newline {
+            return false;
+        }
+        let limit = width.saturating_sub(own).max(column);
+        glyph.column = self.place(inlays, column.into(), limit);
+        if is_moved_tab {
+            glyph.width = self.tab_width(glyph.column);
+        }
+        glyph.width = glyph.width.min(width - glyph.column);
+        self.pass_inlays(end);
+        true
+    }
+
+    /// Returns the inline text that is left before `end`, for the cluster at `q`.
+    pub(super) fn inlays_before(&self, q: u64, end: u64) -> Vec<Inlay<'t>> {
+        if end <= self.inlay_at {
+            return Vec::new();
+        }
+        let mut inlays = self.decor.inlays(Span::new(self.inlay_at, end), q);
+        inlays.retain_mut(|inlay| {
+            let glyphs = virtual_glyphs(inlay.content.text, 1);
+            let ends = glyphs.map(|glyph| glyph.column + glyph.width);
+            let last = ends.take_while(|end| *end <= INLAY_WIDTH_MAX).last();
+            inlay.width = last.unwrap_or(0);
+            inlay.width > 0
+        });
+        inlays
+    }
+
+    pub(super) fn pass_inlays(&mut self, end: u64) {
+        if end > self.inlay_at {
+            self.inlay_at = self.decor.next_inlay(end);
+        }
+    }
+
+    /// Adds inlays to the row from column `x`, which may be left of it, and cuts them at `limit`.
+    /// Returns the column after them.
+    pub(super) fn place(&mut self, inlays: Vec<Inlay<'t>>, mut x: i32, limit: u16) -> u16 {
+        let cell = |x: i32| u16::try_from(x.max(0)).map_or(limit, |x| x.min(limit));
+        for inlay in inlays {
+            let end = x + i32::from(inlay.width);
+            if cell(x) < cell(end) {
+                self.inlays.push(Inlay {
+                    column: cell(x),
+                    width: cell(end) - cell(x),
+                    skipped: u16::try_from(-x).unwrap_or(0),
+                    is_cut: end > i32::from(limit),
+                    ..inlay
+                });
+            }
+            x = end;
+        }
+        cell(x)
+    }
+
+    /// Takes the next cluster and the inline text before it, as if that stood at a column.
+    pub(super) fn next_unit(&mut self, column: u16) -> Option<(Glyph, Vec<Inlay<'t>>)> {
+        let mut glyph = self.next_glyph(column)?;
+        let inlays = self.inlays_before(glyph.q, self.q);
+        self.pass_inlays(self.q);
+        if glyph.shown == Shown::Tab {
+            glyph.width = self.tab_width(column + width_of(&inlays));
+        }
+        Some((glyph, inlays))
+    }
+
+    fn tab_width(&self, column: u16) -> u16 {
+        let Shape { width, tab, .. } = self.shape;
+        (tab - column % tab).min(width - column)
     }
 
     /// Passes the clusters of one line that end by position `end` and fit in `width` cells. Returns
@@ -299,10 +400,9 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
             if self.take_ascii(&mut Row::default(), &mut column, limit) {
                 continue;
             }
-            match self.next_glyph(column) {
-                Some(glyph) if self.q <= end && glyph.width <= width - column => {
-                    column += glyph.width;
-                }
+            let unit = self.next_unit(column);
+            match unit.map(|(glyph, inlays)| glyph.width + width_of(&inlays)) {
+                Some(cells) if self.q <= end && cells <= width - column => column += cells,
                 _ => return (q, column),
             }
         }
@@ -310,13 +410,14 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
     }
 
     /// Takes printable ASCII characters that stand alone, up to the column `limit` or the end of
-    /// the segment or of the piece. Returns whether there were any.
+    /// the segment or of the piece, or up to inline text. Returns whether there were any.
     pub(super) fn take_ascii(&mut self, row: &mut Row, column: &mut u16, limit: u16) -> bool {
         if self.source.byte().is_none() {
             return false;
         }
         let room = usize::from(limit - *column);
-        let room = room.min(usize::try_from(self.break_at - self.q).unwrap_or(usize::MAX));
+        let plain_count = self.break_at.min(self.inlay_at).saturating_sub(self.q);
+        let room = room.min(usize::try_from(plain_count).unwrap_or(usize::MAX));
         let bytes = &self.source.piece.as_bytes()[self.source.at..];
         let is_plain = |byte: &u8| matches!(byte, b' '..=b'~');
         let run = bytes
@@ -353,7 +454,7 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
     }
 
     /// Takes the next cluster, as if it stood at a column.
-    pub(super) fn next_glyph(&mut self, column: u16) -> Option<Glyph> {
+    fn next_glyph(&mut self, column: u16) -> Option<Glyph> {
         let q = self.q;
         let (mut first, mut count) = (self.source.next()?, 1);
         if first == '\r' && self.source.byte() == Some(b'\n') {
@@ -368,13 +469,7 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
                 self.break_at = self.q + self.shape.segment_count();
                 (0, Shown::Newline)
             }
-            '\t' => {
-                let tab = self.shape.tab;
-                (
-                    (tab - column % tab).min(self.shape.width - column),
-                    Shown::Tab,
-                )
-            }
+            '\t' => (self.tab_width(column), Shown::Tab),
             // A terminal has no raw bytes, so there this is a character.
             _ if self.shape.is_of_cells && escaped_byte(first).is_some() => {
                 return Some(self.gather(first, q));
@@ -435,6 +530,21 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
             shown,
         }
     }
+}
+
+/// Returns the glyphs of one line of virtual text, with a tab stop every `tab` cells.
+pub(crate) fn virtual_glyphs(line: &str, tab: u16) -> impl Iterator<Item = Glyph> {
+    let shape = Shape {
+        width: u16::MAX,
+        tab,
+        is_of_cells: false,
+    };
+    let (mut rows, mut next) = (Rows::unbroken(std::iter::once(line), 0, shape), 0);
+    std::iter::from_fn(move || {
+        let (column, glyph) = (next, rows.next_glyph(next)?);
+        next = column.checked_add(glyph.width)?;
+        Some(Glyph { column, ..glyph })
+    })
 }
 
 /// Returns a line with its control characters and raw bytes spelled out as in a body.

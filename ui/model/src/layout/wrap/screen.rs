@@ -10,23 +10,26 @@ use apex_core::model::entry::TermLine;
 use apex_core::model::term::Term;
 use apex_core::text::cluster;
 
+use super::decorated::DecoratedRow;
 use super::rows::{Glyph, Row, Shown};
 
 /// Visits the rows from the one that holds `from`, until `visit` returns false. Returns the last.
-pub(super) fn walk(term: &Term, from: u64, visit: &mut dyn FnMut(&Row) -> bool) -> Row {
-    let mut row = Row {
-        end: term.screen(),
-        ..Row::default()
-    };
+pub(super) fn walk(
+    term: &Term,
+    from: u64,
+    visit: &mut dyn FnMut(&DecoratedRow<'_>) -> bool,
+) -> DecoratedRow<'static> {
+    let mut row = DecoratedRow::after(term.screen());
     for line in &term.rows {
         advance(&mut row, line);
+        row.ends_line = !line.is_wrapped;
         if row.end > from && !visit(&row) {
             return row;
         }
     }
     // As in any text, the position after the last newline has a row.
     row.glyphs.clear();
-    (row.start, row.is_last) = (row.end, true);
+    (row.start, row.is_last, row.ends_line) = (row.end, true, true);
     visit(&row);
     row
 }

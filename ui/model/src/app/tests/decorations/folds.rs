@@ -1,0 +1,217 @@
+//! Folding, and the rule that hidden text never changes unseen.
+
+use super::*;
+use crate::theme::Mark;
+
+const SOURCE: &str = "|top\nfn a {\n  if b {\n    one\n  }\n}\nlast\n";
+const OUTER: &str = "fn a {\n  if b {\n    one\n  }\n}";
+const INNER: &str = "if b {\n    one\n  }";
+const CLOSED: [&str; 4] = ["   1 top", "   2▸fn a {  … 4 lines", "   7 last", "   8"];
+
+impl Rig {
+    fn foldable() -> Self {
+        let mut rig = Self::new(SOURCE);
+        rig.decorate(&[(Kind::Foldable, OUTER, ""), (Kind::Foldable, INNER, "")]);
+        rig
+    }
+
+    /// Returns a session with the outer fold closed and the cursor at the start of its header.
+    fn folded() -> Self {
+        let mut rig = Self::foldable();
+        rig.keys("Down Alt-Shift-H");
+        assert_eq!(rig.rows(), CLOSED);
+        rig
+    }
+
+    /// Returns the text of each closed fold.
+    pub(super) fn hidden(&self) -> Vec<String> {
+        let hidden = self.ws().decor(self.view).hidden.iter();
+        hidden.map(|at| self.text().slice(*at)).collect()
+    }
+
+    /// Edits the buffer as another author.
+    pub(super) fn propose(&mut self, at: Span, text: &str) {
+        let (buffer, target, _) = self.ws().text(self.view).unwrap();
+        let (base, splices) = (target.version(), vec![Splice::new(at, text)]);
+        self.world.propose(vec![Change::Edit {
+            buffer,
+            base,
+            splices,
+        }]);
+    }
+}
+
+#[test]
+fn folding_again_closes_the_parent_and_unfolding_opens_one_level() {
+    let mut rig = Rig::foldable();
+    rig.keys("Down Down Down Alt-H f Left");
+    assert_eq!(
+        rig.rows()[1..4],
+        ["   2▾fn a {", "   3▸  if b {  … 2 lines", "   6 }"]
+    );
+    assert_eq!(rig.cursor(), Some((8, 2)));
+    rig.keys("Alt-H f Left");
+    assert_eq!(rig.rows(), CLOSED);
+    rig.keys("Alt-H f Right");
+    assert_eq!(rig.hidden(), ["\n    one\n  }"]);
+    rig.keys("Alt-H f u");
+    assert!(rig.hidden().is_empty());
+    rig.keys("Alt-H f a");
+    assert_eq!(rig.rows(), CLOSED);
+    rig.resize(80, 10);
+    rig.keys("Up Alt-Shift-H");
+    assert!(rig.world.status(0).starts_with("nothing to fold here"));
+}
+
+#[test]
+fn motions_pass_a_fold_without_opening_it() {
+    let mut rig = Rig::folded();
+    for (keys, cursor) in [
+        ("Down", (0, 2)),
+        ("Left", (6, 1)),
+        ("Right", (0, 2)),
+        ("Ctrl-Left", (6, 1)),
+        ("Ctrl-Right", (0, 2)),
+        ("Up Up", (0, 0)),
+        ("Alt-A Left", (0, 0)),
+    ] {
+        rig.keys(keys);
+        assert_eq!(rig.rows(), CLOSED, "{keys}");
+        assert_eq!(rig.cursor(), Some(cursor), "{keys}");
+    }
+}
+
+#[test]
+fn a_fold_at_the_end_of_the_text_keeps_the_cursor_in_its_header() {
+    let mut rig = Rig::new("|a {\r\nb\r\n}");
+    rig.decorate(&[(Kind::Foldable, "{\r\nb\r\n}", "")]);
+    rig.keys("Alt-Shift-H Down Right Down");
+    rig.click(15, 5);
+    assert_eq!(rig.shown(), "a {|\r\nb\r\n}");
+    rig.keys("Alt-A");
+    assert_eq!(rig.rows(), ["   1▸a {  … 2 lines"]);
+    rig.keys("Ctrl-End");
+    assert_eq!(rig.cursor(), Some((1, 2)));
+}
+
+#[test]
+fn the_mark_and_the_placeholder_can_be_clicked() {
+    let mut rig = Rig::foldable();
+    for x in [-1, 10] {
+        rig.click(-1, 1);
+        assert_eq!(rig.rows(), CLOSED);
+        rig.click(x, 1);
+        assert!(rig.hidden().is_empty());
+    }
+    assert_eq!(rig.shown(), SOURCE);
+}
+
+#[test]
+fn whatever_touches_hidden_text_or_leads_into_it_opens_the_fold() {
+    for script in [
+        "key End\nkey Delete",
+        "key End\nkey Enter",
+        "key Right\nkey Enter",
+        "key Down\nkey Backspace",
+        "key Down\nkey Ctrl-W",
+        "key Down\nkey Ctrl-Up",
+        "key Up\nkey Ctrl-Down",
+        "key Ctrl-Down",
+        "key Ctrl-X",
+        "key Ctrl-Enter",
+        "key Ctrl-Shift-K",
+        "key Alt-H\nkey Down",
+        "key Alt-A\nkey Tab",
+        "key End\nkey Ctrl-]",
+        "key Ctrl-F\ntype one",
+        "key Ctrl-G\ntype 4\nkey Enter",
+        "key Alt-X\ntype Edit ,s/one/two/\nkey Enter",
+    ] {
+        let mut rig = Rig::folded();
+        rig.act(script);
+        assert!(rig.hidden().is_empty(), "{script}\n{}", rig.screen());
+    }
+}
+
+#[test]
+fn replace_undo_and_other_authors_open_the_fold() {
+    let mut rig = Rig::folded();
+    rig.act("key Up\nkey Ctrl-R\ntype o\nkey Enter\ntype 0\nkey Enter");
+    assert_eq!(rig.hidden().len(), 1);
+    rig.act("type a");
+    assert!(rig.screen().contains("0ne"), "{}", rig.screen());
+    rig.keys("Alt-H f a Ctrl-Z");
+    assert!(rig.screen().contains("one"), "{}", rig.screen());
+    rig.keys("Alt-H f a");
+    rig.propose(rig.text().find("one", 0).unwrap(), "two");
+    assert!(rig.screen().contains("two"), "{}", rig.screen());
+}
+
+#[test]
+fn deleting_a_selected_fold_says_so_and_folds_nothing_else() {
+    let mut rig = Rig::folded();
+    rig.keys("Shift-Down Backspace");
+    assert_eq!(rig.world.status(0), "the edit included 4 folded lines");
+    assert_eq!(rig.rows(), ["   1 top", "   2 last", "   3"]);
+    rig.keys("Ctrl-Z");
+    assert!(rig.hidden().is_empty());
+}
+
+#[test]
+fn a_fold_outlasts_nearby_edits_its_layer_and_a_takeover() {
+    let mut rig = Rig::folded();
+    let hidden = rig.hidden();
+    rig.act("key Enter\ntype pub \nkey End\ntype x\nkey Down\nkey Enter");
+    rig.propose(Span::at(0), "new\n");
+    rig.send(Vec::new());
+    assert_eq!(rig.hidden(), hidden);
+    rig.world.join(80, 24, Takeover::Transfer);
+    rig.keys("F2");
+    assert_eq!(rig.hidden(), hidden);
+    rig.keys("Alt-H f u");
+    assert!(rig.hidden().is_empty());
+}
+
+#[test]
+fn a_range_starts_folded_once_and_never_around_the_cursor() {
+    let mut rig = Rig::new(SOURCE);
+    rig.decorate(&[(Kind::Folded, OUTER, "")]);
+    assert_eq!(rig.rows(), CLOSED);
+    rig.act("key Down\nkey Alt-Shift-H\nkey Up\ntype more\\n");
+    rig.send(Vec::new());
+    rig.decorate(&[(Kind::Folded, &OUTER[3..], "")]);
+    assert!(rig.hidden().is_empty());
+    rig.keys("Down Down Down");
+    rig.decorate(&[(Kind::Folded, INNER, "")]);
+    assert!(rig.hidden().is_empty());
+}
+
+#[test]
+fn a_line_that_ends_one_range_and_starts_another_stays_visible() {
+    let mut rig = Rig::new("|if {\na\n} else {\nb\n}\n");
+    rig.decorate(&[(Kind::Folded, "{\na\n}", ""), (Kind::Folded, "{\nb\n}", "")]);
+    let rows = ["   1▸if {  … 1 line", "   3▸} else {  … 2 lines", "   6"];
+    assert_eq!(rig.rows(), rows);
+}
+
+#[test]
+fn a_header_shows_hidden_signs_and_the_lines_after_a_long_fold_are_decorated() {
+    let block = format!("a {{\n{}bad\n}}", "x\n".repeat(500));
+    let mut rig = Rig::new(&format!("|{block}\nlast last"));
+    rig.decorate(&[
+        (Kind::Folded, &block, ""),
+        (Kind::Diagnostic(Severity::Error), "bad", "why"),
+        (Kind::LineBelow, "|bad", "hidden too"),
+        (Kind::Style, "last", ""),
+    ]);
+    assert_eq!(rig.rows(), ["●  1▸a {  … 502 lines", " 504 last last"]);
+    assert_eq!(rig.styles(0, 1), "tool");
+    rig.act("key Ctrl-F\ntype last");
+    let (grid, area) = (rig.world.uis[0].app.grid(), rig.area());
+    let second = grid.row(area.y + 1)[usize::from(area.x + 5)];
+    assert!(
+        matches!(second.role.mark, Mark::Noted(_)),
+        "{}",
+        rig.screen()
+    );
+}

@@ -1,0 +1,168 @@
+//! The decorations that change a view's rows: inline text, virtual lines and closed folds.
+//!
+//! Every query is a binary search, so a row costs the same in a layer of any size.
+
+use apex_core::ids::{BufferId, Version};
+use apex_core::model::decoration::{Item, Kind, Layer};
+use apex_core::replica::node::decorations::Store;
+use apex_core::text::Span;
+
+use crate::layout::folds::hides;
+
+/// The most items that one search for inline text reads in a layer.
+const SEARCH_COUNT_MAX: usize = 64;
+/// The most inline texts before one character.
+const INLAY_COUNT_MAX: usize = 8;
+
+/// The decorations of one view, at the current version of its buffer.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Decor<'a> {
+    source: Option<(&'a Store, BufferId, Version)>,
+    pub(crate) has_inlays: bool,
+    pub(crate) has_lines: bool,
+    /// The text of the closed folds, sorted and disjoint. See [`hides`].
+    pub(crate) hidden: &'a [Span],
+    /// Changes when a fold is closed or opened.
+    pub(crate) revision: u64,
+    /// The `skip` of the view's top.
+    pub(crate) skip: usize,
+}
+
+/// Text that is shown but is not in the buffer.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Virtual<'a> {
+    pub(crate) text: &'a str,
+    pub(crate) style: &'a str,
+}
+
+/// Virtual text inside a row.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Inlay<'a> {
+    pub(crate) content: Virtual<'a>,
+    /// The position of the cluster after it.
+    pub(crate) q: u64,
+    /// Whether it belongs to that cluster, so that a cursor comes after it.
+    pub(crate) leads: bool,
+    pub(crate) column: u16,
+    pub(crate) width: u16,
+    /// The cells that are cut off at its start.
+    pub(crate) skipped: u16,
+    /// Whether any are cut off at its end.
+    pub(crate) is_cut: bool,
+}
+
+impl<'a> Decor<'a> {
+    pub(crate) fn new(store: &'a Store, buffer: BufferId, version: Version) -> Self {
+        let decor = Self {
+            source: Some((store, buffer, version)),
+            ..Self::default()
+        };
+        let has = |kinds| decor.layers(kinds).next().is_some();
+        Self {
+            has_inlays: has(&[Kind::Inline][..]),
+            has_lines: has(&[Kind::LineAbove, Kind::LineBelow][..]),
+            ..decor
+        }
+    }
+
+    /// Returns the layers that may have items of these kinds.
+    pub(crate) fn layers(self, kinds: &'a [Kind]) -> impl Iterator<Item = &'a Layer> + use<'a> {
+        let of_source = move |(store, buffer, version): (&'a Store, BufferId, Version)| {
+            let layers = store.layers_with(buffer, kinds);
+            layers.filter(move |layer| layer.version() == version)
+        };
+        self.source.into_iter().flat_map(of_source)
+    }
+
+    /// Returns the layers that may have foldable ranges.
+    pub(crate) fn fold_layers(self) -> Vec<&'a Layer> {
+        self.layers(&[Kind::Foldable, Kind::Folded]).collect()
+    }
+
+    /// Returns the closed fold after the line feed at `q`.
+    pub(crate) fn fold_after(self, q: u64) -> Option<Span> {
+        let index = self.hidden.binary_search_by_key(&q, |fold| fold.q0);
+        Some(self.hidden[index.ok()?])
+    }
+
+    /// Returns the closed fold that hides a position.
+    pub(crate) fn fold_over(self, q: u64) -> Option<Span> {
+        let next = self.hidden.partition_point(|fold| fold.q1 < q);
+        self.hidden.get(next).copied().filter(|at| hides(*at, q))
+    }
+
+    /// Returns a position, or if it is hidden the end of the line that stands for it.
+    pub(super) fn shown(self, q: u64) -> u64 {
+        self.fold_over(q).map_or(q, |fold| fold.q0)
+    }
+
+    /// Returns a position such that no inline text lies between `from` and it. To bound the search,
+    /// that may be a position without any.
+    pub(super) fn next_inlay(self, from: u64) -> u64 {
+        if !self.has_inlays {
+            return u64::MAX;
+        }
+        let next = |layer: &Layer| {
+            let mut items = layer.starting_from(from).iter().zip(1..);
+            let found =
+                items.find(|(item, count)| item.kind == Kind::Inline || *count == SEARCH_COUNT_MAX);
+            Some(found?.0.at.q0)
+        };
+        let all = self.layers(&[Kind::Inline]).filter_map(next);
+        all.min().unwrap_or(u64::MAX)
+    }
+
+    /// Returns the inline text in a span, in order, for the cluster at `q`. It has no cells yet.
+    pub(super) fn inlays(self, within: Span, q: u64) -> Vec<Inlay<'a>> {
+        let inlay = |(item, content): (&Item, Virtual<'a>)| Inlay {
+            content,
+            q,
+            leads: !item.at.is_empty(),
+            column: 0,
+            width: 0,
+            skipped: 0,
+            is_cut: false,
+        };
+        let found = self.texts(&[Kind::Inline], within).take(INLAY_COUNT_MAX);
+        let mut inlays: Vec<_> = found.map(inlay).collect();
+        inlays.sort_by_key(|inlay| inlay.leads);
+        inlays
+    }
+
+    pub(super) fn lines_above(self, line: Span) -> Vec<Virtual<'a>> {
+        let found = self.texts(&[Kind::LineAbove], line);
+        found.map(|(_, content)| content).collect()
+    }
+
+    pub(super) fn lines_below(self, line: Span) -> Vec<Virtual<'a>> {
+        let found = self.texts(&[Kind::LineBelow], line);
+        found.map(|(_, content)| content).collect()
+    }
+
+    fn texts(
+        self,
+        kinds: &'a [Kind],
+        within: Span,
+    ) -> impl Iterator<Item = (&'a Item, Virtual<'a>)> + use<'a> {
+        self.layers(kinds).flat_map(move |layer| {
+            let items = layer.starting_in(within).iter();
+            let wanted = items.filter(move |item| kinds.contains(&item.kind));
+            wanted.map(move |item| (item, Virtual::of(layer, item)))
+        })
+    }
+}
+
+impl<'a> Virtual<'a> {
+    /// Returns the first line of an item's text, with its style.
+    pub(crate) fn of(layer: &'a Layer, item: &'a Item) -> Self {
+        Self {
+            text: item.text.lines().next().unwrap_or_default(),
+            style: layer.styles().get(item.style).map_or("", String::as_str),
+        }
+    }
+}
+
+/// Returns the cells that inlays take together.
+pub(super) fn width_of(inlays: &[Inlay<'_>]) -> u16 {
+    inlays.iter().map(|inlay| inlay.width).sum()
+}

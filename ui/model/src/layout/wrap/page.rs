@@ -1,0 +1,144 @@
+//! The rows of a view's screen: those of its text, with virtual lines between them.
+//!
+//! A row of text and the virtual lines next to it form a block. A block can be taller than the
+//! view, so a position in the text does not say where the view is scrolled to; a [`Top`] does.
+
+use apex_core::text::{Span, Text};
+
+use super::decor::Virtual;
+use super::decorated::DecoratedRow;
+use super::flow::Flow;
+
+/// A screen row, such as the first of a view.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Top {
+    /// The start of its block's text.
+    pub(crate) start: u64,
+    /// The rows of that block that are above it.
+    pub(crate) skip: usize,
+}
+
+/// Visits a row of text, or a virtual line together with the row that it adjoins.
+type Visit<'v> = &'v mut dyn FnMut(&DecoratedRow<'_>, Option<Virtual<'_>>);
+
+#[derive(Default)]
+struct Block<'a> {
+    above: Vec<Virtual<'a>>,
+    below: Vec<Virtual<'a>>,
+}
+
+impl Block<'_> {
+    const fn height(&self) -> usize {
+        self.above.len() + 1 + self.below.len()
+    }
+}
+
+impl<'a> Flow<'a> {
+    /// Returns the first screen row of the view, given its origin.
+    pub(crate) fn top(self, text: &'a Text, origin: u64) -> Top {
+        let row = self.bare_row_of(text, origin);
+        let skip = self.decor.skip.min(self.block(text, &row).height() - 1);
+        let start = row.start;
+        Top { start, skip }
+    }
+
+    /// Returns the screen row that holds `q`.
+    pub(crate) fn top_of(self, text: &'a Text, q: u64) -> Top {
+        let row = self.bare_row_of(text, q);
+        let (start, skip) = (row.start, self.block(text, &row).above.len());
+        Top { start, skip }
+    }
+
+    /// Visits at least one and at most `count` screen rows.
+    pub(crate) fn for_screen_rows(self, text: &'a Text, top: Top, count: u16, visit: Visit<'_>) {
+        let (mut skip, mut count) = (top.skip, usize::from(count.max(1)));
+        self.walk(text, top.start, true, &mut |row| {
+            let Block { above, below } = self.block(text, row);
+            let lines = above.into_iter().map(Some).chain([None]);
+            let lines = lines.chain(below.into_iter().map(Some));
+            for line in lines.skip(std::mem::take(&mut skip)).take(count) {
+                visit(row, line);
+                count -= 1;
+            }
+            count > 0
+        });
+    }
+
+    /// Reads a view's screen row, given the view's origin. Returns `None` if it is a virtual line
+    /// or is below the text.
+    pub(crate) fn read_row<T>(
+        self,
+        text: &'a Text,
+        (origin, index): (u64, u16),
+        read: impl Fn(&DecoratedRow<'_>) -> T,
+    ) -> Option<T> {
+        let (top, mut passed, mut found) = (self.top(text, origin), 0, None);
+        self.for_screen_rows(text, top, index + 1, &mut |row, line| {
+            if passed == index && line.is_none() {
+                found = Some(read(row));
+            }
+            passed += 1;
+        });
+        found
+    }
+
+    /// Returns the index of the screen row that holds `q`, if it is one of the first `count`.
+    pub(crate) fn screen_index(self, text: &'a Text, top: Top, q: u64, count: u16) -> Option<u16> {
+        let (mut passed, mut found) = (0, None);
+        self.walk(text, top.start, false, &mut |row| {
+            let block = self.block(text, row);
+            found = row.holds(q).then_some(passed + block.above.len());
+            passed += block.height();
+            found.is_none() && passed < top.skip + usize::from(count)
+        });
+        let index = u16::try_from(found?.checked_sub(top.skip)?).ok()?;
+        (index < count).then_some(index)
+    }
+
+    /// Returns the screen row `delta` rows below, or above if negative. Stops at both ends.
+    pub(crate) fn scroll_screen(self, text: &'a Text, from: Top, delta: i64) -> Top {
+        // Each block has a row, so the target is not above this one.
+        let start = self.scroll(text, from.start, delta.min(0));
+        if delta <= 0 && !self.decor.has_lines {
+            return Top { start, skip: 0 };
+        }
+        let mut distance = from.skip;
+        if start < from.start {
+            self.walk(text, start, false, &mut |row| {
+                distance += self.block(text, row).height();
+                row.end < from.start
+            });
+        }
+        let mut rest = distance.saturating_add_signed(delta.try_into().unwrap_or_default());
+        let mut skip = 0;
+        let last = self.walk(text, start, false, &mut |row| {
+            let height = self.block(text, row).height();
+            let is_passed = rest >= height;
+            (skip, rest) = (rest.min(height - 1), rest.saturating_sub(height));
+            is_passed
+        });
+        let start = last.start;
+        Top { start, skip }
+    }
+
+    fn block(self, text: &Text, row: &DecoratedRow<'_>) -> Block<'a> {
+        let mut block = Block::default();
+        if !self.decor.has_lines {
+            return block;
+        }
+        let starts_line = row.start == 0 || text.char_at(row.start - 1) == Some('\n');
+        let line = match (starts_line, row.ends_line) {
+            (false, false) => return block,
+            (true, true) => Span::new(row.start, row.limit()),
+            (true, false) => Span::new(row.start, text.line_end(row.start) + 1),
+            (false, true) => Span::new(text.line_start(text.line_of(row.start)), row.limit()),
+        };
+        if starts_line {
+            block.above = self.decor.lines_above(line);
+        }
+        if row.ends_line {
+            block.below = self.decor.lines_below(line);
+        }
+        block
+    }
+}
