@@ -95,12 +95,18 @@ impl Rows {
             ws.info("the row that you clicked is gone");
             return None;
         };
-        // The second half of a double click would undo the first, or take the focus back.
-        let is_double = self.last_click.take().is_some_and(|last| {
-            (last.view, last.row.get(ws.node())) == (view, at)
-                && click.time < last.time.after(DOUBLE_CLICK_MS)
+        // The second half of a double click would undo the first, or hit a row that has moved
+        // under the pointer. Only an expander takes quick clicks.
+        let is_second = self.last_click.take().is_some_and(|last| {
+            let is_same_row = (last.view, last.row.get(ws.node())) == (view, at);
+            let is_repeat = if is_same_row {
+                !click.is_on_expander
+            } else {
+                last.cell == click.cell
+            };
+            is_repeat && click.time < last.time.after(DOUBLE_CLICK_MS)
         });
-        if is_double && !click.is_on_expander {
+        if is_second {
             return None;
         }
         let row = panel::row_at(text(ws, view)?, at.q0)?;
@@ -246,8 +252,7 @@ fn leave(ws: &mut Workspace) {
 fn follow(ws: &mut Workspace, view: ViewId, before: Option<&Shown>) -> Option<Shown> {
     let height = u64::from(ws.geometry.text_area(view)?.height);
     let (_, buffer, shown) = ws.text(view)?;
-    let (version, dot) = (buffer.version(), shown.dot.q0);
-    let (text, row) = current(ws, view)?;
+    let (version, (text, row)) = (buffer.version(), current(ws, view)?);
     let must_reveal = before.is_none_or(|before| {
         panel::row_at(text, before.dot.get(ws.node())) != Some(row)
             || before.is_current_visible && before.version != version
@@ -255,13 +260,16 @@ fn follow(ws: &mut Workspace, view: ViewId, before: Option<&Shown>) -> Option<Sh
     let last_page = panel::row_count(text).saturating_sub(height);
     let mut first = text.line_of(shown.origin).min(last_page);
     if must_reveal && !(first..first + height).contains(&row) {
-        first = row.saturating_sub(height / 2).min(last_page);
+        let nearest = first.max((row + 1).saturating_sub(height)).min(row);
+        let centred = row.saturating_sub(height / 2).min(last_page);
+        let is_near = nearest.abs_diff(first) < height / 2;
+        first = if is_near { nearest } else { centred };
     }
-    let origin = text.line_start(first);
+    let (origin, dot) = (text.line_start(first), panel::cursor(text, row));
     ws.set_origin(view, origin);
     Some(Shown {
         version,
-        dot: ws.anchor(view, dot.max(1), Gravity::Left)?,
+        dot: ws.anchor(view, dot, Gravity::Left)?,
         is_current_visible: (first..first + height).contains(&row),
     })
 }

@@ -32,10 +32,11 @@ pub(crate) fn lay_out_panes(
         None => pane_areas(state, size, options, shown),
     };
     let column = |(window, area): (WindowId, Rect)| {
-        // A long tag leaves at least half of its pane to the body.
+        // A long tag leaves at least half of its pane to the body, and all of a tool's panel.
+        let most = shown.docks.side_of(window).map_or(area.height / 2, |_| 1);
         let mut tag_rows = |view, width| {
             let rows = options.tag_rows(state, view, width).unwrap_or(1);
-            rows.min(area.height / 2)
+            rows.min(most)
         };
         Some(ColumnArea {
             id: state.layout()?.place(window)?.0,

@@ -209,6 +209,26 @@ fn a_held_click_keeps_to_its_row() {
 }
 
 #[test]
+fn a_double_click_does_not_hit_the_row_that_moves_under_the_pointer() {
+    let (mut world, mut tool) = with_tree(80, 24, TREE);
+    world.act(0, "b1 @7,4");
+    tool.edit(&mut world, Span::at(7), "     new\n");
+    world.act(0, "b1 @7,4\nwait 6000");
+    assert_eq!(commands(&world).len(), 1);
+    assert_eq!(current(&world, 0), "lib.rs");
+}
+
+#[test]
+fn a_panel_keeps_its_width_when_the_last_file_closes() {
+    let (mut world, _) = with_tree(80, 24, TREE);
+    world.act(0, "key Esc\nkey Alt-D\nkey Alt-D");
+    assert_eq!(visible(&world, 0), "*+tree 26x23");
+    world.act(0, "b3 README\nkey Esc\nkey Alt-3\nkey Alt-1\nkey Alt->");
+    world.input(0, Input::command("New /t/a.rs"));
+    assert_eq!(visible(&world, 0), "*a.rs 49x23, +tree 31x23");
+}
+
+#[test]
 fn nothing_but_its_tool_changes_a_panel() {
     let (mut world, _) = with_tree(80, 24, TREE);
     for script in [
@@ -298,6 +318,8 @@ fn panels_stack_resize_and_survive_a_takeover() {
     world.act(0, "press1 @88,5\ndrag @119,5\nrelease1 @119,5");
     let all = "a.rs 63x19, +s 63x11, *+tree 45x15, +b 45x15, +r 12x30";
     assert_eq!(visible(&world, 0), all);
+    let narrow = world.uis[0].app.ws.geometry.visible.columns[4].windows[0];
+    assert_eq!(narrow.tag.height, 1);
     world.join(120, 31, Takeover::Transfer);
     assert_eq!(visible(&world, 1), all);
     assert_eq!(current(&world, 1), "README");
@@ -361,9 +383,12 @@ fn a_click_in_the_gutter_runs_the_command_and_leaves_the_selection() {
     let other = ViewId::Body(world.open("/t/a.txt", "|one\ntwo\n"));
     world.act(0, "b1 @3,3");
     assert_eq!(world.shown(0, other), "one\n|two\n");
-    let source = ViewId::Body(world.open("/t/a.c", "«one»\ntwo\n"));
-    world.act(0, "b1 @3,3\nwait 6000");
-    assert_eq!(world.shown(0, source), "«one»\ntwo\n");
+    let wrapped = "word ".repeat(20);
+    let text = format!("«one»\n{wrapped}\nthree\n");
+    let source = ViewId::Body(world.open("/t/a.c", &text));
+    world.act(0, "b1 @3,4\nwait 6000\nb1 @3,5\nwait 6000");
+    assert_eq!(world.shown(0, source), text);
     world.act(0, "b1 @3,20");
-    assert_eq!(commands(&world), ["Toggle two"]);
+    let second = format!("Toggle {}", wrapped.trim());
+    assert_eq!(commands(&world), [&second, "Toggle three"]);
 }
