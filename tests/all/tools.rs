@@ -26,6 +26,7 @@ mod logins;
 mod lsp;
 mod markdown;
 mod overlays;
+mod panels;
 mod plumbing;
 mod project;
 mod project_access;

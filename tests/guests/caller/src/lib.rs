@@ -2,6 +2,7 @@
 //! `Call why,NAME,...` prints the message of an error instead.
 
 mod keys;
+mod panel;
 
 use std::collections::BTreeMap;
 
@@ -58,6 +59,7 @@ impl Caller {
             ["keys", ref rest @ ..] => return keys::call(call, rest).map(Reply::Text),
             ["buffer", id] => drop(session::buffer(id.parse().unwrap())?),
             ["unload", buffer] => files::unload(buffer.parse().unwrap()),
+            ["panel", ref rest @ ..] => return panel::call(call, rest).map(Reply::Text),
             ["release"] => editor::release_lease(body.id),
             ["set", key, value] => editor::set_buffer_setting(body.id, key, Some(&expand(value)))?,
             ["print", text] => call.print(&expand(text))?,
