@@ -151,8 +151,8 @@ fn the_attach_bench_comes_leads_and_comes_back() {
 fn an_unknown_bench_is_told_with_those_that_are() {
     let error = run("fly", &mut Vec::new()).unwrap_err().to_string();
     let known = "edit, scale, snapshot, regexp, keys, selections, highlight, lsp, terminals, \
-                 tools, entries, beside, languages, journal, followers, attach, open, find, idle, \
-                 memory, recovery";
+                 tools, entries, beside, languages, journal, followers, attach, open, find, diff, \
+                 idle, memory, recovery";
     assert!(error.ends_with(known), "{error}");
 }
 
@@ -169,6 +169,12 @@ fn the_highlight_bench_sees_colours_change_without_journal_entries() {
 fn find_prints_the_same_lines_as_ripgrep() {
     let table = apex_tests::bench::find::run(1, 2500, 300_000).unwrap();
     assert!(table.to_string().contains("list 2500 files"));
+}
+
+#[test]
+fn the_diff_bench_gets_patches_that_git_accepts() {
+    let table = apex_tests::bench::diff::run(1, 600).unwrap();
+    assert!(table.to_string().contains("shuffled"));
 }
 
 #[test]

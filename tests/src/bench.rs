@@ -50,6 +50,8 @@ pub mod open;
 
 pub mod find;
 
+pub mod diff;
+
 pub mod idle;
 
 pub mod memory;
@@ -64,7 +66,7 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 21] = [
+pub const NAMES: [&str; 22] = [
     "edit",
     "scale",
     "snapshot",
@@ -83,6 +85,7 @@ pub const NAMES: [&str; 21] = [
     "attach",
     "open",
     "find",
+    "diff",
     "idle",
     "memory",
     "recovery",
@@ -128,6 +131,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
         "attach" => attach::run(21)?,
         "open" => open::run(9, &[100_000_000, 1_000_000_000])?,
         "find" => find::run(9, 100_000, 100_000_000)?,
+        "diff" => diff::run(5, 10_000)?,
         "idle" => idle::run(&[1, 100], Duration::from_secs(20))?,
         "memory" => memory::run()?,
         "recovery" => recovery::run(10_000_000)?,

@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use gix_imara_diff::{Algorithm, Diff, InternedInput};
+use crate::hunks::hunks;
 
 /// Where a stored line is in the working form.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -34,22 +34,21 @@ pub fn align(stored: &[&str], working: &[&str]) -> Vec<Source> {
     if is_same_length && unequal_count == 0 {
         return line_by_line();
     }
-    let mut input = InternedInput::default();
-    input.update_before(stored.iter().map(|line| key(line)));
-    input.update_after(working.iter().map(|line| key(line)));
-    let diff = Diff::compute(Algorithm::Myers, &input);
-    if is_same_length && unequal_count <= diff.count_removals() as usize {
+    let stored_keys: Vec<_> = stored.iter().map(|line| key(line)).collect();
+    let working_keys: Vec<_> = working.iter().map(|line| key(line)).collect();
+    let hunks = hunks(&stored_keys, &working_keys, |_, _| {});
+    if is_same_length && unequal_count <= hunks.iter().map(|hunk| hunk.old.len()).sum() {
         return line_by_line();
     }
     let (mut sources, mut next) = (Vec::new(), 0);
-    for hunk in diff.hunks() {
-        let lines = hunk.after.start as usize..hunk.after.end as usize;
+    for hunk in hunks {
+        let lines = hunk.new;
         sources.extend((next..lines.start).map(Source::Line));
         next = lines.end;
-        if hunk.before.len() == lines.len() {
+        if hunk.old.len() == lines.len() {
             sources.extend(lines.map(Source::Line));
         } else {
-            sources.extend(hunk.before.map(|_| Source::Within(lines.clone())));
+            sources.extend(hunk.old.map(|_| Source::Within(lines.clone())));
         }
     }
     sources.extend((next..working.len()).map(Source::Line));

@@ -6,9 +6,10 @@ use std::borrow::Cow;
 use std::ops::Range;
 
 use apex_sdk::{Span, Splice};
-use gix_imara_diff::{Algorithm, Diff, InternedInput};
+use gix_imara_diff::Diff;
 
 use crate::alignment::{Source, align, content};
+use crate::hunks::{Ranges, hunks};
 
 const CONTEXT_LINE_COUNT: usize = 3;
 
@@ -75,18 +76,14 @@ pub struct Comparison<'a> {
 
 impl<'a> Comparison<'a> {
     pub fn new(texts: &'a Texts<'a>) -> Self {
-        let input = InternedInput::new(texts.staged, &*texts.cleaned);
-        let mut diff = Diff::compute(Algorithm::Myers, &input);
-        diff.postprocess_lines(&input);
         let [old, new, lines] = [texts.staged, &texts.cleaned, texts.buffer].map(split);
         let sources = align(&new, &lines);
-        let range = |range: Range<u32>| range.start as usize..range.end as usize;
-        let hunks = diff
-            .hunks()
-            .map(|hunk| Hunk {
-                old: range(hunk.before),
-                new: range(hunk.after.clone()),
-                runs: runs(&sources, range(hunk.after)),
+        let hunks = hunks(&old, &new, Diff::postprocess_lines)
+            .into_iter()
+            .map(|Ranges { old, new }| Hunk {
+                old,
+                runs: runs(&sources, new.clone()),
+                new,
             })
             .collect();
         let mut starts = vec![texts.start];

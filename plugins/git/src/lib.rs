@@ -1,5 +1,7 @@
 //! Compares buffers with git's index: gutter marks, hunk commands, `Diff` and `Blame`.
 
+mod hunks;
+
 mod alignment;
 
 mod comparison;
