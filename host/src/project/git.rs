@@ -61,8 +61,8 @@ pub(super) fn work_tree(file: &Path) -> Option<&Path> {
         .find(|directory| directory.join(".git").exists())
 }
 
-/// Returns the paths that determine the staged version, attributes and settings of the files in a
-/// canonical directory. Most of them need not exist.
+/// Returns the paths that determine the committed and staged versions, attributes and settings of
+/// the files in a canonical directory. Most of them need not exist.
 pub(crate) fn state_files(directory: &Path) -> Vec<PathBuf> {
     let (user_config, mut paths) = (Config::of_user(), Vec::new());
     for directory in directory.ancestors() {
@@ -79,6 +79,10 @@ pub(crate) fn state_files(directory: &Path) -> Vec<PathBuf> {
             repository.config.read(&own.join("config.worktree"));
             paths.extend([
                 own.join("index"),
+                own.join("HEAD"),
+                // These record each commit and reset, whichever branch it changes.
+                own.join("logs/HEAD"),
+                own.join("reftable/tables.list"),
                 repository.common_directory.join("info/attributes"),
                 directory.join(&repository.config.attributes_file),
             ]);

@@ -6,9 +6,11 @@
 use std::path::{Path, PathBuf};
 
 use apex_core::ids::BufferId;
+use apex_core::model::entry::BufferKind;
 
 use super::project::program_directory;
 use crate::project;
+use crate::storage::files::path_of;
 use crate::tools::permissions::capability::{Cap, Permission, TRUSTED_PROJECT};
 use crate::tools::permissions::programs;
 use crate::tools::runtime::bindings::wit::repository::Host;
@@ -18,7 +20,7 @@ use crate::trust::{TrustStatus, TrustStore};
 
 impl Host for Guest {
     fn watch(&mut self, buffer: u64) -> Result {
-        let directory = program_directory(self, buffer)?;
+        let directory = watched_directory(self, buffer)?;
         let Some(trust) = &self.identity.trust else {
             return Err(Code::Unsupported.error("this call is not available in a replay"));
         };
@@ -29,6 +31,16 @@ impl Host for Guest {
 
     fn unwatch(&mut self, buffer: u64) {
         self.repositories.remove(BufferId::new(buffer));
+    }
+}
+
+/// Returns the directory of a file, or the one that an output window is named after.
+fn watched_directory(guest: &Guest, id: u64) -> Result<PathBuf> {
+    let buffer = guest.readable(id)?;
+    let name = path_of(buffer.name());
+    match name.parent().filter(|parent| parent.is_absolute()) {
+        Some(parent) if buffer.kind() == BufferKind::Scratch => Ok(project::resolve(parent)),
+        _ => program_directory(guest, id),
     }
 }
 
