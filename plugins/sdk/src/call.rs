@@ -1,7 +1,9 @@
 //! One invocation of a command.
 
 use crate::proposals::{self, Change};
-use crate::{BufferInfo, Error, ErrorKind, Event, Result, Span, WindowId, desk, editor, session};
+use crate::{
+    BufferInfo, Error, ErrorKind, Event, Result, Span, WindowId, desk, editor, files, session,
+};
 
 /// One invocation of a command.
 pub type Call = crate::types::Executed;
@@ -30,6 +32,18 @@ impl Call {
                 "there is no buffer here; run the command in a file's window",
             )),
         }
+    }
+
+    /// Returns the root of the project of the command's window, else of the focused window, else
+    /// of the newest one. Requires `dir.read`.
+    pub fn project(&self) -> Result<String> {
+        let mut windows = session::windows();
+        windows.sort_by_key(|window| (window.id == self.window, window.focused));
+        let mut bodies = (windows.iter().rev()).filter_map(|it| session::buffer(it.body).ok());
+        let root = bodies.find_map(|body| files::root(&body.directory).ok());
+        root.ok_or_else(|| {
+            Error::failed("open a file in a project first; the home directory is not a project")
+        })
     }
 
     /// Returns whether a UI ran the command. Scripts cannot show overlays.

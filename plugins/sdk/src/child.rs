@@ -123,19 +123,35 @@ impl<T> Default for Jobs<T> {
 impl<T> Jobs<T> {
     /// Starts a program with all of its input.
     pub fn start(&mut self, argv: &[&str], directory: &str, input: &[u8], purpose: T) -> Result {
-        let mut child = Child::spawn(argv, directory)?;
+        let child = Child::spawn(argv, directory)?;
         timers::set(TIMEOUT_SECONDS * 1000, JOB_TIMER | child.id).inspect_err(|_| child.kill())?;
+        self.insert(child, argv[0], input, purpose);
+        Ok(())
+    }
+
+    /// Like [`Self::start`] without the time limit, for a program that is not safe to kill.
+    pub fn start_untimed(
+        &mut self,
+        argv: &[&str],
+        directory: &str,
+        input: &[u8],
+        purpose: T,
+    ) -> Result {
+        self.insert(Child::spawn(argv, directory)?, argv[0], input, purpose);
+        Ok(())
+    }
+
+    fn insert(&mut self, mut child: Child, program: &str, input: &[u8], purpose: T) {
         child.write(input);
         child.close_input();
         let job = Job {
             purpose,
-            program: argv[0].to_owned(),
+            program: program.to_owned(),
             child,
             stdout: Vec::new(),
             stderr: Vec::new(),
         };
         self.0.insert(job.child.id, job);
-        Ok(())
     }
 
     /// Returns the purposes of the running jobs.
