@@ -1,112 +1,177 @@
-//! `Blame`: describes the commit that last changed the cursor's line.
+//! Finds the commit that last changed a line, or each line of a file.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
 
 use apex_sdk::overlays::{self, Popup};
-use apex_sdk::{BufferInfo, Call, Error, Event, Jobs, Output, Progress, Result, positions};
+use apex_sdk::{BufferInfo, Call, Error, Result, positions};
 
+use crate::alignment::content;
 use crate::comparison::Comparison;
-use crate::file::{self, File, argv};
+use crate::file::{self, File};
+use crate::hunks::hunks;
 use crate::index::Baseline;
 
 const DESCRIBE: &str = "log -1 --no-show-signature --encoding=UTF-8 --format=%h%x20%aN%x20%as%n%B";
+const DESCRIBE_ALL: &str = "log --no-walk --stdin --no-show-signature --encoding=UTF-8 \
+                            --format=%H%x20%as%x20%<(12,trunc)%aN";
 const UNCOMMITTED: &str = "Not committed yet";
+/// The cells of a hash, a date and an author.
+pub const LABEL_WIDTH: usize = 7 + 1 + 10 + 1 + 12;
 
-#[derive(Clone)]
-struct Request {
-    call: Call,
-    version: u64,
-    file: File,
-    has_commit: bool,
+/// The lines of a saved file, each with a label that describes its commit.
+#[derive(Default)]
+pub struct Annotations {
+    lines: Vec<String>,
+    labels: Vec<Option<Rc<str>>>,
 }
 
-#[derive(Default)]
-pub struct Blame(Jobs<Request>);
-
-impl Blame {
-    pub fn start(&mut self, call: Call, buffer: &BufferInfo, base: &Baseline) -> Result<Progress> {
-        if buffer.lines == 0 {
-            return Err(Error::failed("the file is empty"));
-        }
-        let line = positions::to_line_column(buffer.id, call.body_selection.q0, 0)?.line;
-        let mut line = line.min(buffer.lines - 1) as usize;
-        let (staged, text) = (&base.staged, file::read(buffer)?);
-        let (file, attributes) = (&staged.entry.file, &staged.entry.attributes);
-        let request = Request {
-            call,
-            version: buffer.version,
-            file: file.clone(),
-            has_commit: false,
-        };
-        staged.check_encoding(&text)?;
-        let mut contents = text.as_bytes();
-        // Git numbers the lines after its conversions.
-        if attributes.filter.is_some() || attributes.encoding.is_some() {
-            let texts = base.texts(buffer, &text)?;
-            let comparison = Comparison::new(&texts);
-            let cleaned = comparison.cleaned_line(line).filter(|_| !staged.is_opaque);
-            line = cleaned.ok_or_else(|| {
-                Error::failed("git does not store this line as such, because of the file's filter")
-            })?;
-            // Git expects the file's own encoding, in which only the staged version is at hand.
-            if attributes.encoding.is_some() {
-                let Some(staged_line) = comparison.staged_line(line) else {
-                    return show(&request, UNCOMMITTED);
-                };
-                (line, contents) = (staged_line, &staged.checked_out);
+impl Annotations {
+    pub async fn fetch(file: File) -> Result<Self> {
+        let blame = file.git("blame --porcelain --no-textconv --");
+        let output = blame.arguments(&[&file.name]).read().await?;
+        let output = String::from_utf8_lossy(&output);
+        let lines = parse(&output);
+        let mut labels: BTreeMap<&str, Option<Rc<str>>> = BTreeMap::new();
+        let commits = lines.iter().filter(|(commit, _)| is_commit(commit));
+        labels.extend(commits.map(|(commit, _)| (*commit, None)));
+        if !labels.is_empty() {
+            let commits = String::from_iter(labels.keys().flat_map(|commit| [*commit, "\n"]));
+            let described = file.git(DESCRIBE_ALL).input(commits.as_bytes());
+            for line in String::from_utf8_lossy(&described.read().await?).lines() {
+                if let Some((commit, rest)) = line.split_once(' ')
+                    && let Some(label) = labels.get_mut(commit)
+                {
+                    *label = Some(format!("{commit:.7} {rest}").into());
+                }
             }
         }
-        let options = format!("blame --porcelain -L {0},{0} --contents - --", line + 1);
-        file.git(
-            &mut self.0,
-            &argv(&options, &[&file.name]),
-            contents,
-            request,
-        )?;
-        Ok(Progress::Pending)
+        let label = |commit| labels.get(commit).cloned().flatten();
+        Ok(Self {
+            labels: lines.iter().map(|(commit, _)| label(commit)).collect(),
+            lines: lines.iter().map(|(_, line)| (*line).into()).collect(),
+        })
     }
 
-    pub fn handle(&mut self, event: &Event) {
-        let Some((request, output)) = self.0.handle(event) else {
-            return;
-        };
-        let output = output.and_then(Output::success);
-        let result =
-            output.and_then(|bytes| self.advance(&request, &String::from_utf8_lossy(&bytes)));
-        if result != Ok(Progress::Pending) {
-            request.call.finish(result.map(drop));
+    /// Returns a label of one width for each line of a text, which may have been edited since.
+    pub fn labels(&self, text: &str) -> Vec<Rc<str>> {
+        let old: Vec<&str> = self.lines.iter().map(|line| comparable(line)).collect();
+        let new: Vec<&str> = text.split_inclusive('\n').map(comparable).collect();
+        let (mut labels, mut next) = (Vec::new(), 0);
+        for hunk in hunks(&old, &new, |_, _| {}) {
+            labels.extend_from_slice(&self.labels[next..hunk.old.start]);
+            labels.resize(hunk.new.end, None);
+            next = hunk.old.end;
         }
-    }
-
-    fn advance(&mut self, request: &Request, output: &str) -> Result<Progress> {
-        if request.has_commit {
-            return show(request, output.trim_end());
-        }
-        let commit = output.split(' ').next().unwrap_or_default();
-        if commit.bytes().all(|digit| digit == b'0') {
-            return show(request, UNCOMMITTED);
-        }
-        let next = Request {
-            has_commit: true,
-            ..request.clone()
-        };
-        let argv = argv(DESCRIBE, &[commit, "--"]);
-        request.file.git(&mut self.0, &argv, &[], next)?;
-        Ok(Progress::Pending)
+        labels.extend_from_slice(&self.labels[next..]);
+        let uncommitted: Rc<str> = format!("{UNCOMMITTED:LABEL_WIDTH$}").into();
+        let or_uncommitted = |label: Option<_>| label.unwrap_or_else(|| Rc::clone(&uncommitted));
+        labels.into_iter().map(or_uncommitted).collect()
     }
 }
 
-fn show(request: &Request, text: &str) -> Result<Progress> {
-    let call = &request.call;
-    if call.is_interactive() {
-        overlays::show_popup(&Popup {
-            window: call.window,
-            version: request.version,
-            at: call.body_selection,
-            text: text.into(),
-            emphasis: (0..text.chars().take_while(|c| *c != '\n').count()).into(),
-            sticky: false,
-        })?;
-    } else {
-        call.print(&format!("{text}\n"))?;
+/// `Blame`: describes the commit of the cursor's line.
+pub async fn describe_line(call: &Call, buffer: &BufferInfo, baseline: &Baseline) -> Result {
+    let file = &baseline.staged.entry.file;
+    let text = match commit_of_line(call, buffer, baseline).await? {
+        Some(commit) => {
+            file.git(DESCRIBE)
+                .arguments(&[&commit, "--"])
+                .text()
+                .await?
+        }
+        None => UNCOMMITTED.into(),
+    };
+    if !call.is_interactive() {
+        return call.print(&format!("{text}\n"));
     }
-    Ok(Progress::Done)
+    let popup = Popup {
+        window: call.window,
+        version: buffer.version,
+        at: call.body_selection,
+        emphasis: (0..text.chars().take_while(|c| *c != '\n').count()).into(),
+        text,
+        sticky: false,
+    };
+    overlays::show_popup(&popup).map(drop)
+}
+
+async fn commit_of_line(
+    call: &Call,
+    buffer: &BufferInfo,
+    base: &Baseline,
+) -> Result<Option<String>> {
+    if buffer.lines == 0 {
+        return Err(Error::failed("the file is empty"));
+    }
+    let line = positions::to_line_column(buffer.id, call.body_selection.q0, 0)?.line;
+    let mut line = line.min(buffer.lines - 1) as usize;
+    let (staged, text) = (&base.staged, file::read(buffer)?);
+    let (file, attributes) = (&staged.entry.file, &staged.entry.attributes);
+    staged.check_encoding(&text)?;
+    let mut contents = text.as_bytes();
+    // Git numbers the lines after its conversions.
+    if attributes.filter.is_some() || attributes.encoding.is_some() {
+        let texts = base.texts(buffer, &text)?;
+        let comparison = Comparison::new(&texts);
+        let cleaned = comparison.cleaned_line(line).filter(|_| !staged.is_opaque);
+        line = cleaned.ok_or_else(|| {
+            Error::failed("git does not store this line as such, because of the file's filter")
+        })?;
+        // Git expects the file's own encoding, in which only the staged version is at hand.
+        if attributes.encoding.is_some() {
+            let Some(staged_line) = comparison.staged_line(line) else {
+                return Ok(None);
+            };
+            (line, contents) = (staged_line, &staged.checked_out);
+        }
+    }
+    let options = format!("blame --porcelain -L {0},{0} --contents - --", line + 1);
+    let blame = file.git(&options).arguments(&[&file.name]).input(contents);
+    let output = blame.text().await?;
+    let commit = output.split(' ').next().filter(|it| is_commit(it));
+    Ok(commit.map(String::from))
+}
+
+/// Returns the commit and the text of each line in the output of `git blame --porcelain`.
+fn parse(output: &str) -> Vec<(&str, &str)> {
+    let (mut lines, mut commit) = (Vec::new(), None);
+    for line in output.split_inclusive('\n') {
+        match line.strip_prefix('\t') {
+            Some(text) => lines.extend(commit.take().map(|commit| (commit, text))),
+            None => commit = commit.or(line.split(' ').next()),
+        }
+    }
+    lines
+}
+
+fn is_commit(id: &str) -> bool {
+    id.bytes().any(|digit| digit != b'0')
+}
+
+/// Returns a line without the parts that git may convert.
+fn comparable(line: &str) -> &str {
+    content(line).trim_start_matches('\u{feff}')
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn labels_follow_their_lines_through_edits() {
+        let output = "aa 1 1 2\nauthor A\n\tone\naa 2 2\n\t\ttwo\n00 3 3 1\nauthor N\n\tthree\n";
+        let lines = parse(output);
+        assert_eq!(
+            lines,
+            [("aa", "one\n"), ("aa", "\ttwo\n"), ("00", "three\n")]
+        );
+        let annotations = Annotations {
+            lines: lines.iter().map(|(_, line)| (*line).into()).collect(),
+            labels: vec![Some("1".into()), Some("2".into()), None],
+        };
+        let labels = annotations.labels("new\r\n\ttwo\r\nthree");
+        let labels: Vec<_> = labels.iter().map(|label| label.trim_end()).collect();
+        assert_eq!(labels, [UNCOMMITTED, "2", UNCOMMITTED]);
+    }
 }

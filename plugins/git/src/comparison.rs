@@ -115,6 +115,16 @@ impl<'a> Comparison<'a> {
         })
     }
 
+    /// Returns the text of some lines of the buffer, with their endings.
+    pub fn span(&self, lines: &Range<usize>) -> Span {
+        (self.starts[lines.start]..self.starts[lines.end]).into()
+    }
+
+    /// Returns the staged lines that a hunk removes.
+    pub fn removed(&self, hunk: &Hunk) -> &[&'a str] {
+        &self.old[hunk.old.clone()]
+    }
+
     /// Returns the line of the cleaned text that comes from a line of the buffer.
     pub fn cleaned_line(&self, line: usize) -> Option<usize> {
         self.sources.iter().position(|it| *it == Source::Line(line))
@@ -148,15 +158,35 @@ impl<'a> Comparison<'a> {
         found.map(|mark| mark.q0)
     }
 
+    /// Returns the staged text with the hunks whose marks a selection touches.
+    pub fn stage(&self, selection: Span) -> Result<String, &'static str> {
+        let edit = |hunk: &Hunk| (hunk.old.clone(), self.new[hunk.new.clone()].concat());
+        let edits: Vec<_> = self.touched(selection)?.into_iter().map(edit).collect();
+        Ok(replace_lines(&self.old, &edits))
+    }
+
+    /// Returns the part of the staged text that the selected lines come from, unless they are new.
+    pub fn staged_selection(&self, selection: Span) -> Option<Span> {
+        let last_line = self.lines.len().saturating_sub(1);
+        let line = |q| (self.starts[1..].partition_point(|end| *end as u64 <= q)).min(last_line);
+        let (first, last) = (line(selection.q0), line(last_position(selection)));
+        let start = self.sources.partition_point(|it| it.lines().end <= first);
+        let end = self.sources.partition_point(|it| it.lines().start <= last);
+        // Hunks that the selection touches count in full.
+        let before = self.hunks.iter().rfind(|hunk| hunk.new.start <= start);
+        let start = before.map_or(start, |hunk| match start.checked_sub(hunk.new.end) {
+            Some(distance) => hunk.old.end + distance,
+            None => hunk.old.start,
+        });
+        let before = self.hunks.iter().rfind(|hunk| hunk.new.start < end);
+        let end = before.map_or(end, |it| it.old.end + end.saturating_sub(it.new.end));
+        let position = |line: usize| self.old[..line].iter().map(|it| it.chars().count()).sum();
+        (start < end || self.old.is_empty()).then(|| (position(start)..position(end)).into())
+    }
+
     /// Restores the hunks whose marks a selection touches, or says why that is impossible.
     pub fn revert(&self, selection: Span) -> Result<Revert, &'static str> {
-        let last = selection.q1 - u64::from(!selection.is_empty());
-        let is_touched = |mark: Span| mark.q0 <= last && selection.q0 <= mark.q1;
-        let mut touched: Vec<&Hunk> = self.hunks.iter().collect();
-        touched.retain(|hunk| self.marked(hunk).any(is_touched));
-        if touched.is_empty() {
-            return Err("there is no change here; move to a marked line");
-        }
+        let touched = self.touched(selection)?;
         let mut sources = touched.iter().flat_map(|it| &self.sources[it.new.clone()]);
         if sources.any(|source| matches!(source, Source::Within(_))) {
             return Err(UNMAPPED);
@@ -179,7 +209,7 @@ impl<'a> Comparison<'a> {
             return Err("only git's conversions change these lines; run `git add --renormalize`");
         }
         let splices = edits.into_iter().map(|(run, text)| Splice {
-            at: (self.starts[run.start]..self.starts[run.end]).into(),
+            at: self.span(&run),
             text,
         });
         Ok(Revert {
@@ -187,6 +217,17 @@ impl<'a> Comparison<'a> {
             text,
             cleaned: replace_lines(&self.new, &cleaned_edits),
         })
+    }
+
+    fn touched(&self, selection: Span) -> Result<Vec<&Hunk>, &'static str> {
+        let is_touched =
+            |mark: Span| mark.q0 <= last_position(selection) && selection.q0 <= mark.q1;
+        let mut touched: Vec<&Hunk> = self.hunks.iter().collect();
+        touched.retain(|hunk| self.marked(hunk).any(is_touched));
+        if touched.is_empty() {
+            return Err("there is no change here; move to a marked line");
+        }
+        Ok(touched)
     }
 
     /// Joins the lines that replace a run. If git does not store line endings, each takes that of
@@ -232,6 +273,11 @@ impl<'a> Comparison<'a> {
         }
         out
     }
+}
+
+/// Returns the position of a selection's last character, or of the cursor.
+fn last_position(selection: Span) -> u64 {
+    selection.q1 - u64::from(!selection.is_empty())
 }
 
 fn split(text: &str) -> Vec<&str> {
@@ -314,6 +360,39 @@ mod tests {
                 text.splice(splice.at.range(), splice.text.chars());
             }
             assert_eq!(String::from_iter(text), old, "from {new:?}");
+        }
+    }
+
+    #[test]
+    fn staging_takes_only_the_touched_hunks_byte_for_byte() {
+        let texts = Texts::plain("a\r\nb\r\ngone\nc\nz", "A\r\nb\r\nc\nz\nend");
+        let comparison = Comparison::new(&texts);
+        for (selection, expected) in [
+            (0..0, Some("A\r\nb\r\ngone\nc\nz")),
+            (3..3, Some("a\r\nb\r\nc\nz")),
+            (6..8, None),
+            (13..13, Some("a\r\nb\r\ngone\nc\nz\nend")),
+            (0..13, Some(texts.buffer)),
+        ] {
+            assert_eq!(comparison.stage(selection.into()).ok().as_deref(), expected);
+        }
+    }
+
+    #[test]
+    fn a_selection_maps_to_the_staged_lines_around_unstaged_changes() {
+        let texts = Texts::plain("a\nb\nc\nd\ne\nf\n", "n\na\nB\nB\nc\ne\nf\n");
+        let comparison = Comparison::new(&texts);
+        for (selection, expected) in [
+            (0..0, None),
+            (2..2, Some(0..2)),
+            (6..6, Some(2..4)),
+            (8..10, Some(4..6)),
+            (10..10, Some(8..10)),
+            (14..14, Some(10..12)),
+            (0..14, Some(0..12)),
+        ] {
+            let staged = comparison.staged_selection(selection.into());
+            assert_eq!(staged, expected.map(Span::from));
         }
     }
 

@@ -1,6 +1,10 @@
 //! Locates a buffer's file and runs git beside it.
 
-use apex_sdk::{BufferInfo, Error, Jobs, Result};
+use apex_sdk::{BufferInfo, Error, Result};
+
+use crate::path::Path;
+use crate::program::Program;
+use crate::repository::Repository;
 
 const CHAR_COUNT_MAX: u64 = 2_000_000;
 
@@ -12,55 +16,57 @@ pub struct File {
     /// The project root, and the path from there.
     pub root: String,
     pub relative: String,
+    /// The work tree, and the path from there.
+    pub repository: Repository,
+    pub path: Path,
     /// The encoding of the buffer, unless it is UTF-8.
     pub encoding: Option<String>,
 }
 
 impl File {
+    /// Locates a file that can be compared.
     pub fn of(buffer: &BufferInfo) -> Result<Self> {
         check_size(buffer)?;
-        let settings = buffer.settings()?;
         if buffer.is_lossy() {
             return Err(Error::failed(
                 "only UTF-8 files can be compared, unless Encoding and git both know the encoding",
             ));
         }
-        let locate = || {
-            let path = settings.get("project.file").filter(|_| buffer.is_file())?;
-            let (directory, name) = path.rsplit_once('/')?;
-            let root = settings.get("project.root")?.clone();
-            let relative = path.strip_prefix(&root)?.trim_start_matches('/').into();
-            Some(Self {
-                directory: format!("{directory}/"),
-                name: name.into(),
-                root,
-                relative,
-                encoding: settings.get("encoding").cloned(),
-            })
+        Self::locate(buffer)
+    }
+
+    pub fn locate(buffer: &BufferInfo) -> Result<Self> {
+        let settings = buffer.settings()?;
+        let no_file = || Error::failed("this window does not show a file of a project");
+        let path = settings.get("project.file").filter(|_| buffer.is_file());
+        let path = path.ok_or_else(no_file)?;
+        let below = |key: &str| {
+            let root = settings.get(key)?;
+            Some((
+                root.clone(),
+                path.strip_prefix(root)?.trim_start_matches('/'),
+            ))
         };
-        let file = locate()
-            .ok_or_else(|| Error::failed("this window does not show a file of a project"))?;
+        let (directory, name) = path.rsplit_once('/').ok_or_else(no_file)?;
+        let (root, relative) = below("project.root").ok_or_else(no_file)?;
         // Starting git would ask the user for trust, with nothing to gain.
-        if !settings.contains_key("project.git") {
-            return Err(Error::failed("this file is not in a git repository"));
-        }
-        Ok(file)
+        let (work_tree, tracked) = below("project.git")
+            .ok_or_else(|| Error::failed("this file is not in a git repository"))?;
+        Ok(Self {
+            directory: format!("{directory}/"),
+            name: name.into(),
+            root,
+            relative: relative.into(),
+            repository: Repository { root: work_tree },
+            path: tracked.into(),
+            encoding: settings.get("encoding").cloned(),
+        })
     }
 
-    /// Runs a command line from [`argv`] in the file's directory.
-    pub fn git<T>(&self, jobs: &mut Jobs<T>, argv: &[String], input: &[u8], purpose: T) -> Result {
-        let argv: Vec<&str> = argv.iter().map(String::as_str).collect();
-        jobs.start(&argv, &self.directory, input, purpose)
+    /// Prepares git in the file's directory.
+    pub fn git<'a>(&'a self, options: &'a str) -> Program<'a> {
+        Program::git(options, &self.directory)
     }
-}
-
-/// Returns a git command with space-separated `options`, and `arguments` that may contain anything.
-pub fn argv(options: &str, arguments: &[&str]) -> Vec<String> {
-    let words = ["git"].into_iter().chain(options.split(' '));
-    words
-        .chain(arguments.iter().copied())
-        .map(String::from)
-        .collect()
 }
 
 /// Reads a buffer unless it is too large to compare.

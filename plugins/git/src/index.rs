@@ -2,14 +2,12 @@
 
 use std::rc::Rc;
 
-use apex_sdk::{
-    BufferId, BufferInfo, Error, ErrorKind, Event, ExitStatus, Jobs, Output, Result, session,
-};
+use apex_sdk::{BufferId, BufferInfo, Error, ErrorKind, ExitStatus, Result, session};
 
 use crate::attributes::{Attributes, LIST_ATTRIBUTES, LIST_SETTINGS};
 use crate::comparison::Texts;
-use crate::file::{self, File, argv};
-use crate::filter::{Filter, Filtered};
+use crate::file::{self, File};
+use crate::filter::{self, Filtered};
 use crate::staged::{Entry, Staged};
 
 /// The result of a fetch.
@@ -39,6 +37,16 @@ impl Baseline {
         let filtered = self.filtered(buffer).map(|filtered| &filtered.bytes[..]);
         self.staged.texts(text, filtered)
     }
+
+    /// Fails if the filter did. `verb` says what the command would have done, as in "staged".
+    pub fn check_filter(&self, buffer: &BufferInfo, verb: &str) -> Result {
+        match self.filtered(buffer).and_then(|it| it.failure.as_ref()) {
+            Some(failure) => Err(Error::failed(format!(
+                "nothing was {verb}, because git's filter for this file failed: {failure}"
+            ))),
+            None => Ok(()),
+        }
+    }
 }
 
 /// Baselines are equal if one is a reused copy of the other.
@@ -49,150 +57,65 @@ impl PartialEq for Baseline {
     }
 }
 
-/// The running git command, with the results of the earlier ones.
-enum Step {
-    List,
-    Attributes,
-    Settings { attributes: String },
-    Blob(Entry),
-    CheckedOut(Entry, Vec<u8>),
+/// Fetches a buffer's baseline, and reuses an earlier one as far as it is still valid. An untracked
+/// file is [`ErrorKind::NotFound`].
+pub async fn fetch(id: BufferId, known: Option<Baseline>) -> Result<Baseline> {
+    let entry = entry(File::of(&session::buffer(id)?)?).await?;
+    let mut baseline = match known.filter(|known| known.staged.entry == entry) {
+        Some(known) => known,
+        None => Baseline {
+            staged: Rc::new(read(entry).await?),
+            filtered: None,
+        },
+    };
+    let buffer = session::buffer(id)?;
+    if !baseline.is_current(&buffer) {
+        let text = file::read(&buffer)?;
+        baseline.staged.check_encoding(&text)?;
+        let filtered = filter::clean(&baseline.staged, &text).await?;
+        baseline.filtered = Some((buffer.version, Rc::new(filtered)));
+    }
+    Ok(baseline)
 }
 
-struct Fetch<T> {
-    purpose: T,
-    buffer: BufferId,
-    file: File,
-    /// An earlier result, which is reused as far as it is still valid.
-    known: Option<Baseline>,
-    object: String,
-    stage: String,
+async fn entry(file: File) -> Result<Entry> {
+    let name = [file.name.as_str()];
+    let list = file.git("--literal-pathspecs ls-files --stage -z --");
+    let versions = list.arguments(&name).text().await?;
+    let own = versions.split('\0').find_map(own_version);
+    let [mode, object, stage] = own.ok_or_else(|| untracked(&file))?;
+    let attributes = file.git(LIST_ATTRIBUTES).arguments(&name).text().await?;
+    let settings = match file.git(LIST_SETTINGS).output().await? {
+        // None of the settings is set.
+        output if output.status == ExitStatus::Code(1) => Vec::new(),
+        output => output.success()?,
+    };
+    Ok(Entry {
+        object: object.into(),
+        is_regular: mode.starts_with("100"),
+        is_conflicted: stage != "0",
+        attributes: Attributes::parse(&attributes, &String::from_utf8_lossy(&settings)),
+        file,
+    })
 }
 
-/// The fetches in progress, each with a value that says what it is for.
-pub struct Index<T> {
-    jobs: Jobs<(Fetch<T>, Step)>,
-    filter: Filter<(T, Rc<Staged>, u64)>,
+async fn read(entry: Entry) -> Result<Staged> {
+    let file = &entry.file;
+    let blob = file.repository.blob(&entry.object).await?;
+    let stage = if entry.is_conflicted { 2 } else { 0 };
+    let name = format!(":{stage}:./{}", file.name);
+    let check_out = file.git("cat-file --filters").arguments(&[&name]);
+    let checked_out = check_out.read().await?;
+    Ok(Staged::new(entry, blob, checked_out))
 }
 
-impl<T> Default for Index<T> {
-    fn default() -> Self {
-        Self {
-            jobs: Jobs::default(),
-            filter: Filter::default(),
-        }
-    }
-}
-
-impl<T: Clone> Index<T> {
-    pub fn fetch(&mut self, buffer: &BufferInfo, known: Option<Baseline>, purpose: T) -> Result {
-        let fetch = Fetch {
-            purpose,
-            buffer: buffer.id,
-            file: File::of(buffer)?,
-            known,
-            object: String::new(),
-            stage: String::new(),
-        };
-        self.start_step(fetch, Step::List)
-    }
-
-    pub fn running(&self) -> impl Iterator<Item = &T> {
-        let filtering = self.filter.running().map(|(purpose, ..)| purpose);
-        let reading = self.jobs.running().map(|(fetch, _)| &fetch.purpose);
-        reading.chain(filtering)
-    }
-
-    /// Returns the fetch that an event completes. An untracked file is [`ErrorKind::NotFound`].
-    pub fn handle(&mut self, event: &Event) -> Option<(T, Result<Baseline>)> {
-        if let Some(((purpose, staged, version), result)) = self.filter.handle(event) {
-            let filtered = result.map(|filtered| Some((version, Rc::new(filtered))));
-            return Some((
-                purpose,
-                filtered.map(|filtered| Baseline { staged, filtered }),
-            ));
-        }
-        let ((fetch, step), output) = self.jobs.handle(event)?;
-        let purpose = fetch.purpose.clone();
-        let result = output.and_then(|output| self.advance(fetch, step, output));
-        Some((purpose, result.transpose()?))
-    }
-
-    fn start_step(&mut self, fetch: Fetch<T>, step: Step) -> Result {
-        let file = fetch.file.clone();
-        let (name, stage) = (&file.name, &fetch.stage);
-        let argv = match step {
-            Step::List => argv("--literal-pathspecs ls-files --stage -z --", &[name]),
-            Step::Attributes => argv(LIST_ATTRIBUTES, &[name]),
-            Step::Settings { .. } => argv(LIST_SETTINGS, &[]),
-            Step::Blob(_) => argv("cat-file blob", &[&fetch.object]),
-            Step::CheckedOut(..) => argv("cat-file --filters", &[&format!(":{stage}:./{name}")]),
-        };
-        file.git(&mut self.jobs, &argv, &[], (fetch, step))
-    }
-
-    fn advance(
-        &mut self,
-        mut fetch: Fetch<T>,
-        step: Step,
-        output: Output,
-    ) -> Result<Option<Baseline>> {
-        let bytes = match (&step, output.status) {
-            // None of the settings is set.
-            (Step::Settings { .. }, ExitStatus::Code(1)) => Vec::new(),
-            _ => output.success()?,
-        };
-        let text = || String::from_utf8_lossy(&bytes).into_owned();
-        let next = match step {
-            Step::List => {
-                let own = text().split('\0').find_map(own_version);
-                (fetch.object, fetch.stage) = own.ok_or_else(|| untracked(&fetch.file))?;
-                Step::Attributes
-            }
-            Step::Attributes => Step::Settings { attributes: text() },
-            Step::Settings { attributes } => {
-                let entry = Entry {
-                    file: fetch.file.clone(),
-                    object: fetch.object.clone(),
-                    attributes: Attributes::parse(&attributes, &text()),
-                };
-                match fetch.known.take() {
-                    Some(known) if known.staged.entry == entry => return self.finish(fetch, known),
-                    _ => Step::Blob(entry),
-                }
-            }
-            Step::Blob(entry) => Step::CheckedOut(entry, bytes),
-            Step::CheckedOut(entry, blob) => {
-                let baseline = Baseline {
-                    staged: Rc::new(Staged::new(entry, blob, bytes)),
-                    filtered: None,
-                };
-                return self.finish(fetch, baseline);
-            }
-        };
-        self.start_step(fetch, next).map(|()| None)
-    }
-
-    /// Returns the baseline, or starts the filter if the buffer needs it.
-    fn finish(&mut self, fetch: Fetch<T>, baseline: Baseline) -> Result<Option<Baseline>> {
-        let buffer = session::buffer(fetch.buffer)?;
-        if baseline.is_current(&buffer) {
-            return Ok(Some(baseline));
-        }
-        let (staged, text) = (baseline.staged, file::read(&buffer)?);
-        staged.check_encoding(&text)?;
-        let purpose = (fetch.purpose, Rc::clone(&staged), buffer.version);
-        self.filter.clean(staged, text, purpose).map(|()| None)
-    }
-}
-
-/// Returns the object and stage of an index entry, if it is merged or is our side of a conflict.
-fn own_version(entry: &str) -> Option<(String, String)> {
+/// Returns the mode, object and stage of an index entry that is merged or is our side.
+fn own_version(entry: &str) -> Option<[&str; 3]> {
     let mut fields = entry.split([' ', '\t']);
-    let (object, stage) = (fields.nth(1)?, fields.next()?);
-    matches!(stage, "0" | "2").then(|| (object.into(), stage.into()))
+    Some([fields.next()?, fields.next()?, fields.next()?]).filter(|it| matches!(it[2], "0" | "2"))
 }
 
 fn untracked(file: &File) -> Error {
-    let message = format!("{} is not tracked; add it with `git add`", file.relative);
+    let message = format!("{} is not tracked; add it with Stage", file.relative);
     Error::new(ErrorKind::NotFound, message)
 }

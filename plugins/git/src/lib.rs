@@ -1,4 +1,18 @@
-//! Compares buffers with git's index: gutter marks, hunk commands, `Diff` and `Blame`.
+//! Marks changed lines, and stages, commits and merges with git.
+//!
+//! Read in this order; a module imports only modules above it.
+
+mod tasks;
+
+mod program;
+
+mod path;
+
+mod status;
+
+mod patch;
+
+mod conflict;
 
 mod hunks;
 
@@ -7,6 +21,8 @@ mod alignment;
 mod comparison;
 
 mod attributes;
+
+mod repository;
 
 mod file;
 
@@ -18,7 +34,25 @@ mod index;
 
 mod blame;
 
+mod paint;
+
+mod windows;
+
 mod marks;
+
+mod panel;
+
+mod staging;
+
+mod review;
+
+mod commit;
+
+mod history;
+
+mod editing;
+
+mod menu;
 
 mod tool;
 

@@ -1,24 +1,28 @@
-//! Keeps the gutter marks of visible files, and the colours of `+Diff`, up to date.
+//! Keeps the decorations of visible files and diffs up to date.
 //!
 //! A file's staged version is fetched when the file is shown or saved, and when apex reports a
 //! change to its repository. A clean filter is a program, so it does not run at every pause in
 //! typing, but after a delay.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 use apex_sdk::{
-    BufferId, ErrorKind, Event, Layer, Level, Result, decorations, log, repository, session,
-    timers, viewports,
+    BufferId, BufferInfo, ErrorKind, Event, Layer, Level, Result, decorations, log, repository,
+    session, timers, viewports,
 };
 
+use crate::blame::Annotations;
 use crate::comparison::Comparison;
-use crate::file;
-use crate::index::{Baseline, Index};
+use crate::file::{self, File};
+use crate::index::{self, Baseline};
+use crate::tasks::Task;
+use crate::windows::Kind;
+use crate::{conflict, paint};
 
-pub const DIFF_SUFFIX: &str = "/+Diff";
-const LAYER: &str = "git";
+const LAYERS: [&str; 4] = ["git", "inline", "conflicts", "blame"];
 const FETCH_COUNT_MAX: usize = 4;
-/// Every other timer starts fetches, and has its delay as its tag.
+/// Every other timer here starts fetches, and has its delay as its tag.
 const PAINT_TIMER: u64 = 0;
 const PAINT_DELAY_MS: u64 = 80;
 /// Limits how often git runs while a rebase or the like keeps changing the repository.
@@ -36,17 +40,28 @@ enum Schedule {
     OnChange,
 }
 
+/// The decorations that the user has turned on for a file.
+#[derive(Default)]
+pub struct Extras {
+    pub has_inline_diff: bool,
+    pub blame: Option<Annotations>,
+}
+
 #[derive(Default)]
 struct Shown {
     baseline: Option<Baseline>,
     fetch: Schedule,
+    fetching: Task<Result<Baseline>>,
+    blaming: Task<Result<Annotations>>,
     is_painted: bool,
+    /// Whether each of [`LAYERS`] has items.
+    has_layer: [bool; LAYERS.len()],
 }
 
 #[derive(Default)]
 pub struct Marks {
     shown: BTreeMap<BufferId, Shown>,
-    index: Index<BufferId>,
+    extras: BTreeMap<BufferId, Extras>,
     /// Buffers that are painted when typing pauses.
     edited: BTreeSet<BufferId>,
     /// The delays whose timer is running.
@@ -59,33 +74,59 @@ impl Marks {
         self.shown.get(&buffer)?.baseline.clone()
     }
 
+    /// Shows a baseline that a command has fetched, so that the user's next key finds it.
+    pub fn adopt(&mut self, buffer: BufferId, baseline: Result<Baseline>) {
+        if let Some(shown) = self.shown.get_mut(&buffer) {
+            shown.receive(baseline);
+            // The running fetch may have read an older index.
+            if std::mem::take(&mut shown.fetching).is_running() {
+                shown.fetch = Schedule::Now;
+            }
+        }
+    }
+
+    /// Returns a buffer's extras, and paints it again afterwards.
+    pub fn extras(&mut self, buffer: BufferId) -> &mut Extras {
+        self.repaint(buffer);
+        self.extras.entry(buffer).or_default()
+    }
+
     /// Starts and stops following buffers as they are shown and hidden.
     pub fn update_visible(&mut self) {
         let visible: BTreeSet<_> = viewports::visible()
             .iter()
             .map(|view| view.buffer)
             .collect();
-        for (buffer, _) in self
+        for (buffer, mut shown) in self
             .shown
             .extract_if(.., |buffer, _| !visible.contains(buffer))
         {
             repository::unwatch(buffer);
             // This fails for a closed buffer, which has no decorations anyway.
-            decorations::clear(buffer, LAYER).ok();
+            shown.show(buffer, 0, Default::default()).ok();
         }
         for buffer in visible {
             self.shown.entry(buffer).or_default();
         }
     }
 
-    pub fn handle(&mut self, event: &Event) -> Result {
-        if let Some((buffer, result)) = self.index.handle(event)
-            && let Some(shown) = self.shown.get_mut(&buffer)
-        {
-            shown.receive(result);
+    pub fn handle(&mut self, event: &Rc<Event>) -> Result {
+        for (buffer, shown) in &mut self.shown {
+            if let Some(result) = shown.fetching.handle(event) {
+                shown.receive(result);
+            }
+            if let Some(Ok(new)) = shown.blaming.handle(event)
+                && let Some(old) = self.extras.get_mut(buffer).and_then(|it| it.blame.as_mut())
+            {
+                (*old, shown.is_painted) = (new, false);
+            }
         }
-        match event {
-            Event::Viewports | Event::Closed(_) => self.update_visible(),
+        match &**event {
+            Event::Viewports => self.update_visible(),
+            Event::Closed(buffer) => {
+                self.extras.remove(buffer);
+                self.update_visible();
+            }
             Event::Reset(buffer) => self.refresh(*buffer),
             Event::Named(named) => self.refresh(named.buffer),
             Event::Saved(saved) => self.refresh(saved.buffer),
@@ -98,9 +139,7 @@ impl Marks {
             }
             Event::Timer(PAINT_TIMER) => {
                 for buffer in std::mem::take(&mut self.edited) {
-                    self.shown
-                        .entry(buffer)
-                        .and_modify(|shown| shown.is_painted = false);
+                    self.repaint(buffer);
                 }
             }
             Event::Timer(delay_ms) if self.delays.remove(delay_ms) => {
@@ -121,15 +160,19 @@ impl Marks {
 
     pub fn flush(&mut self) -> Result {
         let mut result = Ok(());
+        let fetching = self.shown.values().filter(|it| it.fetching.is_running());
+        let (mut fetch_count, none) = (fetching.count(), Extras::default());
         for (&buffer, shown) in &mut self.shown {
+            let extras = self.extras.get(&buffer).unwrap_or(&none);
             if shown.fetch == Schedule::Now
-                && self.index.running().count() < FETCH_COUNT_MAX
-                && self.index.running().all(|other| *other != buffer)
+                && fetch_count < FETCH_COUNT_MAX
+                && !shown.fetching.is_running()
             {
-                shown.start_fetch(buffer, &mut self.index);
+                shown.start_fetch(buffer, extras);
+                fetch_count += usize::from(shown.fetching.is_running());
             }
             if !std::mem::replace(&mut shown.is_painted, true) {
-                result = result.and(shown.paint(buffer));
+                result = result.and(shown.paint(buffer, extras));
             }
             if let Schedule::Within(delay_ms) = shown.fetch
                 && !self.delays.contains(&delay_ms)
@@ -148,19 +191,33 @@ impl Marks {
             shown.is_painted = false;
         }
     }
+
+    fn repaint(&mut self, buffer: BufferId) {
+        if let Some(shown) = self.shown.get_mut(&buffer) {
+            shown.is_painted = false;
+        }
+    }
 }
 
 impl Shown {
-    fn start_fetch(&mut self, id: BufferId, index: &mut Index<BufferId>) {
+    fn start_fetch(&mut self, id: BufferId, extras: &Extras) {
+        self.fetch = Schedule::OnChange;
+        let Some(buffer) = session::buffer(id).ok().filter(BufferInfo::is_file) else {
+            self.baseline = None;
+            return;
+        };
         // The watch comes first, so that no change is missed. If it fails for any reason but a
         // limit, the fetch fails too.
-        self.fetch = match repository::watch(id) {
-            Err(error) if error.kind() == ErrorKind::Limit => Schedule::Within(RETRY_DELAY_MS),
-            _ => Schedule::OnChange,
-        };
-        let known = self.baseline.clone();
-        if let Err(error) = session::buffer(id).and_then(|info| index.fetch(&info, known, id)) {
-            self.receive(Err(error));
+        if repository::watch(id).is_err_and(|error| error.kind() == ErrorKind::Limit) {
+            self.fetch_within(RETRY_DELAY_MS);
+        }
+        if let Some(result) = self.fetching.start(index::fetch(id, self.baseline.clone())) {
+            self.receive(result);
+        }
+        if extras.blame.is_some()
+            && let Ok(file) = File::of(&buffer)
+        {
+            self.blaming.start(Annotations::fetch(file));
         }
     }
 
@@ -179,56 +236,53 @@ impl Shown {
         self.baseline = baseline;
     }
 
-    fn paint(&mut self, id: BufferId) -> Result {
+    fn paint(&mut self, id: BufferId, extras: &Extras) -> Result {
         let buffer = session::buffer(id)?;
-        let layer = match &self.baseline {
+        if self
+            .baseline
+            .as_ref()
+            .is_some_and(|it| !it.is_current(&buffer))
+        {
             // The old marks move with the text until the filter has run again.
-            Some(baseline) if !baseline.is_current(&buffer) => {
-                self.fetch_within(RETRY_DELAY_MS);
-                return Ok(());
+            self.fetch_within(RETRY_DELAY_MS);
+            return Ok(());
+        }
+        let layers = self.layers(&buffer, extras).unwrap_or_default();
+        self.show(id, buffer.version, layers)
+    }
+
+    /// Returns the contents of [`LAYERS`], unless the buffer is too large to have any.
+    fn layers(&self, buffer: &BufferInfo, extras: &Extras) -> Option<[Layer; LAYERS.len()]> {
+        let [mut signs, mut inline, mut conflicts, mut blame] = Default::default();
+        if let Some((Kind::Diff | Kind::Unstaged | Kind::Staged | Kind::Show, _)) = Kind::of(buffer)
+        {
+            signs = paint::diff_colours(&file::read(buffer).ok()?);
+        } else if buffer.is_file() {
+            let text = file::read(buffer).ok()?;
+            conflicts = paint::conflicts(&conflict::find(&text));
+            if let Some(Ok(texts)) = self.baseline.as_ref().map(|it| it.texts(buffer, &text)) {
+                let comparison = Comparison::new(&texts);
+                signs = paint::signs(&comparison);
+                if extras.has_inline_diff {
+                    inline = paint::inline_diff(&comparison);
+                }
             }
-            Some(baseline) => match baseline.texts(&buffer, &file::read(&buffer)?) {
-                Ok(texts) => signs(&Comparison::new(&texts)),
-                Err(_) => Layer::default(),
-            },
-            None if buffer.name.ends_with(DIFF_SUFFIX) => diff_colours(&file::read(&buffer)?),
-            None => return decorations::clear(id, LAYER),
-        };
-        layer.show(id, buffer.version, LAYER)
+            if let Some(annotations) = &extras.blame {
+                blame = paint::blame(&text, &annotations.labels(&text));
+            }
+        }
+        Some([signs, inline, conflicts, blame])
     }
-}
 
-fn signs(comparison: &Comparison) -> Layer {
-    let mut layer = Layer::default();
-    let hunks = comparison.hunks.iter();
-    let marks = hunks.flat_map(|hunk| comparison.marked(hunk).map(move |at| (hunk, at)));
-    for (hunk, mut at) in marks.take(Layer::ITEM_COUNT_MAX) {
-        let (style, sign) = match (hunk.old.is_empty(), hunk.new.is_empty()) {
-            (true, _) => ("diff.plus", '+'),
-            (_, true) if hunk.new.start == 0 => ("diff.minus", '‾'),
-            (_, true) => ("diff.minus", '_'),
-            _ => ("diff.delta", '~'),
-        };
-        // The line feed is included so that an empty last line is marked too.
-        at.q1 += 1;
-        layer.sign(at, style, sign);
+    fn show(&mut self, buffer: BufferId, version: u64, layers: [Layer; LAYERS.len()]) -> Result {
+        for ((name, layer), has_items) in LAYERS.iter().zip(layers).zip(&mut self.has_layer) {
+            if layer != Layer::default() {
+                layer.show(buffer, version, name)?;
+                *has_items = true;
+            } else if std::mem::take(has_items) {
+                decorations::clear(buffer, name)?;
+            }
+        }
+        Ok(())
     }
-    layer
-}
-
-fn diff_colours(diff: &str) -> Layer {
-    let mut layer = Layer::default();
-    let mut end = 0;
-    for line in diff.split_inclusive('\n').take(Layer::ITEM_COUNT_MAX) {
-        let start = end;
-        end += line.chars().count();
-        let style = match line.as_bytes()[0] {
-            b'+' => "diff.plus",
-            b'-' => "diff.minus",
-            b'@' => "diff.delta",
-            _ => continue,
-        };
-        layer.style((start..end).into(), style);
-    }
-    layer
 }

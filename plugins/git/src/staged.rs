@@ -15,6 +15,10 @@ const BOM: char = '\u{feff}';
 pub struct Entry {
     pub file: File,
     pub object: String,
+    /// Whether it is neither a symbolic link nor a submodule.
+    pub is_regular: bool,
+    /// Whether it is our side of a merge conflict.
+    pub is_conflicted: bool,
     pub attributes: Attributes,
 }
 
@@ -69,6 +73,20 @@ impl Staged {
         })
     }
 
+    /// Fails if the file can be staged only as a whole.
+    pub fn check_hunks_can_move(&self) -> Result {
+        let reason = if self.entry.is_conflicted {
+            "this file has a merge conflict"
+        } else if !self.entry.is_regular {
+            "git has this file as a link or a submodule"
+        } else if self.is_opaque {
+            "git's filter replaces the whole text of this file"
+        } else {
+            return Ok(());
+        };
+        Err(Error::failed(format!("{reason}, so use Stage or Unstage")))
+    }
+
     /// Fails unless apex and git read the file's bytes in the same way.
     pub fn check_encoding(&self, buffer: &str) -> Result {
         let Entry {
@@ -96,7 +114,7 @@ impl Staged {
     }
 }
 
-fn as_text(bytes: &[u8]) -> Result<&str> {
+pub fn as_text(bytes: &[u8]) -> Result<&str> {
     let text = str::from_utf8(bytes).ok();
     text.filter(|text| !text.contains('\0'))
         .ok_or_else(|| Error::failed("git does not store this file as UTF-8 text"))

@@ -1,223 +1,252 @@
-//! Routes events, and runs the commands that work on hunks.
+//! Routes events, and commands by the window in which they are run.
 
-use std::collections::BTreeMap;
+use std::cell::RefCell;
 use std::rc::Rc;
 
-use apex_sdk::proposals::{self, Change, Edit};
 use apex_sdk::{
-    BufferInfo, Call, Error, Event, Progress, Result, Selector, Span, Splice, Tool, show_output,
+    Call, Error, Event, Progress, Result, Selector, Span, Tool, files, overlays, panels, session,
 };
 
-use crate::blame::Blame;
-use crate::comparison::{Comparison, Revert, UNMAPPED};
-use crate::file;
-use crate::filter::Filter;
-use crate::index::{Baseline, Index};
-use crate::marks::{DIFF_SUFFIX, Marks};
-
-/// A command, and the buffer version at which the user gave it.
-#[derive(Clone)]
-struct Request {
-    call: Call,
-    version: u64,
-}
-
-impl Request {
-    /// Returns the buffer, unless it has changed since the command.
-    fn buffer(&self) -> Result<BufferInfo> {
-        Some(self.call.body()?)
-            .filter(|buffer| buffer.version == self.version)
-            .ok_or_else(changed)
-    }
-
-    /// Ends the command, unless it is still pending.
-    fn report(&self, result: Result<Progress>) {
-        if result != Ok(Progress::Pending) {
-            self.call.finish(result.map(drop));
-        }
-    }
-}
-
-/// A revert that is made only if a run of the filter gives the expected text.
-struct Check {
-    request: Request,
-    splices: Vec<Splice>,
-    expected: String,
-}
+use crate::commit::Commits;
+use crate::conflict::Choice;
+use crate::editing::{Edits, Request};
+use crate::file::File;
+use crate::marks::Marks;
+use crate::panel::{Panel, Selection};
+use crate::path::Path;
+use crate::repository::Direction::{Stage, Unstage};
+use crate::repository::{Repository, index_changed};
+use crate::review::{self, Review};
+use crate::status::Section;
+use crate::tasks::Task;
+use crate::windows::Kind;
+use crate::{history, menu, staging};
 
 #[derive(Default)]
 pub struct Git {
-    marks: Marks,
-    blame: Blame,
-    index: Index<Request>,
-    checks: Filter<Rc<Check>>,
-    selector: Selector,
-    /// The undecided proposals of `RevertHunk`.
-    reverts: BTreeMap<u64, Request>,
+    state: Rc<State>,
+    commands: Vec<(Call, Task<Result>)>,
+}
+
+/// The state that running commands share.
+#[derive(Default)]
+struct State {
+    marks: RefCell<Marks>,
+    selector: RefCell<Selector>,
+    edits: Edits,
+    panel: Panel,
+    commits: Commits,
 }
 
 impl Tool for Git {
     const FOLLOW: &[&str] = &["buffer:*"];
     const COMMANDS: &[(&str, &str)] = &[
         ("Blame", "shows the commit that last changed this line"),
+        ("BlameFile", "shows or hides the commit of every line"),
+        ("Both", "resolves the conflict with both sides"),
+        ("Commit", "commits the staged changes"),
         ("Diff", "shows the file's unstaged changes"),
+        ("Git", "lists the keys of git's commands"),
+        ("GitOpen", "opens the file at the cursor in git's windows"),
+        ("InlineDiff", "shows or hides the removed lines in place"),
+        ("Log", "lists the file's commits"),
+        ("NextConflict", "goes to the next merge conflict"),
         ("NextHunk", "goes to the next unstaged change"),
+        ("Ours", "resolves the conflict with our side"),
         ("PrevHunk", "goes to the previous unstaged change"),
         (
             "RevertHunk",
             "restores the staged text of the selected changes",
         ),
+        ("Stage", "stages the file"),
+        ("StageHunk", "stages the selected changes"),
+        ("Status", "shows git's status, or closes it from inside"),
+        ("Theirs", "resolves the conflict with their side"),
+        ("Unstage", "unstages the file"),
+        ("UnstageHunk", "unstages the selected changes"),
     ];
 
     fn start(&mut self) -> Result {
-        self.marks.update_visible();
-        Ok(())
+        self.state.marks.borrow_mut().update_visible();
+        for (kind, repository) in session::buffers().iter().filter_map(Kind::of) {
+            kind.bind_keys(&repository.root);
+            if kind == Kind::Status {
+                self.state.panel.resume(repository);
+            }
+        }
+        overlays::declare_commands(&["Log".into()])
     }
 
     fn command(&mut self, mut call: Call) -> Result<Progress> {
-        if !call.arguments().is_empty() {
+        if !call.arguments().is_empty() && call.name() != "Commit" {
             return Err(Error::failed("this command takes no arguments"));
         }
-        let buffer = call.body()?;
-        call.body_selection = self.selector.current(&call);
-        let known = self.marks.baseline(buffer.id);
-        let request = Request {
-            call,
-            version: buffer.version,
-        };
-        if let ("NextHunk" | "PrevHunk", Some(known)) = (request.call.name(), &known)
-            && request.call.is_interactive()
-            && known.is_current(&buffer)
-        {
-            return self.run(&request, known);
+        call.body_selection = self.state.selector.borrow().current(&call);
+        let (state, copy, mut task) = (Rc::clone(&self.state), call.clone(), Task::default());
+        if let Some(result) = task.start(async move { state.run(&copy).await }) {
+            return result.map(|()| Progress::Done);
         }
-        // The filter's program may have changed since its last run.
-        let known = known.map(|known| Baseline {
-            filtered: None,
-            ..known
-        });
-        self.index.fetch(&buffer, known, request)?;
+        self.commands.push((call, task));
         Ok(Progress::Pending)
     }
 
     fn event(&mut self, event: Event) -> Result {
-        self.selector.handle(&event);
-        self.blame.handle(&event);
-        if let Some((request, baseline)) = self.index.handle(&event) {
-            request.report(baseline.and_then(|baseline| self.run(&request, &baseline)));
-        }
-        if let Some((check, filtered)) = self.checks.handle(&event) {
-            check.request.report(filtered.and_then(|filtered| {
-                if filtered.bytes != check.expected.as_bytes() {
-                    return Err(Error::failed(UNMAPPED));
-                }
-                self.propose(&check.request, check.splices.clone())
-            }));
-        }
-        if let Event::Decided(id, outcome) = &event
-            && let Some(request) = self.reverts.remove(id)
-        {
-            request.call.finish(outcome.clone().map(drop));
-        }
-        self.marks.handle(&event)
+        let (event, state) = (Rc::new(event), &self.state);
+        state.selector.borrow_mut().handle(&event);
+        self.commands.retain_mut(|(call, task)| {
+            if let Some(result) = task.handle(&event) {
+                call.finish(result);
+            }
+            task.is_running()
+        });
+        let marks = state.marks.borrow_mut().handle(&event);
+        let (panel, commits) = (state.panel.handle(&event), state.commits.handle(&event));
+        marks.and(panel).and(commits)
     }
 
     fn flush(&mut self) -> Result {
-        self.marks.flush()
+        let marks = self.state.marks.borrow_mut().flush();
+        marks.and(self.state.panel.flush())
     }
 }
 
-impl Git {
-    fn run(&mut self, request: &Request, baseline: &Baseline) -> Result<Progress> {
-        let (call, file) = (&request.call, &baseline.staged.entry.file);
-        let buffer = match call.name() {
-            "Diff" => call.body()?,
-            _ => request.buffer()?,
-        };
-        if !baseline.is_current(&buffer) {
-            return Err(changed());
-        }
-        if call.name() == "Blame" {
-            return self.blame.start(call.clone(), &buffer, baseline);
-        }
-        let text = file::read(&buffer)?;
-        let texts = baseline.texts(&buffer, &text)?;
-        let comparison = Comparison::new(&texts);
-        let unchanged = || format!("{} has no unstaged changes", file.relative);
-        match call.name() {
-            "Diff" if call.is_interactive() => {
-                let diff = comparison.unified(&file.relative);
-                let text = if diff.is_empty() {
-                    unchanged() + "\n"
-                } else {
-                    diff
+impl State {
+    async fn run(&self, call: &Call) -> Result {
+        let window = call.body().ok().as_ref().and_then(Kind::of);
+        match (call.name(), window) {
+            ("Commit", _) => self.commits.command(call, &locate(call)?.0).await,
+            ("Git", _) if call.is_interactive() && call.body().is_ok_and(|it| it.is_file()) => {
+                menu::open(call)
+            }
+            (_, Some((Kind::Status, repository))) => self.run_in_panel(call, repository).await,
+            ("Git" | "Status", _) => self.status(call).await,
+            ("Log", _) => {
+                let (repository, path) = locate(call)?;
+                history::log(call, &repository, path.as_ref()).await
+            }
+            (_, Some((kind @ (Kind::Unstaged | Kind::Staged), repository))) => {
+                let direction = if kind == Kind::Staged { Unstage } else { Stage };
+                let review = Review {
+                    repository,
+                    direction,
                 };
-                show_output(&format!("{}{DIFF_SUFFIX}", file.root), text)?;
+                self.run_in_review(call, review).await
             }
-            "Diff" => call.print(&comparison.unified(&file.relative))?,
-            "RevertHunk" => {
-                let revert = comparison.revert(call.body_selection);
-                return self.revert(request, baseline, revert.map_err(Error::failed)?);
-            }
-            name => {
-                let from = call.body_selection.q0;
-                let q0 = comparison.neighbour(from, name == "NextHunk");
-                let q0 = q0.ok_or_else(|| Error::failed(unchanged()))?;
-                self.selector.jump(call, Span { q0, q1: q0 })?;
-            }
+            _ => self.run_in_file(call).await,
         }
-        Ok(Progress::Done)
     }
 
-    fn revert(&mut self, request: &Request, base: &Baseline, revert: Revert) -> Result<Progress> {
-        let (buffer, staged) = (request.buffer()?, Rc::clone(&base.staged));
-        if staged.entry.attributes.filter.is_none() {
-            return self.propose(request, revert.splices);
-        }
-        if let Some(failure) = base.filtered(&buffer).and_then(|it| it.failure.as_ref()) {
-            return Err(Error::failed(format!(
-                "nothing was reverted, because git's filter for this file failed: {failure}"
-            )));
-        }
-        let check = |expected| {
-            Rc::new(Check {
-                request: request.clone(),
-                splices: revert.splices,
-                expected,
-            })
+    async fn run_in_file(&self, call: &Call) -> Result {
+        let request = Request {
+            call,
+            buffer: call.body()?,
+            marks: &self.marks,
+            edits: &self.edits,
         };
-        if staged.is_opaque {
-            // Git sees every difference from the checked-out text if the filter loses nothing.
-            let text = file::read(&buffer)?;
-            self.checks.round_trip(staged, text.clone(), check(text))?;
-        } else {
-            self.checks
-                .clean(staged, revert.text, check(revert.cleaned))?;
+        match call.name() {
+            "Blame" => request.blame_line().await,
+            "BlameFile" => request.toggle_blame().await,
+            "Diff" => request.diff().await,
+            "InlineDiff" => request.toggle_inline_diff().await,
+            "NextHunk" => self.jump(call, request.neighbour(true).await?),
+            "PrevHunk" => self.jump(call, request.neighbour(false).await?),
+            "RevertHunk" => request.revert_hunks().await,
+            "Stage" => request.move_file(Stage).await,
+            "Unstage" => request.move_file(Unstage).await,
+            "StageHunk" => request.move_hunks(Stage).await,
+            "UnstageHunk" => request.move_hunks(Unstage).await,
+            "NextConflict" => self.jump(call, request.next_conflict()?),
+            "Ours" => request.resolve_conflicts(Choice::Ours).await,
+            "Theirs" => request.resolve_conflicts(Choice::Theirs).await,
+            "Both" => request.resolve_conflicts(Choice::Both).await,
+            _ => Err(Error::failed("this is not git's panel; run Status first")),
         }
-        Ok(Progress::Pending)
     }
 
-    fn propose(&mut self, request: &Request, splices: Vec<Splice>) -> Result<Progress> {
-        let buffer = request.buffer()?;
-        // A repeated command would restore deleted lines twice.
-        if self
-            .reverts
-            .values()
-            .any(|earlier| earlier.version == request.version)
-        {
-            return Err(Error::failed("another revert is in progress; try again"));
+    async fn run_in_panel(&self, call: &Call, at: Repository) -> Result {
+        match call.name() {
+            "Git" | "Status" if call.is_interactive() => {
+                panels::close(&Kind::Status.name(&at.root))
+            }
+            "Git" | "Status" => self.status(call).await,
+            "Stage" => staging::move_row(call, &self.panel, &at, Stage).await,
+            "Unstage" => staging::move_row(call, &self.panel, &at, Unstage).await,
+            "Diff" | "GitOpen" => self.open_row(call, at).await,
+            "Log" => {
+                let path = Selection::of(call).ok().and_then(|it| it.path);
+                history::log(call, &at, path.as_ref()).await
+            }
+            _ => Err(needs_file()),
         }
-        let edit = Edit {
-            buffer: buffer.id,
-            base: buffer.version,
-            splices,
+    }
+
+    async fn run_in_review(&self, call: &Call, review: Review) -> Result {
+        match call.name() {
+            "GitOpen" => review.open(call).await,
+            "NextHunk" => self.jump(call, review::neighbour(call, true)?),
+            "PrevHunk" => self.jump(call, review::neighbour(call, false)?),
+            "Stage" => review.move_file(call, Stage).await,
+            "Unstage" => review.move_file(call, Unstage).await,
+            "StageHunk" => review.move_hunk(call, Stage).await,
+            "UnstageHunk" => review.move_hunk(call, Unstage).await,
+            _ => Err(needs_file()),
+        }
+    }
+
+    async fn status(&self, call: &Call) -> Result {
+        let (repository, path) = locate(call)?;
+        let status = repository.status().await?;
+        if !call.is_interactive() {
+            return call.print(&status.to_string());
+        }
+        self.panel.show(call, &repository, status, path.as_ref())
+    }
+
+    /// Opens a row's file or its diff. A deleted file has only a diff, and some have none.
+    async fn open_row(&self, call: &Call, repository: Repository) -> Result {
+        let (selection, wants_diff) = (Selection::of(call)?, call.name() == "Diff");
+        if selection.path.is_none() && !wants_diff {
+            return self.panel.toggle(selection.section);
+        }
+        let items = match self.panel.shown(&selection) {
+            Some(items) => items,
+            None => selection.items(&repository.status().await?).to_vec(),
         };
-        let proposal = proposals::propose(&[Change::Edit(edit)])?;
-        self.reverts.insert(proposal, request.clone());
-        Ok(Progress::Pending)
+        let first = items.first().ok_or_else(index_changed)?;
+        let direction = match selection.section {
+            Section::Staged if wants_diff || first.letter == 'D' => Unstage,
+            Section::Changed if wants_diff || first.letter == 'D' => Stage,
+            _ => return staging::open(&repository, first).await,
+        };
+        let review = Review {
+            repository,
+            direction,
+        };
+        review.show(call, &items, 0).await
+    }
+
+    fn jump(&self, call: &Call, to: Span) -> Result {
+        self.selector.borrow_mut().jump(call, to)
     }
 }
 
-fn changed() -> Error {
-    Error::failed("the buffer changed meanwhile; try again")
+/// Returns the repository that a command refers to, and the file in its window.
+fn locate(call: &Call) -> Result<(Repository, Option<Path>)> {
+    if let Ok(buffer) = call.body() {
+        if let Some((_, repository)) = Kind::of(&buffer) {
+            return Ok((repository, None));
+        } else if buffer.is_file() {
+            return File::locate(&buffer).map(|file| (file.repository, Some(file.path)));
+        }
+    }
+    let root = call.project()?;
+    // Starting git would ask the user for trust, with nothing to gain.
+    if files::kind(&format!("{root}/.git"))? == 0 {
+        return Err(Error::failed(format!("{root} is not a git repository")));
+    }
+    Ok((Repository { root }, None))
+}
+
+fn needs_file() -> Error {
+    Error::failed("this command works in a file's window")
 }

@@ -3,6 +3,7 @@
 mod changes;
 mod conversions;
 mod random;
+mod staging;
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;

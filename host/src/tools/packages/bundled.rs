@@ -49,16 +49,27 @@ pub(super) fn default_extent(manifest: &Manifest, sha256: &str) -> Option<Extent
 }
 
 /// Returns what the answer for the earlier version with this digest means for a manifest, unless
-/// that requests more.
+/// that requires more. If it only has more optional permissions, the tool runs without them.
 pub(super) fn inherit(manifest: &Manifest, earlier_digest: &str, answer: Extent) -> Option<Extent> {
     let earlier =
         history().find(|old| old.id == manifest.id && old.wants_digest() == earlier_digest)?;
+    let answer = match answer {
+        // Such an answer withheld nothing if nothing was optional.
+        Extent::Needed | Extent::Least if !earlier.wants.iter().any(|want| want.is_optional) => {
+            Extent::All
+        }
+        answer => answer,
+    };
     let is_partial = matches!(answer, Extent::Needed | Extent::Least);
-    // Such an answer withheld nothing if nothing was optional.
-    if is_partial && !earlier.wants.iter().any(|want| want.is_optional) {
-        return asks_no_more(manifest, &earlier, false).then_some(Extent::All);
+    if asks_no_more(manifest, &earlier, is_partial) {
+        return Some(answer);
     }
-    asks_no_more(manifest, &earlier, is_partial).then_some(answer)
+    let mut required = manifest.clone();
+    required.wants.retain(|want| !want.is_optional);
+    asks_no_more(&required, &earlier, is_partial).then_some(match answer {
+        Extent::All => Extent::Needed,
+        answer => answer,
+    })
 }
 
 /// With `is_partial` the user granted only required permissions, so none may have become required.
@@ -132,6 +143,19 @@ mod tests {
             .for_each(|want| want.is_optional = false);
         assert!(asks_no_more(&tidy, &earlier, false));
         assert!(!asks_no_more(&tidy, &earlier, true));
+    }
+
+    #[test]
+    fn new_optional_permissions_neither_stop_a_tool_nor_are_granted_unasked() {
+        let versions: Vec<_> = history()
+            .filter(|known| known.id == "org.apex.git")
+            .collect();
+        let (marks_only, current) = (versions[1].wants_digest(), &versions[2]);
+        for (answer, expected) in [(Extent::All, Extent::Needed), (Extent::None, Extent::None)] {
+            assert_eq!(inherit(current, &marks_only, answer), Some(expected));
+        }
+        let fewer_required = versions[0].wants_digest();
+        assert_eq!(inherit(current, &fewer_required, Extent::All), None);
     }
 
     #[test]

@@ -3,7 +3,7 @@
 //! A grant applies to one id, component hash and set of permissions, so a replaced file inherits
 //! nothing. A development grant applies to a path instead, so that a tool can be rebuilt without
 //! asking again. A new version of a bundled tool inherits the latest answer for its id, unless it
-//! requests more.
+//! requires more.
 
 use std::fs;
 use std::io;

@@ -1,0 +1,259 @@
+//! The commands that work on the text of a file's window, including its unsaved edits.
+
+use std::cell::RefCell;
+use std::collections::BTreeSet;
+
+use apex_sdk::proposals::{Change, Edit};
+use apex_sdk::{
+    BufferId, BufferInfo, Call, Error, ErrorKind, Result, Span, Splice, session, show_output,
+};
+
+use crate::blame::{self, Annotations};
+use crate::comparison::{Comparison, Texts, UNMAPPED};
+use crate::conflict::{self, Choice};
+use crate::file::{self, File};
+use crate::index::{self, Baseline};
+use crate::marks::Marks;
+use crate::repository::{Direction, index_changed};
+use crate::windows::Kind;
+use crate::{filter, staged, staging, tasks};
+
+/// The buffers that have an undecided edit of this tool.
+#[derive(Default)]
+pub struct Edits(RefCell<BTreeSet<BufferId>>);
+
+/// A command, and its buffer as it was when the user gave the command.
+pub struct Request<'a> {
+    pub call: &'a Call,
+    pub buffer: BufferInfo,
+    pub marks: &'a RefCell<Marks>,
+    pub edits: &'a Edits,
+}
+
+impl Request<'_> {
+    pub async fn diff(mut self) -> Result {
+        let baseline = self.fetch().await?;
+        self.buffer = session::buffer(self.buffer.id)?;
+        let file = &baseline.staged.entry.file;
+        let diff = self.compare(&baseline, |it| Ok(it.unified(&file.relative)))?;
+        if !self.call.is_interactive() {
+            return self.call.print(&diff);
+        }
+        let text = match diff.is_empty() {
+            true => unchanged(file).message + "\n",
+            false => diff,
+        };
+        show_output(&Kind::Diff.name(&file.root), text).map(drop)
+    }
+
+    pub async fn toggle_inline_diff(&self) -> Result {
+        let id = self.buffer.id;
+        if !std::mem::take(&mut self.marks.borrow_mut().extras(id).has_inline_diff) {
+            self.fetch().await?;
+            self.marks.borrow_mut().extras(id).has_inline_diff = true;
+        }
+        Ok(())
+    }
+
+    pub async fn blame_line(&self) -> Result {
+        let baseline = self.fetch().await?;
+        self.check_unchanged(&baseline)?;
+        blame::describe_line(self.call, &self.buffer, &baseline).await
+    }
+
+    pub async fn toggle_blame(&self) -> Result {
+        let (id, is_interactive) = (self.buffer.id, self.call.is_interactive());
+        if is_interactive && self.marks.borrow_mut().extras(id).blame.take().is_some() {
+            return Ok(());
+        }
+        let file = self.fetch().await?.staged.entry.file.clone();
+        let annotations = Annotations::fetch(file).await?;
+        if is_interactive {
+            self.marks.borrow_mut().extras(id).blame = Some(annotations);
+            return Ok(());
+        }
+        let text = file::read(&session::buffer(id)?)?;
+        let lines = annotations.labels(&text).into_iter().zip(text.lines());
+        let lines = lines.map(|(label, line)| format!("{label} {line}\n"));
+        self.call.print(&String::from_iter(lines))
+    }
+
+    /// Returns the start of the next or previous hunk.
+    pub async fn neighbour(&self, is_forward: bool) -> Result<Span> {
+        let baseline = match self.seen().filter(|it| it.is_current(&self.buffer)) {
+            Some(seen) => seen,
+            None => self.fetch().await?,
+        };
+        let from = self.call.body_selection.q0;
+        let q0 = self.compare(&baseline, |it| Ok(it.neighbour(from, is_forward)))?;
+        let q0 = q0.ok_or_else(|| unchanged(&baseline.staged.entry.file))?;
+        Ok(Span { q0, q1: q0 })
+    }
+
+    pub async fn revert_hunks(&self) -> Result {
+        let baseline = self.fetch().await?;
+        let (staged, selection) = (&baseline.staged, self.call.body_selection);
+        let revert = self.compare(&baseline, |it| it.revert(selection).map_err(Error::failed))?;
+        if staged.entry.attributes.filter.is_some() {
+            baseline.check_filter(&self.buffer, "reverted")?;
+            let is_exact = if staged.is_opaque {
+                // Git sees every difference from the checked-out text if the filter loses nothing.
+                let text = file::read(&self.buffer)?;
+                filter::round_trip(staged, &text).await? == text.as_bytes()
+            } else {
+                filter::clean(staged, &revert.text).await?.bytes == revert.cleaned.as_bytes()
+            };
+            if !is_exact {
+                return Err(Error::failed(UNMAPPED));
+            }
+            self.check_unchanged(&baseline)?;
+        }
+        self.edit(revert.splices).await
+    }
+
+    /// Stages or unstages the hunks in the selection.
+    pub async fn move_hunks(&self, to: Direction) -> Result {
+        let seen = self.seen();
+        let baseline = self.fetch().await?;
+        if seen.is_some_and(|seen| seen.staged.entry != baseline.staged.entry) {
+            self.marks.borrow_mut().adopt(self.buffer.id, Ok(baseline));
+            return Err(index_changed());
+        }
+        baseline.staged.check_hunks_can_move()?;
+        match to {
+            Direction::Stage => self.stage(&baseline, self.call.body_selection).await?,
+            Direction::Unstage => self.unstage(&baseline).await?,
+        }
+        self.update_marks().await
+    }
+
+    /// Stages the whole buffer, or unstages its file.
+    pub async fn move_file(&self, to: Direction) -> Result {
+        let file = File::locate(&self.buffer)?;
+        if to == Direction::Stage && self.buffer.is_modified() {
+            // Only git can convert some files, and it does so from the disk.
+            let baseline = match self.fetch().await {
+                Err(error) if !matches!(error.kind(), ErrorKind::NotFound | ErrorKind::Failed) => {
+                    return Err(error);
+                }
+                result => result.ok(),
+            };
+            let baseline = baseline.filter(|it| it.staged.check_hunks_can_move().is_ok());
+            let baseline = baseline.ok_or_else(|| staging::unsaved_changes(&file.path))?;
+            let (q0, q1) = (0, self.buffer.length);
+            self.stage(&baseline, Span { q0, q1 }).await?;
+        } else {
+            staging::move_file(&file.repository, to, &file.path).await?;
+        }
+        self.update_marks().await
+    }
+
+    pub async fn resolve_conflicts(&self, choice: Choice) -> Result {
+        let text = file::read(&self.buffer)?;
+        let splices = conflict::resolve(&text, self.call.body_selection, choice);
+        self.edit(splices.map_err(Error::failed)?).await
+    }
+
+    /// Returns the start of the next conflict, wrapping around at the end.
+    pub fn next_conflict(&self) -> Result<Span> {
+        let conflicts = conflict::find(&file::read(&self.buffer)?);
+        let mut starts = conflicts.iter().map(|conflict| conflict.start.q0);
+        let next = starts.clone().find(|q0| *q0 > self.call.body_selection.q0);
+        let q0 = next.or(starts.next());
+        let q0 = q0.ok_or_else(|| Error::failed("this file has no conflict markers"))?;
+        Ok(Span { q0, q1: q0 })
+    }
+
+    async fn stage(&self, baseline: &Baseline, selection: Span) -> Result {
+        let text = self.compare(baseline, |it| it.stage(selection).map_err(Error::failed))?;
+        baseline.check_filter(&self.buffer, "staged")?;
+        let entry = &baseline.staged.entry;
+        let (at, path) = (&entry.file.repository, &entry.file.path);
+        at.replace(path, &entry.object, text.as_bytes()).await
+    }
+
+    async fn unstage(&self, baseline: &Baseline) -> Result {
+        let (entry, to) = (&baseline.staged.entry, Direction::Unstage);
+        let (at, path) = (&entry.file.repository, &entry.file.path);
+        let selection = self.call.body_selection;
+        let selection = self.compare(baseline, |it| Ok(it.staged_selection(selection)))?;
+        let nothing = || Error::failed("there is no staged change here; Status lists them");
+        let selection = selection.ok_or_else(nothing)?;
+        let status = at.status().await?;
+        let item = staging::find(&status, to, path)?;
+        let [committed, staged] = &item.objects;
+        if *staged != entry.object {
+            return Err(index_changed());
+        } else if !matches!(item.letter, 'M' | 'R') {
+            // A new file is one hunk.
+            return at.move_files(to, std::slice::from_ref(item)).await;
+        }
+        let committed = at.blob(committed).await?;
+        let [old, new] = [&committed, &baseline.staged.blob].map(|it| staged::as_text(it));
+        let texts = Texts::plain(old?, new?);
+        let revert = Comparison::new(&texts).revert(selection);
+        let text = revert.map_err(|_| nothing())?.cleaned;
+        at.replace(path, staged, text.as_bytes()).await
+    }
+
+    /// Returns the baseline of the marks that the user sees. A script sees none.
+    fn seen(&self) -> Option<Baseline> {
+        let baseline = self.marks.borrow().baseline(self.buffer.id);
+        baseline.filter(|_| self.call.is_interactive())
+    }
+
+    async fn fetch(&self) -> Result<Baseline> {
+        let known = self.marks.borrow().baseline(self.buffer.id);
+        // The filter's program may have changed since its last run.
+        let known = known.map(|known| Baseline {
+            filtered: None,
+            ..known
+        });
+        index::fetch(self.buffer.id, known).await
+    }
+
+    async fn update_marks(&self) -> Result {
+        let baseline = self.fetch().await;
+        self.marks.borrow_mut().adopt(self.buffer.id, baseline);
+        Ok(())
+    }
+
+    fn compare<T>(
+        &self,
+        baseline: &Baseline,
+        read: impl FnOnce(&Comparison) -> Result<T>,
+    ) -> Result<T> {
+        self.check_unchanged(baseline)?;
+        let text = file::read(&self.buffer)?;
+        read(&Comparison::new(&baseline.texts(&self.buffer, &text)?))
+    }
+
+    fn check_unchanged(&self, baseline: &Baseline) -> Result {
+        let now = session::buffer(self.buffer.id)?;
+        if now.version != self.buffer.version || !baseline.is_current(&now) {
+            return Err(Error::failed("the buffer changed meanwhile; try again"));
+        }
+        Ok(())
+    }
+
+    /// Makes one Undo step.
+    async fn edit(&self, splices: Vec<Splice>) -> Result {
+        let (buffer, base) = (self.buffer.id, self.buffer.version);
+        // A repeated command would restore deleted lines twice.
+        if !self.edits.0.borrow_mut().insert(buffer) {
+            return Err(Error::failed("another edit is in progress; try again"));
+        }
+        let edit = Edit {
+            buffer,
+            base,
+            splices,
+        };
+        let result = tasks::propose(&[Change::Edit(edit)]).await;
+        self.edits.0.borrow_mut().remove(&buffer);
+        result.map(drop)
+    }
+}
+
+fn unchanged(file: &File) -> Error {
+    Error::failed(format!("{} has no unstaged changes", file.relative))
+}

@@ -1,0 +1,52 @@
+//! `Git`: lists the commands for a file, and runs one of them with the next key.
+
+use apex_sdk::keymaps::{self, Binding, Scope};
+use apex_sdk::overlays::{self, Popup};
+use apex_sdk::{Call, Result};
+
+const MODE: &str = "git";
+
+/// A key, its command and its description, in two columns.
+const KEYS: [(char, &str, &str); 16] = [
+    ('g', "Status", "status"),
+    ('c', "Commit", "commit"),
+    ('s', "StageHunk", "stage hunk"),
+    ('S', "Stage", "stage file"),
+    ('u', "UnstageHunk", "unstage hunk"),
+    ('U', "Unstage", "unstage file"),
+    ('d', "InlineDiff", "diff in place"),
+    ('D', "Diff", "diff as a patch"),
+    ('b', "BlameFile", "blame file"),
+    ('B', "Blame", "blame line"),
+    ('l', "Log", "log"),
+    ('r', "RevertHunk", "revert hunk"),
+    ('n', "NextConflict", "next conflict"),
+    ('a', "Both", "keep both"),
+    ('o', "Ours", "keep ours"),
+    ('t', "Theirs", "keep theirs"),
+];
+
+pub fn open(call: &Call) -> Result {
+    let binding = |(key, command, _): (char, &str, &str)| {
+        let shift = if key.is_uppercase() { "Shift-" } else { "" };
+        Binding {
+            mode: Some(String::new()),
+            ..Binding::to_command(&format!("{shift}{key}"), command)
+        }
+    };
+    keymaps::bind(&Scope::Mode(MODE.into()), &KEYS.map(binding))?;
+    keymaps::enter_mode(call.call, MODE)?;
+    let cells = KEYS.map(|(key, _, description)| format!("{key}  {description:16}"));
+    let rows = cells
+        .chunks(2)
+        .map(|row| row.concat().trim_end().to_owned());
+    let popup = Popup {
+        window: call.window,
+        version: call.body()?.version,
+        at: call.body_selection,
+        text: Vec::from_iter(rows).join("\n"),
+        emphasis: (0..0).into(),
+        sticky: false,
+    };
+    overlays::show_popup(&popup).map(drop)
+}

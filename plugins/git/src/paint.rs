@@ -1,0 +1,119 @@
+//! Builds the decorations of files and of the tool's windows. This module does not call apex.
+
+use std::rc::Rc;
+
+use apex_sdk::{Layer, Span};
+
+use crate::alignment::content;
+use crate::blame::LABEL_WIDTH;
+use crate::comparison::Comparison;
+use crate::conflict::Conflict;
+
+/// The most text of one virtual line, and of all those in a layer, in bytes.
+const LINE_LEN_MAX: usize = 1024;
+const TEXT_LEN_MAX: usize = 512 << 10;
+/// The most items that one conflict needs.
+const CONFLICT_ITEM_COUNT: usize = 8;
+
+pub fn signs(comparison: &Comparison) -> Layer {
+    let mut layer = Layer::default();
+    let hunks = comparison.hunks.iter();
+    let marks = hunks.flat_map(|hunk| comparison.marked(hunk).map(move |at| (hunk, at)));
+    for (hunk, mut at) in marks.take(Layer::ITEM_COUNT_MAX) {
+        let (style, sign) = match (hunk.old.is_empty(), hunk.new.is_empty()) {
+            (true, _) => ("diff.plus", '+'),
+            (_, true) if hunk.new.start == 0 => ("diff.minus", '‾'),
+            (_, true) => ("diff.minus", '_'),
+            _ => ("diff.delta", '~'),
+        };
+        // The line feed is included so that an empty last line is marked too.
+        at.q1 += 1;
+        layer.sign(at, style, sign);
+    }
+    layer
+}
+
+/// Shades the added lines, and shows the removed ones above their place.
+pub fn inline_diff(comparison: &Comparison) -> Layer {
+    let (mut layer, mut count, mut len) = (Layer::default(), 0, 0);
+    for hunk in &comparison.hunks {
+        let at = comparison.span(&hunk.runs[0]);
+        let lines = comparison.removed(hunk).iter().map(|line| content(line));
+        for line in lines.map(|line| &line[..line.floor_char_boundary(LINE_LEN_MAX)]) {
+            (count, len) = (count + 1, len + line.len() + 1);
+            if count > Layer::ITEM_COUNT_MAX || len > TEXT_LEN_MAX {
+                return layer;
+            }
+            layer.lines_above(at, "diff.minus", format!("{line}\n"));
+        }
+        for run in hunk.runs.iter().filter(|run| !run.is_empty()) {
+            count += 1;
+            if count > Layer::ITEM_COUNT_MAX {
+                return layer;
+            }
+            layer.rows(comparison.span(run), "diff.plus");
+        }
+    }
+    layer
+}
+
+pub fn conflicts(conflicts: &[Conflict]) -> Layer {
+    let mut layer = Layer::default();
+    let most = Layer::ITEM_COUNT_MAX / CONFLICT_ITEM_COUNT;
+    for conflict in conflicts.iter().take(most) {
+        let (start, separator, end) = (conflict.start, conflict.separator, conflict.end);
+        let (ours, theirs) = (conflict.ours(), conflict.theirs());
+        layer.rows(between(start.q0, ours.q1), "diff.plus");
+        layer.rows(between(theirs.q0, end.q1), "info");
+        layer.style(start, "diff.plus");
+        layer.style(between(ours.q1, separator.q1), "comment");
+        layer.style(end, "info");
+        layer.end_of_line(start, "ui.virtual", "ours".into());
+        layer.end_of_line(end, "ui.virtual", "theirs".into());
+        let hint = "choose Ours, Theirs or Both";
+        layer.end_of_line(separator, "ui.virtual", hint.into());
+    }
+    layer
+}
+
+/// Puts a column of labels before the lines. A label is left out where the line above has it.
+pub fn blame(text: &str, labels: &[Rc<str>]) -> Layer {
+    /// Fewer than a layer's items, because their text counts towards its size.
+    const LINE_COUNT_MAX: usize = 15_000;
+    let (mut layer, mut above) = (Layer::default(), "");
+    for ((at, _), label) in lines(text).zip(labels).take(LINE_COUNT_MAX) {
+        let shown = match std::mem::replace(&mut above, label) == &**label {
+            true => " ".repeat(LABEL_WIDTH),
+            false => label.to_string(),
+        };
+        layer.label(at, "ui.virtual", shown + " │ ");
+    }
+    layer
+}
+
+pub fn diff_colours(diff: &str) -> Layer {
+    let mut layer = Layer::default();
+    for (at, line) in lines(diff).take(Layer::ITEM_COUNT_MAX) {
+        let style = match line.as_bytes()[0] {
+            b'+' => "diff.plus",
+            b'-' => "diff.minus",
+            b'@' => "diff.delta",
+            _ => continue,
+        };
+        layer.style(at, style);
+    }
+    layer
+}
+
+/// Returns each line with its span, both including the line ending.
+pub fn lines(text: &str) -> impl Iterator<Item = (Span, &str)> {
+    text.split_inclusive('\n').scan(0, |end, line| {
+        let start = *end;
+        *end += line.chars().count();
+        Some(((start..*end).into(), line))
+    })
+}
+
+fn between(q0: u64, q1: u64) -> Span {
+    Span { q0, q1 }
+}

@@ -1,0 +1,88 @@
+//! Reads and changes the index of one work tree.
+
+use apex_sdk::{Error, Output, Result};
+
+use crate::path::Path;
+use crate::program::Program;
+use crate::status::{Item, LIST_STATUS, Status};
+
+const ADD: &str = "--literal-pathspecs add --pathspec-from-file=- --pathspec-file-nul";
+/// Unlike `restore --staged`, this works before the first commit.
+const RESET: &str = "--literal-pathspecs reset --quiet --pathspec-from-file=- --pathspec-file-nul";
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Repository {
+    /// The absolute path of the work tree.
+    pub root: String,
+}
+
+/// Whether a change goes into the index or out of it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Direction {
+    Stage,
+    Unstage,
+}
+
+impl Repository {
+    pub fn git<'a>(&'a self, options: &'a str) -> Program<'a> {
+        Program::git(options, &self.root)
+    }
+
+    pub fn absolute(&self, path: &Path) -> Result<String> {
+        Ok(format!("{}/{}", self.root, argument(path)?))
+    }
+
+    pub async fn status(&self) -> Result<Status> {
+        Ok(Status::parse(&self.git(LIST_STATUS).read().await?))
+    }
+
+    pub async fn blob(&self, object: &str) -> Result<Vec<u8>> {
+        self.git("cat-file blob").arguments(&[object]).read().await
+    }
+
+    /// Stages files as they are on disk, or unstages them.
+    pub async fn move_files(&self, direction: Direction, items: &[Item]) -> Result {
+        // Without paths, `reset` would unstage everything and abandon a merge.
+        assert!(!items.is_empty());
+        let mut paths = Vec::new();
+        for Path(path) in items.iter().flat_map(Item::paths) {
+            paths.extend(path.iter().chain(&[0]));
+        }
+        let options = match direction {
+            Direction::Stage => ADD,
+            Direction::Unstage => RESET,
+        };
+        changed(self.git(options).input(&paths).change().await?)
+    }
+
+    /// Replaces a file's staged bytes, unless the index no longer has the object `old` for it.
+    ///
+    /// The patch only names the two objects. Git compares and replaces them under its lock, keeps
+    /// the file's mode, and applies none of its rules for lines and white space.
+    pub async fn replace(&self, path: &Path, old: &str, bytes: &[u8]) -> Result {
+        let store = self.git("hash-object -w --stdin --no-filters");
+        let new = store.input(bytes).text().await?;
+        let [a, b] = ["a/", "b/"].map(|prefix| path.quoted(prefix));
+        let patch = format!("diff --git {a} {b}\nindex {old}..{new}\nBinary files differ\n");
+        let apply = self.git("apply --cached").input(patch.as_bytes());
+        changed(apply.change().await?)
+    }
+}
+
+/// Returns a path in a form that apex can pass on.
+pub fn argument(path: &Path) -> Result<&str> {
+    path.as_str().ok_or_else(|| {
+        Error::failed(format!(
+            "the name {path} is not UTF-8, so the file can only be staged and unstaged"
+        ))
+    })
+}
+
+pub fn index_changed() -> Error {
+    Error::failed("the index changed meanwhile; check the changes and try again")
+}
+
+fn changed(output: Output) -> Result {
+    let describe = |error: Error| Error::failed(format!("git refused: {}", error.message));
+    output.success().map(drop).map_err(describe)
+}

@@ -1,0 +1,90 @@
+//! Async tasks that run between calls from apex, so that several runs of git read as one function.
+//!
+//! Few tasks exist at once, so each of them sees every event and none needs to be woken. A task
+//! must not keep a `RefCell` borrowed across an `await`.
+
+use std::cell::{Cell, RefCell};
+use std::pin::Pin;
+use std::rc::Rc;
+use std::task::{Context, Poll, Waker};
+
+use apex_sdk::proposals::{self, Change};
+use apex_sdk::{Event, Landed, Result, timers};
+
+thread_local! {
+    /// The event that is being delivered.
+    static EVENT: RefCell<Option<Rc<Event>>> = const { RefCell::new(None) };
+    /// The last tag of [`sleep`]. Lower tags are free for other timers.
+    static TIMER: Cell<u64> = const { Cell::new(1 << 32) };
+}
+
+/// Holds at most one task. Replacing or dropping it cancels the task.
+pub struct Task<T>(Option<Pin<Box<dyn Future<Output = T>>>>);
+
+impl<T> Default for Task<T> {
+    fn default() -> Self {
+        Self(None)
+    }
+}
+
+impl<T> Task<T> {
+    /// Runs a task until it has to wait. Returns its result if it never does.
+    pub fn start(&mut self, task: impl Future<Output = T> + 'static) -> Option<T> {
+        self.0 = Some(Box::pin(task));
+        self.poll(None)
+    }
+
+    /// Takes any event, and returns the result if the task has now finished.
+    pub fn handle(&mut self, event: &Rc<Event>) -> Option<T> {
+        self.poll(Some(Rc::clone(event)))
+    }
+
+    pub fn is_running(&self) -> bool {
+        self.0.is_some()
+    }
+
+    fn poll(&mut self, event: Option<Rc<Event>>) -> Option<T> {
+        let task = self.0.as_mut()?.as_mut();
+        let outer = EVENT.replace(event);
+        let progress = task.poll(&mut Context::from_waker(Waker::noop()));
+        EVENT.set(outer);
+        let Poll::Ready(result) = progress else {
+            return None;
+        };
+        self.0 = None;
+        Some(result)
+    }
+}
+
+/// Waits for the first later event for which `find` returns a value.
+pub async fn until<T>(mut find: impl FnMut(&Event) -> Option<T>) -> T {
+    let mut has_waited = false;
+    std::future::poll_fn(|_| {
+        let is_later = std::mem::replace(&mut has_waited, true);
+        let event = EVENT.with_borrow(Clone::clone).filter(|_| is_later);
+        let found = event.and_then(|event| find(&event));
+        found.map_or(Poll::Pending, Poll::Ready)
+    })
+    .await
+}
+
+pub async fn sleep(delay_ms: u64) -> Result {
+    let tag = TIMER.get() + 1;
+    TIMER.set(tag);
+    timers::set(delay_ms, tag)?;
+    until(|event| (*event == Event::Timer(tag)).then_some(Ok(()))).await
+}
+
+/// Proposes changes and waits for the decision.
+pub async fn propose(changes: &[Change]) -> Result<Vec<Landed>> {
+    decided(proposals::propose(changes)?).await
+}
+
+/// Waits for the decision on a proposal.
+pub async fn decided(proposal: u64) -> Result<Vec<Landed>> {
+    until(|event| match event {
+        Event::Decided(id, outcome) if *id == proposal => Some(outcome.clone()),
+        _ => None,
+    })
+    .await
+}
