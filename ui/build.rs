@@ -19,6 +19,9 @@ fn main() -> io::Result<()> {
     for file in ["Cargo.toml", "src", "wit"] {
         pending.push(Path::new("plugins/sdk").join(file));
     }
+    for file in ["Cargo.toml", "generate", "src", "sdk", "jsconfig.json"] {
+        pending.push(Path::new("plugins/script").join(file));
+    }
     for tool in TOOLS {
         for file in ["Cargo.toml", "src", &format!("{tool}.toml")] {
             pending.push(Path::new("plugins").join(tool).join(file));

@@ -54,6 +54,7 @@ mypy)
 vet) PATH=$folder/bin:$PATH GOOS=wasip1 GOARCH=wasm go vet . ;;
 eslint) "$npm/node_modules/.bin/eslint" --config "$npm/eslint.config.mjs" --max-warnings 0 "$@" ;;
 tsc)
+  [ ! -f jsconfig.json ] || exec "$npm/node_modules/.bin/tsc" -p jsconfig.json --pretty false
   "$npm/node_modules/.bin/tsc" --checkJs --allowJs --noEmit --skipLibCheck --pretty false \
     --target es2023 --lib es2023 --module preserve --moduleDetection force \
     --typeRoots "$npm/node_modules/@types" --types node "$here/host.d.ts" "$@"

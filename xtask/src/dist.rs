@@ -113,13 +113,9 @@ fn assemble(tree: &Path) -> Result<(), ChoreError> {
         files::copy(&programs.join(program), &tree.join(program))?;
         Step::new("strip").arg(tree.join(program)).run_quietly()?;
     }
-    for tool in tools {
-        for file in [
-            format!("plugins/{tool}.wasm"),
-            format!("plugins/{tool}.toml"),
-        ] {
-            files::copy(&root.join(&file), &tree.join(&file))?;
-        }
+    for name in tools.iter().flat_map(|tool| guests::files_of(tool)) {
+        let file = Path::new("plugins").join(name);
+        files::copy(&root.join(&file), &tree.join(&file))?;
     }
     for path in files::list(&root)? {
         let name = path.file_name().unwrap_or_default().to_string_lossy();

@@ -18,6 +18,8 @@ use crate::toolchain::{self, TARGET};
 
 /// The library that Rust tools are built on. It is not a tool itself.
 const SDK: &str = "plugins/sdk";
+/// The engine of one-file tools. It is built like a bundled tool, but has no manifest.
+pub(crate) const ENGINE: &str = "script";
 
 /// One run of cargo, which builds one or more tools.
 #[derive(Debug)]
@@ -110,6 +112,14 @@ pub(crate) fn build_bundled() -> Result<Vec<String>, GuestError> {
 /// Returns the names of the bundled Rust tools.
 pub(crate) fn bundled_names() -> Result<Vec<String>, GuestError> {
     Ok(bundled()?.into_iter().map(|tool| tool.name).collect())
+}
+
+/// Returns the names of the files that a build leaves in `plugins/`, the component first.
+pub(crate) fn files_of(name: &str) -> Vec<String> {
+    if name == ENGINE {
+        return vec![format!("{name}.engine")];
+    }
+    vec![format!("{name}.wasm"), format!("{name}.toml")]
 }
 
 /// Returns the folders of the bundled Rust tools and of the SDK.
@@ -205,7 +215,7 @@ fn tools_in(folder: &Path) -> Result<Vec<(String, PathBuf)>, GuestError> {
         };
         let has_manifest = path.join(format!("{name}.toml")).is_file();
         let is_cargo = path.join("Cargo.toml").is_file();
-        if has_manifest && is_cargo {
+        if is_cargo && (has_manifest || name == ENGINE) {
             tools.push((name.to_owned(), path));
         } else if is_cargo && !path.ends_with(SDK) {
             let path = path.display();
@@ -255,10 +265,12 @@ fn land(name: &str, folder: &Path, component: &Path, out: &Path) -> Result<(), G
             folder: folder.to_owned(),
         });
     }
-    let wasm = out.join(format!("{name}.wasm"));
-    let is_new = files::install(component, &wasm)?;
-    let manifest = format!("{name}.toml");
-    let is_new = files::install(&folder.join(&manifest), &out.join(manifest))? || is_new;
+    let names = files_of(name);
+    let wasm = out.join(&names[0]);
+    let mut is_new = files::install(component, &wasm)?;
+    if let Some(manifest) = names.get(1) {
+        is_new |= files::install(&folder.join(manifest), &out.join(manifest))?;
+    }
     if is_new {
         say(&format!("updated {}", wasm.display()));
     }

@@ -55,7 +55,7 @@ pub(crate) fn provide_tools(program: &Path) -> Result<(), ChoreError> {
         if let Err(error) = guests::build_named(&[tool.clone().into()]) {
             say(&error.to_string());
             notify(&format!("cannot build {tool}; see {}", log().display()));
-        } else if apex(program).arg("status").succeeds() {
+        } else if tool != guests::ENGINE && apex(program).arg("status").succeeds() {
             // Unlike `status`, `tools` would start a daemon that the user has stopped.
             let table = apex(program).arg("tools").output()?;
             let mut names = table

@@ -92,6 +92,8 @@ fi
 [ "$action" != setup ] || exit 0
 
 unset CFLAGS RUSTFLAGS CARGO_ENCODED_RUSTFLAGS CARGO_BUILD_TARGET CARGO_TARGET_DIR
+# Otherwise the build script of QuickJS downloads a C compiler of its own.
+export RQUICKJS_SYS_NO_WASI_SDK=1
 if own_is_ready; then exec cargo "$action" --target $target "$@"; fi
 
 PATH=$(rustc --print sysroot)/lib/rustlib/$(rustc --print host-tuple)/bin:$folder/bin:$PATH

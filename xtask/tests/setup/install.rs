@@ -53,7 +53,10 @@ fn bundled_files() -> Vec<String> {
         .filter_map(|path| path.strip_suffix("/Cargo.toml"));
     let tools = tools.filter(|tool| !tool.contains('/') && *tool != "sdk");
     tools
-        .flat_map(|tool| [format!("{tool}.toml"), format!("{tool}.wasm")])
+        .flat_map(|tool| match tool {
+            "script" => vec!["script.engine".to_owned()],
+            _ => vec![format!("{tool}.toml"), format!("{tool}.wasm")],
+        })
         .collect()
 }
 

@@ -16,6 +16,8 @@ include!(concat!(env!("OUT_DIR"), "/bundled.rs"));
 
 /// The names of the bundled tools.
 pub(in crate::cli) const NAMES: &[&str] = TOOLS;
+/// The package of the JavaScript engine, which is built like a tool but has no manifest.
+const ENGINE: &str = "script";
 
 /// Returns the files of the Rust SDK, with paths that start with `sdk/`.
 pub(super) fn sdk_files() -> impl Iterator<Item = (String, String)> {
@@ -46,9 +48,11 @@ pub(super) async fn install(output: &mut Output) -> Result<(), CliError> {
     lock.lock().map_err(cannot_write)?;
     // Not under /tmp: cargo obeys configuration files in every parent directory.
     let sources = Sources::unpack(destination.join(".build")).map_err(cannot_write)?;
-    for tool in TOOLS {
+    for tool in TOOLS.iter().chain([&ENGINE]) {
         sources.build(tool).await?;
     }
+    let engine = sources.of(ENGINE).join(format!("{ENGINE}.wasm"));
+    fs::rename(engine, destination.join(format!("{ENGINE}.engine"))).map_err(cannot_write)?;
     for tool in TOOLS {
         for file in [format!("{tool}.toml"), format!("{tool}.wasm")] {
             fs::rename(sources.of(tool).join(&file), destination.join(&file))

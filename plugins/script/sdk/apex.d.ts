@@ -1,0 +1,513 @@
+// The API of apex for tools in JavaScript. one-file-tools.md in the manual is the introduction.
+/// <reference path="wit.d.ts" />
+
+declare module "apex" {
+  const apex: Apex;
+  export default apex;
+
+  /**
+   * A call that apex refuses throws an Error whose `payload` has a `code` and a `message`. The
+   * codes are listed at `Error` in wit.d.ts.
+   */
+  export interface Apex {
+    /**
+     * Declares a command. Call it at the top level, with a name that starts with a capital letter.
+     * If `run` returns a promise, the command lasts until that settles. Set `prompts` if it opens a
+     * prompt or picker, so that keys typed ahead go there.
+     */
+    command(
+      name: string,
+      summary: string,
+      run: (call: Call) => unknown,
+      options?: { prompts?: boolean },
+    ): void;
+    /** Ends a command with a message for the user. Other exceptions also show a file and line. */
+    fail(message: string): never;
+
+    /** Adds a handler for an event. */
+    on<Name extends keyof Events>(name: Name, handler: Events[Name]): void;
+    /** Names the sources of events, such as "buffer:*.md", instead of all buffers. */
+    follow(...patterns: string[]): void;
+    /**
+     * Lets `handler` edit a buffer before each save. Needs `shard.follow` and `shard.propose`.
+     * Tools run in ascending `order` (150), and the save waits for at most `timeout` ms (1,000).
+     */
+    beforeSave(
+      handler: (buffer: Buffer) => unknown,
+      options?: { order?: number; timeout?: number },
+    ): void;
+    /**
+     * Handles text that the user looks up, if it matches a regular expression in the editor's
+     * syntax. Return false to pass it on. Needs `shard.follow`.
+     */
+    onLook(pattern: string, handler: (text: string, window: Window) => unknown): void;
+    /** Supplies completions. Needs `shard.follow` and `shard.propose`. */
+    onComplete(
+      handler: (request: CompletionRequest) => Awaitable<Array<string | Completion> | undefined>,
+    ): void;
+    /** Colours code in previews and popups. Return nothing for a language that you do not know. */
+    onHighlight(
+      handler: (language: string, code: Snapshot) => Array<Range & { style: string }> | undefined,
+    ): void;
+
+    /** Returns the buffers that the tool may read. */
+    buffers(): Buffer[];
+    /** Returns all windows. */
+    windows(): Window[];
+    /** Returns the window with the keyboard. */
+    focused(): Window | undefined;
+    /** Opens a file, given as "/path" or "/path:line". Needs `file.open`. */
+    open(address: string): Promise<void>;
+    /** Shows text in an output window such as "+todo". Needs `shard.propose` for that name. */
+    output(name: string, text: string, column?: number): Promise<Window>;
+    /** Shows a notice, and returns a function that removes it. Needs `notify`. */
+    notify(text: string, level?: "info" | "warning" | "error"): () => void;
+
+    /** Describes a panel such as "+todo". Needs `shard.follow` and `shard.propose` for the name. */
+    panel(name: string, options?: PanelOptions): Panel;
+    /** Replaces the keymap of a scope. A string is one of the tool's commands. */
+    bind(scope: Scope, keymap: Record<string, string | Binding>): void;
+    /** Has a click in the gutter run one of the tool's commands, with the line as `call.at`. */
+    onGutterClick(command: string): void;
+
+    /** Runs a program to its end, without a shell. Needs `process.run`. */
+    run(argv: string[], options?: RunOptions): Promise<Exit & { stdout: string; stderr: string }>;
+    /** Starts a program to exchange messages with. Needs `process.run`. */
+    spawn(argv: string[], options?: SpawnOptions): Child;
+    /** Returns whether `run` would find the program. Needs `process.run` for this command line. */
+    isInstalled(argv: string[], directory?: string): boolean;
+    /** Makes an HTTP request. Needs `net.connect` for the host and port. */
+    fetch(url: string, options?: FetchOptions): Promise<Response>;
+    /** The files of a project. Reading needs `dir.read`, and changing needs `dir.write`. */
+    files: Files;
+
+    /** Offers a service, which other tools call as "TOOL.NAME". Values travel as JSON. */
+    provide(
+      name: string,
+      handler: (request: any, about: { caller: string; buffer?: Buffer }) => unknown,
+    ): void;
+    /** Calls another tool's service. Needs `service.call`. The default timeout is 2,000 ms. */
+    ask(
+      service: string,
+      request?: unknown,
+      options?: { buffer?: Buffer; timeout?: number },
+    ): Promise<any>;
+
+    /** The values that the tool keeps across sessions and restarts. */
+    storage: Storage;
+    /** Returns the values that the tool keeps for one project. `root` is a `Buffer.root`. */
+    projectStorage(root: string): Storage;
+    /** Returns a setting such as "tool.spell.language", which the user sets with `apex set`. */
+    setting(key: string): string | undefined;
+    /** Returns the text of the user's ~/.config/apex/tools/NAME.toml, or "" if there is none. */
+    config(): string;
+    /** Returns whether an optional permission is granted, as in ("file.put", "buffer:/a.txt"). */
+    isGranted(capability: string, subject?: string): boolean;
+
+    /** Returns text as UTF-8. */
+    encode(text: string): Uint8Array;
+    /** Returns UTF-8 as text, with U+FFFD in place of invalid bytes. */
+    decode(bytes: Uint8Array): string;
+    /** Proposes changes in the form of wit.d.ts, as one Undo step. */
+    propose(
+      ...changes: Array<import("apex:tool/proposals@1.2.0").Change>
+    ): Promise<Array<import("apex:tool/outcomes@1.2.0").Landed>>;
+    /** Waits for a request that a function in wit.d.ts has started. */
+    finished(
+      request: bigint,
+      onItems?: (items: any[]) => unknown,
+    ): Promise<import("apex:tool/responses@1.2.0").Response>;
+  }
+
+  /** The events of `apex.on`. Those about buffers need `shard.follow`. */
+  export interface Events {
+    /** The tool has started. */
+    start(): unknown;
+    /** The tool is stopping. Do not rely on it. */
+    stop(): unknown;
+    /** A buffer is new to the tool, or events were skipped. A long file is then loaded by edits. */
+    open(buffer: Buffer): unknown;
+    /** A buffer's text has changed. Edits in quick succession cause one event. */
+    edit(buffer: Buffer): unknown;
+    /** The user saved a buffer. */
+    save(buffer: Buffer): unknown;
+    /** A buffer has a new name. */
+    rename(buffer: Buffer): unknown;
+    /** A buffer was deleted, and can no longer be read. */
+    close(buffer: Buffer): unknown;
+    /** A window's selection changed without an edit. */
+    select(window: Window): unknown;
+    /** A window received the keyboard. Needs `shard.follow` for "layout". */
+    focus(window: Window): unknown;
+    /** `Buffer.visible` has changed for some buffer. */
+    scroll(): unknown;
+    /** Any event of the followed sources, as apex reports it. */
+    entry(entry: import("apex:tool/types@1.2.0").Entry): unknown;
+  }
+
+  /** One run of a command. */
+  export interface Call {
+    readonly id: bigint;
+    /** The text after the command's name. */
+    readonly args: string;
+    /** The window in which it was run. */
+    readonly window: Window;
+    /** That window's buffer. In a terminal, reading this ends the command with a message. */
+    readonly buffer: Buffer;
+    /** The primary selection when the command was run. */
+    readonly selection: Range;
+    /** The executed text, or the line of a gutter click. */
+    readonly at: Range;
+    /** The id of the current row, if the command was run in one of the tool's panels. */
+    readonly row: string | undefined;
+    /** False if a shell script ran the command, which cannot answer a prompt or picker. */
+    readonly isInteractive: boolean;
+
+    /** Prints a line in +Errors, or to the shell script that ran the command. */
+    print(text: string): void;
+    /** Asks for a line of text. The result is undefined if the user cancels. */
+    prompt(title: string, text?: string): Promise<string | undefined>;
+    /** Lets the user choose an item. The result is undefined if the user cancels. */
+    pick<T extends string | Item>(
+      title: string,
+      items: Items<T>,
+      options?: PickOptions,
+    ): Promise<T | undefined>;
+    /** Returns all selections, in ascending order, as they were when the command was run. */
+    selections(): Selection[];
+    /** Replaces the selections. Needs `shard.propose`. */
+    select(selections: Selection[]): void;
+    /** Runs an editing action of keys.toml at every selection. Needs `shard.propose`. */
+    action(name: string): void;
+    /** Enters one of the tool's modes, or leaves it if the name is empty. */
+    enterMode(mode: string): void;
+  }
+
+  /**
+   * A part of a buffer. Positions count code points from 0, so they are not string indices: use a
+   * `Snapshot` to convert. With a `version`, apex moves the range through any later edits.
+   */
+  export interface Range {
+    start: number;
+    end: number;
+    version?: number;
+  }
+
+  export interface Selection extends Range {
+    /** Whether the cursor is at the start. */
+    isBackward?: boolean;
+    isPrimary?: boolean;
+  }
+
+  export interface Edit extends Range {
+    /** The text that replaces the range. */
+    text: string;
+  }
+
+  export interface Match extends Range {
+    text: string;
+    /** The text of each group in parentheses. */
+    groups: string[];
+  }
+
+  /** A copy of a range's text, which converts between string indices and positions. */
+  export interface Snapshot extends Range {
+    readonly text: string;
+    readonly version: number;
+    /** Returns the position in the buffer of an index into `text`. */
+    position(index: number): number;
+    /** Returns the index into `text` of a position in the buffer. */
+    index(position: number): number;
+    /** Returns the range of `text.slice(from, to)`. */
+    range(from: number, to: number): Range;
+    /** Returns every match of a regular expression. */
+    matches(pattern: RegExp): Match[];
+  }
+
+  /** A line without its line ending. Lines are numbered from 0. */
+  export interface Line extends Snapshot {
+    readonly number: number;
+  }
+
+  /**
+   * A buffer. It is always the same object, so it can be the key of a Map. Reading it needs
+   * `shard.follow`, and changing it needs `shard.propose`.
+   */
+  export interface Buffer {
+    readonly id: bigint;
+    /** The absolute path of its file, or a name such as "+Errors". */
+    readonly name: string;
+    readonly directory: string;
+    /** The number of edits so far. */
+    readonly version: number;
+    /** The number of code points. */
+    readonly length: number;
+    readonly lineCount: number;
+    readonly isModified: boolean;
+    readonly isReadOnly: boolean;
+    /** False for output windows, directory listings and unnamed buffers. */
+    readonly isFile: boolean;
+    /** A name such as "rust". This reads the disk, as do `root` and `settings`. */
+    readonly language: string | undefined;
+    /** The root of its project. */
+    readonly root: string | undefined;
+    /** Returns settings such as "indent.size". */
+    settings(): Record<string, string | undefined>;
+
+    /** Returns the text of a range, or all text. Fails if the range is from an older version. */
+    read(range?: Range): string;
+    /** Like `read`, for finding positions in the text. */
+    snapshot(range?: Range): Snapshot;
+    /** Returns every match of a regular expression in a range, or in all text. */
+    matches(pattern: RegExp, range?: Range): Match[];
+    line(number: number): Line;
+    lineAt(position: number): Line;
+    /** Returns the range that each window shows. */
+    visible(): Range[];
+
+    /** Replaces a range. Fails if the user has changed the same text since its version. */
+    replace(range: Range, text: string): Promise<void>;
+    /** Replaces ranges that do not overlap, as one Undo step. */
+    edit(edits: Edit[]): Promise<void>;
+    /** Replaces all text. After an await, pass the `version` that the new text was made from. */
+    setText(text: string, version?: number): Promise<void>;
+    /** Starts saving it. Needs `file.put`. */
+    save(): Promise<void>;
+    /** Selects and shows an address such as "12" or "#40,#45". */
+    show(address: string): Promise<void>;
+    /** Replaces the decorations of a layer, or only those that start in `within`. */
+    decorate(layer: string, items: Decoration[], within?: Range): void;
+  }
+
+  export interface Decoration extends Range {
+    /** The default is "style", which paints the range. "hint" to "error" are diagnostics. */
+    kind?:
+      | ("style" | "row" | "sign" | "inline" | "end-of-line" | "line-above" | "line-below")
+      | ("hint" | "information" | "warning" | "error" | "foldable" | "folded");
+    /** A theme name such as "keyword", or a colour such as "#000000 on #ff8800 bold". */
+    style?: string;
+    /** The text to show, or the message of a diagnostic. */
+    text?: string;
+  }
+
+  export interface Window {
+    readonly id: bigint;
+    /** The buffer of its body. Reading this fails in a terminal. */
+    readonly buffer: Buffer;
+    /** The primary selection now. */
+    readonly selection: Range;
+    /** Selects a range of the current text. Needs `shard.propose`. */
+    select(range: Range): Promise<void>;
+    /** Shows text at the cursor until the next key. */
+    popup(text: string): void;
+    /** Runs a built-in command that `editor.execute` allows, and returns its output. */
+    execute(command: string): Promise<string>;
+    /** Closes it, unless unsaved text would be lost. */
+    close(): Promise<void>;
+  }
+
+  /** The items of a picker, which the UI filters, or a function that finds those for a query. */
+  export type Items<T> = Awaitable<T[]> | ((query: string) => Awaitable<T[]>);
+
+  /** A row of a picker. `pick` returns the object itself, so it can have properties of your own. */
+  export interface Item {
+    label: string;
+    detail?: string;
+    /** A file to preview, and to open when picked. Needs `file.open`. */
+    path?: string;
+    /** Counted from 1, like `column`. */
+    line?: number;
+    column?: number;
+  }
+
+  export interface PickOptions {
+    query?: string;
+    /** The base of relative paths. */
+    directory?: string;
+  }
+
+  export interface CompletionRequest {
+    window: Window;
+    buffer: Buffer;
+    position: number;
+    /** The character just typed, or "" after the completion key. */
+    trigger: string;
+  }
+
+  export interface Completion {
+    label: string;
+    /** The text to insert, if it is not the label. */
+    text?: string;
+    /** Whether the text has tab stops such as `$1`. */
+    snippet?: boolean;
+    /** The range to replace, if it is not the word before the cursor. */
+    replace?: Range;
+    kind?: string;
+    detail?: string;
+    documentation?: string;
+  }
+
+  export interface PanelOptions {
+    side?: "left" | "right" | "bottom";
+    /** The width at a side, or the height at the bottom. */
+    size?: number;
+    /** The command that Enter or a click on a row runs. It finds the row in `call.row`. */
+    activate?: string;
+    /** The command that expands or collapses a branch, if it is not `activate`. */
+    toggle?: string;
+  }
+
+  export interface Panel {
+    readonly isOpen: boolean;
+    /** Opens it with these rows. `current` is a row's id. With `focus` it takes the keyboard. */
+    show(rows: Row[], options?: { current?: string; focus?: Call }): void;
+    /** Replaces its rows if it is open. */
+    update(rows: Row[], current?: string): void;
+    close(): void;
+  }
+
+  export interface Row {
+    /** Unique in the panel. */
+    id: string;
+    text: string | Array<string | { text: string; style: string }>;
+    /** The number of its ancestors in a tree. */
+    depth?: number;
+    /** Set only for a branch. */
+    isExpanded?: boolean;
+  }
+
+  /** One of the tool's panels or output windows; or a window or a mode, which need `keys.bind`. */
+  export type Scope = { output: string } | { window: Window } | { mode: string };
+
+  export interface Binding {
+    /** One of the tool's commands, with any arguments. */
+    command?: string;
+    /** An editing action of keys.toml, instead of a command. */
+    action?: string;
+    /** The mode to enter afterwards, or "" to leave the current one. */
+    mode?: string;
+  }
+
+  export interface ProgramOptions {
+    /** The working directory. The default is "/". */
+    directory?: string;
+    /** Environment variables, which the permission's scope must list. */
+    env?: Record<string, string>;
+  }
+
+  export interface RunOptions extends ProgramOptions {
+    input?: string | Uint8Array;
+  }
+
+  export interface SpawnOptions extends ProgramOptions {
+    onStdout?(text: string): unknown;
+    onStderr?(text: string): unknown;
+  }
+
+  export interface Child {
+    readonly exited: Promise<Exit>;
+    write(input: string | Uint8Array): void;
+    /** Closes its input after everything is written. */
+    end(): void;
+    kill(): void;
+  }
+
+  export interface Exit {
+    /** The exit code, or -1 if a signal killed the program. */
+    code: number;
+    signal: number;
+  }
+
+  export interface FetchOptions {
+    method?: string;
+    headers?: Record<string, string>;
+    body?: string | Uint8Array;
+    /** In milliseconds. The default is 10,000. */
+    timeout?: number;
+  }
+
+  /** A complete response. Redirects are not followed. */
+  export interface Response {
+    status: number;
+    ok: boolean;
+    /** With lower-case names. */
+    headers: Record<string, string | undefined>;
+    bytes: Uint8Array;
+    text(): string;
+    json(): any;
+  }
+
+  /** Paths are absolute, except in the results of `list` and `search`. */
+  export interface Files {
+    /** Returns the root of the project that contains a path. */
+    root(path: string): string;
+    kind(path: string): FileKind | undefined;
+    /** Returns the text of a file on disk. */
+    read(path: string): string;
+    readDirectory(path: string): Array<{ name: string; kind?: FileKind; isLink: boolean }>;
+    /** Returns the files under a directory, except those that git ignores. */
+    list(directory: string): Promise<string[]>;
+    /** Returns the matching lines of those files. Lines and columns count from 1. */
+    search(
+      directory: string,
+      pattern: string,
+      options?: { regex?: boolean; limit?: number },
+    ): Promise<Array<{ path: string; line: number; column: number; text: string }>>;
+    /** Reports changes under a directory, and returns a function that stops that. */
+    watch(
+      directory: string,
+      handler: (changes: Array<{ path: string; change: FileChange }>) => unknown,
+    ): () => void;
+    /** Loads a file for as long as `action` runs. It gets a window only if it is edited. */
+    withBuffer<T>(path: string, action: (buffer: Buffer) => Awaitable<T>): Promise<T>;
+    create(path: string, text?: string): Promise<void>;
+    createDirectory(path: string): Promise<void>;
+    rename(from: string, to: string): Promise<void>;
+    trash(path: string): Promise<void>;
+  }
+
+  export type FileKind = "file" | "directory" | "other";
+  export type FileChange = "created" | "changed" | "deleted";
+
+  /** Values are stored as JSON. */
+  export interface Storage {
+    get(key: string): any;
+    set(key: string, value: unknown): void;
+    delete(key: string): void;
+    keys(prefix?: string): string[];
+  }
+
+  export type Awaitable<T> = T | Promise<T>;
+
+  // The exports of the component, which a compiled tool passes on with `export * from "apex"`.
+  export const alarms: import("apex:tool/alarms@1.2.0").Exports;
+  export const children: import("apex:tool/children@1.2.0").Exports;
+  export const commands: import("apex:tool/commands@1.2.0").Exports;
+  export const follower: import("apex:tool/follower@1.2.0").Exports;
+  export const highlighter: import("apex:tool/highlighter@1.2.0").Exports;
+  export const httpResponses: import("apex:tool/http-responses@1.2.0").Exports;
+  export const lifecycle: import("apex:tool/lifecycle@1.2.0").Exports;
+  export const outcomes: import("apex:tool/outcomes@1.2.0").Exports;
+  export const overlayEvents: import("apex:tool/overlay-events@1.2.0").Exports;
+  export const plumber: import("apex:tool/plumber@1.2.0").Exports;
+  export const responses: import("apex:tool/responses@1.2.0").Exports;
+  export const saveHook: import("apex:tool/save-hook@1.2.0").Exports;
+  export const serviceProvider: import("apex:tool/service-provider@1.2.0").Exports;
+  export const transfer: import("apex:tool/transfer@1.2.0").Exports;
+}
+
+/** Writes to the tool's log, which `apex tool log NAME` prints. */
+declare const console: Record<
+  "debug" | "log" | "info" | "warn" | "error",
+  (...values: unknown[]) => void
+>;
+/** Calls a function once, after `ms` milliseconds. A tool can have 64 timers at a time. */
+declare function setTimeout(
+  handler: (...values: any[]) => unknown,
+  ms?: number,
+  ...values: unknown[]
+): number;
+/** Calls a function every `ms` milliseconds. */
+declare const setInterval: typeof setTimeout;
+declare function clearTimeout(timer?: number): void;
+declare function clearInterval(timer?: number): void;

@@ -1,0 +1,261 @@
+// Buffers and windows as objects, with positions as plain numbers.
+import * as decorations from "apex:tool/decorations@1.2.0";
+import * as editor from "apex:tool/editor@1.2.0";
+import * as overlays from "apex:tool/overlays@1.2.0";
+import * as positions from "apex:tool/positions@1.2.0";
+import * as project from "apex:tool/project@1.2.0";
+import * as session from "apex:tool/session@1.2.0";
+import * as viewports from "apex:tool/viewports@1.2.0";
+
+import { Code, fail, refusal } from "./errors.js";
+import { finished, propose } from "./requests.js";
+import { Snapshot } from "./text.js";
+
+/** @import * as apex from "apex" */
+/** @import { Span } from "apex:tool/types@1.2.0" */
+
+/** This many code points never exceed the 1 MiB that one read returns. */
+const READ_LENGTH = 1n << 18n;
+const Mark = { modified: 1n, scratch: 2n, directory: 4n, readOnly: 8n };
+/** The kinds of decoration, in the order of their numbers. */
+const KINDS = [
+  ...["style", "sign", "end-of-line", "hint", "information", "warning", "error"],
+  ...["inline", "line-above", "line-below", "foldable", "folded", "row"],
+];
+
+/** @type {Map<bigint, Buffer>} */
+const known = new Map();
+
+/**
+ * Returns the one object for a buffer, so that tools can use it as a key.
+ * @param {bigint} id
+ */
+export function bufferOf(id) {
+  const buffer = known.get(id) ?? new Buffer(id);
+  known.set(id, buffer);
+  return buffer;
+}
+
+/** @param {bigint} id */
+export function forgetBuffer(id) {
+  known.delete(id);
+}
+
+/** @param {apex.Range} range */
+export function spanOf({ start, end }) {
+  if (!Number.isInteger(start) || !Number.isInteger(end) || start < 0 || end < start) {
+    throw new RangeError(`{start: ${start}, end: ${end}} is not a range`);
+  }
+  return { q0: BigInt(start), q1: BigInt(end) };
+}
+
+/**
+ * @param {Span} span
+ * @param {number} [version]
+ */
+export function rangeOf({ q0, q1 }, version) {
+  return { start: Number(q0), end: Number(q1), version };
+}
+
+/**
+ * Returns the version that ranges refer to. apex moves them through any later edits.
+ * @param {apex.Buffer} buffer
+ * @param {apex.Range[]} ranges
+ */
+export function baseOf(buffer, ranges) {
+  const version = ranges.find((range) => range.version !== undefined)?.version ?? buffer.version;
+  if (ranges.some((range) => (range.version ?? version) !== version)) {
+    throw new RangeError("the ranges are from different versions of the buffer");
+  }
+  return BigInt(version);
+}
+
+/** @implements {apex.Buffer} */
+export class Buffer {
+  /** @param {bigint} id */
+  constructor(id) {
+    this.id = id;
+  }
+
+  get name() {
+    return session.buffer(this.id).name;
+  }
+
+  get directory() {
+    return session.buffer(this.id).directory;
+  }
+
+  get version() {
+    return Number(session.buffer(this.id).version);
+  }
+
+  get length() {
+    return Number(session.buffer(this.id).length);
+  }
+
+  get lineCount() {
+    return Number(session.buffer(this.id).lines);
+  }
+
+  get isModified() {
+    return (session.buffer(this.id).marks & Mark.modified) !== 0n;
+  }
+
+  get isReadOnly() {
+    return (session.buffer(this.id).marks & Mark.readOnly) !== 0n;
+  }
+
+  get isFile() {
+    const { name, marks } = session.buffer(this.id);
+    return name.startsWith("/") && (marks & (Mark.scratch | Mark.directory)) === 0n;
+  }
+
+  get language() {
+    return this.settings().language;
+  }
+
+  get root() {
+    return this.settings()["project.root"];
+  }
+
+  /** @returns {Record<string, string | undefined>} */
+  settings() {
+    return Object.fromEntries(project.bufferSettings(this.id));
+  }
+
+  /** @param {apex.Range} [range] */
+  read(range = { start: 0, end: this.length }) {
+    if (range.version !== undefined && range.version !== this.version) {
+      const message = "the buffer has changed since this range was made; read it before an await";
+      throw refusal({ code: Code.stale, message, retry: false });
+    }
+    const { q0: start, q1: end } = spanOf(range);
+    const pieces = [];
+    for (let q0 = start; q0 < end; q0 += READ_LENGTH) {
+      const q1 = end - q0 > READ_LENGTH ? q0 + READ_LENGTH : end;
+      pieces.push(session.read(this.id, { q0, q1 }));
+    }
+    return pieces.join("");
+  }
+
+  /** @param {apex.Range} [range] */
+  snapshot(range) {
+    return new Snapshot(this.read(range), range?.start ?? 0, this.version);
+  }
+
+  /**
+   * @param {RegExp} pattern
+   * @param {apex.Range} [range]
+   */
+  matches(pattern, range) {
+    return this.snapshot(range).matches(pattern);
+  }
+
+  /** @param {number} number */
+  line(number) {
+    const start = positions.fromLineColumn(this.id, { line: BigInt(number), column: 0n }, 0);
+    const [line = ""] = session.lines(this.id, BigInt(number), 1n);
+    const snapshot = new Snapshot(line.replace(/\r?\n$/, ""), Number(start), this.version);
+    return Object.assign(snapshot, { number });
+  }
+
+  /** @param {number} position */
+  lineAt(position) {
+    return this.line(Number(positions.toLineColumn(this.id, BigInt(position), 0).line));
+  }
+
+  visible() {
+    const own = viewports.visible().filter(({ buffer }) => buffer === this.id);
+    return own.map(({ at }) => rangeOf(at, this.version));
+  }
+
+  /** @param {apex.Edit[]} edits */
+  async edit(edits) {
+    if (edits.length === 0) return;
+    const sorted = edits.toSorted((a, b) => a.start - b.start || a.end - b.end);
+    const splices = sorted.map((edit) => ({ at: spanOf(edit), text: edit.text }));
+    await propose({ tag: "edit", val: { buffer: this.id, base: baseOf(this, edits), splices } });
+  }
+
+  /**
+   * @param {apex.Range} range
+   * @param {string} text
+   */
+  replace({ start, end, version }, text) {
+    return this.edit([{ start, end, version, text }]);
+  }
+
+  /**
+   * @param {string} text
+   * @param {number} version
+   */
+  async setText(text, version = this.version) {
+    await propose({ tag: "replace", val: { buffer: this.id, base: BigInt(version), text } });
+  }
+
+  async save() {
+    await propose({ tag: "put", val: [this.id, BigInt(this.version)] });
+  }
+
+  /** @param {string} address */
+  async show(address) {
+    await propose({ tag: "show", val: [this.id, address] });
+  }
+
+  /**
+   * @param {string} layer
+   * @param {apex.Decoration[]} items
+   * @param {apex.Range} [within]
+   */
+  decorate(layer, items, within) {
+    if (items.length === 0 && !within) return decorations.clear(this.id, layer);
+    const styleOf = (/** @type {apex.Decoration} */ item) => item.style ?? "ui.virtual";
+    const styles = [...new Set(items.map(styleOf))];
+    const converted = items.map((item) => {
+      const kind = KINDS.indexOf(item.kind ?? "style");
+      if (kind < 0) throw new RangeError(`a decoration's kind must be one of: ${KINDS.join(" ")}`);
+      const style = styles.indexOf(styleOf(item));
+      return { at: spanOf(item), kind, style, text: item.text ?? "" };
+    });
+    const base = baseOf(this, within ? [within, ...items] : items);
+    decorations.set(this.id, base, layer, within ? spanOf(within) : null, styles, converted);
+  }
+}
+
+/** @implements {apex.Window} */
+export class Window {
+  /** @param {bigint} id */
+  constructor(id) {
+    this.id = id;
+  }
+
+  get buffer() {
+    const body = session.windows().find(({ id }) => id === this.id)?.body;
+    return body ? bufferOf(body) : fail("there is no buffer here; use a file's window");
+  }
+
+  get selection() {
+    return rangeOf(session.selectionOf(this.id, 0).at, this.buffer.version);
+  }
+
+  /** @param {apex.Range} range */
+  async select(range) {
+    await propose({ tag: "select", val: [this.id, spanOf(range)] });
+  }
+
+  /** @param {string} text */
+  popup(text) {
+    const at = this.selection;
+    const [version, emphasis] = [baseOf(this.buffer, [at]), { q0: 0n, q1: 0n }];
+    overlays.showPopup({ window: this.id, version, at: spanOf(at), text, emphasis, sticky: false });
+  }
+
+  /** @param {string} command */
+  async execute(command) {
+    return (await finished(editor.execute(this.id, command))).output;
+  }
+
+  async close() {
+    await propose({ tag: "close", val: this.id });
+  }
+}

@@ -1,0 +1,157 @@
+// Commands and lookups as functions. One that returns a promise runs until that settles.
+import * as desk from "apex:tool/desk@1.2.0";
+import * as editor from "apex:tool/editor@1.2.0";
+import * as keymaps from "apex:tool/keymaps@1.2.0";
+import * as overlays from "apex:tool/overlays@1.2.0";
+import * as panels from "apex:tool/panels@1.2.0";
+import * as selections from "apex:tool/selections@1.2.0";
+
+import { Window, baseOf, rangeOf, spanOf } from "./buffers.js";
+import { guarded, throwingRecord, toRecord } from "./errors.js";
+import { pick, prompt } from "./overlays.js";
+import { whenStarted } from "./requests.js";
+
+/** @import * as apex from "apex" */
+/** @import { Executed } from "apex:tool/types@1.2.0" */
+
+/** @type {Map<string, {summary: string, run(call: apex.Call): unknown, prompts?: boolean}>} */
+const declared = new Map();
+let areListed = false;
+/** @type {Array<Parameters<apex.Apex["onLook"]>[1]>} */
+const lookups = [];
+
+/** @implements {apex.Call} */
+class Call {
+  #executed;
+
+  /** @param {Executed} executed */
+  constructor(executed) {
+    this.#executed = executed;
+    this.id = executed.call;
+    this.args = executed.text.trim().replace(/^\S+\s*/, "") || executed.argument.trim();
+    this.window = new Window(executed.window);
+    this.selection = rangeOf(executed.bodySelection, versionIn(this.window));
+    this.at = rangeOf(executed.at, Number(executed.version));
+  }
+
+  get buffer() {
+    return this.window.buffer;
+  }
+
+  get isInteractive() {
+    return editor.isUi(this.#executed.askedBy);
+  }
+
+  get row() {
+    return panels.rowOf(this.id) ?? undefined;
+  }
+
+  /** @param {string} text */
+  print(text) {
+    editor.print(this.id, String(text).replace(/\n?$/, "\n"));
+  }
+
+  /** @param {string} title */
+  prompt(title, text = "") {
+    return prompt(this.id, title, text);
+  }
+
+  /**
+   * @template {string | apex.Item} T
+   * @param {string} title
+   * @param {apex.Items<T>} items
+   */
+  pick(title, items, options = {}) {
+    return pick(this.id, title, items, options);
+  }
+
+  selections() {
+    const { version, ranges, primary } = selections.current(this.id);
+    return ranges.map(({ anchor, head }, index) => {
+      const isBackward = head < anchor;
+      const span = isBackward ? { q0: head, q1: anchor } : { q0: anchor, q1: head };
+      return { ...rangeOf(span, Number(version)), isBackward, isPrimary: index === primary };
+    });
+  }
+
+  /** @param {apex.Selection[]} ranges */
+  select(ranges) {
+    const directed = ranges.map((range) => {
+      const { q0, q1 } = spanOf(range);
+      return range.isBackward ? { anchor: q1, head: q0 } : { anchor: q0, head: q1 };
+    });
+    const primary = ranges.findIndex((range) => range.isPrimary);
+    selections.select(this.id, baseOf(this.buffer, ranges), directed, Math.max(primary, 0));
+  }
+
+  /** @param {string} name */
+  action(name) {
+    selections.runAction(this.id, name);
+  }
+
+  /** @param {string} mode */
+  enterMode(mode) {
+    keymaps.enterMode(this.id, mode);
+  }
+}
+
+/**
+ * Returns the version of a window's body, unless it is a terminal or the tool may not read it.
+ * @param {Window} window
+ */
+function versionIn(window) {
+  try {
+    return window.buffer.version;
+  } catch {
+    return undefined;
+  }
+}
+
+/** @type {apex.Apex["command"]} */
+export function command(name, summary, run, options = {}) {
+  if (typeof name !== "string" || typeof summary !== "string" || typeof run !== "function") {
+    throw new TypeError("apex.command takes a name, a summary and a function");
+  }
+  if (!/^\S+$/.test(name)) throw new RangeError(`the command name "${name}" is not one word`);
+  if (declared.has(name)) throw new RangeError(`the command ${name} is declared twice`);
+  if (areListed) throw new Error("declare commands at the top level, before the tool has started");
+  declared.set(name, { summary, run, prompts: options.prompts });
+}
+
+/** Tells the UI which commands open a prompt or picker. */
+export function declarePrompts() {
+  const names = [...declared].filter(([, { prompts }]) => prompts).map(([name]) => name);
+  if (names.length > 0) overlays.declareCommands(names);
+}
+
+/** @type {apex.Apex["onLook"]} */
+export function onLook(pattern, handler) {
+  const port = String(lookups.push(handler) - 1);
+  whenStarted(() => desk.addRule(0n, pattern, port));
+}
+
+/** @type {import("apex:tool/commands@1.2.0").Exports} */
+export const commands = {
+  listCommands() {
+    areListed = true;
+    return Array.from(declared, ([name, { summary }]) => ({ name, summary }));
+  },
+  run(name, executed) {
+    const result = throwingRecord(() => declared.get(name)?.run(new Call(executed)));
+    if (!(result instanceof Promise)) return true;
+    result.then(
+      () => desk.done(executed.call, { tag: "ok" }),
+      (error) => desk.done(executed.call, { tag: "err", val: toRecord(error) }),
+    );
+    return false;
+  },
+};
+
+/** @type {import("apex:tool/plumber@1.2.0").Exports} */
+export const plumber = {
+  plumb(port, { text, window }) {
+    const result = throwingRecord(() => lookups[Number(port)]?.(text, new Window(window)) ?? true);
+    guarded(() => result);
+    return result !== false;
+  },
+};

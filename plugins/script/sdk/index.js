@@ -1,0 +1,55 @@
+// The module "apex". `apex.d.ts` documents its default export. The other exports are those of the
+// component, which a compiled tool passes on with `export * from "apex"`.
+import * as config from "apex:tool/config@1.2.0";
+import * as desk from "apex:tool/desk@1.2.0";
+import * as permissions from "apex:tool/permissions@1.2.0";
+import * as session from "apex:tool/session@1.2.0";
+
+import { Window, bufferOf } from "./buffers.js";
+import { command, onLook } from "./commands.js";
+import { Level, fail } from "./errors.js";
+import { beforeSave, follow, on } from "./events.js";
+import { files } from "./files.js";
+import { onComplete } from "./overlays.js";
+import { bind, onGutterClick, panel } from "./panels.js";
+import { isInstalled, run, spawn } from "./programs.js";
+import { finished, propose } from "./requests.js";
+import { ask, fetch, onHighlight, provide, storageOf } from "./services.js";
+import { decode, encode } from "./text.js";
+
+export { commands, plumber } from "./commands.js";
+export { follower, lifecycle, saveHook, transfer } from "./events.js";
+export { alarms } from "./globals.js";
+export { overlayEvents } from "./overlays.js";
+export { children } from "./programs.js";
+export { outcomes, responses } from "./requests.js";
+export { highlighter, httpResponses, serviceProvider } from "./services.js";
+
+/** @type {import("apex").Apex} */
+const apex = {
+  ...{ command, fail, bind, panel, onGutterClick, onLook, onComplete, onHighlight },
+  ...{ on, follow, beforeSave, files, run, spawn, isInstalled, fetch, provide, ask },
+  ...{ encode, decode, propose, finished },
+  storage: storageOf(null),
+  projectStorage: storageOf,
+  buffers: () => session.buffers().map(({ id }) => bufferOf(id)),
+  windows: () => session.windows().map(({ id }) => new Window(id)),
+  focused: () => (session.focus() ? new Window(session.focus()) : undefined),
+  async open(address) {
+    await propose({ tag: "open", val: address });
+  },
+  async output(name, text, column = 0) {
+    const board = { name, text, column: BigInt(column) };
+    const [{ window }] = await propose({ tag: "board", val: board });
+    return new Window(window);
+  },
+  notify(text, level = "info") {
+    const notice = desk.notify(Level[level], text);
+    return () => desk.clear(notice);
+  },
+  setting: (key) => desk.setting(key) ?? undefined,
+  config: () => config.read().text,
+  isGranted: (capability, subject = "") => permissions.isGranted(capability, subject),
+};
+
+export default apex;

@@ -1,0 +1,97 @@
+// Calls between tools, HTTP, storage and highlighting.
+import * as highlighting from "apex:tool/highlighting@1.2.0";
+import * as http from "apex:tool/http@1.2.0";
+import * as services from "apex:tool/services@1.2.0";
+import * as storage from "apex:tool/storage@1.2.0";
+
+import { bufferOf, spanOf } from "./buffers.js";
+import { guarded, throwingRecord } from "./errors.js";
+import { Pending, finished, whenStarted } from "./requests.js";
+import { Snapshot, decode, encode } from "./text.js";
+
+/** @import * as apex from "apex" */
+
+/** @type {Map<string, Parameters<apex.Apex["provide"]>[1]>} */
+const provided = new Map();
+/** @type {Pending<import("apex:tool/http-responses@1.2.0").HttpResponse>} */
+const fetching = new Pending();
+/** @type {Parameters<apex.Apex["onHighlight"]>[0] | undefined} */
+let highlightHandler;
+
+/** @type {apex.Apex["provide"]} */
+export function provide(name, handler) {
+  provided.set(name, handler);
+  whenStarted(() => services.provide(name));
+}
+
+/** @type {apex.Apex["ask"]} */
+export async function ask(service, request = null, { buffer, timeout = 2000 } = {}) {
+  const id = services.call(service, buffer?.id ?? null, JSON.stringify(request), timeout);
+  return JSON.parse((await finished(id)).output);
+}
+
+/** @type {import("apex:tool/service-provider@1.2.0").Exports} */
+export const serviceProvider = {
+  answer: ({ name, caller, buffer, request }) =>
+    throwingRecord(() => {
+      const about = { caller, buffer: buffer === null ? undefined : bufferOf(buffer) };
+      const answer = provided.get(name)?.(JSON.parse(request || "null"), about);
+      if (answer instanceof Promise) throw new TypeError(`the service ${name} cannot be async`);
+      return JSON.stringify(answer ?? null);
+    }),
+};
+
+/** @type {apex.Apex["fetch"]} */
+export async function fetch(url, options = {}) {
+  const { method = "GET", headers = {}, body = "", timeout = 10_000 } = options;
+  const request = { method, url, headers: Object.entries(headers), body: encode(body) };
+  const response = await fetching.wait(http.fetch({ ...request, deadlineMs: timeout }));
+  return {
+    status: response.status,
+    ok: response.status >= 200 && response.status < 300,
+    headers: Object.fromEntries(response.headers),
+    bytes: response.body,
+    text: () => decode(response.body),
+    json: () => JSON.parse(decode(response.body)),
+  };
+}
+
+/** @type {import("apex:tool/http-responses@1.2.0").Exports} */
+export const httpResponses = {
+  received: (request, outcome) => fetching.settle(request, outcome),
+};
+
+/**
+ * @param {string | null} root
+ * @returns {apex.Storage}
+ */
+export function storageOf(root) {
+  return {
+    get(key) {
+      const bytes = storage.load(root, key);
+      return bytes ? JSON.parse(decode(bytes)) : undefined;
+    },
+    set: (key, value) => storage.store(root, key, encode(JSON.stringify(value ?? null))),
+    delete: (key) => storage.store(root, key, null),
+    keys: (prefix = "") => storage.keys(root, prefix),
+  };
+}
+
+/** @type {apex.Apex["onHighlight"]} */
+export function onHighlight(handler) {
+  highlightHandler = handler;
+  whenStarted(() => highlighting.provideHighlighting());
+}
+
+/** @type {import("apex:tool/highlighter@1.2.0").Exports} */
+export const highlighter = {
+  highlight(language, text) {
+    /** @type {import("apex:tool/highlighter@1.2.0").StyledSpan[]} */
+    let spans = [];
+    guarded(() => {
+      const ranges = highlightHandler?.(language, new Snapshot(text, 0, 0)) ?? [];
+      spans = ranges.map((range) => ({ at: spanOf(range), style: range.style }));
+    });
+    return spans;
+  },
+};

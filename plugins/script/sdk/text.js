@@ -1,0 +1,129 @@
+// Converts between JavaScript's UTF-16 strings, apex's code points, and UTF-8.
+
+/** @import * as apex from "apex" */
+
+const SURROGATE_PAIR = /[\ud800-\udbff][\udc00-\udfff]/g;
+/** The most arguments that are passed to a function at once. */
+const CHUNK_LENGTH = 8192;
+
+/** @implements {apex.Snapshot} */
+export class Snapshot {
+  /** The index of each character that takes two UTF-16 units. */
+  #pairs;
+
+  /**
+   * @param {string} text
+   * @param {number} start
+   * @param {number} version
+   */
+  constructor(text, start, version) {
+    this.#pairs = Array.from(text.matchAll(SURROGATE_PAIR), (match) => match.index);
+    this.text = text;
+    this.start = start;
+    this.end = start + text.length - this.#pairs.length;
+    this.version = version;
+  }
+
+  /** @param {number} index */
+  position(index) {
+    return this.start + index - countWhile(this.#pairs, (pair) => pair < index);
+  }
+
+  /** @param {number} position */
+  index(position) {
+    const offset = position - this.start;
+    return offset + countWhile(this.#pairs, (pair, earlier) => pair - earlier < offset);
+  }
+
+  /**
+   * @param {number} from
+   * @param {number} to
+   */
+  range(from, to) {
+    return { start: this.position(from), end: this.position(to), version: this.version };
+  }
+
+  /** @param {RegExp} pattern */
+  matches(pattern) {
+    const global = pattern.global ? pattern : new RegExp(pattern, `${pattern.flags}g`);
+    return Array.from(this.text.matchAll(global), (match) => ({
+      ...this.range(match.index, match.index + match[0].length),
+      text: match[0],
+      groups: match.slice(1),
+    }));
+  }
+}
+
+/**
+ * Returns the length of the prefix that passes a test, by binary search.
+ * @param {number[]} items
+ * @param {(item: number, index: number) => boolean} test
+ */
+function countWhile(items, test) {
+  let [low, high] = [0, items.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (test(items[middle], middle)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/**
+ * Returns text as UTF-8. QuickJS has no TextEncoder, but its URI functions do the same work.
+ * @param {string | Uint8Array} text
+ */
+export function encode(text) {
+  if (text instanceof Uint8Array) return text;
+  const binary = unescape(encodeURIComponent(text));
+  const bytes = new Uint8Array(binary.length);
+  for (let index = 0; index < bytes.length; index++) bytes[index] = binary.charCodeAt(index);
+  return bytes;
+}
+
+/**
+ * Returns UTF-8 as text, with U+FFFD in place of invalid bytes.
+ * @param {Uint8Array} bytes
+ */
+export function decode(bytes) {
+  return decodeBinary(toBinary(bytes));
+}
+
+/** Returns a function that decodes a stream piece by piece. Call it without bytes at the end. */
+export function streamDecoder() {
+  let rest = "";
+  return (/** @type {Uint8Array | undefined} */ bytes = undefined) => {
+    const binary = rest + (bytes ? toBinary(bytes) : "");
+    const incomplete = /(?:[\xc2-\xf4]|[\xe0-\xf4][\x80-\xbf]|[\xf0-\xf4][\x80-\xbf]{2})$/;
+    rest = (bytes && incomplete.exec(binary.slice(-3))?.[0]) ?? "";
+    return decodeBinary(binary.slice(0, binary.length - rest.length));
+  };
+}
+
+/**
+ * Returns a string with one character for each byte.
+ * @param {Uint8Array} bytes
+ */
+function toBinary(bytes) {
+  let binary = "";
+  for (let start = 0; start < bytes.length; start += CHUNK_LENGTH) {
+    binary += Reflect.apply(String.fromCharCode, null, bytes.subarray(start, start + CHUNK_LENGTH));
+  }
+  return binary;
+}
+
+/** @param {string} binary */
+function decodeBinary(binary) {
+  const sequence = /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\x80-\xff][\x80-\xbf]{0,3}/g;
+  return tryDecode(binary) ?? binary.replace(sequence, (bytes) => tryDecode(bytes) ?? "\ufffd");
+}
+
+/** @param {string} binary */
+function tryDecode(binary) {
+  try {
+    return decodeURIComponent(escape(binary));
+  } catch (error) {
+    if (error instanceof URIError) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,86 @@
+//! The modules that a script can import: the SDK as `apex`, and each interface as
+//! `apex:tool/NAME@VERSION`. A script has no access to other files, so its hash covers its code.
+
+use rquickjs::function::Rest;
+use rquickjs::loader::{ImportAttributes, Loader, Resolver};
+use rquickjs::{Ctx, Exception, Function, Module, Object, Result, Value};
+
+use crate::imports::{Call, IMPORTS, Import};
+
+/// The prefix of the SDK's modules. `sdk/errors.js` skips stack frames that start with it.
+const SDK_PREFIX: &str = "apex:sdk/";
+const INTERFACE_PREFIX: &str = "apex:tool/";
+const SDK: &[(&str, &str)] = &include!(concat!(env!("OUT_DIR"), "/sdk.rs"));
+
+pub struct Modules;
+
+impl Resolver for Modules {
+    fn resolve<'js>(
+        &mut self,
+        ctx: &Ctx<'js>,
+        base: &str,
+        name: &str,
+        _: Option<ImportAttributes<'js>>,
+    ) -> Result<String> {
+        let sibling = name.strip_prefix("./");
+        if let Some(file) = sibling.filter(|_| base.starts_with(SDK_PREFIX)) {
+            return Ok(format!("{SDK_PREFIX}{file}"));
+        }
+        match name.split_once("@1.") {
+            None if name == "apex" => Ok(format!("{SDK_PREFIX}index.js")),
+            // Each version only adds to the previous one.
+            Some((module, _)) if functions(module).is_some() => Ok(module.to_owned()),
+            _ => Err(Exception::throw_reference(
+                ctx,
+                &format!(
+                    "cannot import {name:?}: a one-file tool can import only \"apex\" and \
+                     interfaces such as \"apex:tool/session@1.2.0\"; bundle other modules into it"
+                ),
+            )),
+        }
+    }
+}
+
+impl Loader for Modules {
+    fn load<'js>(
+        &mut self,
+        ctx: &Ctx<'js>,
+        name: &str,
+        _: Option<ImportAttributes<'js>>,
+    ) -> Result<Module<'js>> {
+        if let Some(functions) = functions(name) {
+            return interface(ctx, name, functions);
+        }
+        let file = name.strip_prefix(SDK_PREFIX);
+        let source = SDK.iter().find(|(name, _)| Some(*name) == file);
+        let (_, source) = source.ok_or_else(|| rquickjs::Error::new_loading(name))?;
+        Module::declare(ctx.clone(), name, *source)
+    }
+}
+
+fn functions(module: &str) -> Option<&'static [(&'static str, Import)]> {
+    let interface = module.strip_prefix(INTERFACE_PREFIX)?;
+    let found = IMPORTS.iter().find(|(name, _)| *name == interface);
+    found.map(|(_, functions)| *functions)
+}
+
+/// Declares a module that exports each function by name, and all of them as its default.
+fn interface<'js>(
+    ctx: &Ctx<'js>,
+    module: &str,
+    functions: &[(&'static str, Import)],
+) -> Result<Module<'js>> {
+    let object = Object::new(ctx.clone())?;
+    let mut source = String::from("const all = import.meta.all; export default all;");
+    for &(name, import) in functions {
+        let function = move |ctx: Ctx<'js>, Rest(arguments): Rest<Value<'js>>| {
+            let call = Call { ctx, arguments };
+            import(&call).map_err(|fault| fault.within(&format!("{name}: ")).throw(&call.ctx))
+        };
+        object.set(name, Function::new(ctx.clone(), function)?.with_name(name)?)?;
+        source += &format!("const _{name} = all.{name}; export {{ _{name} as {name} }};");
+    }
+    let module = Module::declare(ctx.clone(), module, source)?;
+    module.meta()?.set("all", object)?;
+    Ok(module)
+}
