@@ -43,6 +43,8 @@ pub const MEMORY_COUNT_MAX: usize = 8;
 
 /// Longest component, in bytes: compiling has no limit of its own.
 pub const COMPONENT_LEN_MAX: u64 = 64 << 20;
+/// Longest one-file tool, in bytes.
+pub(crate) const SCRIPT_LEN_MAX: u64 = 4 << 20;
 /// Longest manifest, in bytes.
 pub const MANIFEST_LEN_MAX: u64 = 64 << 10;
 /// Most permissions that one manifest may ask for.

@@ -8,6 +8,8 @@ pub mod manifest;
 
 mod bundled;
 
+pub(crate) mod script;
+
 mod sections;
 
 pub mod watch;

@@ -43,6 +43,8 @@ pub mod guest;
 
 mod imports;
 
+mod script;
+
 pub mod loader;
 
 mod call_timer;

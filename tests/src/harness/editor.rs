@@ -10,7 +10,7 @@ use apex_core::ids::{Shard, ViewId, WindowId};
 use apex_core::text::Span;
 use rustix::process::{Signal, kill_process};
 
-use super::home::{Ended, Home, Patience, program, text};
+use super::home::{Ended, Home, Patience, extensions, program, text};
 use super::peer::Peer;
 use super::proxy::Proxy;
 use super::pty::Pty;
@@ -96,7 +96,8 @@ impl Editor {
 
     /// Ends the tool's instance and starts a new one, under the same UI.
     pub fn restart_tool(&mut self) {
-        fs::remove_file(self.home.plugins().join(format!("{}.wasm", self.tool))).unwrap();
+        let end = extensions(&self.tool).last().unwrap();
+        fs::remove_file(self.home.plugins().join(format!("{}.{end}", self.tool))).unwrap();
         Peer::follow(&self.home).wait(|peer| (!self.has_commands(peer)).then_some(()));
         self.home.install(&self.tool);
         self.sync();

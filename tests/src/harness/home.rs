@@ -12,6 +12,11 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Once, OnceLock};
 use std::time::{Duration, Instant};
 
+/// The directory of the one-file tools that come with apex.
+const EXAMPLES: &str = "plugins/script/examples";
+/// The directory of a user's mock programs.
+const PROGRAMS: &str = "mocks";
+
 /// How long nothing may happen before a test has failed.
 pub const PATIENCE: Duration = Duration::from_secs(60);
 const COMPONENT_CACHE: &str = "cache/apex/components";
@@ -131,7 +136,7 @@ impl Home {
     #[must_use]
     pub fn environment(&self) -> Vec<(&'static str, PathBuf)> {
         let below = |name: &str| self.0.join(name);
-        vec![
+        let mut variables = vec![
             ("HOME", below("")),
             ("XDG_RUNTIME_DIR", below("run")),
             ("XDG_STATE_HOME", below("state")),
@@ -140,7 +145,20 @@ impl Home {
             ("XDG_CACHE_HOME", below("cache")),
             // In place of the directory beside the program: no tool but those of the test.
             ("APEX_PLUGINS", below("plugins")),
-        ]
+        ];
+        if below(PROGRAMS).exists() {
+            let path = std::env::var("PATH").unwrap();
+            variables.push(("PATH", format!("{}:{path}", text(&below(PROGRAMS))).into()));
+        }
+        variables
+    }
+
+    /// Puts a script first on the `PATH` of every program that starts later.
+    pub fn add_program(&self, name: &str, script: &str) {
+        let path = self.0.join(PROGRAMS).join(name);
+        fs::create_dir_all(self.0.join(PROGRAMS)).unwrap();
+        fs::write(&path, script).unwrap();
+        fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(0o755)).unwrap();
     }
 
     /// Variables of whoever runs the tests that would change what the programs do.
@@ -242,7 +260,7 @@ impl Home {
     /// Installs a built tool: the manifest first, so that it is complete when it is seen.
     #[track_caller]
     pub fn install(&self, tool: &str) {
-        for end in ["toml", "wasm"] {
+        for end in extensions(tool) {
             let file = format!("{tool}.{end}");
             fs::write(self.plugins().join(&file), built(tool, end)).unwrap();
         }
@@ -454,6 +472,18 @@ pub fn program(name: &str) -> PathBuf {
     program.unwrap_or_else(|| panic!("{name} is not built; run `cargo xtask test`"))
 }
 
+/// Returns the extensions of a tool's files, the manifest first.
+pub(super) fn extensions(tool: &str) -> &'static [&'static str] {
+    let examples = Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("..")
+        .join(EXAMPLES);
+    if examples.join(format!("{tool}.js")).exists() {
+        &["js"]
+    } else {
+        &["toml", "wasm"]
+    }
+}
+
 /// A file of a tool as `cargo xtask plugins` or `cargo xtask test` built it.
 ///
 /// # Panics
@@ -468,6 +498,7 @@ pub fn built(tool: &str, end: &str) -> Vec<u8> {
     let dirs = [
         root.join("plugins"),
         root.join("target/guests"),
+        root.join(EXAMPLES),
         // Where a target folder of another place has them.
         programs.join("../guests"),
         programs.join("../../guests"),

@@ -87,12 +87,16 @@ enum Order {
     },
     /// Installs a copy of a tool for this user, or builds and installs the bundled tools.
     Install {
-        /// A component, the directory that contains it, `oci://...` or `https://...`.
-        #[arg(required_unless_present = "bundled")]
+        /// A component or script, the directory that contains it, `oci://...` or `https://...`.
+        #[arg(required_unless_present_any = ["bundled", "example"])]
         place: Option<OsString>,
         /// Builds the bundled tools, which `cargo install` omits. Needs Rust but no checkout.
         #[arg(long, conflicts_with = "place")]
         bundled: bool,
+        /// Installs a one-file tool that comes with apex.
+        #[arg(long, value_name = "NAME", value_parser = ["spell"])]
+        #[arg(conflicts_with_all = ["place", "bundled"])]
+        example: Option<String>,
         #[command(flatten)]
         download: share::Download,
     },
@@ -174,6 +178,10 @@ pub(super) async fn run(
         Order::Install {
             place: Some(path), ..
         } => ToolOrder::Install(place(context, &path)?),
+        Order::Install {
+            example: Some(name),
+            ..
+        } => ToolOrder::Install(format!("examples/{name}.js")),
         Order::Install { .. } if context.route.is_remote() => {
             let message = "--bundled does not work with --ssh; run it on the other machine";
             return Err(CliError::Usage(message.into()));

@@ -87,7 +87,7 @@ fn asks_no_more(manifest: &Manifest, earlier: &Manifest, is_partial: bool) -> bo
 }
 
 /// Returns where a daemon's own tools are: in a tarball, under a prefix, or in a checkout.
-fn directories(daemon: &Path) -> Vec<PathBuf> {
+pub(super) fn directories(daemon: &Path) -> Vec<PathBuf> {
     let mut directories = vec![daemon.with_file_name("plugins")];
     let bin = daemon.parent().filter(|parent| parent.ends_with("bin"));
     directories.extend(bin.map(|bin| bin.with_file_name("lib/apex/plugins")));

@@ -12,7 +12,8 @@ use serde::{Deserialize, Serialize};
 use super::filters::is_filter;
 use super::manifest::Manifest;
 use super::package::Package;
-use super::watch;
+use super::script::{self, is_script};
+use super::watch::{self, Contents};
 
 /// The lock file, in the plugin directory.
 const LOCK: &str = "plugins.lock";
@@ -53,6 +54,10 @@ impl Pin {
     /// Returns the address of a downloaded tool.
     pub(crate) fn address(&self) -> Option<&str> {
         self.from.to_str().filter(|_| self.from.is_relative())
+    }
+
+    fn is_script(&self) -> bool {
+        self.address().is_none() && is_script(&self.from)
     }
 }
 
@@ -129,11 +134,17 @@ impl Installed {
     }
 
     pub(crate) fn path_of(&self, name: &str) -> PathBuf {
-        self.dir.join(format!("{name}.wasm"))
+        let pin = self.pins().iter().find(|pin| pin.name == name);
+        self.path_as(name, pin.is_some_and(Pin::is_script))
     }
 
-    /// Copies a component with its manifest into the directory, in place of one of the same name.
-    /// `from` is the component, or a folder with one component in it.
+    fn path_as(&self, name: &str, is_script: bool) -> PathBuf {
+        let extension = if is_script { script::EXTENSION } else { "wasm" };
+        self.dir.join(format!("{name}.{extension}"))
+    }
+
+    /// Copies a script, or a component with its manifest, into the directory, in place of the tool
+    /// of the same name. `from` is the file, or a folder with one such file in it.
     ///
     /// # Errors
     /// [`InstallError`]; the tool that was there stays.
@@ -153,7 +164,7 @@ impl Installed {
         };
         let package = package.map_err(invalid)?;
         let manifest = package.as_ref().map(|package| &package.manifest);
-        if !contents.bytes.starts_with(b"\0asm") {
+        if !is_script(&from) && !contents.bytes.starts_with(b"\0asm") {
             return Err(invalid("not a WebAssembly file".into()));
         }
         let pin = Pin {
@@ -163,7 +174,7 @@ impl Installed {
             sha256: contents.sha256,
             from: from.clone(),
         };
-        let has_file = from.with_extension("toml").exists();
+        let has_file = !is_script(&from) && from.with_extension("toml").exists();
         let beside = contents.manifest.ok().filter(|_| has_file);
         self.store(pin.clone(), &contents.bytes, beside.as_deref())?;
         Ok((pin, package))
@@ -176,16 +187,35 @@ impl Installed {
         bytes: &[u8],
         manifest: Option<&str>,
     ) -> Result<(), InstallError> {
-        let component = self.path_of(&pin.name);
+        let component = self.path_as(&pin.name, pin.is_script());
+        let old = self.pins().iter().find(|old| old.name == pin.name);
+        let old = old.map(|old| self.path_of(&old.name));
+        for replaced in old.iter().chain([&component]) {
+            self.check_replaceable(replaced)?;
+        }
         // The manifest comes first, so that the new component never has the old one.
         if let Some(text) = manifest {
             write(&component.with_extension("toml"), text.as_bytes())?;
         }
         write(&component, bytes)?;
-        if manifest.is_none() {
+        if manifest.is_none() && !pin.is_script() {
             remove_file(component.with_extension("toml"))?;
         }
+        if let Some(other_kind) = old.filter(|old| *old != component) {
+            remove_files(&other_kind)?;
+        }
         self.pin(pin)
+    }
+
+    /// Refuses a script that was written or edited in the directory, which may have no other copy.
+    fn check_replaceable(&self, path: &Path) -> Result<(), InstallError> {
+        let is_copy = |file: Contents| self.pins().iter().any(|pin| pin.sha256 == file.sha256);
+        let is_source = is_script(path) && path.exists() && !path.is_symlink();
+        if is_source && !watch::read(path).is_ok_and(is_copy) {
+            let why = "this script was written or edited here; move or delete it yourself first";
+            return Err(InstallError::invalid(path, why));
+        }
+        Ok(())
     }
 
     fn pin(&mut self, pin: Pin) -> Result<(), InstallError> {
@@ -204,23 +234,24 @@ impl Installed {
         let invalid = |why: &str| InstallError::invalid(component, why);
         let name = component
             .file_name()
-            .filter(|_| component.extension().is_some_and(|ending| ending == "wasm"))
-            .ok_or_else(|| invalid("the file name must end in .wasm"))?;
+            .filter(|_| is_component(component) || is_script(component))
+            .ok_or_else(|| invalid("the file name must end in .wasm or .js"))?;
         if !component.is_file() {
             return Err(invalid("there is no such file; build it first"));
         }
         let manifest = component.with_extension("toml");
         let text = watch::read(component).and_then(|contents| contents.manifest);
-        if text.is_err() && !manifest.is_file() {
+        if text.is_err() && !manifest.is_file() && !is_script(component) {
             let why = format!("there is no manifest {} beside it", manifest.display());
             return Err(invalid(&why));
         }
         let link = self.dir.join(name);
         let name = component.file_stem().unwrap_or_default().to_string_lossy();
         if self.lock.tools.iter().any(|tool| tool.name == name) {
-            remove_files(&link)?;
+            self.check_replaceable(&self.path_of(&name))?;
+            remove_files(&self.path_of(&name))?;
         }
-        for end in ["toml", "wasm"] {
+        for end in extensions(component) {
             let path = link.with_extension(end);
             fs::create_dir_all(&self.dir)
                 .and_then(|()| symlink(component.with_extension(end), &path))
@@ -248,6 +279,7 @@ impl Installed {
             return Err(InstallError::Unknown { name, dir });
         };
         let component = self.path_of(name);
+        self.check_replaceable(&component)?;
         remove_files(&component)?;
         let pin = self.lock.tools.remove(index);
         self.write_lock()?;
@@ -276,7 +308,7 @@ pub(crate) fn pins_in(path: &Path) -> Result<Vec<Pin>, InstallError> {
     Ok(lock.tools)
 }
 
-/// Returns a path itself, or the only component in it if it is a directory.
+/// Returns a path itself. For a directory `NAME`, returns its only component, or else `NAME.js`.
 pub(crate) fn component_in(place: &Path) -> Result<PathBuf, InstallError> {
     if !place.is_dir() {
         return Ok(place.to_owned());
@@ -284,9 +316,12 @@ pub(crate) fn component_in(place: &Path) -> Result<PathBuf, InstallError> {
     let invalid = |why: &str| InstallError::invalid(place, why);
     let files = fs::read_dir(place).map_err(InstallError::io(place))?;
     let paths = files.filter_map(|file| Some(file.ok()?.path()));
-    let mut found = paths.filter(|path| path.extension().is_some_and(|ending| ending == "wasm"));
+    let mut found = paths.filter(|path| is_component(path));
+    let name = place.file_name().unwrap_or_default();
+    let script = place.join(name).with_added_extension(script::EXTENSION);
     match (found.next(), found.next()) {
         (Some(path), None) => Ok(path),
+        (None, _) if script.is_file() => Ok(script),
         (None, _) => Err(invalid("it has no component NAME.wasm; build it first")),
         (Some(_), Some(_)) => Err(invalid(
             "it has several components; specify which one to install",
@@ -294,10 +329,23 @@ pub(crate) fn component_in(place: &Path) -> Result<PathBuf, InstallError> {
     }
 }
 
-/// Removes a component and its manifest, if they are there.
-fn remove_files(component: &Path) -> Result<(), InstallError> {
-    remove_file(component.with_extension("toml"))?;
-    remove_file(component.to_owned())
+fn is_component(path: &Path) -> bool {
+    path.extension().is_some_and(|ending| ending == "wasm")
+}
+
+/// Returns the extensions of a tool's files, the manifest first.
+fn extensions(tool: &Path) -> &'static [&'static str] {
+    if is_script(tool) {
+        &[script::EXTENSION]
+    } else {
+        &["toml", "wasm"]
+    }
+}
+
+/// Removes the files of a tool, if they are there.
+fn remove_files(tool: &Path) -> Result<(), InstallError> {
+    let mut paths = extensions(tool).iter().map(|end| tool.with_extension(end));
+    paths.try_for_each(remove_file)
 }
 
 fn remove_file(path: PathBuf) -> Result<(), InstallError> {
@@ -318,6 +366,39 @@ mod tests {
     use super::*;
     use crate::storage::disk::testing::TempDir;
     use crate::tools::permissions::testing::MANIFEST;
+
+    #[test]
+    fn a_script_replaces_an_installed_component_but_nothing_replaces_an_edited_script() {
+        let home = TempDir::new();
+        let (from, dir) = (home.path().join("x"), home.path().join("plugins"));
+        fs::create_dir(&from).unwrap();
+        let names = || {
+            let names = fs::read_dir(&dir)
+                .unwrap()
+                .map(|it| it.unwrap().file_name());
+            let mut names: Vec<_> = names.filter(|name| name != LOCK).collect();
+            names.sort();
+            names
+        };
+        let mut installed = Installed::read(&dir).unwrap();
+        fs::write(from.join("x.js"), "// apex-tool\n// summary = ''").unwrap();
+        assert_eq!(installed.copy(&from).unwrap().0.id.unwrap(), "local.x");
+        fs::write(from.join("x.wasm"), b"\0asm").unwrap();
+        fs::write(from.join("x.toml"), MANIFEST).unwrap();
+        installed.copy(&from).unwrap();
+        assert_eq!(names(), ["x.toml", "x.wasm"]);
+        installed.copy(&from.join("x.js")).unwrap();
+        assert_eq!(names(), ["x.js"]);
+        assert!(installed.link(&from.join("x.js")).unwrap().is_symlink());
+        installed.remove("x").unwrap();
+        assert!(names().is_empty() && from.join("x.js").exists());
+        installed.copy(&from.join("x.js")).unwrap();
+        fs::write(dir.join("x.js"), "mine").unwrap();
+        assert!(installed.remove("x").is_err());
+        assert!(installed.copy(&from.join("x.js")).is_err());
+        assert!(installed.link(&from.join("x.js")).is_err());
+        assert_eq!(fs::read(dir.join("x.js")).unwrap(), b"mine");
+    }
 
     #[test]
     fn a_tool_is_copied_pinned_replaced_and_removed() {

@@ -20,10 +20,12 @@ pub(crate) struct PackageManager {
 }
 
 impl PackageManager {
+    /// Installs a file. A relative path starts in the plugin directory, which has the examples.
     pub(crate) fn install(&self, from: &Path) -> Result {
         let (mut installed, mut grants) = (self.installed()?, self.grants()?);
         let before = installed.pins().to_vec();
-        let (pin, package) = installed.copy(from)?;
+        let (pin, package) =
+            installed.copy(&self.directory.clone().unwrap_or_default().join(from))?;
         let name = &pin.name;
         let path = installed.path_of(name);
         if !before

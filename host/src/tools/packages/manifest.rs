@@ -77,7 +77,7 @@ struct File {
     version: String,
     summary: String,
     #[serde(default)]
-    want: Vec<FilePermission>,
+    want: Vec<toml::Spanned<FilePermission>>,
     #[serde(default)]
     limits: FileLimits,
     #[serde(default)]
@@ -125,7 +125,7 @@ impl Manifest {
         let wants = file
             .want
             .into_iter()
-            .map(permission)
+            .map(|want| permission(want.into_inner()))
             .collect::<Result<_, _>>()?;
         let mut clamped = Vec::new();
         let memory_mib = clamp(
@@ -168,6 +168,24 @@ impl Manifest {
     pub(crate) fn title(&self) -> String {
         format!("{} {}: {}", self.id, self.version, self.summary)
     }
+}
+
+/// Returns the error of an invalid manifest on one line, with its byte offset or else 0.
+pub(super) fn locate_error(text: &str) -> Option<(usize, String)> {
+    let error = Manifest::parse(text).err()?;
+    Some(match toml::from_str::<File>(text) {
+        Ok(file) => {
+            let offset = file.want.into_iter().find_map(|want| {
+                let offset = want.span().start;
+                (permission(want.into_inner()).err().as_ref() == Some(&error)).then_some(offset)
+            });
+            (offset.unwrap_or(0), error.to_string())
+        }
+        Err(error) => {
+            let offset = error.span().map_or(0, |span| span.start);
+            (offset, error.message().to_owned())
+        }
+    })
 }
 
 /// Returns `inherit` as a prefix of the scope, where grants show it and pin it.

@@ -1,4 +1,4 @@
-//! One version of a tool: a component with a valid manifest.
+//! One version of a tool: a component or script with a valid manifest.
 
 use std::path::Path;
 
@@ -10,7 +10,7 @@ use crate::tools::permissions::grants::{Applicant, Extent, GrantKey};
 /// Identifies a version without holding the component's bytes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Package {
-    /// The hash of the component.
+    /// The hash of the component or script.
     pub(crate) sha256: String,
     pub(crate) manifest: Manifest,
     /// Any change to this text makes a new version.

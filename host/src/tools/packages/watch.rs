@@ -1,4 +1,4 @@
-//! Watches the plugin directories, and reports each component once its files are stable.
+//! Watches the plugin directories, and reports each tool once its files are stable.
 //!
 //! 1. A kernel event only triggers a scan of the directories, so no event can be missed or misread.
 //! 2. A file is stable, or gone, once two scans in a row agree. A slow copy is reported at its end.
@@ -17,7 +17,7 @@ use apex_sys::watch::{Depth, Watch, Watcher};
 use tokio::sync::{mpsc, watch};
 use tokio::time::timeout;
 
-use super::sections;
+use super::{script, sections};
 use crate::tools::{hash, limits};
 
 /// The result of a scan.
@@ -115,6 +115,7 @@ impl Stamp {
 }
 
 /// The index of a component's directory, and the stamps of the component and its manifest.
+/// A script has the stamp of the engine instead, so that it loads once that is installed.
 type Stamps = (usize, [Option<Stamp>; 2]);
 
 #[derive(Debug, Default)]
@@ -173,6 +174,14 @@ impl Scanner {
         let watched_links = std::mem::take(&mut self.links);
         let now = self.list();
         let mut is_stable = now == self.previous && self.links == watched_links;
+        let is_gone = |path: &PathBuf| !now.contains_key(path) && !self.previous.contains_key(path);
+        let gone = self.reported.extract_if(.., |path, _| is_gone(path));
+        let gone: Vec<_> = gone.map(|(path, _)| path).collect();
+        // A file that a removed one has hidden is reported again.
+        let was_hidden = |path: &Path| {
+            now.contains_key(path) && gone.iter().any(|it| it.file_stem() == path.file_stem())
+        };
+        self.reported.retain(|path, _| !was_hidden(path));
         let mut found = Vec::new();
         for (path, &stamps) in &now {
             if self.previous.get(path) != Some(&stamps) || self.reported.get(path) == Some(&stamps)
@@ -193,9 +202,7 @@ impl Scanner {
         }
         // The first component starts compiling before the others are queued.
         found.sort_by_key(|it| it.contents.as_ref().map_or(0, |file| file.bytes.len()));
-        let is_gone = |path: &PathBuf| !now.contains_key(path) && !self.previous.contains_key(path);
-        let gone = self.reported.extract_if(.., |path, _| is_gone(path));
-        let mut events: Vec<_> = gone.map(|(path, _)| WatchEvent::Gone(path)).collect();
+        let mut events: Vec<_> = gone.into_iter().map(WatchEvent::Gone).collect();
         events.extend(found.into_iter().map(WatchEvent::Found));
         self.previous = now;
         (events, is_stable)
@@ -205,7 +212,7 @@ impl Scanner {
         let mut components = BTreeMap::new();
         for (rank, dir) in self.dirs.clone().iter().enumerate() {
             let entries = fs::read_dir(dir).into_iter().flatten().flatten();
-            for path in entries.map(|it| it.path()).filter(|it| is_component(it)) {
+            for path in entries.map(|it| it.path()).filter(|it| is_tool(it)) {
                 if components.len() < limits::TOOL_COUNT_MAX {
                     let stamps = self.stamps(&path, rank);
                     components.entry(path).or_insert(stamps);
@@ -216,44 +223,57 @@ impl Scanner {
     }
 
     fn stamps(&mut self, component: &Path, rank: usize) -> Stamps {
-        let paths = [component.to_owned(), component.with_extension("toml")];
+        let companion = if script::is_script(component) {
+            script::find_engine().unwrap_or_default()
+        } else {
+            component.with_extension("toml")
+        };
+        let paths = [component.to_owned(), companion];
         let links = paths.iter().filter(|path| path.is_symlink());
         self.links.extend(links.cloned());
         (rank, paths.map(|path| Stamp::of(&path)))
     }
 }
 
-/// Returns whether a path is a tool's: `NAME.wasm` with a name that can be written in a command.
-fn is_component(path: &Path) -> bool {
+/// Returns whether a path is `NAME.wasm` or `NAME.js`, with a name that can be used in a command.
+fn is_tool(path: &Path) -> bool {
     let is_wasm = path.extension().is_some_and(|end| end == "wasm");
     let name = path.file_stem().and_then(|name| name.to_str());
-    is_wasm
+    (is_wasm || script::is_script(path))
         && name.is_some_and(|name| !name.starts_with('.') && !name.chars().any(char::is_control))
 }
 
-/// Reads a component and the manifest beside it, or else the one embedded in it.
+/// Reads a component and the manifest beside it, or else the one embedded in it. A script's
+/// manifest is its header.
 ///
 /// # Errors
 /// The component cannot be read.
 pub fn read(path: &Path) -> Result<Contents, String> {
-    let bytes = read_bounded(path, limits::COMPONENT_LEN_MAX)
-        .map_err(|error| format!("it cannot be read: {error}"))?;
-    let sha256 = hash::sha256(&bytes);
+    let (len_max, manifest): (_, fn(&Path, &[u8]) -> _) = if script::is_script(path) {
+        (limits::SCRIPT_LEN_MAX, script::manifest)
+    } else {
+        (limits::COMPONENT_LEN_MAX, component_manifest)
+    };
+    let bytes = read_bounded(path, len_max);
+    let bytes = bytes.map_err(|error| format!("it cannot be read: {error}"))?;
+    Ok(Contents {
+        sha256: hash::sha256(&bytes),
+        manifest: manifest(path, &bytes),
+        bytes: bytes.into(),
+    })
+}
+
+fn component_manifest(path: &Path, bytes: &[u8]) -> Result<String, String> {
     let manifest_path = path.with_extension("toml");
-    let manifest = match read_bounded(&manifest_path, limits::MANIFEST_LEN_MAX) {
+    match read_bounded(&manifest_path, limits::MANIFEST_LEN_MAX) {
         Ok(text) => manifest_text(&text),
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
             let name = manifest_path.file_name().unwrap_or_default().display();
-            embedded_manifest(&bytes)
+            embedded_manifest(bytes)
                 .unwrap_or_else(|| Err(format!("it has no manifest; write {name} beside it")))
         }
         Err(error) => Err(format!("its manifest cannot be read: {error}")),
-    };
-    Ok(Contents {
-        bytes: bytes.into(),
-        sha256,
-        manifest,
-    })
+    }
 }
 
 pub(crate) fn embedded_manifest(component: &[u8]) -> Option<Result<String, String>> {
@@ -345,6 +365,21 @@ mod tests {
         let events = [settle(&mut scanner), settle(&mut scanner)].concat();
         assert!(matches!(events.as_slice(), [Gone(_)]), "{events:?}");
         assert!(settle(&mut scanner).is_empty());
+    }
+
+    #[test]
+    fn a_script_is_reported_again_when_the_component_of_its_name_is_gone() {
+        let (dir, mut scanner) = scanner();
+        let script = write(&dir, "t.js", "// apex-tool\n// summary = 's'");
+        let component = write(&dir, "t.wasm", "x");
+        assert_eq!(settle(&mut scanner).len(), 2);
+        fs::remove_file(component).unwrap();
+        let events = [settle(&mut scanner), settle(&mut scanner)].concat();
+        let [Gone(_), Found(found)] = events.as_slice() else {
+            panic!("{events:?}")
+        };
+        assert_eq!(found.path, script);
+        assert!(found.contents.as_ref().unwrap().manifest.is_ok());
     }
 
     #[test]

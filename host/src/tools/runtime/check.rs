@@ -55,6 +55,9 @@ pub fn check(cache_dir: &Path, component: &Path) -> Result<Vec<String>, String> 
     let manifest = &loaded.manifest;
     let mut lines = prompt::list(manifest.title(), &manifest.wants);
     lines.extend(manifest.clamped.iter().cloned());
+    if loaded.is_script() {
+        return Ok(lines);
+    }
     let is_follower = exports::find(&loaded.pre, "follower").is_some();
     lines.extend(compare(&manifest.wants_caps(), &calls, is_follower));
     Ok(lines)

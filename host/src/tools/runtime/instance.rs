@@ -66,6 +66,9 @@ impl Instance {
     ) -> Result<Self, Crash> {
         let mut sandbox = Sandbox::new(loaded, data, busy_ns);
         let instance = call!(sandbox, loaded.pre, instantiate_async())?;
+        if let Some(script) = &loaded.script {
+            call!(sandbox, script, load(&instance))?.map_err(Crash::Trap)?;
+        }
         let exports = Exports::load(&loaded.pre, &mut sandbox.store, &instance);
         let exports = exports.map_err(|error| Crash::Trap(format!("{error:#}")))?;
         Ok(Self { sandbox, exports })

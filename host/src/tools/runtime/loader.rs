@@ -1,9 +1,10 @@
-//! Checks, compiles and links a component, so that it can be instantiated.
+//! Checks, compiles and links a component or script, so that it can be instantiated.
 
 use std::fmt;
 use std::path::Path;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
+use apex_sys::file::read_bounded;
 use apex_wasi::data::{self, Data};
 use tokio::sync::Semaphore;
 use wasmtime::Engine;
@@ -14,10 +15,13 @@ use super::clock::Clock;
 use super::engine::ToolEngine;
 use super::exports::find;
 use super::guest::Guest;
+use super::script::Script;
+use crate::lock::lock;
 use crate::tools::packages::cache::Cache;
 use crate::tools::packages::manifest::Manifest;
 use crate::tools::packages::package::Package;
-use crate::tools::packages::watch;
+use crate::tools::packages::{script, watch};
+use crate::tools::{hash, limits};
 
 /// Compiles and links tools, on all cores but one.
 pub struct Loader {
@@ -25,6 +29,8 @@ pub struct Loader {
     linker: Linker<Data>,
     cache: Cache,
     permits: Arc<Semaphore>,
+    /// The JavaScript engine and its hash, from the first script on. All scripts share its code.
+    script_engine: Mutex<Option<(String, InstancePre<Data>)>>,
 }
 
 impl fmt::Debug for Loader {
@@ -43,6 +49,15 @@ pub struct Loaded {
     pub sha256: String,
     pub(super) pre: InstancePre<Data>,
     pub(super) clock: Clock,
+    /// For a one-file tool, the source. The component is then the JavaScript engine.
+    pub(super) script: Option<Script>,
+}
+
+impl Loaded {
+    /// Returns whether it is a one-file tool, whose imports and exports say nothing about it.
+    pub(super) const fn is_script(&self) -> bool {
+        self.script.is_some()
+    }
 }
 
 impl fmt::Debug for Loaded {
@@ -109,6 +124,7 @@ impl Loader {
             linker,
             cache: Cache::open(cache_dir),
             permits: Arc::new(Semaphore::new(cores.saturating_sub(1).max(1))),
+            script_engine: Mutex::default(),
         })
     }
 
@@ -134,18 +150,69 @@ impl Loader {
         sha256: &str,
         manifest: Manifest,
     ) -> Result<Loaded, LoadError> {
+        let pre = self.link(bytes, sha256)?;
+        Ok(self.loaded(pre, sha256, manifest))
+    }
+
+    /// Loads the contents of a tool's file, which is a component or a script.
+    pub(super) fn load_package(
+        &self,
+        file: &Path,
+        bytes: &[u8],
+        package: &Package,
+    ) -> Result<Loaded, String> {
+        let (sha256, manifest) = (&package.sha256, package.manifest.clone());
+        if !script::is_script(file) {
+            let loaded = self.load(bytes, sha256, manifest);
+            return loaded.map_err(|error| error.to_string());
+        }
+        let engine = self.script_engine(script::find_engine().as_deref())?;
+        let script = Script::new(file, bytes, &manifest);
+        script.check(&engine, self.engine.clock(), manifest.memory_len)?;
+        Ok(Loaded {
+            script: Some(script),
+            ..self.loaded(engine, sha256, manifest)
+        })
+    }
+
+    fn script_engine(&self, file: Option<&Path>) -> Result<InstancePre<Data>, String> {
+        let unusable = |why: &dyn fmt::Display| {
+            format!("the JavaScript engine {why}; run `apex tool install --bundled`")
+        };
+        let file = file.ok_or_else(|| unusable(&"is not installed"))?;
+        let broken = |why: &dyn fmt::Display| {
+            unusable(&format_args!("{} cannot be loaded: {why}", file.display()))
+        };
+        // Held while compiling, so that other scripts wait for the result.
+        let mut shared = lock(&self.script_engine);
+        let bytes = read_bounded(file, limits::COMPONENT_LEN_MAX).map_err(|why| broken(&why))?;
+        let sha256 = hash::sha256(&bytes);
+        if let Some((_, engine)) = shared.as_ref().filter(|(known, _)| *known == sha256) {
+            return Ok(engine.clone());
+        }
+        let engine = self.link(&bytes, &sha256).map_err(|why| broken(&why))?;
+        *shared = Some((sha256, engine.clone()));
+        Ok(engine)
+    }
+
+    fn link(&self, bytes: &[u8], sha256: &str) -> Result<InstancePre<Data>, LoadError> {
         check_kind(bytes)?;
         let component: wasmtime::Result<Component> = self.cache.image(self.engine(), bytes, sha256);
         let component = component.map_err(LoadError::Compile)?;
         let pre = self.linker.instantiate_pre(&component);
         let pre = pre.map_err(LoadError::Link)?;
         check_exports(&pre)?;
-        Ok(Loaded {
+        Ok(pre)
+    }
+
+    fn loaded(&self, pre: InstancePre<Data>, sha256: &str, manifest: Manifest) -> Loaded {
+        Loaded {
             manifest,
             sha256: sha256.to_owned(),
             pre,
             clock: self.engine.clock().clone(),
-        })
+            script: None,
+        }
     }
 
     /// Loads one tool outside the daemon. The loader must live for as long as the tool runs.
@@ -154,11 +221,21 @@ impl Loader {
             let contents = watch::read(file)?;
             let package = Package::of(&contents)?;
             let loader = Self::new(cache)?;
-            let loaded = loader.load(&contents.bytes, &package.sha256, package.manifest)?;
+            let loaded = loader.load_package(file, &contents.bytes, &package)?;
             Ok((loader, loaded))
         };
-        load().map_err(|error| format!("{}: {error}", file.display()))
+        load().map_err(|error| about_file(file, &error.to_string()))
     }
+}
+
+/// Prefixes a message with its file, unless it starts with that already, as a script's errors do.
+fn about_file(file: &Path, why: &str) -> String {
+    let real = file.canonicalize().unwrap_or_else(|_| file.to_owned());
+    let starts_with = |path: &Path| why.starts_with(&format!("{}:", path.display()));
+    if starts_with(file) || starts_with(&real) {
+        return why.to_owned();
+    }
+    format!("{}: {why}", file.display())
 }
 
 /// Refuses other kinds of file before anything is compiled.
@@ -220,6 +297,15 @@ mod tests {
         assert!(refusal(b"\0asm\x01\0\0\0").contains("wasm32-wasip2"));
         assert!(refusal(b"\0asm\x0d\0\x01\0").contains("lifecycle"));
         assert!(refusal(b"\0asm\x0d\0\x01\0\x07\x90").contains("does not compile"));
+    }
+
+    #[test]
+    fn a_missing_or_broken_javascript_engine_says_what_to_run() {
+        for file in [None, Some(Path::new("/dev/null"))] {
+            let why = loader().script_engine(file).err().unwrap();
+            assert!(why.starts_with("the JavaScript engine "), "{why}");
+            assert!(why.ends_with("run `apex tool install --bundled`"), "{why}");
+        }
     }
 
     #[test]

@@ -34,6 +34,7 @@ use crate::channels::reply::Delivery;
 use crate::channels::tool_host::{Grants, SessionRecords, ToolConfig, ToolHandle, ToolHostMessage};
 use crate::tools::limits;
 use crate::tools::packages::filters::Scripts;
+use crate::tools::packages::script::write_support_files;
 use crate::tools::packages::watch::{WatchEvent, watch as watch_dirs};
 use crate::trust::TrustStore;
 
@@ -405,7 +406,7 @@ fn make_user_dirs(config: &ToolConfig) {
     };
     for dir in config.plugin_dirs.iter().filter(|dir| dir.starts_with(own)) {
         // Where it cannot be made there is nothing to watch either, and tools lie elsewhere.
-        drop(apex_sys::private::create_dir(dir));
+        drop(apex_sys::private::create_dir(dir).and_then(|()| write_support_files(dir)));
     }
 }
 

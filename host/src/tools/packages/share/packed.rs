@@ -5,6 +5,7 @@ use std::path::Path;
 use crate::tools::hash;
 use crate::tools::interface::NEWEST;
 use crate::tools::packages::package::Package;
+use crate::tools::packages::script::is_script;
 use crate::tools::packages::{filters, sections, watch};
 
 const INCOMPLETE: &str = "it is not a WebAssembly file, or it is incomplete";
@@ -21,6 +22,9 @@ impl Packed {
     /// Embeds the manifest of a built component.
     pub(super) fn pack(file: &Path, check: LoadCheck<'_>) -> Result<Self, String> {
         let packed = watch::read(file).and_then(|contents| {
+            if is_script(file) {
+                return Err("a one-file tool cannot be packed or published; share the file".into());
+            }
             if !sections::is_complete(&contents.bytes) {
                 return Err(INCOMPLETE.into());
             }

@@ -9,6 +9,7 @@ use super::runner::{Plan, Version};
 use crate::tools::log::ToolLog;
 use crate::tools::packages::filters::{Scripts, is_filter};
 use crate::tools::packages::package::Package;
+use crate::tools::packages::script::is_script;
 use crate::tools::packages::watch::{Contents, Found};
 use crate::tools::permissions::grants::{GrantStatus, Grants};
 use crate::tools::permissions::live::Permissions;
@@ -20,7 +21,7 @@ use crate::tools::runtime::starting::Starts;
 pub(super) struct Slot {
     pub(super) path: PathBuf,
     pub(super) name: Arc<str>,
-    /// The index of its directory. Among tools of one name, the lowest wins.
+    /// The index of its directory.
     pub(super) rank: usize,
     /// Shared by all versions.
     pub(super) log: Arc<ToolLog>,
@@ -65,6 +66,11 @@ impl Slot {
             | FileState::Held(package, _)
             | FileState::RolledBack { package, .. } => Some(package),
         }
+    }
+
+    /// Among tools of one name the lowest wins: the earlier directory, and there the component.
+    fn precedence(&self) -> (usize, bool) {
+        (self.rank, is_script(&self.path))
     }
 
     fn replace(&mut self, file: FileState) {
@@ -143,7 +149,7 @@ impl Catalog {
     /// Returns the slots by name, each winner before those that it hides.
     pub(super) fn slots(&self) -> Vec<&Slot> {
         let mut slots: Vec<&Slot> = self.slots.values().collect();
-        slots.sort_by_key(|slot| (&slot.name, slot.rank));
+        slots.sort_by_key(|slot| (&slot.name, slot.precedence()));
         slots
     }
 
@@ -217,7 +223,7 @@ impl Catalog {
         };
         match compiled.result {
             Ok(loaded) => slot.file = FileState::Ready(package, Arc::new(loaded)),
-            Err(error) => slot.reject(error.to_string(), package.sha256.clone()),
+            Err(why) => slot.reject(why, package.sha256.clone()),
         }
         let name = Arc::clone(&slot.name);
         self.resolve(&name)
@@ -258,7 +264,7 @@ impl Catalog {
         let mut plan = Plan::default();
         let slots = self.slots.values_mut().filter(|slot| &*slot.name == name);
         let mut slots: Vec<&mut Slot> = slots.collect();
-        slots.sort_by_key(|slot| slot.rank);
+        slots.sort_by_key(|slot| slot.precedence());
         let Some((winner, hidden)) = slots.split_first_mut() else {
             self.scripts.remove(name);
             return plan;

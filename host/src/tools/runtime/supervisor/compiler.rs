@@ -24,7 +24,7 @@ pub(super) struct Job {
 pub(super) struct Compiled {
     pub(super) path: PathBuf,
     pub(super) generation: u64,
-    pub(super) result: Result<Loaded, LoadError>,
+    pub(super) result: Result<Loaded, String>,
 }
 
 pub(super) struct Compiler {
@@ -44,14 +44,14 @@ impl Compiler {
             // The semaphore is never closed.
             let permit = loader.permits().acquire_owned().await;
             let job = queue.pop().expect("each task has queued a job");
+            let path = job.path.clone();
             let load = tokio::task::spawn_blocking(move || {
-                let manifest = job.package.manifest.clone();
-                let result = loader.load(&job.bytes, &job.package.sha256, manifest);
+                let result = loader.load_package(&path, &job.bytes, &job.package);
                 drop(job.bytes);
                 allocator::release_free_memory();
                 result
             });
-            let panicked = |error| Err(LoadError::Engine(format!("compilation failed: {error}")));
+            let panicked = |error| Err(format!("compilation failed: {error}"));
             let result = load.await.unwrap_or_else(panicked);
             drop((permit, job.start));
             // The supervisor may have stopped.

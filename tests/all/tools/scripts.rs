@@ -1,0 +1,241 @@
+//! One-file tools: their life in the plugin directory, their errors, and the SDK.
+
+use std::fs;
+use std::path::PathBuf;
+
+use apex_tests::harness::home::{Patience, text};
+use apex_tests::harness::{Home, Peer};
+
+use super::{note, state};
+
+/// A body starts on its last line, which is line 6.
+const HEADER: &str = r#"// apex-tool
+// want = [{ cap = "shard.follow", scope = "buffer:*" },
+//   { cap = "shard.propose", scope = "buffer:*" }, WANTS]
+// summary = "A test."
+// limits = { LIMITS }
+import apex from "apex"; "#;
+
+struct Author {
+    home: Home,
+    script: PathBuf,
+}
+
+impl Author {
+    /// Opens a file without a UI.
+    fn new(contents: &str) -> Self {
+        let home = Home::new();
+        home.ok(&["new", "main"]);
+        home.ok(&["open", text(&home.file("a.txt", contents.as_bytes()))]);
+        let script = home.plugins().canonicalize().unwrap().join("t.js");
+        Self { home, script }
+    }
+
+    fn write_with(&self, wants: &str, limits: &str, body: &str) {
+        let header = HEADER.replace("WANTS", wants).replace("LIMITS", limits);
+        fs::write(&self.script, header + body).unwrap();
+    }
+
+    fn write(&self, body: &str) {
+        self.write_with("", "", body);
+    }
+
+    /// Grants the script, and waits until it offers a command.
+    fn start(&self, command: &str) {
+        self.home.ok(&["tool", "grant", "t"]);
+        self.wait_command(command);
+    }
+
+    fn wait_command(&self, command: &str) {
+        Peer::follow(&self.home).wait(|peer| peer.state().meta().tool_of(command).map(drop));
+    }
+
+    /// Runs a command in the file's window, and returns its output or its error.
+    fn exec(&self, command: &str) -> Result<String, String> {
+        let path = self.home.files().join("a.txt");
+        let window = Peer::follow(&self.home)
+            .wait(|peer| peer.buffer(&path)?.1.views().find_map(|it| it.0.window()));
+        let window = window.raw().to_string();
+        let ended = self.home.run(&["window", "-w", &window, "exec", command]);
+        match ended.code {
+            Some(0) => Ok(ended.text()),
+            _ => Err(ended.stderr),
+        }
+    }
+
+    fn place(&self, line: usize) -> String {
+        format!("{}:{line}:", self.script.display())
+    }
+
+    fn wait_note(&self, words: &str) -> serde_json::Value {
+        self.home.wait_tool("t", |tool| note(tool).contains(words))
+    }
+
+    fn wait_log(&self, words: &str) -> String {
+        let patience = Patience::new();
+        loop {
+            let log = self.home.ok(&["tool", "log", "t"]);
+            if log.contains(words) {
+                return log;
+            }
+            patience.check(|| format!("{words:?} is not in\n{log}"));
+        }
+    }
+}
+
+#[track_caller]
+fn assert_has(text: &str, parts: &[&str]) {
+    assert!(
+        parts.iter().all(|part| text.contains(part)),
+        "{parts:?}: {text}"
+    );
+}
+
+#[test]
+fn a_grant_covers_one_text_and_a_development_grant_covers_every_valid_one() {
+    let author = Author::new("");
+    let version = |name: &str| format!("apex.command('{name}', '', (call) => call.print('ran'));");
+    author.write(&version("One"));
+    author.home.wait_tool("t", |tool| state(tool) == "waiting");
+    author.start("One");
+    author.write(&version("Two"));
+    author.wait_note("changed since the grant");
+    assert_eq!(author.exec("One").unwrap(), "ran\n");
+    author
+        .home
+        .ok(&["tool", "grant", "--dev", text(&author.script)]);
+    author.wait_command("Two");
+    for (body, line, why) in [
+        ("\nlet = = 1;", Some(7), "SyntaxError"),
+        ("import './other.js';", None, "cannot import \"./other.js\""),
+    ] {
+        author.write(body);
+        let place = line.map_or(format!("{}: ", text(&author.script)), |it| author.place(it));
+        assert_has(note(&author.wait_note(why)), &[&place]);
+        let checked = author.home.run(&["tool", "check", text(&author.script)]);
+        assert_has(&checked.stderr, &[&place, why]);
+    }
+    author.write_with("{ cap = 'flying' }", "", "");
+    assert_has(note(&author.wait_note("flying")), &[&author.place(3)]);
+    assert_eq!(author.exec("Two").unwrap(), "ran\n");
+    author.write(&version("Three"));
+    author.wait_command("Three");
+
+    let component = author.script.with_extension("wasm");
+    fs::write(&component, "").unwrap();
+    author.home.wait_tool("t", |tool| {
+        tool["path"].as_str().unwrap().ends_with("t.wasm")
+    });
+    author.write(&version("Four"));
+    fs::remove_file(component).unwrap();
+    author.wait_command("Four");
+}
+
+#[test]
+fn errors_name_the_line_of_the_script() {
+    let author = Author::new("");
+    author.write("\nmissing();");
+    author.home.ok(&["tool", "grant", "t"]);
+    assert_has(
+        note(&author.wait_note("ReferenceError")),
+        &[&author.place(7)],
+    );
+    author.write("await new Promise((resolve) => setTimeout(resolve));");
+    author.home.ok(&["tool", "grant", "t"]);
+    author.wait_note("top-level await");
+    author.write(
+        "apex.command('Throw', '', () => null.x);
+        apex.command('Reject', '', async (call) => { await call.buffer.setText('a'); null.x; });
+        apex.command('Refused', '', () => apex.notify('x'));
+        apex.command('Half', '', (call) => call.buffer.setText('🦀'[0]));
+        apex.command('Deep', '', function deep() { return deep() + 1; });
+        apex.command('Lost', '', () => { Promise.reject(new Error('handled')).catch(() => {});
+            Promise.reject(new Error('lost')); });
+        apex.command('Timer', '', () => { setTimeout(() => { throw new Error('late'); }); });
+        apex.command('Fail', '', () => apex.fail('no\\x1b[2J'));",
+    );
+    author.start("Fail");
+    for (command, line, why) in [
+        ("Throw", 6, "TypeError"),
+        ("Reject", 7, "TypeError"),
+        ("Refused", 8, "notify"),
+        ("Half", 9, "lone surrogates"),
+        ("Deep", 10, "RangeError"),
+    ] {
+        assert_has(
+            &author.exec(command).unwrap_err(),
+            &[&author.place(line), why],
+        );
+    }
+    let failure = author.exec("Fail").unwrap_err();
+    assert!(
+        !failure.contains("t.js") && !failure.contains('\x1b'),
+        "{failure}"
+    );
+    author.exec("Lost").unwrap();
+    author.exec("Timer").unwrap();
+    let log = author.wait_log("late");
+    assert_has(&log, &[&author.place(12), &author.place(13)]);
+    assert!(!log.contains("handled"), "{log}");
+    assert_eq!(author.home.tool("t").unwrap()["restarts"], 0);
+}
+
+#[test]
+fn endless_loops_and_exhausted_memory_are_contained() {
+    let author = Author::new("");
+    let body = "const fill = () => { for (const all = []; ; ) all.push(new ArrayBuffer(1e6)); };
+        apex.command('Loop', '', function spin() { for (;;) Math.abs(1); });
+        apex.command('Fill', '', fill);
+        apex.command('Leak', '', () => { for (;;) globalThis.all = [globalThis.all, new ArrayBuffer(1e3)]; });";
+    author.write_with("", "memory-mib = 16, call-ms = 1000", body);
+    author.start("Loop");
+    assert_has(&author.exec("Fill").unwrap_err(), &["out of memory"]);
+    author.exec("Loop").unwrap_err();
+    assert_has(
+        &author.wait_log("still running"),
+        &["spin", &author.place(7)],
+    );
+    author.home.wait_tool("t", |tool| {
+        tool["restarts"] == 1 && state(tool) == "running"
+    });
+    author.wait_command("Leak");
+    assert_has(&author.exec("Leak").unwrap_err(), &["16 MiB"]);
+}
+
+#[test]
+fn the_sdk_counts_code_points_and_awaits_programs_and_requests() {
+    let author = Author::new("🦀a é\r\n🦀🦀a\n");
+    let body = r#"
+        import * as session from "apex:tool/session@1.2.0";
+        const show = (...values) => JSON.stringify(values);
+        apex.on("edit", (buffer) => {
+            console.log("edited", buffer.lineAt(buffer.length - 1).text, { id: 1n });
+        });
+        apex.command("Text", "", async ({ buffer }) => {
+            const [copy, found] = [buffer.snapshot(), buffer.matches(/a/)];
+            await buffer.replace({ start: 0, end: 0 }, "new ");
+            await buffer.edit(found.map((match) => ({ ...match, text: "𝐀" })));
+            const indices = [0, 1, 7, 8, 9].map((position) => copy.index(position));
+            const positions = [1, 2, 9, 11].map((index) => copy.position(index));
+            apex.fail(show(buffer.read(), indices, positions, typeof session.me()));
+        });
+        apex.command("Run", "", async (call) => {
+            const input = "é🦀".repeat(200_000);
+            const { code, stdout } = await apex.run(["cat"], { input });
+            const files = await apex.files.list(call.buffer.directory);
+            const lossy = apex.decode(Uint8Array.of(97, 255, 195, 169));
+            call.print(show(code, stdout === input, lossy, files, call.args));
+        });"#;
+    let wants = format!(
+        "{{ cap = 'process.run', scope = 'cat', directory = '/' }}, \
+         {{ cap = 'dir.read', scope = '{}' }}",
+        text(&author.home.files())
+    );
+    author.write_with(&wants, "call-ms = 10000", body);
+    author.start("Run");
+    let expected = r#"["new 🦀𝐀 é\r\n🦀🦀𝐀\n",[0,2,9,11,12],[0,1,7,8],"bigint"]"#;
+    assert_has(&author.exec("Text").unwrap_err(), &[expected]);
+    author.wait_log(r#"edited 🦀🦀𝐀 {"id":"1n"}"#);
+    let expected = "[0,true,\"a\u{fffd}é\",[\"a.txt\"],\"x  y\"]\n";
+    assert_eq!(author.exec("Run x  y").unwrap(), expected);
+}
