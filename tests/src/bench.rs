@@ -56,6 +56,8 @@ pub mod idle;
 
 pub mod memory;
 
+pub mod scripts;
+
 pub mod beside;
 
 use std::io::Write;
@@ -88,6 +90,7 @@ pub const NAMES: [&str; 22] = [
     "diff",
     "idle",
     "memory",
+    "scripts",
     "recovery",
 ];
 
@@ -133,6 +136,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
         "find" => find::run(9, 100_000, 100_000_000)?,
         "diff" => diff::run(5, 10_000)?,
         "idle" => idle::run(&[1, 100], Duration::from_secs(20))?,
+        "scripts" => scripts::run(10)?,
         "memory" => memory::run()?,
         "recovery" => recovery::run(10_000_000)?,
         _ => {
