@@ -1,28 +1,9 @@
 //! `keymaps` and `selections`: the order of keys on a slow link, and a hostile tool's calls.
 
-use std::fs;
-
 use apex_core::model::records::TOOL_KEYMAP;
 use apex_tests::harness::{Editor, Home, Peer};
 
 use super::workspace::Workspace;
-
-/// Lets `caller` bind keys in `*.txt`, and waits for its new instance.
-fn allow_binding(home: &Home) {
-    let mut peer = Peer::follow(home);
-    let old = peer.wait_attached("caller");
-    let manifest = home.plugins().join("caller.toml");
-    let want = "\n[[want]]\ncap = \"keys.bind\"\nscope = \"buffer:*.txt\"\n";
-    fs::write(&manifest, fs::read_to_string(&manifest).unwrap() + want).unwrap();
-    home.ok(&["tool", "grant", "caller"]);
-    peer.wait(|peer| {
-        let meta = peer.state().meta();
-        let mut all = meta.attachments.iter();
-        let is_new = all.any(|(id, it)| *id > old && it.name == "caller");
-        let is_ready = !meta.attachments.contains_key(&old) && meta.tool_of("Call").is_some();
-        (is_new && is_ready).then_some(())
-    });
-}
 
 #[track_caller]
 fn wait_keymaps(home: &Home, count: usize) {
@@ -35,10 +16,9 @@ fn keys_stay_in_order_on_a_slow_link_and_keymaps_end_with_their_instance() {
     let home = Home::new();
     let path = home.file("a.txt", b"ab ab\n");
     let mut editor = Editor::open(home, "caller", &path);
-    allow_binding(&editor.home);
     let bind = |editor: &Editor, keymap: &str| {
         let ended = editor.window(&["exec", &format!("Call keys,bind,{keymap}")]);
-        assert_eq!(ended.text(), "");
+        assert_eq!(ended.text() + &ended.stderr, "");
     };
     let wait_text = |home: &Home, expected: &str| {
         Peer::follow(home).wait_buffer(&path, |buffer| buffer.text().to_string() == expected);
@@ -78,7 +58,6 @@ fn keymaps_and_selections_stay_within_the_grant_and_the_limits() {
     let (denied, missing, invalid, limit) = ("error 1", "error 3", "error 4", "error 6");
     #[rustfmt::skip]
     check(&ws, &[
-        ("bind,window,own,x::", denied), ("bind,mode,m,x::", denied), ("mode,own,m", denied),
         ("bind,output,+other,x::", denied), ("bind,output,@/a.txt,x::", denied),
         ("bind,output,+own.txt,x:Call:,g g::cursor-start", ""),
         ("current,own", "0-0"), ("current,99999", missing),
@@ -95,7 +74,7 @@ fn keymaps_and_selections_stay_within_the_grant_and_the_limits() {
         );
         check(&ws, &[(&run, denied), (&bind, denied)]);
     }
-    allow_binding(&ws.home);
+    check(&ws, &[("bind,output,+own.txt", "")]);
     #[rustfmt::skip]
     check(&ws, &[
         ("bind,window,99999,x::", missing), ("bind,window,own,j k::", invalid),
@@ -118,4 +97,15 @@ fn keymaps_and_selections_stay_within_the_grant_and_the_limits() {
         ("bind,window,own,x::", denied), ("select,own,0,0,1,0", denied),
         ("action,own,indent", denied),
     ]);
+
+    ws.switch("a.txt");
+    ws.home.ok(&["tool", "grant", "--needed", "caller"]);
+    #[rustfmt::skip]
+    check(&ws, &[
+        ("bind,window,own,y::", "error 2"), ("bind,mode,m,y::", denied), ("mode,own,", denied),
+    ]);
+    ws.peer().wait(|peer| {
+        let (_, keymap) = TOOL_KEYMAP.members(peer.state().meta()).next()?;
+        keymap.bindable.is_empty().then_some(())
+    });
 }
