@@ -206,6 +206,26 @@ impl Editor {
         Some(group)
     }
 
+    /// Makes Undo return to `before` and Redo to the current selections, if `group` is the view's
+    /// last undo step.
+    pub(super) fn enclose(
+        &mut self,
+        ws: &Workspace,
+        view: ViewId,
+        group: GroupId,
+        before: Selections,
+    ) {
+        if ws.text(view).and_then(|(_, buffer, _)| buffer.undo_group()) == Some(group) {
+            let after = ws.selections(view);
+            self.history.replace(Step {
+                group,
+                view,
+                before,
+                after,
+            });
+        }
+    }
+
     fn undo_group(&self, ws: &mut Workspace, view: ViewId, dot: Span) -> GroupId {
         // Another client's edit ends the step. Tags have no undo history.
         let latest = ws.text(view).and_then(|(_, buffer, _)| buffer.undo_group());

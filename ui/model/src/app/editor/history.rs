@@ -39,6 +39,13 @@ impl History {
         self.steps.truncate(fitting.count().max(1));
     }
 
+    /// Like [`Self::record`], but also replaces the selections from before a continued step.
+    pub(super) fn replace(&mut self, step: Step) {
+        self.steps
+            .pop_front_if(|last| (last.group, last.view) == (step.group, step.view));
+        self.record(step);
+    }
+
     /// Returns whether the last step belongs to this group.
     pub(super) fn is_open(&self, group: GroupId) -> bool {
         self.steps.front().is_some_and(|last| last.group == group)

@@ -33,6 +33,8 @@ impl Router {
         let Some(due) = self.calls.next(ws) else {
             return false;
         };
+        // After a plain edit at one selection, Undo shows the text that it has restored instead.
+        let keeps_selections = due.step != Step::Finish || due.before.len() > 1;
         match (due.step, due.target) {
             (Step::Mode(name), _) => self.bindings.tools.switch(due.tool, name),
             (Step::Action(name), Some((view, group))) => self.run_action(ws, view, group, &name),
@@ -47,6 +49,12 @@ impl Router {
                 }
             }
             _ => {}
+        }
+        if let Some((view, group)) = due.target
+            && keeps_selections
+            && !self.macros.is_playing()
+        {
+            self.editor.enclose(ws, view, group, due.before);
         }
         true
     }

@@ -8,6 +8,7 @@
 
 use std::collections::VecDeque;
 
+use apex_core::editing::Selections;
 use apex_core::ids::{AttachmentId, BufferId, GroupId, Millis, ProposalId, RequestId, ViewId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{AttachmentKind, BufferKind, Exec, MetaOp};
@@ -43,6 +44,8 @@ struct Call {
     /// The last of the tool's proposals that is known to have taken effect.
     reached: Option<ProposalId>,
     undo: Undo,
+    /// The selections from before that undo step.
+    before: Selections,
     sent: Millis,
     round_trip_ms: Option<u64>,
     wait_ms: u64,
@@ -67,6 +70,8 @@ pub(crate) struct Due {
     pub(crate) step: Step,
     /// The view that it acts on, and its undo step.
     pub(crate) target: Option<(ViewId, GroupId)>,
+    /// The selections that Undo restores.
+    pub(crate) before: Selections,
 }
 
 impl Calls {
@@ -87,9 +92,9 @@ impl Calls {
             buffer.kind() == BufferKind::Scratch || bindings.tools.has_keys_in(ws, view, tool)
         });
         let body = body.filter(|(view, _)| tools::is_open_to(ws, *view, tool));
-        let selections = body.and_then(|(view, (id, buffer, _))| {
-            SelectionList::new(id, buffer.version(), &ws.selections(view))
-        });
+        let before = ws.selections(view.unwrap_or(exec.view));
+        let selections =
+            body.and_then(|(_, (id, buffer, _))| SelectionList::new(id, buffer.version(), &before));
         let wait_ms = if is_for_tool {
             TOOL_WAIT_MS
         } else {
@@ -102,6 +107,7 @@ impl Calls {
             steps: VecDeque::new(),
             reached: None,
             undo: Undo::Unused,
+            before,
             sent: ws.now,
             round_trip_ms: None,
             wait_ms,
@@ -153,7 +159,8 @@ impl Calls {
                     changes.any(|it| matches!(it, Change::Edit { buffer, .. } if *buffer == id))
                 };
                 for call in self.0.iter_mut().filter(|it| it.tool == proposal.author) {
-                    if call.body.is_some_and(|(_, id)| edits(id)) {
+                    if let Some((view, _)) = call.body.filter(|(_, id)| edits(*id)) {
+                        call.before = ws.selections(view);
                         call.undo = Undo::Proposed(call.last_group(ws));
                     }
                 }
@@ -227,6 +234,7 @@ impl Calls {
             tool: call.tool,
             request: call.request,
             target: call.target(ws),
+            before: call.before.clone(),
             step,
         };
         if due.step == Step::Finish {

@@ -481,6 +481,9 @@ fn a_commands_edit_selections_and_actions_are_in_order_and_one_undo_step() {
         if !is_displaced {
             rig.keys("Ctrl-Z Ctrl-Z");
             assert_eq!(rig.world.text_of("/t/a.txt").unwrap(), "ab ab");
+            let ws = &rig.world.uis[0].app.ws;
+            assert!(ws.selections(ws.command_view()).spans().eq(spans));
+            assert_eq!(rig.keys("Ctrl-Y y").replace('|', ""), "> Ay Ay");
         }
     }
 }
