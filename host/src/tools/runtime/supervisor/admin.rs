@@ -160,7 +160,7 @@ impl<'a> Admin<'a> {
         if let (Some(before), Some(now)) = (before, self.runner.get(path))
             && before.package == now.version.package
         {
-            self.runner.start(before, None);
+            self.runner.start(before);
         }
     }
 

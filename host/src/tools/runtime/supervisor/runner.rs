@@ -54,6 +54,8 @@ pub(super) struct Running {
     pub(super) actors: BTreeMap<SessionId, ActorHandle>,
     /// The previous version, which runs again if this one fails before the deadline.
     fallback: Option<(Version, Instant)>,
+    /// Whether it inherits the previous version's state. A user who restarts a tool wants it fresh.
+    is_upgrade: bool,
 }
 
 impl Running {
@@ -127,13 +129,13 @@ impl Spawner {
             self.starts.begin(&version.package.sha256),
             self.events.clone(),
         );
+        let is_upgrade = tool.is_upgrade;
         let task = self.workers.spawn(async move {
             let saved = match predecessor {
                 Some(task) => task.await.unwrap_or_default(),
                 None => None,
             };
-            // Only an upgrade inherits the state. A user who restarts a tool wants it fresh.
-            let inherited = saved.filter(|_| config.trial_end.is_some());
+            let inherited = saved.filter(|_| is_upgrade);
             let saved = actor::run(&config, inherited, Some(start)).await;
             config.backlog.close();
             // The supervisor may have stopped.
@@ -187,12 +189,19 @@ impl Runner {
                 let wants = &old.package.manifest.wants;
                 old.tool.permissions.set(wants, status);
             }
-            old => self.start(new, old),
+            // A developer must see the crash, and not an earlier build that hides it.
+            Some(_) if status == GrantStatus::GrantedDev => self.replace(new, None, true),
+            Some(old) => self.replace(new, Some(old), true),
+            None => self.start(new),
         }
     }
 
-    /// Runs a version in all sessions, in place of the current one.
-    pub(super) fn start(&mut self, version: Version, fallback: Option<Version>) {
+    /// Runs a version afresh in all sessions, in place of the current one.
+    pub(super) fn start(&mut self, version: Version) {
+        self.replace(version, None, false);
+    }
+
+    fn replace(&mut self, version: Version, fallback: Option<Version>, is_upgrade: bool) {
         let mut predecessors = self.stop(&version.path);
         let Package {
             manifest, sha256, ..
@@ -217,6 +226,7 @@ impl Runner {
             version,
             actors: BTreeMap::new(),
             fallback,
+            is_upgrade,
         };
         for (id, mirror) in &mut self.sessions {
             self.spawner
@@ -256,7 +266,7 @@ impl Runner {
             }
         }
         for fallback in fallbacks {
-            self.start(fallback, None);
+            self.start(fallback);
         }
         if live_actors(&self.tools, session).next().is_none()
             && let Some(mirror) = self.sessions.get_mut(&session)
