@@ -49,13 +49,13 @@ fn a_manifest_that_does_not_fit_its_component_is_told_so() {
     let check = || home.ok(&["tool", "check", text(&component)]);
     let said = check();
     assert!(said.starts_with("org.apex.tidy "), "{said}");
-    assert!(!said.contains("it calls"), "{said}");
+    assert!(!said.contains("it imports"), "{said}");
     let manifest = "id = \"a.b\"\nversion = \"1\"\nsummary = \"s\"\n\
                     [[want]]\ncap = \"process.run\"\nscope = \"true\"\ndirectory = \"/\"\n";
     std::fs::write(component.with_extension("toml"), manifest).unwrap();
     let said = check();
     assert!(
-        said.contains("it calls proposals.propose, which requires"),
+        said.contains("it imports proposals.propose; a call needs"),
         "{said}"
     );
     assert!(said.contains("process.run but calls nothing"), "{said}");

@@ -1,11 +1,10 @@
-//! What a component calls, beside what its manifest asks for.
+//! Compares a component's imports with the permissions in its manifest.
 
 use std::path::Path;
 
 use wasmtime::component::Component;
 use wasmtime::component::types::ComponentItem;
 
-use super::exports;
 use super::loader::Loader;
 use crate::config::Paths;
 use crate::tools::packages::package::Package;
@@ -14,7 +13,7 @@ use crate::tools::permissions::capability::Cap;
 use crate::tools::permissions::prompt;
 
 /// Which rights each function of the interface needs: one of them is enough.
-const NEEDS: [(&str, &str, &[Cap]); 24] = [
+const NEEDS: [(&str, &str, &[Cap]); 25] = [
     ("session", "buffers", &[Cap::Follow]),
     ("session", "buffer", &[Cap::Follow]),
     ("session", "read", &[Cap::Follow]),
@@ -36,6 +35,7 @@ const NEEDS: [(&str, &str, &[Cap]); 24] = [
     ("repository", "watch", &[Cap::Run]),
     ("project", "buffer-settings", &[Cap::Follow]),
     ("project", "config-files", &[Cap::Run]),
+    ("project", "check-program", &[Cap::Run]),
     ("project", "require-trust", &[Cap::Run]),
     ("editor", "execute", &[Cap::Follow, Cap::Propose, Cap::Put]),
     ("editor", "set-buffer-setting", &[Cap::Propose]),
@@ -44,6 +44,9 @@ const NEEDS: [(&str, &str, &[Cap]); 24] = [
     ("terminal", "read", &[Cap::Follow]),
     ("terminal", "send", &[Cap::Type]),
 ];
+
+/// The capabilities that have no use besides their functions in [`NEEDS`].
+const FULLY_LISTED: [Cap; 3] = [Cap::Notify, Cap::Run, Cap::Type];
 
 /// Returns what a component is, and what in its manifest does not fit it, one line each.
 ///
@@ -58,8 +61,7 @@ pub fn check(cache_dir: &Path, component: &Path) -> Result<Vec<String>, String> 
     if loaded.is_script() {
         return Ok(lines);
     }
-    let is_follower = exports::find(&loaded.pre, "follower").is_some();
-    lines.extend(compare(&manifest.wants_caps(), &calls, is_follower));
+    lines.extend(compare(&manifest.wants_caps(), &calls));
     Ok(lines)
 }
 
@@ -92,38 +94,39 @@ fn calls(component: &Component) -> Vec<(String, String)> {
     calls
 }
 
-/// Returns which rights are missing, and which are asked for without need.
-fn compare(wants: &[Cap], calls: &[(String, String)], is_follower: bool) -> Vec<String> {
+/// Returns what the imports say about the permissions. They prove that a function is not called,
+/// but never that it is.
+fn compare(wants: &[Cap], imports: &[(String, String)]) -> Vec<String> {
+    let is_imported = |interface: &str, function: &str| {
+        let mut imports = imports.iter();
+        imports.any(|(of, name)| of == interface && name == function)
+    };
     let mut lines = Vec::new();
-    let mut used: Vec<Cap> = Vec::new();
-    if is_follower {
-        used.push(Cap::Follow);
-    }
-    for (interface, function, caps) in NEEDS {
-        let is_called = |(of, name): &(String, String)| of == interface && name == function;
-        if !calls.iter().any(is_called) {
-            continue;
-        }
-        used.extend(caps);
-        if !caps.iter().any(|cap| wants.contains(cap)) {
-            let names: Vec<&str> = caps.iter().map(|cap| cap.name()).collect();
-            lines.push(format!(
-                "it calls {interface}.{function}, which requires the permission {}; add a [[want]]",
-                names.join(" or ")
-            ));
+    // A runtime such as Python's imports whole interfaces, whatever the tool does with them.
+    let session = NEEDS
+        .iter()
+        .filter(|(interface, ..)| *interface == "session");
+    let found: Vec<_> = session.map(|(of, name, _)| is_imported(of, name)).collect();
+    if found.contains(&true) && found.contains(&false) {
+        for (interface, function, caps) in NEEDS {
+            if is_imported(interface, function) && !caps.iter().any(|cap| wants.contains(cap)) {
+                let names: Vec<&str> = caps.iter().map(|cap| cap.name()).collect();
+                lines.push(format!(
+                    "it imports {interface}.{function}; a call needs the permission {}",
+                    names.join(" or ")
+                ));
+            }
         }
     }
-    let known = NEEDS.iter().flat_map(|(.., caps)| caps.iter());
-    let known: Vec<Cap> = known.copied().collect();
-    for want in wants {
-        if known.contains(want) && !used.contains(want) {
+    for want in wants.iter().filter(|want| FULLY_LISTED.contains(want)) {
+        let mut users = NEEDS.iter().filter(|(.., caps)| caps.contains(want));
+        if !users.any(|(interface, function, _)| is_imported(interface, function)) {
             let name = want.name();
             lines.push(format!(
                 "it requests {name} but calls nothing that needs it"
             ));
         }
     }
-    lines.dedup();
     lines
 }
 
@@ -131,24 +134,29 @@ fn compare(wants: &[Cap], calls: &[(String, String)], is_follower: bool) -> Vec<
 mod tests {
     use super::*;
 
+    fn compare(wants: &[Cap], imports: &[(&str, &str)]) -> Vec<String> {
+        let imports = imports.iter().map(|&(of, name)| (of.into(), name.into()));
+        super::compare(wants, &imports.collect::<Vec<_>>())
+    }
+
     #[test]
-    fn missing_and_needless_rights_are_named() {
-        let calls = [
-            ("proposals", "propose"),
-            ("desk", "notify"),
-            ("desk", "log"),
-        ]
-        .map(|(interface, name)| (interface.to_owned(), name.to_owned()));
-        assert!(compare(&[Cap::Put, Cap::Notify, Cap::Follow], &calls, true).is_empty());
-        let lines = compare(&[Cap::Run, Cap::ReadDir], &calls, false);
+    fn a_function_that_is_not_imported_is_not_called() {
+        let imports = [("session", "read"), ("desk", "notify")];
         assert_eq!(
-            lines,
+            compare(&[Cap::Follow, Cap::Run], &imports),
             [
-                "it calls proposals.propose, which requires the permission shard.propose or \
-                 file.put or file.get or file.open; add a [[want]]",
-                "it calls desk.notify, which requires the permission notify; add a [[want]]",
+                "it imports desk.notify; a call needs the permission notify",
                 "it requests process.run but calls nothing that needs it",
             ]
         );
+    }
+
+    #[test]
+    fn nothing_is_claimed_without_evidence() {
+        let everything = NEEDS.map(|(interface, function, _)| (interface, function));
+        assert!(compare(&[], &everything).is_empty());
+        assert!(compare(&[Cap::Run], &[("project", "check-program")]).is_empty());
+        // These also govern events, the locations in pickers and WASI.
+        assert!(compare(&[Cap::Follow, Cap::Get, Cap::Open, Cap::ReadDir], &[]).is_empty());
     }
 }
