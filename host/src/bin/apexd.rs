@@ -82,6 +82,9 @@ enum Command {
         file: PathBuf,
         /// A session file written by `apex export`.
         session: PathBuf,
+        /// Replays without UIs and files, as earlier releases do.
+        #[arg(long)]
+        basic: bool,
     },
 }
 
@@ -125,8 +128,17 @@ fn run_command(paths: Result<Paths, ConfigError>, command: &Command) -> io::Resu
         Command::Share(arguments) => paths
             .and_then(|paths| check::share(&paths, arguments))
             .map(|()| String::new()),
-        Command::Rehearse { file, session } => {
-            paths.and_then(|paths| dry_run::run(&paths.cache_dir, file, session))
+        Command::Rehearse {
+            file,
+            session,
+            basic,
+        } => {
+            let run = if *basic {
+                dry_run::run
+            } else {
+                dry_run::run_simulated
+            };
+            paths.and_then(|paths| run(&paths.cache_dir, file, session))
         }
     };
     match output {

@@ -24,6 +24,8 @@ pub struct SessionLink {
     connections: ConnectionIds,
     /// False in a dry run, which has no services to answer requests.
     pub(crate) is_live: bool,
+    /// Whether a dry run answers the requests that it can imitate.
+    pub(crate) is_simulated: bool,
     pub(crate) known: KnownFiles,
     pub(crate) environments: Environments,
     pub(crate) channel: Channel,
@@ -41,6 +43,7 @@ impl SessionLink {
             deliveries,
             connections,
             is_live: false,
+            is_simulated: false,
             known: KnownFiles::default(),
             environments: Environments::default(),
             channel: Channel::default(),

@@ -42,6 +42,8 @@ struct Members {
     uis: BTreeMap<AttachmentId, Arc<Subscriber>>,
     tools: BTreeMap<AttachmentId, Arc<Inbox>>,
     decorations: Arc<Exchange>,
+    /// Takes the messages in place of the UIs, in a dry run.
+    recorder: Option<Mailbox<ToUi>>,
 }
 
 #[derive(Debug)]
@@ -73,6 +75,11 @@ impl Channel {
             decorations: Arc::new(Exchange::new(session)),
             ..Members::default()
         })))
+    }
+
+    /// Diverts all messages for UIs to a mailbox.
+    pub(crate) fn record(&self, recorder: Mailbox<ToUi>) {
+        lock(&self.0).recorder = Some(recorder);
     }
 
     /// Subscribes a UI, replacing its previous subscription.
@@ -127,6 +134,10 @@ impl Channel {
 
     /// Sends a message to one UI, or to all of them. It must encode to at most 4 MiB.
     pub(crate) fn send_to_ui(&self, ui: Option<AttachmentId>, message: &ToUi) {
+        if let Some(recorder) = &lock(&self.0).recorder {
+            recorder.post(message.clone());
+            return;
+        }
         let Some(bytes) = encode(message) else { return };
         for (id, subscriber) in &lock(&self.0).uis {
             if ui.is_none_or(|ui| ui == *id) {

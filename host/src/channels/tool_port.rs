@@ -23,6 +23,7 @@ const STATE_TIMEOUT: Duration = Duration::from_secs(2);
 #[derive(Clone, Debug)]
 pub(crate) struct ToolPort {
     session: Option<SessionHandle>,
+    is_simulated: bool,
     connection: ConnectionId,
     peer: Peer,
 }
@@ -30,7 +31,8 @@ pub(crate) struct ToolPort {
 impl ToolPort {
     pub(crate) fn new(link: &SessionLink, connection: ConnectionId) -> Self {
         Self {
-            session: link.is_live.then(|| link.session.clone()),
+            session: (link.is_live || link.is_simulated).then(|| link.session.clone()),
+            is_simulated: link.is_simulated,
             connection,
             peer: link.peer(connection),
         }
@@ -38,7 +40,12 @@ impl ToolPort {
 
     /// Returns false in a dry run, which has no session.
     pub(crate) const fn is_live(&self) -> bool {
-        self.session.is_some()
+        self.session.is_some() && !self.is_simulated
+    }
+
+    /// Returns whether a dry run answers requests in the session's place.
+    pub(crate) const fn is_simulated(&self) -> bool {
+        self.is_simulated
     }
 
     /// Returns whether a reply belongs to [`Self::ask`].
@@ -63,7 +70,8 @@ impl ToolPort {
     /// Returns the daemon's state. Blocks for one turn of the session's task.
     pub(crate) fn state(&self) -> Option<State> {
         let (sender, receiver) = sync_channel(1);
-        self.session.as_ref()?.post(Input::State(sender));
+        let session = self.session.as_ref().filter(|_| self.is_live())?;
+        session.post(Input::State(sender));
         receiver.recv_timeout(STATE_TIMEOUT).ok()
     }
 

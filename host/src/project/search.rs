@@ -86,6 +86,22 @@ impl Search {
         })
     }
 
+    /// Searches one text, as if it were the file at `path`.
+    pub(crate) fn in_text(&self, path: &str, text: &str) -> Vec<LineMatch> {
+        let matches = text.lines().zip(0..).filter_map(|(text, line)| {
+            let found = self.matcher.find(text.as_bytes()).ok()??;
+            let column = |end: usize| Some(text.get(..end)?.chars().count() as u64);
+            Some(LineMatch {
+                path: path.into(),
+                line,
+                at: Span::new(column(found.start())?, column(found.end())?),
+                text: text.into(),
+                is_partial: false,
+            })
+        });
+        matches.collect()
+    }
+
     /// Searches the files at or under a canonical path, except private ones. Blocks.
     pub(crate) fn run(
         &self,

@@ -2,10 +2,11 @@
 //! that was recorded.
 
 use apex_core::model::entry::SaveCause;
-use apex_tests::harness::home::text;
+use apex_tests::harness::home::{program, text};
 use apex_tests::harness::{Home, Peer};
 
 use super::TIDY;
+use super::workspace::Workspace;
 use crate::e2e::{PUT, screen, wait_end, wait_saved};
 
 #[test]
@@ -59,4 +60,52 @@ fn a_manifest_that_does_not_fit_its_component_is_told_so() {
         "{said}"
     );
     assert!(said.contains("process.run but calls nothing"), "{said}");
+}
+
+#[test]
+fn a_replay_shows_decorations_and_pickers_and_accepts_an_older_expectation() {
+    let home = Home::new();
+    let path = home.file("a.txt", b"one\ntwo\n");
+    let mut pty = screen(&home, &path);
+    home.add_tool("occur-c");
+    Peer::follow(&home).wait(|peer| peer.state().meta().tool_of("Occur").map(drop));
+    pty.keys("\x1bxOccur two\r");
+    pty.wait_for("via occur-c");
+    home.ok(&["export", "main"]);
+    let component = home.plugins().join("occur-c.wasm");
+    let test = ["tool", "test", text(&component), "main.apex"];
+    let said = home.ok(&test);
+    for part in [
+        "a.txt all\n",
+        " sign \"keyword\" \"@\"\n",
+        "  picker \"Occur\"",
+        "  item \"two",
+    ] {
+        assert!(said.contains(part), "{said}");
+    }
+
+    let basic = ["rehearse", "--basic", text(&component), "main.apex"];
+    let older = home.program(&program("apexd"), &basic).output().unwrap();
+    assert!(older.status.success() && older.stdout != said.as_bytes());
+    home.file("older", &older.stdout);
+    let expect = [&test[..], &["--expect", "older"]].concat();
+    assert_eq!(home.ok(&expect), "as in older\n");
+}
+
+#[test]
+fn a_replay_takes_its_files_from_the_recording_and_changes_none() {
+    let ws = Workspace::new("caller", false);
+    for call in ["create,@/new,x", "read,@/a.txt", "list,@", "delete,@/a.txt"] {
+        ws.call(call);
+    }
+    ws.home.ok(&["export", "main"]);
+    ws.write("a.txt", "changed\n");
+    let component = ws.home.plugins().join("caller.wasm");
+    let said = ws.home.ok(&["tool", "test", text(&component), "main.apex"]);
+    let said = said.replace(text(&ws.home.files()), "@");
+    for line in ["create @/new \"x\"", "print \"one\\n\"", "delete @/a.txt"] {
+        assert!(said.contains(&format!("  {line}\n")), "{said}");
+    }
+    assert!(!said.contains("error"), "{said}");
+    assert!(ws.path("a.txt").exists() && !ws.path("new").exists());
 }

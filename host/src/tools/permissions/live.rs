@@ -75,6 +75,17 @@ impl Permissions {
         *lock(&self.answers) = Answers::new(requested, status);
     }
 
+    /// Returns a copy that only reads the directories which this may also write.
+    pub(crate) fn read_only(&self) -> Self {
+        let answers = lock(&self.answers);
+        let all = answers.iter().flat_map(|answers| &answers.granted);
+        let mut granted: Vec<_> = all.cloned().collect();
+        for want in granted.iter_mut().filter(|it| it.cap == Cap::WriteDir) {
+            want.cap = Cap::ReadDir;
+        }
+        Self::of(&granted, GrantStatus::Answered(Extent::All))
+    }
+
     /// Makes every later check fail.
     pub fn revoke(&self) {
         *lock(&self.answers) = None;

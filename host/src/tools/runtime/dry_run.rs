@@ -4,19 +4,31 @@
 //! applied. Time is virtual, no program runs and no file is watched, so a recording gives the same
 //! lines on any machine.
 
+mod shown;
+
 use std::fmt::Write as _;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use apex_core::ids::{AttachmentId, ConnectionId, Incarnation, Secret, SessionId, ViewId};
+use apex_core::ids::{
+    AttachmentId, BufferId, ConnectionId, Incarnation, RequestId, Secret, SessionId, ViewId,
+};
 use apex_core::journal::{Exported, Item, read_from};
 use apex_core::log::SharedRecord;
 use apex_core::model::buffer::Buffer;
+use apex_core::model::decoration::Viewport;
 use apex_core::model::entry::{AttachmentKind, MetaOp};
 use apex_core::model::proposal::{Change, Landed};
 use apex_core::model::state::State;
-use apex_core::protocol::v2::{Answer, ClientMessage, ServerMessage, Welcome};
+use apex_core::protocol::features::Features;
+use apex_core::protocol::request::{FileRequest, Request};
+use apex_core::protocol::v2::adapter::NO_REPLY;
+use apex_core::protocol::v2::extension::channel::ToUi;
+use apex_core::protocol::v2::{
+    Answer, ClientMessage, ErrorCode, ErrorMessage, ServerMessage, Welcome,
+};
+use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 use tokio::sync::{mpsc, watch};
 use tokio::time::sleep;
@@ -25,10 +37,14 @@ use super::actor::{self, Config, Registry, Tool};
 use super::loader::Loader;
 use super::replica::Replica;
 use super::status::Phase;
-use crate::channels::reply::Delivery;
+use crate::channels::decorations;
+use crate::channels::reply::{Delivery, Reply};
+use crate::channels::send_queue::SendQueue;
 use crate::channels::session::Input;
 use crate::channels::session_link::SessionLink;
+use crate::channels::tool_channel::Channel;
 use crate::channels::tool_host::RESTART_WAIT_MS;
+use crate::mailbox::Mailbox;
 use crate::storage::journal::directory::Directory;
 use crate::tools::permissions::capability::Cap;
 use crate::tools::permissions::grants::GrantStatus;
@@ -40,17 +56,43 @@ const STEP: Duration = Duration::from_millis(100);
 const FINAL_WAIT: Duration = Duration::from_secs(10);
 /// The attachment of a tool that is not in the recording.
 const NEW_ATTACHMENT: AttachmentId = AttachmentId::new(1 << 40);
+/// The UI to which the viewports belong.
+const VIEWER: AttachmentId = AttachmentId::new(1 << 41);
 
 /// Replays a recorded session to a tool, and returns a line for each of its requests.
 ///
 /// # Errors
 /// A file is invalid, or the tool failed.
+pub fn run_simulated(cache_dir: &Path, component: &Path, session: &Path) -> Result<String, String> {
+    replay(cache_dir, component, session, true)
+}
+
+/// Like [`run_simulated`], without UIs and files, as earlier releases replay a session.
+///
+/// # Errors
+/// A file is invalid, or the tool failed.
 pub fn run(cache_dir: &Path, component: &Path, session: &Path) -> Result<String, String> {
+    replay(cache_dir, component, session, false)
+}
+
+fn replay(
+    cache_dir: &Path,
+    component: &Path,
+    session: &Path,
+    is_simulated: bool,
+) -> Result<String, String> {
     let (_loader, mut loaded) = Loader::load_file(cache_dir, component)?;
-    // The output of programs depends on the machine.
-    loaded.manifest.wants.retain(|want| want.cap != Cap::Run);
+    // Programs and servers have effects, and their answers depend on the machine.
+    let wants = &mut loaded.manifest.wants;
+    wants.retain(|want| !matches!(want.cap, Cap::Run | Cap::Connect));
     let name = component.file_stem().unwrap_or_default().to_string_lossy();
-    let (link, inputs) = SessionLink::detached();
+    let (mut link, inputs) = SessionLink::detached();
+    let (recorder, outputs) = Mailbox::channel();
+    if is_simulated {
+        link.is_simulated = true;
+        link.channel = Channel::new(recorder.map(Output::Decorations));
+        link.channel.record(recorder.map(Output::Message));
+    }
     let (stop, stop_receiver) = watch::channel(false);
     let config = Config {
         tool: Tool {
@@ -75,6 +117,8 @@ pub fn run(cache_dir: &Path, component: &Path, session: &Path) -> Result<String,
         state: State::new(),
         heading: Some("start".into()),
         inputs,
+        outputs,
+        viewports: Vec::new(),
         lines: String::new(),
     };
     let runtime = tokio::runtime::Builder::new_current_thread()
@@ -88,6 +132,12 @@ pub fn run(cache_dir: &Path, component: &Path, session: &Path) -> Result<String,
     played
 }
 
+/// Something that a tool sends to UIs.
+enum Output {
+    Decorations(decorations::Update),
+    Message(ToUi),
+}
+
 /// Plays the session's part.
 struct Player {
     config: Arc<Config>,
@@ -97,6 +147,8 @@ struct Player {
     /// Names the newest entry. It is printed before the first request after that entry.
     heading: Option<String>,
     inputs: mpsc::UnboundedReceiver<Input>,
+    outputs: mpsc::UnboundedReceiver<Output>,
+    viewports: Vec<Viewport>,
     lines: String,
 }
 
@@ -153,20 +205,86 @@ impl Player {
 
     /// Answers the tool until this much virtual time has passed.
     async fn serve(&mut self, time: Duration) {
+        if self.config.link.is_simulated {
+            self.imitate_uis();
+        }
         let end = sleep(time);
         tokio::pin!(end);
         loop {
             tokio::select! {
                 biased;
+                Some(output) = self.outputs.recv() => self.show(&output),
                 input = self.inputs.recv() => match input {
                     Some(Input::Messages(connection, messages)) => {
                         messages.into_iter().for_each(|message| self.receive(connection, message));
                     }
+                    Some(Input::Request(reply, request)) => self.answer(&reply, &request),
                     Some(_) => {}
                     None => return,
                 },
                 () = &mut end => return,
             }
+        }
+    }
+
+    /// Lets each recorded UI open dialogs. All text of all windows counts as visible.
+    fn imitate_uis(&mut self) {
+        let (channel, state) = (&self.config.link.channel, &self.state);
+        let attachments = state.meta().attachments.iter();
+        let uis = attachments.filter(|(_, it)| it.kind == AttachmentKind::Ui);
+        let uis: Vec<_> = uis.map(|(id, _)| *id).collect();
+        for ui in uis.iter().filter(|ui| !channel.is_subscribed(**ui)) {
+            channel.subscribe(*ui, SendQueue::new(), RequestId::default(), Features::ALL);
+        }
+        let viewports = state.windows().filter_map(|(window, _)| {
+            let buffer = state.buffer_of(ViewId::Body(window))?;
+            let body = state.buffer(buffer)?;
+            let (version, at) = (body.version(), Span::new(0, body.text().len()));
+            Some(Viewport {
+                window,
+                buffer,
+                version,
+                at,
+            })
+        });
+        let viewports: Vec<_> = viewports.collect();
+        if !uis.is_empty() && viewports != self.viewports {
+            self.viewports.clone_from(&viewports);
+            channel.decorations().set_viewports(VIEWER, viewports);
+        }
+    }
+
+    fn show(&mut self, output: &Output) {
+        let lines = match output {
+            Output::Decorations(decorations::Update::Change(change, _)) => {
+                shown::decorations(&self.name_of(change.id.buffer), change)
+            }
+            Output::Decorations(_) => Vec::new(),
+            Output::Message(message) => shown::message(message),
+        };
+        for line in lines {
+            self.print(&line);
+        }
+    }
+
+    /// Reports success, except for loading a file that the recording lacks.
+    fn answer(&mut self, reply: &Reply, request: &Request) {
+        if let Some(line) = shown::request(request) {
+            self.print(&line);
+        }
+        let answer = match request {
+            Request::File(FileRequest::Load(name)) => {
+                let (buffer, is_new) = (self.state.buffer_named(name), false);
+                let opened = buffer.map(|buffer| Answer::Opened { buffer, is_new });
+                let message = format!("{name} is not a file of the recording");
+                opened.ok_or_else(|| ErrorMessage::new(ErrorCode::NotFound, message))
+            }
+            _ => Ok(Answer::Done),
+        };
+        if let Some(connection) = reply.connection().filter(|_| reply.id != NO_REPLY) {
+            let request = reply.id;
+            let mail = Delivery::Message(ServerMessage::Reply { request, answer });
+            self.config.registry.post(connection, vec![mail]);
         }
     }
 
@@ -220,11 +338,13 @@ impl Player {
         self.lines.push_str(&format!("  {line}\n"));
     }
 
+    fn name_of(&self, id: BufferId) -> String {
+        let buffer = self.state.buffer(id).map(Buffer::name);
+        buffer.map_or_else(|| format!("buffer/{id}"), str::to_owned)
+    }
+
     fn describe(&self, change: &Change) -> String {
-        let named = |id| {
-            let buffer = self.state.buffer(id).map(Buffer::name);
-            buffer.map_or_else(|| format!("buffer/{id}"), str::to_owned)
-        };
+        let named = |id| self.name_of(id);
         match change {
             Change::Edit {
                 buffer, splices, ..

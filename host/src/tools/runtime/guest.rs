@@ -130,7 +130,14 @@ impl Guest {
         let printed = Printed::new(Arc::clone(&self.identity.log));
         let mut wasi = WasiCtxBuilder::new();
         wasi.stdout(printed.clone()).stderr(printed);
-        self.identity.permissions.admit(&mut wasi, false)?;
+        match self.identity.port.is_live() {
+            true => self.identity.permissions.admit(&mut wasi, false)?,
+            false => self
+                .identity
+                .permissions
+                .read_only()
+                .admit(&mut wasi, false)?,
+        }
         let endpoints = self.identity.permissions.live_endpoints();
         Ok(Data::new(wasi.build(), endpoints, self))
     }

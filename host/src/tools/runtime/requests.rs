@@ -70,6 +70,13 @@ pub(super) struct Lease {
 }
 
 impl Pending {
+    const fn can_be_simulated(&self) -> bool {
+        matches!(
+            self,
+            Self::Scan(_) | Self::Load | Self::FileOperation | Self::Command(_) | Self::Setting
+        )
+    }
+
     /// Returns how many of this kind can be unfinished, and their name.
     const fn limit(&self) -> (usize, &'static str) {
         match self {
@@ -142,7 +149,7 @@ impl Requests {
 
     /// Registers a request within the limits, and returns its id.
     pub(super) fn begin(&mut self, request: Pending) -> Result<u64> {
-        if !self.port.is_live() {
+        if !(self.port.is_live() || self.port.is_simulated() && request.can_be_simulated()) {
             return Err(Code::Unsupported.error("this call is not available in a replay"));
         }
         let is_same_kind = |other: &&Pending| discriminant(*other) == discriminant(&request);

@@ -38,19 +38,28 @@ pub(super) async fn test(
     expect: Option<&Path>,
     output: &mut Output,
 ) -> Result<(), CliError> {
-    let found = run(&[Path::new("rehearse"), file, session]).await?;
+    let rehearse = Path::new("rehearse");
+    let found = run(&[rehearse, file, session]).await;
     let Some(path) = expect else {
-        return output.text(&found);
+        return output.text(&found?);
     };
     let expected = std::fs::read_to_string(path).map_err(|source| CliError::File {
         doing: "read",
         path: path.to_owned(),
         source: source.into(),
     })?;
-    match difference(&expected, &found) {
-        None => output.line(format!("as in {}", path.display())),
-        Some(words) => Err(CliError::Tool(format!("{}:{words}", path.display()))),
+    let is_expected = |found: &Result<String, CliError>| {
+        found
+            .as_ref()
+            .is_ok_and(|it| difference(&expected, it).is_none())
+    };
+    // The file may be from a release whose replay had no UIs or files.
+    let basic = [rehearse, Path::new("--basic"), file, session];
+    if !is_expected(&found) && !is_expected(&run(&basic).await) {
+        let words = difference(&expected, &found?).unwrap_or_default();
+        return Err(CliError::Tool(format!("{}:{words}", path.display())));
     }
+    output.line(format!("as in {}", path.display()))
 }
 
 /// Returns where two texts part, and how.

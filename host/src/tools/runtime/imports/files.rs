@@ -2,7 +2,9 @@
 
 mod access;
 mod jobs;
+mod recorded;
 
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::UNIX_EPOCH;
 
@@ -28,6 +30,9 @@ const MATCH_COUNT_MAX: usize = 100_000;
 
 impl Host for Guest {
     fn root(&mut self, path: String) -> Result<String> {
+        if self.identity.port.is_simulated() {
+            return recorded::root(self, &path);
+        }
         let resolved = access::resolve(self, &path, Cap::ReadDir)?;
         let root = project::root(access::enclosing_directory(&resolved));
         root.map(name_of)
@@ -35,6 +40,9 @@ impl Host for Guest {
     }
 
     fn kind(&mut self, path: String) -> Result<u32> {
+        if self.identity.port.is_simulated() {
+            return recorded::kind(self, &path);
+        }
         let metadata = access::resolve(self, &path, Cap::ReadDir)?.metadata();
         Ok(match metadata {
             Err(_) => 0,
@@ -45,6 +53,9 @@ impl Host for Guest {
     }
 
     fn modified(&mut self, name: String) -> Result<u64> {
+        if self.identity.port.is_simulated() {
+            return recorded::read(self, &name).map(|_| 0);
+        }
         let metadata = access::resolve(self, &name, Cap::ReadDir)?.metadata();
         let time = metadata.and_then(|data| data.modified());
         let time = time.map_err(|why| Code::NotFound.error(format!("{name}: {why}")))?;
@@ -53,6 +64,9 @@ impl Host for Guest {
     }
 
     fn read(&mut self, name: String) -> Result<String> {
+        if self.identity.port.is_simulated() {
+            return recorded::read(self, &name);
+        }
         let path = access::readable(self, &name)?;
         if Buffers::of(&access::daemon_state(&self.identity)?, |_| false).is_private(&path) {
             return Err(Code::Refused.error(format!("{name} is private")));
@@ -102,7 +116,10 @@ impl Host for Guest {
     }
 
     fn load(&mut self, path: String) -> Result<u64> {
-        let name = name_of(&access::readable(self, &path)?);
+        let name = name_of(&match self.identity.port.is_simulated() {
+            true => recorded::resolve(self, &path, Cap::ReadDir)?,
+            false => access::readable(self, &path)?,
+        });
         self.check_buffer(Cap::Follow, &name)?;
         self.ask(Pending::Load, Request::File(FileRequest::Load(name)))
     }
@@ -114,21 +131,28 @@ impl Host for Guest {
     }
 
     fn create(&mut self, path: String, text: String) -> Result<u64> {
-        let path = access::writable(self, &path)?;
+        let path = writable(self, &path)?;
         check_limit(text.len(), CREATE_LEN_MAX, "bytes in a new file")?;
         operate(self, FileRequest::Create(name_of(&path), text))
     }
 
     fn rename(&mut self, old_path: String, new_path: String) -> Result<u64> {
-        let from = access::writable(self, &old_path)?;
-        let to = access::writable(self, &new_path)?;
+        let from = writable(self, &old_path)?;
+        let to = writable(self, &new_path)?;
         operate(self, FileRequest::Rename(name_of(&from), name_of(&to)))
     }
 
     fn delete(&mut self, path: String) -> Result<u64> {
-        let path = access::writable(self, &path)?;
+        let path = writable(self, &path)?;
         operate(self, FileRequest::Delete(name_of(&path)))
     }
+}
+
+fn writable(guest: &mut Guest, name: &str) -> Result<PathBuf> {
+    if guest.identity.port.is_simulated() {
+        return recorded::resolve(guest, name, Cap::WriteDir);
+    }
+    access::writable(guest, name)
 }
 
 fn operate(guest: &mut Guest, operation: FileRequest) -> Result<u64> {
@@ -136,6 +160,9 @@ fn operate(guest: &mut Guest, operation: FileRequest) -> Result<u64> {
 }
 
 fn start(guest: &mut Guest, name: String, work: Work) -> Result<u64> {
+    if guest.identity.port.is_simulated() {
+        return recorded::start(guest, name, &work);
+    }
     let directory = access::readable(guest, &name)?;
     if !directory.is_dir() {
         return Err(Code::NotFound.error(format!("{name} is not a directory")));

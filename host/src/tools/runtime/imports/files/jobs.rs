@@ -97,13 +97,7 @@ impl Job {
         };
         let buffers = Buffers::of(&daemon_state(&self.identity)?, may_read);
         let emit = |matches: Vec<search::LineMatch>| {
-            let matches = matches.into_iter().map(|found| LineMatch {
-                path: found.path,
-                line: found.line,
-                at: found.at.into(),
-                text: found.text,
-                partial: found.is_partial,
-            });
+            let matches = matches.into_iter().map(line_match);
             self.send_blocking(Callback::Matched(self.id, matches.collect()));
         };
         Ok(search.run(&self.directory, &buffers, &self.cancel.flag, &emit))
@@ -129,6 +123,16 @@ impl Job {
             }
             watcher.wait().await;
         }
+    }
+}
+
+pub(super) fn line_match(found: search::LineMatch) -> LineMatch {
+    LineMatch {
+        path: found.path,
+        line: found.line,
+        at: found.at.into(),
+        text: found.text,
+        partial: found.is_partial,
     }
 }
 
