@@ -31,6 +31,7 @@ mod plumbing;
 mod project;
 mod project_access;
 mod rehearsal;
+mod scripted;
 mod scripts;
 mod sharing;
 mod spell;

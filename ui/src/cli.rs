@@ -273,6 +273,7 @@ async fn context(arguments: &Arguments) -> Result<Context, CliError> {
             | Command::Man(_)
             | Command::Replay(_),
         ) => return Ok(context),
+        Some(Command::Tool(ref tool)) if tool.is_test() => return Ok(context),
         Some(Command::Ls(_) | Command::Status(_) | Command::Tool(_)) => Missing::Fail,
         _ => Missing::Start,
     };

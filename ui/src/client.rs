@@ -3,6 +3,7 @@
 
 mod browser;
 pub(crate) mod desktop;
+pub(crate) mod headless;
 mod jobs;
 pub(crate) mod keys;
 mod rescue;
@@ -43,6 +44,9 @@ pub(crate) trait Frontend {
     /// Carries out an effect on the screen, or one on the clipboard that no desktop program took.
     /// May return an event in reply.
     fn present(&mut self, effect: Effect) -> io::Result<Option<Event>>;
+
+    /// Sees the model whenever it has nothing more to do.
+    fn observe(&mut self, _model: &Model) {}
 }
 
 /// What a UI starts with.
@@ -131,6 +135,7 @@ impl Driver {
         has_idle_work: bool,
     ) -> bool {
         self.spool.check();
+        frontend.observe(&self.model);
         if frontend.has_input() {
             // Without this yield, a flood of messages would starve the keys.
             tokio::task::yield_now().await;

@@ -16,7 +16,7 @@ use apex_host::storage::journal;
 use apex_host::systemd;
 use apex_host::terminal;
 use apex_host::tools::ToolHost;
-use apex_host::tools::packages::share;
+use apex_host::tools::packages::{share, test_grant};
 use apex_host::tools::runtime::{check, dry_run, filter};
 use clap::{Parser, Subcommand};
 use mimalloc::MiMalloc;
@@ -76,6 +76,9 @@ enum Command {
     /// Packs, publishes and downloads tools; used by `apex tool`.
     #[command(hide = true)]
     Share(share::Arguments),
+    /// Lists the permissions of tools in a test; used by `apex tool test`.
+    #[command(hide = true)]
+    TestPermissions(test_grant::Arguments),
     /// Replays a recorded session to a tool; used by `apex tool test`.
     Rehearse {
         /// The component, with its manifest beside it.
@@ -120,11 +123,18 @@ fn main() -> io::Result<ExitCode> {
 
 fn run_command(paths: Result<Paths, ConfigError>, command: &Command) -> io::Result<ExitCode> {
     let paths = paths.map_err(|error| error.to_string());
+    let join = |lines: Vec<String>| {
+        lines
+            .into_iter()
+            .map(|line| line + "\n")
+            .collect::<String>()
+    };
     let output = match command {
         Command::Filter { file, arguments } => return run_filter(paths, file, arguments),
         Command::Check { file } => paths
             .and_then(|paths| check::check(&paths.cache_dir, file))
-            .map(|lines| lines.into_iter().map(|line| line + "\n").collect()),
+            .map(join),
+        Command::TestPermissions(arguments) => test_grant::describe(arguments).map(join),
         Command::Share(arguments) => paths
             .and_then(|paths| check::share(&paths, arguments))
             .map(|()| String::new()),

@@ -24,4 +24,6 @@ pub(super) mod manager;
 
 pub mod share;
 
+pub mod test_grant;
+
 pub mod cache;

@@ -9,7 +9,8 @@ use std::os::unix::ffi::OsStrExt as _;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
-use rustix::process::{Pid, Signal};
+use rustix::io::Errno;
+use rustix::process::{Pid, Signal, WaitOptions};
 
 /// A process, which need not exist.
 #[derive(Clone, Debug)]
@@ -184,6 +185,38 @@ impl Process {
         let status = fs::read_to_string(self.directory.join("status")).ok()?;
         let value = status.lines().find_map(|line| line.strip_prefix(label))?;
         u128::from_str_radix(value.trim(), radix).ok()
+    }
+}
+
+/// All processes that this one starts, and all that they start. Dropping this kills them.
+#[derive(Debug)]
+pub struct Descendants(());
+
+impl Descendants {
+    /// Makes this process the parent of orphans, so that none can escape by detaching.
+    ///
+    /// # Errors
+    /// The system does not allow that.
+    pub fn adopt() -> std::io::Result<Self> {
+        rustix::process::set_child_subreaper(Some(rustix::process::getpid()))?;
+        Ok(Self(()))
+    }
+}
+
+impl Drop for Descendants {
+    fn drop(&mut self) {
+        let me = Some(rustix::process::getpid());
+        // Each child that dies leaves its own children to this process.
+        loop {
+            let processes = Process::all().filter_map(|process| process.status());
+            for child in processes.filter(|status| status.parent == me) {
+                rustix::process::kill_process(child.pid, Signal::KILL).ok();
+            }
+            match rustix::process::wait(WaitOptions::empty()) {
+                Ok(_) | Err(Errno::INTR) => {}
+                Err(_) => return,
+            }
+        }
     }
 }
 

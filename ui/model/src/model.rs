@@ -4,6 +4,7 @@
 use std::collections::VecDeque;
 
 use apex_core::ids::Millis;
+use apex_core::model::state::State;
 use apex_core::protocol::v2::{Hello, ServerMessage};
 
 use crate::app::{App, Effect, Event, Exit, Opening};
@@ -123,6 +124,12 @@ impl Model {
                 Step::Wait => return self.wait(),
             };
         }
+    }
+
+    /// Returns the session as this UI has it, once it has attached.
+    #[must_use]
+    pub fn state(&self) -> Option<&State> {
+        Some(self.app.client().node()?.state())
     }
 
     /// Takes over what the app has produced.

@@ -5,6 +5,7 @@ pub(super) mod bundled;
 mod dev;
 mod new;
 mod share;
+mod test;
 mod top;
 mod wit;
 
@@ -24,6 +25,13 @@ use crate::cli::place::absolute;
 pub(super) struct Arguments {
     #[command(subcommand)]
     order: Order,
+}
+
+impl Arguments {
+    /// Returns whether the command must stay away from the user's daemon.
+    pub(super) const fn is_test(&self) -> bool {
+        matches!(self.order, Order::Test(_))
+    }
 }
 
 #[derive(Debug, clap::Subcommand)]
@@ -73,18 +81,13 @@ enum Order {
         /// The component, with its manifest beside it.
         file: PathBuf,
     },
-    /// Replays a recorded session to a tool and prints the tool's requests.
+    /// Tests a tool with scripts, or replays a recorded session to it.
     ///
-    /// Time is simulated. No file is changed and no program is run.
-    Test {
-        /// The component, with its manifest beside it.
-        file: PathBuf,
-        /// A session file written by `apex export`.
-        recording: PathBuf,
-        /// Fails if the tool's requests differ from the contents of this file.
-        #[arg(long, value_name = "FILE")]
-        expect: Option<PathBuf>,
-    },
+    /// A script runs in a temporary editor with its own daemon, home directory and project. A
+    /// replay prints the tool's requests; it changes no file and runs no program.
+    Test(test::Arguments),
+    #[command(hide = true)]
+    RunTest(test::Run),
     /// Installs a copy of a tool for this user, or builds and installs the bundled tools.
     Install {
         /// A component or script, the directory that contains it, `oci://...` or `https://...`.
@@ -198,11 +201,8 @@ pub(super) async fn run(
         }
         Order::Wit { directory } => return wit::write(&directory, output),
         Order::Check { file } => return apexd::check(&file, output).await,
-        Order::Test {
-            file,
-            recording,
-            expect,
-        } => return apexd::test((&file, &recording), expect.as_deref(), output).await,
+        Order::Test(arguments) => return test::run(context, &arguments, output).await,
+        Order::RunTest(run) => return Box::pin(test::run_script(context, &run)).await,
         Order::Top { json } => return top::run(context, json, output).await,
         Order::Log { name } => return log(context, name, output).await,
     };

@@ -92,22 +92,40 @@ pub enum Availability {
     Invalid,
 }
 
-impl ToolInfo {
-    /// Returns the meaning of the `state` field.
-    #[must_use]
-    pub fn availability(&self) -> Availability {
-        match self.state.as_str() {
-            "compiling" => Availability::Compiling,
-            "waiting" => Availability::NotGranted,
-            "denied" => Availability::Denied,
-            "failed" | "held" | "stopped" => Availability::Crashed,
-            "invalid" => Availability::Invalid,
-            _ => Availability::Running,
+impl Availability {
+    fn of(state: &str) -> Self {
+        match state {
+            "compiling" => Self::Compiling,
+            "waiting" => Self::NotGranted,
+            "denied" => Self::Denied,
+            "failed" | "held" | "stopped" => Self::Crashed,
+            "invalid" => Self::Invalid,
+            _ => Self::Running,
         }
     }
 }
 
+impl ToolInfo {
+    /// Returns the meaning of the `state` field.
+    #[must_use]
+    pub fn availability(&self) -> Availability {
+        Availability::of(&self.state)
+    }
+}
+
 impl ToolLoad {
+    /// Returns the meaning of the `state` field.
+    #[must_use]
+    pub fn availability(&self) -> Availability {
+        Availability::of(&self.state)
+    }
+
+    /// Returns whether the tool has started in a session, or is a filter.
+    #[must_use]
+    pub fn is_ready(&self) -> bool {
+        self.state == "filter" || self.state == "running" && self.calls > 0
+    }
+
     /// Returns whether the tool will offer its commands soon.
     #[must_use]
     pub fn is_starting(&self) -> bool {

@@ -11,7 +11,7 @@ use crate::link::start::Launch;
 ///
 /// # Errors
 /// [`CliError`]; what it says when it fails.
-async fn run(arguments: &[&Path]) -> Result<String, CliError> {
+pub(super) async fn run(arguments: &[&Path]) -> Result<String, CliError> {
     let launch = Launch::of_process().map_err(LinkError::from)?;
     let ran = launch.run(arguments).await.map_err(LinkError::from)?;
     if ran.status.success() {
@@ -33,7 +33,7 @@ pub(super) async fn check(file: &Path, output: &mut Output) -> Result<(), CliErr
 ///
 /// # Errors
 /// [`CliError`]; the first line that differs.
-pub(super) async fn test(
+pub(super) async fn replay(
     (file, session): (&Path, &Path),
     expect: Option<&Path>,
     output: &mut Output,

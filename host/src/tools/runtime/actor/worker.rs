@@ -129,6 +129,8 @@ impl<'w, 'a> Worker<'w, 'a> {
         mistakes.iter().for_each(|line| config.log(line));
         worker.commit().await?;
         worker.apply_reset().await?;
+        // The session must have the commands by the time that the tool counts as running.
+        worker.connection.send(worker.pending).await?;
         worker.usage_at_start = Usage::of(status);
         Ok(worker)
     }
