@@ -25,7 +25,7 @@ mod table;
 #[cfg(test)]
 mod tests;
 
-pub use self::builtins::permissions::{ON_SAVE_TOOLS, TRUST_WINDOW};
+pub use self::builtins::permissions::{ON_SAVE_TOOLS, TRUST_WINDOW, files_answer};
 pub use self::builtins::settings::is_indented;
 pub use self::dispatch::{Invocation, commit_rename};
 pub use self::effect::{Effect, Ticket, UiCommand};

@@ -1,9 +1,10 @@
-//! The projects whose code tools may run, stored in `trust.toml`.
+//! The projects whose code tools may run, stored in `trust.toml`, and those whose files one tool
+//! may access, stored in `file-access.toml` because earlier releases refuse any further key.
 //!
 //! A decision applies to exactly one canonical project root. A repository cloned into a trusted
 //! directory is a different project and inherits nothing.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{Component, Path, PathBuf};
 use std::sync::Mutex;
@@ -11,6 +12,7 @@ use std::sync::Mutex;
 use apex_core::protocol::v2::extension::trust::Action;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_core::text::name::one_line;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
@@ -19,6 +21,9 @@ use crate::project::{self, ProjectError};
 use crate::storage::files::{name_of, path_of, paths};
 
 const HEADER: &str = "# Projects whose code tools may or may not run. See `apex trust --help`.\n\n";
+const FILES_HEADER: &str =
+    "# Projects whose files a tool may or may not access. See `apex trust --help`.\n\n";
+const FILES_NAME: &str = "file-access.toml";
 
 /// Serializes updates, each of which reads and rewrites the file.
 static UPDATING: Mutex<()> = Mutex::new(());
@@ -53,12 +58,16 @@ pub(crate) enum TrustError {
     NotProject(PathBuf),
     #[error("{0} is neither trusted nor denied; see `apex trust --list`")]
     NotListed(String),
+    #[error("{0:?} is not a tool's name; see `apex tools`")]
+    NotTool(String),
 }
 
 impl From<TrustError> for ErrorMessage {
     fn from(error: TrustError) -> Self {
         let code = match error {
-            TrustError::NotDirectory(_) | TrustError::NotListed(_) => ErrorCode::NotFound,
+            TrustError::NotDirectory(_) | TrustError::NotListed(_) | TrustError::NotTool(_) => {
+                ErrorCode::NotFound
+            }
             TrustError::NotProject(_) => ErrorCode::Denied,
             TrustError::Read(_) | TrustError::Invalid(..) | TrustError::Write(..) => {
                 ErrorCode::System
@@ -73,6 +82,13 @@ impl From<TrustError> for ErrorMessage {
 struct Decisions {
     trusted: BTreeSet<String>,
     denied: BTreeSet<String>,
+}
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct FileAccess {
+    /// By the tool's name.
+    tool: BTreeMap<String, Decisions>,
 }
 
 impl TrustStore {
@@ -96,22 +112,22 @@ impl TrustStore {
 
     /// Returns the decision for a project root.
     pub(crate) fn status(&self, root: &Path) -> Result<TrustStatus, TrustError> {
-        let (decisions, root) = (self.read()?, name_of(root));
-        Ok(if decisions.denied.contains(&root) {
-            TrustStatus::Denied
-        } else if decisions.trusted.contains(&root) {
-            TrustStatus::Trusted
-        } else {
-            TrustStatus::Undecided
-        })
+        Ok(read::<Decisions>(&self.path)?.normalized().status(root))
+    }
+
+    /// Returns the decision about one tool's access to a project's files, whatever its trust.
+    pub(crate) fn file_status(&self, tool: &str, root: &Path) -> Result<TrustStatus, TrustError> {
+        let decisions = read::<FileAccess>(&self.files_path())?.tool.remove(tool);
+        Ok(decisions.unwrap_or_default().normalized().status(root))
     }
 
     /// Returns one line for each decision.
     pub(crate) fn list(&self) -> Result<Vec<String>, TrustError> {
-        let Decisions { trusted, denied } = self.read()?;
-        let trusted = trusted.difference(&denied).map(|root| ("trusted", root));
-        let all = trusted.chain(denied.iter().map(|root| ("denied", root)));
-        Ok(all.map(|(verb, root)| describe(verb, root)).collect())
+        let mut lines = read::<Decisions>(&self.path)?.list(None);
+        for (tool, decisions) in read::<FileAccess>(&self.files_path())?.tool {
+            lines.extend(decisions.list(Some(&tool)));
+        }
+        Ok(lines)
     }
 
     /// Records a decision for the project that contains a directory, and returns a confirmation.
@@ -123,14 +139,83 @@ impl TrustStore {
         is_explicit: bool,
     ) -> Result<String, TrustError> {
         let _updating = lock(&UPDATING);
-        let mut decisions = self.read()?;
-        let mut forget =
-            |root: &str| decisions.trusted.remove(root) | decisions.denied.remove(root);
+        let mut decisions = read::<Decisions>(&self.path)?.normalized();
+        let root = decisions.update(action, directory, is_explicit)?;
+        write(&self.path, HEADER, &decisions)?;
+        self.changes.send_replace(());
+        Ok(format!("{} {}", verb(action, None), one_line(&root)))
+    }
+
+    /// Like [`Self::update`], for one tool's access to the project's files.
+    pub(crate) fn update_files(
+        &self,
+        tool: &str,
+        action: Action,
+        directory: &str,
+        is_explicit: bool,
+    ) -> Result<String, TrustError> {
+        let is_name = !tool.contains(|c: char| c == '/' || c.is_control());
+        if !is_name || tool.is_empty() || tool.starts_with('.') {
+            return Err(TrustError::NotTool(tool.into()));
+        }
+        let _updating = lock(&UPDATING);
+        let mut access = read::<FileAccess>(&self.files_path())?;
+        let mut decisions = access.tool.remove(tool).unwrap_or_default().normalized();
+        let root = decisions.update(action, directory, is_explicit)?;
+        if !decisions.trusted.is_empty() || !decisions.denied.is_empty() {
+            access.tool.insert(tool.into(), decisions);
+        }
+        write(&self.files_path(), FILES_HEADER, &access)?;
+        self.changes.send_replace(());
+        Ok(format!("{} {}", verb(action, Some(tool)), one_line(&root)))
+    }
+
+    fn files_path(&self) -> PathBuf {
+        self.path.with_file_name(FILES_NAME)
+    }
+}
+
+impl Decisions {
+    fn normalized(self) -> Self {
+        let all = |roots: BTreeSet<String>| roots.iter().map(|root| normalize(root)).collect();
+        Self {
+            trusted: all(self.trusted),
+            denied: all(self.denied),
+        }
+    }
+
+    fn status(&self, root: &Path) -> TrustStatus {
+        let root = name_of(root);
+        if self.denied.contains(&root) {
+            TrustStatus::Denied
+        } else if self.trusted.contains(&root) {
+            TrustStatus::Trusted
+        } else {
+            TrustStatus::Undecided
+        }
+    }
+
+    fn list(self, tool: Option<&str>) -> Vec<String> {
+        let Self { trusted, denied } = self.normalized();
+        let trusted = trusted.difference(&denied).map(|it| (Action::Trust, it));
+        let all = trusted.chain(denied.iter().map(|it| (Action::Deny, it)));
+        let lines = all.map(|(action, root)| describe(&verb(action, tool), root));
+        lines.collect()
+    }
+
+    /// Returns the root that the decision applies to.
+    fn update(
+        &mut self,
+        action: Action,
+        directory: &str,
+        is_explicit: bool,
+    ) -> Result<String, TrustError> {
+        let mut forget = |root: &str| self.trusted.remove(root) | self.denied.remove(root);
         let named = normalize(directory);
         let directory = project::resolve(&path_of(directory));
         let project = project::root(&directory);
         let mut root = name_of(project.unwrap_or(&directory));
-        let verb = match action {
+        match action {
             Action::Revoke => {
                 // A listed directory may have been deleted, be a link, or be in a larger project.
                 if forget(&named) {
@@ -140,7 +225,6 @@ impl TrustStore {
                 } else if !forget(&root) {
                     return Err(TrustError::NotListed(root));
                 }
-                "revoked"
             }
             _ if !directory.is_dir() => return Err(TrustError::NotDirectory(directory)),
             _ if project.is_none() && !is_explicit => {
@@ -148,33 +232,49 @@ impl TrustStore {
             }
             Action::Trust => {
                 forget(&root);
-                decisions.trusted.insert(root.clone());
-                "trusted"
+                self.trusted.insert(root.clone());
             }
             _ => {
                 forget(&root);
-                decisions.denied.insert(root.clone());
-                "denied"
+                self.denied.insert(root.clone());
             }
-        };
-        toml::to_string_pretty(&decisions)
-            .map_err(io::Error::other)
-            .and_then(|text| {
-                apex_sys::private::replace(&self.path, &[HEADER.as_bytes(), text.as_bytes()])
-            })
-            .map_err(|error| TrustError::Write(self.path.clone(), error))?;
-        self.changes.send_replace(());
-        Ok(format!("{verb} {}", one_line(&root)))
+        }
+        Ok(root)
     }
+}
 
-    fn read(&self) -> Result<Decisions, TrustError> {
-        let text = project::read_config(&self.path)?.unwrap_or_default();
-        let Decisions { trusted, denied } = toml::from_str(&text)
-            .map_err(|error| TrustError::Invalid(self.path.clone(), error.message().to_owned()))?;
-        Ok(Decisions {
-            trusted: trusted.iter().map(|root| normalize(root)).collect(),
-            denied: denied.iter().map(|root| normalize(root)).collect(),
-        })
+/// Forgets all decisions about a tool's access to files, in the store beside a grants file.
+pub(crate) fn forget_tool(grants_path: &Path, tool: &str) -> Result<(), TrustError> {
+    let (_updating, path) = (lock(&UPDATING), grants_path.with_file_name(FILES_NAME));
+    let mut access = read::<FileAccess>(&path)?;
+    match access.tool.remove(tool) {
+        Some(_) => write(&path, FILES_HEADER, &access),
+        None => Ok(()),
+    }
+}
+
+fn read<T: DeserializeOwned>(path: &Path) -> Result<T, TrustError> {
+    let text = project::read_config(path)?.unwrap_or_default();
+    toml::from_str(&text).map_err(|error| TrustError::Invalid(path.into(), error.message().into()))
+}
+
+fn write(path: &Path, header: &str, contents: &impl Serialize) -> Result<(), TrustError> {
+    toml::to_string_pretty(contents)
+        .map_err(io::Error::other)
+        .and_then(|text| apex_sys::private::replace(path, &[header.as_bytes(), text.as_bytes()]))
+        .map_err(|error| TrustError::Write(path.into(), error))
+}
+
+/// Returns the words before a root that name a decision, about a tool's files if there is one.
+fn verb(action: Action, tool: Option<&str>) -> String {
+    let (of_code, of_files) = match action {
+        Action::Trust => ("trusted", "allowed"),
+        Action::Revoke => ("revoked", "revoked"),
+        _ => ("denied", "denied"),
+    };
+    match tool {
+        Some(tool) => format!("file access {of_files} for {} in", one_line(tool)),
+        None => of_code.into(),
     }
 }
 
@@ -228,6 +328,28 @@ mod tests {
             .update(Action::Revoke, "/srv/my project/", true)
             .unwrap();
         assert_eq!(store.list().unwrap(), ["denied /srv/download"]);
+    }
+
+    #[test]
+    fn the_first_format_of_file_access_is_about_one_tool_and_trusts_nothing() {
+        let temp = TempDir::new();
+        let store = store(&temp, "");
+        let first = include_str!("../../tests/data/file-access-1.toml");
+        fs::write(store.files_path(), first).unwrap();
+        let (allowed, denied) = (Path::new("/srv/download"), Path::new("/srv/my project"));
+        let status = |tool, root| store.file_status(tool, root).unwrap();
+        assert_eq!(status("tree", allowed), TrustStatus::Trusted);
+        assert_eq!(status("tree", denied), TrustStatus::Denied);
+        assert_eq!(status("other", allowed), TrustStatus::Undecided);
+        assert_eq!(store.status(allowed).unwrap(), TrustStatus::Undecided);
+
+        let revoked = store.update_files("tree", Action::Revoke, "/srv/my project", true);
+        assert!(revoked.unwrap().starts_with("file access revoked for tree"));
+        let listed = "file access allowed for tree in /srv/download";
+        assert_eq!(store.list().unwrap(), [listed]);
+        forget_tool(&store.path, "tree").unwrap();
+        assert!(store.list().unwrap().is_empty());
+        assert_eq!(fs::read_to_string(&store.path).unwrap(), "");
     }
 
     #[test]

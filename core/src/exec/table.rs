@@ -326,7 +326,7 @@ const COMMANDS: &[Command] = &[
     .kind(Kind::Themes)
     .immediate(),
     Command::new("Trust", permissions::trust)
-        .help("let tools run the project's code (--list, --revoke)")
+        .help("let tools run the project's code (--files, --list, --revoke)")
         .taking("[DIR]", Completion::Directories),
     Command::new("Undo", history::undo)
         .help("undo the last change")

@@ -743,7 +743,8 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
         ("with terminal activity", read("with terminal activity")),
         ("with blocked commands", read("with blocked commands")),
         ("with decoration kinds", read("with decoration kinds")),
-        ("with command steps", Features::ALL),
+        ("with command steps", read("with command steps")),
+        ("with file access", Features::ALL),
     ];
     check_lines(
         file,

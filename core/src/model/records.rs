@@ -11,7 +11,7 @@ mod tests;
 
 pub use self::access::{Family, Record, Setting, Store};
 pub use self::codec::{
-    Codec, KeyBindings, Offer, PathDigest, Question, ScopedCommand, WinInput, Words,
+    Codec, FilesQuestion, KeyBindings, Offer, PathDigest, Question, ScopedCommand, WinInput, Words,
 };
 pub use self::spec::{Lifetime, Owner, Scope, Spec};
 use crate::ids::{AttachmentId, GroupId, Version, WindowId};
@@ -48,6 +48,8 @@ registry! {
     FROM_FILE: Family<str, str> = "from-file.*", Session, Daemon, Mirror;
     /// The command that a click in the gutter runs, by tool.
     GUTTER_CLICK: Family<str, ScopedCommand> = "gutter-click.*", Session, Tool, Attachment;
+    /// Lines that describe a tool which waits for a grant: its version, origin and summary.
+    GRANT_DETAILS: Family<str, str> = "grant.details.*", Session, Daemon, Mirror;
     /// Changes each time the session is restored from a damaged journal, so that a running UI can
     /// supply what was lost.
     SALVAGE_ID: Record<str> = "journal.salvaged", Session, Daemon, Permanent;
@@ -70,6 +72,9 @@ registry! {
     JSON_MARKED: Record<Words> = "tool.json.marked", Session, Tool, Attachment;
     /// Tells the bundled fmt tool that a language server formats a buffer.
     LSP_FORMATS: Family<str, str> = "tool.lsp.formats.*", Session, Tool, Attachment;
+    /// An open question about one tool's access to a project's files, by the root and the tool.
+    FILES_QUESTION: Family<(PathDigest, &'static str), FilesQuestion<'static>> = "trust.files.*",
+        Session, Tool, Attachment;
     /// An open question about trusting a project, by its root and the tool that asks.
     TRUST_QUESTION: Family<(PathDigest, &'static str), Question<'static>> = "trust.question.*",
         Session, Tool, Attachment;

@@ -50,10 +50,12 @@ pub enum Feature {
     DecorationKinds,
     /// The daemon reports the steps and the end of a tool's command to the UI that ran it.
     CommandSteps,
+    /// The peer understands decisions about one tool's access to a project's files.
+    FileAccess,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 15] = [
+const NAMES: [(Feature, &str); 16] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -69,6 +71,7 @@ const NAMES: [(Feature, &str); 15] = [
     (Feature::BlockedCommands, "blocked-commands"),
     (Feature::DecorationKinds, "decoration-kinds"),
     (Feature::CommandSteps, "command-steps"),
+    (Feature::FileAccess, "file-access"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

@@ -86,6 +86,17 @@ pub enum DaemonRequest {
         /// Whether the user named the directory, which is required for the home directory and `/`.
         is_explicit: bool,
     },
+    /// Like [`Self::SetTrust`], for one tool's access to the project's files.
+    SetFileAccess {
+        /// The tool's name.
+        tool: String,
+        /// The decision to record.
+        action: trust::Action,
+        /// The absolute path of a directory in the project.
+        directory: String,
+        /// Whether the user named the directory.
+        is_explicit: bool,
+    },
     /// Replies with those of these absolute paths that exist.
     ExistingFiles(Vec<String>),
     /// Replies with the canonical form of each absolute path.

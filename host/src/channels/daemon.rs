@@ -82,6 +82,22 @@ impl DaemonHandle {
                 directory,
                 is_explicit,
             } => lines(move || Ok(vec![trust?.update(action, &directory, is_explicit)?])).await,
+            DaemonRequest::SetFileAccess {
+                tool,
+                action,
+                directory,
+                is_explicit,
+            } => {
+                let update = move || -> Result<_, ErrorMessage> {
+                    Ok(vec![trust?.update_files(
+                        &tool,
+                        action,
+                        &directory,
+                        is_explicit,
+                    )?])
+                };
+                lines(update).await
+            }
             request => return self.send(Input::Request(reply, request)).await,
         };
         reply.send(answer);

@@ -154,6 +154,8 @@ pub struct ToolHandle {
     pub(crate) trust_changes: watch::Sender<()>,
     /// The default keys of granted tools. A change is announced through `grants`.
     pub(crate) keys: watch::Sender<BTreeMap<String, String>>,
+    /// The descriptions of the tools that wait for a grant, announced likewise.
+    pub(crate) details: watch::Sender<BTreeMap<String, String>>,
 }
 
 /// Each tool's requested permissions and the user's decision, once the tools have been found.
@@ -169,6 +171,7 @@ impl ToolHandle {
             grants: watch::Sender::new(None),
             trust_changes: watch::Sender::new(()),
             keys: watch::Sender::default(),
+            details: watch::Sender::default(),
         };
         (handle, receiver)
     }

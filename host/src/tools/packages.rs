@@ -20,6 +20,10 @@ pub mod filters;
 
 pub mod install;
 
+mod grant_history;
+
+pub(super) mod request;
+
 pub(super) mod manager;
 
 pub mod share;

@@ -1,4 +1,4 @@
-//! `apex trust`: decides which projects' code tools may run.
+//! `apex trust`: decides which projects' code tools may run, and whose files a tool may change.
 
 use apex_core::protocol::v2::Answer;
 use apex_core::protocol::v2::extension::Request;
@@ -18,6 +18,9 @@ pub(super) struct Arguments {
     /// A directory in the project. Defaults to the current directory.
     #[arg(value_name = "DIR", value_parser = name_parser(), conflicts_with = "list")]
     directory: Option<String>,
+    /// Decides only whether this tool may read and change the project's files. No code is trusted.
+    #[arg(long, value_name = "TOOL", conflicts_with = "list")]
+    files: Option<String>,
     /// Lists the trusted and denied projects.
     #[arg(long, group = "action")]
     list: bool,
@@ -47,11 +50,8 @@ pub(super) async fn run(
     let request = if arguments.list {
         Request::ListTrust
     } else {
-        Request::SetTrust {
-            action,
-            directory: absolute(named.unwrap_or("."), &context.directory)?,
-            is_explicit: named.is_some(),
-        }
+        let directory = absolute(named.unwrap_or("."), &context.directory)?;
+        Request::set_trust(arguments.files.clone(), action, directory, named.is_some())
     };
     let what = "the trust request";
     let mut asker = Asker::connect(context, Missing::Start).await?;

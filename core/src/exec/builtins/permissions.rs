@@ -10,13 +10,13 @@ use crate::exec::context::{Context, Purpose, Reply};
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::ids::ViewId;
-use crate::model::records::TRUST_QUESTION;
+use crate::model::records::{FILES_QUESTION, TRUST_QUESTION};
 use crate::protocol::v2::extension::Request;
 use crate::protocol::v2::extension::trust::Action;
 use crate::protocol::v2::wording::Availability;
 use crate::protocol::v2::{Answer, ClientMessage, Query, ToolInfo, ToolOrder};
 use crate::text::Span;
-use crate::text::name::{one_line, unquote};
+use crate::text::name::{one_line, quote, split_quoted, unquote};
 
 /// The name of the window in which a UI asks whether to trust a project.
 pub const TRUST_WINDOW: &str = "+Trust";
@@ -25,6 +25,8 @@ const NEEDED: &str = "needed";
 /// The bundled tools that change a file when it is saved, once the user grants all that they
 /// request. That is an option, so apex does not remind the user of their requests.
 pub const ON_SAVE_TOOLS: [&str; 2] = [FMT, TIDY];
+/// The option that limits an answer to one tool's access to files.
+const FILES: &str = "--files";
 const FMT: &str = "fmt";
 const TIDY: &str = "tidy";
 
@@ -116,14 +118,17 @@ fn send_orders(cx: &mut Context<'_>, mut orders: Vec<ToolOrder>, done: &'static 
     })
 }
 
+/// Returns the argument with which `Trust` and `Distrust` answer a tool's question about files.
+#[must_use]
+pub fn files_answer(tool: &str, root: &str) -> String {
+    format!("{FILES} {} {}", quote(tool), one_line(root))
+}
+
 pub(crate) fn trust(cx: &mut Context<'_>, call: &Call) -> Result {
     let argument = call.argument.trim();
     match argument.split_once(' ').unwrap_or((argument, "")) {
         ("--list", "") => cx.ask_extension(Purpose::Query, Request::ListTrust, show_trust),
-        ("--revoke", named) => set_trust(cx, call, Action::Revoke, named),
-        _ if argument.starts_with('-') => Err(Error::alert(
-            "usage: Trust [DIR], Trust --list or Trust --revoke [DIR]",
-        )),
+        ("--revoke", rest) => set_trust(cx, call, Action::Revoke, rest),
         _ => set_trust(cx, call, Action::Trust, argument),
     }
 }
@@ -132,28 +137,38 @@ pub(crate) fn distrust(cx: &mut Context<'_>, call: &Call) -> Result {
     set_trust(cx, call, Action::Deny, &call.argument)
 }
 
-fn set_trust(cx: &mut Context<'_>, call: &Call, action: Action, named: &str) -> Result {
-    let named = match named.trim() {
-        "" => root_in_question(&cx.env, call)?,
-        named => named.into(),
+fn set_trust(cx: &mut Context<'_>, call: &Call, action: Action, argument: &str) -> Result {
+    let argument = match argument.trim() {
+        "" => answer_in_question(&cx.env, call)?,
+        argument => argument.into(),
     };
-    let named = unquote(&named);
+    let (tool, named) = match argument.split_once(' ') {
+        Some((FILES, rest)) => {
+            let rest = rest.trim_start();
+            let (tool, named) = rest.split_once(' ').unwrap_or((rest, ""));
+            let (tool, named) = split_quoted(rest).unwrap_or_else(|| (tool.into(), named));
+            (Some(tool), named.trim_start())
+        }
+        _ => (None, argument.as_str()),
+    };
+    if named.starts_with('-') {
+        return Err(Error::alert(
+            "usage: Trust [--revoke] [--files TOOL] [DIR], or Trust --list",
+        ));
+    }
+    let named = unquote(named);
     let directory = if named.starts_with('/') {
         named.to_string()
     } else {
         format!("{}/{named}", cx.task().directory)
     };
-    let request = Request::SetTrust {
-        action,
-        directory,
-        is_explicit: !named.is_empty(),
-    };
+    let request = Request::set_trust(tool, action, directory, !named.is_empty());
     cx.ask_extension(Purpose::Other, request, show_trust)
 }
 
-/// In the question window, returns the root on the command's line, or the only one shown.
+/// In the question window, returns the argument on the command's line, or the only one shown.
 /// Elsewhere the result is empty.
-fn root_in_question(env: &Env<'_>, call: &Call) -> Result<String> {
+fn answer_in_question(env: &Env<'_>, call: &Call) -> Result<String> {
     let body = call.view.window().map_or(call.view, ViewId::Body);
     let (_, buffer) = env.buffer(body)?;
     if buffer.name() != TRUST_WINDOW {
@@ -165,20 +180,22 @@ fn root_in_question(env: &Env<'_>, call: &Call) -> Result<String> {
     } else {
         0
     };
-    // An answer is a command whose argument is the root of an open question.
-    let is_asked = |root: &&str| {
-        let mut questions = TRUST_QUESTION.members(env.state().meta());
-        questions.any(|(_, question)| one_line(question.root) == *root)
+    // An answer is a command whose argument belongs to an open question.
+    let is_asked = |argument: &&str| {
+        let meta = env.state().meta();
+        let (mut code, mut files) = (TRUST_QUESTION.members(meta), FILES_QUESTION.members(meta));
+        code.any(|(_, question)| one_line(question.root) == *argument)
+            || files.any(|((_, tool), question)| files_answer(tool, question.root) == *argument)
     };
-    let only_root = |span| {
+    let only_answer = |span| {
         let lines = text.slice(span);
         let commands = lines.lines().filter_map(|line| line.split_once(' '));
-        let mut roots = commands.map(|(_, argument)| argument).filter(is_asked);
-        let first = roots.next()?;
-        roots.all(|root| root == first).then(|| first.to_owned())
+        let mut answers = commands.map(|(_, argument)| argument).filter(is_asked);
+        let first = answers.next()?;
+        answers.all(|it| it == first).then(|| first.to_owned())
     };
-    only_root(text.line_content(at))
-        .or_else(|| only_root(Span::new(0, text.len())))
+    only_answer(text.line_content(at))
+        .or_else(|| only_answer(Span::new(0, text.len())))
         .ok_or_else(|| Error::alert("name the project, or middle-click one of the answers"))
 }
 

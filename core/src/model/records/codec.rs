@@ -186,6 +186,43 @@ impl Codec for Question<'_> {
     }
 }
 
+/// An open question: may one tool read, or also change, this project's files?
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct FilesQuestion<'a> {
+    /// The project root.
+    pub root: &'a str,
+    /// Whether a yes lets the tool change files.
+    pub may_change: bool,
+}
+
+impl<'a> FilesQuestion<'a> {
+    /// Creates a question.
+    #[must_use]
+    pub const fn new(root: &'a str, may_change: bool) -> Self {
+        Self { root, may_change }
+    }
+
+    /// Returns `change` or `read`.
+    #[must_use]
+    pub const fn verb(&self) -> &'static str {
+        if self.may_change { "change" } else { "read" }
+    }
+}
+
+impl Codec for FilesQuestion<'_> {
+    type Value<'a> = FilesQuestion<'a>;
+
+    fn encode(question: FilesQuestion<'_>) -> String {
+        format!("{}\t{}", question.verb(), question.root)
+    }
+
+    fn decode(text: &str) -> Option<FilesQuestion<'_>> {
+        let (verb, root) = text.split_once('\t')?;
+        Some(FilesQuestion::new(root, verb != "read"))
+    }
+}
+
 /// The input mode that `apex win` publishes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]

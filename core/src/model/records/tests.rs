@@ -45,6 +45,13 @@ fn records_have_the_released_encoding() {
             "trust.question.af1349b9f5f9a1a6.lsp",
             "lsp wants to run x\t",
         ),
+        (
+            FILES_QUESTION
+                .at((PathDigest::of(root), "tree"))
+                .entry(FilesQuestion::new(root, true)),
+            "trust.files.af1349b9f5f9a1a6.tree",
+            "change\t",
+        ),
     ] {
         assert_eq!(entry, (key.into(), value.into()));
     }

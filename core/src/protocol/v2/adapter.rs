@@ -129,6 +129,9 @@ fn from_extension(request: extension::Request) -> Request {
         E::SetTrust { action, directory, is_explicit } => {
             Request::Daemon(DaemonRequest::SetTrust { action, directory, is_explicit })
         }
+        E::SetFileAccess { tool, action, directory, is_explicit } => {
+            Request::Daemon(DaemonRequest::SetFileAccess { tool, action, directory, is_explicit })
+        }
         E::SettingsFile => Request::Daemon(DaemonRequest::SettingsFile),
         E::ResolvePaths(paths) => Request::Daemon(DaemonRequest::ResolvePaths(paths)),
         E::UnsavedPrivate(id) => {

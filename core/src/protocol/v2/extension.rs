@@ -115,9 +115,43 @@ pub enum Request {
     /// Starts a terminal with the shell, directory and text of one whose shell has exited. Replies
     /// like `TermNew`.
     RestartShell(TermId),
+    /// Like [`Self::SetTrust`], for one tool's access to the project's files.
+    SetFileAccess {
+        /// The tool's name.
+        tool: String,
+        /// The change.
+        action: trust::Action,
+        /// The absolute path of a directory in the project.
+        directory: String,
+        /// Whether the user named the directory.
+        is_explicit: bool,
+    },
 }
 
 impl Request {
+    /// Returns the request that decides about a project's code, or with a tool about its files.
+    #[must_use]
+    pub fn set_trust(
+        tool: Option<String>,
+        action: trust::Action,
+        directory: String,
+        is_explicit: bool,
+    ) -> Self {
+        match tool {
+            Some(tool) => Self::SetFileAccess {
+                tool,
+                action,
+                directory,
+                is_explicit,
+            },
+            None => Self::SetTrust {
+                action,
+                directory,
+                is_explicit,
+            },
+        }
+    }
+
     /// Returns the feature that a daemon needs to answer it.
     #[must_use]
     pub const fn feature(&self) -> Feature {
@@ -131,6 +165,7 @@ impl Request {
             Self::WatchTerminals => Feature::TerminalActivity,
             Self::RestartShell(_) => Feature::RestartShell,
             Self::ToTool(channel::ToTool::Origin(..)) => Feature::CommandSteps,
+            Self::SetFileAccess { .. } => Feature::FileAccess,
             _ => Feature::Extensions,
         }
     }

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use super::manifest::Manifest;
 use crate::tools::hash;
 use crate::tools::permissions::capability::{Permission, TRUSTED_PROJECT};
-use crate::tools::permissions::grants::Extent;
+use crate::tools::permissions::grants::{Extent, is_same};
 
 /// Every set of permissions that a bundled tool has requested, as manifests separated by empty
 /// lines. The grants file stores only a digest, and this list gives the permissions behind it.
@@ -42,6 +42,17 @@ pub(super) fn is_bundled(manifest: &Manifest, sha256: &str) -> bool {
     history().any(|known| known.id == manifest.id) && directories(&daemon).iter().any(has_copy)
 }
 
+/// Returns whether a file is the daemon's own copy of a bundled tool. It is not read.
+pub(super) fn is_original(manifest: &Manifest, path: &Path) -> bool {
+    let (Some(parent), Ok(daemon)) = (path.parent(), std::env::current_exe()) else {
+        return false;
+    };
+    let name = manifest.id.strip_prefix("org.apex.");
+    path.file_stem().and_then(|stem| stem.to_str()) == name
+        && directories(&daemon).iter().any(|it| is_same(it, parent))
+        && history().any(|known| known.id == manifest.id)
+}
+
 /// Returns what a component is granted before the user has answered, if anything.
 pub(super) fn default_extent(manifest: &Manifest, sha256: &str) -> Option<Extent> {
     let (_, extent) = DEFAULTS.iter().find(|(id, _)| *id == manifest.id)?;
@@ -51,8 +62,7 @@ pub(super) fn default_extent(manifest: &Manifest, sha256: &str) -> Option<Extent
 /// Returns what the answer for the earlier version with this digest means for a manifest, unless
 /// that requires more. If it only has more optional permissions, the tool runs without them.
 pub(super) fn inherit(manifest: &Manifest, earlier_digest: &str, answer: Extent) -> Option<Extent> {
-    let earlier =
-        history().find(|old| old.id == manifest.id && old.wants_digest() == earlier_digest)?;
+    let earlier = earlier(&manifest.id, earlier_digest)?;
     let answer = match answer {
         // Such an answer withheld nothing if nothing was optional.
         Extent::Needed | Extent::Least if !earlier.wants.iter().any(|want| want.is_optional) => {
@@ -70,6 +80,11 @@ pub(super) fn inherit(manifest: &Manifest, earlier_digest: &str, answer: Extent)
         Extent::All => Extent::Needed,
         answer => answer,
     })
+}
+
+/// Returns the permissions of a bundled tool that have this digest.
+pub(super) fn earlier(id: &str, digest: &str) -> Option<Manifest> {
+    history().find(|old| old.id == id && old.wants_digest() == digest)
 }
 
 /// With `is_partial` the user granted only required permissions, so none may have become required.

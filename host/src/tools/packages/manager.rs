@@ -6,10 +6,13 @@ use std::path::{Path, PathBuf};
 
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 
+use super::grant_history::{self, Granted};
 use super::install::{InstallError, Installed};
 use super::package::Package;
+use super::request::{self, Request};
 use crate::tools::permissions::grants::{Applicant as _, Extent, GrantStatus, Grants, GrantsError};
 use crate::tools::permissions::prompt;
+use crate::trust;
 
 type Result<T = Vec<String>> = std::result::Result<T, ErrorMessage>;
 
@@ -34,12 +37,19 @@ impl PackageManager {
         {
             grants.revoke_dev(&path)?;
         }
+        if !before
+            .iter()
+            .any(|old| old.name == *name && old.id == pin.id)
+        {
+            self.forget_projects(&path)?;
+        }
         let version = pin.version.as_deref().unwrap_or("without a manifest");
         let heading = format!("installed {name} {version}, sha256 {}", pin.sha256);
         let Some(package) = package else {
             return Ok(vec![heading]);
         };
-        let mut lines = prompt::list(heading, &package.manifest.wants);
+        let mut lines = vec![heading];
+        lines.extend(Request::new(&package, &path, &self.grants_path, None).lines());
         if grants.status(&path, &package).is_granted() {
             lines.push("granted before".into());
         } else if !package.manifest.wants.is_empty() {
@@ -53,6 +63,7 @@ impl PackageManager {
         if let Some(id) = &pin.id {
             self.grants()?.revoke(id, &path)?;
         }
+        self.forget_projects(&path)?;
         Ok(vec![format!("removed {name} and its grants")])
     }
 
@@ -61,13 +72,18 @@ impl PackageManager {
         Ok(self.installed()?.link(component)?)
     }
 
-    pub(crate) fn grant(&self, name: &str, package: &Package, extent: Extent) -> Result {
+    pub(crate) fn grant(&self, path: &Path, package: &Package, extent: Extent) -> Result {
         self.grants()?.record(package, extent)?;
         let Package {
             manifest, sha256, ..
         } = package;
-        let (id, version) = (&manifest.id, &manifest.version);
-        let heading = format!("granted to {name}: {id} {version}, sha256 {sha256}");
+        let history = Granted::new(manifest, request::origin(package, path));
+        if let Err(error) = grant_history::record(&self.grants_path, &manifest.id, history) {
+            tracing::warn!("cannot write the history of grants: {error}");
+        }
+        let name = path.file_stem().unwrap_or_default().display();
+        let release = prompt::release(&manifest.id, &manifest.version);
+        let heading = format!("granted to {name}: {release}, sha256 {sha256}");
         let requested = manifest.wants.iter();
         let granted = requested.filter(|it| extent == Extent::All || !it.is_optional);
         Ok(prompt::list(heading, granted))
@@ -110,7 +126,13 @@ impl PackageManager {
         if package.default_extent().is_some() {
             grants.record(package, Extent::None)?;
         }
-        Ok(())
+        self.forget_projects(path)
+    }
+
+    /// Forgets where a tool may access files, so that no other tool of its name inherits that.
+    fn forget_projects(&self, path: &Path) -> Result<()> {
+        let name = path.file_stem().unwrap_or_default().to_string_lossy();
+        Ok(trust::forget_tool(&self.grants_path, &name)?)
     }
 
     fn installed(&self) -> Result<Installed> {

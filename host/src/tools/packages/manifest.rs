@@ -6,6 +6,7 @@ use serde::Deserialize;
 
 use crate::tools::limits;
 use crate::tools::permissions::capability::{self, Cap, Permission, is_variable};
+use crate::tools::permissions::prompt;
 
 /// A tool's description of itself, with the permissions that it requests.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -166,7 +167,8 @@ impl Manifest {
 
     /// Returns the id, version and summary as one line.
     pub(crate) fn title(&self) -> String {
-        format!("{} {}: {}", self.id, self.version, self.summary)
+        let release = prompt::release(&self.id, &self.version);
+        format!("{release}: {}", prompt::summary(&self.summary))
     }
 }
 

@@ -15,13 +15,14 @@ use self::packed::{LoadCheck, Packed};
 use self::progress::Progress;
 use super::install::{Installed, Pin, component_in, pins_in};
 use super::package::Package;
+use super::request::Request;
 use super::watch;
 use crate::config::Paths;
 use crate::tools::limits;
 use crate::tools::log::visible;
 use crate::tools::permissions::capability::Permission;
 use crate::tools::permissions::grants::Grants;
-use crate::tools::permissions::prompt;
+use crate::tools::permissions::prompt::plain;
 
 const NAME_LEN_MAX: usize = 64;
 
@@ -224,18 +225,22 @@ fn store(paths: &Paths, pin: Pin, package: &Package, bytes: &[u8]) -> Result {
     grants.revoke_dev(&path)?;
     installed.store(pin, bytes, None)?;
     let (version, sha256) = (&new.version, &package.sha256);
-    let lines = match old.and_then(|old| Package::of(&old).ok()) {
-        Some(Package { manifest: old, .. }) => {
-            say(&format!(
-                "updated {name} {} to {version}, sha256 {sha256}",
-                old.version
-            ))?;
-            permission_changes(&old.wants, &new.wants)
-        }
-        None => prompt::list(
-            format!("installed {name} {version}, sha256 {sha256}"),
-            &new.wants,
-        ),
+    let old = old.and_then(|old| Package::of(&old).ok());
+    let old = old.as_ref().map(|old| &old.manifest);
+    let request = Request::new(package, &path, &paths.grants(), old);
+    let lines = if let Some(old) = old {
+        let before = &old.version;
+        say(&format!(
+            "updated {name} {before} to {version}, sha256 {sha256}"
+        ))?;
+        [
+            request.details(),
+            permission_changes(&old.wants, &new.wants),
+        ]
+        .concat()
+    } else {
+        say(&format!("installed {name} {version}, sha256 {sha256}"))?;
+        request.lines()
     };
     lines.iter().try_for_each(|line| say(line))?;
     if grants.status(&path, package).is_granted() {
@@ -257,7 +262,7 @@ fn permission_changes(old: &[Permission], new: &[Permission]) -> Vec<String> {
             these
                 .iter()
                 .filter(differs)
-                .map(|want| format!("  {sign} {want}")),
+                .map(|want| format!("  {sign} {}", plain(&want.to_string(), usize::MAX))),
         );
     }
     if lines.is_empty() {

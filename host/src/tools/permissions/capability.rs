@@ -146,6 +146,14 @@ impl Permission {
         self.cap == cap && (self.cap == Cap::Notify || wildcard::matches(&self.scope, subject))
     }
 
+    /// Returns the text that identifies it in stored files.
+    pub(crate) fn key(&self) -> String {
+        match self.directory.as_str() {
+            "" => format!("{} {}", self.cap.name(), self.scope),
+            directory => format!("{} {} in {directory}", self.cap.name(), self.scope),
+        }
+    }
+
     /// Returns whether this covers running a program.
     #[must_use]
     pub fn covers_run(&self, program: &Program) -> bool {
@@ -181,11 +189,7 @@ impl fmt::Display for Permission {
 
 /// Returns the hash that `grants.toml` stores for a set of permissions.
 pub(crate) fn digest(permissions: &[Permission]) -> String {
-    let line = |it: &Permission| match it.directory.as_str() {
-        "" => format!("{} {}\n", it.cap.name(), it.scope),
-        directory => format!("{} {} in {directory}\n", it.cap.name(), it.scope),
-    };
-    let mut lines: Vec<String> = permissions.iter().map(line).collect();
+    let mut lines: Vec<String> = permissions.iter().map(|it| it.key() + "\n").collect();
     lines.sort();
     lines.dedup();
     sha256(lines.concat())

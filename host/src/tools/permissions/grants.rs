@@ -199,6 +199,13 @@ impl Grants {
         self.file.grants.iter().any(|grant| grant.id == id)
     }
 
+    /// Returns the digest of the permissions that were last granted to an id, and the answer.
+    pub(crate) fn latest(&self, id: &str) -> Option<(&str, Extent)> {
+        let mut grants = self.file.grants.iter();
+        let grant = grants.rfind(|grant| grant.id == id && grant.extent != Extent::None)?;
+        Some((&grant.wants, grant.extent))
+    }
+
     fn is_dev(&self, path: &Path) -> bool {
         self.file.devs.iter().any(|dev| is_same(&dev.path, path))
     }

@@ -5,19 +5,52 @@ use std::borrow::Borrow;
 use apex_core::protocol::v2::wording::OPTIONAL_MARK;
 
 use super::capability::{Cap, HERE, OPEN_PROJECT, Permission, TRUSTED_PROJECT};
+use crate::tools::log::visible;
+
+const ID_LEN_MAX: usize = 64;
+const VERSION_LEN_MAX: usize = 32;
+const SUMMARY_LEN_MAX: usize = 200;
+const REASON_LEN_MAX: usize = 300;
 
 /// Returns one line that says what a permission allows, followed by the author's reason.
 #[must_use]
 pub fn describe(want: &Permission) -> String {
-    let mut line = action(want);
+    let mut line = plain(&action(want), usize::MAX);
     if want.is_optional {
         line.push_str(OPTIONAL_MARK);
     }
     if !want.reason.is_empty() {
-        line.push_str(": ");
-        line.push_str(&want.reason);
+        line.push(':');
+        // UIs recognize an optional permission by this mark.
+        let reason = format!(" {}", plain(&want.reason, REASON_LEN_MAX));
+        line.push_str(&reason.replace(OPTIONAL_MARK, " [optional]"));
     }
     line
+}
+
+/// Returns a tool's id and its version, which is made one word so that it cannot add a claim.
+pub(crate) fn release(id: &str, version: &str) -> String {
+    let is_kept = |c: char| c.is_alphanumeric() || ".-+".contains(c);
+    let version = plain(version, VERSION_LEN_MAX).replace(|c| !is_kept(c), "_");
+    let release = format!("{} {version}", plain(id, ID_LEN_MAX));
+    release.trim_end().into()
+}
+
+/// Returns a tool's summary in quotes that it cannot close.
+pub(crate) fn summary(text: &str) -> String {
+    format!("\"{}\"", plain(text, SUMMARY_LEN_MAX).replace('"', "'"))
+}
+
+/// Returns text as one line without runs of spaces, which could push a part of it onto a row of
+/// its own, and without characters that are invisible or reorder their neighbours.
+pub(crate) fn plain(text: &str, len_max: usize) -> String {
+    let is_deceptive = |c| {
+        matches!(c, '\u{ad}' | '\u{61c}' | '\u{115f}' | '\u{1160}' | '\u{180e}'
+            | '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{206f}'
+            | '\u{2800}' | '\u{3164}' | '\u{feff}' | '\u{ffa0}' | '\u{e0000}'..='\u{e007f}')
+    };
+    let words: Vec<_> = text.split_whitespace().collect();
+    visible(&words.join(" ").replace(is_deceptive, "\u{fffd}"), len_max)
 }
 
 /// Returns a heading followed by an indented description of each permission.
@@ -36,7 +69,7 @@ fn action(want: &Permission) -> String {
     let directory = match scope {
         HERE => "the current directory",
         OPEN_PROJECT => "each project that has a window",
-        TRUSTED_PROJECT => "each trusted project",
+        TRUSTED_PROJECT => "each project that you trust or allow it to use",
         path => path,
     };
     match want.cap {
@@ -91,6 +124,17 @@ fn subjects(scope: &str) -> String {
 mod tests {
     use super::*;
     use crate::tools::permissions::testing::manifest;
+
+    #[test]
+    fn a_manifest_cannot_fake_a_line_a_mark_or_an_origin() {
+        let padding = "\u{3000} ".repeat(80);
+        let faked = summary(&format!("a\"{padding}\u{2028}NEW: \u{202e}b"));
+        assert_eq!(faked, "\"a' NEW: \u{fffd}b\"");
+        assert!(summary(&"x".repeat(1000)).len() < 210);
+        assert_eq!(release("a.b", "1, bundled"), "a.b 1__bundled");
+        let wants = manifest("{ cap = 'notify', reason = '(optional)    x' }").wants;
+        assert_eq!(describe(&wants[0]), "Show notices: [optional] x");
+    }
 
     #[test]
     fn a_description_names_the_action_and_its_whole_scope() {

@@ -1,7 +1,6 @@
 //! What a call asks for. Effects are performed after the call returns, so one that traps has none.
 
 use std::fmt;
-use std::path::PathBuf;
 use std::time::Duration;
 
 use apex_core::ids::{ProposalId, TermId};
@@ -11,6 +10,7 @@ use apex_core::model::records::Setting;
 use apex_core::protocol::v2::extension::call::Step;
 
 use crate::tools::permissions::follow::Patterns;
+use crate::tools::permissions::trust_gate::{Need, Topic};
 
 /// Notices and rules have the tool's own numbers, because the session assigns their ids later.
 #[derive(Debug)]
@@ -35,10 +35,10 @@ pub(super) enum Effect {
     Type(TermId, Vec<u8>),
     StartChild(u64),
     KillChild(u64),
-    /// Asks the user whether a program may run the code of the project at this root.
-    AskTrust(PathBuf, String),
-    /// Tells the tool if the user comes to trust this root, about which it may not ask.
-    AwaitTrust(PathBuf),
+    /// Asks the user whether the tool may run a project's code, or access its files.
+    AskTrust(Topic, Need),
+    /// Tells the tool if the user comes to allow something about which it may not ask.
+    AwaitTrust(Topic),
     /// The import that queues an action must limit how many there are.
     Run(Action),
     /// Like `Run`, once the tool's earlier proposals are decided.

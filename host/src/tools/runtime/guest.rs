@@ -34,7 +34,7 @@ use crate::storage::files::name_of;
 use crate::tools::log::{Printed, ToolLog, visible};
 use crate::tools::permissions::capability::Cap;
 use crate::tools::permissions::live::Permissions;
-use crate::tools::permissions::trust_gate::{self, Cause, TrustError};
+use crate::tools::permissions::trust_gate::{self, Cause, Need, TrustError};
 use crate::tools::{interface, limits};
 use crate::trust::TrustStore;
 
@@ -183,32 +183,47 @@ impl Guest {
         body.ok_or_else(|| missing("window", window))
     }
 
-    /// Like [`trust_gate::check`]. If the user has not decided, queues a question.
+    /// Checks that a program may run the code of the project that contains `dir`.
     pub(super) fn check_trust(&mut self, dir: &Path, given: &Path, name: &str) -> Result<PathBuf> {
-        let why = match trust_gate::check(self.identity.trust.as_ref(), dir, given, name) {
+        self.check_consent(Need::program(name), dir, given)
+    }
+
+    /// Like [`trust_gate::check`]. If the user has not decided, queues a question.
+    pub(super) fn check_consent(
+        &mut self,
+        need: Need,
+        dir: &Path,
+        given: &Path,
+    ) -> Result<PathBuf> {
+        let (store, tool) = (self.identity.trust.as_ref(), &*self.identity.tool);
+        let (message, topic, cause) = match trust_gate::check(store, (tool, &need), dir, given) {
             Ok(root) => return Ok(root),
-            Err(why) => why,
+            Err(TrustError::Untrusted {
+                message,
+                topic,
+                cause,
+            }) => (message, topic, cause),
+            Err(why) => return Err(Code::Failed.error(why.to_string())),
         };
-        let message = why.to_string();
-        let TrustError::Untrusted {
-            root,
-            program,
-            cause,
-            ..
-        } = why
-        else {
-            return Err(Code::Failed.error(message));
+        let root = name_of(&topic.root);
+        let obstacle = match (&need, cause) {
+            (Need::Program(_), Cause::Denied) => Some(Obstacle::Distrusted),
+            (Need::Program(_), _) => Some(Obstacle::Undecided {
+                root,
+                reason: need.reason(tool),
+            }),
+            // The error itself says how to change the answer.
+            (Need::Files { .. }, Cause::Denied) => None,
+            (&Need::Files { may_change }, _) => Some(Obstacle::FilesUndecided {
+                root,
+                tool: tool.into(),
+                may_change,
+            }),
         };
-        self.lack_of_trust.get_or_insert(match cause {
-            Cause::Denied => Obstacle::Distrusted,
-            Cause::Undecided | Cause::NotProject => Obstacle::Undecided {
-                root: name_of(&root),
-                reason: trust_gate::reason(&self.identity.tool, &program),
-            },
-        });
+        self.lack_of_trust = self.lack_of_trust.take().or(obstacle);
         let (code, effect) = match cause {
-            Cause::Undecided => (Code::PendingGrant, Effect::AskTrust(root, program)),
-            Cause::NotProject | Cause::Denied => (Code::NotGranted, Effect::AwaitTrust(root)),
+            Cause::Undecided => (Code::PendingGrant, Effect::AskTrust(topic, need)),
+            Cause::Unasked | Cause::Denied => (Code::NotGranted, Effect::AwaitTrust(topic)),
         };
         // At the limit the tool gets the same error, and asks when it retries.
         drop(self.request(effect));

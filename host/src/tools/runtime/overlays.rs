@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use apex_core::ids::AttachmentId;
 use apex_core::model::entry::Exec;
-use apex_core::protocol::features::{Feature, Features};
+use apex_core::protocol::features::Features;
 use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
 use apex_core::protocol::v2::extension::overlay::{CompletionRequest, Event, Obstacle, Update};
 
@@ -79,8 +79,7 @@ impl Overlays {
     /// Passes a command's error to its UI. Returns false if no UI that understands this ran it.
     pub(super) fn block(&mut self, call: u64, error: &str, obstacle: Obstacle) -> bool {
         let mut commands = self.commands.iter();
-        let found =
-            commands.find(|it| it.call == call && it.features.has(Feature::BlockedCommands));
+        let found = commands.find(|it| it.call == call && it.features.has(obstacle.feature()));
         let Some((ui, name)) = found.and_then(|it| Some((it.ui, it.name.clone()?))) else {
             return false;
         };

@@ -62,6 +62,7 @@ impl ToolHost {
         let published = Published {
             grants: handle.grants().clone(),
             keys: handle.keys.clone(),
+            details: handle.details.clone(),
         };
         let trust = TrustStore::beside(&config.grants_path, handle.trust_changes.clone());
         tokio::spawn(async move {
@@ -108,6 +109,7 @@ impl Drop for Workers {
 struct Published {
     grants: watch::Sender<Grants>,
     keys: watch::Sender<BTreeMap<String, String>>,
+    details: watch::Sender<BTreeMap<String, String>>,
 }
 
 /// The events of the supervisor's own background tasks.
@@ -377,11 +379,18 @@ impl Supervisor {
 
     /// Publishes the tools' permission requests and key bindings to the sessions.
     fn publish(&self) {
-        let grants: BTreeMap<_, _> = self.reports().filter_map(|it| it.question()).collect();
+        let (mut grants, mut details) = (BTreeMap::new(), BTreeMap::new());
+        let grants_path = &self.config.grants_path;
+        for question in self.reports().filter_map(|it| it.question(grants_path)) {
+            grants.insert(question.tool, question.grant);
+            details.extend(question.details);
+        }
+        let has_new_details = self.published.details.send_replace(details.clone()) != details;
         let keys: BTreeMap<_, _> = self.reports().filter_map(|it| it.keys()).collect();
         let has_new_keys = self.published.keys.send_replace(keys.clone()) != keys;
         self.published.grants.send_if_modified(|published| {
-            let has_changed = has_new_keys || published.as_deref() != Some(&grants);
+            let has_changed =
+                has_new_keys || has_new_details || published.as_deref() != Some(&grants);
             if has_changed {
                 *published = Some(Arc::new(grants));
             }

@@ -4,10 +4,11 @@
 use apex_core::exec::{self, Invocation};
 use apex_core::ids::ViewId;
 use apex_core::protocol::v2::extension::overlay::Obstacle;
+use apex_core::text::name::quote;
 
 use super::tools::ToolCommand;
 use super::tools::bundled::{FMT, FORMAT};
-use super::trust::{Command, Question};
+use super::trust::{Command, Need, Question};
 use super::workspace::Workspace;
 
 #[derive(Debug)]
@@ -134,17 +135,23 @@ impl Obstacles {
             Some(server) if failure.obstacle == Obstacle::Unsupported => combine(server, &failure),
             _ => failure,
         };
-        match failure.obstacle {
+        let (root, need) = match failure.obstacle {
             Obstacle::Undecided { root, reason } if attempt.is_current => {
-                let command = Some(attempt.command);
-                Some(Remedy::Ask(Question {
-                    root,
-                    reason,
-                    command,
-                }))
+                (root, Need::Code(reason))
             }
-            _ => explain(ws, attempt.view, &attempt.command.name, failure),
-        }
+            Obstacle::FilesUndecided {
+                root,
+                tool,
+                may_change,
+            } if attempt.is_current => (root, Need::Files { tool, may_change }),
+            _ => return explain(ws, attempt.view, &attempt.command.name, failure),
+        };
+        let command = Some(attempt.command);
+        Some(Remedy::Ask(Question {
+            root,
+            need,
+            command,
+        }))
     }
 }
 
@@ -172,6 +179,14 @@ fn explain(ws: &mut Workspace, view: ViewId, name: &str, failure: Failure) -> Op
             text: failure.error,
         }));
     }
-    ws.miss(format!("{name} needs a trusted project; run Trust"));
+    ws.miss(match &failure.obstacle {
+        Obstacle::FilesUndecided { tool, .. } => {
+            format!(
+                "{name} needs access to files; run Trust --files {}",
+                quote(tool)
+            )
+        }
+        _ => format!("{name} needs a trusted project; run Trust"),
+    });
     None
 }

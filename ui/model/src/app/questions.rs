@@ -1,10 +1,12 @@
 //! The `+Grants` and `+Trust` windows, which list the session's unanswered questions. They open by
 //! themselves only with the acme preset.
 
-use apex_core::exec::{ON_SAVE_TOOLS, TRUST_WINDOW};
+use apex_core::exec::{ON_SAVE_TOOLS, TRUST_WINDOW, files_answer};
 use apex_core::model::entry::MetaOp;
 use apex_core::model::meta::Grant;
-use apex_core::model::records::{Question, TRUST_QUESTION};
+use apex_core::model::records::{
+    FILES_QUESTION, FilesQuestion, GRANT_DETAILS, Question, TRUST_QUESTION,
+};
 use apex_core::protocol::v2::wording::is_optional_permission;
 use apex_core::replica::node::NodeError;
 use apex_core::replica::node::windows::Placement;
@@ -30,6 +32,8 @@ pub(super) fn on_meta(ws: &mut Workspace, op: &MetaOp) {
     match op {
         MetaOp::GrantAsked { .. } | MetaOp::GrantDecided { .. } => update_grants(ws),
         MetaOp::Setting { key, .. } if TRUST_QUESTION.parameter(key).is_some() => update_trust(ws),
+        MetaOp::Setting { key, .. } if FILES_QUESTION.parameter(key).is_some() => update_trust(ws),
+        MetaOp::Setting { key, .. } if GRANT_DETAILS.parameter(key).is_some() => update_grants(ws),
         _ => {}
     }
 }
@@ -87,7 +91,9 @@ fn update_trust(ws: &mut Workspace) {
     let mut questions: Vec<_> = members.map(|(_, question)| question).collect();
     // Several tools may ask about one project. Their keys are adjacent.
     questions.dedup_by_key(|question| question.root);
-    let text: String = questions.iter().map(prompt).collect();
+    let files = FILES_QUESTION.members(ws.state().meta());
+    let files = files.map(|((_, tool), question)| files_prompt(tool, &question));
+    let text: String = questions.iter().map(prompt).chain(files).collect();
     update_questions(ws, TRUST_WINDOW, &text, TRUST_ROWS_MAX);
 }
 
@@ -125,15 +131,17 @@ fn show_questions(
 fn questions(ws: &Workspace) -> String {
     let grants = ws.state().meta().grants.iter();
     let open = grants.filter(|(_, grant)| grant.is_granted.is_none());
-    let text: String = open.map(|(tool, grant)| question(tool, grant)).collect();
+    let details = |tool: &str| GRANT_DETAILS.at(tool).get(ws.state().meta());
+    let each = open.map(|(tool, grant)| question(tool, details(tool).unwrap_or_default(), grant));
+    let text: String = each.collect();
     match text.is_empty() {
         true => text,
         false => HEAD.to_owned() + &text,
     }
 }
 
-/// Returns the possible answers to a tool's request, followed by the permissions it wants.
-fn question(tool: &str, grant: &Grant) -> String {
+/// Returns the possible answers to a tool's request, followed by its details and permissions.
+fn question(tool: &str, details: &str, grant: &Grant) -> String {
     let mut text = format!("Grant {tool}\n");
     let optional = grant
         .wants
@@ -143,6 +151,9 @@ fn question(tool: &str, grant: &Grant) -> String {
         text.push_str(&format!("Grant {tool} {NEEDED}\n"));
     }
     text.push_str(&format!("Deny {tool}\n"));
+    for line in details.lines() {
+        text.push_str(&format!("  {line}\n"));
+    }
     for want in &grant.wants {
         text.push_str(&format!("\t{want}\n"));
     }
@@ -164,6 +175,17 @@ fn prompt(question: &Question<'_>) -> String {
     )
 }
 
+fn files_prompt(tool: &str, question: &FilesQuestion<'_>) -> String {
+    let (verb, answer) = (question.verb(), files_answer(tool, question.root));
+    format!(
+        "Allow {tool} to {verb} files in this project?\n\
+         The answer is for this tool only, and does not trust the project's code.\n\
+         Press F5 on Trust or Distrust, or middle-click it:\n\
+         Trust {answer}\n\
+         Distrust {answer}\n\n"
+    )
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -177,11 +199,11 @@ mod tests {
         };
         let asked = grant(&["notify (optional): tells", "shard.follow meta: reads"]);
         assert_eq!(
-            question("a", &asked),
-            "Grant a\nGrant a needed\nDeny a\n\tnotify (optional): tells\n\
+            question("a", "a.b 1\nSummary: s", &asked),
+            "Grant a\nGrant a needed\nDeny a\n  a.b 1\n  Summary: s\n\tnotify (optional): tells\n\
              \tshard.follow meta: reads\n\n"
         );
-        assert!(!question("a", &grant(&["notify (optional): tells"])).contains("needed"));
-        assert!(question("a", &grant(&[])).contains("\tNo permissions"));
+        assert!(!question("a", "", &grant(&["notify (optional): tells"])).contains("needed"));
+        assert!(question("a", "", &grant(&[])).contains("\tNo permissions"));
     }
 }

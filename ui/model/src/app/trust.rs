@@ -1,6 +1,7 @@
-//! Asks whether to trust a project, and then continues the command that needed it.
+//! Asks whether to trust a project or to let one tool access its files, and then continues the
+//! command that needed it.
 //!
-//! A yes lets the project run code as the user, so it must not be given by accident:
+//! A yes can let the project run code as the user, so it must not be given by accident:
 //!
 //! 1. The question never takes the keyboard. Any other input closes it and has its usual effect.
 //! 2. The answers are not keys that type, and count only after the question has been visible.
@@ -10,11 +11,11 @@ use std::collections::BTreeSet;
 
 use apex_core::exec::Invocation;
 use apex_core::ids::{Millis, RequestId};
-use apex_core::model::records::TRUST_QUESTION;
+use apex_core::model::records::{FILES_QUESTION, TRUST_QUESTION};
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::trust::Action;
 use apex_core::protocol::v2::{Answer, ErrorMessage};
-use apex_core::text::name::one_line;
+use apex_core::text::name::{one_line, quote};
 
 use super::intent::Intent;
 use super::overlay::{Context, Overlay, Presence, Response};
@@ -34,13 +35,76 @@ const REACTION_MS: u64 = 400;
 const PAUSE_MS: u64 = 1000;
 /// A narrower screen needs the room for the keys.
 const TITLE_SCREEN_WIDTH_MIN: u16 = 72;
+/// The columns that a long root leaves for the name of a tool that asks about files.
+const TOOL_WIDTH: u16 = 30;
 
 #[derive(Debug)]
 pub(super) struct Question {
     pub(super) root: String,
-    /// Names the tool and its program.
-    pub(super) reason: String,
+    pub(super) need: Need,
     pub(super) command: Option<Command>,
+}
+
+#[derive(Debug)]
+pub(super) enum Need {
+    /// Trust in the project's code. The text names the tool and its program.
+    Code(String),
+    Files {
+        tool: String,
+        may_change: bool,
+    },
+}
+
+/// The root that an answer applies to, and the tool if it applies to only one.
+type Topic = (String, Option<String>);
+
+impl Question {
+    fn topic(&self) -> Topic {
+        let tool = match &self.need {
+            Need::Code(_) => None,
+            Need::Files { tool, .. } => Some(tool.clone()),
+        };
+        (self.root.clone(), tool)
+    }
+
+    /// Returns the title, its short form, and the line after the root.
+    fn wording(&self) -> (&'static str, &'static str, String) {
+        let waiting = self.command.as_ref().map(|command| &command.name);
+        match &self.need {
+            Need::Code(reason) => {
+                let waiting = waiting.map(|name| format!("{name} is waiting: "));
+                let waiting = waiting.unwrap_or_default();
+                let detail = format!("{waiting}{reason}, which can run the project's code");
+                ("Do you trust this project?", "Trust?", detail)
+            }
+            Need::Files { tool, may_change } => {
+                let (title, verb) = match may_change {
+                    true => ("Allow this tool to change files?", "change"),
+                    false => ("Allow this tool to read files?", "read"),
+                };
+                let waiting = waiting.map(|name| format!("; {name} is waiting"));
+                let waiting = waiting.unwrap_or_default();
+                let detail = format!("{tool} wants to {verb} files in this project{waiting}");
+                (title, "Allow?", detail)
+            }
+        }
+    }
+}
+
+/// Returns the questions that tools have published.
+fn open_questions(ws: &Workspace) -> impl Iterator<Item = Question> {
+    let meta = ws.state().meta();
+    let code = TRUST_QUESTION.members(meta);
+    let code = code.map(|(_, it)| (it.root, Need::Code(it.reason.into())));
+    let files = FILES_QUESTION.members(meta).map(|((_, tool), it)| {
+        let (tool, may_change) = (tool.into(), it.may_change);
+        (it.root, Need::Files { tool, may_change })
+    });
+    code.chain(files).map(|(root, need)| Question {
+        root: root.into(),
+        need,
+        command: None,
+    })
 }
 
 /// A command to run again if the answer is yes.
@@ -64,7 +128,7 @@ enum Stage {
 struct Sent {
     request: RequestId,
     action: Action,
-    root: String,
+    topic: Topic,
     command: Option<Command>,
 }
 
@@ -73,8 +137,8 @@ pub(super) struct TrustPrompt {
     question: Option<Question>,
     stage: Stage,
     sent: Option<Sent>,
-    /// The roots that the user has been asked about. Only a command asks again.
-    asked: BTreeSet<String>,
+    /// The topics that the user has been asked about. Only a command asks again.
+    asked: BTreeSet<Topic>,
     /// When the current pause in input is long enough.
     pause_end: Option<Millis>,
 }
@@ -97,21 +161,15 @@ impl TrustPrompt {
     }
 
     fn next_question(&self, ws: &Workspace) -> Option<Question> {
-        let mut open = TRUST_QUESTION.members(ws.state().meta());
-        let (_, new) = open.find(|(_, it)| !self.asked.contains(it.root))?;
-        Some(Question {
-            root: new.root.into(),
-            reason: new.reason.into(),
-            command: None,
-        })
+        open_questions(ws).find(|it| !self.asked.contains(&it.topic()))
     }
 
     /// Picks up the tools' questions, and shows or hides the current one. With `is_busy`, an
     /// overlay has the keyboard or input is held.
     pub(super) fn advance(&mut self, ws: &Workspace, is_busy: bool) {
-        let mut open = TRUST_QUESTION.members(ws.state().meta());
         let is_obsolete = |question: &mut Question| {
-            question.command.is_none() && open.all(|(_, it)| it.root != question.root)
+            question.command.is_none()
+                && open_questions(ws).all(|it| it.topic() != question.topic())
         };
         if self.question.take_if(is_obsolete).is_some() {
             self.stage = Stage::Hidden;
@@ -133,7 +191,7 @@ impl TrustPrompt {
             Stage::Hidden => Stage::Appearing(ws.now.after(REACTION_MS)),
             Stage::Appearing(until) if ws.now < until => self.stage,
             Stage::Appearing(_) | Stage::Answerable => {
-                self.asked.insert(question.root.clone());
+                self.asked.insert(question.topic());
                 Stage::Answerable
             }
         };
@@ -154,7 +212,7 @@ impl TrustPrompt {
             _ => false,
         };
         if is_used && let Some(question) = &self.question {
-            self.asked.insert(question.root.clone());
+            self.asked.insert(question.topic());
         }
         self.dismiss(ws, input);
         is_used
@@ -167,21 +225,17 @@ impl TrustPrompt {
             return;
         }
         self.stage = Stage::Hidden;
-        let Some(Question { root, command, .. }) = self.question.take() else {
+        let Some(question) = self.question.take() else {
             return;
         };
-        let (request, directory) = (ws.session.client.next_request(), root.clone());
-        let set = Request::SetTrust {
-            action,
-            directory,
-            is_explicit: true,
-        };
+        let (request, (root, tool)) = (ws.session.client.next_request(), question.topic());
+        let set = Request::set_trust(tool, action, root, true);
         ws.session.extensions.push((request, set));
         self.sent = Some(Sent {
             request,
             action,
-            root,
-            command,
+            topic: question.topic(),
+            command: question.command,
         });
     }
 
@@ -205,15 +259,22 @@ impl TrustPrompt {
         answer: &Result<Answer, ErrorMessage>,
     ) -> Option<Intent> {
         let sent = self.sent.take_if(|sent| sent.request == request)?;
-        match answer {
-            Err(error) => ws.error(&error.message),
-            Ok(_) if sent.action == Action::Trust => {
-                ws.info(format!("trusted {}", one_line(&sent.root)));
-                return Some(Intent::Run(sent.command?.invocation));
-            }
-            Ok(_) => ws.info("not trusted; run Trust to change that"),
+        if let Err(error) = answer {
+            ws.error(&error.message);
+            return None;
         }
-        None
+        let (is_yes, root) = (sent.action == Action::Trust, one_line(&sent.topic.0));
+        ws.info(match &sent.topic.1 {
+            None if is_yes => format!("trusted {root}"),
+            None => "not trusted; run Trust to change that".into(),
+            Some(tool) if is_yes => format!("allowed {tool} to access the files in {root}"),
+            Some(tool) => format!(
+                "not allowed; run Trust --files {} to change that",
+                quote(tool)
+            ),
+        });
+        let command = sent.command.filter(|_| is_yes)?;
+        Some(Intent::Run(command.invocation))
     }
 }
 
@@ -231,32 +292,26 @@ impl Overlay for TrustPrompt {
     }
 
     fn paint(&self, _ws: &Workspace, grid: &mut Grid) {
-        let Some(Question {
-            root,
-            reason,
-            command,
-        }) = &self.question
-        else {
+        let Some(asked) = &self.question else {
             return;
         };
-        let detail = match command {
-            Some(Command { name, .. }) => {
-                format!("{name} is waiting: {reason}, which can run the project's code")
-            }
-            None => format!("{reason}, which can run the project's code"),
-        };
+        let (title, short_title, detail) = asked.wording();
         let answers = [(YES, "yes"), (NO, "no"), ("Esc", "later")];
         let contents = Contents {
             title: match grid.size.width {
-                TITLE_SCREEN_WIDTH_MIN.. => "Do you trust this project?",
-                _ => "Trust?",
+                TITLE_SCREEN_WIDTH_MIN.. => title,
+                _ => short_title,
             },
             answers: match self.stage {
                 Stage::Answerable => &answers,
                 Stage::Hidden | Stage::Appearing(_) => &[],
             },
-            subject: root,
+            subject: &asked.root,
             detail: &detail,
+            detail_width_min: match asked.need {
+                Need::Code(_) => 0,
+                Need::Files { .. } => TOOL_WIDTH.min(grid.size.width / 2),
+            },
         };
         question::paint(grid, &contents);
     }

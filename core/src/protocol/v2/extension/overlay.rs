@@ -10,6 +10,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use crate::ids::{BufferId, Version, WindowId};
+use crate::protocol::features::Feature;
 use crate::text::Span;
 use crate::text::edit::Splice;
 
@@ -68,6 +69,23 @@ pub enum Obstacle {
     Distrusted,
     /// The tool cannot do this for the file, but another one might.
     Unsupported,
+    /// The user has not decided whether this tool may access the files of the project at `root`.
+    FilesUndecided {
+        root: String,
+        tool: String,
+        may_change: bool,
+    },
+}
+
+impl Obstacle {
+    /// Returns the feature that a UI needs to decode it.
+    #[must_use]
+    pub const fn feature(&self) -> Feature {
+        match self {
+            Self::FilesUndecided { .. } => Feature::FileAccess,
+            _ => Feature::BlockedCommands,
+        }
+    }
 }
 
 /// The user's input to a tool's overlays.

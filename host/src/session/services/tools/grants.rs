@@ -33,7 +33,9 @@ pub(super) fn publish(ctx: &mut Context, host: &ToolHandle) {
         })
     });
     let keys = records::TOOL_KEYS.mirror(meta, &host.keys.borrow());
+    let details = records::GRANT_DETAILS.mirror(meta, &host.details.borrow());
     let ops = decided
+        .chain(details.into_iter().map(MetaOp::from))
         .chain(asked)
         .chain(keys.into_iter().map(MetaOp::from));
     for op in ops.collect::<Vec<_>>() {

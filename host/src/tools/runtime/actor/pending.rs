@@ -3,7 +3,6 @@
 //! This only queues messages. The connection sends them.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::path::PathBuf;
 use std::sync::Arc;
 
 use apex_core::ids::{ExecId, NoticeId, ProposalId, RequestId, RuleId, Shard};
@@ -11,10 +10,11 @@ use apex_core::limits::MESSAGE_LEN_MAX;
 use apex_core::model::entry::MetaOp;
 use apex_core::model::plumb;
 use apex_core::model::proposal::{Atomicity, Change, Proposal};
-use apex_core::model::records::{self, PathDigest, Question, Setting};
+use apex_core::model::records::{self, FilesQuestion, PathDigest, Question, Setting};
 use apex_core::model::state::State;
 use apex_core::protocol::request::{CommandRequest, Request};
 use apex_core::protocol::v2::{ClientMessage, ServerMessage};
+use apex_core::text::name::quote;
 
 use super::config::End;
 use super::registrations::Registrations;
@@ -22,7 +22,7 @@ use super::steps::Steps;
 use crate::channels::reply::Delivery;
 use crate::storage::files::name_of;
 use crate::tools::log::visible;
-use crate::tools::permissions::trust_gate::{self, TrustGate};
+use crate::tools::permissions::trust_gate::{Need, Topic, TrustGate};
 use crate::tools::runtime::bindings::exports::commands::Command;
 use crate::tools::runtime::bindings::{Entry, Event};
 use crate::tools::runtime::changes;
@@ -56,7 +56,7 @@ pub(super) struct PendingRequests {
 impl PendingRequests {
     pub(super) fn new(identity: Identity) -> Self {
         Self {
-            trust: TrustGate::new(identity.trust.clone()),
+            trust: TrustGate::new(identity.trust.clone(), Arc::clone(&identity.tool)),
             identity: Arc::new(identity),
             outgoing: Vec::new(),
             last_request: RequestId::default(),
@@ -246,19 +246,35 @@ impl PendingRequests {
     }
 
     /// Publishes a new question. The notice is for clients that do not show questions.
-    pub(super) fn ask_trust(&mut self, path: PathBuf, program: &str) {
-        if self.trust.is_asking(&path) {
+    pub(super) fn ask_trust(&mut self, topic: Topic, need: &Need) {
+        if self.trust.is_asking(&topic) {
             return;
         }
-        let (root, tool) = (&name_of(&path), Arc::clone(&self.identity.tool));
-        let reason = &trust_gate::reason(&tool, program);
-        let record = records::TRUST_QUESTION.at((PathDigest::of(root), &tool));
-        self.set(record.set(Question { root, reason }));
+        let (root, tool) = (&name_of(&topic.root), Arc::clone(&self.identity.tool));
+        let (key, reason) = ((PathDigest::of(root), &*tool), &need.reason(&tool));
+        let (setting, advice) = match *need {
+            Need::Program(_) => (
+                records::TRUST_QUESTION
+                    .at(key)
+                    .set(Question { root, reason }),
+                "untrusted project: run `apex trust`".into(),
+            ),
+            Need::Files { may_change } => (
+                records::FILES_QUESTION
+                    .at(key)
+                    .set(FilesQuestion::new(root, may_change)),
+                format!(
+                    "to allow file access, run `apex trust --files {}`",
+                    quote(&tool)
+                ),
+            ),
+        };
+        let removal = Setting::new(&setting.key, None);
+        self.set(setting);
         let detail = visible(&format!("{reason} in {root}"), MESSAGE_LEN_MAX / 2);
-        let text = format!("untrusted project: run `apex trust`\n{detail}");
         let notice = self.identity.counters.notices.next();
-        self.notify(notice, LISTED, text);
-        if let Some(oldest) = self.trust.asked(path, (record.clear(), notice)) {
+        self.notify(notice, LISTED, format!("{advice}\n{detail}"));
+        if let Some(oldest) = self.trust.asked(topic, (removal, notice)) {
             self.withdraw(oldest);
         }
     }
@@ -267,13 +283,17 @@ impl PendingRequests {
     /// refusal that the user has taken back.
     pub(super) fn take_trust_answers(&mut self) -> Vec<Arc<Entry>> {
         let reconsidered = self.trust.take_reconsidered().into_iter();
-        let mut answers: BTreeMap<_, _> = reconsidered.map(|root| (root, true)).collect();
-        for (root, is_trusted, question) in self.trust.take_answered() {
+        let mut answers: BTreeMap<_, _> = reconsidered.map(|topic| (topic, true)).collect();
+        for (topic, is_trusted, question) in self.trust.take_answered() {
             self.withdraw(question);
-            answers.insert(root, is_trusted);
+            answers.insert(topic, is_trusted);
         }
-        let events = answers.into_iter().map(|(root, is_trusted)| {
-            let body = serde_json::json!({ "root": name_of(&root), "trusted": is_trusted });
+        let events = answers.into_iter().map(|(topic, is_trusted)| {
+            let root = name_of(&topic.root);
+            let mut body = serde_json::json!({ "root": root, "trusted": is_trusted });
+            if topic.is_files {
+                body["files"] = true.into();
+            }
             Entry::unlogged(Shard::Meta, Event::other("trust", &body))
         });
         events.collect()

@@ -54,11 +54,10 @@ impl<'a> Admin<'a> {
             ToolOrder::Install(path) => self.manager.install(Path::new(&path)).map(Answer::Lines),
             ToolOrder::Remove(name) => self.manager.remove(&name).map(Answer::Lines),
             ToolOrder::Wants(name) => {
-                let manifest = &grantable(&self.find(&name)?)?.manifest;
-                Ok(Answer::Lines(prompt::list(
-                    manifest.title(),
-                    &manifest.wants,
-                )))
+                let tool = self.find(&name)?;
+                let request = tool.request(&self.config.grants_path);
+                let request = request.ok_or_else(|| unavailable(&tool))?;
+                Ok(Answer::Lines(request.lines()))
             }
         }
     }
@@ -86,7 +85,7 @@ impl<'a> Admin<'a> {
     fn grant(&mut self, name: &str, extent: Extent) -> Result {
         let tool = self.find(name)?;
         let package = grantable(&tool)?;
-        let lines = self.manager.grant(name, &package, extent)?;
+        let lines = self.manager.grant(&tool.slot.path, &package, extent)?;
         let running = tool.running.filter(|it| it.version.package == package);
         if running.is_some_and(|running| running.failure().is_none()) {
             // Its permissions change while it runs.

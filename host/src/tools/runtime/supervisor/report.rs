@@ -1,15 +1,18 @@
 //! Describes a tool to the user.
 
+use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use apex_core::model::meta::Grant;
+use apex_core::model::records;
 use apex_core::protocol::v2::{ToolInfo, ToolLoad};
 
 use super::catalog::{Catalog, FileState, Slot};
 use super::runner::{Runner, Running};
 use crate::tools::hash::digest;
 use crate::tools::packages::package::Package;
+use crate::tools::packages::request::Request;
 use crate::tools::packages::{filters, keys};
 use crate::tools::permissions::capability::Permission;
 use crate::tools::permissions::grants::{Extent, GrantStatus};
@@ -20,6 +23,13 @@ use crate::tools::runtime::status::{Phase, Status};
 pub(super) struct Report<'a> {
     pub(super) slot: &'a Slot,
     pub(super) running: Option<&'a Running>,
+}
+
+pub(super) struct Question {
+    pub(super) tool: String,
+    pub(super) grant: Grant,
+    /// The setting that describes the tool while the question is open.
+    pub(super) details: Option<(String, String)>,
 }
 
 impl<'a> Report<'a> {
@@ -102,24 +112,43 @@ impl<'a> Report<'a> {
         }
     }
 
-    /// Returns the permission request that sessions show, with the answer.
-    pub(super) fn question(&self) -> Option<(String, Grant)> {
-        let package = self.slot.package()?;
+    /// Returns the request of the file's version.
+    pub(super) fn request(&self, grants_path: &Path) -> Option<Request<'a>> {
+        let running = self.running.map(|it| &it.version.package.manifest);
+        let (package, path) = (self.slot.package()?, &self.slot.path);
+        Some(Request::new(package, path, grants_path, running))
+    }
+
+    /// Returns the permission request that sessions show, or its answer.
+    pub(super) fn question(&self, grants_path: &Path) -> Option<Question> {
+        let (package, status) = (self.slot.package()?, self.slot.status);
         // The file may yet turn out to be invalid.
-        if matches!(self.slot.file, FileState::Compiling(_)) && self.slot.status.is_open() {
+        if matches!(self.slot.file, FileState::Compiling(_)) && status.is_open() {
             return None;
         }
-        let wants = package.manifest.wants.iter();
+        let request = status
+            .is_open()
+            .then(|| self.request(grants_path))
+            .flatten();
         let is_asked = |want: &&Permission| {
-            want.is_optional || self.slot.status != GrantStatus::Answered(Extent::Needed)
+            want.is_optional || status != GrantStatus::Answered(Extent::Needed)
         };
-        let wants = wants.filter(is_asked).map(prompt::describe);
+        let describe = |want| match &request {
+            Some(request) => request.describe(want),
+            None => prompt::describe(want),
+        };
+        let wants = package.manifest.wants.iter().filter(is_asked);
         let grant = Grant {
             sha256: digest(&package.sha256),
-            wants: wants.collect(),
-            is_granted: (!self.slot.status.is_open()).then(|| self.slot.status.is_granted()),
+            wants: wants.map(describe).collect(),
+            is_granted: (!status.is_open()).then(|| status.is_granted()),
         };
-        Some((self.slot.name.to_string(), grant))
+        let record = records::GRANT_DETAILS.at(&self.slot.name);
+        Some(Question {
+            tool: self.slot.name.to_string(),
+            grant,
+            details: request.map(|it| record.entry(&it.details().join("\n"))),
+        })
     }
 
     /// Returns the state in one word, and what happened and comes next.
@@ -148,7 +177,7 @@ impl<'a> Report<'a> {
                     let name = &self.slot.name;
                     ("denied", format!("`apex tool grant {name}` lets it run"))
                 }
-                _ if !self.slot.status.is_granted() => ("waiting", self.request()),
+                _ if !self.slot.status.is_granted() => ("waiting", self.advice()),
                 FileState::Compiling(_) => ("compiling", "starts when it is compiled".to_owned()),
                 FileState::Held(..) => {
                     let name = &self.slot.name;
@@ -179,7 +208,7 @@ impl<'a> Report<'a> {
             {
                 format!(
                     "its file has changed; the previous version keeps running; {}",
-                    self.request()
+                    self.advice()
                 )
             }
             FileState::Compiling(_) => "its file has changed and is being compiled".to_owned(),
@@ -199,7 +228,7 @@ impl<'a> Report<'a> {
     }
 
     /// Returns what the tool asks for and how to grant it.
-    fn request(&self) -> String {
+    fn advice(&self) -> String {
         let why = match self.slot.status {
             GrantStatus::Changed => "the tool or its permissions changed since the grant; ",
             GrantStatus::Answered(_) | GrantStatus::GrantedDev | GrantStatus::Unknown => "",

@@ -126,6 +126,28 @@ fn a_yes_continues_the_command_and_a_no_does_not() {
 }
 
 #[test]
+fn a_question_about_files_names_the_tool_and_its_answer_trusts_no_code() {
+    let mut rig = Rig::new(&["Def"]);
+    let root = format!("/{}/project", "long".repeat(30));
+    let obstacle = Obstacle::FilesUndecided {
+        root: root.clone(),
+        tool: "tree".into(),
+        may_change: true,
+    };
+    rig.act("key F12");
+    rig.block("Def", obstacle);
+    rig.act("wait 400");
+    assert!(rig.shows("Allow this tool to change files?  Alt-Shift-Y yes"));
+    assert!(rig.shows("/project  tree wants to change files") && !rig.shows("code"));
+    rig.act(YES);
+    let expected = extension::Request::set_trust(Some("tree".into()), Action::Trust, root, true);
+    let (id, sent) = rig.world.uis[0].requests.pop().unwrap();
+    assert_eq!(sent, expected);
+    rig.reply(id, Answer::Done);
+    assert_eq!(rig.executed(), ["Def", "Def"]);
+}
+
+#[test]
 fn typing_and_pasting_close_the_question_and_reach_the_file() {
     for (script, text) in [
         ("type y", "y|"),

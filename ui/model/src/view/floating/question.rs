@@ -17,6 +17,8 @@ pub(crate) struct Contents<'a> {
     /// What the question is about. It is clipped last, and at its start.
     pub(crate) subject: &'a str,
     pub(crate) detail: &'a str,
+    /// The columns that the subject must leave for the detail.
+    pub(crate) detail_width_min: u16,
 }
 
 pub(crate) fn paint(grid: &mut Grid, contents: &Contents<'_>) {
@@ -43,10 +45,11 @@ pub(crate) fn paint(grid: &mut Grid, contents: &Contents<'_>) {
     }
 
     let mut rest = line(area, 1);
-    if width_of(contents.subject) > rest.width {
+    let room = |rest: Rect| rest.width.saturating_sub(contents.detail_width_min);
+    if width_of(contents.subject) > room(rest) {
         rest = write(grid, rest, "…", strong, &[]);
     }
-    rest = write(grid, rest, tail(contents.subject, rest.width), strong, &[]);
+    rest = write(grid, rest, tail(contents.subject, room(rest)), strong, &[]);
     write(grid, skip(rest, GAP), contents.detail, plain, &[]);
     grid.cursor = grid.cursor.filter(|(_, y)| *y >= HEIGHT);
 }

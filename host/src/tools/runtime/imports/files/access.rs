@@ -11,7 +11,7 @@ use apex_core::model::state::State;
 use crate::project;
 use crate::storage::files::{name_of, path_of, paths};
 use crate::tools::permissions::capability::{Cap, OPEN_PROJECT, TRUSTED_PROJECT};
-use crate::tools::permissions::trust_gate;
+use crate::tools::permissions::trust_gate::{self, Need};
 use crate::tools::runtime::bindings::{Code, Result, directory};
 use crate::tools::runtime::changes::has_parent_step;
 use crate::tools::runtime::guest::{Guest, Identity};
@@ -85,15 +85,18 @@ fn check(guest: &mut Guest, name: &str, path: &Path, cap: Cap) -> Result {
         return Ok(());
     }
     if wants.iter().any(|want| want.scope == TRUSTED_PROJECT) {
-        let (directory, tool) = (enclosing_directory(path), guest.identity.tool.clone());
-        if trust_gate::check(guest.identity.trust.as_ref(), directory, directory, &tool).is_ok() {
+        let mut scopes = wants.iter().filter(|want| want.scope == TRUSTED_PROJECT);
+        let may_change = scopes.any(|want| want.cap == Cap::WriteDir);
+        let (directory, need) = (enclosing_directory(path), Need::Files { may_change });
+        let (store, tool) = (guest.identity.trust.as_ref(), &*guest.identity.tool);
+        if trust_gate::check(store, (tool, &need), directory, directory).is_ok() {
             return Ok(());
         }
         // Only the projects that the user works in are worth a question.
         if is_in_open_project(&guest.state, path) {
             let given = path_of(name);
             let given = enclosing_directory(&given);
-            return guest.check_trust(directory, given, &tool).map(drop);
+            return guest.check_consent(need, directory, given).map(drop);
         }
     }
     let cap = cap.name();
