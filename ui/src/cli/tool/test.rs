@@ -66,14 +66,18 @@ pub(super) async fn run(
     output: &mut Output,
 ) -> Result<(), CliError> {
     let (file, tests, expect) = (&arguments.file, &arguments.tests, &arguments.expect);
-    let is_script = |path: &PathBuf| path.extension().is_some_and(|end| end == "test");
+    // The name only decides how to report a file that is neither.
+    let is_script = |path: &PathBuf| {
+        let has_name = path.extension().is_some_and(|end| end == "test");
+        has_name && expect.is_none() || Script::read(path).is_ok()
+    };
     if let [recording] = &tests[..]
-        && (expect.is_some() || !is_script(recording))
+        && !is_script(recording)
     {
         return apexd::replay((file, recording), expect.as_deref(), output).await;
     }
     if expect.is_some() || !tests.iter().all(is_script) {
-        let message = "give scripts whose names end in .test, or one recorded session";
+        let message = "give either scripts, or one recorded session and optionally --expect";
         return Err(CliError::Usage(message.into()));
     }
     share::require_local(context)?;
@@ -169,7 +173,8 @@ async fn spawn(
     })?;
     let mut command = Command::new(&apex);
     command.args(["tool", "run-test", "--"]).arg(script);
-    command.args(tools).stdin(Stdio::piped());
+    // A signal that kills this process's whole group must not prevent the cleanup.
+    command.args(tools).stdin(Stdio::piped()).process_group(0);
     command.env_clear().envs(sandbox.environment(&apex, &apexd));
     for (name, value) in &options.variables {
         let value = value.as_ref().map(OsString::from);
@@ -190,8 +195,6 @@ pub(super) async fn run_script(context: &Context, run: &Run) -> Result<(), CliEr
     let mut signals = Signals::catch().map_err(CliError::System)?;
     let sandbox = Sandbox::of_process();
     let sandbox = sandbox.ok_or_else(|| CliError::Usage("use `apex tool test`".into()))?;
-    // A signal that kills the terminal's whole process group must not prevent the cleanup.
-    rustix::process::setsid().ok();
     let _descendants = Descendants::adopt().map_err(CliError::System)?;
     let (open, closed) = oneshot::channel::<()>();
     std::thread::spawn(move || {

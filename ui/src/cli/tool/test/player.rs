@@ -87,8 +87,8 @@ impl<'a> Player<'a> {
             tokio::select! {
                 played = self.perform_all(&mut session, steps) => played,
                 ending = Box::pin(driver.run(&mut frontend)) => {
-                    let (Ok(why) | Err(why)) = ending.message;
-                    Err(CliError::Tool(format!("the editor has exited. {why}")))
+                    let why = ending.message.err().map(|why| format!(": {why}"));
+                    Err(CliError::Tool(format!("the editor has exited{}", why.unwrap_or_default())))
                 }
             }
         };
