@@ -9,8 +9,7 @@ use std::rc::Rc;
 
 use apex_sdk::proposals::Change;
 use apex_sdk::{
-    BufferInfo, Call, Error, Event, ExitStatus, Layer, Level, Result, Span, desk, log, session,
-    storage,
+    BufferInfo, Call, Error, Event, ExitStatus, Layer, Level, Result, desk, log, session, storage,
 };
 
 use crate::program::Program;
@@ -23,9 +22,6 @@ use crate::windows::Kind;
 const DRAFT: &str = "message";
 const STORE_DELAY_MS: u64 = 500;
 const NOTICE_MS: u64 = 5000;
-const HINT: &str = "Write the message, then press Ctrl-S to commit the staged changes.";
-const NOTE_LINE_COUNT_MAX: usize = 200;
-const NOTE_LINE_LEN_MAX: usize = 1024;
 
 #[derive(Default)]
 pub struct Commits(RefCell<State>);
@@ -51,13 +47,11 @@ impl Commits {
             ("", None) => self.open(at).await,
             (message, _) => {
                 let result = self.commit(call, at, message).await;
-                if let Err(error) = &result
-                    && call.is_interactive()
-                {
+                if result.is_err() && call.is_interactive() {
                     let draft = self.draft(at).filter(|draft| draft.trim() != message);
                     let text = draft.map_or(message.into(), |it| format!("{message}\n\n{it}"));
                     store(at, Some(&text));
-                    show(at, text, &error.message).await?;
+                    show(at, text).await?;
                 }
                 result
             }
@@ -101,33 +95,28 @@ impl Commits {
                 let show = [Change::Show((buffer.id, String::new()))];
                 tasks::propose(&show).await.map(drop)
             }
-            None => show(at, draft.unwrap_or_default(), HINT).await,
+            None => show(at, draft.unwrap_or_default()).await,
         }
     }
 
     async fn commit_window(&self, call: &Call, at: &Repository, buffer: &BufferInfo) -> Result {
         let message = buffer.text()?;
         store(at, Some(&message));
-        if let Err(error) = self.commit(call, at, &message).await {
-            if !call.is_interactive() || show_note(at, &error.message).is_err() {
-                return Err(error);
-            }
-            return Err(Error::failed("nothing was committed; the message is kept"));
-        }
+        self.commit(call, at, &message).await?;
+        let now = session::buffer(buffer.id).ok();
         // Text that was typed while the hooks ran is not in the commit.
-        match session::buffer(buffer.id) {
-            Ok(now) if now.version != buffer.version => show_note(at, HINT),
-            now => {
-                self.0.borrow_mut().drafts.remove(at);
-                store(at, None);
-                match now {
-                    Ok(_) => tasks::propose(&[Change::Close(call.window)])
-                        .await
-                        .map(drop),
-                    Err(_) => Ok(()),
-                }
-            }
+        if now
+            .as_ref()
+            .is_some_and(|now| now.version != buffer.version)
+        {
+            return Ok(());
         }
+        self.0.borrow_mut().drafts.remove(at);
+        store(at, None);
+        if now.is_some() {
+            tasks::propose(&[Change::Close(call.window)]).await?;
+        }
+        Ok(())
     }
 
     async fn commit(&self, call: &Call, at: &Repository, message: &str) -> Result {
@@ -181,24 +170,13 @@ impl State {
     }
 }
 
-async fn show(at: &Repository, message: String, note: &str) -> Result {
+async fn show(at: &Repository, message: String) -> Result {
     let end = message.lines().next().map_or(0, |it| it.chars().count());
     Kind::Commit.show(&at.root, message, end).await?;
-    show_note(at, note)
-}
-
-/// Shows text below the message, without making it part of the message.
-fn show_note(at: &Repository, note: &str) -> Result {
+    let mut hint = Layer::default();
+    hint.end_of_line((0..0).into(), "ui.virtual", "Ctrl-S commits".into());
     let buffer = Kind::Commit.buffer(&at.root);
-    let buffer = buffer.ok_or_else(|| Error::failed("the message's window was closed"))?;
-    let (q0, mut layer) = (buffer.length, Layer::default());
-    let lines: Vec<&str> = note.lines().collect();
-    // The end of a hook's output says most about its failure.
-    for line in &lines[lines.len().saturating_sub(NOTE_LINE_COUNT_MAX)..] {
-        let line = &line[..line.floor_char_boundary(NOTE_LINE_LEN_MAX)];
-        layer.lines_below(Span { q0, q1: q0 }, "ui.virtual", format!("{line}\n"));
-    }
-    layer.show(buffer.id, buffer.version, "note")
+    buffer.map_or(Ok(()), |it| hint.show(it.id, it.version, "hint"))
 }
 
 /// Returns whether the draft was stored or removed.

@@ -5,7 +5,10 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use apex_sdk::panels::{self, Row};
-use apex_sdk::{BufferId, Call, Error, Event, RequestEvent, Result, files, repository, viewports};
+use apex_sdk::{
+    BufferId, Call, Error, Event, RequestEvent, Result, files, positions, repository, session,
+    viewports,
+};
 
 use crate::path::Path;
 use crate::repository::Repository;
@@ -110,7 +113,9 @@ impl Panel {
         let mut items = status.items.iter();
         let first = items.clone().next().filter(|_| view.watch.is_none());
         let current = items.rfind(|item| Some(&item.path) == path).or(first);
-        let current = current.map(|item| Selection::item(item).id());
+        let current = current.map(Selection::item);
+        let current = current.or_else(|| view.next_current(&status));
+        let current = current.as_ref().map(Selection::id);
         view.set_status(Ok(status));
         Kind::Status.bind_keys(&at.root);
         let options = panels::Panel {
@@ -236,8 +241,18 @@ impl View {
         if self.status.as_ref() == Some(&status) {
             return Ok(());
         }
+        let current = status.as_ref().ok().and_then(|it| self.next_current(it));
         self.status = Some(status);
-        self.paint(None)
+        self.paint(current)
+    }
+
+    /// Returns the row to move to if the current one is not in a new status. Left to itself, the
+    /// cursor could end up on a heading, where the next key would act on a whole section.
+    fn next_current(&self, status: &Status) -> Option<Selection> {
+        let cursor = session::selection_of(panels::window_of(&self.name())?, 0).ok()?;
+        let place = positions::to_line_column(self.watch.as_ref()?.buffer, cursor.at.q0, 0).ok()?;
+        let current = Selection::parse(&self.rows().get(place.line as usize)?.id)?;
+        successor(status, &current).filter(|_| current.items(status).is_empty())
     }
 
     fn set_status(&mut self, status: Result<Status>) {
