@@ -68,7 +68,7 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 22] = [
+pub const NAMES: [&str; 23] = [
     "edit",
     "scale",
     "snapshot",
