@@ -185,12 +185,7 @@ impl Bindings {
         let mut hints: Vec<Hint> = Vec::new();
         for binding in &bindings {
             let (keys, rest) = binding.keys.split_at(self.typed.len() + 1);
-            // A capital here would suggest Shift.
-            let next = keys[self.typed.len()];
-            let key = match next.text() {
-                Some(c) if c != ' ' && !next.shift => c.to_string(),
-                _ => next.to_string(),
-            };
+            let key = keys[self.typed.len()].label();
             if hints.iter().all(|hint| hint.key != key) {
                 let help = match rest {
                     [] => self.describe(binding).into(),

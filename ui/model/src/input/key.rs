@@ -134,6 +134,14 @@ impl Key {
         std::iter::once(key).chain(falls_back.then_some(unshifted))
     }
 
+    /// Returns its name, with a plain letter in lower case, since a capital would suggest Shift.
+    pub(crate) fn label(self) -> String {
+        match self.text() {
+            Some(c) if c != ' ' && !self.shift => c.to_string(),
+            _ => self.to_string(),
+        }
+    }
+
     /// Returns the character that the key types if nothing is bound to it.
     pub(crate) const fn text(self) -> Option<char> {
         match self.code {

@@ -228,7 +228,10 @@ fn tool_keymaps(ws: &Workspace, config: Configuration<'_>) -> String {
 
 fn keymap_table(ws: &Workspace, keymap: &ToolKeymap) -> String {
     let bindings = keymap.layer.iter().filter(|it| !it.target.is_nothing());
-    let rows = bindings.map(|it| [code(&it.keys.to_string()), escape(&it.source)]);
+    let rows = bindings.map(|binding| {
+        let keys: Vec<_> = binding.keys.iter().map(|key| key.label()).collect();
+        [code(&keys.join(" ")), escape(&binding.source)]
+    });
     table(["Key", &escape(&keymap.title(ws))], rows)
 }
 

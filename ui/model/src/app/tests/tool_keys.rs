@@ -321,6 +321,7 @@ fn keymaps_reach_a_later_ui_and_its_help() {
     let help = rig.world.text_of("+Help").unwrap();
     let top: Vec<_> = help.split_whitespace().take(4).collect();
     assert_eq!(top, ["Key", "t", "in", "a.txt"], "{help}");
+    assert!(help.lines().any(|line| line.starts_with("l ")), "{help}");
     assert!(help.contains("move right") && help.contains("Go on"));
 }
 
