@@ -33,12 +33,7 @@ impl Calls {
             self.0.pop_first();
         }
         let window = exec.view.window();
-        let logged = || {
-            let view = ViewId::Body(window?);
-            let id = state.buffer_of(view)?;
-            let buffer = state.buffer(id)?;
-            SelectionList::new(id, buffer.version(), &buffer.view(view)?.dot.into())
-        };
+        let logged = || logged_selection(exec, state);
         let call = Call {
             window,
             has_origin: origin.is_some(),
@@ -68,4 +63,12 @@ impl Calls {
         call.step_count += 1;
         Ok(())
     }
+}
+
+/// Returns the one selection that the session has for the body of a command's window.
+pub(super) fn logged_selection(exec: &Exec, state: &State) -> Option<SelectionList> {
+    let view = ViewId::Body(exec.view.window()?);
+    let id = state.buffer_of(view)?;
+    let buffer = state.buffer(id)?;
+    SelectionList::new(id, buffer.version(), &buffer.view(view)?.dot.into())
 }

@@ -18,13 +18,14 @@ use apex_core::journal::{Exported, Item, read_from};
 use apex_core::log::SharedRecord;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::decoration::Viewport;
-use apex_core::model::entry::{AttachmentKind, MetaOp};
+use apex_core::model::entry::{AttachmentKind, MetaOp, Op};
 use apex_core::model::proposal::{Change, Landed};
 use apex_core::model::state::State;
 use apex_core::protocol::features::Features;
 use apex_core::protocol::request::{FileRequest, Request};
 use apex_core::protocol::v2::adapter::NO_REPLY;
-use apex_core::protocol::v2::extension::channel::ToUi;
+use apex_core::protocol::v2::extension::call::Origin;
+use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
 use apex_core::protocol::v2::{
     Answer, ClientMessage, ErrorCode, ErrorMessage, ServerMessage, Welcome,
 };
@@ -34,6 +35,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::time::sleep;
 
 use super::actor::{self, Config, Registry, Tool};
+use super::calls::logged_selection;
 use super::loader::Loader;
 use super::replica::Replica;
 use super::status::Phase;
@@ -183,6 +185,9 @@ impl Player {
                 self.state = replica.state().clone();
                 let name = |last: &SharedRecord| format!("{}:{}", last.shard, last.entry.seq);
                 self.heading = Some(records.last().map_or_else(|| "start".into(), name));
+                records
+                    .iter()
+                    .for_each(|record| self.imitate_origin(record));
                 self.config.backlog.push(&chunks);
                 self.serve(STEP).await;
             }
@@ -251,6 +256,18 @@ impl Player {
         if !uis.is_empty() && viewports != self.viewports {
             self.viewports.clone_from(&viewports);
             channel.decorations().set_viewports(VIEWER, viewports);
+        }
+    }
+
+    /// Announces a command as its UI would, so that it can set selections and run actions.
+    fn imitate_origin(&self, record: &SharedRecord) {
+        let (channel, state) = (&self.config.link.channel, &self.state);
+        if let Op::Meta(MetaOp::Exec(exec)) = &record.entry.op
+            && channel.is_subscribed(exec.asked_by)
+        {
+            let request = RequestId::new(exec.id.raw());
+            let origin = Origin::new(request, exec, logged_selection(exec, state));
+            channel.send_to_tools(exec.asked_by, &ToTool::Origin(self.me, origin));
         }
     }
 
@@ -344,6 +361,10 @@ impl Player {
     }
 
     fn describe(&self, change: &Change) -> String {
+        if let Some(docking) = change.docking() {
+            let side = format!("{:?}", docking.dock.side).to_lowercase();
+            return format!("panel {} {side}", docking.name);
+        }
         let named = |id| self.name_of(id);
         match change {
             Change::Edit {

@@ -2,6 +2,7 @@
 
 use apex_core::model::decoration::{Item, Kind, Layer};
 use apex_core::protocol::request::{CommandRequest, FileRequest, Request, ToolRequest};
+use apex_core::protocol::v2::extension::call::Step;
 use apex_core::protocol::v2::extension::channel::ToUi;
 use apex_core::protocol::v2::extension::overlay::Update;
 
@@ -45,9 +46,27 @@ fn decoration(layer: &Layer, item: &Item) -> String {
 }
 
 pub(super) fn message(message: &ToUi) -> Vec<String> {
-    let ToUi::Overlay(_, update) = message else {
-        return Vec::new();
-    };
+    match message {
+        ToUi::Overlay(_, update) => overlay(update),
+        ToUi::Step { step: taken, .. } => Vec::from_iter(step(taken)),
+        _ => Vec::new(),
+    }
+}
+
+fn step(step: &Step) -> Option<String> {
+    Some(match step {
+        Step::Select(list) => {
+            let all = list.selections()?;
+            let each = all.iter().map(|it| format!("#{},#{}", it.anchor, it.head));
+            format!("select {}", each.collect::<Vec<_>>().join(" "))
+        }
+        Step::Action(name) => format!("action {name}"),
+        Step::Mode(name) => format!("mode {name:?}"),
+        _ => return None,
+    })
+}
+
+fn overlay(update: &Update) -> Vec<String> {
     match update {
         Update::Popup(_, popup) => {
             let (at, text) = (popup.at, &popup.text);
