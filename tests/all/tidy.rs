@@ -290,7 +290,10 @@ fn only_the_registry_spells_the_keys_of_records() {
     code.retain(|source| !exempt.iter().any(|part| source.path.contains(part)));
     hold(&code, |path, text| {
         let product = text.split("\nmod tests {").next().unwrap_or_default();
-        let product = product.replace("\"keys.toml", "");
+        // These are a file and a permission.
+        let product = product
+            .replace("\"keys.toml", "")
+            .replace("\"keys.bind\"", "");
         let found = spellings.iter().filter(|key| product.contains(*key));
         found
             .map(|key| format!("{path}: use model::records instead of {key}"))

@@ -5,8 +5,10 @@
 #![expect(missing_docs, reason = "the current types document the same names")]
 
 use std::fmt;
-use std::ops::Deref;
 use std::path::Path;
+
+use apex_wasi::network::{Endpoint, Endpoints};
+use wasmtime_wasi::WasiCtxBuilder;
 
 use crate::tools::packages::manifest::{self, ManifestError};
 use crate::tools::permissions::capability::{self, Permission};
@@ -197,14 +199,21 @@ impl Rights {
         let (cap, label) = (capability::Cap::Run, program.to_string());
         self.0.check_by(cap, &label, |it| it.covers_run(program))
     }
-}
 
-/// Provides `endpoints`, `live_endpoints` and `admit`.
-impl Deref for Rights {
-    type Target = Permissions;
+    #[must_use]
+    pub fn endpoints(&self) -> Vec<Endpoint> {
+        self.0.endpoints()
+    }
 
-    fn deref(&self) -> &Permissions {
-        &self.0
+    #[must_use]
+    pub fn live_endpoints(&self) -> Endpoints {
+        self.0.live_endpoints()
+    }
+
+    /// # Errors
+    /// A required directory cannot be opened.
+    pub fn admit(&self, wasi: &mut WasiCtxBuilder, is_filter: bool) -> Result<(), String> {
+        self.0.admit(wasi, is_filter)
     }
 }
 
