@@ -68,6 +68,8 @@ registry! {
     DIALOG_COMMANDS: Family<str, Words> = "tool.*.overlay-commands", Session, Tool, Attachment;
     /// Exists while a tool provides completions.
     COMPLETER: Family<str, str> = "tool.*.provides-completions", Session, Tool, Attachment;
+    /// Exists while a tool colours previews and documentation.
+    HIGHLIGHTER: Family<str, str> = "tool.*.provides-highlighting", Session, Tool, Attachment;
     /// The buffers in which the bundled json tool has marked errors.
     JSON_MARKED: Record<Words> = "tool.json.marked", Session, Tool, Attachment;
     /// Tells the bundled fmt tool that a language server formats a buffer.

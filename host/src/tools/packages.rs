@@ -24,6 +24,8 @@ mod grant_history;
 
 pub(super) mod request;
 
+pub(crate) mod owner;
+
 pub(super) mod manager;
 
 pub mod share;

@@ -39,6 +39,10 @@ mod panels;
 
 mod repositories;
 
+mod services;
+
+mod storage;
+
 pub mod guest;
 
 mod imports;

@@ -10,7 +10,7 @@ use crate::types::Entry;
 use crate::{
     Call, ChildEvent, Choice, CompletionRequest, Event, ExitStatus, FileChange, HttpResponse,
     Landed, Level, LineMatch, OverlayEvent, Progress, RequestEvent, Response, Result, ServiceCall,
-    StyledSpan, Tool, event, log,
+    Span, StyledSpan, Tool, event, log,
 };
 
 /// Makes a type that implements [`Tool`] the tool of this component.
@@ -234,7 +234,7 @@ impl<I: Instance> service_provider::Guest for Exports<I> {
 }
 
 impl<I: Instance> highlighter::Guest for Exports<I> {
-    fn highlight(language: String, text: String) -> Vec<StyledSpan> {
-        I::with(|tool| tool.highlight(&language, &text))
+    fn highlight(language: String, text: String, within: Span) -> Vec<StyledSpan> {
+        I::with(|tool| tool.highlight(&language, &text, within))
     }
 }

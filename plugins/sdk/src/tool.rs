@@ -1,6 +1,6 @@
 //! The trait that every tool implements.
 
-use crate::{BufferId, Call, Error, Event, Result, ServiceCall, StyledSpan};
+use crate::{BufferId, Call, Error, Event, Result, ServiceCall, Span, StyledSpan};
 
 /// Whether a command or save hook has finished.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,12 +54,14 @@ pub trait Tool: Default + 'static {
     }
 
     /// Answers another tool's call of a service from [`crate::services::provide`].
+    ///
+    /// The tool has only the permissions that the caller has too, and `flush` does not follow.
     fn answer(&mut self, call: ServiceCall) -> Result<String> {
         Err(Error::failed(format!("{} is not implemented", call.name)))
     }
 
-    /// Colours code, if [`crate::highlighting::provide_highlighting`] offered that.
-    fn highlight(&mut self, _language: &str, _text: &str) -> Vec<StyledSpan> {
+    /// Colours part of a text, if [`crate::highlighting::provide_highlighting`] offered that.
+    fn highlight(&mut self, _language: &str, _text: &str, _within: Span) -> Vec<StyledSpan> {
         Vec::new()
     }
 

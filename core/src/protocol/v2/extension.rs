@@ -8,6 +8,7 @@ pub mod agent;
 pub mod call;
 pub mod channel;
 pub mod exec;
+pub mod highlight;
 pub mod history;
 pub mod overlay;
 pub mod payload;

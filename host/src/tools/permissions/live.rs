@@ -17,6 +17,8 @@ use crate::lock::lock;
 pub struct Permissions {
     /// `None` once the grant is revoked.
     answers: Arc<Mutex<Option<Answers>>>,
+    /// The tool whose call of a service is being answered. It must pass every check too.
+    caller: Option<Box<Self>>,
 }
 
 /// The requested permissions, by the user's answer.
@@ -62,7 +64,10 @@ pub struct Denial {
 impl Permissions {
     pub(crate) fn of(requested: &[Permission], status: GrantStatus) -> Self {
         let answers = Arc::new(Mutex::new(Answers::new(requested, status)));
-        Self { answers }
+        Self {
+            answers,
+            caller: None,
+        }
     }
 
     /// Returns permissions that allow nothing.
@@ -86,6 +91,41 @@ impl Permissions {
         Self::of(&granted, GrantStatus::Answered(Extent::All))
     }
 
+    /// Returns the permissions for answering another tool's call.
+    ///
+    /// WASI's directories, variables and sockets cannot be taken away for one call, so the caller
+    /// must have them too.
+    pub(crate) fn on_behalf_of(&self, caller: &Self) -> Result<Self, Denial> {
+        let caps = [Cap::ReadDir, Cap::WriteDir, Cap::Variable, Cap::Connect];
+        let mut wants = caps.into_iter().flat_map(|cap| self.granted(cap));
+        let is_for_wasi = |it: &Permission| ![OPEN_PROJECT, TRUSTED_PROJECT].contains(&&*it.scope);
+        if let Some(want) = wants.find(|it| is_for_wasi(it) && !caller.has(it)) {
+            let (cap, scope) = (want.cap.name(), want.scope);
+            let why =
+                format!("its tool has the permission {cap} {scope}, so a caller needs it too");
+            return Err(Denial {
+                is_pending: false,
+                why,
+            });
+        }
+        let caller = Some(Box::new(caller.clone()));
+        Ok(Self {
+            answers: Arc::clone(&self.answers),
+            caller,
+        })
+    }
+
+    /// Returns whether these are the permissions for answering another tool's call.
+    pub(crate) const fn has_caller(&self) -> bool {
+        self.caller.is_some()
+    }
+
+    /// Returns whether exactly this permission is granted.
+    fn has(&self, want: &Permission) -> bool {
+        let is_same = |it: &Permission| it.scope == want.scope && it.directory == want.directory;
+        self.granted(want.cap).iter().any(is_same)
+    }
+
     /// Makes every later check fail.
     pub fn revoke(&self) {
         *lock(&self.answers) = None;
@@ -94,7 +134,8 @@ impl Permissions {
     /// Returns whether every check fails.
     #[must_use]
     pub fn is_revoked(&self) -> bool {
-        lock(&self.answers).is_none()
+        let is_revoked = lock(&self.answers).is_none();
+        is_revoked || self.caller.as_deref().is_some_and(Self::is_revoked)
     }
 
     /// Returns the granted permissions with this capability.
@@ -102,7 +143,11 @@ impl Permissions {
     pub fn granted(&self, cap: Cap) -> Vec<Permission> {
         let answers = lock(&self.answers);
         let granted = answers.iter().flat_map(|answers| &answers.granted);
-        granted.filter(|it| it.cap == cap).cloned().collect()
+        let mut granted: Vec<_> = granted.filter(|it| it.cap == cap).cloned().collect();
+        // A tool can call itself, and then has the same lock twice.
+        drop(answers);
+        granted.retain(|it| self.caller.as_ref().is_none_or(|caller| caller.has(it)));
+        granted
     }
 
     /// Checks a capability on a subject: `buffer:NAME`, `meta`, `layout`, a path, or nothing.
@@ -146,12 +191,30 @@ impl Permissions {
         subject: &str,
         is_covered: impl Fn(&Permission) -> bool,
     ) -> Result<(), Denial> {
+        self.check_own(cap, subject, &is_covered)?;
+        let Some(caller) = &self.caller else {
+            return Ok(());
+        };
+        caller
+            .check_own(cap, subject, &is_covered)
+            .map_err(|denial| Denial {
+                why: format!("the calling tool may not do this: {}", denial.why),
+                ..denial
+            })
+    }
+
+    fn check_own(
+        &self,
+        cap: Cap,
+        subject: &str,
+        is_covered: &dyn Fn(&Permission) -> bool,
+    ) -> Result<(), Denial> {
         let answers = lock(&self.answers);
         let Some(answers) = &*answers else {
             let (is_pending, why) = (false, "the user revoked the grant".into());
             return Err(Denial { is_pending, why });
         };
-        if answers.granted.iter().any(&is_covered) {
+        if answers.granted.iter().any(is_covered) {
             return Ok(());
         }
         let on = match subject {
@@ -159,7 +222,7 @@ impl Permissions {
             subject => format!(" on {subject}"),
         };
         let cap = cap.name();
-        let is_pending = answers.pending.iter().any(&is_covered);
+        let is_pending = answers.pending.iter().any(is_covered);
         let why = if is_pending {
             format!("the user has not yet granted the permission {cap}{on}")
         } else if answers.denied.iter().any(is_covered) {
@@ -251,6 +314,35 @@ mod tests {
         assert_eq!(pending(), Ok(()));
         let other = held.check(Cap::Propose, "buffer:x").unwrap_err();
         assert!(!other.is_pending);
+    }
+
+    #[test]
+    fn an_answer_has_only_what_both_tools_have() {
+        let follow = |scope| format!("{{ cap = 'shard.follow', scope = 'buffer:{scope}' }},");
+        let projects = "{ cap = 'dir.read', scope = 'open-project' },";
+        let provider = granted(&(follow("/a/*") + projects));
+        let caller = granted(&(follow("*.rs") + "{ cap = 'notify' }"));
+        let both = provider.on_behalf_of(&caller).unwrap();
+        let may_read = |name| both.check(Cap::Follow, name).is_ok();
+        let names = ["buffer:/a/x.rs", "buffer:/a/x.md", "buffer:/b/x.rs"];
+        assert_eq!(names.map(may_read), [true, false, false]);
+        assert!(both.check(Cap::Notify, "").is_err() && both.granted(Cap::ReadDir).is_empty());
+        let own = provider.on_behalf_of(&provider).unwrap();
+        assert_eq!(own.granted(Cap::ReadDir).len(), 1);
+        caller.revoke();
+        assert!(both.is_revoked() && !provider.is_revoked());
+    }
+
+    #[test]
+    fn a_caller_needs_what_the_provider_has_through_wasi() {
+        for want in [
+            "{ cap = 'dir.read', scope = '/notes' }",
+            "{ cap = 'env', scope = 'TOKEN' }",
+            "{ cap = 'net.connect', scope = 'a.test:443' }",
+        ] {
+            assert!(granted(want).on_behalf_of(&granted("")).is_err(), "{want}");
+            granted(want).on_behalf_of(&granted(want)).unwrap();
+        }
     }
 
     #[test]

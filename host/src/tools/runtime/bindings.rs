@@ -87,6 +87,14 @@ pub(super) fn check_limit(count: usize, most: usize, what: &str) -> Result {
     Ok(())
 }
 
+/// Checks a time in milliseconds.
+pub(super) fn duration(ms: u32, most: u32) -> Result<u64> {
+    if !(1..=most).contains(&ms) {
+        return Err(Code::Limit.error(format!("the time must be 1 to {most} ms")));
+    }
+    Ok(ms.into())
+}
+
 /// The interface's `entry`. Unlike in the generated type, entries can share a shard's name.
 #[derive(Clone, Debug, ComponentType, Lower)]
 #[component(record)]

@@ -43,6 +43,7 @@ const NEEDS: [(&str, &str, &[Cap]); 25] = [
     ("editor", "hook-put", &[Cap::Propose]),
     ("terminal", "read", &[Cap::Follow]),
     ("terminal", "send", &[Cap::Type]),
+    ("services", "call", &[Cap::Call]),
 ];
 
 /// The capabilities that have no use besides their functions in [`NEEDS`].

@@ -38,6 +38,7 @@ use super::actor::{self, Config, Registry, Tool};
 use super::calls::logged_selection;
 use super::loader::Loader;
 use super::replica::Replica;
+use super::services;
 use super::status::Phase;
 use crate::channels::decorations;
 use crate::channels::reply::{Delivery, Reply};
@@ -102,12 +103,14 @@ fn replay(
             permissions: Permissions::of(&loaded.manifest.wants, GrantStatus::GrantedDev),
             loaded: Arc::new(loaded),
             log: Arc::default(),
+            owner: None,
         },
         session: SessionId(uuid::Uuid::nil()),
         link,
         backlog: Arc::default(),
         status: Arc::default(),
         registry: Registry::default(),
+        services: services::Directory::default(),
         restart_wait_ms: RESTART_WAIT_MS,
         trust: None,
         trial_end: None,

@@ -96,10 +96,10 @@ impl CommandResult {
 }
 
 /// Work for the tool's actor. It must not block.
-pub(super) struct Action(Box<dyn FnOnce() + Send + Sync>);
+pub(super) struct Action(Box<dyn FnOnce() + Send>);
 
 impl Action {
-    pub(super) fn new(run: impl FnOnce() + Send + Sync + 'static) -> Self {
+    pub(super) fn new(run: impl FnOnce() + Send + 'static) -> Self {
         Self(Box::new(run))
     }
 

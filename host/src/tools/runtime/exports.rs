@@ -7,10 +7,12 @@ use apex_wasi::data::Data;
 use wasmtime::Store;
 use wasmtime::component::{ComponentExportIndex, Instance, InstancePre, TypedFunc};
 
+use super::bindings::exports::http_responses::{self, HttpResponse};
 use super::bindings::exports::overlay_events::{self, Choice, CompletionRequest};
 use super::bindings::exports::responses::{self, FileChange, LineMatch, Response};
 use super::bindings::exports::{
-    alarms, children, commands, lifecycle, outcomes, plumber, save_hook, transfer,
+    alarms, children, commands, highlighter, lifecycle, outcomes, plumber, save_hook,
+    service_provider, transfer,
 };
 use super::bindings::{Entry, Result};
 use super::children::ChildEvent;
@@ -26,6 +28,7 @@ pub(super) enum Callback {
     Matched(u64, Vec<LineMatch>),
     Changed(u64, Vec<FileChange>),
     Finished(u64, Result<Response>),
+    Received(u64, Result<HttpResponse>),
     LeaseEnded(u64),
     BeforePut(HeldPut),
     Overlay(Event),
@@ -48,6 +51,9 @@ pub(super) struct Exports {
     pub(super) commands: Option<commands::Guest>,
     pub(super) plumber: Option<plumber::Guest>,
     pub(super) transfer: Option<transfer::Guest>,
+    pub(super) service_provider: Option<service_provider::Guest>,
+    pub(super) highlighter: Option<highlighter::Guest>,
+    http_responses: Option<http_responses::Guest>,
     outcomes: Option<outcomes::Guest>,
     alarms: Option<alarms::Guest>,
     children: Option<children::Guest>,
@@ -84,6 +90,9 @@ impl Exports {
             commands: optional!(commands)?,
             plumber: optional!(plumber)?,
             transfer: optional!(transfer)?,
+            service_provider: optional!(service_provider)?,
+            highlighter: optional!(highlighter)?,
+            http_responses: optional!(http_responses)?,
             outcomes: optional!(outcomes)?,
             alarms: optional!(alarms)?,
             children: optional!(children)?,
@@ -119,6 +128,7 @@ impl Exports {
             Callback::Matched(id, lines) => call!(responses.call_matched(*id, lines)),
             Callback::Changed(id, changes) => call!(responses.call_changed(*id, changes)),
             Callback::Finished(id, result) => call!(responses.call_finished(*id, result.as_ref())),
+            Callback::Received(id, it) => call!(http_responses.call_received(*id, it.as_ref())),
             Callback::LeaseEnded(buffer) => call!(responses.call_lease_ended(*buffer)),
             Callback::BeforePut(put) => match &self.save_hook {
                 Some(hook) => hook.call_before_put(store, put.id, put.buffer).await,

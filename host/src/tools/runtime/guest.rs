@@ -23,15 +23,19 @@ use super::children::Children;
 use super::decorator::Decorator;
 use super::effects::{Action, Effect};
 use super::engine::Meter;
+use super::exports::Callback;
 use super::keymaps::Keymaps;
 use super::overlays::Overlays;
 use super::panels::Panels;
 use super::repositories::RepositoryWatches;
-use super::requests::{Pending, REQUEST_COUNT_MAX, Requests};
+use super::requests::{Pending, REQUEST_COUNT_MAX, Requests, Task};
+use super::services::{Directory, Provider};
+use super::storage::Storage;
 use crate::channels::session_link::SessionLink;
 use crate::channels::tool_port::ToolPort;
 use crate::storage::files::name_of;
 use crate::tools::log::{Printed, ToolLog, visible};
+use crate::tools::packages::owner::Owner;
 use crate::tools::permissions::capability::Cap;
 use crate::tools::permissions::live::Permissions;
 use crate::tools::permissions::trust_gate::{self, Cause, Need, TrustError};
@@ -49,7 +53,7 @@ impl Counter {
 }
 
 /// A tool in one session. All its instances there share this, so numbers are never reused.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Identity {
     pub(super) tool: Arc<str>,
     pub(super) me: AttachmentId,
@@ -59,7 +63,10 @@ pub(super) struct Identity {
     pub(super) trust: Option<TrustStore>,
     pub(super) link: SessionLink,
     pub(super) port: ToolPort,
-    pub(super) counters: Counters,
+    pub(super) counters: Arc<Counters>,
+    pub(super) services: Directory,
+    /// `None` in a dry run.
+    pub(super) owner: Option<Arc<Owner>>,
 }
 
 #[derive(Debug, Default)]
@@ -93,6 +100,8 @@ pub struct Guest {
     pub(super) calls: Calls,
     pub(super) keymaps: Keymaps,
     pub(super) children: Children,
+    pub(super) provider: Arc<Provider>,
+    pub(super) storage: Storage,
     pub(super) requests: Requests,
     pub(super) decorator: Decorator,
     pub(super) panels: Panels,
@@ -115,6 +124,8 @@ impl Guest {
             calls: Calls::default(),
             keymaps: Keymaps::default(),
             children: Children::new(),
+            provider: Arc::default(),
+            storage: Storage::new(identity.owner.clone()),
             requests: Requests::new(identity.port.clone()),
             decorator: Decorator::new(identity.me, identity.link.channel.decorations()),
             panels: Panels::default(),
@@ -162,6 +173,24 @@ impl Guest {
     pub(super) fn check_any(&self, cap: Cap) -> Result {
         if self.identity.permissions.granted(cap).is_empty() {
             let message = format!("this call requires a {} permission", cap.name());
+            return Err(Code::NotGranted.error(message));
+        }
+        Ok(())
+    }
+
+    /// Checks that a permission covers every buffer.
+    pub(super) fn check_all(&self, cap: Cap) -> Result {
+        // The scope `buffer:?` matches the first name, but only `*` also matches the empty one.
+        self.check_buffer(cap, "*")?;
+        self.check_buffer(cap, "")
+    }
+
+    /// Refuses work that would outlast the answer to another tool's call, and with it the check of
+    /// that tool's permissions.
+    pub(super) fn check_not_answering(&self) -> Result {
+        if self.identity.permissions.has_caller() {
+            let message =
+                "a service cannot use timers, programs, keymaps, requests or other services";
             return Err(Code::NotGranted.error(message));
         }
         Ok(())
@@ -306,9 +335,31 @@ impl Guest {
 
     /// Registers an operation that finishes with a callback, and returns its id.
     pub(super) fn begin(&mut self, pending: Pending) -> Result<u64> {
+        self.check_not_answering()?;
         let earlier = self.count_effects(|it| matches!(it, Effect::Run(_) | Effect::Defer(_)));
         check_limit(earlier + 1, REQUEST_COUNT_MAX, "requests in one call")?;
         self.requests.begin(pending)
+    }
+
+    /// Runs `work` after the call, unless the request is cancelled, and reports its result.
+    pub(super) fn spawn<T: Send + 'static>(
+        &mut self,
+        pending: fn(Task) -> Pending,
+        work: impl Future<Output = T> + Send + 'static,
+        callback: fn(u64, T) -> Callback,
+    ) -> Result<u64> {
+        let (task, cancelled) = tokio::sync::oneshot::channel();
+        let (id, callbacks) = (self.begin(pending(task))?, self.requests.callbacks());
+        let run = async move {
+            tokio::select! {
+                biased;
+                _ = cancelled => {}
+                result = work => drop(callbacks.send(callback(id, result)).await),
+            }
+        };
+        let start = Action::new(move || drop(tokio::spawn(run)));
+        self.effects.push(Effect::Run(start));
+        Ok(id)
     }
 
     /// Sends a request to the session once the tool's earlier proposals are decided.

@@ -24,8 +24,10 @@ mod session;
 mod storage;
 mod terminal;
 
+pub(super) use self::highlighting::Job as HighlightJob;
 pub(super) use self::overlays::event as overlay_event;
 pub(super) use self::panels::follow as follow_panels;
+pub(super) use self::services::{answering_identity, check_call};
 pub(super) use self::session::followable;
 use super::bindings::wit;
 use super::exports::Callback;

@@ -11,12 +11,15 @@ use apex_wasi::data::Data;
 use wasmtime::{Store, UpdateDeadline, WasmBacktrace};
 
 use super::bindings::exports::commands::Command;
+use super::bindings::exports::highlighter::StyledSpan;
 use super::bindings::exports::lifecycle::Interest;
+use super::bindings::exports::service_provider::ServiceCall;
 use super::bindings::wit::types::Executed;
-use super::bindings::{self, Entry};
+use super::bindings::{self, Code, Entry};
 use super::call_timer::{Overrun, within};
 use super::exports::{Callback, Exports};
 use super::guest::Guest;
+use super::imports::HighlightJob;
 use super::loader::Loaded;
 use crate::tools::log::visible;
 use crate::tools::{interface, limits};
@@ -101,7 +104,12 @@ impl Instance {
             Some(transfer) => call!(sandbox, transfer, call_suspend(), limits::STOP_MS).ok(),
             None => None,
         };
-        let _stopped = call!(sandbox, exports.lifecycle, call_stop(), limits::STOP_MS);
+        if call!(sandbox, exports.lifecycle, call_stop(), limits::STOP_MS).is_ok() {
+            let guest = self.guest();
+            for warning in guest.storage.save().await {
+                guest.identity.log.push_host(&warning);
+            }
+        }
         saved
     }
 
@@ -132,6 +140,23 @@ impl Instance {
         match &self.exports.plumber {
             Some(plumber) => call!(self.sandbox, plumber, call_plumb(port, message)),
             None => Ok(Ok(false)),
+        }
+    }
+
+    pub(super) async fn answer(&mut self, call: &ServiceCall) -> Answer<String> {
+        match &self.exports.service_provider {
+            Some(provider) => call!(self.sandbox, provider, call_answer(call)),
+            None => Ok(Err(
+                Code::Unsupported.error("its tool does not export service-provider")
+            )),
+        }
+    }
+
+    pub(super) async fn highlight(&mut self, job: &HighlightJob) -> Result<Vec<StyledSpan>, Crash> {
+        let (language, text, within) = (&job.language, &job.text, job.within().into());
+        match &self.exports.highlighter {
+            Some(export) => call!(self.sandbox, export, call_highlight(language, text, within)),
+            None => Ok(Vec::new()),
         }
     }
 

@@ -11,7 +11,7 @@ use apex_core::protocol::request::{Request, ToolRequest};
 use apex_core::protocol::v2::extension::exec::Packet;
 use apex_core::protocol::v2::extension::payload;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
-use tokio::sync::{Notify, Semaphore, mpsc};
+use tokio::sync::{Notify, Semaphore, mpsc, oneshot};
 
 use super::bindings::exports::responses::Response;
 use super::bindings::{Code, Error, Result};
@@ -51,8 +51,13 @@ impl Drop for Scan {
     }
 }
 
+/// Work in the background. Dropping this cancels it.
+pub(super) type Task = oneshot::Sender<()>;
+
 #[derive(Debug)]
 pub(super) enum Pending {
+    Call(#[expect(dead_code, reason = "it is only dropped")] Task),
+    Fetch(#[expect(dead_code, reason = "it is only dropped")] Task),
     Scan(Scan),
     Load,
     FileOperation,
@@ -80,6 +85,8 @@ impl Pending {
     /// Returns how many of this kind can be unfinished, and their name.
     const fn limit(&self) -> (usize, &'static str) {
         match self {
+            Self::Call(_) => (16, "calls of services"),
+            Self::Fetch(_) => (16, "HTTP requests"),
             Self::Scan(_) => (16, "lists, searches and watches"),
             Self::Load => (REQUEST_COUNT_MAX, "loads"),
             Self::FileOperation => (64, "file operations"),
@@ -202,6 +209,7 @@ impl Requests {
                 Some(Pending::Lease(_, lease)) if lease.is_held => true,
                 _ => self.pending.remove(id).is_some(),
             },
+            Callback::Received(id, _) => self.pending.remove(id).is_some(),
             Callback::BeforePut(put) => {
                 if self.puts.len() >= REQUEST_COUNT_MAX {
                     self.puts.pop_first();

@@ -201,7 +201,13 @@ impl Supervisor {
             config.grants_path.clone(),
         );
         let supervisor = Self {
-            catalog: Catalog::new(compiler, scripts, Arc::clone(&starts), grants_path),
+            catalog: Catalog::new(
+                compiler,
+                scripts,
+                Arc::clone(&starts),
+                grants_path,
+                config.data_dir.clone(),
+            ),
             runner: Runner::new(spawner),
             config,
             registry,

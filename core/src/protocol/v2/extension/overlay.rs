@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
+use super::highlight::{CodeBlock, Source, StyledSpan};
 use crate::ids::{BufferId, Version, WindowId};
 use crate::protocol::features::Feature;
 use crate::text::Span;
@@ -57,6 +58,16 @@ pub enum Update {
         error: String,
         obstacle: Obstacle,
     },
+    /// Marks the code in the popup with this id.
+    PopupCode(u64, Vec<CodeBlock>),
+    /// Marks the code in a completion's documentation.
+    DocumentationCode {
+        request: u64,
+        index: u32,
+        code: Vec<CodeBlock>,
+    },
+    /// Answers the [`Event::Highlight`] with this id. Each list is sorted and has no overlaps.
+    Highlighted(u64, Vec<Vec<StyledSpan>>),
 }
 
 /// The reason why a tool could not run a command.
@@ -105,13 +116,20 @@ pub enum Event {
         request: u64,
         index: u32,
     },
+    /// Asks a tool that provides highlighting for colours. It answers only if it has any.
+    Highlight(u64, Source),
 }
 
 impl Event {
     pub(super) const fn supersedes(&self, older: &Self) -> bool {
         matches!(
             (self, older),
-            (Self::Query { .. }, Self::Query { .. }) | (Self::Complete(_), Self::Complete(_))
+            (Self::Query { .. }, Self::Query { .. })
+                | (Self::Complete(_), Self::Complete(_))
+                | (
+                    Self::Highlight(_, Source::File { .. }),
+                    Self::Highlight(_, Source::File { .. })
+                )
         )
     }
 }

@@ -10,10 +10,12 @@ use super::registry::Registry;
 use crate::channels::session::SessionGone;
 use crate::channels::session_link::SessionLink;
 use crate::tools::log::ToolLog;
+use crate::tools::packages::owner::Owner;
 use crate::tools::permissions::live::Permissions;
 use crate::tools::runtime::instance::Crash;
 use crate::tools::runtime::loader::Loaded;
 use crate::tools::runtime::replica::Backlog;
+use crate::tools::runtime::services::Directory;
 use crate::tools::runtime::status::{Phase, Status};
 use crate::trust::TrustStore;
 
@@ -24,6 +26,8 @@ pub(crate) struct Tool {
     pub(crate) loaded: Arc<Loaded>,
     pub(crate) permissions: Permissions,
     pub(crate) log: Arc<ToolLog>,
+    /// `None` in a dry run.
+    pub(crate) owner: Option<Arc<Owner>>,
 }
 
 pub(in crate::tools::runtime) struct Config {
@@ -35,6 +39,7 @@ pub(in crate::tools::runtime) struct Config {
     pub(crate) backlog: Arc<Backlog>,
     pub(in crate::tools::runtime) status: Arc<Status>,
     pub(crate) registry: Registry,
+    pub(in crate::tools::runtime) services: Directory,
     /// The delay before the first restart.
     pub(crate) restart_wait_ms: u64,
     /// A crash before this time is final, and the previous version runs again.

@@ -15,7 +15,7 @@ use super::pending::PendingRequests;
 use crate::channels::reply::Delivery;
 use crate::channels::tool_port::ToolPort;
 use crate::tools::limits;
-use crate::tools::runtime::guest::{Counters, Identity};
+use crate::tools::runtime::guest::Identity;
 
 pub(super) struct Connection<'a> {
     config: &'a Config,
@@ -68,7 +68,9 @@ impl<'a> Connection<'a> {
             me,
             permissions: tool.permissions.clone(),
             log: Arc::clone(&tool.log),
-            counters: Counters::default(),
+            counters: Arc::default(),
+            services: config.services.clone(),
+            owner: tool.owner.clone(),
             trust: config.trust.clone(),
             link: config.link.clone(),
             port: ToolPort::new(&config.link, id),

@@ -339,7 +339,7 @@ mod tests {
     use crate::channels::session_link::SessionLink;
     use crate::channels::tool_port::ToolPort;
     use crate::tools::permissions::live::Permissions;
-    use crate::tools::runtime::guest::Counters;
+    use crate::tools::runtime::services::Directory;
 
     #[test]
     fn proposals_are_decided_once_and_in_any_order() {
@@ -352,7 +352,9 @@ mod tests {
             trust: None,
             port: ToolPort::new(&link, ConnectionId::new(1)),
             link,
-            counters: Counters::default(),
+            counters: Arc::default(),
+            services: Directory::default(),
+            owner: None,
         });
         for (id, count) in (1..=3).zip(1..) {
             let change = Change::Close(apex_core::ids::WindowId::new(1));

@@ -8,6 +8,8 @@ use apex_core::ids::{AttachmentId, BufferId, RequestId, Shard};
 use apex_core::model::entry::Exec;
 use apex_core::protocol::request::CommandRequest;
 use apex_core::protocol::v2::extension::channel::ToTool;
+use apex_core::protocol::v2::extension::highlight::Source;
+use apex_core::protocol::v2::extension::overlay::{self, Update};
 use apex_core::protocol::v2::{ClientMessage, ServerMessage};
 use tokio::time::{Instant, sleep_until};
 
@@ -34,7 +36,7 @@ use crate::tools::runtime::guest::Guest;
 use crate::tools::runtime::instance::Instance;
 use crate::tools::runtime::replica::Batch;
 use crate::tools::runtime::subscription::Subscription;
-use crate::tools::runtime::{changes, imports};
+use crate::tools::runtime::{changes, imports, services};
 use crate::tools::{interface, limits};
 
 enum Event {
@@ -47,6 +49,7 @@ enum Event {
     Unlogged(Vec<Arc<Entry>>),
     Callback(Callback),
     Ui(AttachmentId, ToTool),
+    Call(services::Call),
 }
 
 /// It borrows the state that outlives an instance, and owns the state that is lost in a crash.
@@ -151,6 +154,10 @@ impl<'w, 'a> Worker<'w, 'a> {
                 Event::Files => self.report_files().await?,
                 Event::Callback(callback) => self.callback(callback).await?,
                 Event::Unlogged(events) => self.apply(events).await?,
+                Event::Call(call) => self.answer(call).await?,
+                Event::Ui(ui, ToTool::Overlay(_, overlay::Event::Highlight(id, source))) => {
+                    self.highlight(ui, id, &source).await?;
+                }
                 Event::Ui(ui, message) => {
                     let guest = self.instance.guest();
                     guest.state.clone_from(&self.feed.state);
@@ -194,6 +201,7 @@ impl<'w, 'a> Worker<'w, 'a> {
             (id, event) = guest.children.next() => Event::Callback(Callback::Child(id, event)),
             Some(()) = files => Event::Files,
             Some(callback) = guest.requests.next() => Event::Callback(callback),
+            call = guest.provider.next(&self.feed.state) => Event::Call(call),
         })
     }
 
@@ -207,6 +215,7 @@ impl<'w, 'a> Worker<'w, 'a> {
 
     /// Performs the effects of the call that returned. Its messages wait in `pending`.
     async fn commit(&mut self) -> Result<(), End> {
+        self.save_values().await;
         self.flush_overlays();
         let (guest, pending, mut patterns) = (self.instance.guest(), &mut *self.pending, None);
         for effect in guest.effects.drain(..) {
@@ -256,6 +265,15 @@ impl<'w, 'a> Worker<'w, 'a> {
         let (keymaps, me) = (&mut self.instance.guest().keymaps, self.pending.identity.me);
         for setting in keymaps.refresh(me, &self.config.tool.permissions) {
             self.pending.set_keymap(setting);
+        }
+    }
+
+    /// Comes before a call's other effects, so that a finished command has stored its values.
+    async fn save_values(&mut self) {
+        for warning in self.instance.guest().storage.save().await {
+            self.config.log(&warning);
+            self.pending
+                .warn(format!("{}: {warning}", self.config.tool.name));
         }
     }
 
@@ -443,6 +461,45 @@ impl<'w, 'a> Worker<'w, 'a> {
         self.enter();
         self.instance.callback(callback).await?;
         self.commit().await
+    }
+
+    /// Answers another tool's call, with only the permissions that both have.
+    async fn answer(&mut self, call: services::Call) -> Result<(), End> {
+        self.enter();
+        let guest = self.instance.guest();
+        let own = match imports::answering_identity(guest, &call) {
+            Ok(limited) => std::mem::replace(&mut guest.identity, limited),
+            Err(denial) => {
+                drop(call.reply.send(Err(denial)));
+                return Ok(());
+            }
+        };
+        let answer = match imports::check_call(guest, &call) {
+            Ok(()) => self.instance.answer(&call.message).await?,
+            Err(error) => Err(error),
+        };
+        let guest = self.instance.guest();
+        let answer = imports::check_call(guest, &call).and(answer);
+        guest.identity = own;
+        self.commit().await?;
+        drop(call.reply.send(answer));
+        Ok(())
+    }
+
+    async fn highlight(&mut self, ui: AttachmentId, id: u64, source: &Source) -> Result<(), End> {
+        self.enter();
+        let mut styles = Vec::new();
+        for job in imports::HighlightJob::all(self.instance.guest(), source) {
+            job.split(&self.instance.highlight(&job).await?, &mut styles);
+            self.commit().await?;
+        }
+        if styles.iter().any(|part| !part.is_empty()) {
+            let overlays = &mut self.instance.guest().overlays;
+            // The styles are within the limits of an update.
+            drop(overlays.push(Some(ui), Update::Highlighted(id, styles)));
+            self.flush_overlays();
+        }
+        Ok(())
     }
 
     async fn dispatch_command(&mut self, exec: &Exec) -> Result<(), End> {

@@ -124,6 +124,7 @@ impl wit::proposals::Host for Guest {
 
 impl wit::timers::Host for Guest {
     fn set(&mut self, after_ms: u64, tag: u64) -> Result {
+        self.check_not_answering()?;
         let most = limits::TIMER_COUNT_MAX;
         if !self.timers.contains_key(&tag) && self.timers.len() >= most {
             return Err(Code::Limit.error(format!("at most {most} timers at once")));

@@ -8,7 +8,7 @@ use apex_core::protocol::request::{CommandRequest, FileRequest, Request, ToolReq
 use apex_core::protocol::v2::extension::exec::{Mode, Submission};
 
 use crate::tools::permissions::capability::Cap;
-use crate::tools::runtime::bindings::{Code, Result, check_limit, wit};
+use crate::tools::runtime::bindings::{Code, Result, check_limit, duration, wit};
 use crate::tools::runtime::effects::{Action, Effect};
 use crate::tools::runtime::guest::Guest;
 use crate::tools::runtime::requests::{Lease, Pending};
@@ -53,9 +53,9 @@ impl wit::editor::Host for Guest {
         match (access, arguments) {
             (ToolAccess::Read, "") => {}
             (ToolAccess::Propose, _) => self.check_buffer(Cap::Propose, body)?,
-            (ToolAccess::ProposeAll, _) => check_all(self, Cap::Propose)?,
+            (ToolAccess::ProposeAll, _) => self.check_all(Cap::Propose)?,
             (ToolAccess::Put, "") => self.check_buffer(Cap::Put, body)?,
-            (ToolAccess::PutAll, "") => check_all(self, Cap::Put)?,
+            (ToolAccess::PutAll, "") => self.check_all(Cap::Put)?,
             _ => {
                 let message = format!("tools cannot execute {text:?}; see wit/1.1/editor.wit");
                 return Err(Code::NotGranted.error(message));
@@ -141,13 +141,6 @@ pub(super) fn may_name_unreadable_file(guest: &Guest, access: ToolAccess) -> boo
     })
 }
 
-/// Checks that a permission covers every buffer.
-fn check_all(guest: &Guest, cap: Cap) -> Result {
-    // The scope `buffer:?` matches the first name, but only `*` also matches the empty one.
-    guest.check_buffer(cap, "*")?;
-    guest.check_buffer(cap, "")
-}
-
 fn editable(guest: &Guest, id: u64) -> Result<BufferId> {
     let buffer = guest.readable(id)?;
     if buffer.kind() == BufferKind::Tag {
@@ -155,11 +148,4 @@ fn editable(guest: &Guest, id: u64) -> Result<BufferId> {
     }
     guest.check_buffer(Cap::Propose, buffer.name())?;
     Ok(BufferId::new(id))
-}
-
-fn duration(ms: u32, most: u32) -> Result<u64> {
-    if !(1..=most).contains(&ms) {
-        return Err(Code::Limit.error(format!("the time must be 1 to {most} ms")));
-    }
-    Ok(ms.into())
 }

@@ -110,7 +110,8 @@ impl Host for Guest {
     }
 
     fn cancel(&mut self, request: u64) {
-        if let Some(Pending::Scan(_)) = self.requests.pending.get(&request) {
+        let pending = self.requests.pending.get(&request);
+        if let Some(Pending::Scan(_) | Pending::Call(_) | Pending::Fetch(_)) = pending {
             self.requests.pending.remove(&request);
         }
     }

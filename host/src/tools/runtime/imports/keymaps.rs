@@ -18,6 +18,7 @@ const CHANGES_PER_CALL_MAX: usize = 256;
 
 impl wit::Host for Guest {
     fn bind(&mut self, scope: wit::Scope, bindings: Vec<wit::Binding>) -> Result {
+        self.check_not_answering()?;
         let count = self.count_effects(|it| matches!(it, Effect::Bind(_)));
         check_limit(count + 1, CHANGES_PER_CALL_MAX, "keymaps in one call")?;
         let mut keymap = permitted(checked_scope(self, scope)?, &self.identity.permissions);
@@ -36,6 +37,7 @@ impl wit::Host for Guest {
     }
 
     fn enter_mode(&mut self, call: u64, mode: String) -> Result {
+        self.check_not_answering()?;
         self.check_any(Cap::Bind)?;
         if !mode.is_empty() {
             check_mode(&mode)?;

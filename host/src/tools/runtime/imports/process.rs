@@ -36,6 +36,7 @@ impl wit::process::Host for Guest {
     }
 
     fn write(&mut self, id: u64, bytes: Vec<u8>) -> Result<u64> {
+        self.check_not_answering()?;
         let missing = || Code::NotFound.error(format!("no program {id} runs"));
         Ok(self.children.get(id).ok_or_else(missing)?.write(&bytes) as u64)
     }
@@ -67,6 +68,7 @@ pub(super) fn authorize(
 /// Checks that a program is permitted, and that its project is trusted if necessary. Returns none
 /// if it is not installed.
 fn find(guest: &mut Guest, argv: Vec<String>, dir: &str, set: Variables) -> Result<Option<Launch>> {
+    guest.check_not_answering()?;
     guest.check_request()?;
     let mut program = validate(argv, dir, set)?;
     let subject = super::config::permission_subject(&guest.identity, &program);

@@ -1,15 +1,121 @@
-//! The `services` interface.
+//! The `services` interface, and the checks around a provider's answer.
 
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use apex_core::limits::{MESSAGE_LEN_MAX, NAME_LEN_MAX};
+use tokio::sync::oneshot;
+
+use crate::tools::log::visible;
+use crate::tools::permissions::capability::Cap;
+use crate::tools::runtime::bindings::exports::responses::Response;
+use crate::tools::runtime::bindings::exports::service_provider::ServiceCall;
 use crate::tools::runtime::bindings::wit::services::Host;
-use crate::tools::runtime::bindings::{Code, Result};
-use crate::tools::runtime::guest::Guest;
+use crate::tools::runtime::bindings::{Code, Result, check_limit, duration};
+use crate::tools::runtime::exports::Callback;
+use crate::tools::runtime::guest::{Guest, Identity};
+use crate::tools::runtime::requests::Pending;
+use crate::tools::runtime::services::{Call, Provider};
+
+const SERVICE_LEN_MAX: usize = 64;
+/// The most bytes in a request, and in an answer.
+const TEXT_LEN_MAX: usize = 1 << 20;
+const DEADLINE_MS_MAX: u32 = 60_000;
 
 impl Host for Guest {
-    fn provide(&mut self, _: String) -> Result {
-        Err(Code::Unsupported.error("not available"))
+    fn provide(&mut self, name: String) -> Result {
+        check_limit(name.len(), SERVICE_LEN_MAX, "bytes in a service's name")?;
+        let is_allowed = |c: char| c.is_ascii_alphanumeric() || "-_".contains(c);
+        if name.is_empty() || !name.chars().all(is_allowed) {
+            let message = "a service's name consists of letters, digits, `-` and `_`";
+            return Err(Code::OutOfRange.error(message));
+        }
+        let Identity { tool, services, .. } = &*self.identity;
+        services.add(tool, &self.provider, name)
     }
 
-    fn call(&mut self, _: String, _: Option<u64>, _: String, _: u32) -> Result<u64> {
-        Err(Code::Unsupported.error("not available"))
+    fn call(
+        &mut self,
+        service: String,
+        buffer: Option<u64>,
+        request: String,
+        deadline_ms: u32,
+    ) -> Result<u64> {
+        self.check_not_answering()?;
+        check_limit(service.len(), NAME_LEN_MAX, "bytes in a service's name")?;
+        self.check(Cap::Call, &service)?;
+        buffer.map(|id| self.readable(id)).transpose()?;
+        check_limit(request.len(), TEXT_LEN_MAX, "bytes in a request")?;
+        let deadline_ms = duration(deadline_ms, DEADLINE_MS_MAX)?;
+        let invalid = || Code::OutOfRange.error("name the service as TOOL.SERVICE");
+        let (tool, name) = service.rsplit_once('.').ok_or_else(invalid)?;
+        let provider = self.identity.services.find(tool, name)?;
+        let (reply, answer) = oneshot::channel();
+        let call = Call {
+            message: ServiceCall {
+                name: name.into(),
+                caller: self.identity.tool.to_string(),
+                buffer,
+                request,
+            },
+            permissions: self.identity.permissions.clone(),
+            seen: Arc::clone(&self.state),
+            reply,
+        };
+        let work = async move {
+            send(&provider, call);
+            receive(&service, answer, deadline_ms).await
+        };
+        self.spawn(Pending::Call, work, Callback::Finished)
     }
+}
+
+/// Returns the identity under which a tool answers a call.
+pub(crate) fn answering_identity(guest: &Guest, call: &Call) -> Result<Arc<Identity>> {
+    let permissions = guest.identity.permissions.on_behalf_of(&call.permissions)?;
+    Ok(Arc::new(Identity {
+        permissions,
+        ..Identity::clone(&guest.identity)
+    }))
+}
+
+/// Checks that both tools may still read the call's buffer, and that neither was revoked.
+pub(crate) fn check_call(guest: &Guest, call: &Call) -> Result {
+    if guest.identity.permissions.is_revoked() {
+        return Err(Code::NotGranted.error("the user revoked the grant"));
+    }
+    let buffer = call.message.buffer;
+    buffer.map_or(Ok(()), |id| guest.readable(id).map(drop))
+}
+
+fn send(provider: &Weak<Provider>, call: Call) {
+    if let Some(provider) = provider.upgrade() {
+        provider.push(call);
+    }
+}
+
+async fn receive(
+    service: &str,
+    answer: oneshot::Receiver<Result<String>>,
+    deadline_ms: u64,
+) -> Result<Response> {
+    let answer = match tokio::time::timeout(Duration::from_millis(deadline_ms), answer).await {
+        Ok(Ok(answer)) => answer,
+        Ok(Err(_)) => Err(Code::Failed.error("its tool stopped before it answered")),
+        Err(_) => Err(Code::Limit
+            .error(format!("no answer within {deadline_ms} ms"))
+            .retryable()),
+    };
+    let response = answer.and_then(|output| {
+        check_limit(output.len(), TEXT_LEN_MAX, "bytes in an answer")?;
+        Ok(Response {
+            buffer: 0,
+            output,
+            truncated: false,
+        })
+    });
+    response.map_err(|mut error| {
+        error.message = visible(&format!("{service}: {}", error.message), MESSAGE_LEN_MAX);
+        error
+    })
 }

@@ -8,6 +8,7 @@ use super::compiler::{Compiled, Compiler, Job};
 use super::runner::{Plan, Version};
 use crate::tools::log::ToolLog;
 use crate::tools::packages::filters::{Scripts, is_filter};
+use crate::tools::packages::owner::Owner;
 use crate::tools::packages::package::Package;
 use crate::tools::packages::script::is_script;
 use crate::tools::packages::watch::{Contents, Found};
@@ -105,7 +106,7 @@ impl Slot {
     }
 
     /// Returns the file's version if it is compiled and granted.
-    fn runnable(&self) -> Option<Version> {
+    fn runnable(&self, data_dir: &Path) -> Option<Version> {
         let FileState::Ready(package, loaded) = &self.file else {
             return None;
         };
@@ -117,6 +118,7 @@ impl Slot {
                 loaded: Arc::clone(loaded),
                 permissions: Permissions::of(&package.manifest.wants, self.status),
                 log: Arc::clone(&self.log),
+                owner: Some(Owner::new(data_dir, &self.path, Arc::clone(package)).into()),
             },
         })
     }
@@ -128,6 +130,7 @@ pub(super) struct Catalog {
     scripts: Scripts,
     starts: Arc<Starts>,
     grants_path: PathBuf,
+    data_dir: PathBuf,
 }
 
 impl Catalog {
@@ -136,6 +139,7 @@ impl Catalog {
         scripts: Scripts,
         starts: Arc<Starts>,
         grants_path: PathBuf,
+        data_dir: PathBuf,
     ) -> Self {
         Self {
             slots: BTreeMap::new(),
@@ -143,6 +147,7 @@ impl Catalog {
             scripts,
             starts,
             grants_path,
+            data_dir,
         }
     }
 
@@ -295,7 +300,8 @@ impl Catalog {
             let why = format!("cannot add the filter to PATH: {error}");
             winner.log.push_host(&why);
         }
-        plan.run = winner.runnable().map(|version| (version, winner.status));
+        let version = winner.runnable(&self.data_dir);
+        plan.run = version.map(|version| (version, winner.status));
         plan
     }
 }

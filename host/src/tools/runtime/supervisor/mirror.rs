@@ -9,9 +9,11 @@ use apex_core::protocol::v2::ClientMessage;
 use crate::channels::session_link::SessionLink;
 use crate::channels::tool_host::{SessionRecords, SessionSnapshot};
 use crate::tools::runtime::replica::{Backlog, Chunk, Replica};
+use crate::tools::runtime::services::Directory;
 
 pub(super) struct Mirror {
     pub(super) link: SessionLink,
+    pub(super) services: Directory,
     /// The number of the latest subscription. Snapshots for earlier ones are ignored.
     subscription: u64,
     /// The entries that all its replicas have applied.
@@ -27,9 +29,10 @@ enum State {
 }
 
 impl Mirror {
-    pub(super) const fn new(link: SessionLink) -> Self {
+    pub(super) fn new(link: SessionLink) -> Self {
         Self {
             link,
+            services: Directory::default(),
             subscription: 0,
             count: 0,
             state: State::Unsubscribed,

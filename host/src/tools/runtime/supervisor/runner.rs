@@ -120,6 +120,7 @@ impl Spawner {
             backlog: Arc::clone(&backlog),
             status: Arc::clone(&status),
             registry: self.registry.clone(),
+            services: mirror.services.clone(),
             restart_wait_ms: self.restart_wait_ms,
             trust: Some(self.trust.clone()),
             trial_end: tool.fallback.as_ref().map(|(_, end)| *end),

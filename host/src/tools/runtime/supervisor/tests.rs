@@ -26,7 +26,13 @@ fn catalog(
         results,
     };
     let starts = Arc::new(Starts::new(&dir.join("starting")));
-    let catalog = Catalog::new(compiler, Scripts::new(&dir.join("filters")), starts, grants);
+    let catalog = Catalog::new(
+        compiler,
+        Scripts::new(&dir.join("filters")),
+        starts,
+        grants,
+        dir.join("data"),
+    );
     (catalog, loader, queue, receiver)
 }
 
