@@ -21,6 +21,7 @@ mod fuzzy;
 mod geometry;
 mod gutter;
 mod help;
+mod highlighting;
 mod intent;
 mod jumps;
 mod key_help;

@@ -25,6 +25,7 @@ use self::popup::Popup;
 use self::stops::Stops;
 use super::dialog::list_motion;
 use super::editor::Editor;
+use super::highlighting::TextColours;
 use super::overlay::{Context, Overlay, Presence, Response};
 use super::tools;
 use super::workspace::Workspace;
@@ -69,6 +70,7 @@ pub(super) struct Assist {
     pub(super) used: Option<Used>,
     menu: Option<Menu>,
     popup: Option<Popup>,
+    colours: TextColours,
     stops: Option<Stops>,
     accepted: Vec<Accepted>,
 }
@@ -435,6 +437,28 @@ impl Assist {
                 .as_mut()?
                 .answer(ws, tool, request, items, is_incomplete),
             Update::Resolved(resolution) => self.resolve(ws, tool, resolution),
+            Update::PopupCode(id, code) => {
+                let popup = self.popup.as_ref();
+                let popup = popup.filter(|it| (it.tool, it.id) == (tool, id))?;
+                self.colours.mark(ws, popup.text(), code);
+            }
+            Update::DocumentationCode {
+                request,
+                index,
+                code,
+            } => {
+                let origin = Origin {
+                    tool,
+                    request,
+                    index,
+                };
+                let text = self.menu.as_ref()?.documentation(origin)?;
+                self.colours.mark(ws, text, code);
+            }
+            Update::Highlighted(request, ref blocks) => {
+                self.colours.receive(request, blocks);
+                return Some(update);
+            }
             other => return Some(other),
         }
         None
@@ -504,10 +528,10 @@ impl Overlay for Assist {
         let painted =
             menu.map(|menu| (menu, menu.paint(ws, grid, &mut space, self.is_tab_free(ws))));
         if let Some(popup) = &self.popup {
-            popup.paint(ws, grid, &mut space);
+            popup.paint(ws, grid, &mut space, self.colours.of(popup.text()));
         }
         if let Some((menu, area)) = painted {
-            menu.paint_documentation(ws, grid, &mut space, area);
+            menu.paint_documentation(ws, grid, &mut space, area, &self.colours);
         }
     }
 

@@ -472,6 +472,9 @@ impl Dialogs {
             _ => false,
         };
         let is_typed_for = match (update, &dialog.owner) {
+            (Update::Highlighted(request, lines), _) => {
+                return dialog.picker.preview.colours.receive(request, lines);
+            }
             (
                 Update::Items {
                     id,

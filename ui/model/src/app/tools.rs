@@ -5,6 +5,7 @@ pub(super) mod bundled;
 use apex_core::exec::search::{is_word, run_at};
 use apex_core::exec::{self, Invocation};
 use apex_core::ids::{AttachmentId, ViewId};
+use apex_core::model::records::Family;
 use apex_core::model::state::State;
 use apex_core::model::{preset, records};
 use apex_core::protocol::v2::extension::channel::ToTool;
@@ -45,14 +46,14 @@ pub(super) fn is_open_to(ws: &Workspace, view: ViewId, tool: AttachmentId) -> bo
 }
 
 pub(super) fn completion_providers(ws: &Workspace) -> Vec<AttachmentId> {
+    providers(ws, &records::COMPLETER)
+}
+
+/// Returns the tools that have announced a service with their record in a family.
+pub(super) fn providers(ws: &Workspace, family: &Family<str, str>) -> Vec<AttachmentId> {
     let attachments = ws.state().meta().attachments.iter();
     attachments
-        .filter(|(_, attached)| {
-            records::COMPLETER
-                .at(&attached.name)
-                .get(ws.state().meta())
-                .is_some()
-        })
+        .filter(|(_, attached)| family.at(&attached.name).get(ws.state().meta()).is_some())
         .map(|(id, _)| *id)
         .collect()
 }

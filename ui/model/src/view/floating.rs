@@ -5,6 +5,7 @@ pub(crate) mod dialog;
 pub(crate) mod keys;
 pub(crate) mod question;
 
+use apex_core::protocol::v2::extension::highlight::StyledSpan;
 use unicode_segmentation::UnicodeSegmentation as _;
 use unicode_width::UnicodeWidthStr as _;
 
@@ -25,6 +26,24 @@ pub(crate) struct Row<'a> {
     /// The grapheme clusters of the label to highlight.
     pub(crate) matches: Vec<u32>,
     pub(crate) is_selected: bool,
+}
+
+/// The styles of a text, from the position where a line of it starts.
+#[derive(Clone, Copy, Debug, Default)]
+struct Styles<'a> {
+    /// Sorted, and without overlaps.
+    spans: &'a [StyledSpan],
+    position: u64,
+}
+
+impl<'a> Styles<'a> {
+    /// Returns the style of the next grapheme cluster, and moves past it.
+    fn take(&mut self, cluster: &str) -> Option<&'a str> {
+        let (spans, q) = (self.spans, self.position);
+        self.position += cluster.chars().count() as u64;
+        let (at, style) = spans.get(spans.partition_point(|(at, _)| at.q1 <= q))?;
+        (at.q0 <= q).then_some(style.as_str())
+    }
 }
 
 fn cells(count: usize) -> u16 {
@@ -67,18 +86,26 @@ const fn inside(area: Rect) -> Rect {
 }
 
 /// Writes one line, highlighting the given grapheme clusters. Returns the rest of the row.
-fn write(grid: &mut Grid, mut area: Rect, text: &str, role: Role, matches: &[u32]) -> Rect {
+fn write(grid: &mut Grid, area: Rect, text: &str, role: Role, matches: &[u32]) -> Rect {
+    write_styled(grid, area, text, role, matches, Styles::default())
+}
+
+fn write_styled(
+    grid: &mut Grid,
+    mut area: Rect,
+    text: &str,
+    role: Role,
+    matches: &[u32],
+    mut styles: Styles<'_>,
+) -> Rect {
     if area.height == 0 {
         return area;
     }
     let mut last = None;
-    let highlighted = grid.looks.over(role, "ui.popup.match");
     for (index, cluster) in (0..).zip(text.graphemes(true)) {
-        let role = if matches.contains(&index) {
-            highlighted
-        } else {
-            role
-        };
+        let emphasis = matches.contains(&index).then_some("ui.popup.match");
+        let names = styles.take(cluster).into_iter().chain(emphasis);
+        let role = names.fold(role, |below, name| grid.looks.over(below, name));
         for shown in spelled(if cluster == "\t" { TAB } else { cluster }).graphemes(true) {
             let width = cells(shown.width().min(2));
             if width > area.width {

@@ -19,6 +19,7 @@ use super::insert::Insertion;
 use super::library::UserSnippet;
 use super::words;
 use crate::app::fuzzy::Query;
+use crate::app::highlighting::{self, TextColours};
 use crate::app::tools;
 use crate::app::workspace::Workspace;
 use crate::layout::Rect;
@@ -285,6 +286,13 @@ impl Menu {
         }
     }
 
+    /// Returns the documentation of an item that the user has selected, now or before.
+    pub(super) fn documentation(&self, origin: Origin) -> Option<&str> {
+        let mut candidates = self.candidates.iter();
+        let found = candidates.find(|it| it.origin == Some(origin) && it.was_selected)?;
+        Some(&found.item.documentation)
+    }
+
     /// Adds words from the buffers if that is due.
     pub(super) fn advance(&mut self, ws: &mut Workspace) {
         if self.words_due.is_none_or(|due| ws.now < due) {
@@ -504,6 +512,7 @@ impl Menu {
         grid: &mut Grid,
         space: &mut Space,
         menu: Rect,
+        colours: &TextColours,
     ) {
         let Some(index) = self.selected() else { return };
         let Completion {
@@ -513,7 +522,11 @@ impl Menu {
         } = &self.candidates[index].item;
         let text = format!("{detail}\n\n{documentation}");
         if !text.trim().is_empty() {
-            space.documentation(grid, menu, &self.origin(ws), text.trim());
+            let start = detail.chars().count() as u64 + 2;
+            let trimmed = text.chars().take_while(|c| c.is_whitespace()).count() as u64;
+            let shown = |q: u64| (start + q).saturating_sub(trimmed);
+            let styles = highlighting::moved(colours.of(documentation), shown);
+            space.documentation(grid, menu, &self.origin(ws), text.trim(), &styles);
         }
     }
 }

@@ -3,6 +3,7 @@
 use std::cell::Cell;
 
 use apex_core::ids::{AttachmentId, ViewId};
+use apex_core::protocol::v2::extension::highlight::StyledSpan;
 use apex_core::protocol::v2::extension::overlay;
 use apex_core::replica::anchor::{Anchor, Gravity};
 
@@ -39,6 +40,10 @@ impl Popup {
         self.contents.is_sticky
     }
 
+    pub(super) fn text(&self) -> &str {
+        &self.contents.text
+    }
+
     /// Catches up with edits. Returns `None` if the popup no longer describes the cursor's text.
     pub(super) fn follow(mut self, ws: &Workspace) -> Option<Self> {
         let overlay::Popup {
@@ -67,11 +72,18 @@ impl Popup {
         self.page_count.get() > 1 && !self.is_sticky()
     }
 
-    pub(super) fn paint(&self, ws: &Workspace, grid: &mut Grid, space: &mut Space) {
+    pub(super) fn paint(
+        &self,
+        ws: &Workspace,
+        grid: &mut Grid,
+        space: &mut Space,
+        styles: &[StyledSpan],
+    ) {
         let note = Note {
             origin: &tools::badge(tools::name(ws, self.tool)),
             text: &self.contents.text,
             emphasis: self.contents.emphasis,
+            styles,
             page: (!self.is_sticky()).then_some(self.page),
             row_count_max: if self.is_sticky() {
                 STICKY_ROW_COUNT_MAX

@@ -30,7 +30,7 @@ pub(super) enum Step {
 pub(super) struct Picker {
     pub(super) options: overlay::Picker,
     pub(super) list: List,
-    preview: Preview,
+    pub(super) preview: Preview,
     lookup: Lookup,
     pub(super) status: String,
     /// The mark of the tool that owns it, or empty.
@@ -264,6 +264,7 @@ impl Picker {
         dialog::paint(grid, areas, &contents);
         let excerpt = self.preview.excerpt.as_ref();
         let path = ws.relative(excerpt.map_or("", |excerpt| &excerpt.location.path));
-        dialog::preview(grid, areas.preview, &path, excerpt);
+        let styles = &self.preview.colours.lines;
+        dialog::preview(grid, areas.preview, &path, excerpt, styles);
     }
 }

@@ -10,18 +10,27 @@ use apex_core::protocol::v2::{Answer, ErrorMessage};
 use apex_core::replica::private::is_private_name;
 use apex_core::text::Span;
 
+use crate::app::highlighting::FileColours;
 use crate::app::workspace::Workspace;
 use crate::view::floating::dialog::Excerpt;
 
 #[derive(Debug, Default)]
 pub(super) struct Preview {
     pub(super) excerpt: Option<Excerpt>,
+    pub(super) colours: FileColours,
     /// Only one request is in flight, however fast the selection moves.
     requested: Option<(RequestId, Location)>,
 }
 
 impl Preview {
     pub(super) fn show(&mut self, ws: &mut Workspace, location: Option<Location>) {
+        self.fetch(ws, location);
+        if let Some(excerpt) = &self.excerpt {
+            self.colours.follow(ws, excerpt);
+        }
+    }
+
+    fn fetch(&mut self, ws: &mut Workspace, location: Option<Location>) {
         let Some(location) = location else {
             self.excerpt = None;
             return;

@@ -1,5 +1,7 @@
 //! Dialogs, completion and popups, with the test playing a tool that answers late.
 
+mod colours;
+
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
 use apex_core::protocol::v2::extension::overlay::{

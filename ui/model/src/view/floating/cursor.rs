@@ -1,9 +1,10 @@
 //! Boxes next to the cursor: popups, the completion menu and its documentation.
 
+use apex_core::protocol::v2::extension::highlight::StyledSpan;
 use apex_core::text::Span;
 use unicode_segmentation::UnicodeSegmentation as _;
 
-use super::{Row, cells, frame, line, list, sign, skip, width_of, write};
+use super::{Row, Styles, cells, frame, line, list, sign, skip, width_of, write_styled};
 use crate::layout::{Rect, Size};
 use crate::view::grid::Grid;
 
@@ -29,6 +30,7 @@ pub(crate) struct Note<'a> {
     pub(crate) text: &'a str,
     /// In code points.
     pub(crate) emphasis: Span,
+    pub(crate) styles: &'a [StyledSpan],
     /// The page to show, or `None` if the text cannot be scrolled.
     pub(crate) page: Option<usize>,
     pub(crate) row_count_max: u16,
@@ -108,10 +110,18 @@ impl Space {
     }
 
     /// Paints documentation beside the menu, or else above or below it.
-    pub(crate) fn documentation(&mut self, grid: &mut Grid, menu: Rect, origin: &str, text: &str) {
+    pub(crate) fn documentation(
+        &mut self,
+        grid: &mut Grid,
+        menu: Rect,
+        origin: &str,
+        text: &str,
+        styles: &[StyledSpan],
+    ) {
         let note = Note {
             origin,
             text,
+            styles,
             row_count_max: DOCUMENTATION_ROW_COUNT_MAX,
             ..Note::default()
         };
@@ -147,6 +157,8 @@ impl Space {
 
 #[derive(Debug, Default)]
 struct Line {
+    /// The position of its first character in the note.
+    start: u64,
     text: String,
     width: u16,
     cluster_count: u32,
@@ -162,7 +174,8 @@ fn wrap(note: &Note<'_>, width: u16) -> Vec<Line> {
             lines.push(std::mem::take(&mut line));
         }
         for cluster in word.graphemes(true) {
-            let is_emphasized = (note.emphasis.q0..note.emphasis.q1).contains(&position);
+            let start = position;
+            let is_emphasized = (note.emphasis.q0..note.emphasis.q1).contains(&start);
             position += cluster.chars().count() as u64;
             let needed = width_of(cluster).min(width);
             let is_full = line.width + needed > width;
@@ -171,6 +184,9 @@ fn wrap(note: &Note<'_>, width: u16) -> Vec<Line> {
             }
             if cluster.ends_with('\n') || is_full && cluster == " " {
                 continue;
+            }
+            if line.cluster_count == 0 {
+                line.start = start;
             }
             line.emphasis
                 .extend(is_emphasized.then_some(line.cluster_count));
@@ -211,7 +227,9 @@ fn paint_note(grid: &mut Grid, area: Rect, note: &Note<'_>, lines: &[Line]) -> u
     sign(grid, area, note.origin);
     let role = grid.looks.role("ui.popup");
     for (y, shown) in (0..inner.height).zip(&lines[page * height..]) {
-        write(grid, line(inner, y), &shown.text, role, &shown.emphasis);
+        let (spans, position) = (note.styles, shown.start);
+        let (area, styles) = (line(inner, y), Styles { spans, position });
+        write_styled(grid, area, &shown.text, role, &shown.emphasis, styles);
     }
     count
 }

@@ -1,8 +1,14 @@
 //! Layout and painting of prompts and pickers.
 
+use std::collections::BTreeMap;
+
+use apex_core::protocol::v2::extension::highlight::StyledSpan;
 use apex_core::protocol::v2::extension::overlay::Location;
 
-use super::{Row, frame, inside, line, list, row_role, sign, skip, tail, width_of, write};
+use super::{
+    Row, Styles, frame, inside, line, list, row_role, sign, skip, tail, width_of, write,
+    write_styled,
+};
 use crate::layout::{Rect, Size};
 use crate::view::Entry;
 use crate::view::grid::Grid;
@@ -121,7 +127,14 @@ pub(crate) struct Excerpt {
     pub(crate) lines: Result<Vec<String>, String>,
 }
 
-pub(crate) fn preview(grid: &mut Grid, area: Rect, path: &str, excerpt: Option<&Excerpt>) {
+/// Paints an excerpt with the styles of its lines, by their numbers.
+pub(crate) fn preview(
+    grid: &mut Grid,
+    area: Rect,
+    path: &str,
+    excerpt: Option<&Excerpt>,
+    styles: &BTreeMap<u64, Vec<StyledSpan>>,
+) {
     let area = frame(grid, area, tail(path, inside(area).width), "");
     let Some(excerpt) = excerpt else { return };
     let [plain, selected] = [false, true].map(|is_selected| row_role(grid, is_selected));
@@ -143,12 +156,11 @@ pub(crate) fn preview(grid: &mut Grid, area: Rect, path: &str, excerpt: Option<&
         let dim = grid.looks.over(role, "ui.popup.dim");
         grid.fill(line(area, y), role);
         let rest = write(grid, line(area, y), &format!("{number:digits$} "), dim, &[]);
-        write(
-            grid,
-            rest,
-            text.trim_start_matches('\u{feff}').trim_end_matches('\r'),
-            role,
-            &[],
-        );
+        let shown = text.trim_start_matches('\u{feff}');
+        let styles = Styles {
+            spans: styles.get(&number).map_or(&[], Vec::as_slice),
+            position: 0,
+        };
+        write_styled(grid, rest, shown.trim_end_matches('\r'), role, &[], styles);
     }
 }
