@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 use std::time::Duration;
 
-use apex_sdk::{CompletionRequest, Error, Result, overlays};
+use apex_sdk::{CompletionRequest, Error, Result, Splice, highlighting, overlays};
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use lsp_types::request::{Completion, Request as _, ResolveCompletionItem};
@@ -17,6 +17,7 @@ use serde_json::json;
 use self::items::{Candidates, Cursor};
 use super::context::{Context, Need, is_trigger, position_params};
 use crate::document::Document;
+use crate::markup::Prose;
 use crate::protocol::message::Json;
 use crate::server::Server;
 use crate::tasks::{self, Slot};
@@ -96,7 +97,7 @@ impl Menu {
             .unwrap_or_default();
         if options["resolveProvider"] != true {
             let known = items::documentation(&item, &detail);
-            return overlays::resolve_completion(self.request, index, &known, base.version(), &[]);
+            return self.send(index, &known, base.version(), &[]);
         }
         let reply = server
             .request(ResolveCompletionItem::METHOD, server.parse(original)?)
@@ -119,7 +120,12 @@ impl Menu {
             return Err(server.error("dropped a completion's extra edits, as the text changed"));
         }
         let documentation = items::documentation(&resolved, &detail);
-        overlays::resolve_completion(self.request, index, &documentation, base.version(), &extra)
+        self.send(index, &documentation, base.version(), &extra)
+    }
+
+    fn send(&self, index: u32, documentation: &Prose, base: u64, extra: &[Splice]) -> Result {
+        overlays::resolve_completion(self.request, index, &documentation.text, base, extra)?;
+        highlighting::mark_documentation(self.request, index, &documentation.blocks())
     }
 }
 

@@ -4,12 +4,14 @@ use std::rc::Rc;
 use std::time::{Duration, Instant};
 
 use apex_sdk::overlays::{self, Popup};
-use apex_sdk::{Call, Error, ErrorKind, Level, Mirror, Result, Span, WindowId, desk, session};
+use apex_sdk::{
+    Call, Error, ErrorKind, Level, Mirror, Result, Span, WindowId, desk, highlighting, session,
+};
 use serde_json::{Value, json};
 
 use crate::document::Document;
 use crate::edit::Snapshot;
-use crate::markup::{clip, one_line};
+use crate::markup::{Prose, clip, one_line};
 use crate::protocol::message::Json;
 use crate::server::Server;
 use crate::workspace::Served;
@@ -134,6 +136,11 @@ impl Context {
 
     /// Shows text beside the cursor, or prints it for a script.
     pub fn show(&self, text: &str) -> Result {
+        self.show_prose(&text.to_owned().into())
+    }
+
+    pub fn show_prose(&self, prose: &Prose) -> Result {
+        let text = &prose.text;
         if !self.call.is_interactive() {
             let is_escape = |c: char| c.is_control() && !matches!(c, '\n' | '\t');
             return self
@@ -148,7 +155,7 @@ impl Context {
             emphasis: (0..0).into(),
             sticky: false,
         };
-        overlays::show_popup(&popup).map(drop)
+        highlighting::mark_popup(overlays::show_popup(&popup)?, &prose.blocks())
     }
 
     /// Reports an empty result. A script gets an error; the user is spared the `+Errors` window.

@@ -5,7 +5,7 @@ use lsp_types::Hover;
 use lsp_types::request::{HoverRequest, Request as _};
 
 use super::context::{Context, Need, position_params};
-use crate::markup;
+use crate::markup::{self, Prose};
 
 pub async fn run(context: &Context) -> Result {
     let server = context.server(HoverRequest::METHOD).await?;
@@ -27,11 +27,15 @@ pub async fn run(context: &Context) -> Result {
             .of(&context.document.file.path)
             .flat_map(|report| &report.items);
         let here = items.filter(|item| (item.range.start..=item.range.end).contains(&at));
-        parts.extend(here.take(5).map(super::diagnostics::describe));
+        parts.extend(
+            here.take(5)
+                .map(super::diagnostics::describe)
+                .map(Prose::from),
+        );
     }
     parts.extend(hover.map(|hover| markup::hover(hover.contents)));
-    match markup::paragraphs(parts).as_str() {
-        "" => context.nothing("no information here"),
-        text => context.show(text),
+    match markup::paragraphs(parts) {
+        prose if prose.text.is_empty() => context.nothing("no information here"),
+        prose => context.show_prose(&prose),
     }
 }

@@ -4,12 +4,12 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use apex_sdk::overlays::{self, Popup};
-use apex_sdk::{CompletionRequest, Mirror, Result, Span, WindowId, session};
+use apex_sdk::{CompletionRequest, Mirror, Result, Span, WindowId, highlighting, session};
 use lsp_types::request::{Request as _, SignatureHelpRequest};
 use lsp_types::{ParameterLabel, SignatureHelp};
 
 use super::context::{Context, Need, is_trigger, position_params};
-use crate::markup::clip;
+use crate::markup::{Prose, clip};
 use crate::tasks::Slot;
 use crate::text::{self, Encoding};
 use crate::workspace::Served;
@@ -103,16 +103,19 @@ impl Signatures {
             .take_while(is_inside)
             .count();
         let after = text.chars_at(cursor).take_while(is_inside).count();
+        let label = Prose::code(String::new(), signature.label);
+        let code = label.blocks();
         let popup = Popup {
             window,
             version: base.version(),
             at: (cursor - before..cursor + after).into(),
-            text: signature.label,
+            text: label.text,
             emphasis: signature.active_parameter,
             sticky: true,
         };
-        self.popup.set(Some(overlays::show_popup(&popup)?));
-        Ok(())
+        let id = overlays::show_popup(&popup)?;
+        self.popup.set(Some(id));
+        highlighting::mark_popup(id, &code)
     }
 }
 

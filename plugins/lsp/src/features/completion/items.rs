@@ -8,7 +8,7 @@ use lsp_types::{CompletionItem, CompletionTextEdit, InsertTextFormat};
 use serde::Deserialize;
 use serde_json::value::RawValue;
 
-use crate::markup::{self, clip, one_line};
+use crate::markup::{self, Prose, one_line};
 use crate::protocol::message::{Json, List};
 use crate::server::Server;
 use crate::text::{self, Encoding};
@@ -202,17 +202,13 @@ pub fn detail(item: &CompletionItem) -> String {
     )
 }
 
-pub fn documentation(item: &CompletionItem, shown_detail: &str) -> String {
+pub fn documentation(item: &CompletionItem, shown_detail: &str) -> Prose {
     let detail = item
         .detail
         .clone()
         .filter(|detail| one_line(detail) != shown_detail);
     let documentation = markup::documentation(item.documentation.clone());
-    clip(
-        &markup::paragraphs(detail.into_iter().chain([documentation])),
-        16 << 10,
-    )
-    .into()
+    markup::paragraphs(detail.map(Prose::from).into_iter().chain([documentation]))
 }
 
 #[cfg(test)]
