@@ -122,6 +122,11 @@ impl Document {
         true
     }
 
+    /// Returns whether [`Self::step`] has nothing to do.
+    pub fn is_up_to_date(&self) -> bool {
+        matches!(self.state, State::Approximate | State::Exact)
+    }
+
     /// Returns the tree if it matches the text.
     pub fn parsed(&self) -> Option<Parsed<'_>> {
         let tree = self.tree.as_ref().filter(|_| self.state != State::Edited)?;

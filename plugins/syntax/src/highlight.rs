@@ -3,15 +3,18 @@
 use std::cmp::Reverse;
 use std::ops::Range;
 
+use apex_sdk::Mirror;
 use tree_sitter::{Node, Query, QueryMatch};
 
-use crate::document::{Parsed, parse_step};
+use crate::document::{Document, Parsed, parse_step};
 use crate::languages::Language;
 
 /// Embedded code is parsed whenever it is painted, so its size and nesting are limited.
 const INJECTION_LEN_MAX: usize = 64 << 10;
-const INJECTION_DEPTH_MAX: usize = 3;
+pub const INJECTION_DEPTH_MAX: usize = 3;
 const INJECTION_STEP_COUNT_MAX: usize = 40;
+/// A text outside any buffer is parsed in one go, which delays the colours of the buffers.
+const TEXT_STEP_COUNT_MAX: usize = 200;
 /// Captures that remove the style of the text around them.
 const UNSTYLED: [&str; 2] = ["none", "embedded"];
 
@@ -49,6 +52,15 @@ pub fn runs(parsed: Parsed, chars: &Range<usize>) -> Vec<Run> {
     runs
 }
 
+/// Like [`runs`], for a text that is in no buffer.
+pub fn runs_of_text(language: &str, text: &str, chars: &Range<usize>) -> Option<Vec<Run>> {
+    let mut document = Document::new(Language::named(language)?, Mirror::new(text, 0));
+    if document.is_too_deep() || !(0..TEXT_STEP_COUNT_MAX).any(|_| document.step()) {
+        return None;
+    }
+    Some(runs(document.parsed()?, chars))
+}
+
 /// The style of each byte in a range.
 struct Canvas {
     bytes: Range<usize>,
@@ -78,14 +90,9 @@ impl Canvas {
             let [from, to] = [bytes.start, bytes.end].map(|at| at.clamp(start, end) - start);
             self.styles[from..to].fill((!UNSTYLED.contains(&style)).then_some(style));
         }
-        if depth < INJECTION_DEPTH_MAX
-            && let Some(query) = parsed.language.injections()
-        {
-            let mut trees = Vec::new();
-            parsed.matches(query, start..end, |found| {
-                trees.extend(parse_injection(parsed, query, found));
-            });
-            for (language, tree) in trees {
+        if depth < INJECTION_DEPTH_MAX {
+            let injections = Injection::all(parsed, start..end);
+            for (language, tree) in injections.iter().filter_map(|it| it.parse(parsed)) {
                 let inner = Parsed {
                     language,
                     text: parsed.text,
@@ -97,34 +104,59 @@ impl Canvas {
     }
 }
 
-fn parse_injection(
-    outer: Parsed,
-    query: &Query,
-    found: &QueryMatch,
-) -> Option<(&'static Language, tree_sitter::Tree)> {
-    let captured = |name| {
-        found
-            .nodes_for_capture_index(query.capture_index_for_name(name)?)
-            .next()
-    };
-    let language = match captured("injection.language") {
-        Some(node) => Language::named(&outer.text.get_byte_slice(node.byte_range())?.to_string())?,
-        None => {
-            let mut settings = query.property_settings(found.pattern_index).iter();
-            let setting = settings.find(|setting| &*setting.key == "injection.language")?;
-            Language::named(setting.value.as_deref()?)?
+/// Text in another language, such as a code block in Markdown.
+pub struct Injection {
+    /// The name that the text gives it. There may be no grammar for it.
+    pub language: String,
+    ranges: Vec<tree_sitter::Range>,
+}
+
+impl Injection {
+    /// Returns those that overlap a range of bytes.
+    pub fn all(outer: Parsed, bytes: Range<usize>) -> Vec<Self> {
+        let mut all = Vec::new();
+        if let Some(query) = outer.language.injections() {
+            outer.matches(query, bytes, |found| {
+                all.extend(Self::new(outer, query, found))
+            });
         }
-    };
-    let content = captured("injection.content")?;
-    let ranges = own_ranges(content);
-    if ranges.is_empty() || content.byte_range().len() > INJECTION_LEN_MAX {
-        return None;
+        all
     }
-    let mut parser = language.parser();
-    parser.set_included_ranges(&ranges).ok()?;
-    let tree =
-        (0..INJECTION_STEP_COUNT_MAX).find_map(|_| parse_step(&mut parser, outer.text, None))?;
-    Some((language, tree))
+
+    fn new(outer: Parsed, query: &Query, found: &QueryMatch) -> Option<Self> {
+        let captured = |name| {
+            found
+                .nodes_for_capture_index(query.capture_index_for_name(name)?)
+                .next()
+        };
+        let language = match captured("injection.language") {
+            Some(node) => outer.text.get_byte_slice(node.byte_range())?.to_string(),
+            None => {
+                let mut settings = query.property_settings(found.pattern_index).iter();
+                let setting = settings.find(|setting| &*setting.key == "injection.language")?;
+                setting.value.as_deref()?.to_owned()
+            }
+        };
+        let ranges = own_ranges(captured("injection.content")?);
+        Some(Self { language, ranges })
+    }
+
+    pub fn contains(&self, byte: usize) -> bool {
+        let mut ranges = self.ranges.iter();
+        ranges.any(|range| (range.start_byte..range.end_byte).contains(&byte))
+    }
+
+    pub fn parse(&self, outer: Parsed) -> Option<(&'static Language, tree_sitter::Tree)> {
+        let language = Language::named(&self.language)?;
+        if self.ranges.last()?.end_byte - self.ranges.first()?.start_byte > INJECTION_LEN_MAX {
+            return None;
+        }
+        let mut parser = language.parser();
+        parser.set_included_ranges(&self.ranges).ok()?;
+        let mut steps = 0..INJECTION_STEP_COUNT_MAX;
+        let tree = steps.find_map(|_| parse_step(&mut parser, outer.text, None))?;
+        Some((language, tree))
+    }
 }
 
 /// Returns a node's text without its named children, such as the `>` before each quoted line.

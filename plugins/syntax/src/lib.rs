@@ -1,4 +1,4 @@
-//! Syntax highlighting, selection and outlines from tree-sitter.
+//! Syntax highlighting, folds, selection and outlines from tree-sitter.
 //!
 //! Only `buffers`, `commands` and `tool` call apex. The other modules are tested natively.
 
@@ -11,6 +11,12 @@ mod document;
 mod highlight;
 
 mod structure;
+
+mod folds;
+
+mod outline;
+
+mod service;
 
 mod buffers;
 

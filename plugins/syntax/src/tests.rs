@@ -1,3 +1,6 @@
+mod folding;
+mod services;
+
 use std::ops::Range;
 
 use apex_sdk::types::Edited;
@@ -99,7 +102,7 @@ fn styles(document: &Document) -> Vec<&'static str> {
     styles_in(document, 0..document.mirror().text().len_chars())
 }
 
-fn replace(document: &mut Document, at: Range<usize>, text: &str) {
+fn replace(document: &mut Document, at: Range<usize>, text: &str) -> Edited {
     let before = document.mirror().version();
     let splices = vec![Splice {
         at: at.into(),
@@ -116,6 +119,7 @@ fn replace(document: &mut Document, at: Range<usize>, text: &str) {
     };
     document.edit(&edit).unwrap();
     while !document.step() {}
+    edit
 }
 
 #[test]

@@ -1,23 +1,27 @@
-//! Keeps the visible text coloured.
+//! Keeps the visible text coloured, and its buffers foldable.
 //!
 //! An edit repaints only the viewports. A pause or a scroll also paints a margin around them, so
-//! that text usually has its colours before it scrolls into view.
+//! that text usually has its colours before it scrolls into view. Foldable ranges cover the
+//! whole buffer, and are found only after a longer pause. Until then apex moves them through edits.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::time::Duration;
 
 use apex_sdk::{
-    BufferId, BufferInfo, Call, Error, Event, Layer, Mirror, Progress, Result, Tool, decorations,
-    overlays, session, timers, viewports,
+    BufferId, BufferInfo, Call, Error, ErrorKind, Event, Layer, Mirror, Progress, Result,
+    ServiceCall, Span, StyledSpan, Tool, decorations, highlighting, overlays, services, session,
+    timers, viewports,
 };
 
 use crate::buffers::{Buffers, language_of};
 use crate::commands::{self, Expansion};
 use crate::document::{Document, Parsed};
-use crate::highlight;
+use crate::outline::Outline;
+use crate::{folds, highlight, service};
 
 const LAYER: &str = "syntax";
+const FOLD_LAYER: &str = "folds";
 /// Code points painted on each side of a viewport after an edit, and otherwise.
 const EDIT_MARGIN: usize = 128;
 const SCROLL_MARGIN: usize = 6000;
@@ -26,9 +30,14 @@ const PREVIEW_COUNT_MAX: usize = 32_000;
 /// How long parsing continues before the tool looks for new events.
 const SLICE: Duration = Duration::from_millis(8);
 const COMMAND_WAIT: Duration = Duration::from_secs(5);
+const SERVICE_WAIT: Duration = Duration::from_secs(1);
 const CONTINUE_TIMER: u64 = 0;
 const PAUSE_TIMER: u64 = 1;
 const PAUSE_MS: u64 = 300;
+const FOLD_TIMER: u64 = 2;
+/// Finding folds visits the whole tree, so the pause grows by a millisecond for this much text.
+const FOLD_COUNT_PER_MS: u64 = 1000;
+const FOLD_PAUSE_MS: u64 = 400;
 
 type Ranges = Vec<Range<usize>>;
 
@@ -40,9 +49,18 @@ struct Painted {
 }
 
 #[derive(Default)]
+struct Folds {
+    outline: Outline,
+    /// The version of the last update, or `None` if the ranges are due.
+    version: Option<u64>,
+    is_edited: bool,
+}
+
+#[derive(Default)]
 pub struct Syntax {
     buffers: Buffers,
     painted: BTreeMap<BufferId, Painted>,
+    folds: BTreeMap<BufferId, Folds>,
     expansion: Expansion,
 }
 
@@ -57,6 +75,8 @@ impl Tool for Syntax {
     ];
 
     fn start(&mut self) -> Result {
+        services::provide("node")?;
+        highlighting::provide_highlighting()?;
         overlays::declare_commands(&["Structure".into()])
     }
 
@@ -78,10 +98,39 @@ impl Tool for Syntax {
         Ok(Progress::Done)
     }
 
+    fn answer(&mut self, call: ServiceCall) -> Result<String> {
+        let missing = || Error::new(ErrorKind::OutOfRange, "the call must name a buffer");
+        let buffer = session::buffer(call.buffer.ok_or_else(missing)?)?;
+        // No `flush` follows to do this.
+        let is_needed = |id: &BufferId| *id == buffer.id || self.painted.contains_key(id);
+        for surplus in self.buffers.surplus(is_needed) {
+            self.buffers.remove(surplus);
+        }
+        let (document, _) = self.buffers.parse(&buffer, SERVICE_WAIT)?;
+        let unfinished = || Error::new(ErrorKind::Retry, "the file is still being parsed");
+        let parsed = document.parsed().ok_or_else(unfinished)?;
+        service::node(parsed, buffer.version, &call.request)
+    }
+
+    fn highlight(&mut self, language: &str, text: &str, within: Span) -> Vec<StyledSpan> {
+        let runs = highlight::runs_of_text(language, text, &within.range());
+        let styled = |run: highlight::Run| StyledSpan {
+            at: run.at.into(),
+            style: run.style.into(),
+        };
+        runs.into_iter().flatten().map(styled).collect()
+    }
+
     fn event(&mut self, event: Event) -> Result {
         self.expansion.selector.handle(&event);
         match event {
-            Event::Edited(edit) => self.buffers.edit(&edit),
+            Event::Edited(edit) => {
+                self.buffers.edit(&edit);
+                if let Some(folds) = self.folds.get_mut(&edit.buffer) {
+                    folds.outline.edit(&edit);
+                    folds.is_edited = true;
+                }
+            }
             Event::Reset(buffer) => self.reload(buffer),
             Event::Closed(buffer) => self.forget(buffer),
             Event::Named(named) => self.check_language(named.buffer),
@@ -95,6 +144,11 @@ impl Tool for Syntax {
                     {
                         painted.ranges.clear();
                     }
+                }
+            }
+            Event::Timer(FOLD_TIMER) => {
+                for folds in self.folds.values_mut().filter(|folds| folds.is_edited) {
+                    folds.version = None;
                 }
             }
             _ => {}
@@ -116,6 +170,7 @@ impl Tool for Syntax {
         let mut result = Ok(());
         for (buffer, views) in visible {
             result = result.and(self.update(buffer, &views));
+            result = result.and(self.update_folds(buffer));
         }
         result
     }
@@ -126,6 +181,7 @@ impl Syntax {
         let buffer = session::buffer(id)?;
         let Ok((document, is_done)) = self.buffers.parse(&buffer, SLICE) else {
             self.clear(id);
+            self.clear_folds(id);
             return Ok(());
         };
         let old = self.painted.get(&id);
@@ -162,6 +218,34 @@ impl Syntax {
         Ok(())
     }
 
+    fn update_folds(&mut self, id: BufferId) -> Result {
+        let Some(document) = self.buffers.get(id).filter(|it| it.is_up_to_date()) else {
+            return Ok(());
+        };
+        let (version, folds) = (
+            document.mirror().version(),
+            self.folds.entry(id).or_default(),
+        );
+        let len = document.mirror().text().len_chars();
+        match (folds.version.replace(version), document.parsed()) {
+            (Some(old), _) if old != version => {
+                timers::set(FOLD_PAUSE_MS + len as u64 / FOLD_COUNT_PER_MS, FOLD_TIMER)
+            }
+            (None, Some(parsed)) => {
+                folds.is_edited = false;
+                let changed = folds.outline.replace(folds::ranges(parsed), len);
+                let mut layer = Layer::default();
+                let ranges = folds.outline.ranges().iter();
+                for range in ranges.filter(|range| changed.contains(&range.start)) {
+                    layer.foldable(range.clone().into());
+                }
+                let shown = layer.show_within(id, version, FOLD_LAYER, changed.into());
+                shown.inspect_err(|_| folds.outline = Outline::default())
+            }
+            _ => Ok(()),
+        }
+    }
+
     /// Starts over if a buffer's language has changed, or if it had no tree.
     fn check_language(&mut self, buffer: BufferId) {
         let is_same = self.buffers.get(buffer).is_some_and(|document| {
@@ -176,6 +260,9 @@ impl Syntax {
     /// Discards the tree. The old colours stay until there are new ones.
     fn reload(&mut self, buffer: BufferId) {
         self.buffers.remove(buffer);
+        if let Some(folds) = self.folds.get_mut(&buffer) {
+            *folds = Folds::default();
+        }
         if let Some(painted) = self.painted.get_mut(&buffer) {
             painted.ranges.clear();
         }
@@ -184,6 +271,13 @@ impl Syntax {
     fn forget(&mut self, buffer: BufferId) {
         self.buffers.remove(buffer);
         self.clear(buffer);
+        self.clear_folds(buffer);
+    }
+
+    fn clear_folds(&mut self, buffer: BufferId) {
+        if self.folds.remove(&buffer).is_some() {
+            decorations::clear(buffer, FOLD_LAYER).ok();
+        }
     }
 
     fn clear(&mut self, buffer: BufferId) {
