@@ -19,6 +19,7 @@ mod fmt;
 mod git;
 mod grants;
 mod hostile;
+mod hostile_services;
 mod json;
 mod keymaps;
 mod load;

@@ -1,5 +1,6 @@
 //! The `syntax` tool.
 
+use apex_core::model::records;
 use apex_core::text::Span;
 use apex_tests::harness::home::{Patience, text};
 use apex_tests::harness::{Editor, Home, Peer};
@@ -25,6 +26,32 @@ fn wait_colours(editor: &Editor, words: [&str; 2], are_equal: bool) {
         let [first, second] = words.map(|word| screen.colour_of(word));
         ((first? == second?) == are_equal).then_some(())
     });
+}
+
+/// Waits until the UI knows that the tool colours previews and popups.
+pub(super) fn wait_highlighter(editor: &mut Editor) {
+    let record = records::HIGHLIGHTER.at("syntax");
+    Peer::follow(&editor.home).wait(|peer| record.get(peer.state().meta()).map(drop));
+    editor.sync();
+}
+
+#[test]
+fn a_preview_has_colours_after_every_disruption() {
+    // The preview starts inside the string. The window does not show its end.
+    let source = format!("'''{}quoted\n'''\ndef area():\n  plain\n", "\n".repeat(99));
+    let check = |editor: &mut Editor, _| {
+        // After a crash, the session still has the commands of the previous instance.
+        editor.home.wait_tool("syntax", |it| state(it) == "running");
+        editor.ui.keys("\x1bu");
+        wait_colours(editor, ["quoted", "plain"], false);
+        wait_colours(editor, ["quoted", "'''"], true);
+        editor.ui.keys("\x1b");
+        editor.ui.wait_gone("quoted");
+    };
+    let mut editor = open("a.py", &source);
+    editor.through_disruptions(check);
+    editor.take_over_slowly();
+    check(&mut editor, 0);
 }
 
 #[test]

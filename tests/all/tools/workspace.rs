@@ -17,6 +17,12 @@ pub(super) struct Workspace {
 
 impl Workspace {
     pub(super) fn new(tool: &str, has_ui: bool) -> Self {
+        let command = if tool == "find" { "Apply" } else { "Call" };
+        Self::with_tool(has_ui, command, |home| home.add_tool(tool))
+    }
+
+    /// Waits for a command of the tool that `add` installs.
+    pub(super) fn with_tool(has_ui: bool, command: &str, add: impl FnOnce(&Home)) -> Self {
         let mut workspace = Self {
             ui: None,
             home: Home::new(),
@@ -26,8 +32,7 @@ impl Workspace {
         let path = workspace.write("a.txt", "one\n");
         workspace.open("a.txt");
         workspace.ui = has_ui.then(|| screen(&workspace.home, &path));
-        workspace.home.add_tool(tool);
-        let command = if tool == "find" { "Apply" } else { "Call" };
+        add(&workspace.home);
         workspace
             .peer()
             .wait(|peer| peer.state().meta().tool_of(command).map(drop));

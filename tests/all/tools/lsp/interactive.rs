@@ -45,6 +45,25 @@ fn diagnostics_and_hover_survive_disruptions() {
 }
 
 #[test]
+fn syntax_colours_the_code_in_a_hover() {
+    let mut editor = open();
+    editor.home.add_tool("syntax");
+    super::super::syntax::wait_highlighter(&mut editor);
+    let contents = "Return\n```py\nlambda: 'quoted'\n```\nwhile prose";
+    on(
+        &editor.home,
+        HOVER,
+        &json!({"result": {"contents": contents}}),
+    );
+    editor.ui.keys("\x0b");
+    editor.ui.wait("colours in the code alone", |screen| {
+        let [before, keyword, string, after] =
+            ["Return", "lambda", "quoted", "while"].map(|word| screen.colour_of(word));
+        (before? == after? && keyword? != after? && keyword? != string?).then_some(())
+    });
+}
+
+#[test]
 fn an_agent_reads_the_diagnostics() {
     let editor = open();
     let mut command = editor.home.command(&["mcp"]);

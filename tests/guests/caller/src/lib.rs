@@ -3,13 +3,14 @@
 
 mod keys;
 mod panel;
+mod services;
 
 use std::collections::BTreeMap;
 
 use apex_sdk::proposals::{self, Annotation, Change, Layer};
 use apex_sdk::{
-    BufferId, Call, Event, Progress, RequestEvent, Result, Span, Tool, config, editor, files,
-    programs, project, repository, session,
+    BufferId, Call, Event, Progress, RequestEvent, Result, Span, StyledSpan, Tool, config, editor,
+    files, programs, project, repository, session,
 };
 
 #[derive(Default)]
@@ -57,6 +58,7 @@ impl Caller {
         match *words {
             ["why", ref rest @ ..] => return self.call(call, rest),
             ["keys", ref rest @ ..] => return keys::call(call, rest).map(Reply::Text),
+            ["services", ref rest @ ..] => return services::call(call, rest),
             ["buffer", id] => drop(session::buffer(id.parse().unwrap())?),
             ["unload", buffer] => files::unload(buffer.parse().unwrap()),
             ["panel", ref rest @ ..] => return panel::call(call, rest).map(Reply::Text),
@@ -181,6 +183,14 @@ impl Tool for Caller {
                 );
                 finish(self.requests.remove(&id), Ok("ok".into()))?;
             }
+            Event::Http(id, outcome) => {
+                self.events += &format!("received {id}\n");
+                let text = outcome.map(|it| {
+                    let body = String::from_utf8_lossy(&it.body);
+                    format!("{} {:?} {body}", it.status, it.headers)
+                });
+                finish(self.requests.remove(&id), text)?;
+            }
             Event::Decided(id, outcome) => {
                 finish(self.proposals.remove(&id), outcome.map(|_| "ok".into()))?
             }
@@ -195,6 +205,12 @@ impl Tool for Caller {
             _ => {}
         }
         Ok(())
+    }
+
+    fn highlight(&mut self, _language: &str, text: &str, at: Span) -> Vec<StyledSpan> {
+        self.events += &format!("highlight {text}");
+        let style = "keyword".into();
+        vec![StyledSpan { at, style }]
     }
 
     fn before_put(&mut self, _put: u64, buffer: BufferId) -> Result<Progress> {
