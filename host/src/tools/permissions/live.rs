@@ -146,7 +146,10 @@ impl Permissions {
         let mut granted: Vec<_> = granted.filter(|it| it.cap == cap).cloned().collect();
         // A tool can call itself, and then has the same lock twice.
         drop(answers);
-        granted.retain(|it| self.caller.as_ref().is_none_or(|caller| caller.has(it)));
+        if let Some(caller) = &self.caller {
+            // The user opens a project's files to each tool separately.
+            granted.retain(|it| it.scope != TRUSTED_PROJECT && caller.has(it));
+        }
         granted
     }
 
@@ -329,6 +332,9 @@ mod tests {
         assert!(both.check(Cap::Notify, "").is_err() && both.granted(Cap::ReadDir).is_empty());
         let own = provider.on_behalf_of(&provider).unwrap();
         assert_eq!(own.granted(Cap::ReadDir).len(), 1);
+        let writer = granted("{ cap = 'dir.write', scope = 'trusted-project' }");
+        let answering = writer.on_behalf_of(&writer).unwrap();
+        assert!(answering.granted(Cap::WriteDir).is_empty());
         caller.revoke();
         assert!(both.is_revoked() && !provider.is_revoked());
     }

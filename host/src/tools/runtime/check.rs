@@ -13,7 +13,7 @@ use crate::tools::permissions::capability::Cap;
 use crate::tools::permissions::prompt;
 
 /// Which rights each function of the interface needs: one of them is enough.
-const NEEDS: [(&str, &str, &[Cap]); 25] = [
+const NEEDS: [(&str, &str, &[Cap]); 26] = [
     ("session", "buffers", &[Cap::Follow]),
     ("session", "buffer", &[Cap::Follow]),
     ("session", "read", &[Cap::Follow]),
@@ -47,7 +47,7 @@ const NEEDS: [(&str, &str, &[Cap]); 25] = [
 ];
 
 /// The capabilities that have no use besides their functions in [`NEEDS`].
-const FULLY_LISTED: [Cap; 3] = [Cap::Notify, Cap::Run, Cap::Type];
+const FULLY_LISTED: [Cap; 4] = [Cap::Notify, Cap::Run, Cap::Type, Cap::Call];
 
 /// Returns what a component is, and what in its manifest does not fit it, one line each.
 ///
