@@ -92,6 +92,6 @@ export const highlighter = {
       const ranges = highlightHandler?.(language, new Snapshot(text, 0, 0)) ?? [];
       spans = ranges.map((range) => ({ at: spanOf(range), style: range.style }));
     });
-    return spans;
+    return spans.sort((a, b) => Number(a.at.q0 - b.at.q0));
   },
 };

@@ -1068,9 +1068,12 @@ declare module "apex:tool/overlays@1.2.0" {
  * Binds keys in a window or a mode. Since 1.2.
  *
  * The UI evaluates keymaps, so the tool sees only the commands that they run. Keys typed after
- * such a command wait until it has finished. A keymap cannot take the keys that quit or answer a
- * prompt. It never applies in terminals, hidden input, private buffers, or buffers that the tool
- * may not read. A tool's keymaps end with its instance.
+ * such a command wait until it has finished, for up to 5 s. A keymap never applies in tags,
+ * prompts, terminals, hidden input, private buffers, or buffers that the tool may not read. A
+ * tool's keymaps end with its instance.
+ *
+ * Esc, Ctrl-Q, F1, F8, F9, Alt-P, Alt-X, Alt-Shift-Y and Alt-Shift-N cannot be bound. A binding is
+ * ignored if the user has given its keys one of their actions or, except in `output`, any other.
  */
 declare module "apex:tool/keymaps@1.2.0" {
   export type CallId = import("apex:tool/types@1.2.0").CallId;
@@ -1078,17 +1081,29 @@ declare module "apex:tool/keymaps@1.2.0" {
   export type WindowId = import("apex:tool/types@1.2.0").WindowId;
   /** Where a keymap applies. */
   export type Scope =
-    /** The body of a window. Requires `keys.bind` for its buffer. */
+    /**
+     * The body of a window. Requires `keys.bind` and `shard.follow` for its buffer. A sequence
+     * cannot start with a key that types.
+     */
     | { tag: "window"; val: WindowId }
-    /** One of this tool's panels or output windows, by name. It need not be open yet. */
+    /**
+     * One of this tool's panels or output windows, by name. It need not be open yet. Requires
+     * `shard.propose` and `shard.follow` for the name.
+     */
     | { tag: "output"; val: string }
-    /** A mode of this tool, in the buffers that its `keys.bind` permission covers. */
+    /**
+     * A mode of this tool, in the buffers that its `keys.bind` permission covers. Its name has up
+     * to 32 letters, digits or `-`. Characters that it does not bind do not type. Esc leaves it.
+     */
     | { tag: "mode"; val: string };
   /** A key and its effect. */
   export interface Binding {
-    /** A key or a sequence of keys, written as in `keys.toml`: "Enter", "Ctrl-K d". */
+    /**
+     * A key or a sequence of keys, written as in `keys.toml`: "Enter", "Ctrl-K d". Letter case
+     * does not matter: a capital is "Shift-D". At most 4 keys.
+     */
     keys: string;
-    /** One of this tool's commands, with any arguments. May be empty. */
+    /** One of this tool's commands, with any arguments, in at most 200 bytes. May be empty. */
     command: string;
     /**
      * An action that `selections.run-action` allows, which runs without a round trip. May be
@@ -1098,11 +1113,18 @@ declare module "apex:tool/keymaps@1.2.0" {
     /** The mode to enter afterwards. An empty name leaves the current mode. */
     mode: string | null;
   }
-  /** Replaces the keymap of a scope. An empty list removes it. */
+  /**
+   * Replaces the keymap of a scope. An empty list removes it. A tool can have 128 keymaps, with
+   * 256 bindings each and 4096 in all.
+   *
+   * Fails with not granted (1) for a key, command or action that the tool may not bind, and with
+   * out of range (4) for an unknown key, or keys that are the start of other keys in the list.
+   */
   export function bind(scope: Scope, bindings: Array<Binding>): void;
   /**
    * Enters one of this tool's modes in the UI that ran the unfinished command `call`. An empty
-   * name leaves the mode.
+   * name leaves the mode. Fails with not found (3) if the mode has no keymap, or no UI ran the
+   * command.
    */
   export function enterMode(call: CallId, mode: string): void;
 }
@@ -1113,6 +1135,17 @@ declare module "apex:tool/keymaps@1.2.0" {
  * A panel is an output window, so it requires `shard.propose` and `shard.follow` for its name. The
  * UI moves the current row by itself. Everything else that the user does runs one of the tool's
  * commands, which can then ask for the row. Bind further keys with `keymaps`.
+ *
+ * A panel stays open when its tool stops. A new instance should `update` each panel for which
+ * `window-of` returns a window; until then, the rows have no styles and no ids.
+ *
+ * `show`, `update` and `close` count as proposals, but have no outcomes. Exceeding a limit fails
+ * with limit (6) and changes nothing:
+ *
+ * - One tool: 8 panels.
+ * - One panel: 50,000 rows, 256 levels, 2 MiB of text, 4 MiB of ids and 128 styles. Only the first
+ *   20,000 segments that have a style are shown in it.
+ * - A name or a command line: one line of 4,096 bytes.
  */
 declare module "apex:tool/panels@1.2.0" {
   export type CallId = import("apex:tool/types@1.2.0").CallId;
@@ -1120,15 +1153,24 @@ declare module "apex:tool/panels@1.2.0" {
   export type WindowId = import("apex:tool/types@1.2.0").WindowId;
   /** The options of a panel. */
   export interface Panel {
-    /** The window's name, such as "+tree". It identifies the panel. */
+    /**
+     * The window's name, such as "+tree" or "/src/+tree". It identifies the panel. Its last part
+     * must start with `+`.
+     */
     name: string;
     /** 0 left, 1 right, 2 bottom. */
     side: number;
     /** The initial width in cells at a side, or height in rows at the bottom. 0 lets apex choose. */
     size: number;
-    /** The command line that Enter or a click on a row runs. May be empty. */
+    /**
+     * The command line that Enter or a click on a row runs. May be empty. Like the other command
+     * lines here, it runs only if its first word is one of this tool's commands.
+     */
     activate: string;
-    /** The command line that expands or collapses a branch. If empty, `activate` is used. */
+    /**
+     * The command line that expands or collapses a branch, which Right, Left, Space or a click on
+     * its expander runs. If empty, `activate` is used.
+     */
     toggle: string;
   }
   /** A part of a row's text. */
@@ -1154,7 +1196,9 @@ declare module "apex:tool/panels@1.2.0" {
   }
   /**
    * Opens a panel unless it is open, and replaces its rows. `current` makes the row with that id
-   * the current one. With `focus`, an unfinished command, the panel takes the keyboard.
+   * the current one, if there is such a row. With `focus`, an unfinished command, the panel takes
+   * the keyboard. Fails with out of range (4) if two rows have the same id, and with refused (10)
+   * if a file or another tool's panel has the name.
    */
   export function show(options: Panel, rows: Array<Row>, current: string | null, focus: CallId | null): void;
   /** Replaces the rows of an open panel. Fails with not found (3) if the user has closed it. */
@@ -1169,8 +1213,10 @@ declare module "apex:tool/panels@1.2.0" {
    */
   export function rowOf(call: CallId): string | null;
   /**
-   * Has a click in the gutter run a command line, in every buffer that the tool may follow. The
-   * command's `at` is the clicked line, and the selection does not move. An empty line stops that.
+   * Has a click in the gutter run a command line, in every file that the tool may follow. The
+   * command's `at` is the clicked line without its line break, at the command's `version`, and the
+   * selection does not move. An empty command line stops that. If several tools want the clicks of
+   * a file, the one whose name sorts first gets them.
    */
   export function onGutterClick(command: string): void;
 }
@@ -1180,6 +1226,13 @@ declare module "apex:tool/panels@1.2.0" {
  *
  * No other tool can read them, so no permission is required. Each function takes the absolute path
  * of a project's root, or none for the values that the tool shares between all projects.
+ *
+ * A call's changes are written to the disk together when it returns, before its other effects, and
+ * not at all if it traps. The tool's instances in all sessions share the values, and the last one
+ * to change a key wins. In a replay they stay in memory.
+ *
+ * A key has up to 1 KiB and a value up to 1 MiB. The quota is 8 MiB for all projects together,
+ * counting each value with its key, its project's path and 64 bytes.
  */
 declare module "apex:tool/storage@1.2.0" {
   export type Error = import("apex:tool/types@1.2.0").Error;
@@ -1197,8 +1250,9 @@ declare module "apex:tool/repository@1.2.0" {
   export type Error = import("apex:tool/types@1.2.0").Error;
   /**
    * Requests one event for the next change to what git knows about a buffer's file: the index,
-   * the attributes or the configuration, or which repository the file is in. Linked work trees
-   * and submodules are covered. Changes to the file itself are not.
+   * the current commit or branch, the attributes or the configuration, or which repository the file
+   * is in. Linked work trees and submodules are covered. Changes to the file itself are not. A
+   * panel or output window with a name such as "/src/app/+Status" counts as a file there.
    *
    * `follower.apply` then receives an `other` event of kind "repository" on the buffer's shard,
    * with the body `{}`, and the watch ends. Call `watch` before each run of git, so that no change
@@ -1315,8 +1369,12 @@ declare module "apex:tool/terminal@1.2.0" {
  * Reads and sets all selections of a window, and runs editing actions. Since 1.2.
  *
  * Only a UI knows the selections other than the primary one, so each function takes an unfinished
- * command of this tool, and applies to the body of the window where it was run. Changes take effect
- * in order, after the tool's earlier proposals and before the user's next key.
+ * command of this tool, and applies to the body of the window where it was run. Changes take
+ * effect in order, after the proposals made by the end of the current call into the tool, and
+ * before the user's next key. They are dropped if that key no longer waits for the command. They
+ * fail with not found (3) if no UI ran it.
+ *
+ * The limits are 4096 selections, and 1024 changes in one command.
  */
 declare module "apex:tool/selections@1.2.0" {
   export type BufferId = import("apex:tool/types@1.2.0").BufferId;
@@ -1341,17 +1399,22 @@ declare module "apex:tool/selections@1.2.0" {
     /** The index of the primary selection. */
     primary: number;
   }
-  /** Returns the selections as they were when the command was run. Requires `shard.follow`. */
+  /**
+   * Returns the selections as they were when the command was run, or only the primary one if a
+   * script ran it. Requires `shard.follow`.
+   */
   export function current(call: CallId): SelectionList;
   /**
    * Replaces the selections. They are sorted, merged where they overlap, and moved through any
-   * edits after `base`. Requires `shard.propose`.
+   * edits after `base`, which cannot be later than the version that the tool sees. Requires
+   * `shard.propose`.
    */
   export function select(call: CallId, base: Version, ranges: Array<Range>, primary: number): void;
   /**
    * Runs an action at every selection, by its name in `keys.toml`. Requires `shard.propose`. Only
    * actions that move, select or edit text are allowed. Those that execute, open, save or use the
-   * clipboard fail with not granted (1).
+   * clipboard fail with not granted (1). A command's actions and the proposal before them are one
+   * Undo step.
    */
   export function runAction(call: CallId, action: string): void;
 }
@@ -1366,12 +1429,24 @@ declare module "apex:tool/services@1.2.0" {
   export type BufferId = import("apex:tool/types@1.2.0").BufferId;
   export type Error = import("apex:tool/types@1.2.0").Error;
   export type RequestId = import("apex:tool/files@1.2.0").RequestId;
-  /** Offers a service until the instance ends. Calls arrive in `service-provider.answer`. */
+  /**
+   * Offers a service until the instance ends. Calls arrive in `service-provider.answer`. A name has
+   * up to 64 letters, digits, `-` and `_`, and a tool can have 64 services.
+   */
   export function provide(name: string): void;
   /**
    * Calls a service by its full name. Requires `service.call` for that name, and `shard.follow` for
-   * `buffer`. The answer is the `output` in `responses.finished`. The request fails if there is no
-   * answer within `deadline-ms`.
+   * `buffer`. The answer is the `output` in `responses.finished`. `files.cancel` stops the call.
+   *
+   * The provider has seen at least the caller's version of the buffer. Besides the provider's own
+   * errors, the call fails with:
+   *
+   * - not granted (1) if the provider may not read the buffer, or has a directory, variable or host
+   *   through WASI that the caller lacks;
+   * - not found (3) if the provider is not running or lacks the service;
+   * - limit (6) after `deadline-ms` (1 to 60,000), beyond 16 unanswered calls, or beyond 1 MiB in a
+   *   request or an answer;
+   * - failed (11) if the provider stops or crashes before it answers.
    */
   export function call(service: string, buffer: BufferId | null, request: string, deadlineMs: number): RequestId;
 }
@@ -1431,16 +1506,22 @@ declare module "apex:tool/http@1.2.0" {
     method: string;
     /** An `http` or `https` URL. */
     url: string;
-    /** Names and values. */
+    /**
+     * Up to 100 names and values, and 64 KiB with the URL. apex sets `host`, `content-length` and
+     * the headers that control the connection.
+     */
     headers: Array<[string, string]>;
-    /** The body. May be empty. */
+    /** The body, of up to 8 MiB. May be empty. */
     body: Uint8Array;
-    /** The time for the whole exchange. */
+    /** The time for the whole exchange, 1 to 600,000. */
     deadlineMs: number;
   }
   /**
    * Starts a request, whose result arrives in `http-responses.received`. Requires `net.connect` for
-   * the URL's host and port. `files.cancel` stops it.
+   * the URL's host and port. `files.cancel` stops it. A tool can have 16 at once.
+   *
+   * An invalid request fails with out of range (4), a missed deadline with limit (6), and a
+   * connection that fails or breaks with failed (11). Any status code counts as success.
    */
   export function fetch(request: HttpRequest): RequestId;
 }
@@ -1448,9 +1529,28 @@ declare module "apex:tool/http@1.2.0" {
 /** Colours for code outside buffers: in a picker's preview and in documentation. Since 1.2. */
 declare module "apex:tool/highlighting@1.2.0" {
   export type Error = import("apex:tool/types@1.2.0").Error;
+  export type Span = import("apex:tool/types@1.2.0").Span;
+  /** Code in a popup or in documentation. */
+  export interface CodeBlock {
+    /** Its code points in the text. */
+    at: Span;
+    /** A name such as "rust", of up to 64 bytes. Empty for the language of the user's buffer. */
+    language: string;
+  }
   /**
-   * Subscribes to `highlighter.highlight`. The tool receives only text from or about files that
-   * its `shard.follow` permission covers.
+   * Has the code in a popup coloured. Call it right after `overlays.show-popup`. There can be up
+   * to 32 blocks, in order and without overlaps.
+   */
+  export function markPopup(popup: bigint, code: Array<CodeBlock>): void;
+  /**
+   * The same for the documentation of a completion that the user has selected. Call it after
+   * `overlays.resolve-completion`, with the same request and index.
+   */
+  export function markDocumentation(request: bigint, index: number, code: Array<CodeBlock>): void;
+  /**
+   * Subscribes to `highlighter.highlight`. The tool receives the previewed files whose names its
+   * `shard.follow` permission covers, but never private ones. Documentation can quote any file, so
+   * it requires the scope `buffer:*`.
    */
   export function provideHighlighting(): void;
 }
@@ -1743,7 +1843,11 @@ declare module "apex:tool/service-provider@1.2.0" {
     request: string;
   }
   export interface Exports {
-    /** Returns the answer. Meanwhile the tool has only the permissions that the caller has too. */
+    /**
+     * Returns the answer. Meanwhile the tool has only the permissions that the caller has too, and
+     * cannot set timers, use programs or keymaps, or make calls that return a request id. apex cannot
+     * check what the tool remembers, so do not answer with more than these permissions would allow.
+     */
     answer(call: ServiceCall): string;
   }
 }
@@ -1757,7 +1861,7 @@ declare module "apex:tool/http-responses@1.2.0" {
     status: number;
     /** Lower-case names, and values. */
     headers: Array<[string, string]>;
-    /** The body. */
+    /** The body, of up to 8 MiB. It is not decompressed. */
     body: Uint8Array;
   }
   export interface Exports {
@@ -1779,8 +1883,9 @@ declare module "apex:tool/highlighter@1.2.0" {
   export interface Exports {
     /**
      * Returns the styles of a text in a language such as "rust", or nothing if the tool does not know
-     * the language. Where spans overlap, the later one is on top.
+     * the language. The text has up to 256 KiB, of which only `within` is shown. Spans must be in
+     * order; where they overlap, the earlier one counts. apex uses the first 20,000.
      */
-    highlight(language: string, text: string): Array<StyledSpan>;
+    highlight(language: string, text: string, within: Span): Array<StyledSpan>;
   }
 }
