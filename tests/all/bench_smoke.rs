@@ -40,6 +40,7 @@ fn the_keys_bench_sees_each_letter_painted() {
         (Place::Windows(3), 1),
         (Place::Files(70), 1),
         (Place::Long(50_000), 1),
+        (Place::Blocks { is_decorated: true }, 1),
     ];
     let table = keys::run(&places, 60).unwrap().to_string();
     for what in ["cat, raw", "3 windows", "70 open files", "a file of 0 MB"] {

@@ -111,6 +111,13 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
                 (keys::Place::Windows(20), 2),
                 (keys::Place::Files(10), 3),
                 (keys::Place::Files(1000), 3),
+                (keys::Place::Blocks { is_decorated: true }, 3),
+                (
+                    keys::Place::Blocks {
+                        is_decorated: false,
+                    },
+                    3,
+                ),
                 long[0],
                 long[1],
                 (keys::Place::Reading(1_000_000_000), 2),

@@ -3,6 +3,7 @@
 use apex_tests::harness::home::text;
 use apex_tests::harness::{Home, Pty};
 
+use super::workspace::Workspace;
 use crate::e2e::{PUT, TO_END};
 
 fn open(home: &Home, contents: &str) -> Pty {
@@ -60,4 +61,40 @@ fn invalid_and_oversized_decorations_are_refused() {
     ui.wait_for("evil  1 1 3 4 4 5 7 6 6 6 6 6 6 6");
     ui.keys(" typing continues");
     ui.wait_for("evil typing continues");
+}
+
+#[test]
+fn folds_and_hints_reach_the_screen_and_a_closed_fold_outlives_its_tool() {
+    let mut workspace = Workspace::new("caller", true);
+    workspace.ok("Edit 0a/a {\\nfirst\\n}\\nb {\\nsecond\\n}\\n/");
+    workspace.ok("Edit 0");
+    workspace.check(&[("decorate,blocks", "ok")]);
+    let ui = workspace.ui.as_mut().unwrap();
+    ui.wait_for("4▸b: hint {  … 2 lines");
+    ui.keys("\x1bH");
+    ui.wait_for("2 first");
+    workspace.home.ok(&["tool", "revoke", "caller"]);
+    ui.wait_for("4▸b {  … 2 lines");
+    ui.keys("\x1bhfu");
+    ui.wait_for("5 second");
+}
+
+#[test]
+fn the_newer_kinds_and_literal_styles_are_checked() {
+    let workspace = Workspace::new("caller", false);
+    let tag = workspace
+        .peer()
+        .wait(|peer| Some(peer.state().windows().next()?.1.tag));
+    workspace.check(&[
+        ("decorate,12,#000 on #ff8800 bold,x", "ok"),
+        ("decorate,12,#ff88,x", "error 4"),
+        ("decorate,13,keyword,x", "error 7"),
+        ("decorate,7,keyword,*4097", "error 6"),
+        ("decorate,rows,20", "ok"),
+        ("decorate,rows,21", "error 6"),
+        ("decorate,colours,0", "ok"),
+        ("decorate,colours,256", "ok"),
+        ("decorate,buffer,999999", "error 3"),
+        (&format!("decorate,buffer,{tag}"), "error 1"),
+    ]);
 }

@@ -14,8 +14,8 @@ use super::BenchError;
 use super::stats::{Samples, now};
 use super::table::{Table, figure, ratio};
 use super::terminal::Terminal;
-use crate::harness::Home;
 use crate::harness::screen::Screen;
+use crate::harness::{Home, Peer};
 
 /// What is typed: letters that differ from their neighbours.
 pub(super) const LETTERS: [char; 6] = ['o', 'v', 'y', 'z', 'j', 'k'];
@@ -64,6 +64,11 @@ pub enum Place {
     Files(usize),
     /// The first line of a Rust file, with all of apex's bundled tools or with vim's `syntax on`.
     Source,
+    /// The first line of a file of 1,000 blocks, beside a tool that can decorate them.
+    Blocks {
+        /// Whether each block is folded and has an inline hint.
+        is_decorated: bool,
+    },
 }
 
 impl Place {
@@ -75,6 +80,8 @@ impl Place {
             Self::Windows(count) => format!("{count} windows"),
             Self::Files(count) => format!("{count} open files"),
             Self::Source => "Rust, tools or syntax on".into(),
+            Self::Blocks { is_decorated: true } => "1,000 folds and 1,000 hints".into(),
+            Self::Blocks { .. } => "the same file without them".into(),
         }
     }
 }
@@ -113,7 +120,9 @@ impl Program {
             Place::New => true,
             Place::Long(_) => self != Self::Cat,
             Place::Source => matches!(self, Self::Vim | Self::Apex),
-            Place::Windows(_) | Place::Files(_) | Place::Reading(_) => self == Self::Apex,
+            Place::Windows(_) | Place::Files(_) | Place::Reading(_) | Place::Blocks { .. } => {
+                self == Self::Apex
+            }
         }
     }
 
@@ -130,18 +139,12 @@ impl Program {
         }
         let path = match place {
             Place::Source => source_file(home),
+            Place::Blocks { .. } => blocks_file(home),
             Place::Long(len) | Place::Reading(len) => long_file(home, FILE, len)?,
             Place::New | Place::Windows(_) | Place::Files(_) => home.file(FILE, b""),
         };
         if let Place::Windows(count) | Place::Files(count) = place {
-            let files: Vec<_> = (1..count)
-                .map(|number| home.file(&number.to_string(), b""))
-                .collect();
-            for batch in files.chunks(100) {
-                let mut arguments = vec!["open"];
-                arguments.extend(batch.iter().map(|file| crate::harness::home::text(file)));
-                home.ok(&arguments);
-            }
+            open_other_files(home, count);
         }
         if self != Self::Cat {
             command.arg(path);
@@ -154,11 +157,14 @@ impl Program {
         }
         let sign = match (self, place) {
             (Self::Cat, _) => "> ",
-            (_, Place::Long(_) | Place::Reading(_) | Place::Source) => SIGN,
+            (_, Place::Long(_) | Place::Reading(_) | Place::Source | Place::Blocks { .. }) => SIGN,
             // Its name stands in the window's tag, the others' last row.
             _ => FILE,
         };
         terminal.until(|screen| screen.find(sign).is_some())?;
+        if place == (Place::Blocks { is_decorated: true }) {
+            decorate_blocks(home, &mut terminal)?;
+        }
         terminal.settle(START)?;
         if matches!(place, Place::Long(_)) {
             // Other programs show nothing before.
@@ -191,6 +197,36 @@ fn source_file(home: &Home) -> PathBuf {
     let path = home.file("bench.rs", text.as_bytes());
     home.commit_files();
     path
+}
+
+/// Opens files until there will be `count` with the one that is typed in.
+fn open_other_files(home: &Home, count: usize) {
+    let files: Vec<_> = (1..count)
+        .map(|number| home.file(&number.to_string(), b""))
+        .collect();
+    for batch in files.chunks(100) {
+        let mut arguments = vec!["open"];
+        arguments.extend(batch.iter().map(|file| crate::harness::home::text(file)));
+        home.ok(&arguments);
+    }
+}
+
+fn blocks_file(home: &Home) -> PathBuf {
+    let blocks = (0..1000).map(|number| format!("item {number} {{\n    first\n    last\n}}\n\n"));
+    let text = format!("{SIGN}\n{}", blocks.collect::<String>());
+    home.file(FILE, text.as_bytes())
+}
+
+fn decorate_blocks(home: &Home, terminal: &mut Terminal) -> Result<(), BenchError> {
+    let window = Peer::follow(home).wait(|peer| {
+        peer.state().meta().tool_of("Call")?;
+        let (buffer, _) = peer.buffer(&home.files().join(FILE))?;
+        peer.state().windows_of(buffer).next()
+    });
+    let window = window.to_string();
+    home.ok(&["window", "-w", &window, "exec", "Call decorate,blocks"]);
+    terminal.until(|screen| screen.find("hint {  … 3 lines").is_some())?;
+    Ok(())
 }
 
 fn start_bundled_tools(home: &Home) {
@@ -254,6 +290,7 @@ pub fn round(
     let home = Home::new();
     match (program, place) {
         (Program::Apex, Place::Source) => start_bundled_tools(&home),
+        (Program::Apex, Place::Blocks { .. }) => home.add_tool("caller"),
         (Program::Apex, _) => home.add_tidy(),
         _ => {}
     }
@@ -396,6 +433,7 @@ fn state_goals(table: &mut Table, results: &[Measured]) {
             .find(|row| (row.program, row.place) == (program, place))
     };
     let apex = |place| find(Program::Apex, place);
+    let blocks = |is_decorated| apex(Place::Blocks { is_decorated });
     let relative = |a: Option<&Measured>, b: Option<&Measured>| Some(a?.p50 / b?.p50);
     let goals = [
         (
@@ -412,6 +450,11 @@ fn state_goals(table: &mut Table, results: &[Measured]) {
             "p50 with 1,000 open files relative to 10",
             1.5,
             relative(apex(Place::Files(1000)), apex(Place::Files(10))),
+        ),
+        (
+            "key to paint with 1,000 folds and 1,000 inline hints relative to none",
+            1.25,
+            relative(blocks(true), blocks(false)),
         ),
         (
             "p99 in ms while 1 GB loads (one 60 Hz frame)",

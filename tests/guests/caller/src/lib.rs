@@ -1,6 +1,7 @@
 //! `Call NAME,ARGUMENT,...` makes one call and prints its result, or `error CODE`.
 //! `Call why,NAME,...` prints the message of an error instead.
 
+mod decorations;
 mod keys;
 mod panel;
 mod services;
@@ -86,6 +87,7 @@ impl Caller {
                 let words: Vec<_> = words.iter().copied().map(expand).collect();
                 project::check_program(&words, directory)?;
             }
+            ["decorate", ref rest @ ..] => decorations::call(call, rest)?,
             ["repository"] => repository::watch(body.id)?,
             ["churn", path] => files::cancel(files::list_files(path)?),
             _ => return self.query(call, words),

@@ -131,7 +131,8 @@ fn probe(saved: &Saved) -> String {
         set("main", &[item(2, 1, 0, "")]),
         decorations::set(buffer, base, "main", None, &[], &[item(0, 1, 0, "")]),
         decorations::set(buffer, u64::MAX, "main", None, &[], &[]),
-        set("main", &[item(0, 1, 99, "")]),
+        // This kind needs interface 1.2.
+        set("main", &[item(0, 1, 7, "")]),
         set("main", &vec![item(0, 1, 0, ""); 50_000]),
         set("main", &[item(0, 1, 2, &"x".repeat(4097))]),
         set("main", &large),
