@@ -1,5 +1,7 @@
 //! Folding, and the rule that hidden text never changes unseen.
 
+use apex_core::limits::GRACE_UI_MS;
+
 use super::*;
 use crate::theme::Mark;
 
@@ -170,6 +172,58 @@ fn a_fold_outlasts_nearby_edits_its_layer_and_a_takeover() {
     assert_eq!(rig.hidden(), hidden);
     rig.keys("Alt-H f u");
     assert!(rig.hidden().is_empty());
+}
+
+#[test]
+fn blank_lines_around_a_fold_can_be_deleted_and_added() {
+    let mut rig = Rig::new("|\na {\nb\n}\n\n\nc");
+    rig.decorate(&[(Kind::Folded, "a {\nb\n}", "")]);
+    rig.keys("Delete Enter Backspace Down Delete Down Backspace");
+    assert_eq!(rig.rows(), ["   1▸a {  … 2 lines", "   4 c"]);
+    rig.keys("Up Alt-Shift-H");
+    assert_eq!(rig.rows(), ["   1▾a {", "   2 b", "   3 }", "   4 c"]);
+}
+
+#[test]
+fn closing_a_fold_takes_every_selection_out_of_it() {
+    let mut rig = Rig::new("a {\n|x\nx\n}\nb {\nx\n}\nx");
+    rig.decorate(&[
+        (Kind::Foldable, "a {\nx\nx\n}", ""),
+        (Kind::Foldable, "b {\nx\n}", ""),
+    ]);
+    rig.keys("Alt-H a");
+    rig.click(-1, 4);
+    rig.click(-1, 0);
+    rig.act("type y");
+    assert_eq!(rig.text().to_string(), "a {y\nx\nx\n}\nb {y\nx\n}\ny");
+    rig.click(0, 2);
+    rig.keys("Up Up");
+    assert_eq!((rig.cursor(), rig.hidden().len()), (Some((0, 0)), 2));
+}
+
+#[test]
+fn deleting_a_fold_leaves_the_marks_of_its_neighbours_working() {
+    let mut rig = Rig::new("|a {\n1\n}\nb {\n2\n}\nc {\n3\n}");
+    let blocks = ["a {\n1\n}", "b {\n2\n}", "c {\n3\n}"];
+    rig.decorate(&blocks.map(|block| (Kind::Foldable, block, "")));
+    rig.keys("Down Down Down Alt-Shift-H Shift-Down Delete");
+    assert!(rig.hidden().is_empty());
+    rig.click(-1, 3);
+    rig.click(-1, 0);
+    assert_eq!(rig.rows(), ["   1▸a {  … 2 lines", "   4▸c {  … 2 lines"]);
+}
+
+#[test]
+fn a_fold_outlasts_a_lost_connection_unless_its_text_has_changed() {
+    for (at, count) in [("last", 1), ("one", 0)] {
+        let mut rig = Rig::folded();
+        rig.world.cut(0);
+        rig.world.pass(2 * GRACE_UI_MS);
+        rig.propose(rig.text().find(at, 0).unwrap(), "new");
+        rig.world.connect(0);
+        assert!(rig.screen().contains("new"), "{}", rig.screen());
+        assert_eq!(rig.hidden().len(), count);
+    }
 }
 
 #[test]
