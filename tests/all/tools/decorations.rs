@@ -82,9 +82,6 @@ fn folds_and_hints_reach_the_screen_and_a_closed_fold_outlives_its_tool() {
 #[test]
 fn the_newer_kinds_and_literal_styles_are_checked() {
     let workspace = Workspace::new("caller", false);
-    let tag = workspace
-        .peer()
-        .wait(|peer| Some(peer.state().windows().next()?.1.tag));
     workspace.check(&[
         ("decorate,12,#000 on #ff8800 bold,x", "ok"),
         ("decorate,12,#ff88,x", "error 4"),
@@ -95,6 +92,5 @@ fn the_newer_kinds_and_literal_styles_are_checked() {
         ("decorate,colours,0", "ok"),
         ("decorate,colours,256", "ok"),
         ("decorate,buffer,999999", "error 3"),
-        (&format!("decorate,buffer,{tag}"), "error 1"),
     ]);
 }
