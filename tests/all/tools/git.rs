@@ -2,6 +2,7 @@
 
 mod changes;
 mod conversions;
+mod keyboard;
 mod random;
 mod staging;
 

@@ -1,0 +1,110 @@
+//! The panel, the diffs and the commit message, by keyboard.
+
+use std::fs;
+
+use apex_tests::harness::home::Patience;
+use apex_tests::harness::{Editor, Peer};
+
+use super::staging::{set_identity, write_hook};
+use super::{TO_START, open_trusted, wait_sign};
+use crate::e2e::{PUT, TO_END};
+
+/// Runs a command from the list that Alt-Shift-M opens.
+#[track_caller]
+fn menu(editor: &mut Editor, key: &str) {
+    editor.ui.keys("\x1bM");
+    editor.ui.wait_for("revert hunk");
+    editor.ui.keys(key);
+    editor.ui.wait_gone("revert hunk");
+}
+
+/// Waits until `git status --short` prints a text.
+#[track_caller]
+fn wait_status(editor: &Editor, expected: &str) {
+    let (arguments, patience) = (["--no-optional-locks", "status", "-s"], Patience::new());
+    loop {
+        let status = editor.home.git_output(&arguments);
+        if status == expected {
+            return;
+        }
+        patience.check(|| format!("{status:?} is not {expected:?}\n{}", editor.ui.text()));
+    }
+}
+
+#[test]
+fn hunks_are_staged_and_committed_on_a_slow_link_and_after_a_restart() {
+    let middle = "same\n".repeat(8);
+    let old = format!("removed\n{middle}two\n");
+    let mut editor = open_trusted("a.txt", &old, &format!("first\n{middle}last\n"));
+    let staged = |editor: &Editor| editor.home.git_output(&["show", ":a.txt"]);
+    set_identity(&editor.home);
+    menu(&mut editor, "g");
+    editor.ui.wait_for("Changed 1");
+    let new_file = editor.home.file("b.txt", b"new\n");
+    editor.ui.wait_for("? b.txt");
+    fs::remove_file(new_file).unwrap();
+    editor.ui.wait_gone("? b.txt");
+
+    editor.take_over_slowly();
+    menu(&mut editor, "d");
+    editor.ui.wait_for("removed");
+    editor.ui.keys(TO_START);
+    menu(&mut editor, "s");
+    editor.ui.wait_gone("removed");
+    assert_eq!(staged(&editor), old.replace("removed", "first"));
+    editor.ui.wait_for("Staged 1");
+
+    editor.restart_tool();
+    wait_sign(&editor, "last", Some('~'));
+    menu(&mut editor, "u");
+    editor.ui.wait_gone("Staged 1");
+    wait_sign(&editor, "first", Some('~'));
+    // The tag shows the cursor's position while the file has the keyboard.
+    editor.ui.keys(TO_END);
+    editor.ui.wait_for("11:1");
+    menu(&mut editor, "g");
+    editor.ui.wait_gone("11:1");
+    editor.ui.keys("dns");
+    wait_status(&editor, "MM a.txt\n");
+    assert_eq!(staged(&editor), old.replace("two", "last"));
+
+    write_hook(&editor.home, "echo lint failed; exit 1");
+    editor.ui.keys(&format!("c#1 Rename it{PUT}"));
+    editor.ui.wait_for("lint failed");
+    editor.command("Del");
+    editor.ui.wait_gone("#1 Rename it");
+    write_hook(&editor.home, "exit 0");
+    editor.command("Commit");
+    editor.ui.wait_for("#1 Rename it  Ctrl-S commits");
+    editor.ui.keys(PUT);
+    wait_status(&editor, " M a.txt\n");
+    let message = editor.home.files().join("+Commit");
+    Peer::follow(&editor.home).wait(|peer| peer.buffer(&message).is_none().then_some(()));
+    assert_eq!(
+        editor.home.git_output(&["log", "-1", "--format=%B"]),
+        "#1 Rename it\n\n"
+    );
+}
+
+#[test]
+fn a_diff_of_an_older_index_stages_nothing() {
+    let mut editor = open_trusted("a.txt", "same\nold\n", "same\nnew\n");
+    menu(&mut editor, "g");
+    editor.ui.wait_for("Changed 1");
+    editor.ui.keys("d");
+    editor.ui.wait_for("-old");
+    editor.home.file("a.txt", b"same\nold\nmore\n");
+    editor.home.git(&["add", "."]);
+    editor.home.file("a.txt", b"same\nnewer\nmore\n");
+    editor.ui.keys("s");
+    editor.ui.wait_for("the index changed meanwhile");
+    editor.ui.wait_for("+newer");
+    assert_eq!(
+        editor.home.git_output(&["show", ":a.txt"]),
+        "same\nold\nmore\n"
+    );
+    editor.ui.keys("s");
+    wait_status(&editor, "M  a.txt\n");
+    editor.ui.keys("qu");
+    wait_status(&editor, " M a.txt\n");
+}
