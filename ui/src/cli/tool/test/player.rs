@@ -95,8 +95,12 @@ impl<'a> Player<'a> {
         match Box::pin(played).await {
             Ok(()) => Ok(()),
             Err(error) => {
-                let details = session.describe().await;
-                Err(CliError::Tool(self.headline(&error) + &details))
+                let mut report = self.headline(&error) + &session.describe().await;
+                // A JavaScript error names the copy, which is about to be removed.
+                for file in files {
+                    report = report.replace(&name_of(self.sandbox.copy_of(file)), &name_of(file));
+                }
+                Err(CliError::Tool(report))
             }
         }
     }

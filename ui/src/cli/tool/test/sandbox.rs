@@ -76,6 +76,12 @@ impl Sandbox {
         self.root.join("home/.config/apex")
     }
 
+    /// Returns where the daemon installs its copy of a tool's file.
+    pub(super) fn copy_of(&self, tool: &Path) -> PathBuf {
+        let plugins = self.root.join("home/.local/share/apex/plugins");
+        plugins.join(tool.file_name().unwrap_or_default())
+    }
+
     /// Returns the file for the output of shell commands.
     pub(super) fn shell_output(&self) -> PathBuf {
         self.root.join("output")
