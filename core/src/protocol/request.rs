@@ -166,6 +166,10 @@ pub enum FileRequest {
     Rename(String, String),
     /// Deletes a path. For tools.
     Delete(String),
+    /// Creates a directory. For tools.
+    CreateDirectory(String),
+    /// Moves a path to the user's trash. For tools.
+    Trash(String),
     /// Lets a save continue that [`super::event::Event::SavePending`] announced. There is no reply.
     ContinueSave(u64),
     /// Lists, reverts or merges a buffer's changes.

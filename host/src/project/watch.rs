@@ -3,6 +3,8 @@
 //! An event only marks its directory. Changes come from comparing that directory with its
 //! previous listing, which also covers ignore rules, moved trees and lost events.
 
+pub(crate) mod directories;
+
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::ErrorKind::{NotADirectory, NotFound, PermissionDenied};

@@ -155,6 +155,14 @@ impl Files {
                 let operation = Operation::Delete(path_of(&path));
                 self.operations.enqueue(reply, operation);
             }
+            FileRequest::CreateDirectory(path) => {
+                let operation = Operation::CreateDirectory(path_of(&path));
+                self.operations.enqueue(reply, operation);
+            }
+            FileRequest::Trash(path) => {
+                let operation = Operation::Trash(path_of(&path));
+                self.operations.enqueue(reply, operation);
+            }
             FileRequest::History(request) => self.history(ctx, reply, request),
             FileRequest::Agent(_, AgentRequest::Reload(buffer)) => {
                 self.reload_for_agent(ctx, reply, buffer);

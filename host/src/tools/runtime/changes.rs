@@ -14,6 +14,7 @@ use super::bindings::exports::outcomes::Landed;
 use super::bindings::wit::{proposals, types};
 use super::bindings::{Code, Error, Result, missing};
 use crate::diff::differences;
+use crate::storage::files::path_of;
 use crate::tools::limits;
 use crate::tools::permissions::capability::Cap;
 use crate::tools::permissions::live::Permissions;
@@ -211,7 +212,12 @@ impl Builder<'_> {
     }
 
     fn open(&self, place: &str) -> Result<Change> {
-        let (path, address) = address::split(place);
+        // A file's name can end in what looks like an address, such as a time of day.
+        let is_file = || self.check(Cap::Open, place).is_ok() && path_of(place).exists();
+        let (path, address) = match address::split(place) {
+            (_, address) if !address.is_empty() && is_file() => (place, ""),
+            parts => parts,
+        };
         if !path.starts_with('/') {
             return Err(Code::OutOfRange.error("the path to open must be absolute"));
         }

@@ -6,7 +6,6 @@
 mod config;
 mod decorations;
 mod desk;
-mod directories;
 mod editor;
 mod files;
 mod highlighting;
@@ -40,9 +39,13 @@ pub(super) fn redact(guest: &mut Guest, mut callback: Callback) -> Callback {
         return callback;
     };
     match (guest.requests.pending.get(&id), &mut callback) {
-        (Some(Pending::Scan(scan)), Callback::Changed(..)) => {
-            let directory = scan.directory.clone();
-            if let Err(denial) = wit::files::Host::kind(guest, directory) {
+        (Some(Pending::Scan(scan)), Callback::Changed(_, changes)) => {
+            let directories = match scan.directory.clone() {
+                Some(root) => vec![root],
+                None => changes.iter().map(|change| change.path.clone()).collect(),
+            };
+            let mut checks = directories.into_iter();
+            if let Some(denial) = checks.find_map(|it| wit::files::Host::kind(guest, it).err()) {
                 return Callback::Finished(id, Err(denial));
             }
         }

@@ -40,7 +40,8 @@ pub(super) struct Cancel {
 /// A running list, search or watch. Dropping it cancels the work.
 #[derive(Debug)]
 pub(super) struct Scan {
-    pub(super) directory: String,
+    /// The root of the results. Without one, each result is a directory that the tool named.
+    pub(super) directory: Option<String>,
     pub(super) cancel: Arc<Cancel>,
 }
 

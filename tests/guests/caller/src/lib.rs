@@ -5,6 +5,7 @@ mod decorations;
 mod keys;
 mod panel;
 mod services;
+mod directory;
 
 use std::collections::BTreeMap;
 
@@ -60,6 +61,7 @@ impl Caller {
             ["why", ref rest @ ..] => return self.call(call, rest),
             ["keys", ref rest @ ..] => return keys::call(call, rest).map(Reply::Text),
             ["services", ref rest @ ..] => return services::call(call, rest),
+            ["dir", ref rest @ ..] => return directory::call(rest),
             ["buffer", id] => drop(session::buffer(id.parse().unwrap())?),
             ["unload", buffer] => files::unload(buffer.parse().unwrap()),
             ["panel", ref rest @ ..] => return panel::call(call, rest).map(Reply::Text),

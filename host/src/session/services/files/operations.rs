@@ -26,6 +26,8 @@ pub(super) enum Operation {
     Create(PathBuf, String),
     Rename(PathBuf, PathBuf),
     Delete(PathBuf),
+    CreateDirectory(PathBuf),
+    Trash(PathBuf),
 }
 
 /// The new names of buffers whose files were moved.
@@ -54,12 +56,14 @@ enum Stage {
 enum OperationError {
     #[error(transparent)]
     System(#[from] io::Error),
-    #[error("it involves a private file or version control metadata")]
+    #[error("it involves a private file or version control metadata; use a shell instead")]
     Protected,
     #[error("it has unsaved changes; save or discard them first")]
     Unsaved,
     #[error("a file at the new path is open; close it first")]
     Open,
+    #[error("the trash cannot take it ({0}); delete it in a shell instead")]
+    Trash(String),
 }
 
 impl Operations {
@@ -168,13 +172,17 @@ fn run(state: &State, operation: &Operation) -> Result<Names, ErrorMessage> {
         Operation::Create(path, text) => ("create", path, create(state, path, text).map(no_names)),
         Operation::Rename(from, to) => ("rename", from, rename(state, from, to)),
         Operation::Delete(path) => ("delete", path, delete(state, path).map(no_names)),
+        Operation::CreateDirectory(path) => {
+            ("create", path, create_directory(state, path).map(no_names))
+        }
+        Operation::Trash(path) => ("delete", path, trash(state, path).map(no_names)),
     };
     result.map_err(|error| {
         let code = match &error {
             OperationError::System(why) if why.kind() == io::ErrorKind::NotFound => {
                 ErrorCode::NotFound
             }
-            OperationError::System(_) => ErrorCode::System,
+            OperationError::System(_) | OperationError::Trash(_) => ErrorCode::System,
             _ => ErrorCode::Denied,
         };
         ErrorMessage::new(code, format!("cannot {verb} {}: {error}", path.display()))
@@ -188,6 +196,11 @@ fn create(state: &State, path: &Path, text: &str) -> Result<(), OperationError> 
         .write_all(text.as_bytes())
         .and_then(|()| file.sync_all());
     Ok(written.inspect_err(|_| drop(fs::remove_file(path)))?)
+}
+
+fn create_directory(state: &State, path: &Path) -> Result<(), OperationError> {
+    prepare_target(state, path)?;
+    Ok(fs::create_dir(path)?)
 }
 
 fn rename(state: &State, from: &Path, to: &Path) -> Result<Names, OperationError> {
@@ -212,11 +225,26 @@ fn delete(state: &State, path: &Path) -> Result<(), OperationError> {
     if path.symlink_metadata()?.is_dir() {
         return Ok(fs::remove_dir(path)?);
     }
+    check_removable(state, path)?;
+    Ok(fs::remove_file(path)?)
+}
+
+fn trash(state: &State, path: &Path) -> Result<(), OperationError> {
+    check_removable(state, path)?;
+    trash::delete(path).map_err(|error| match error {
+        trash::Error::FileSystem { path, source } => {
+            OperationError::Trash(format!("{}: {source}", path.display()))
+        }
+        other => OperationError::Trash(other.to_string()),
+    })
+}
+
+fn check_removable(state: &State, path: &Path) -> Result<(), OperationError> {
     check_unprotected(state, path)?;
     if buffers_under(state, path).any(|(_, buffer, _)| buffer.is_modified()) {
         return Err(OperationError::Unsaved);
     }
-    Ok(fs::remove_file(path)?)
+    Ok(())
 }
 
 fn prepare_target(state: &State, path: &Path) -> Result<(), OperationError> {

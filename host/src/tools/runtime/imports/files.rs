@@ -1,6 +1,7 @@
 //! The `files` interface.
 
 mod access;
+mod directories;
 mod jobs;
 mod recorded;
 
@@ -83,11 +84,12 @@ impl Host for Guest {
         Ok(text.to_string())
     }
 
-    fn list_files(&mut self, directory: String) -> Result<u64> {
-        start(self, directory, Work::List)
+    fn list_files(&mut self, name: String) -> Result<u64> {
+        let work = Work::List(directory(self, &name)?);
+        start(self, Some(name), work)
     }
 
-    fn search(&mut self, directory: String, query: Query) -> Result<u64> {
+    fn search(&mut self, name: String, query: Query) -> Result<u64> {
         check_limit(query.pattern.len(), PATTERN_LEN_MAX, "bytes in a pattern")?;
         check_limit(query.limit as usize, MATCH_COUNT_MAX, "matches")?;
         let case = match query.case_mode {
@@ -102,11 +104,13 @@ impl Host for Guest {
             case,
             limit: query.limit as usize,
         };
-        start(self, directory, Work::Search(query))
+        let work = Work::Search(directory(self, &name)?, query);
+        start(self, Some(name), work)
     }
 
-    fn watch(&mut self, directory: String) -> Result<u64> {
-        start(self, directory, Work::Watch)
+    fn watch(&mut self, name: String) -> Result<u64> {
+        let work = Work::Watch(directory(self, &name)?);
+        start(self, Some(name), work)
     }
 
     fn cancel(&mut self, request: u64) {
@@ -117,10 +121,7 @@ impl Host for Guest {
     }
 
     fn load(&mut self, path: String) -> Result<u64> {
-        let name = name_of(&match self.identity.port.is_simulated() {
-            true => recorded::resolve(self, &path, Cap::ReadDir)?,
-            false => access::readable(self, &path)?,
-        });
+        let name = name_of(&readable(self, &path)?);
         self.check_buffer(Cap::Follow, &name)?;
         self.ask(Pending::Load, Request::File(FileRequest::Load(name)))
     }
@@ -149,6 +150,13 @@ impl Host for Guest {
     }
 }
 
+fn readable(guest: &mut Guest, name: &str) -> Result<PathBuf> {
+    if guest.identity.port.is_simulated() {
+        return recorded::resolve(guest, name, Cap::ReadDir);
+    }
+    access::readable(guest, name)
+}
+
 fn writable(guest: &mut Guest, name: &str) -> Result<PathBuf> {
     if guest.identity.port.is_simulated() {
         return recorded::resolve(guest, name, Cap::WriteDir);
@@ -160,22 +168,26 @@ fn operate(guest: &mut Guest, operation: FileRequest) -> Result<u64> {
     guest.ask(Pending::FileOperation, Request::File(operation))
 }
 
-fn start(guest: &mut Guest, name: String, work: Work) -> Result<u64> {
-    if guest.identity.port.is_simulated() {
-        return recorded::start(guest, name, &work);
-    }
-    let directory = access::readable(guest, &name)?;
-    if !directory.is_dir() {
+/// Resolves a directory that the tool may read.
+fn directory(guest: &mut Guest, name: &str) -> Result<PathBuf> {
+    let directory = readable(guest, name)?;
+    if !guest.identity.port.is_simulated() && !directory.is_dir() {
         return Err(Code::NotFound.error(format!("{name} is not a directory")));
+    }
+    Ok(directory)
+}
+
+fn start(guest: &mut Guest, directory: Option<String>, work: Work) -> Result<u64> {
+    if guest.identity.port.is_simulated() {
+        return recorded::start(guest, directory, &work);
     }
     let cancel = Arc::default();
     let id = guest.begin(Pending::Scan(Scan {
-        directory: name,
+        directory,
         cancel: Arc::clone(&cancel),
     }))?;
     let job = Job {
         id,
-        directory,
         identity: Arc::clone(&guest.identity),
         cancel,
         walks: Arc::clone(&guest.requests.walks),

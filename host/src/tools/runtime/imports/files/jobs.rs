@@ -1,6 +1,6 @@
 //! Runs a list, search or watch away from the tool's thread, and queues its results.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use tokio::sync::{Semaphore, mpsc};
@@ -10,7 +10,8 @@ use super::access::daemon_state;
 use crate::project::buffers::Buffers;
 use crate::project::search::{self, Query, Search};
 use crate::project::walk::{self, Summary};
-use crate::project::watch::{WatchError, Watcher};
+use crate::project::watch::directories::DirectoryWatcher;
+use crate::project::watch::{Change, WatchError, Watcher};
 use crate::storage::files::name_of;
 use crate::tools::permissions::capability::Cap;
 use crate::tools::runtime::bindings::exports::responses::{FileChange, LineMatch, Response};
@@ -23,14 +24,15 @@ const FILE_COUNT_MAX: usize = 1_000_000;
 const CHANGE_BATCH_COUNT: usize = 1024;
 
 pub(super) enum Work {
-    List,
-    Search(Query),
-    Watch,
+    List(PathBuf),
+    Search(PathBuf, Query),
+    Watch(PathBuf),
+    /// Directories, each with the tool's name for it.
+    WatchDirectories(Vec<(PathBuf, String)>),
 }
 
 pub(super) struct Job {
     pub(super) id: u64,
-    pub(super) directory: PathBuf,
     pub(super) identity: Arc<Identity>,
     pub(super) cancel: Arc<Cancel>,
     pub(super) walks: Arc<Semaphore>,
@@ -42,9 +44,12 @@ impl Job {
         let job = Arc::new(self);
         let working = async {
             match work {
-                Work::List => job.on_thread(Self::list).await,
-                Work::Search(query) => job.on_thread(move |job| job.search(&query)).await?,
-                Work::Watch => job.watch().await,
+                Work::List(root) => job.on_thread(move |job| job.list(&root)).await,
+                Work::Search(root, query) => {
+                    job.on_thread(move |job| job.search(&root, &query)).await?
+                }
+                Work::Watch(root) => job.watch(root).await,
+                Work::WatchDirectories(directories) => job.watch_each(directories).await,
             }
         };
         let result = tokio::select! {
@@ -83,12 +88,12 @@ impl Job {
         result.map_err(|why| Code::Failed.error(why.to_string()))
     }
 
-    fn list(&self) -> Summary {
+    fn list(&self, root: &Path) -> Summary {
         let emit = |paths| self.send_blocking(Callback::Listed(self.id, paths));
-        walk::list(&self.directory, FILE_COUNT_MAX, &self.cancel.flag, &emit)
+        walk::list(root, FILE_COUNT_MAX, &self.cancel.flag, &emit)
     }
 
-    fn search(&self, query: &Query) -> Result<Summary> {
+    fn search(&self, root: &Path, query: &Query) -> Result<Summary> {
         let search = Search::new(query).map_err(|why| Code::OutOfRange.error(why.to_string()))?;
         let permissions = &self.identity.permissions;
         let may_read = |name: &str| {
@@ -100,11 +105,11 @@ impl Job {
             let matches = matches.into_iter().map(line_match);
             self.send_blocking(Callback::Matched(self.id, matches.collect()));
         };
-        Ok(search.run(&self.directory, &buffers, &self.cancel.flag, &emit))
+        Ok(search.run(root, &buffers, &self.cancel.flag, &emit))
     }
 
-    async fn watch(self: &Arc<Self>) -> Result<Summary> {
-        let mut watcher = Watcher::new(self.directory.clone());
+    async fn watch(self: &Arc<Self>, root: PathBuf) -> Result<Summary> {
+        let mut watcher = Watcher::new(root);
         let mut is_first = true;
         loop {
             let changes;
@@ -121,6 +126,22 @@ impl Job {
                 });
                 self.send(Callback::Changed(self.id, batch.collect())).await;
             }
+            watcher.wait().await;
+        }
+    }
+
+    async fn watch_each(self: &Arc<Self>, directories: Vec<(PathBuf, String)>) -> Result<Summary> {
+        let (paths, names): (Vec<_>, Vec<_>) = directories.into_iter().unzip();
+        let mut watcher = DirectoryWatcher::new(paths);
+        loop {
+            let changed;
+            (changed, watcher) = self.on_thread(move |_| (watcher.scan(), watcher)).await?;
+            let changed = changed.map_err(watch_error)?.into_iter();
+            let batch = changed.map(|index| FileChange {
+                path: names[index].clone(),
+                kind: Change::Changed as u32,
+            });
+            self.send(Callback::Changed(self.id, batch.collect())).await;
             watcher.wait().await;
         }
     }

@@ -1,5 +1,6 @@
 //! The files of a replay: those that are open in the recorded session. The disk is never read.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -66,23 +67,31 @@ pub(super) fn read(guest: &Guest, name: &str) -> Result<String> {
     Ok(file.ok_or_else(missing)?.1.text().to_string())
 }
 
+/// Returns the names in a directory, each with whether it is a directory itself.
+pub(super) fn entries(guest: &Guest, directory: &Path) -> BTreeSet<(String, bool)> {
+    let first = |(name, _): (String, _)| match name.split_once('/') {
+        Some((first, _)) => (first.into(), true),
+        None => (name, false),
+    };
+    files_under(&guest.state, directory).map(first).collect()
+}
+
 /// Starts a list, a search, or a watch that never reports a change.
-pub(super) fn start(guest: &mut Guest, name: String, work: &Work) -> Result<u64> {
-    let (path, state) = (
-        resolve(guest, &name, Cap::ReadDir)?,
-        Arc::clone(&guest.state),
-    );
-    let files = files_under(&state, &path);
+pub(super) fn start(guest: &mut Guest, directory: Option<String>, work: &Work) -> Result<u64> {
     let (mut paths, mut matches) = (Vec::new(), Vec::new());
-    if let Work::Search(query) = work {
-        let search = Search::new(query).map_err(|why| Code::OutOfRange.error(why.to_string()))?;
-        let found = files.flat_map(|(name, file)| search.in_text(&name, &file.text().to_string()));
-        matches.extend(found.take(query.limit).map(line_match));
-    } else {
-        paths.extend(files.map(|(name, _)| name));
+    match work {
+        Work::List(root) => paths.extend(files_under(&guest.state, root).map(|(name, _)| name)),
+        Work::Search(root, query) => {
+            let search = Search::new(query);
+            let search = search.map_err(|why| Code::OutOfRange.error(why.to_string()))?;
+            let found = files_under(&guest.state, root)
+                .flat_map(|(name, file)| search.in_text(&name, &file.text().to_string()));
+            matches.extend(found.take(query.limit).map(line_match));
+        }
+        Work::Watch(_) | Work::WatchDirectories(_) => {}
     }
     let id = guest.begin(Pending::Scan(Scan {
-        directory: name,
+        directory,
         cancel: Arc::default(),
     }))?;
     let response = Response {
@@ -92,9 +101,9 @@ pub(super) fn start(guest: &mut Guest, name: String, work: &Work) -> Result<u64>
     };
     let finished = Callback::Finished(id, Ok(response));
     let callbacks = match work {
-        Work::List => vec![Callback::Listed(id, paths), finished],
-        Work::Search(_) => vec![Callback::Matched(id, matches), finished],
-        Work::Watch => vec![Callback::Changed(id, Vec::new())],
+        Work::List(_) => vec![Callback::Listed(id, paths), finished],
+        Work::Search(..) => vec![Callback::Matched(id, matches), finished],
+        Work::Watch(_) | Work::WatchDirectories(_) => vec![Callback::Changed(id, Vec::new())],
     };
     let queue = guest.requests.callbacks();
     guest.effects.push(Effect::Run(Action::new(move || {
