@@ -8,7 +8,9 @@ use std::{env, fs};
 
 /// The bundled tools. They are named here because watching all of `plugins/` would rebuild this
 /// crate whenever a component is built. The installation test checks that none is missing.
-const TOOLS: &[&str] = &["find", "fmt", "git", "lsp", "syntax", "tidy", "watch"];
+const TOOLS: &[&str] = &[
+    "find", "fmt", "git", "lsp", "syntax", "tidy", "tree", "watch",
+];
 
 fn main() -> io::Result<()> {
     let shared = ["wit", "plugins/Cargo.toml", "plugins/Cargo.lock"];

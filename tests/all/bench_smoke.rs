@@ -179,6 +179,12 @@ fn the_diff_bench_gets_patches_that_git_accepts() {
 }
 
 #[test]
+fn the_tree_bench_opens_and_closes_the_tree() {
+    let table = apex_tests::bench::tree::run(2, 150).unwrap().to_string();
+    assert!(table.contains("150"), "{table}");
+}
+
+#[test]
 fn the_selections_bench_runs_the_editing_actions() {
     let table = selections::run(2, 1).unwrap().to_string();
     assert!(table.contains("toggle-comment"), "{table}");

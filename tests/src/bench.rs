@@ -52,6 +52,8 @@ pub mod find;
 
 pub mod diff;
 
+pub mod tree;
+
 pub mod idle;
 
 pub mod memory;
@@ -68,7 +70,7 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 23] = [
+pub const NAMES: [&str; 24] = [
     "edit",
     "scale",
     "snapshot",
@@ -88,6 +90,7 @@ pub const NAMES: [&str; 23] = [
     "open",
     "find",
     "diff",
+    "tree",
     "idle",
     "memory",
     "scripts",
@@ -142,6 +145,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
         "open" => open::run(9, &[100_000_000, 1_000_000_000])?,
         "find" => find::run(9, 100_000, 100_000_000)?,
         "diff" => diff::run(5, 10_000)?,
+        "tree" => tree::run(21, 100_000)?,
         "idle" => idle::run(&[1, 100], Duration::from_secs(20))?,
         "scripts" => scripts::run(10)?,
         "memory" => memory::run()?,

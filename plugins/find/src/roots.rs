@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use apex_sdk::{Call, Error, OverlayEvent, Result, files, session};
+use apex_sdk::{Call, OverlayEvent, Result, files, session};
 
 #[derive(Default)]
 pub struct Roots {
@@ -27,7 +27,7 @@ struct Rows {
 
 impl Roots {
     pub fn of(&mut self, call: &Call) -> Result<String> {
-        let project = project(call)?;
+        let project = call.project()?;
         if !call.is_interactive() {
             return Ok(project);
         }
@@ -82,21 +82,6 @@ impl Roots {
             self.kept.insert(project, rows.root);
         }
     }
-}
-
-/// Returns the project of the command's window, else of the focused window, else of the newest one.
-fn project(call: &Call) -> Result<String> {
-    let mut windows = session::windows();
-    windows.sort_by_key(|window| (window.id == call.window, window.focused));
-    let mut bodies = windows
-        .iter()
-        .rev()
-        .filter_map(|window| session::buffer(window.body).ok());
-    bodies
-        .find_map(|body| files::root(&body.directory).ok())
-        .ok_or_else(|| {
-            Error::failed("open a file in a project first; the home directory is not a project")
-        })
 }
 
 /// Returns the nearest open project of which this one is a submodule or a plain subfolder.

@@ -47,18 +47,7 @@ struct Project {
 impl Project {
     fn new(file_count: usize, contents: &str) -> Result<Self, BenchError> {
         let home = Home::new();
-        let directories =
-            (0..file_count.div_ceil(20)).map(|index| format!("{}/{index}", index / 50));
-        for name in directories.chain([".git".into()]) {
-            fs::create_dir_all(home.files().join(&name))
-                .map_err(|error| BenchError::Read(name.into(), error))?;
-        }
-        for index in 0..file_count {
-            home.file(
-                &format!("{}/{}/{index}.rs", index / 1000, index / 20),
-                contents.as_bytes(),
-            );
-        }
+        write_project(&home, file_count, contents)?;
         let path = home.file(".gitignore", b"/target\n*.o\n");
         home.ok(&["open", ".gitignore"]);
         home.add_tool("find");
@@ -106,6 +95,26 @@ impl Project {
         let (apex, rg) = (apex.median(), rg.median());
         Ok([title.into(), figure(apex), figure(rg), ratio(apex, rg)])
     }
+}
+
+/// Writes a repository's files, 20 to a directory and 1,000 to a directory of those.
+pub(super) fn write_project(
+    home: &Home,
+    file_count: usize,
+    contents: &str,
+) -> Result<(), BenchError> {
+    let directories = (0..file_count.div_ceil(20)).map(|index| format!("{}/{index}", index / 50));
+    for name in directories.chain([".git".into()]) {
+        fs::create_dir_all(home.files().join(&name))
+            .map_err(|error| BenchError::Read(name.into(), error))?;
+    }
+    for index in 0..file_count {
+        home.file(
+            &format!("{}/{}/{index}.rs", index / 1000, index / 20),
+            contents.as_bytes(),
+        );
+    }
+    Ok(())
 }
 
 /// Times a command and returns its sorted lines.

@@ -28,7 +28,9 @@ pub(super) const SIGN: &str = "the first line";
 /// Bytes of the others.
 const LONG_LINE_LEN: usize = 100;
 pub(super) const SOURCE: &str = include_str!("../../cases/source/rope.rs.txt");
-const BUNDLED_TOOLS: [&str; 7] = ["syntax", "find", "git", "lsp", "tidy", "fmt", "watch"];
+const BUNDLED_TOOLS: [&str; 8] = [
+    "syntax", "find", "git", "lsp", "tidy", "fmt", "watch", "tree",
+];
 /// Nothing may come for this long before the next key.
 pub(super) const SILENCE: Duration = Duration::from_millis(10);
 /// Nothing may come for this long before the first key: start-up is over.

@@ -40,7 +40,9 @@ fn a_complete_installation_has_no_problems() {
     let _daemon = home.daemon_of(|daemon| {
         daemon.env("PATH", home.files());
     });
-    for tool in ["find", "fmt", "git", "lsp", "syntax", "tidy", "watch"] {
+    for tool in [
+        "find", "fmt", "git", "lsp", "syntax", "tidy", "tree", "watch",
+    ] {
         home.add_tool(tool);
     }
     let expected = [
@@ -72,7 +74,7 @@ fn missing_optional_parts_are_warnings_with_fixes() {
         "fix: export LC_ALL=C.UTF-8",
         "fix: install the package wl-clipboard",
         "`apex tool grant tidy`",
-        "missing: find, fmt, git, lsp, syntax, watch fix: unset APEX_PLUGINS",
+        "missing: find, fmt, git, lsp, syntax, tree, watch fix: unset APEX_PLUGINS",
         "fix: rustup component add rustfmt",
         "black: /",
     ];

@@ -17,13 +17,14 @@ use crate::tools::permissions::grants::{Extent, is_same};
 const HISTORY: &str = include_str!("bundled/permissions.txt");
 /// The grants before the user has answered. None of these tools has network access or changes a
 /// file unless the user asks, and programs that run a project's code still need trust.
-const DEFAULTS: [(&str, Extent); 6] = [
+const DEFAULTS: [(&str, Extent); 7] = [
     ("org.apex.find", Extent::All),
     // Its optional permission makes it format on save.
     ("org.apex.fmt", Extent::Needed),
     ("org.apex.git", Extent::All),
     ("org.apex.lsp", Extent::All),
     ("org.apex.syntax", Extent::All),
+    ("org.apex.tree", Extent::All),
     ("org.apex.watch", Extent::All),
 ];
 

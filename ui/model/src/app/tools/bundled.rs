@@ -49,6 +49,11 @@ const COMMANDS: &[(&str, &str, &str)] = &[
     ("syntax", "Expand", "Alt-V"),
     ("syntax", "Shrink", "Alt-Shift-V"),
     ("syntax", "Structure", "Alt-U"),
+    ("tree", "DeleteFile", ""),
+    ("tree", "NewFile", ""),
+    ("tree", "RenameFile", ""),
+    ("tree", "Tree", "Alt-Shift-B"),
+    ("tree", "Tree", "Ctrl-Shift-E"),
 ];
 
 pub(crate) fn tool_of(name: &str) -> Option<&'static str> {
@@ -76,7 +81,7 @@ mod tests {
                 include_str!(concat!("../../../../../plugins/", $tool, "/", $tool, ".toml")),
             )),*]};
         }
-        for (tool, manifest) in manifests!["find", "git", "lsp", "syntax"] {
+        for (tool, manifest) in manifests!["find", "git", "lsp", "syntax", "tree"] {
             let manifest: toml::Table = manifest.parse().unwrap();
             let declared = manifest["keys"].as_table().unwrap().iter();
             let declared: BTreeMap<_, _> = declared

@@ -1,0 +1,128 @@
+//! Creates, renames and deletes files: first a question, then a request.
+
+use std::collections::BTreeMap;
+
+use apex_sdk::{
+    Call, Error, Event, OverlayEvent, Progress, RequestEvent, Result, directories, files, overlays,
+};
+
+use crate::paths;
+
+const DIRECTORY: u32 = 2;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Kind {
+    Create,
+    Rename,
+    Delete,
+}
+
+pub enum Outcome {
+    Created { path: String, is_file: bool },
+    Renamed { from: String, to: String },
+    Deleted,
+    Cancelled,
+}
+
+#[derive(Default)]
+pub struct Operations {
+    prompts: BTreeMap<u64, (Call, Kind, String)>,
+    requests: BTreeMap<u64, (Call, Outcome)>,
+}
+
+impl Operations {
+    /// Starts an operation on a path. A new file goes into that directory, or beside that file.
+    pub fn start(&mut self, kind: Kind, mut target: String, call: Call) -> Result<Progress> {
+        let is_directory = files::kind(&target) == Ok(DIRECTORY);
+        if kind != Kind::Create && call.project().is_ok_and(|root| root == target) {
+            return Err(Error::failed(
+                "this is the project's root; choose a file in it",
+            ));
+        }
+        if kind == Kind::Create && !is_directory {
+            target = paths::split(&target).0.into();
+        }
+        let (parent, name) = paths::split(&target);
+        directories::check_writable(if kind == Kind::Create {
+            &target
+        } else {
+            parent
+        })?;
+        let (title, text) = match kind {
+            Kind::Delete if !call.arguments().is_empty() => {
+                let message = "DeleteFile takes no name; run it in the file's window or row";
+                return Err(Error::failed(message));
+            }
+            _ if !call.arguments().is_empty() => {
+                return self.request(call.clone(), kind, &target, call.arguments());
+            }
+            Kind::Delete if !call.is_interactive() => {
+                return Err(Error::failed(
+                    "DeleteFile asks first, so it needs a UI; use rm",
+                ));
+            }
+            _ if !call.is_interactive() => {
+                let message = format!("the name is missing; use `{} NAME`", call.name());
+                return Err(Error::failed(message));
+            }
+            Kind::Create => (format!("New file in {name}/ (or directory/)"), ""),
+            Kind::Rename => (format!("Rename {name} to"), name),
+            Kind::Delete if is_directory => (format!("Move all of {name}/ to the trash? y/n"), ""),
+            Kind::Delete => (format!("Move {name} to the trash? y/n"), ""),
+        };
+        let prompt = overlays::prompt(call.call, &title, text)?;
+        self.prompts.insert(prompt, (call, kind, target));
+        Ok(Progress::Pending)
+    }
+
+    /// Takes any event, and returns the command that it ends, if any.
+    pub fn handle(&mut self, event: &Event) -> Option<(Call, Result<Outcome>)> {
+        match event {
+            Event::Overlay(id, event) => {
+                let (call, kind, target) = self.prompts.remove(id)?;
+                let OverlayEvent::Submitted(answer) = event else {
+                    return Some((call, Ok(Outcome::Cancelled)));
+                };
+                match self.request(call.clone(), kind, &target, answer.trim()) {
+                    Ok(Progress::Pending) => None,
+                    result => Some((call, result.map(|_| Outcome::Cancelled))),
+                }
+            }
+            Event::Request(id, RequestEvent::Finished(result)) => {
+                let (call, outcome) = self.requests.remove(id)?;
+                Some((call, result.clone().map(|_| outcome)))
+            }
+            _ => None,
+        }
+    }
+
+    /// Makes the request that an answer calls for, if any.
+    fn request(&mut self, call: Call, kind: Kind, target: &str, answer: &str) -> Result<Progress> {
+        let (parent, name) = paths::split(target);
+        let (id, outcome) = match kind {
+            _ if answer.is_empty() => return Ok(Progress::Done),
+            Kind::Create => {
+                let (path, is_file) = (paths::resolve(target, answer)?, !answer.ends_with('/'));
+                let id = match is_file {
+                    true => files::create(&path, "")?,
+                    false => directories::create_directory(&path)?,
+                };
+                (id, Outcome::Created { path, is_file })
+            }
+            Kind::Rename if answer == name.trim() => return Ok(Progress::Done),
+            Kind::Rename => {
+                let (from, mut to) = (target.to_owned(), paths::resolve(parent, answer)?);
+                if answer.ends_with('/') {
+                    to = format!("{to}/{name}");
+                }
+                (files::rename(&from, &to)?, Outcome::Renamed { from, to })
+            }
+            Kind::Delete if ["y", "yes"].contains(&&*answer.to_lowercase()) => {
+                (directories::trash(target)?, Outcome::Deleted)
+            }
+            Kind::Delete => return Ok(Progress::Done),
+        };
+        self.requests.insert(id, (call, outcome));
+        Ok(Progress::Pending)
+    }
+}

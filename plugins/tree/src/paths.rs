@@ -1,0 +1,76 @@
+//! Absolute paths as text, without a final slash.
+
+use std::path::Path;
+
+use apex_sdk::{Error, Result, WindowId, session};
+
+/// Returns the file or directory that a window shows, with its links resolved.
+pub fn of_window(window: WindowId) -> Option<String> {
+    let window = session::windows().into_iter().find(|it| it.id == window)?;
+    let body = session::buffer(window.body).ok()?;
+    if body.is_file() {
+        let resolved = body.settings().ok()?.remove("project.file");
+        return Some(resolved.unwrap_or(body.name));
+    }
+    let directory = body.name.strip_suffix('/')?;
+    directory.starts_with('/').then(|| directory.into())
+}
+
+/// Returns the directory and the last name.
+pub fn split(path: &str) -> (&str, &str) {
+    path.rsplit_once('/').unwrap_or(("", path))
+}
+
+/// Returns whether a path is a directory or lies below it.
+pub fn is_within(path: &str, directory: &str) -> bool {
+    Path::new(path).starts_with(directory)
+}
+
+/// Returns a path and the directories above it, nearest first.
+pub fn ancestors(path: &str) -> impl Iterator<Item = &str> {
+    Path::new(path).ancestors().filter_map(Path::to_str)
+}
+
+/// Returns the path that a name typed by the user has in a directory.
+pub fn resolve(directory: &str, name: &str) -> Result<String> {
+    if name.contains(char::is_control) {
+        let message = "the name contains a control character; remove it";
+        return Err(Error::failed(message));
+    }
+    let start = if name.starts_with('/') { "" } else { directory };
+    let mut parts = Vec::new();
+    for part in start.split('/').chain(name.split('/')) {
+        match part {
+            "" | "." => {}
+            ".." => drop(parts.pop()),
+            _ => parts.push(part),
+        }
+    }
+    Ok(format!("/{}", parts.join("/")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn typed_names_are_resolved_against_the_directory() {
+        for (name, expected) in [
+            ("a.rs", "/p/src/a.rs"),
+            ("new//dir/", "/p/src/new/dir"),
+            ("../b c", "/p/b c"),
+            ("./-x", "/p/src/-x"),
+            ("/q/a", "/q/a"),
+            ("../../../..", "/"),
+        ] {
+            assert_eq!(resolve("/p/src", name).unwrap(), expected);
+        }
+        assert!(resolve("/p", "a\nb").is_err());
+    }
+
+    #[test]
+    fn a_longer_name_is_not_inside_a_directory() {
+        assert!(is_within("/p/a", "/p") && is_within("/p", "/p"));
+        assert!(!is_within("/pp/a", "/p"));
+    }
+}

@@ -1,0 +1,245 @@
+//! The panel of one project, kept in step with the disk and the focus.
+
+use apex_sdk::keymaps::{self, Binding, Scope};
+use apex_sdk::panels::{self, Panel, Row};
+use apex_sdk::types::CallId;
+use apex_sdk::{
+    ErrorKind, Event, RequestEvent, Result, WindowId, directories, files, repository, session,
+    storage,
+};
+
+use crate::outline::Outline;
+use crate::paths;
+use crate::status::Status;
+
+/// Follows the root in the panel's name.
+const SUFFIX: &str = "/+tree";
+/// The stored paths of the expanded directories, separated by NUL.
+const EXPANDED: &str = "expanded";
+const COMMAND_KEYS: [(&str, &str); 7] = [
+    ("Space", "TreeOpen"),
+    ("a", "NewFile"),
+    ("r", "RenameFile"),
+    ("F2", "RenameFile"),
+    ("d", "DeleteFile"),
+    ("Delete", "DeleteFile"),
+    ("q", "Tree"),
+];
+const ACTION_KEYS: [(&str, &str); 2] = [("j", "cursor-down"), ("k", "cursor-up")];
+
+pub struct View {
+    outline: Outline,
+    status: Status,
+    /// The request that watches the expanded directories, and their paths.
+    watch: Option<(u64, Vec<String>)>,
+    /// The rows that the panel has.
+    shown: Vec<Row>,
+    /// The row to make current.
+    current: Option<String>,
+    /// Whether the rows may differ from those shown.
+    is_changed: bool,
+    /// Whether the panel's window has appeared.
+    has_opened: bool,
+}
+
+impl View {
+    /// Reads a project, with the directories that were last expanded in it.
+    pub fn new(root: String) -> Result<Self> {
+        let listing = directories::read_directory(&root)?;
+        let stored = storage::load(Some(&root), EXPANDED).ok().flatten();
+        let mut view = Self {
+            outline: Outline::new(root, listing),
+            status: Status::default(),
+            watch: None,
+            shown: Vec::new(),
+            current: None,
+            is_changed: true,
+            has_opened: false,
+        };
+        for path in String::from_utf8_lossy(&stored.unwrap_or_default()).split('\0') {
+            view.try_expand(path);
+        }
+        Ok(view)
+    }
+
+    /// Continues with the panel of an earlier instance, if it is still open.
+    pub fn resume() -> Option<Self> {
+        let is_panel = |name: &String| name.ends_with(SUFFIX) && panels::window_of(name).is_some();
+        let name = (session::buffers().into_iter().map(|it| it.name)).find(is_panel)?;
+        let mut view = Self::new(name.strip_suffix(SUFFIX)?.into()).ok()?;
+        view.show(None).ok().map(|()| view)
+    }
+
+    /// Opens the panel, which takes the keyboard if there is a command.
+    pub fn show(&mut self, focus: Option<CallId>) -> Result {
+        let commands = COMMAND_KEYS.map(|(keys, command)| Binding::to_command(keys, command));
+        let actions = ACTION_KEYS.map(|(keys, action)| Binding::to_action(keys, action));
+        keymaps::bind(
+            &Scope::Output(self.name()),
+            &[&commands[..], &actions].concat(),
+        )?;
+        let panel = Panel {
+            name: self.name(),
+            side: 0,
+            size: 0,
+            activate: "TreeOpen".into(),
+            toggle: String::new(),
+        };
+        self.shown = self.outline.rows(&self.status.marks);
+        panels::show(&panel, &self.shown, self.current.take().as_deref(), focus)
+    }
+
+    pub fn close(self) -> Result {
+        panels::close(&self.name())
+    }
+
+    /// Returns whether the user has closed the panel.
+    pub fn is_closed(&mut self) -> bool {
+        let is_open = panels::window_of(&self.name()).is_some();
+        self.has_opened |= is_open;
+        self.has_opened && !is_open
+    }
+
+    pub fn is_window(&self, window: WindowId) -> bool {
+        panels::window_of(&self.name()) == Some(window)
+    }
+
+    pub fn contains(&self, path: &str) -> bool {
+        paths::is_within(path, self.outline.root())
+    }
+
+    /// Expands or collapses a directory. Returns false if the path is not one.
+    pub fn toggle(&mut self, path: &str) -> Result<bool> {
+        if !self.outline.is_directory(path) {
+            return Ok(false);
+        }
+        if self.outline.is_expanded(path) {
+            self.outline.collapse(path);
+        } else {
+            self.outline
+                .expand(path, directories::read_directory(path)?)?;
+        }
+        self.is_changed = true;
+        Ok(true)
+    }
+
+    /// Expands the directories above a path, and makes it the current row.
+    pub fn reveal(&mut self, path: &str) {
+        if !self.contains(path) {
+            return;
+        }
+        let above = paths::ancestors(path).skip(1);
+        let above: Vec<&str> = above.take_while(|it| self.contains(it)).collect();
+        above.iter().rev().for_each(|it| self.try_expand(it));
+        self.current = Some(path.into());
+        self.is_changed = true;
+    }
+
+    /// Follows a rename. Directories that were expanded stay so.
+    pub fn rename(&mut self, from: &str, to: &str) {
+        let mut moved = self.outline.expanded();
+        moved.retain(|path| paths::is_within(path, from));
+        self.reveal(to);
+        for path in moved {
+            self.try_expand(&path.replacen(from, to, 1));
+        }
+    }
+
+    /// Reads the expanded directories and git's status again.
+    pub fn refresh(&mut self) {
+        self.outline
+            .expanded()
+            .iter()
+            .for_each(|it| self.reread(it));
+        self.status.invalidate();
+    }
+
+    pub fn handle(&mut self, event: &Event) -> Result {
+        self.is_changed |= self.status.handle(self.outline.root(), event)?;
+        let watch = self.watch.as_ref().map(|(id, _)| id);
+        match event {
+            Event::Request(id, RequestEvent::Changed(changes)) if Some(id) == watch => {
+                if changes.is_empty() {
+                    self.refresh();
+                }
+                changes.iter().for_each(|change| self.reread(&change.path));
+                self.status.invalidate();
+            }
+            // The watch has failed. The tree is still read again whenever it takes the keyboard.
+            Event::Request(id, RequestEvent::Finished(result)) if Some(id) == watch => {
+                result.clone()?;
+            }
+            &Event::Focused(Some(window)) if self.is_window(window) => self.refresh(),
+            &Event::Focused(Some(window)) => {
+                if let Some(path) = paths::of_window(window) {
+                    self.reveal(&path);
+                    self.watch_repository();
+                }
+            }
+            Event::Repository(_) => self.watch_repository(),
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Brings the panel, the watch and the stored state up to date.
+    pub fn update(&mut self) -> Result {
+        self.status.update(self.outline.root());
+        if !std::mem::take(&mut self.is_changed) {
+            return Ok(());
+        }
+        let rows = self.outline.rows(&self.status.marks);
+        if rows != self.shown || self.current.is_some() {
+            match panels::update(&self.name(), &rows, self.current.take().as_deref()) {
+                Err(error) if error.kind() == ErrorKind::NotFound => self.is_changed = true,
+                result => self.shown = result.map(|()| rows)?,
+            }
+        }
+        let expanded = self.outline.expanded();
+        if self.watch.as_ref().is_none_or(|(_, old)| *old != expanded) {
+            let stored = expanded.join("\0");
+            let new = (directories::watch_directories(&expanded)?, expanded);
+            if let Some((old, _)) = self.watch.replace(new) {
+                files::cancel(old);
+            }
+            self.watch_repository();
+            storage::store(Some(self.outline.root()), EXPANDED, Some(stored.as_bytes()))?;
+        }
+        Ok(())
+    }
+
+    fn name(&self) -> String {
+        format!("{}{SUFFIX}", self.outline.root())
+    }
+
+    /// Notices a commit or a checkout, which apex reports for an open file of the repository.
+    fn watch_repository(&self) {
+        let mut files = session::buffers().into_iter();
+        files.any(|it| it.is_file() && self.contains(&it.name) && repository::watch(it.id).is_ok());
+    }
+
+    fn reread(&mut self, path: &str) {
+        if self.outline.is_expanded(path) {
+            self.try_expand(path);
+        }
+    }
+
+    /// Leaves the directory as it is if it cannot be read. The user sees why when expanding it.
+    fn try_expand(&mut self, path: &str) {
+        if self.outline.is_directory(path)
+            && let Ok(listing) = directories::read_directory(path)
+        {
+            self.is_changed |= self.outline.expand(path, listing).is_ok();
+        }
+    }
+}
+
+impl Drop for View {
+    fn drop(&mut self) {
+        if let Some((id, _)) = self.watch {
+            files::cancel(id);
+        }
+        // A tool has only so many keymaps, and removing one that does not exist succeeds.
+        drop(keymaps::bind(&Scope::Output(self.name()), &[]));
+    }
+}

@@ -1,0 +1,89 @@
+//! The `tree` tool, driven by keyboard.
+
+use std::fs;
+
+use apex_tests::harness::{Editor, Home, Peer};
+
+use crate::e2e::PUT;
+
+const TREE: &str = "\x1bB";
+const DOWN: &str = "\x1b[B";
+const HOME: &str = "\x1b[H";
+const CLEAR: &str = "\x15";
+
+fn project(is_trusted: bool) -> Editor {
+    let home = Home::new();
+    for directory in ["src/deep", "out"] {
+        fs::create_dir_all(home.files().join(directory)).unwrap();
+    }
+    home.file(".gitignore", b"out\n");
+    home.file("src/deep/at-12:30", b"half past twelve\n");
+    home.file("src/next.txt", b"the next file\n");
+    let path = home.file("src/main.txt", b"the main file\n");
+    home.commit_files();
+    if is_trusted {
+        home.ok(&["trust"]);
+    }
+    Editor::open(home, "tree", &path)
+}
+
+#[track_caller]
+fn wait_text(editor: &Editor, name: &str, expected: &str) {
+    let path = editor.home.files().join(name);
+    Peer::follow(&editor.home).wait_buffer(&path, |it| it.text().to_string() == expected);
+}
+
+/// Every key is typed before the tree has answered the first.
+fn create_rename_and_delete(editor: &mut Editor, round: usize) {
+    let (old, new) = (format!("old{round}.txt"), format!("new{round}.txt"));
+    editor.ui.keys(&format!("{TREE}a{old}\rone"));
+    editor.ui.keys(&format!("{TREE}r{CLEAR}{new}\r\r two"));
+    wait_text(editor, &format!("src/{new}"), "one two");
+    editor.ui.keys(&format!("{TREE}dy\r"));
+    editor.ui.wait_for("unsaved changes");
+    editor.ui.keys(&format!("\r{PUT}"));
+    editor.ui.wait_for(&format!("{new} U"));
+    editor.ui.keys(&format!("{TREE}dn\rdy\r"));
+    editor.ui.wait_gone(&format!("{new} U"));
+    let trashed = editor.home.path().join("data/Trash/files").join(new);
+    assert_eq!(fs::read_to_string(trashed).unwrap(), "one two");
+    assert!(!editor.home.files().join("src").join(old).exists());
+    editor.command("New main.txt");
+}
+
+#[test]
+fn files_are_managed_over_a_slow_link_and_after_every_disruption() {
+    let mut editor = project(true);
+    editor.through_disruptions(create_rename_and_delete);
+    editor.take_over_slowly();
+    create_rename_and_delete(&mut editor, 9);
+}
+
+#[test]
+fn the_tree_follows_the_disk_and_git_and_opens_any_name() {
+    let mut editor = project(true);
+    editor.ui.keys(TREE);
+    editor.ui.wait_for("next.txt");
+    assert!(!editor.ui.text().contains("at-12:30"));
+    editor.home.file("src/next.txt", b"changed\n");
+    editor.home.file("src/evil\x1b[2J\nname", b"");
+    editor.ui.wait_for("next.txt M");
+    editor.ui.wait_for("name U");
+    editor.home.git(&["commit", "-qam", "Change a file"]);
+    editor.ui.wait_gone("next.txt M");
+    editor.ui.keys(&format!("{HOME}{DOWN}jj\rj\r!"));
+    wait_text(&editor, "src/deep/at-12:30", "!half past twelve\n");
+    editor.ui.keys(&format!("{TREE}q"));
+    editor.ui.wait_gone("next.txt");
+}
+
+#[test]
+fn open_buffers_follow_a_renamed_directory_and_nothing_is_overwritten() {
+    let mut editor = project(true);
+    editor.ui.keys(&format!("typed {TREE}r{CLEAR}next.txt\r"));
+    editor.ui.wait_for("cannot rename");
+    editor.ui.keys(&format!("{HOME}jjr{CLEAR}lib\r"));
+    wait_text(&editor, "lib/main.txt", "typed the main file\n");
+    let next = editor.home.files().join("lib/next.txt");
+    assert_eq!(fs::read_to_string(next).unwrap(), "the next file\n");
+}
