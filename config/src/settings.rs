@@ -1,6 +1,8 @@
 //! The table of session settings. The palette, `apex set --help`, the template of `settings.toml`
 //! and the manual follow from it.
 
+use apex_core::editing::indent::{self, Indent};
+use apex_core::editing::language::{self, Languages, Property};
 use apex_core::model::records::{self, Owner, Scope};
 use apex_core::replica::private::{PATTERNS_DEFAULT, PATTERNS_SETTING};
 
@@ -36,6 +38,19 @@ pub struct Setting {
     synonyms: &'static [&'static str],
     /// Describes what is wrong with a value, if the values cannot be listed.
     check: fn(&str) -> Option<String>,
+    reach: Reach,
+}
+
+/// The narrowest group of files that can have its own value of a setting.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Reach {
+    Session,
+    /// A trusted project.
+    Project,
+    /// A language or a trusted project.
+    Buffer,
+    /// A language or any project.
+    Text,
 }
 
 impl Setting {
@@ -48,6 +63,7 @@ impl Setting {
             choices: &[],
             synonyms: &[],
             check: |_| None,
+            reach: Reach::Session,
         }
     }
 
@@ -77,6 +93,16 @@ impl Setting {
         Self { check, ..self }
     }
 
+    const fn per(self, reach: Reach) -> Self {
+        Self { reach, ..self }
+    }
+
+    /// Returns whether a language can have its own value.
+    #[must_use]
+    pub const fn is_per_language(&self) -> bool {
+        matches!(self.reach, Reach::Buffer | Reach::Text)
+    }
+
     /// Returns the value that is in effect if the session has none.
     #[must_use]
     pub fn default_in(&self, is_acme: bool) -> &'static str {
@@ -101,6 +127,7 @@ impl Setting {
     pub fn example(&self) -> &'static str {
         match self.default {
             _ if self.key == PATTERNS_SETTING => PATTERNS_DEFAULT,
+            _ if self.key == indent::SETTING => "4",
             UNSET => self.next_choice("").unwrap_or_default(),
             default => default,
         }
@@ -120,24 +147,29 @@ pub const SETTINGS: &[Setting] = &[
         .help("The name of a theme, such as `dark` or `dracula`. `Theme` lists them.")
         .in_acme("acme"),
     Setting::new("line-numbers", "on")
+        .per(Reach::Buffer)
         .help("`relative` counts from the cursor. `off` is the acme preset's default.")
         .switch()
         .choices(&["on", "relative", "off"])
         .in_acme("off"),
     Setting::new(WRAP, "words")
+        .per(Reach::Text)
         .help("`off` cuts long lines. `characters`, the acme preset's default, wraps anywhere.")
         .choices(&["words", "off", "characters"])
         .also(&["true", "false"])
         .in_acme("characters"),
     Setting::new("wrap-indent", "on")
+        .per(Reach::Text)
         .help("`off` does not indent wrapped rows, which is the acme preset's default.")
         .switch()
         .in_acme("off"),
     Setting::new("whitespace", "off")
+        .per(Reach::Buffer)
         .help("`on` shows spaces and tabs, and `trailing` only those at the end of a line.")
         .switch()
         .choices(&["on", "trailing", "off"]),
     Setting::new(RULERS, UNSET)
+        .per(Reach::Buffer)
         .help("The columns after which a ruler is shown, such as `80 100`.")
         .checked(check_rulers),
     Setting::new("scroll-margin", "3")
@@ -145,18 +177,30 @@ pub const SETTINGS: &[Setting] = &[
         .checked(check_margin)
         .in_acme("0"),
     Setting::new("indent", "on")
+        .per(Reach::Text)
         .help("`off` disables auto-indent, as the acme preset does by default.")
         .choices(&["on", "off"])
         .also(&["true", "false", "no"])
         .in_acme("off"),
+    Setting::new(indent::SETTING, UNSET)
+        .per(Reach::Text)
+        .help("`tabs` or a number of spaces, for a file that has no indentation yet.")
+        .checked(check_unit),
+    Setting::new(indent::TAB_SETTING, "4")
+        .per(Reach::Text)
+        .help("The columns between tab stops, unless `.editorconfig` sets them.")
+        .checked(check_tab),
     Setting::new("pairs", "on")
+        .per(Reach::Buffer)
         .help("`off` stops closing brackets and quotes, as the acme preset does by default.")
         .switch()
         .in_acme("off"),
     Setting::new("reflow.width", "80")
+        .per(Reach::Text)
         .help("The width for reflowing text, unless `.editorconfig` sets `max_line_length`.")
         .checked(check_width),
     Setting::new("completion.auto", "on")
+        .per(Reach::Buffer)
         .help("`off` completes only on request, as the acme preset does by default.")
         .switch()
         .in_acme("off"),
@@ -175,6 +219,7 @@ pub const SETTINGS: &[Setting] = &[
         .choices(&["slow-links", "off"])
         .also(&["false", "no"]),
     Setting::new("build.command", UNSET)
+        .per(Reach::Project)
         .help("Command for `Build` in a project that has not been given one."),
     Setting::new(PER_PROJECT, "off")
         .help("`on` in settings.toml makes `--project` the default.")
@@ -223,6 +268,9 @@ pub fn warning(key: &str) -> Option<String> {
     if records::find(Scope::Session, key).is_some() {
         return reserved(key);
     }
+    if let Some((name, key)) = language::split_key(key) {
+        return language_warning(name, key);
+    }
     let known = || SETTINGS.iter().map(|setting| setting.key);
     let is_foreign = tool_of(key).is_some() && known().all(|other| tool_of(other) != tool_of(key));
     let is_valid = is_foreign || known().any(|other| other == key);
@@ -232,6 +280,47 @@ pub fn warning(key: &str) -> Option<String> {
             nearest(key, known())
         )
     })
+}
+
+fn language_warning(name: &str, key: &str) -> Option<String> {
+    let properties = Property::ALL.iter().map(|property| property.key());
+    let settings = SETTINGS.iter().filter(|it| it.is_per_language());
+    let known = properties.chain(settings.map(|setting| setting.key));
+    if find(key).is_some_and(|setting| !setting.is_per_language()) {
+        return Some(format!("{key} cannot differ between languages"));
+    }
+    if !known.clone().any(|other| other == key) {
+        let nearest = nearest(key, known);
+        return Some(format!("a language has no {key}; did you mean {nearest}?"));
+    }
+    let proper = Languages::default().named(name)?;
+    (!proper.eq_ignore_ascii_case(name)).then(|| format!("write language.{proper}, not {name}"))
+}
+
+/// Returns why a project may not make a setting, if it may not.
+#[must_use]
+pub fn refusal_for_project(key: &str, is_trusted: bool) -> Option<String> {
+    let of_language = language::split_key(key).map(|(_, key)| key);
+    let reach = match (
+        of_language.and_then(Property::parse),
+        of_language.unwrap_or(key),
+    ) {
+        (Some(Property::Like | Property::IndentUnit | Property::NeedsTabs), _) => Reach::Text,
+        (Some(property), _) if property.identifies() => Reach::Text,
+        (Some(_), _) => Reach::Buffer,
+        (None, key) => find(key).map_or(Reach::Session, |setting| setting.reach),
+    };
+    match reach {
+        Reach::Session => Some(format!("a project cannot set {key}; use your own settings")),
+        Reach::Project | Reach::Buffer if !is_trusted => Some(format!(
+            "{key} applies only in a trusted project; run Trust"
+        )),
+        Reach::Project | Reach::Buffer | Reach::Text => None,
+    }
+}
+
+fn find(key: &str) -> Option<&'static Setting> {
+    SETTINGS.iter().find(|setting| setting.key == key)
 }
 
 /// Returns what a value means as a switch.
@@ -253,7 +342,7 @@ pub fn rulers(value: &str) -> impl Iterator<Item = Result<u16, &str>> {
 /// Returns a warning if `value` is not one of a setting's values.
 #[must_use]
 pub fn value_warning(key: &str, value: &str) -> Option<String> {
-    let setting = SETTINGS.iter().find(|setting| setting.key == key)?;
+    let setting = find(language::split_key(key).map_or(key, |(_, key)| key))?;
     if setting.choices.is_empty() {
         return (setting.check)(value);
     }
@@ -266,6 +355,16 @@ pub fn value_warning(key: &str, value: &str) -> Option<String> {
 fn check_width(value: &str) -> Option<String> {
     let is_valid = value.parse::<usize>().is_ok_and(|width| width > 0);
     (!is_valid).then(|| format!("invalid width {value:?}; use a number of columns"))
+}
+
+fn check_unit(value: &str) -> Option<String> {
+    let message = || format!("invalid indentation {value:?}; use tabs, or from 1 to 64 spaces");
+    Indent::parse(value).is_none().then(message)
+}
+
+fn check_tab(value: &str) -> Option<String> {
+    let is_valid = matches!(Indent::parse(value), Some(Indent::Spaces(_)));
+    (!is_valid).then(|| format!("invalid tab width {value:?}; use from 1 to 64 columns"))
 }
 
 fn check_rulers(value: &str) -> Option<String> {

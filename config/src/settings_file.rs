@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use apex_core::editing::language::{self, Property};
 use apex_core::replica::private::PATTERNS_SETTING;
 use toml::Value;
 
@@ -10,6 +11,11 @@ use crate::statements::{self, Statement};
 
 /// The file's name in the configuration directory.
 pub const NAME: &str = "settings.toml";
+/// The path of a project's own file, from its root.
+pub const PROJECT_PATH: &str = ".apex/settings.toml";
+
+const PROJECT_COUNT_MAX: usize = 100;
+const PROJECT_LINE_LEN_MAX: usize = 1024;
 
 const TEMPLATE_HEAD: &str = "\
 # apex's settings. To change one, remove the # before its name and edit its value.
@@ -54,6 +60,34 @@ impl SettingsFile {
         file
     }
 
+    /// Parses a project's file, and keeps the settings that the project may make.
+    #[must_use]
+    pub fn parse_for_project(text: &str, is_trusted: bool) -> Self {
+        let mut file = Self::parse(text);
+        let mut count = 0;
+        file.values.retain(|key, value| {
+            let line = file.lines[key];
+            let refusal = settings::refusal_for_project(key, is_trusted).or_else(|| {
+                count += 1;
+                (count > PROJECT_COUNT_MAX || key.len() + value.len() > PROJECT_LINE_LEN_MAX).then(
+                    || {
+                        format!(
+                            "a project can have {PROJECT_COUNT_MAX} settings of up to \
+                         {PROJECT_LINE_LEN_MAX} bytes"
+                        )
+                    },
+                )
+            });
+            // A warning about a misspelled key says more than the refusal.
+            let is_reported = file.warnings.iter().any(|(other, _)| *other == line);
+            let is_kept = refusal.is_none();
+            file.errors
+                .extend(refusal.filter(|_| !is_reported).map(|cause| (line, cause)));
+            is_kept
+        });
+        file
+    }
+
     /// Returns whether the file sets a key, or may be meant to on a line that was ignored.
     #[must_use]
     pub fn mentions(&self, key: &str) -> bool {
@@ -62,7 +96,14 @@ impl SettingsFile {
     }
 
     fn add(&mut self, Statement { line, path, value }: Statement) {
-        let key = path.join(".");
+        let mut key = path.join(".");
+        if let Some((name, _)) = language::split_key(&key) {
+            key = key.replacen(
+                &format!(".{name}."),
+                &format!(".{}.", name.to_lowercase()),
+                1,
+            );
+        }
         if value.is_table() {
             return;
         }
@@ -92,6 +133,7 @@ impl SettingsFile {
 }
 
 fn text_of(key: &str, value: Value) -> Option<String> {
+    let own = language::split_key(key).map_or(key, |(_, key)| key);
     match value {
         Value::String(text) => Some(text),
         Value::Integer(number) => Some(number.to_string()),
@@ -101,9 +143,9 @@ fn text_of(key: &str, value: Value) -> Option<String> {
             let patterns: Option<Vec<&str>> = items.iter().map(Value::as_str).collect();
             Some(patterns?.join(":"))
         }
-        Value::Array(items) if key == settings::RULERS => {
-            let columns = items.into_iter().map(|item| text_of(key, item));
-            Some(columns.collect::<Option<Vec<_>>>()?.join(" "))
+        Value::Array(items) if own == settings::RULERS || Property::parse(own).is_some() => {
+            let words = items.into_iter().map(|item| text_of(key, item));
+            Some(words.collect::<Option<Vec<_>>>()?.join(" "))
         }
         Value::Array(_) | Value::Datetime(_) | Value::Table(_) => None,
     }
@@ -161,6 +203,42 @@ mod tests {
             assert_eq!(file.values[settings::RULERS], value);
             assert_eq!(file.mistakes().len(), mistake_count, "{written}");
         }
+    }
+
+    #[test]
+    fn a_language_has_properties_and_the_settings_of_buffers() {
+        let file = SettingsFile::parse(
+            "[language.Python]\nextensions = ['a', 'b']\nrulers = [79]\ntheme = 'dark'\n\
+             coment = '#'\ntab = 0\n[language.js]\nwrap = 'off'",
+        );
+        assert_eq!(file.values["language.python.extensions"], "a b");
+        assert_eq!(file.values["language.python.rulers"], "79");
+        let expected = [
+            "line 4: theme cannot differ between languages",
+            "line 5: a language has no coment; did you mean comment?",
+            "line 6: invalid tab width \"0\"; use from 1 to 64 columns",
+            "line 8: write language.javascript, not js",
+        ];
+        assert_eq!(file.mistakes(), expected);
+    }
+
+    #[test]
+    fn a_project_sets_only_what_its_trust_allows() {
+        let others = SETTINGS
+            .iter()
+            .map(|it| format!("{} = {:?}\n", it.key, it.example()));
+        let text = others.collect::<String>()
+            + "[language.c]\nfiles = 'x'\nservers = 'x'\ncomment = 'x'\n'clipboard.ask' = 'yes'";
+        let keys = |is_trusted| {
+            let values = SettingsFile::parse_for_project(&text, is_trusted).values;
+            values.into_keys().collect::<Vec<_>>().join(" ")
+        };
+        let always = "indent indent.unit language.c.files reflow.width tab wrap wrap-indent";
+        assert_eq!(keys(false), always);
+        let trusted = "build.command completion.auto indent indent.unit language.c.comment \
+            language.c.files language.c.servers line-numbers pairs reflow.width rulers tab \
+            whitespace wrap wrap-indent";
+        assert_eq!(keys(true), trusted);
     }
 
     #[test]

@@ -12,6 +12,7 @@ pub use crate::text::{charset, edit, name};
 
 pub(crate) mod authority;
 pub(crate) mod client;
+pub(crate) mod editing;
 mod errors;
 mod exec;
 pub(crate) mod features;

@@ -8,6 +8,8 @@ pub mod word;
 
 pub mod language;
 
+mod settings;
+
 pub mod indent;
 
 mod selection;
@@ -48,3 +50,4 @@ mod tests;
 pub use self::context::Context;
 pub use self::plan::{Plan, PlanError};
 pub use self::selection::{Selection, Selections};
+pub use self::settings::BufferSettings;

@@ -4,6 +4,7 @@
 
 pub(crate) mod buffers;
 mod editorconfig;
+pub(crate) mod file_watch;
 mod filter;
 pub(crate) mod git;
 pub(crate) mod search;
@@ -16,7 +17,7 @@ use std::io;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
-use apex_core::model::records;
+use apex_core::model::records::{self, PathDigest};
 
 use crate::storage::files::name_of;
 
@@ -151,14 +152,16 @@ pub(crate) fn settings(file: &Path) -> BTreeMap<String, String> {
 }
 
 /// Returns the settings to store in a new buffer for clients. They are journaled, so they are
-/// limited to the standard EditorConfig properties and the line length, whose values are short.
+/// limited to the project's id, the standard EditorConfig properties and the line length.
 pub(crate) fn stored_settings(file: &Path) -> BTreeMap<String, String> {
     let mut settings = settings(file);
+    let id = records::PROJECT_ROOT.get(&settings).map(PathDigest::of);
     settings.retain(|key, value| {
         let property = records::EDITORCONFIG.parameter(key).unwrap_or_default();
         let is_standard = ec4rs::property::STANDARD_KEYS.contains(&property);
         (is_standard || property == "max_line_length") && value.len() <= 32
     });
+    settings.extend(id.map(|id| records::PROJECT_ID.entry(id)));
     settings
 }
 
@@ -170,6 +173,17 @@ pub(crate) fn read_config(path: &Path) -> Result<Option<String>, ProjectError> {
     })?;
     // A byte order mark selects the encoding and is removed.
     Ok(bytes.map(|bytes| encoding_rs::UTF_8.decode(&bytes).0.into_owned()))
+}
+
+/// Like [`read_config`] for a project's own file, which must not be a link to one elsewhere.
+pub(crate) fn read_inside(root: &Path, name: &str) -> Result<Option<String>, ProjectError> {
+    let path = root.join(name);
+    let resolved = resolve(&path);
+    if resolved.is_file() && !resolved.starts_with(root) {
+        let source = io::Error::other("it is a link out of the project; replace it with a copy");
+        return Err(ProjectError::Read { path, source });
+    }
+    read_config(&resolved)
 }
 
 /// Returns the bytes of a file, or `None` if there is no regular file at `path`.

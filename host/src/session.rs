@@ -14,6 +14,8 @@ mod plumbing;
 mod rescue;
 mod services;
 mod settings;
+
+mod project_settings;
 mod setup;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -22,6 +24,7 @@ use std::path::PathBuf;
 use apex_core::ids::{ConnectionId, Millis, Secret};
 use apex_core::log::SharedRecord;
 use apex_core::model::entry::MetaOp;
+use apex_core::model::records::PathDigest;
 use apex_core::protocol::event::Topic;
 use apex_core::protocol::request::{
     Inspection, ProcessRequest, Request, TerminalRequest, ToolRequest,
@@ -36,6 +39,7 @@ use tokio::task::{JoinHandle, yield_now};
 
 pub(crate) use self::config::{Config, Origin};
 use self::context::Context;
+use self::project_settings::ProjectSettings;
 use self::services::Launcher;
 use self::services::commands::{self, Commands};
 use self::services::files::{self, Files};
@@ -63,6 +67,8 @@ enum Event {
     Terminals(terminals::Event),
     Commands(commands::Event),
     Tools(tools::Event),
+    /// A project's settings may have changed.
+    Project(PathDigest),
     /// The journal's thread has made progress, or has failed.
     Journal,
     Deadline,
@@ -83,6 +89,7 @@ struct Session {
     config: Config,
     environments: Environments,
     settings: Settings,
+    projects: ProjectSettings,
     files: Files,
     processes: Processes,
     terminals: Terminals,
@@ -140,6 +147,7 @@ impl Session {
             tools: Tools::new(events.map(Event::Tools), tools.clone(), link),
             journal: Journal::new(events.map(|()| Event::Journal), journals.clone()),
             settings: Settings::new(config.settings_path.clone()),
+            projects: ProjectSettings::new(daemon.trust.clone(), events.map(Event::Project)),
             commands,
             ctx,
             config,
@@ -267,7 +275,11 @@ impl Session {
         let (ctx, now) = (&mut self.ctx, self.config.clock.now());
         if !matches!(
             event,
-            Event::Input(_) | Event::Tools(_) | Event::Journal | Event::Deadline
+            Event::Input(_)
+                | Event::Tools(_)
+                | Event::Project(_)
+                | Event::Journal
+                | Event::Deadline
         ) {
             self.active_at = now;
         }
@@ -289,6 +301,7 @@ impl Session {
                 }
                 self.tools.event(&mut self.ctx, event);
             }
+            Event::Project(id) => self.projects.reload(ctx, id),
             Event::Journal => {
                 let changes = self.journal.poll(ctx);
                 self.terminals.journal_written(self.journal.written());
@@ -554,6 +567,7 @@ impl Session {
         self.deliver();
         self.settings.advance(&mut self.ctx);
         self.files.advance(&mut self.ctx);
+        self.projects.advance(&mut self.ctx);
         self.tools.advance(&mut self.ctx);
         self.deliver();
     }
@@ -622,6 +636,7 @@ impl Session {
     fn publish(&mut self, except: Option<ConnectionId>, records: Vec<SharedRecord>) {
         self.has_sent |= self.ctx.clients.publish(except, &records) || self.tools.is_followed();
         self.settings.published(&records);
+        self.projects.published(&records);
         self.files.published(&self.ctx, &records);
         self.tools.published(&self.ctx, records);
     }

@@ -21,6 +21,7 @@ mod layout;
 mod offline;
 mod private;
 mod programs;
+mod project_settings;
 mod put;
 mod put_result;
 mod released;

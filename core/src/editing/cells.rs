@@ -114,7 +114,7 @@ impl<'a> Ruler<'a> {
         let line = line(&cx.text, 0);
         Self {
             cx,
-            tab_width: indent::tab_width(cx.buffer).into(),
+            tab_width: indent::tab_stop(&cx.settings).into(),
             line,
             q: line.q0,
             column: 0,

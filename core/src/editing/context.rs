@@ -3,8 +3,9 @@
 use core::cell::OnceCell;
 
 use super::indent::{self, Indent};
-use super::language::{self, Language};
+use super::language::Property;
 use super::selection::Selections;
+use super::settings::BufferSettings;
 use crate::model::buffer::Buffer;
 use crate::model::entry::BufferKind;
 use crate::model::state::State;
@@ -23,9 +24,9 @@ pub struct Context<'a> {
     pub(super) selections: Selections,
     /// Whether the text is a terminal's, where characters without a width share a cell.
     pub(super) is_terminal: bool,
-    // Detecting these reads the text, so it is done at most once and only on demand.
+    pub(super) settings: BufferSettings<'a>,
+    // Detecting it reads the text, so it is done at most once and only on demand.
     indent: OnceCell<Indent>,
-    language: OnceCell<Option<&'static Language>>,
 }
 
 impl<'a> Context<'a> {
@@ -39,7 +40,7 @@ impl<'a> Context<'a> {
             selections: selections.aligned(buffer.text()),
             is_terminal: false,
             indent: OnceCell::new(),
-            language: OnceCell::new(),
+            settings: BufferSettings::new(state, buffer),
         }
     }
 
@@ -64,12 +65,6 @@ impl<'a> Context<'a> {
         &self.selections
     }
 
-    /// Returns a setting of the buffer, or else of the session.
-    pub(super) fn setting(&self, key: &str) -> Option<&'a str> {
-        let of_session = || Some(self.state.meta().settings.get(key)?.as_str());
-        self.buffer.setting(key).or_else(of_session)
-    }
-
     pub(super) fn is_acme(&self) -> bool {
         preset::is_acme(self.state)
     }
@@ -88,34 +83,31 @@ impl<'a> Context<'a> {
     }
 
     pub(super) fn indent(&self) -> Indent {
-        *self.indent.get_or_init(|| indent::of(self.buffer))
+        *self.indent.get_or_init(|| indent::unit(&self.settings))
     }
 
     /// Returns the width of one level of indentation.
     pub(super) fn indent_width(&self) -> u16 {
         match self.indent() {
-            Indent::Tab => indent::tab_width(self.buffer),
+            Indent::Tab => indent::tab_stop(&self.settings),
             Indent::Spaces(width) => width,
         }
     }
 
     /// Returns the language's name. A setting may name one that apex does not know.
-    pub(super) fn language_name(&self) -> Option<&'a str> {
-        let known = self.language().map(|language| language.name);
-        known.or_else(|| self.buffer.setting(language::SETTING))
+    pub(super) fn language_name(&self) -> Option<&str> {
+        self.settings.language()
     }
 
-    pub(super) fn language(&self) -> Option<&'static Language> {
-        let detect = || language::named(language::name_of(self.buffer)?);
-        *self.language.get_or_init(detect)
+    /// Returns the marks that start and end a comment. The second is empty for a line comment.
+    pub(super) fn comment_marks(&self) -> Option<[&'a str; 2]> {
+        let end = self.settings.property(Property::CommentEnd).unwrap_or("");
+        Some([self.settings.property(Property::Comment)?, end])
     }
 
     /// Returns whether the text is mostly sentences rather than code.
     pub(super) fn is_prose(&self) -> bool {
-        matches!(
-            self.language_name(),
-            None | Some("markdown" | "git-commit" | "latex" | "html")
-        )
+        self.language_name().is_none() || self.settings.has(Property::Prose)
     }
 
     /// Returns the ending for a line break that is inserted at `q`.

@@ -186,7 +186,11 @@ fn starts_string(cx: &Context<'_>, q: u64, previous: char) -> bool {
 
 /// Returns whether the language uses a single `'` in its syntax, as in `&'a str`.
 pub(super) fn has_lone_apostrophes(cx: &Context<'_>) -> bool {
-    matches!(cx.language_name(), Some("rust" | "ocaml" | "lisp"))
+    let mut lineage = cx
+        .language_name()
+        .into_iter()
+        .flat_map(|it| cx.settings.languages().lineage(it));
+    lineage.any(|name| matches!(name, "rust" | "ocaml" | "lisp"))
 }
 
 /// Returns whether the word before `q` can introduce a string, like Python's `f`.

@@ -2,7 +2,8 @@
 
 use alloc::string::String;
 
-use crate::editing::language;
+use super::language::Property;
+use super::settings::BufferSettings;
 use crate::model::buffer::Buffer;
 use crate::model::entry::BufferKind;
 use crate::model::preset;
@@ -10,8 +11,11 @@ use crate::model::records::EDITORCONFIG;
 use crate::model::state::State;
 use crate::text::{Span, Text};
 
-/// The buffer setting that overrides the style: `tabs`, or a number of spaces.
-pub(crate) const SETTING: &str = "indent.unit";
+/// The setting with the style: `tabs`, or a number of spaces. Only a buffer's own value takes
+/// precedence over the style of the text.
+pub const SETTING: &str = Property::IndentUnit.key();
+/// The setting with the distance between tab stops.
+pub const TAB_SETTING: &str = "tab";
 /// The setting of a buffer or session that turns automatic indentation `on` or `off`.
 pub(crate) const AUTOMATIC: &str = "indent";
 /// How many characters at the start of a buffer are examined.
@@ -28,7 +32,9 @@ pub enum Indent {
 }
 
 impl Indent {
-    pub(crate) fn parse(value: &str) -> Option<Self> {
+    /// Reads a value of [`SETTING`].
+    #[must_use]
+    pub fn parse(value: &str) -> Option<Self> {
         (value == "tabs")
             .then_some(Self::Tab)
             .or_else(|| parse_width(value).map(Self::Spaces))
@@ -50,16 +56,17 @@ fn parse_width(value: &str) -> Option<u16> {
 
 /// Returns the distance between a buffer's tab stops.
 #[must_use]
-pub fn tab_width(buffer: &Buffer) -> u16 {
-    let width = |value: Option<&str>| parse_width(value?);
-    width(buffer.setting("tab"))
+pub fn tab_stop(settings: &BufferSettings<'_>) -> u16 {
+    let (width, buffer) = (|value: Option<&str>| parse_width(value?), settings.buffer());
+    width(buffer.setting(TAB_SETTING))
         .or_else(|| width(EDITORCONFIG.at("tab_width").get(buffer)))
+        .or_else(|| width(settings.get(TAB_SETTING)))
         .unwrap_or(WIDTH_DEFAULT)
 }
 
 /// Returns whether Enter indents the new line.
 pub(crate) fn is_automatic(state: &State, buffer: Option<&Buffer>) -> bool {
-    let own = buffer.and_then(|buffer| buffer.setting(AUTOMATIC));
+    let own = buffer.and_then(|buffer| BufferSettings::new(state, buffer).specific(AUTOMATIC));
     match own.or_else(|| state.meta().settings.get(AUTOMATIC).map(String::as_str)) {
         Some(value) => matches!(value, "on" | "true"),
         None => !preset::is_acme(state) && buffer.map(Buffer::kind) == Some(BufferKind::File),
@@ -68,7 +75,8 @@ pub(crate) fn is_automatic(state: &State, buffer: Option<&Buffer>) -> bool {
 
 /// Returns a buffer's indentation style.
 #[must_use]
-pub fn of(buffer: &Buffer) -> Indent {
+pub fn unit(settings: &BufferSettings<'_>) -> Indent {
+    let buffer = settings.buffer();
     if let Some(own) = buffer.setting(SETTING).and_then(Indent::parse) {
         return own;
     }
@@ -76,17 +84,16 @@ pub fn of(buffer: &Buffer) -> Indent {
         .at("indent_size")
         .get(buffer)
         .and_then(|size| match size {
-            "tab" => Some(tab_width(buffer)),
+            "tab" => Some(tab_stop(settings)),
             _ => parse_width(size),
         });
-    let guess = match (language::name_of(buffer), detect(buffer.text())) {
-        (Some("make"), _) | (Some("go" | "gomod"), None) => Indent::Tab,
-        (_, Some(found)) => found,
-        (None, None) => size.map_or(Indent::Tab, Indent::Spaces),
-        (Some("javascript" | "typescript" | "tsx" | "json" | "yaml" | "ruby"), None) => {
-            Indent::Spaces(2)
-        }
-        (Some(_), None) => Indent::Spaces(WIDTH_DEFAULT),
+    let guess = match detect(buffer.text()) {
+        _ if settings.has(Property::NeedsTabs) => Indent::Tab,
+        Some(found) => found,
+        None => configured(settings).unwrap_or_else(|| match settings.language() {
+            None => size.map_or(Indent::Tab, Indent::Spaces),
+            Some(_) => Indent::Spaces(WIDTH_DEFAULT),
+        }),
     };
     match (EDITORCONFIG.at("indent_style").get(buffer), guess) {
         (Some("tab"), _) => Indent::Tab,
@@ -94,6 +101,17 @@ pub fn of(buffer: &Buffer) -> Indent {
         (Some("space"), Indent::Tab) => Indent::Spaces(size.unwrap_or(WIDTH_DEFAULT)),
         (_, Indent::Tab) => Indent::Tab,
     }
+}
+
+/// Returns the style for a text without indentation. A language that uses tabs keeps them, unless a
+/// setting names that language.
+fn configured(settings: &BufferSettings<'_>) -> Option<Indent> {
+    let usual = settings
+        .property(Property::IndentUnit)
+        .and_then(Indent::parse);
+    (usual.filter(|usual| *usual == Indent::Tab))
+        .or_else(|| Indent::parse(settings.get(SETTING)?))
+        .or(usual)
 }
 
 /// Returns the most common step by which indentation increases from one line to the next.
@@ -128,3 +146,7 @@ fn detect(text: &Text) -> Option<Indent> {
         .filter(|width| count(width) > 0)
         .map(Indent::Spaces)
 }
+
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::editing::{of, tab_width};

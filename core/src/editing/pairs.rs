@@ -33,7 +33,7 @@ pub(super) struct AutoPairs<'a> {
 impl<'a> AutoPairs<'a> {
     /// Returns `None` if pairs are off or `typed` is not part of one.
     pub(super) fn new(cx: &'a Context<'a>, typed: char) -> Option<Self> {
-        let is_on = || match cx.setting(SETTING) {
+        let is_on = || match cx.settings.get(SETTING) {
             Some(value) => {
                 matches!(value, "on" | "true" | "yes") && cx.buffer.kind() == BufferKind::File
             }

@@ -29,14 +29,12 @@ const FENCES: [&str; 2] = ["```", "~~~"];
 /// # Errors
 /// [`PlanError::NoParagraph`] if there is nothing to refill.
 pub fn reflow(cx: &Context<'_>) -> Result<Plan, PlanError> {
-    let token = cx
-        .language()
-        .filter(|language| language.comment_end.is_empty());
+    let token = cx.comment_marks().filter(|[_, end]| end.is_empty());
     let filler = Filler {
         cx,
-        token: token.map(|language| language.comment_start),
+        token: token.map(|[start, _]| start),
         width: width(cx),
-        tab_width: indent::tab_width(cx.buffer).into(),
+        tab_width: indent::tab_stop(&cx.settings).into(),
     };
     let (mut splices, mut has_paragraph) = (Vec::new(), false);
     for region in regions(cx) {
@@ -61,7 +59,7 @@ fn width(cx: &Context<'_>) -> usize {
     let values = [
         cx.buffer.setting(SETTING),
         EDITORCONFIG.at("max_line_length").get(cx.buffer),
-        cx.setting(SETTING),
+        cx.settings.get(SETTING),
     ];
     let mut widths = values.into_iter().filter_map(|value| value?.parse().ok());
     widths
@@ -162,7 +160,7 @@ fn bullet_len(body: &str) -> usize {
 struct Filler<'a> {
     cx: &'a Context<'a>,
     /// The token that starts the language's line comments.
-    token: Option<&'static str>,
+    token: Option<&'a str>,
     width: usize,
     tab_width: usize,
 }

@@ -61,6 +61,9 @@ registry! {
         Session, Tool, Attachment;
     /// The rules in the user's `plumbing.toml`, by position.
     PLUMBING_RULE: Family<usize, Rule<'static>> = "plumbing.rule.*", Session, Daemon, Mirror;
+    /// A value from a project's settings file, by the project's root and the key.
+    PROJECT_SETTING: Family<(PathDigest, &'static str), str> = "project-setting.*",
+        Session, Daemon, Mirror;
     /// The colours with which the daemon answers the queries of programs in terminals. The leading
     /// UI publishes them, and a script may in a session without one.
     TERMINAL_COLOURS: Record<str> = "theme.colours", Session, User, Permanent;
@@ -126,6 +129,8 @@ registry! {
     PROJECT_FILE: Record<str> = "project.file", Buffer, Daemon, Computed;
     /// The root of the git work tree that contains the file.
     PROJECT_GIT: Record<str> = "project.git", Buffer, Daemon, Computed;
+    /// Stands for the root of the file's project, as it was when the file was opened.
+    PROJECT_ID: Record<PathDigest> = "project.id", Buffer, Daemon, Permanent;
     /// The root of the file's project.
     PROJECT_ROOT: Record<str> = "project.root", Buffer, Daemon, Computed;
     /// The paths of the files that were opened last, one per line and the latest first. They are

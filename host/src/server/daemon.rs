@@ -1,6 +1,5 @@
 //! The daemon's own task: it accepts connections, starts and stops sessions, and exits cleanly.
 
-mod settings_watch;
 mod state_watch;
 
 use std::collections::BTreeMap;
@@ -17,7 +16,6 @@ use tokio::sync::mpsc;
 use tokio::task::{JoinError, JoinSet, spawn_blocking};
 use tokio::time::{sleep_until, timeout};
 
-use self::settings_watch::SettingsWatch;
 use self::state_watch::StateWatch;
 use super::connection::{self, BUILD};
 use super::gate::Gate;
@@ -30,6 +28,7 @@ use crate::channels::session::{self as queue, SessionHandle, Stop};
 use crate::channels::tool_host::{ToolHandle, ToolHostMessage};
 use crate::clock::Clock;
 use crate::config::{END_WAIT_MS, Paths, SOCKET_CHECK_MS, SOCKET_RETRY_MS};
+use crate::project::file_watch::FileWatch;
 use crate::session::{self, Failure, Origin};
 use crate::storage::journal::quarantine::Quarantine;
 use crate::storage::journal::restore::{Restored, restore};
@@ -78,7 +77,7 @@ struct Daemon {
     /// A warning for each journal that could not be read.
     unreadable: BTreeMap<PathBuf, String>,
     state_watch: StateWatch,
-    settings_watch: SettingsWatch,
+    settings_watch: FileWatch,
 }
 
 /// Serves until `shutdown` is done, or until it has been idle for long enough.
@@ -119,7 +118,7 @@ async fn serve(
     handle.trust = Some(TrustStore::beside(&config.paths.grants(), changes));
     let mut daemon = Daemon {
         state_watch: StateWatch::new(config.paths.sessions()),
-        settings_watch: SettingsWatch::new(config.paths.settings()),
+        settings_watch: FileWatch::new(config.paths.settings()),
         config,
         listener,
         gate: Gate::new(clock),

@@ -1,5 +1,7 @@
 //! Generates the manual's reference tables from the program's own tables and help.
 
+use apex_config::settings::SETTINGS;
+use apex_core::editing::language::Property;
 use apex_core::replica::private::PATTERNS_DEFAULT;
 use apex_host::tools::packages::manifest::{Manifest, ManifestError};
 use apex_host::tools::permissions::prompt::describe;
@@ -83,6 +85,22 @@ fn settings_are_current() {
     });
     let settings = table(["Setting", "Default", "Meaning"], rows);
     check_sections("docs/settings.md", &[("settings", settings)]);
+}
+
+#[test]
+fn the_properties_and_settings_of_languages_are_current() {
+    let rows = (Property::ALL.iter()).map(|it| [format!("`{}`", it.key()), it.help().into()]);
+    let settings = SETTINGS.iter().filter(|it| it.is_per_language());
+    let settings: Vec<_> = settings.map(|it| format!("`{}`", it.key)).collect();
+    let lines: Vec<_> = settings.chunks(6).map(|it| it.join(", ")).collect();
+    let sections = [
+        (
+            "language settings",
+            format!("A language can have its own\n{}.\n", lines.join(",\n")),
+        ),
+        ("language properties", table(["Property", "Meaning"], rows)),
+    ];
+    check_sections("docs/languages.md", &sections);
 }
 
 fn usage(help: &str) -> String {

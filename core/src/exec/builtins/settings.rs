@@ -4,6 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use crate::editing::BufferSettings;
 use crate::editing::indent::{self, Indent};
 use crate::editing::language;
 use crate::exec::call::Call;
@@ -50,7 +51,8 @@ pub(crate) fn id(cx: &mut Context<'_>, call: &Call) -> Result {
 pub(crate) fn tab(cx: &mut Context<'_>, call: &Call) -> Result {
     let body = cx.env.body(call.view)?;
     if call.argument.is_empty() {
-        let text = format!("Tab {}", indent::tab_width(cx.env.buffer(body)?.1));
+        let settings = BufferSettings::new(cx.env.state(), cx.env.buffer(body)?.1);
+        let text = format!("Tab {}", indent::tab_stop(&settings));
         return print(cx, body, &text);
     }
     if !matches!(call.argument.parse::<u16>(), Ok(1..=64)) {
@@ -93,8 +95,8 @@ pub(crate) fn indent(cx: &mut Context<'_>, call: &Call) -> Result {
 pub(crate) fn language(cx: &mut Context<'_>, call: &Call) -> Result {
     let body = cx.env.body(call.view)?;
     if call.argument.is_empty() {
-        let name = language::name_of(cx.env.buffer(body)?.1).unwrap_or("unknown");
-        let text = format!("Language {name}");
+        let settings = BufferSettings::new(cx.env.state(), cx.env.buffer(body)?.1);
+        let text = format!("Language {}", settings.language().unwrap_or("unknown"));
         cx.say(&text);
         return Ok(());
     }

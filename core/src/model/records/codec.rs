@@ -80,7 +80,7 @@ impl<Number: Codec> Codec for (Number, &str) {
 }
 
 /// Stands for a path, which may be too long for a key.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct PathDigest(u64);
 
 impl PathDigest {

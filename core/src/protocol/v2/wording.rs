@@ -31,6 +31,8 @@ pub enum Warning {
     Quarantine,
     /// `settings.toml` has a mistake.
     Settings,
+    /// A project's `settings.toml` has a mistake, or a setting that it may not make.
+    ProjectSettings,
 }
 
 impl Warning {
@@ -39,6 +41,7 @@ impl Warning {
         match self {
             Self::Plumbing => ("ignoring the plumbing rules: ", ""),
             Self::Settings => ("settings.toml: ", ""),
+            Self::ProjectSettings => (".apex/settings.toml: ", ""),
             Self::Quarantine => (
                 "",
                 " (move or delete that directory to dismiss this warning)",

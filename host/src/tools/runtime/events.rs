@@ -3,12 +3,14 @@
 use std::sync::Arc;
 
 use apex_core::bytes::Bytes;
+use apex_core::editing::language::{self, Property};
 use apex_core::ids::{AttachmentId, BufferId, GroupId, Seq, Shard, TermId, ViewId, WindowId};
 use apex_core::log::{Record, SharedRecord};
 use apex_core::model::buffer::{Buffer, Effect};
 use apex_core::model::entry::{
     BufferKind, BufferOp, Exec, LayoutOp, MetaOp, Op, SaveCause, TermLine, TermOp,
 };
+use apex_core::model::records::PROJECT_SETTING;
 use apex_core::model::state::State;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
@@ -101,6 +103,25 @@ impl ToolEvent {
     #[must_use]
     pub fn name(&self) -> Option<&str> {
         self.converted()?.name.as_deref()
+    }
+
+    /// Returns whether the entry may have changed the language of any buffer, or its properties.
+    pub(super) fn changes_languages(&self) -> bool {
+        let Some(MetaOp::Setting { key, .. }) = self.meta_op() else {
+            return false;
+        };
+        let key = PROJECT_SETTING
+            .parameter(key)
+            .map_or(&**key, |(_, key)| key);
+        language::split_key(key).is_some_and(|(_, key)| Property::parse(key).is_some())
+    }
+
+    /// Returns the entry that tells a buffer's follower about [`Self::changes_languages`].
+    pub(super) fn language_changed(buffer: BufferId) -> Arc<Entry> {
+        Entry::unlogged(
+            Shard::Buffer(buffer),
+            buffer_setting(buffer, language::SETTING),
+        )
     }
 
     /// Returns the shard that the entry deleted.
@@ -291,10 +312,17 @@ fn buffer_event(op: &BufferOp, id: BufferId) -> Option<Event> {
         BufferOp::ViewAdd(ViewId::Body(window)) => opened(id, *window, true),
         BufferOp::ViewDel(ViewId::Body(window)) => opened(id, *window, false),
         BufferOp::Setting { key, .. } if REPORTED_SETTINGS.iter().any(|it| key.starts_with(it)) => {
-            Event::other("buffer-setting", &json!({ "buffer": id.raw(), "key": key }))
+            buffer_setting(id, key)
         }
         _ => return None,
     })
+}
+
+fn buffer_setting(buffer: BufferId, key: &str) -> Event {
+    Event::other(
+        "buffer-setting",
+        &json!({ "buffer": buffer.raw(), "key": key }),
+    )
 }
 
 fn opened(buffer: BufferId, window: WindowId, is_open: bool) -> Event {

@@ -78,6 +78,12 @@ impl Subscription {
             let entries = event.entries(&name);
             batch.extend(entries.map(|entry| if is_granted { entry } else { unnamed(entry) }));
         }
+        if event.changes_languages() {
+            batch.extend(self.shards.keys().filter_map(|shard| match shard {
+                Shard::Buffer(buffer) => Some(ToolEvent::language_changed(*buffer)),
+                _ => None,
+            }));
+        }
         if let Some(gone) = event.gone()
             && let Some(name) = self.shards.remove(&gone)
             && let Shard::Buffer(buffer) = gone

@@ -11,6 +11,7 @@ mod snippet;
 mod stops;
 mod words;
 
+use apex_core::editing::BufferSettings;
 use apex_core::editing::word::{is_name_symbol, is_word};
 use apex_core::ids::{AttachmentId, GroupId, Millis, ViewId};
 use apex_core::model::buffer::Buffer;
@@ -241,7 +242,12 @@ impl Assist {
             return true;
         }
         let buffer = file(ws, view);
-        let found = buffer.and_then(|buffer| self.library.expansion(buffer, &ws.selections(view)));
+        let found = buffer.and_then(|buffer| {
+            self.library.expansion(
+                &BufferSettings::new(ws.state(), buffer),
+                &ws.selections(view),
+            )
+        });
         found.is_some_and(|found| self.insert(ws, editor, view, &found, Vec::new()).is_some())
     }
 
@@ -290,7 +296,8 @@ impl Assist {
         insertion: &Insertion,
         extra: Vec<Splice>,
     ) -> Option<GroupId> {
-        let (plan, stops) = insert::plan(ws.text(view)?.1, &ws.selections(view), insertion, extra)?;
+        let settings = BufferSettings::new(ws.state(), ws.text(view)?.1);
+        let (plan, stops) = insert::plan(&settings, &ws.selections(view), insertion, extra)?;
         let first = plan.splices.first().cloned();
         let group = editor.complete(ws, view, plan)?;
         self.stops = Stops::new(ws, view, stops, first).or(self.stops.take());
@@ -317,7 +324,8 @@ impl Assist {
         // In a placeholder, Tab after a short name must not start another snippet.
         let is_wanted = trigger.is_none() || self.stops.is_none();
         let buffer = ws.state().buffer(caret.buffer).filter(|_| is_wanted);
-        let snippets = buffer.map(|buffer| self.library.for_buffer(buffer));
+        let settings = buffer.map(|buffer| BufferSettings::new(ws.state(), buffer));
+        let snippets = settings.map(|settings| self.library.for_buffer(&settings));
         Menu::new(ws, caret, trigger, snippets.unwrap_or_default())
     }
 
@@ -378,9 +386,8 @@ impl Assist {
             }
             return Some(menu);
         }
-        let is_automatic = ws
-            .session
-            .setting(AUTOMATIC_SETTING)
+        let is_automatic = (ws.state().buffer(caret.buffer))
+            .and_then(|buffer| BufferSettings::new(ws.state(), buffer).get(AUTOMATIC_SETTING))
             .map_or(!ws.session.is_acme(), |value| {
                 !matches!(value, "off" | "no" | "false")
             });

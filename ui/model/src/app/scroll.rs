@@ -69,7 +69,7 @@ impl AutoScroll {
         // Scrolling would stop a watcher from following the leader.
         let is_own = ws.leads_text(view) || ws.is_local(view);
         let has_moved = is_own && self.focus.replace((view, area)) != Some((view, area));
-        let wrap = ws.geometry.options.preferences.wrap;
+        let wrap = ws.geometry.options.preferences_in(ws.state(), view).wrap;
         let has_wrap_toggled =
             (std::mem::replace(&mut self.wrap, wrap) == Wrap::Off) != (wrap == Wrap::Off);
         if (has_moved && !ws.session.is_acme() || is_own && has_wrap_toggled)

@@ -11,6 +11,7 @@ mod files;
 mod frontend;
 mod help;
 mod keymaps;
+mod languages;
 mod leading;
 mod lessons;
 mod line_endings;

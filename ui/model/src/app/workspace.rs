@@ -9,7 +9,7 @@ use apex_core::editing::{Context, Plan, Selections};
 use apex_core::exec;
 use apex_core::ids::{AttachmentId, BufferId, GroupId, Millis, Shard, TermId, ViewId, WindowId};
 use apex_core::model::buffer::{Buffer, View};
-use apex_core::model::records::Record;
+use apex_core::model::records::{Record, Setting};
 use apex_core::model::state::State;
 use apex_core::model::term::Term;
 use apex_core::protocol::v2::Hello;
@@ -341,12 +341,16 @@ impl Workspace {
 
     /// Writes a record in the top row's buffer, if it differs and this UI leads that buffer.
     pub(super) fn store_in_top_row(&mut self, record: &Record<str>, value: Option<&str>) {
-        if let Some((id, top, _)) = self.text(ViewId::Top)
-            && record.get(top) != value
-            && self.leads_text(ViewId::Top)
-            && let Err(error) = self
-                .node_mut()
-                .append_buffer(id, record.replace(value).into())
+        if (self.text(ViewId::Top)).is_some_and(|(_, top, _)| record.get(top) != value) {
+            self.store(ViewId::Top, record.replace(value));
+        }
+    }
+
+    /// Changes a setting of a view's buffer, if this UI leads that buffer.
+    pub(super) fn store(&mut self, view: ViewId, setting: Setting) {
+        if let Some(id) = self.state().buffer_of(view)
+            && self.leads_text(view)
+            && let Err(error) = self.node_mut().append_buffer(id, setting.into())
         {
             self.error(&error);
         }

@@ -1,5 +1,6 @@
 //! Where each view's text starts and how it wraps. Painting and the mouse share these rules.
 
+use apex_core::editing::{BufferSettings, indent};
 use apex_core::ids::{BufferId, ViewId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
@@ -68,14 +69,21 @@ impl Options {
         Self {
             has_trim,
             layout: Layout::of(state),
-            preferences: Preferences::of(state),
+            preferences: Preferences::of(state, None),
             expanded: None,
         }
     }
 
+    /// Returns the preferences of a view, whose language or project may have its own.
+    pub(crate) fn preferences_in(self, state: &State, view: ViewId) -> Preferences {
+        let settings = file(state, view).map(|file| BufferSettings::new(state, file));
+        let settings = settings.filter(BufferSettings::has_overrides);
+        settings.map_or(self.preferences, |it| Preferences::of(state, Some(&it)))
+    }
+
     /// Returns the cells between a view's box or scroll bar and its text, out of `width`.
     pub(crate) fn gutter(self, state: &State, view: ViewId, width: u16) -> u16 {
-        let has_numbers = self.preferences.numbers != Numbers::Off;
+        let has_numbers = self.preferences_in(state, view).numbers != Numbers::Off;
         match file(state, view) {
             Some(file) if has_numbers && width >= NUMBERED_WIDTH_MIN => {
                 let lines = file.text().line_of(file.text().len()) + 1;
@@ -105,7 +113,8 @@ impl Options {
             _ => (0, false),
         };
         let is_body = matches!(view, ViewId::Body(_)) && !shape.is_of_cells;
-        let wrap = match self.preferences.wrap {
+        let preferences = self.preferences_in(state, view);
+        let wrap = match preferences.wrap {
             _ if shape.is_of_cells => Wrap::Characters,
             _ if state.dock(id).is_some() => Wrap::Off,
             // Commands, messages and questions must be readable without scrolling.
@@ -116,7 +125,7 @@ impl Options {
         Some(Flow {
             shape,
             wrap,
-            keeps_indent: self.preferences.keeps_indent && is_body,
+            keeps_indent: preferences.keeps_indent && is_body,
             left: 0,
             elided,
             has_ellipsis,
@@ -157,7 +166,7 @@ pub fn shape(state: &State, (id, buffer): (BufferId, &Buffer), area: Rect) -> Sh
             is_of_cells: true,
         };
     }
-    let tab = apex_core::editing::indent::tab_width(buffer);
+    let tab = indent::tab_stop(&BufferSettings::new(state, buffer));
     Shape {
         width: area.width.max(1),
         tab: tab.clamp(1, 64),

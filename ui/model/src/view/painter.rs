@@ -5,6 +5,7 @@ use apex_core::model::entry::BufferKind;
 
 use super::expected::Expected;
 use super::grid::Grid;
+use super::metrics::shape;
 use super::scene::{Extras, Scene, is_dirty, selections_of, status_width, view_of};
 use super::text::{Key, Painted, TextView};
 use super::{file_row, indicators, overlays, panels};
@@ -156,6 +157,8 @@ impl Painter<'_> {
             left: extras.lefts.get(&id).copied().unwrap_or(0),
             skip: decor.skip,
             folds: decor.revision,
+            preferences: extras.options.preferences_in(state, id),
+            tab: shape(state, (buffer_id, buffer), area).tab,
             has_focus: scene.focus == Some(id),
             is_copying: self.extras.copying == Some(id),
             sweep: scene.sweep.filter(|sweep| sweep.view == id),

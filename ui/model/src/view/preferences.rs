@@ -1,6 +1,7 @@
 //! The settings that say how text is shown.
 
 use apex_config::settings::{self, RULER_COUNT_MAX, RULERS, SETTINGS, WRAP, truth};
+use apex_core::editing::BufferSettings;
 use apex_core::model::preset;
 use apex_core::model::state::State;
 
@@ -39,15 +40,17 @@ pub(crate) enum Whitespace {
 }
 
 impl Preferences {
-    pub(crate) fn of(state: &State) -> Self {
+    /// Returns those of a buffer, or else of the session.
+    pub(crate) fn of(state: &State, buffer: Option<&BufferSettings<'_>>) -> Self {
         let is_acme = preset::is_acme(state);
         let default = |key: &str| {
             let known = SETTINGS.iter().find(|setting| setting.key == key);
             known.map_or("", |setting| setting.default_in(is_acme))
         };
         let value = |key: &str| {
-            let own = state.meta().settings.get(key);
-            own.map_or_else(|| default(key), String::as_str)
+            let of_session = || state.meta().settings.get(key).map(String::as_str);
+            let own = buffer.and_then(|it| it.specific(key)).or_else(of_session);
+            own.unwrap_or_else(|| default(key))
         };
         let mut rulers = settings::rulers(value(RULERS)).flatten();
         let margins = [value("scroll-margin"), default("scroll-margin")];

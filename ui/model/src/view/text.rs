@@ -37,6 +37,9 @@ pub(super) struct Key {
     pub(super) skip: usize,
     /// The revision of its folds.
     pub(super) folds: u64,
+    /// These two can depend on the buffer's language and project.
+    pub(super) preferences: Preferences,
+    pub(super) tab: u16,
     pub(super) has_focus: bool,
     pub(super) is_copying: bool,
     pub(super) sweep: Option<Sweep>,
@@ -133,7 +136,7 @@ impl<'a> TextView<'a> {
     /// Returns the preferences for guides, which only files have.
     fn preferences(&self) -> Preferences {
         if self.buffer.kind() == BufferKind::File {
-            self.extras.options.preferences
+            self.key.preferences
         } else {
             Preferences::default()
         }
@@ -191,7 +194,7 @@ impl<'a> TextView<'a> {
                 lines,
                 text.line_of(first.start) + 1,
                 current,
-                self.extras.options.preferences.numbers == Numbers::Relative,
+                self.preferences().numbers == Numbers::Relative,
             );
             margins::fold_marks(grid, key.gutter, lines, text, self.flow.decor);
         }

@@ -1,7 +1,7 @@
 //! Chooses a project's build command, and prepares its output window.
 
 use apex_core::model::proposal::Change;
-use apex_core::model::records::{LAST_BUILD, PathDigest};
+use apex_core::model::records::{LAST_BUILD, PROJECT_SETTING, PathDigest};
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage, Run};
 
 use crate::session::context::{Context, Then};
@@ -32,7 +32,12 @@ pub(super) fn choose_command(ctx: &mut Context, run: &Run) -> Result<String, Err
     }
     let meta = ctx.state().meta();
     let default = meta.settings.get(DEFAULT_SETTING).map(String::as_str);
-    let configured = last.get(meta).or(default).map(String::from);
+    let own = PROJECT_SETTING.at((PathDigest::of(root), DEFAULT_SETTING));
+    let configured = last
+        .get(meta)
+        .or(own.get(meta))
+        .or(default)
+        .map(String::from);
     configured.or_else(|| conventional(root)).ok_or_else(|| {
         let message = format!("no build command yet; run `Build COMMAND` once for {root}");
         ErrorMessage::new(ErrorCode::NotFound, message)

@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
+use apex_core::editing::BufferSettings;
 use apex_core::editing::indent::{self, Indent};
+use apex_core::editing::language::Property;
 use apex_core::model::entry::BufferKind;
 use apex_core::model::records;
 
@@ -43,11 +45,17 @@ impl Host for Guest {
             settings.retain(|key, _| records::EDITORCONFIG.parameter(key).is_none());
             settings.extend(project::settings(&path));
         }
-        if let Some(name) = apex_core::editing::language::name_of(buffer) {
-            settings.insert("language".into(), name.into());
+        settings.remove(records::PROJECT_ID.key());
+        let effective = BufferSettings::new(&self.state, buffer);
+        if let Some(name) = effective.language() {
+            settings.insert("language".into(), name.to_lowercase());
         }
-        let (style, size) = match indent::of(buffer) {
-            Indent::Tab => ("tab", indent::tab_width(buffer)),
+        for property in Property::ALL.iter().filter(|it| !it.identifies()) {
+            let key = format!("language.{}", property.key());
+            settings.extend(effective.property(*property).map(|it| (key, it.into())));
+        }
+        let (style, size) = match indent::unit(&effective) {
+            Indent::Tab => ("tab", indent::tab_stop(&effective)),
             Indent::Spaces(count) => ("space", count),
         };
         settings.insert("indent.style".into(), style.into());

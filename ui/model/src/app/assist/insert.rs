@@ -1,6 +1,7 @@
 //! Applies an accepted completion and its extra edits as one undo step.
 
-use apex_core::editing::{Plan, Selections, indent, language};
+use apex_core::editing::language::Property;
+use apex_core::editing::{BufferSettings, Plan, Selections, indent};
 use apex_core::ids::{BufferId, GroupId, Version, ViewId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::records;
@@ -47,12 +48,12 @@ impl Insertion {
 /// Returns the plan that makes an insertion at every selection together with `extra` edits, and the
 /// spans of each tab stop after it. Returns `None` if the edits conflict.
 pub(super) fn plan(
-    buffer: &Buffer,
+    settings: &BufferSettings<'_>,
     selections: &Selections,
     insertion: &Insertion,
     extra: Vec<Splice>,
 ) -> Option<(Plan, Vec<Vec<Span>>)> {
-    let unit = indent::of(buffer).text();
+    let (buffer, unit) = (settings.buffer(), indent::unit(settings).text());
     let mut parts: Vec<_> = extra
         .into_iter()
         .map(|splice| (splice, Vec::new()))
@@ -62,7 +63,7 @@ pub(super) fn plan(
         // Neighbouring cursors can be inside the same word.
         let at = insertion.replaced(buffer.text(), selected);
         let at = Span::new(at.q0.max(end), at.q1.max(end));
-        let Snippet { text, stops } = expand(buffer, at.q0, insertion, &unit);
+        let Snippet { text, stops } = expand(settings, at.q0, insertion, &unit);
         parts.push((Splice::new(at, text), stops));
         end = at.q1;
     }
@@ -156,7 +157,8 @@ fn adapt(buffer: &Buffer, q: u64, text: &str) -> String {
 
 /// Returns an insertion's text in the indentation and line endings used at `q`. `unit` is one
 /// level of indentation.
-fn expand(buffer: &Buffer, q: u64, insertion: &Insertion, unit: &str) -> Snippet {
+fn expand(settings: &BufferSettings<'_>, q: u64, insertion: &Insertion, unit: &str) -> Snippet {
+    let buffer = settings.buffer();
     if !insertion.is_snippet {
         return Snippet::literal(adapt(buffer, q, &insertion.text));
     }
@@ -173,9 +175,7 @@ fn expand(buffer: &Buffer, q: u64, insertion: &Insertion, unit: &str) -> Snippet
             "TM_FILENAME_BASE" => file.rsplit_once('.').map_or(file, |(base, _)| base).into(),
             "TM_LINE_INDEX" => text.line_of(q).to_string(),
             "TM_LINE_NUMBER" => (text.line_of(q) + 1).to_string(),
-            "LINE_COMMENT" => language::named(language::name_of(buffer)?)?
-                .comment_start
-                .into(),
+            "LINE_COMMENT" => settings.property(Property::Comment)?.into(),
             _ => return name.starts_with("TM_").then(String::new),
         })
     };

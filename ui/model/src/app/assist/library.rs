@@ -6,9 +6,9 @@
 use std::cmp::Reverse;
 use std::rc::Rc;
 
+use apex_core::editing::language::Languages;
 use apex_core::editing::word::is_word;
-use apex_core::editing::{Selections, language};
-use apex_core::model::buffer::Buffer;
+use apex_core::editing::{BufferSettings, Selections};
 use apex_core::protocol::v2::extension::overlay::Completion;
 use apex_core::text::{Span, Text};
 use serde::Deserialize;
@@ -16,16 +16,6 @@ use serde_json::Value;
 
 use super::insert::Insertion;
 
-/// The names in VS Code that differ from apex's.
-const LANGUAGE_IDS: &[(&str, &str)] = &[
-    ("javascriptreact", "javascript"),
-    ("jsonc", "json"),
-    ("makefile", "make"),
-    ("proto", "protobuf"),
-    ("shellscript", "bash"),
-    ("terraform", "hcl"),
-    ("typescriptreact", "tsx"),
-];
 /// The language of a buffer that has none.
 const PLAIN_TEXT: &str = "plaintext";
 
@@ -136,8 +126,12 @@ impl Library {
     }
 
     /// Returns the snippet with the longest prefix that is before every cursor.
-    pub(super) fn expansion(&self, buffer: &Buffer, selections: &Selections) -> Option<Insertion> {
-        let snippets = self.for_buffer(buffer);
+    pub(super) fn expansion(
+        &self,
+        settings: &BufferSettings<'_>,
+        selections: &Selections,
+    ) -> Option<Insertion> {
+        let (buffer, snippets) = (settings.buffer(), self.for_buffer(settings));
         let typed = snippets.iter().filter(|snippet| {
             let len = Some(snippet.item.label.chars().count() as u64);
             let is_typed =
@@ -156,11 +150,11 @@ impl Library {
     }
 
     /// Returns the snippets for a buffer's language, those that name it first.
-    pub(super) fn for_buffer(&self, buffer: &Buffer) -> Vec<Rc<UserSnippet>> {
+    pub(super) fn for_buffer(&self, settings: &BufferSettings<'_>) -> Vec<Rc<UserSnippet>> {
         if self.snippets.is_empty() {
             return Vec::new();
         }
-        let language = language::name_of(buffer).unwrap_or(PLAIN_TEXT);
+        let language = settings.language().unwrap_or(PLAIN_TEXT);
         let all = self.snippets.iter();
         let own = all
             .clone()
@@ -190,8 +184,8 @@ fn strings(value: &Value) -> Option<Vec<&str>> {
 
 fn language_name(id: &str) -> Option<String> {
     let id = id.trim().to_lowercase();
-    let renamed = LANGUAGE_IDS.iter().find(|(other, _)| *other == id);
-    (!id.is_empty()).then(|| renamed.map_or(id, |(_, name)| (*name).into()))
+    let renamed = Languages::default().named(&id);
+    (!id.is_empty()).then(|| renamed.map_or(id, String::from))
 }
 
 /// Returns whether a text has only the punctuation that surrounds entries.

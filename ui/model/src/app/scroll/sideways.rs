@@ -1,7 +1,9 @@
 //! Horizontal scrolling of views whose lines are not wrapped.
 
 use apex_config::settings::WRAP;
+use apex_core::editing::BufferSettings;
 use apex_core::ids::ViewId;
+use apex_core::model::records::Setting;
 use apex_core::text::Text;
 
 use crate::app::settings;
@@ -16,14 +18,29 @@ pub(crate) fn is_possible(ws: &Workspace, view: ViewId) -> bool {
     cut_flow(ws, view).is_some()
 }
 
-/// Turns wrapping off, or back to the preset's default.
+/// Turns wrapping off, or back to the preset's default. A file whose language or project has its
+/// own setting changes alone.
 pub(crate) fn toggle(ws: &mut Workspace) {
-    let value = match ws.geometry.options.preferences.wrap {
+    let view = ws
+        .focus
+        .map_or(ViewId::Top, |it| it.window().map_or(it, ViewId::Body));
+    let value = match wrap(ws, view) {
         Wrap::Off if ws.session.is_acme() => "characters",
         Wrap::Off => "words",
         Wrap::Words | Wrap::Characters => "off",
     };
-    settings::set(ws, WRAP, value);
+    let settings = ws
+        .text(view)
+        .map(|(_, it, _)| BufferSettings::new(ws.state(), it));
+    if settings.is_some_and(|it| it.has_overrides() && it.specific(WRAP).is_some()) {
+        ws.store(view, Setting::new(WRAP, Some(value.into())));
+    } else {
+        settings::set(ws, WRAP, value);
+    }
+}
+
+fn wrap(ws: &Workspace, view: ViewId) -> Wrap {
+    ws.geometry.options.preferences_in(ws.state(), view).wrap
 }
 
 /// Scrolls right, or left if `columns` is negative. Returns whether the view has moved.
@@ -87,12 +104,12 @@ pub(super) fn reveal_target(ws: &mut Workspace, view: ViewId, q: u64) {
     }
 }
 
-/// Forgets the columns of closed views, and all of them once lines wrap.
+/// Forgets the columns of closed views, and of those whose lines wrap.
 pub(super) fn forget_unused(ws: &mut Workspace) {
-    let is_off = ws.geometry.options.preferences.wrap == Wrap::Off;
-    let state = ws.session.node().state();
+    let (options, state) = (ws.geometry.options, ws.session.node().state());
+    let is_off = |view| options.preferences_in(state, view).wrap == Wrap::Off;
     ws.lefts
-        .retain(|view, _| is_off && state.buffer_of(*view).is_some());
+        .retain(|view, _| is_off(*view) && state.buffer_of(*view).is_some());
 }
 
 /// Returns a first column that shows `q` with a margin before it and `after` cells after it.
@@ -125,7 +142,7 @@ fn margin(width: u16) -> u16 {
 }
 
 fn cut_flow(ws: &Workspace, view: ViewId) -> Option<(Flow<'_>, u16)> {
-    let is_off = ws.geometry.options.preferences.wrap == Wrap::Off;
+    let is_off = wrap(ws, view) == Wrap::Off;
     let found = is_off.then(|| ws.flow(view)).flatten();
     found.filter(|(flow, _)| flow.wrap == Wrap::Off)
 }

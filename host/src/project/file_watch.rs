@@ -1,4 +1,4 @@
-//! Notices when the user's settings file changes, without polling.
+//! Notices when a configuration file changes, without polling.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -9,17 +9,17 @@ use tokio::time::Instant;
 /// The delay after a change. Many editors empty or remove a file just before they write it.
 const SETTLE: Duration = Duration::from_millis(100);
 
-pub(super) struct SettingsWatch {
+pub(crate) struct FileWatch {
     path: PathBuf,
     watcher: Watcher,
-    /// It may have been refused. Sessions also read the file whenever a client connects.
+    /// It may have been refused.
     watch: Watch,
     /// When to report the change that was seen.
     report_at: Option<Instant>,
 }
 
-impl SettingsWatch {
-    pub(super) fn new(path: PathBuf) -> Self {
+impl FileWatch {
+    pub(crate) fn new(path: PathBuf) -> Self {
         let watcher = Watcher::default();
         Self {
             watch: watcher.path((), &path, Depth::Entries),
@@ -30,7 +30,7 @@ impl SettingsWatch {
     }
 
     /// Waits until the file may have changed. Safe to cancel.
-    pub(super) async fn change(&mut self) {
+    pub(crate) async fn change(&mut self) {
         if self.report_at.is_none() {
             self.watcher.changed().await;
         }

@@ -1,0 +1,130 @@
+//! Finds a file's language from a modeline, its name or its `#!` line, in that order.
+
+use alloc::string::String;
+
+use super::catalog::Languages;
+use super::property::Property;
+use crate::text::{Span, Text, wildcard};
+
+/// The characters at each end of a text in which a `#!` line or a modeline is looked for.
+const EDGE_COUNT: u64 = 512;
+/// The lines at each end that can hold a modeline.
+const MODELINE_COUNT: usize = 5;
+/// The characters at the start of a text in which markers are looked for.
+const SAMPLE_COUNT: u64 = 16_384;
+/// Endings that do not change a file's language.
+const SUFFIXES: &[&str] = &[
+    "~",
+    ".bak",
+    ".dist",
+    ".example",
+    ".in",
+    ".old",
+    ".orig",
+    ".sample",
+    ".template",
+];
+
+/// Returns the name of a file's language.
+#[must_use]
+pub fn detect_in<'a>(languages: &Languages<'a>, path: &str, text: &Text) -> Option<&'a str> {
+    let head = text.slice(Span::new(text.content_start(), EDGE_COUNT));
+    let tail = text.slice(Span::new(text.len().saturating_sub(EDGE_COUNT), text.len()));
+    let last_lines = tail.lines().rev().take(MODELINE_COUNT);
+    let mut lines = head.lines().take(MODELINE_COUNT).chain(last_lines);
+    let stem = || SUFFIXES.iter().find_map(|suffix| path.strip_suffix(suffix));
+    lines
+        .find_map(|line| languages.named(modeline(line)?))
+        .or_else(|| by_name(languages, path, text))
+        .or_else(|| by_name(languages, stem()?, text))
+        .or_else(|| {
+            let program = interpreter(head.lines().next()?)?;
+            languages.find(Property::Interpreters, |known| known == program)
+        })
+}
+
+fn by_name<'a>(languages: &Languages<'a>, path: &str, text: &Text) -> Option<&'a str> {
+    let file = path.rsplit('/').next()?;
+    let extension = file.rsplit_once('.').map_or("", |(_, extension)| extension);
+    let is_extension = |known: &str| {
+        known
+            .trim_start_matches('.')
+            .eq_ignore_ascii_case(extension)
+    };
+    let is_file = |pattern: &str| wildcard::matches_file(pattern, path);
+    let configured = |list, matches: &dyn Fn(&str) -> bool| {
+        let mut all = languages.configured(list);
+        Some(
+            all.find(|(_, items)| items.split_whitespace().any(matches))?
+                .0,
+        )
+    };
+    // A pattern such as `Dockerfile.*` yields to a known extension, as in `Dockerfile.md`.
+    configured(Property::Files, &is_file)
+        .or_else(|| configured(Property::Extensions, &is_extension))
+        .or_else(|| languages.find(Property::Files, |it| !it.ends_with('*') && is_file(it)))
+        .or_else(|| by_markers(languages, &is_extension, text))
+        .or_else(|| languages.find(Property::Extensions, is_extension))
+        .or_else(|| languages.find(Property::Files, is_file))
+}
+
+/// Returns the language that shares an extension and whose marker starts a line of the text.
+fn by_markers<'a>(
+    languages: &Languages<'a>,
+    is_extension: &dyn Fn(&str) -> bool,
+    text: &Text,
+) -> Option<&'a str> {
+    let list = Property::SharedExtensions;
+    let all = languages.configured(list).chain(Languages::built_in(list));
+    let mut sharing = all.filter(|(_, items)| items.split_whitespace().any(is_extension));
+    let mut sample: Option<String> = None;
+    let found = sharing.find(|(name, _)| {
+        let markers = languages.property(name, Property::Markers).unwrap_or("");
+        let sample = sample.get_or_insert_with(|| text.slice(Span::new(0, SAMPLE_COUNT)));
+        let mut words = code_lines(sample).filter_map(|line| line.split([' ', '\t', '<']).next());
+        words.any(|word| markers.split_whitespace().any(|marker| marker == word))
+    });
+    found.map(|(name, _)| name)
+}
+
+/// Returns the trimmed lines that do not start inside a `/* */` comment.
+fn code_lines(text: &str) -> impl Iterator<Item = &str> {
+    let mut is_in_comment = false;
+    text.lines().map(str::trim).filter(move |line| {
+        let was_in_comment = is_in_comment;
+        let (start, end) = (line.rfind("/*"), line.rfind("*/"));
+        is_in_comment = start > end || was_in_comment && end.is_none();
+        !was_in_comment
+    })
+}
+
+/// Returns the language that a line names in the way of Emacs or Vim.
+fn modeline(line: &str) -> Option<&str> {
+    if let Some((_, rest)) = line.split_once("-*-") {
+        let (variables, _) = rest.split_once("-*-")?;
+        let mut pairs = variables
+            .split(';')
+            .map(|it| it.split_once(':').unwrap_or(("mode", it)));
+        let (_, mode) = pairs.find(|(key, _)| key.trim().eq_ignore_ascii_case("mode"))?;
+        return Some(mode.trim());
+    }
+    let mut words = line.split_whitespace();
+    let is_start = |word: &&str| ["vim:", "vi:", "ex:"].iter().any(|it| word.starts_with(it));
+    let first = words.find(is_start)?;
+    let options = core::iter::once(first).chain(words);
+    let mut pairs = options
+        .flat_map(|it| it.split(':'))
+        .filter_map(|it| it.split_once('='));
+    let (_, value) = pairs.find(|(key, _)| ["ft", "filetype", "syntax"].contains(key))?;
+    value.split('.').next()
+}
+
+/// Returns the program of a `#!` line, without its directory and version.
+fn interpreter(line: &str) -> Option<&str> {
+    let words = line.strip_prefix("#!")?.split_whitespace();
+    let program = words
+        .filter(|word| !word.starts_with('-') && !word.contains('='))
+        .filter_map(|word| word.rsplit('/').next())
+        .find(|word| *word != "env")?;
+    Some(program.trim_end_matches(|c: char| c.is_ascii_digit() || c == '.'))
+}

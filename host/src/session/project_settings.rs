@@ -1,0 +1,154 @@
+//! Publishes the settings of each project that has an open file, as far as it may set them.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+
+use apex_config::settings_file::{PROJECT_PATH, SettingsFile};
+use apex_core::ids::Shard;
+use apex_core::log::SharedRecord;
+use apex_core::model::entry::{BufferOp, MetaOp, Op};
+use apex_core::model::records::{PROJECT_ID, PROJECT_SETTING, PathDigest};
+use apex_core::protocol::v2::wording::Warning;
+use tokio::task::JoinHandle;
+
+use super::context::Context;
+use crate::mailbox::Mailbox;
+use crate::project;
+use crate::project::file_watch::FileWatch;
+use crate::storage::files::{name_of, path_of};
+use crate::trust::{TrustStatus, TrustStore};
+
+const PROJECT_COUNT_MAX: usize = 64;
+const WARNING_COUNT_MAX: usize = 20;
+
+#[derive(Debug)]
+pub(super) struct ProjectSettings {
+    trust: Option<TrustStore>,
+    /// Receives the projects whose file or trust may have changed.
+    mailbox: Mailbox<PathDigest>,
+    projects: BTreeMap<PathDigest, Project>,
+    /// Whether a buffer was created or deleted since the projects were last listed.
+    is_stale: bool,
+}
+
+#[derive(Debug)]
+struct Project {
+    root: PathBuf,
+    values: BTreeMap<String, String>,
+    mistakes: Vec<String>,
+    watch: JoinHandle<()>,
+}
+
+impl ProjectSettings {
+    pub(super) const fn new(trust: Option<TrustStore>, mailbox: Mailbox<PathDigest>) -> Self {
+        Self {
+            trust,
+            mailbox,
+            projects: BTreeMap::new(),
+            is_stale: true,
+        }
+    }
+
+    pub(super) fn published(&mut self, records: &[SharedRecord]) {
+        self.is_stale |= records.iter().any(|record| match &record.entry.op {
+            Op::Meta(MetaOp::ShardDel(Shard::Buffer(_))) => true,
+            Op::Buffer(BufferOp::Create { .. }) => true,
+            Op::Buffer(BufferOp::Setting { key, .. }) => key == PROJECT_ID.key(),
+            _ => false,
+        });
+    }
+
+    /// Reads the projects that have just been opened, and forgets those that were closed.
+    pub(super) fn advance(&mut self, ctx: &mut Context) {
+        if !std::mem::take(&mut self.is_stale) {
+            return;
+        }
+        let mut open = BTreeSet::new();
+        for (_, buffer) in ctx.state().buffers() {
+            if let Some(id) = PROJECT_ID.get(buffer)
+                && open.insert(id)
+                && !self.projects.contains_key(&id)
+                && self.projects.len() < PROJECT_COUNT_MAX
+            {
+                let file = project::resolve(&path_of(buffer.name()));
+                let root = file
+                    .ancestors()
+                    .find(|it| PathDigest::of(&name_of(it)) == id);
+                self.projects
+                    .extend(root.map(|root| (id, self.open(id, root))));
+            }
+        }
+        self.projects.retain(|id, _| open.contains(id));
+        self.publish(ctx);
+    }
+
+    pub(super) fn reload(&mut self, ctx: &mut Context, id: PathDigest) {
+        if let Some(project) = self.projects.get_mut(&id) {
+            project.read(self.trust.as_ref());
+            self.publish(ctx);
+        }
+    }
+
+    fn open(&self, id: PathDigest, root: &Path) -> Project {
+        let mut file = FileWatch::new(root.join(PROJECT_PATH));
+        let mut trust = self.trust.as_ref().map(TrustStore::subscribe);
+        let mailbox = self.mailbox.clone();
+        let watch = tokio::spawn(async move {
+            loop {
+                tokio::select! {
+                    () = file.change() => {}
+                    Some(()) = async { trust.as_mut()?.changed().await.ok() } => {}
+                }
+                mailbox.post(id);
+            }
+        });
+        let mut project = Project {
+            root: root.to_owned(),
+            values: BTreeMap::new(),
+            mistakes: Vec::new(),
+            watch,
+        };
+        project.read(self.trust.as_ref());
+        project
+    }
+
+    fn publish(&self, ctx: &mut Context) {
+        let mut wanted = BTreeMap::new();
+        for (id, project) in &self.projects {
+            let values = project.values.iter();
+            wanted.extend(values.map(|(key, it)| PROJECT_SETTING.at((*id, key)).entry(it)));
+        }
+        for change in PROJECT_SETTING.mirror(ctx.state().meta(), &wanted) {
+            ctx.append_meta(change.into());
+        }
+        let mistakes = self.projects.values().flat_map(|it| &it.mistakes);
+        let warning = |mistake| Warning::ProjectSettings.text(&format!("{mistake:.1000}"));
+        let mut warnings: Vec<_> = mistakes.take(WARNING_COUNT_MAX).map(warning).collect();
+        // A UI shows the newest notice, which should be the first mistake.
+        warnings.reverse();
+        ctx.replace_warnings(Warning::ProjectSettings, warnings);
+        ctx.settle();
+    }
+}
+
+impl Project {
+    fn read(&mut self, trust: Option<&TrustStore>) {
+        let is_trusted =
+            |it: &TrustStore| matches!(it.status(&self.root), Ok(TrustStatus::Trusted));
+        (self.values, self.mistakes) = match project::read_inside(&self.root, PROJECT_PATH) {
+            Ok(None) => Default::default(),
+            Ok(Some(text)) => {
+                let file = SettingsFile::parse_for_project(&text, trust.is_some_and(is_trusted));
+                let mistakes = file.mistakes();
+                (file.values, mistakes)
+            }
+            Err(error) => (BTreeMap::new(), vec![error.to_string()]),
+        };
+    }
+}
+
+impl Drop for Project {
+    fn drop(&mut self) {
+        self.watch.abort();
+    }
+}
