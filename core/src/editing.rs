@@ -20,9 +20,15 @@ mod context;
 
 mod cells;
 
+mod syntax;
+
+mod code;
+
 mod delimiters;
 
 pub mod enclosed;
+
+mod tags;
 
 pub mod pairs;
 

@@ -1,61 +1,117 @@
 //! Commenting and uncommenting lines.
+//!
+//! Comments that need a closing mark do not nest. Marks inside such a comment therefore get a
+//! backslash, as in `/\* a *\/`, which uncommenting removes again.
 
 use alloc::format;
 use alloc::vec::Vec;
 
-use ecow::EcoString;
-
 use super::cells::skip_blanks;
+use super::code::{Class, Code, Region};
 use super::context::Context;
-use super::lines;
+use super::language::Property;
 use super::plan::{Plan, PlanError};
+use super::selection::Selection;
+use super::syntax::Syntax;
+use super::{lines, tags};
 use crate::text::edit::Splice;
 use crate::text::{Span, Text};
+
+const JSX_MARKS: Marks<'static> = ["{/*", "*/}"];
+/// How far after the selections the end of a comment is looked for.
+const LOOKAHEAD_COUNT: u64 = 65_536;
+
+/// The marks that start and end a comment. The second is empty for a line comment.
+type Marks<'a> = [&'a str; 2];
 
 /// Uncomments each block of adjacent lines if all are comments, and otherwise comments them at
 /// their common margin.
 ///
 /// # Errors
-/// [`PlanError::NoCommentSyntax`] in an unknown language.
+/// [`PlanError::NoCommentSyntax`] in an unknown language, and [`PlanError::PartOfComment`] if the
+/// lines have only one end of a block comment.
 pub fn toggle(cx: &Context<'_>) -> Result<Plan, PlanError> {
-    let (text, blocks) = (&cx.text, lines::with_text(cx));
+    let blocks = lines::with_text(cx);
     if blocks.is_empty() {
         return Ok(cx.selections.clone().into());
     }
-    let marks = cx.comment_marks().ok_or(PlanError::NoCommentSyntax)?;
-    let toggled = |lines: &Vec<Span>| {
-        let found = lines.iter().map(|line| tokens(text, *line, marks));
-        match found.collect::<Option<Vec<_>>>() {
-            Some(found) => {
-                let tokens = found.into_iter().flatten().filter(|at| !at.is_empty());
-                tokens.map(|at| Splice::new(at, "")).collect()
-            }
-            None => comment(text, lines, marks),
-        }
-    };
-    let splices = blocks.iter().flat_map(toggled).collect();
-    Ok(lines::growing(cx, splices))
+    let syntax = Syntax::of(cx).ok_or(PlanError::NoCommentSyntax)?;
+    let usual = syntax.comment_marks().ok_or(PlanError::NoCommentSyntax)?;
+    let (code, is_jsx) = (
+        Code::at_selections(cx, syntax, LOOKAHEAD_COUNT),
+        syntax.has(Property::Jsx),
+    );
+    let mut splices = Vec::new();
+    for lines in &blocks {
+        let start = code.index(lines[0].q0).filter(|_| is_jsx);
+        let is_child = start.is_some_and(|at| tags::is_jsx_child(&code, at));
+        let marks = if is_child { JSX_MARKS } else { usual };
+        splices.extend(toggle_block(&cx.text, &code, lines, marks)?);
+    }
+    splices.sort_by_key(|splice| splice.at);
+    // Several cursors can be in one comment.
+    splices.dedup_by(|one, other| one == other && !one.at.is_empty());
+    let line_ends: Vec<_> = blocks.iter().flatten().map(|line| line.q1).collect();
+    Ok(before_closing_marks(cx, &line_ends, splices))
 }
 
-fn comment(text: &Text, lines: &[Span], [open, close]: [&str; 2]) -> Vec<Splice> {
+fn toggle_block(
+    text: &Text,
+    code: &Code,
+    lines: &[Span],
+    marks: Marks<'_>,
+) -> Result<Vec<Splice>, PlanError> {
+    let is_block = |it: &Region| it.class == Class::Comment && it.spans_lines;
+    let around = |q| code.region_around(code.index(q)?).filter(is_block);
+    let ends = [around(lines[0].q0), around(lines[lines.len() - 1].q1)];
+    let is_within_one = ends[0].map(|it| it.start) == ends[1].map(|it| it.start);
+    if let Some(comment) = ends[0]
+        .or(ends[1])
+        .filter(|_| !marks[1].is_empty() || !is_within_one)
+    {
+        let span = Span::new(code.position(comment.start), code.position(comment.end));
+        let is_inside = |line: &Span| skip_blanks(text, line.q0) >= span.q0 && line.q1 <= span.q1;
+        let is_whole = lines.iter().all(is_inside) && comment.mark_lens[1] > 0;
+        return is_whole
+            .then(|| unwrap(text, span, comment))
+            .ok_or(PlanError::PartOfComment);
+    }
+    let found = lines.iter().map(|line| uncomment(text, *line, marks));
+    Ok(match found.collect::<Option<Vec<_>>>() {
+        Some(found) => found.concat(),
+        None => comment(text, lines, marks),
+    })
+}
+
+/// Removes the marks of a comment that spans lines, each with a space inside it.
+fn unwrap(text: &Text, span: Span, comment: Region) -> Vec<Splice> {
+    let [open, close] = comment.mark_lens.map(|len| len as u64);
+    let is_space = |q| u64::from(text.char_at(q) == Some(' '));
+    let start = span.q0 + open + is_space(span.q0 + open);
+    let end = (span.q1 - close - is_space(span.q1 - close - 1)).max(start);
+    let marks = [Span::new(span.q0, start), Span::new(end, span.q1)];
+    marks.map(|at| Splice::new(at, "")).into()
+}
+
+fn comment(text: &Text, lines: &[Span], marks @ [open, close]: Marks<'_>) -> Vec<Splice> {
     let margins = lines
         .iter()
         .map(|line| skip_blanks(text, line.q0) - line.q0);
     let margin = margins.min().unwrap_or(0);
-    let start = EcoString::from(format!("{open} "));
-    let end = EcoString::from(format!(" {close}"));
     let mut splices = Vec::new();
     for line in lines {
-        splices.push(Splice::new(Span::at(line.q0 + margin), start.clone()));
+        splices.push(Splice::new(Span::at(line.q0 + margin), format!("{open} ")));
         if !close.is_empty() {
-            splices.push(Splice::new(Span::at(line.q1), end.clone()));
+            let inner = nested_marks(&text.slice(*line), marks).into_iter();
+            splices.extend(inner.map(|(at, _)| Splice::new(Span::at(line.q0 + at), "\\")));
+            splices.push(Splice::new(Span::at(line.q1), format!(" {close}")));
         }
     }
     splices
 }
 
-/// Returns the opening and closing token of a commented line, each with its padding.
-fn tokens(text: &Text, line: Span, [open, close]: [&str; 2]) -> Option<[Span; 2]> {
+/// Returns the splices that uncomment a line, if it is one comment.
+fn uncomment(text: &Text, line: Span, marks @ [open, close]: Marks<'_>) -> Option<Vec<Splice>> {
     let start = skip_blanks(text, line.q0);
     let whole = text.slice(Span::new(start, line.q1));
     let rest = whole.strip_prefix(open)?;
@@ -64,13 +120,67 @@ fn tokens(text: &Text, line: Span, [open, close]: [&str; 2]) -> Option<[Span; 2]
         return None;
     }
     let rest = rest.strip_prefix(' ').unwrap_or(rest);
-    let mut inner = rest;
+    let inner_start = line.q1 - rest.chars().count() as u64;
+    let mut removed = Vec::from([Span::new(start, inner_start)]);
     if !close.is_empty() {
-        inner = rest.trim_ascii_end().strip_suffix(close)?;
-        inner = inner.strip_suffix(' ').unwrap_or(inner);
+        let inner = rest.trim_ascii_end().strip_suffix(close)?;
+        let inner = inner.strip_suffix(' ').unwrap_or(inner);
+        for (at, is_escaped) in nested_marks(inner, marks) {
+            removed.push(is_escaped.then(|| Span::new(inner_start + at, inner_start + at + 1))?);
+        }
+        removed.push(Span::new(
+            inner_start + inner.chars().count() as u64,
+            line.q1,
+        ));
     }
-    Some([
-        Span::new(start, start + (whole.len() - rest.len()) as u64),
-        Span::new(line.q1 - (rest.len() - inner.len()) as u64, line.q1),
-    ])
+    Some(removed.into_iter().map(|at| Splice::new(at, "")).collect())
+}
+
+/// Returns the places where the marks in a text are broken by backslashes, or would be, in
+/// characters. Each comes with whether it has one.
+fn nested_marks(text: &str, marks: Marks<'_>) -> Vec<(u64, bool)> {
+    let [open, close] = if marks == JSX_MARKS {
+        ["/*", "*/"]
+    } else {
+        marks
+    };
+    let last = open.char_indices().next_back().map_or(0, |(at, _)| at);
+    let first = close.chars().next().map_or(0, char::len_utf8);
+    let halves = [open.split_at(last), close.split_at(first)];
+    let is_inside_mark = |at: usize| {
+        let (before, after) = (&text[..at], text[at..].trim_start_matches('\\'));
+        let fits = |(head, tail): &(&str, &str)| before.ends_with(head) && after.starts_with(tail);
+        halves
+            .iter()
+            .any(|half| !half.0.is_empty() && !half.1.is_empty() && fits(half))
+    };
+    let places = (0..).zip(text.char_indices());
+    let places = places.filter(|(_, (at, _))| is_inside_mark(*at));
+    places.map(|(index, (_, c))| (index, c == '\\')).collect()
+}
+
+/// Returns the plan in which a cursor at the end of a line stays inside a new comment.
+fn before_closing_marks(cx: &Context<'_>, line_ends: &[u64], splices: Vec<Splice>) -> Plan {
+    let closing_len = |selection: Selection| {
+        let last = splices
+            .partition_point(|it| it.at.q0 <= selection.head)
+            .checked_sub(1)?;
+        let (splice, at_end) = (
+            &splices[last],
+            line_ends.binary_search(&selection.head).is_ok(),
+        );
+        let is_closing = splice.at == selection.span() && splice.text.starts_with(' ');
+        (at_end && is_closing).then(|| splice.count())
+    };
+    let lens: Vec<_> = cx.selections.iter().copied().map(closing_len).collect();
+    let (plan, mut lens) = (lines::growing(cx, splices), lens.into_iter());
+    let selections = plan
+        .selections
+        .transform(|selection| match lens.next().flatten() {
+            Some(len) if selection.is_empty() => {
+                Selection::cursor(selection.head.saturating_sub(len))
+            }
+            _ => selection,
+        });
+    Plan::new(plan.splices, selections)
 }

@@ -99,12 +99,6 @@ impl<'a> Context<'a> {
         self.settings.language()
     }
 
-    /// Returns the marks that start and end a comment. The second is empty for a line comment.
-    pub(super) fn comment_marks(&self) -> Option<[&'a str; 2]> {
-        let end = self.settings.property(Property::CommentEnd).unwrap_or("");
-        Some([self.settings.property(Property::Comment)?, end])
-    }
-
     /// Returns whether the text is mostly sentences rather than code.
     pub(super) fn is_prose(&self) -> bool {
         self.language_name().is_none() || self.settings.has(Property::Prose)

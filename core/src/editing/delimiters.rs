@@ -1,11 +1,14 @@
 //! Finds the brackets and quotes around many positions without reading the text once for each.
 //!
-//! There is no parser: brackets in strings and comments count, and a string ends with its line.
+//! From code, the brackets in strings and comments do not count. From inside those, all do.
 
 use alloc::vec::Vec;
 use core::cell::OnceCell;
 
+use super::code::{Class, Code};
 use super::context::Context;
+use super::language::Property;
+use super::syntax::Syntax;
 use super::word::is_word;
 use crate::text::reader::Reader;
 use crate::text::{Span, Text};
@@ -28,17 +31,26 @@ pub(super) fn is_closer(c: char) -> bool {
 /// The unmatched brackets around a set of positions. Each kind is searched for on first use.
 pub(super) struct Brackets<'a> {
     text: &'a Text,
+    /// Present if only the brackets in code count.
+    code: Option<Code>,
     positions: Vec<u64>,
     /// For each opening and each closing bracket, the answer at each position.
     found: [[OnceCell<Vec<Option<u64>>>; 2]; BRACKETS.len()],
 }
 
 impl<'a> Brackets<'a> {
-    pub(super) fn new(text: &'a Text, positions: impl Iterator<Item = u64>) -> Self {
+    pub(super) fn new(cx: &'a Context<'a>, positions: impl Iterator<Item = u64>) -> Self {
+        let (text, lookahead) = (&cx.text, SEARCH_COUNT_MAX as u64);
+        let code = Syntax::of(cx).map(|syntax| Code::at_selections(cx, syntax, lookahead));
+        let is_in_code = |code: &Code| {
+            let primary = code.index(cx.selections.primary().span().q0);
+            primary.and_then(|at| code.region_around(at)).is_none()
+        };
         let mut positions: Vec<_> = positions.map(|q| q.min(text.len())).collect();
         positions.sort();
         Self {
             text,
+            code: code.filter(is_in_code),
             positions,
             found: Default::default(),
         }
@@ -51,8 +63,13 @@ impl<'a> Brackets<'a> {
             let (text, first) = (self.text, self.positions[0]);
             unmatched(
                 self.positions.iter().map(|q| q - first),
-                (first..).zip(text.chars_from(first)),
-                (0..first).rev().zip(text.chars_before(first)),
+                (first..)
+                    .zip(text.chars_from(first))
+                    .map(|it| self.visible(it)),
+                (0..first)
+                    .rev()
+                    .zip(text.chars_before(first))
+                    .map(|it| self.visible(it)),
                 BRACKETS[kind],
             )
         });
@@ -67,8 +84,13 @@ impl<'a> Brackets<'a> {
             let (text, last) = (self.text, self.positions[count - 1]);
             unmatched(
                 self.positions.iter().rev().map(|q| last - q),
-                (0..last).rev().zip(text.chars_before(last)),
-                (last..).zip(text.chars_from(last)),
+                (0..last)
+                    .rev()
+                    .zip(text.chars_before(last))
+                    .map(|it| self.visible(it)),
+                (last..)
+                    .zip(text.chars_from(last))
+                    .map(|it| self.visible(it)),
                 (BRACKETS[kind].1, open),
             )
         });
@@ -82,6 +104,13 @@ impl<'a> Brackets<'a> {
             Some(Span::new(start, self.closer(open, q)?))
         };
         BRACKETS.into_iter().filter_map(inside).max()
+    }
+
+    /// Replaces a bracket that does not count with a space.
+    fn visible(&self, (q, c): (u64, char)) -> (u64, char) {
+        let is_bracket = matches!(c, '(' | ')' | '[' | ']' | '{' | '}');
+        let is_hidden = is_bracket && self.code.as_ref().is_some_and(|code| !code.is_code(q));
+        (q, if is_hidden { ' ' } else { c })
     }
 }
 
@@ -118,88 +147,101 @@ fn unmatched(
     distances.map(nearest).collect()
 }
 
-/// A string within one line.
+/// A string.
 #[derive(Clone, Copy)]
 pub(super) struct Quoted {
     pub(super) inside: Span,
     pub(super) is_closed: bool,
 }
 
-/// Finds strings. It remembers those of the last line that it read.
+/// Finds strings. In prose and comments, those are quotations within one line.
 pub(super) struct Quotes<'a> {
     cx: &'a Context<'a>,
+    pub(super) syntax: Option<Syntax<'a>>,
+    code: OnceCell<Option<Code>>,
     reader: Reader<'a>,
+    /// The last line or comment that was read, and its quotations.
     line: Option<Span>,
-    strings: Vec<Quoted>,
+    quotations: Vec<Quoted>,
 }
 
 impl<'a> Quotes<'a> {
-    pub(super) const fn new(cx: &'a Context<'a>) -> Self {
+    pub(super) fn new(cx: &'a Context<'a>) -> Self {
         Self {
             cx,
+            syntax: Syntax::of(cx),
+            code: OnceCell::new(),
             reader: Reader::new(&cx.text),
             line: None,
-            strings: Vec::new(),
+            quotations: Vec::new(),
         }
     }
 
     /// Returns the string that has `q` between its quotes.
     pub(super) fn around(&mut self, q: u64) -> Option<Quoted> {
-        let line = self.reader.line_content(q);
-        if self.line.replace(line) != Some(line) {
-            self.strings = strings(self.cx, &self.reader, line);
+        let mut line = self.reader.line_content(q);
+        if let Some((code, at)) = self.code_at(q) {
+            let region = code.region_around(at)?;
+            let [start, end] = [region.start, region.end].map(|it| code.position(it));
+            let [open, close] = region.mark_lens.map(|len| len as u64);
+            if region.class == Class::String {
+                // Removing one character of a longer mark would not end the string.
+                let is_closed = [open, close] == [1, 1];
+                let inside = Span::new(start + open, end - close);
+                return Some(Quoted { inside, is_closed });
+            }
+            line.q0 = line.q0.max(start + open);
         }
-        let index = self.strings.partition_point(|string| string.inside.q1 < q);
-        let string = self.strings.get(index)?;
-        (string.inside.q0 <= q).then_some(*string)
+        if self.line.replace(line) != Some(line) {
+            self.quotations = quotations(&self.reader, line);
+        }
+        let index = self.quotations.partition_point(|it| it.inside.q1 < q);
+        self.quotations
+            .get(index)
+            .copied()
+            .filter(|it| it.inside.q0 <= q)
+    }
+
+    /// Returns whether `q` is in a string or in a comment.
+    pub(super) fn class(&self, q: u64) -> Option<Class> {
+        let (code, at) = self.code_at(q)?;
+        Some(code.region_around(at)?.class)
+    }
+
+    /// Returns whether the word before `q` can introduce a string, like Python's `f`.
+    pub(super) fn follows_prefix(&self, q: u64) -> bool {
+        let letters = self
+            .syntax
+            .map_or("", |it| it.get(Property::StringPrefixes));
+        let word = || self.reader.chars_before(q).take_while(|c| is_word(*c));
+        word().take(3).count() < 3 && word().all(|c| letters.contains(c))
+    }
+
+    fn code_at(&self, q: u64) -> Option<(&Code, usize)> {
+        let syntax = || self.syntax.filter(|it| !it.has(Property::Prose));
+        let read = || Some(Code::at_selections(self.cx, syntax()?, 0));
+        let code = self.code.get_or_init(read).as_ref()?;
+        Some((code, code.index(q)?))
     }
 }
 
-fn strings(cx: &Context<'_>, reader: &Reader<'_>, line: Span) -> Vec<Quoted> {
-    let (mut strings, mut previous) = (Vec::new(), ' ');
+fn quotations(reader: &Reader<'_>, line: Span) -> Vec<Quoted> {
+    let (mut quotations, mut previous) = (Vec::new(), ' ');
     let mut chars = (line.q0..line.q1).zip(reader.chars_from(line.q0));
     while let Some((q, c)) = chars.next() {
-        if QUOTES.contains(&c) && (c != '\'' || starts_string(cx, q, previous)) {
+        if QUOTES.contains(&c) && (c != '\'' || !is_word(previous)) {
             let mut is_escaped = false;
             let end = chars.find(|(_, inner)| {
                 let is_end = *inner == c && !is_escaped;
                 is_escaped = *inner == '\\' && !is_escaped;
                 is_end
             });
-            strings.push(Quoted {
+            quotations.push(Quoted {
                 inside: Span::new(q + 1, end.map_or(line.q1, |(end, _)| end)),
                 is_closed: end.is_some(),
             });
         }
         previous = c;
     }
-    strings
-}
-
-/// Returns whether the `'` at `q` is a quote, rather than an apostrophe or the start of a lifetime.
-fn starts_string(cx: &Context<'_>, q: u64, previous: char) -> bool {
-    if has_lone_apostrophes(cx) {
-        return cx.text.char_at(q + 1) == Some('\\') || cx.text.char_at(q + 2) == Some('\'');
-    }
-    !is_word(previous) || follows_string_prefix(cx, q)
-}
-
-/// Returns whether the language uses a single `'` in its syntax, as in `&'a str`.
-pub(super) fn has_lone_apostrophes(cx: &Context<'_>) -> bool {
-    let mut lineage = cx
-        .language_name()
-        .into_iter()
-        .flat_map(|it| cx.settings.languages().lineage(it));
-    lineage.any(|name| matches!(name, "rust" | "ocaml" | "lisp"))
-}
-
-/// Returns whether the word before `q` can introduce a string, like Python's `f`.
-pub(super) fn follows_string_prefix(cx: &Context<'_>, q: u64) -> bool {
-    let letters = match cx.language_name() {
-        Some("python") => "bfrtuBFRTU",
-        Some("rust") => "bcr",
-        _ => return false,
-    };
-    let word = || cx.text.chars_before(q).take_while(|c| is_word(*c));
-    word().take(3).count() < 3 && word().all(|c| letters.contains(c))
+    quotations
 }

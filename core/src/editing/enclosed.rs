@@ -122,7 +122,7 @@ fn first_tag(text: &Text, q: u64) -> Option<u64> {
 }
 
 /// Returns by how much a tag, without its angles, changes the depth of elements.
-fn depth_of(tag: &str) -> i32 {
+pub(super) fn depth_of(tag: &str) -> i32 {
     /// Elements of HTML that have no last tag.
     const EMPTY: [&str; 8] = ["area", "br", "hr", "img", "input", "link", "meta", "source"];
     let name = tag.split(|c: char| !c.is_alphanumeric()).next();

@@ -150,7 +150,7 @@ fn blank_after_text(text: &Text, numbers: impl Iterator<Item = u64>) -> Option<u
 pub fn to_matching_bracket(cx: &Context<'_>) -> Result<Selections, PlanError> {
     let starts = cx.selections.spans().map(|span| span.q0);
     let around = starts.flat_map(|q| [q.saturating_sub(1), q, q + 1]);
-    let brackets = Brackets::new(&cx.text, around);
+    let brackets = Brackets::new(cx, around);
     let partner = |q: u64| {
         let c = cx.text.char_at(q)?;
         brackets.closer(c, q + 1).or_else(|| brackets.opener(c, q))

@@ -5,10 +5,13 @@ use alloc::vec::Vec;
 use ecow::EcoString;
 
 use super::cells::{margin, skip_blanks};
+use super::code::Class;
 use super::context::Context;
-use super::delimiters::{self, Brackets, QUOTES, Quotes, closer_of, is_closer};
+use super::delimiters::{Brackets, QUOTES, Quotes, closer_of, is_closer};
+use super::language::Property;
 use super::plan::{Builder, Plan, PlanError};
 use super::selection::Selection;
+use super::syntax::Syntax;
 use super::word::is_word;
 use crate::model::entry::BufferKind;
 use crate::text::edit::Splice;
@@ -47,11 +50,8 @@ impl<'a> AutoPairs<'a> {
         })
     }
 
-    /// Returns `None` if the character is to be typed like any other.
-    pub(super) fn type_at(&mut self, out: &mut Builder, at: Selection) -> Option<Selection> {
-        if let Some(after) = self.type_over(out, at) {
-            return Some(after);
-        }
+    /// Types an opener with its closer. Returns `None` if it is to be typed like any other.
+    pub(super) fn open(&mut self, out: &mut Builder, at: Selection) -> Option<Selection> {
         let close = closer_of(self.typed)?;
         if !at.is_empty() {
             return self.surrounds(at.span()).then(|| {
@@ -68,10 +68,19 @@ impl<'a> AutoPairs<'a> {
 
     /// Steps over a closer that was inserted automatically. If Enter has moved it to the next line,
     /// typing it on the blank line above pulls it back, so that no block is closed twice.
-    fn type_over(&self, out: &mut Builder, at: Selection) -> Option<Selection> {
+    pub(super) fn type_over(&self, out: &mut Builder, at: Selection) -> Option<Selection> {
         let (text, q) = (&self.cx.text, at.head);
         let closers = at.closers.checked_sub(1).filter(|_| at.is_empty())?;
-        if !is_closer(self.typed) || is_escaped(text, q) && QUOTES.contains(&self.typed) {
+        let raw_marks = self
+            .quotes
+            .syntax
+            .map_or("", |it| it.get(Property::RawStrings));
+        let is_raw = raw_marks
+            .split(' ')
+            .step_by(2)
+            .any(|it| it.parse() == Ok(self.typed));
+        let can_escape = QUOTES.contains(&self.typed) && !is_raw;
+        if !is_closer(self.typed) || can_escape && is_escaped(text, q) {
             return None;
         }
         let mut closer = q;
@@ -97,23 +106,32 @@ impl<'a> AutoPairs<'a> {
     }
 
     fn closes(&mut self, q: u64) -> bool {
-        let (cx, typed) = (self.cx, self.typed);
+        let typed = self.typed;
         let is_quote = QUOTES.contains(&typed);
         let has_room = self.reader.chars_from(q).next().is_none_or(|next| {
             next.is_whitespace()
                 || CLOSE_BEFORE.contains(next)
                 || !is_quote && QUOTES.contains(&next)
         });
-        if !has_room || !is_quote {
-            return has_room;
+        let syntax = self.quotes.syntax;
+        let listed = syntax.map_or("", |it| it.get(Property::AutoClose));
+        let is_wanted = has_room && (listed.is_empty() || listed.contains(typed));
+        let previous = self.reader.chars_before(q).next();
+        let has_characters = syntax.is_some_and(|it| it.has(Property::CharLiterals));
+        if !is_wanted || has_characters && previous == Some('\'') {
+            return false;
         }
-        let is_apostrophe =
-            typed == '\'' && (cx.is_prose() || delimiters::has_lone_apostrophes(cx));
+        if !is_quote {
+            return self.quotes.class(q).is_none();
+        }
+        let is_lone = |it: Syntax<'_>| it.has(Property::Prose) || it.has(Property::CharLiterals);
+        let is_apostrophe = typed == '\''
+            && (syntax.is_none_or(is_lone) || self.quotes.class(q) == Some(Class::Comment));
         // The third quote of `"""` must not open a fourth.
-        let continues_text = self.reader.chars_before(q).next().is_some_and(|previous| {
+        let continues_text = previous.is_some_and(|previous| {
             previous == typed
                 || previous == '\\'
-                || is_word(previous) && !delimiters::follows_string_prefix(cx, q)
+                || is_word(previous) && !self.quotes.follows_prefix(q)
         });
         !is_apostrophe && !continues_text && self.quotes.around(q).is_none()
     }
@@ -176,7 +194,7 @@ fn replace_enclosing(
 ) -> Vec<Splice> {
     let wanted = || cx.selections.iter().filter(|at| is_wanted(**at));
     let points: Vec<_> = wanted().map(|at| point_inside(&cx.text, *at)).collect();
-    let brackets = Brackets::new(&cx.text, points.iter().copied());
+    let brackets = Brackets::new(cx, points.iter().copied());
     let mut quotes = Quotes::new(cx);
     let innermost = |q: &u64| {
         let string = quotes.around(*q).filter(|string| string.is_closed);

@@ -25,6 +25,9 @@ pub enum PlanError {
     /// The buffer's language is unknown.
     #[error("unknown comment syntax; name the language, as in `Language bash`")]
     NoCommentSyntax,
+    /// Commenting the lines would separate the two marks of a block comment.
+    #[error("the lines have only part of a block comment; select all of it")]
+    PartOfComment,
     /// No cursor is at or inside a pair of brackets.
     #[error("no matching bracket")]
     NoBracket,

@@ -11,6 +11,7 @@ use unicode_width::UnicodeWidthStr as _;
 use super::cells::{self, is_blank, is_blank_line};
 use super::context::Context;
 use super::plan::{Plan, PlanError};
+use super::syntax::Syntax;
 use super::{indent, lines};
 use crate::model::records::EDITORCONFIG;
 use crate::text::edit::Splice;
@@ -29,7 +30,9 @@ const FENCES: [&str; 2] = ["```", "~~~"];
 /// # Errors
 /// [`PlanError::NoParagraph`] if there is nothing to refill.
 pub fn reflow(cx: &Context<'_>) -> Result<Plan, PlanError> {
-    let token = cx.comment_marks().filter(|[_, end]| end.is_empty());
+    let token = Syntax::of(cx)
+        .and_then(Syntax::comment_marks)
+        .filter(|[_, end]| end.is_empty());
     let filler = Filler {
         cx,
         token: token.map(|[start, _]| start),

@@ -1,177 +1,209 @@
-//! Automatic indentation: of a new line, and of a line that a typed character shows to end a block.
+//! Automatic indentation: of a new line, and of a line whose start shows where it belongs.
+
+mod rules;
+
+mod statements;
+
+mod margins;
+
+#[cfg(test)]
+mod tests;
 
 use alloc::string::String;
+use alloc::vec::Vec;
+use core::cell::OnceCell;
 
-use super::cells::{self, is_blank, is_blank_line, margin, skip_blanks};
+use self::margins::{Margin, Margins};
+use self::rules::{Lead, Rules};
+use super::cells::is_blank;
+use super::code::narrow;
 use super::context::Context;
-use super::delimiters::{BRACKETS, Brackets};
+use super::delimiters::{BRACKETS, is_closer};
 use super::plan::Builder;
 use super::selection::Selection;
-use super::word::is_word;
+use super::syntax::Syntax;
+use crate::text::Span;
 use crate::text::reader::Reader;
-use crate::text::{Span, Text};
 
-/// Python's statements after which a block cannot continue.
-const EXITS: [&str; 5] = ["return", "pass", "break", "continue", "raise"];
-/// Python's clauses, each with the keywords that it can follow.
-const CLAUSES: [(&str, &[&str]); 4] = [
-    ("else", &["if", "elif", "for", "while", "except"]),
-    ("elif", &["if", "elif"]),
-    ("except", &["try", "except"]),
-    ("finally", &["try", "except", "else"]),
-];
-const KEYWORD_COUNT_MAX: usize = 10;
-/// How many lines are searched for the statement that a clause belongs to.
-const SEARCH_COUNT_MAX: usize = 1000;
+/// The characters at the start of a line that can decide its indentation, before a final colon.
+const LEAD_COUNT_MAX: usize = 12;
+const CLAUSE_COUNT_MAX: usize = 256;
 
-/// Replaces a selection with an indented line break.
-pub(super) fn break_line(
-    cx: &Context<'_>,
-    reader: &Reader<'_>,
-    out: &mut Builder,
-    selection: Selection,
-) -> Selection {
-    let mut at = selection.span();
-    let start = reader.line_content(at.q0).q0;
-    let (mut new, mut margin) = (
-        String::from(cx.ending_in(reader, at.q0).as_str()),
-        Span::at(start),
-    );
-    let head = (start..at.q0).zip(reader.chars_from(start));
-    for (q, blank) in head.take_while(|(_, c)| is_blank(*c)) {
-        new.push(blank);
-        margin.q1 = q + 1;
+/// Indents the lines of many cursors. It reads the code only when a cursor needs that.
+pub(super) struct Indenter<'a> {
+    cx: &'a Context<'a>,
+    reader: Reader<'a>,
+    rules: OnceCell<Option<Rules<'a>>>,
+    margins: OnceCell<Margins<'a>>,
+}
+
+impl<'a> Indenter<'a> {
+    pub(super) const fn new(cx: &'a Context<'a>) -> Self {
+        Self {
+            cx,
+            reader: Reader::new(&cx.text),
+            rules: OnceCell::new(),
+            margins: OnceCell::new(),
+        }
     }
-    let mut closer_line = String::new();
-    if cx.is_source() {
+
+    /// Replaces a selection with an indented line break.
+    pub(super) fn break_line(&self, out: &mut Builder, selection: Selection) -> Selection {
+        let (cx, reader, mut at) = (self.cx, &self.reader, selection.span());
+        let start = reader.line_content(at.q0).q0;
+        let own = self.blanks(Span::new(start, at.q0));
+        let is_bare = start + own.len() as u64 == at.q0;
+        let mut margin = self
+            .new_margin(selection, is_bare, &own)
+            .unwrap_or_else(|| own.clone());
+        let (ending, mut closer_line) = (cx.ending_in(reader, at.q0).as_str(), String::new());
         let last = reader.chars_before(at.q0).find(|c| !is_blank(*c));
-        let next = at.q1
-            + reader
-                .chars_from(at.q1)
-                .take_while(|c| is_blank(*c))
-                .count() as u64;
-        if last
-            .zip(reader.chars_from(next).next())
-            .is_some_and(|pair| BRACKETS.contains(&pair))
-        {
-            closer_line.clone_from(&new);
-            new += &cx.indent().text();
+        let next = at.q1 + self.blanks(Span::new(at.q1, u64::MAX)).len() as u64;
+        let pair = last.zip(reader.chars_from(next).next());
+        if cx.is_source() && pair.is_some_and(|pair| BRACKETS.contains(&pair)) {
+            // The new margin is the closer's.
+            closer_line = String::from(ending) + &text_of(&margin);
+            margin.extend(cx.indent().text().bytes());
             at.q1 = next;
-        } else if opens_block(cx, last, margin) {
-            new += &cx.indent().text();
-        } else if ends_block(cx, reader, Span::new(margin.q1, at.q0), next) {
-            let level = new.chars().rev().take(cx.indent_width().into());
-            let spaces = level.take_while(|c| *c == ' ').count();
-            new.truncate(new.len() - spaces.max(new.ends_with('\t').into()));
-        } else if margin.q1 == at.q0 {
+        } else if cx.is_source() && is_bare {
             // Leave no line of only whitespace behind.
-            at.q0 = margin.q0;
+            at.q0 = start;
         }
+        let new = String::from(ending) + &text_of(&margin) + &closer_line;
+        let cursor = out.replace(at, new).q1 - closer_line.len() as u64;
+        Selection::cursor(cursor).with_closers(selection.closers)
     }
-    let cursor = out.replace(at, new + &closer_line).q1 - closer_line.len() as u64;
-    Selection::cursor(cursor).with_closers(selection.closers)
-}
 
-/// Returns whether a line that has this margin and ends with `last` starts a block.
-fn opens_block(cx: &Context<'_>, last: Option<char>, margin: Span) -> bool {
-    match last {
-        Some('(' | '[' | '{') => cx.language_name().is_some(),
-        Some(':') => {
-            matches!(cx.language_name(), Some("python" | "yaml"))
-                && cx.text.char_at(margin.q1) != Some('#')
+    /// Returns the margin of the line that a line break starts, unless it is the old line's.
+    fn new_margin(&self, selection: Selection, is_bare: bool, own: &[u8]) -> Option<Margin> {
+        let (rules, margins, at) = (self.rules()?, self.margins()?, selection.span());
+        let (code, rest) = (margins.code(), self.rest_of_line(at.q1, LEAD_COUNT_MAX));
+        let (index, rest) = (code.index(at.q0)?, rest.trim_ascii_start());
+        let line = code.line_start(index)?;
+        if is_bare {
+            return rest
+                .is_empty()
+                .then(|| self.after_blank_line(at.q1, index, own))?;
         }
-        _ => false,
-    }
-}
-
-/// Returns whether `statement` is a complete `return` or the like, with nothing at `next` after it.
-fn ends_block(cx: &Context<'_>, reader: &Reader<'_>, statement: Span, next: u64) -> bool {
-    let text = &cx.text;
-    if cx.language_name() != Some("python")
-        || next != reader.line_content(next).q1
-        || !EXITS.contains(&keyword(text, statement.q0).as_str())
-    {
-        return false;
-    }
-    let statement = text.slice(statement);
-    let count = |c| statement.matches(c).count();
-    !statement.is_empty()
-        && !statement.ends_with('\\')
-        && statement.matches("\"\"\"").count().is_multiple_of(2)
-        && BRACKETS.iter().all(|pair| count(pair.0) == count(pair.1))
-}
-
-fn keyword(text: &Text, q: u64) -> String {
-    let word = text.chars_from(q).take_while(|c| is_word(*c));
-    word.take(KEYWORD_COUNT_MAX).collect()
-}
-
-/// Aligns a line with the start of its block when a closing bracket or a colon is typed.
-pub(super) struct Aligner<'a> {
-    text: &'a Text,
-    typed: char,
-    brackets: Brackets<'a>,
-}
-
-impl<'a> Aligner<'a> {
-    /// Returns `None` if typing this character never changes the indentation.
-    pub(super) fn new(cx: &'a Context<'a>, typed: char) -> Option<Self> {
-        let is_trigger = match typed {
-            ')' | ']' | '}' => cx.language_name().is_some(),
-            ':' => cx.language_name() == Some("python"),
-            _ => false,
-        };
-        (is_trigger && cx.is_source() && cx.has_auto_indent()).then(|| Self {
-            text: &cx.text,
-            typed,
-            brackets: Brackets::new(&cx.text, cx.selections.spans().map(|span| span.q0)),
-        })
+        // A comment on its own lines continues where the user put it.
+        if code.region_around(index).is_none_or(|it| !it.spans_lines)
+            && code.code_end(index) <= Some(line)
+        {
+            return Some(code.margin(code.head(index)?).into());
+        }
+        // After `f(a,` the next argument follows, not the closer that was inserted with the opener.
+        let is_open =
+            selection.closers > 0 && code.enclosing(index).map(|it| it + 1) != code.code_end(index);
+        margins.wanted(
+            index,
+            if is_open {
+                Lead::Plain
+            } else {
+                rules.lead(rest)
+            },
+        )
     }
 
-    /// Corrects the indentation of the line on which the character is about to replace `at`.
-    pub(super) fn align(&self, out: &mut Builder, at: Span) {
-        let (text, own) = (self.text, margin(self.text, at.q0));
-        let start = match self.typed {
-            ':' if at.q1 == text.line_content(at.q1).q1 => statement_of_clause(text, own),
-            ':' => None,
-            close if own.q1 == at.q0 => self.brackets.opener(close, at.q0),
+    /// Returns the margin after a blank line that ends at `q`, unless it is that line's own.
+    fn after_blank_line(&self, q: u64, index: usize, own: &[u8]) -> Option<Margin> {
+        let (rules, margins) = (self.rules()?, self.margins()?);
+        let next = self.cx.text.line_end(q) + 1;
+        let next_margin = self.blanks(Span::new(next.min(self.cx.text.len()), u64::MAX));
+        let start = (next + next_margin.len() as u64).min(self.cx.text.len());
+        let next_line = self.rest_of_line(start, CLAUSE_COUNT_MAX);
+        let is_statement = !next_line.is_empty() && rules.lead(&next_line) == Lead::Plain;
+        match margins.gap_before(index) {
+            // The new line is apart from the block above, and next to the statement below.
+            Some(0) if is_statement && next_margin.len() < own.len() => Some(next_margin),
+            Some(1..) => Some(Margin::new()),
+            // An empty line in the middle of a block has lost its indentation.
+            _ if own.is_empty() && !rules.is_prose => {
+                let is_in_block =
+                    margins.code().enclosing(index).is_some() || !next_margin.is_empty();
+                margins.wanted(index, Lead::Plain).filter(|_| is_in_block)
+            }
             _ => None,
-        };
-        if let Some(wanted) = start.map(|start| text.slice(margin(text, start)))
-            && wanted != text.slice(own)
-            && own.q1 <= at.q0
+        }
+    }
+
+    /// Corrects the indentation of the line on which a character is about to replace `at`. Except
+    /// for a closer or a clause, it leaves a line alone that the user has indented by hand.
+    pub(super) fn align(&self, out: &mut Builder, at: Span, typed: char) {
+        if let Some((own, wanted)) = self.correction(at, typed)
             && !out.has_passed(own.q0)
         {
-            out.replace(own, wanted);
+            out.replace(own, text_of(&wanted));
         }
+    }
+
+    fn correction(&self, at: Span, typed: char) -> Option<(Span, Margin)> {
+        let (reader, line) = (&self.reader, self.reader.line_content(at.q0));
+        if at.q1 > line.q1 {
+            return None;
+        }
+        let own = self.blanks(Span::new(line.q0, at.q0));
+        let start = line.q0 + own.len() as u64;
+        let len = usize::try_from(at.q0 - start).ok()?;
+        if len
+            > if typed == ':' {
+                CLAUSE_COUNT_MAX
+            } else {
+                LEAD_COUNT_MAX
+            }
+        {
+            return None;
+        }
+        let rules = self.rules()?;
+        let mut text = self.rest_of_line(start, len);
+        let old = rules.lead(&text);
+        text.push(narrow(typed));
+        let new = rules.lead(&text);
+        let mut rest = reader
+            .chars_from(at.q1)
+            .take_while(|c| !matches!(c, '\n' | '\r'));
+        if new == old || !matches!(new, Lead::Closer(_)) && !rest.all(is_closer) {
+            return None;
+        }
+        let margins = self.margins()?;
+        let index = margins.code().index(line.q0)?;
+        let is_forced = matches!(new, Lead::Closer(_) | Lead::Clause(_));
+        if !is_forced && margins.wanted(index, old)? != own {
+            return None;
+        }
+        let wanted = margins.wanted(index, new).filter(|wanted| *wanted != own)?;
+        Some((Span::new(line.q0, start), wanted))
+    }
+
+    fn rules(&self) -> Option<Rules<'a>> {
+        let cx = self.cx;
+        let find = || cx.is_source().then(|| Syntax::of(cx))?.map(Rules::new);
+        *self.rules.get_or_init(find)
+    }
+
+    fn margins(&self) -> Option<&Margins<'a>> {
+        let rules = self.rules()?;
+        Some(self.margins.get_or_init(|| Margins::new(self.cx, rules)))
+    }
+
+    /// Returns the blanks at the start of a span.
+    fn blanks(&self, span: Span) -> Margin {
+        let chars = (span.q0..span.q1).zip(self.reader.chars_from(span.q0));
+        chars
+            .map(|(_, c)| c)
+            .take_while(|c| is_blank(*c))
+            .map(narrow)
+            .collect()
+    }
+
+    fn rest_of_line(&self, q: u64, count: usize) -> Vec<u8> {
+        let chars = self.reader.chars_from(q).take(count);
+        chars
+            .take_while(|c| !matches!(c, '\n' | '\r'))
+            .map(narrow)
+            .collect()
     }
 }
 
-/// If the line with this margin is a clause such as `else`, returns the start of the nearest
-/// enclosing statement that it can belong to.
-fn statement_of_clause(text: &Text, own: Span) -> Option<u64> {
-    let clause = keyword(text, own.q1);
-    let (_, heads) = CLAUSES.into_iter().find(|(name, _)| *name == clause)?;
-    // A conditional expression can also have `else` at the start of a line.
-    if clause == "else" && !is_blank_line(text, Span::new(own.q1 + 4, text.line_content(own.q1).q1))
-    {
-        return None;
-    }
-    let mut depth_max = own.len();
-    for number in (0..text.line_of(own.q0)).rev().take(SEARCH_COUNT_MAX) {
-        let line = cells::line(text, number);
-        let start = skip_blanks(text, line.q0);
-        // The last line of a statement that spans several says nothing about its block.
-        let is_statement = !matches!(text.char_at(start), Some('#' | ')' | ']' | '}'));
-        if start < line.q1 && is_statement && start - line.q0 <= depth_max {
-            // An asynchronous loop has `for` as its second word.
-            let first = keyword(text, start);
-            let second = keyword(text, start + first.len() as u64 + 1);
-            if heads.contains(&first.as_str()) || second == "for" {
-                return Some(start);
-            }
-            depth_max = (start - line.q0).checked_sub(1)?;
-        }
-    }
-    None
+fn text_of(margin: &[u8]) -> String {
+    margin.iter().copied().map(char::from).collect()
 }

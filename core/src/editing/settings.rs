@@ -78,7 +78,8 @@ impl<'a> BufferSettings<'a> {
     /// Returns whether a property of the buffer's language is `on`.
     #[must_use]
     pub fn has(&self, property: Property) -> bool {
-        matches!(self.property(property), Some("on" | "true" | "yes"))
+        self.language()
+            .is_some_and(|it| self.languages.has(it, property))
     }
 
     /// Returns a setting.

@@ -71,14 +71,14 @@ const ACTIONS: &[(&str, Action)] = &[
     ("all", |cx| Ok(cursors::select_occurrences(cx)?.into())),
 ];
 
-struct Document {
+pub(super) struct Document {
     buffer: Buffer,
     selections: Selections,
     clip: Clip,
 }
 
 impl Document {
-    fn new(name: &str, marked: &str) -> Self {
+    pub(super) fn new(name: &str, marked: &str) -> Self {
         let (mut text, mut list) = (String::new(), Vec::new());
         let (mut q, mut start, mut primary) = (0, None, usize::MAX);
         for c in marked.chars() {
@@ -148,7 +148,18 @@ impl Document {
         Ok(())
     }
 
-    fn marked(&self) -> String {
+    /// Types text in which `<` and `>` are ordinary characters.
+    pub(super) fn type_text(&mut self, text: &str) {
+        let state = State::new();
+        for c in text.chars() {
+            let cx = Context::new(&state, &self.buffer, &self.selections);
+            let plan = typing::type_text(&cx, &c.to_string());
+            self.change(plan.splices);
+            self.selections = plan.selections;
+        }
+    }
+
+    pub(super) fn marked(&self) -> String {
         let mut text = self.buffer.text().clone();
         for (index, selection) in self.selections.iter().enumerate().rev() {
             let [start, end] = match selection {
@@ -303,9 +314,84 @@ fn python_blocks_end_by_themselves() {
                 "if a:\n  if b:\n    pass\n  elif c:|",
             ],
             ["if a:\n\tpass|", "\n", "if a:\n\tpass\n|"],
-            ["    return f(a,|", "\n", "    return f(a,\n    |"],
+            ["    return f(a,|", "\n", "    return f(a,\n             |"],
+            ["if a:\n    b|\nc", "\n\n", "if a:\n    b\n\n|\nc"],
+            ["if a:\n    b|\n\nc", "\n\n", "if a:\n    b\n\n    |\n\nc"],
             ["    returned = 1|", "\n", "    returned = 1\n    |"],
             ["if a:\n    |", "elsewhere:", "if a:\n    elsewhere:|"],
+        ],
+    );
+}
+
+#[test]
+fn strings_and_comments_do_not_confuse_brackets_and_quotes() {
+    check(
+        "f.c",
+        &[
+            [
+                "|(a, \")\", /* ) */ b)",
+                "<bracket>",
+                "(a, \")\", /* ) */ b|)",
+            ],
+            ["f( // a |(b) c\n)", "<bracket>", "f( // a (b|) c\n)"],
+            ["f(\")\", |a)", "<unwrap>", "f\")\", |a"],
+            ["/* \" */ a = |", "\"", "/* \" */ a = \"|\""],
+            ["// the |", "'", "// the '|"],
+            ["a; // {|", "\n", "a; // {\n|"],
+            ["f() {\n  a;\n      |", ".", "f() {\n  a;\n      .|"],
+            ["f() {\n  a;\n|\n}", "\n", "f() {\n  a;\n\n  |\n}"],
+        ],
+    );
+}
+
+#[test]
+fn comments_use_the_marks_at_the_cursor_and_never_nest() {
+    let row = |before, after| [before, "<comment>", after];
+    let nested = [
+        "a /* b *\\/ */ c|",
+        "<comment><comment>",
+        "a /* b *\\/ */ c|",
+    ];
+    check(
+        "f.css",
+        &[
+            row("a|", "/* a| */"),
+            row("|", "/* | */"),
+            row("/* a */ b| /* c */", "/* /\\* a *\\/ b| /\\* c *\\/ */"),
+            nested,
+            row("/* a\n b|\n c */", "a\n b|\n c"),
+            row("a| /* b\n c */", "!PartOfComment"),
+        ],
+    );
+    check("f.c", &[row("«a;\n/* b»\n */", "!PartOfComment")]);
+    check(
+        "f.vue",
+        &[
+            row(
+                "<script lang='ts'>\na|\n</script>",
+                "<script lang='ts'>\n// a|\n</script>",
+            ),
+            row("<style>\na|\n</style>", "<style>\n/* a| */\n</style>"),
+            row("<style>\n</style>\na|", "<style>\n</style>\n<!-- a| -->"),
+        ],
+    );
+    check(
+        "f.tsx",
+        &[
+            row("x = <p>\n<b/>|\n</p>", "x = <p>\n{/* <b/>| */}\n</p>"),
+            row("x = <p>\n{/* <b/>| */}\n</p>", "x = <p>\n<b/>|\n</p>"),
+            row("x = <p\na|\n/>", "x = <p\n// a|\n/>"),
+            row(
+                "x = <p></p>;\nf<T>(a < b);\nc|",
+                "x = <p></p>;\nf<T>(a < b);\n// c|",
+            ),
+        ],
+    );
+    check(
+        "f.md",
+        &[
+            row("```py\na|\n```", "```py\n# a|\n```"),
+            row("```py\n```\na|", "```py\n```\n<!-- a| -->"),
         ],
     );
 }
@@ -462,15 +548,19 @@ fn a_paste_that_would_multiply_the_text_is_refused() {
 
 #[test]
 fn every_action_gives_a_valid_plan_for_any_selections() {
-    const PIECES: [&str; 20] = [
+    const PIECES: [&str; 28] = [
         "a", "else", "return", " ", "  ", "\t", "\n", "\n", "\r\n", "(", ")", "{", "}", "\"", "'",
-        "# ", "- ", "漢", "e\u{301}", "ß",
+        "# ", "- ", "漢", "e\u{301}", "ß", "/*", "*/", "<!--", "-->", "<a>", "```c\n", "\\",
+        "case ",
     ];
     let mut dice = Dice(38);
-    for _ in 0..400 {
+    for _ in 0..1000 {
         let mut source = String::from(dice.pick(&["", "\u{feff}"]));
         source.extend((0..dice.below(14)).map(|_| dice.pick(&PIECES)));
-        let mut document = Document::new(dice.pick(&["f.py", "f.md"]), &format!("{source}|"));
+        let mut document = Document::new(
+            dice.pick(&["f.py", "f.md", "f.c", "f.tsx", "f.html"]),
+            &format!("{source}|"),
+        );
         let ends = Text::from(source.as_str()).len() + 1;
         let list = (0..=dice.below(4)).map(|_| {
             let anchor = dice.below(ends);
@@ -479,7 +569,9 @@ fn every_action_gives_a_valid_plan_for_any_selections() {
         });
         document.selections = Selections::new(list.collect::<Vec<_>>(), 0).unwrap();
         for _ in 0..12 {
-            let typed = dice.pick(&["", "", "", "(", ")", "\"", ":", "\n", "<copy>", "<paste>"]);
+            let typed = dice.pick(&[
+                "", "", "", "(", ")", "\"", ":", ".", "\n", "<copy>", "<paste>",
+            ]);
             let _refusal = document.press(&format!("{typed}<{}>", dice.pick(ACTIONS).0));
         }
     }

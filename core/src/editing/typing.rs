@@ -11,7 +11,7 @@ use super::lines;
 use super::motion::{self, Target};
 use super::pairs::{self, AutoPairs};
 use super::plan::{Builder, Plan};
-use super::reindent::{self, Aligner};
+use super::reindent::Indenter;
 use super::selection::Selection;
 use crate::text::Span;
 use crate::text::edit::{self, Composition};
@@ -56,17 +56,18 @@ fn type_char(cx: &Context<'_>, typed: char) -> Plan {
     if typed == '\n' {
         return newline(cx);
     }
-    let (mut pairs, aligner) = (AutoPairs::new(cx, typed), Aligner::new(cx, typed));
+    let mut pairs = AutoPairs::new(cx, typed);
+    let indenter = cx.has_auto_indent().then(|| Indenter::new(cx));
     let text = EcoString::from(typed);
     Plan::at_each(&cx.selections, |out, selection| {
-        if let Some(after) = pairs
-            .as_mut()
-            .and_then(|pairs| pairs.type_at(out, selection))
-        {
+        if let Some(after) = pairs.as_ref().and_then(|it| it.type_over(out, selection)) {
             return after;
         }
-        if let Some(aligner) = &aligner {
-            aligner.align(out, selection.span());
+        if let Some(indenter) = &indenter {
+            indenter.align(out, selection.span(), typed);
+        }
+        if let Some(after) = pairs.as_mut().and_then(|it| it.open(out, selection)) {
+            return after;
         }
         out.insert(
             selection,
@@ -78,10 +79,11 @@ fn type_char(cx: &Context<'_>, typed: char) -> Plan {
 /// Breaks the line, and indents the new one if automatic indentation is on.
 #[must_use]
 pub fn newline(cx: &Context<'_>) -> Plan {
-    let (reader, is_indented) = (Reader::new(&cx.text), cx.has_auto_indent());
+    let reader = Reader::new(&cx.text);
+    let indenter = cx.has_auto_indent().then(|| Indenter::new(cx));
     Plan::at_each(&cx.selections, |out, selection| {
-        if is_indented {
-            reindent::break_line(cx, &reader, out, selection)
+        if let Some(indenter) = &indenter {
+            indenter.break_line(out, selection)
         } else {
             out.insert(
                 selection,

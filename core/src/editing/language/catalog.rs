@@ -92,8 +92,17 @@ impl<'a> Languages<'a> {
         value.filter(|value| !value.is_empty())
     }
 
+    /// Returns whether a language's property is `on`.
+    #[must_use]
+    pub fn has(&self, language: &str, property: Property) -> bool {
+        matches!(
+            self.property(language, property),
+            Some("on" | "true" | "yes")
+        )
+    }
+
     /// Returns a language and those that it is like, nearest first.
-    pub fn lineage<'b>(&'b self, language: &'b str) -> impl Iterator<Item = &'b str> {
+    fn lineage<'b>(&'b self, language: &'b str) -> impl Iterator<Item = &'b str> {
         let like = |name: &&str| self.named(self.own(name, Property::Like)?);
         core::iter::successors(Some(language), like).take(LIKE_COUNT_MAX)
     }

@@ -54,6 +54,40 @@ properties! {
     CommentEnd = "comment-end",
     /// The two marks of a block comment, if there is one besides.
     BlockComment = "block-comment",
+    /// The quotes of strings that can span lines. `"` and `'` end with their line otherwise.
+    LongStrings = "long-strings",
+    /// The opening and closing marks of each kind of string without escapes.
+    RawStrings = "raw-strings",
+    /// The letters that can precede a quote.
+    StringPrefixes = "string-prefixes",
+    /// `on` if `'` quotes only a single character, and has other uses.
+    CharLiterals = "char-literals",
+    /// `on` if regular expressions are written between slashes.
+    RegexLiterals = "regex-literals",
+    /// The brackets and quotes that are closed automatically. The default is all.
+    AutoClose = "auto-close",
+    /// `braces` if statements are as in C, or `offside` if they are as in Python.
+    Statements = "statements",
+    /// Words that start a block when they start a line.
+    OpensWith = "opens-with",
+    /// Words that start a block anywhere in a line, and marks that do at its end.
+    OpensAfter = "opens-after",
+    /// Words that end a block.
+    ClosesWith = "closes-with",
+    /// `on` if further arguments are aligned with the first.
+    AlignsArguments = "aligns-arguments",
+    /// The least indentation of a wrapped expression, in spaces.
+    ContinuationWidth = "continuation-width",
+    /// `on` if `case` is not indented within its `switch`.
+    FlushCases = "flush-cases",
+    /// `on` if a line that starts with `#` is a directive, without indentation.
+    Directives = "directives",
+    /// `on` if it has tags as in HTML, with scripts and styles.
+    Tags = "tags",
+    /// `on` if expressions can be JSX elements.
+    Jsx = "jsx",
+    /// `on` if it has fenced code as in Markdown.
+    Fences = "fences",
     /// The indentation of a file that has none yet: `tabs`, or a number of spaces.
     IndentUnit = "indent.unit",
     /// `on` if only tabs are valid indentation.

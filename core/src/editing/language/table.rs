@@ -2,8 +2,10 @@
 
 use super::builtin::Language;
 use super::property::Property::{
-    Aliases, BlockComment, Files, Formatter, IndentUnit, Interpreters, Like, Markers, NeedsTabs,
-    Prose, Servers, SharedExtensions,
+    Aliases, AlignsArguments, AutoClose, BlockComment, CharLiterals, ClosesWith, ContinuationWidth,
+    Directives, Fences, Files, FlushCases, Formatter, IndentUnit, Interpreters, Jsx, Like,
+    LongStrings, Markers, NeedsTabs, OpensAfter, OpensWith, Prose, RawStrings, RegexLiterals,
+    Servers, SharedExtensions, Statements, StringPrefixes, Tags,
 };
 
 /// Each row starts with a name, the file extensions and the mark that starts a comment.
@@ -11,41 +13,55 @@ use super::property::Property::{
 pub(super) const LANGUAGES: &[Language] = &[
     // Languages with bundled grammars or common servers.
     Language::new("rust", "rs", "//").with(&[
-        (Aliases, "rs"), (BlockComment, "/* */"), (Formatter, "rustfmt"),
-        (Servers, "rust-analyzer"),
+        (Aliases, "rs"), (BlockComment, "/* */"), (LongStrings, "\""),
+        (RawStrings, "r\" \" r#\" \"# r##\" \"##"), (StringPrefixes, "bcr"), (CharLiterals, "on"),
+        (Statements, "braces"), (Formatter, "rustfmt"), (Servers, "rust-analyzer"),
     ]),
     Language::new("c", "c h", "//").with(&[
-        (BlockComment, "/* */"), (Formatter, "clang-format"), (Servers, "clangd"),
+        (ContinuationWidth, "4"),
+        (BlockComment, "/* */"), (StringPrefixes, "LuU"), (Statements, "braces"),
+        (AlignsArguments, "on"), (FlushCases, "on"), (Directives, "on"),
+        (Formatter, "clang-format"), (Servers, "clangd"),
     ]),
     Language::new("cpp", "cc cpp cxx c++ hh hpp hxx h++ ipp inl tpp cppm ixx ino", "//").with(&[
         (Like, "c"), (Aliases, "c++ cxx"), (SharedExtensions, "h"),
         (Markers, "namespace template class public: private: protected: using virtual \
             constexpr"),
+        (RawStrings, "R\"( )\""),
     ]),
     Language::new("go", "go", "//").with(&[
-        (Aliases, "golang"), (BlockComment, "/* */"), (IndentUnit, "tabs"), (Formatter, "gofmt"),
-        (Servers, "gopls"),
+        (Aliases, "golang"), (BlockComment, "/* */"), (RawStrings, "` `"), (Statements, "braces"),
+        (FlushCases, "on"), (IndentUnit, "tabs"), (Formatter, "gofmt"), (Servers, "gopls"),
     ]),
     Language::new("gomod", "", "//").with(&[(Files, "go.mod go.work"), (IndentUnit, "tabs")]),
     Language::new("python", "py pyi pyw", "#").with(&[
         (Files, "SConstruct SConscript"), (Interpreters, "python pypy uv"),
-        (Aliases, "py python3"), (Formatter, "black"), (Servers, "pyright"),
+        (Aliases, "py python3"), (LongStrings, "\"\"\" '''"), (StringPrefixes, "bfrtuBFRTU"),
+        (Statements, "offside"), (OpensAfter, ":"), (AlignsArguments, "on"), (Formatter, "black"),
+        (Servers, "pyright"),
     ]),
     Language::new("javascript", "js mjs cjs jsx", "//").with(&[
         (Interpreters, "node nodejs bun"), (Aliases, "js jsx javascriptreact"),
-        (BlockComment, "/* */"), (IndentUnit, "2"), (Formatter, "prettier"),
+        (BlockComment, "/* */"), (LongStrings, "`"), (RegexLiterals, "on"),
+        (Statements, "braces"), (Jsx, "on"), (IndentUnit, "2"), (Formatter, "prettier"),
         (Servers, "typescript-language-server"),
     ]),
     Language::new("typescript", "ts mts cts", "//").with(&[
-        (Like, "javascript"), (Interpreters, "deno ts-node tsx"), (Aliases, "ts"),
+        (Like, "javascript"), (Interpreters, "deno ts-node tsx"), (Aliases, "ts"), (Jsx, "off"),
     ]),
-    Language::new("tsx", "tsx", "//").with(&[(Like, "typescript"), (Aliases, "typescriptreact")]),
-    Language::new("java", "java", "//").with(&[(BlockComment, "/* */")]),
+    Language::new("tsx", "tsx", "//").with(&[
+        (Like, "typescript"), (Aliases, "typescriptreact"), (Jsx, "on"),
+    ]),
+    Language::new("java", "java", "//").with(&[
+        (BlockComment, "/* */"), (LongStrings, "\"\"\""), (Statements, "braces"),
+    ]),
     Language::new("bash", "sh bash zsh ksh bats ebuild zsh-theme", "#").with(&[
         (Files, ".bashrc .bash_profile .bash_aliases .bash_logout .profile .zshrc \
             .zshenv .zprofile .zlogin .zlogout .kshrc .xinitrc .xprofile \
             .envrc PKGBUILD APKBUILD .bashrc.* .zshrc.*"),
         (Interpreters, "sh bash dash ash ksh zsh"), (Aliases, "sh shell zsh shellscript"),
+        (LongStrings, "\""), (RawStrings, "' '"), (OpensWith, "case else"),
+        (OpensAfter, "then do"), (ClosesWith, "fi done esac else elif"),
     ]),
     Language::new("json", "json jsonc json5 jsonl ndjson geojson webmanifest ipynb \
                 code-workspace code-snippets", "//").with(&[
@@ -54,16 +70,19 @@ pub(super) const LANGUAGES: &[Language] = &[
         (Aliases, "jsonc json5"), (BlockComment, "/* */"), (IndentUnit, "2"),
         (Formatter, "prettier"),
     ]),
-    Language::new("toml", "toml", "#").with(&[(Files, "Cargo.lock Pipfile poetry.lock uv.lock")]),
+    Language::new("toml", "toml", "#").with(&[
+        (Files, "Cargo.lock Pipfile poetry.lock uv.lock"), (LongStrings, "\"\"\""),
+        (RawStrings, "''' '''"),
+    ]),
     Language::new("yaml", "yaml yml cff", "#").with(&[
-        (Files, ".clang-format .clang-tidy .clangd"), (Aliases, "yml"), (IndentUnit, "2"),
-        (Formatter, "prettier"),
+        (Files, ".clang-format .clang-tidy .clangd"), (Aliases, "yml"),
+        (OpensAfter, ": | > |- >-"), (IndentUnit, "2"), (Formatter, "prettier"),
     ]),
     Language::new("markdown", "md markdown mdx mkd mdown", "<!--").closed_by("-->").with(&[
-        (Aliases, "md"), (Prose, "on"),
+        (Aliases, "md"), (Fences, "on"), (Prose, "on"),
     ]),
     Language::new("html", "html htm xhtml shtml", "<!--").closed_by("-->").with(&[
-        (IndentUnit, "2"), (Prose, "on"), (Formatter, "prettier"),
+        (Tags, "on"), (IndentUnit, "2"), (Prose, "on"), (Formatter, "prettier"),
     ]),
     Language::new("vue", "vue", "<!--").closed_by("-->").with(&[(Like, "html")]),
     Language::new("svelte", "svelte", "<!--").closed_by("-->").with(&[
@@ -74,7 +93,7 @@ pub(super) const LANGUAGES: &[Language] = &[
     ]),
     Language::new("xml", "xml svg xsl xslt xsd plist rss atom xaml csproj fsproj vbproj \
                 props targets wsdl", "<!--").closed_by("-->").with(&[
-        (Aliases, "svg"),
+        (Aliases, "svg"), (Tags, "on"), (Prose, "on"),
     ]),
     Language::new("css", "css pcss", "/*").closed_by("*/").with(&[
         (IndentUnit, "2"), (Formatter, "prettier"),
@@ -94,27 +113,46 @@ pub(super) const LANGUAGES: &[Language] = &[
     Language::new("ruby", "rb rake gemspec ru podspec", "#").with(&[
         (Files, "Gemfile Rakefile Vagrantfile Podfile Brewfile Guardfile Fastfile \
             .irbrc"),
-        (Interpreters, "ruby"), (Aliases, "rb"), (IndentUnit, "2"),
+        (Interpreters, "ruby"), (Aliases, "rb"), (RegexLiterals, "on"),
+        (OpensWith, "def class module if unless while until for case begin else elsif \
+            when rescue ensure"),
+        (OpensAfter, "do"), (ClosesWith, "end else elsif when rescue ensure"), (IndentUnit, "2"),
     ]),
-    Language::new("php", "php phtml", "//").with(&[(Interpreters, "php"), (BlockComment, "/* */")]),
+    Language::new("php", "php phtml", "//").with(&[
+        (Interpreters, "php"), (BlockComment, "/* */"), (LongStrings, "\" '"),
+        (Statements, "braces"),
+    ]),
     Language::new("lua", "lua rockspec", "--").with(&[
         (Files, ".luacheckrc"), (Interpreters, "lua luajit"), (BlockComment, "--[[ ]]"),
+        (RawStrings, "[[ ]]"), (OpensWith, "else"), (OpensAfter, "then do repeat function"),
+        (ClosesWith, "end else elseif until"),
     ]),
-    Language::new("csharp", "cs csx", "//").with(&[(Aliases, "c# cs"), (BlockComment, "/* */")]),
-    Language::new("kotlin", "kt kts", "//").with(&[(Aliases, "kt"), (BlockComment, "/* */")]),
-    Language::new("swift", "swift", "//").with(&[(BlockComment, "/* */")]),
-    Language::new("zig", "zig zon", "//"),
+    Language::new("csharp", "cs csx", "//").with(&[
+        (Aliases, "c# cs"), (BlockComment, "/* */"), (RawStrings, "@\" \""),
+        (Statements, "braces"),
+    ]),
+    Language::new("kotlin", "kt kts", "//").with(&[
+        (Aliases, "kt"), (BlockComment, "/* */"), (LongStrings, "\"\"\""), (Statements, "braces"),
+    ]),
+    Language::new("swift", "swift", "//").with(&[
+        (BlockComment, "/* */"), (LongStrings, "\"\"\""), (Statements, "braces"),
+        (FlushCases, "on"),
+    ]),
+    Language::new("zig", "zig zon", "//").with(&[(Statements, "braces")]),
     Language::new("sql", "sql ddl psql", "--").with(&[
         (Aliases, "mysql postgresql plsql"), (BlockComment, "/* */"),
     ]),
-    Language::new("nix", "nix", "#").with(&[(BlockComment, "/* */"), (IndentUnit, "2")]),
+    Language::new("nix", "nix", "#").with(&[
+        (BlockComment, "/* */"), (LongStrings, "\""), (RawStrings, "'' ''"), (CharLiterals, "on"),
+        (IndentUnit, "2"),
+    ]),
     Language::new("haskell", "hs hsc", "--").with(&[
         (Interpreters, "runghc runhaskell"), (Aliases, "hs"), (BlockComment, "{- -}"),
-        (IndentUnit, "2"),
+        (CharLiterals, "on"), (IndentUnit, "2"),
     ]),
     // Other programming languages.
     Language::new("actionscript", "as", "//").with(&[(BlockComment, "/* */")]),
-    Language::new("ada", "adb ads gpr", "--"),
+    Language::new("ada", "adb ads gpr", "--").with(&[(CharLiterals, "on")]),
     Language::new("agda", "agda", "--").with(&[(BlockComment, "{- -}")]),
     Language::new("applescript", "applescript", "--").with(&[
         (Interpreters, "osascript"), (BlockComment, "(* *)"),
@@ -131,38 +169,54 @@ pub(super) const LANGUAGES: &[Language] = &[
     Language::new("coffeescript", "coffee cson", "#").with(&[
         (Interpreters, "coffee"), (Aliases, "coffee"), (IndentUnit, "2"),
     ]),
-    Language::new("crystal", "cr", "#").with(&[(Interpreters, "crystal"), (IndentUnit, "2")]),
+    Language::new("crystal", "cr", "#").with(&[
+        (Like, "ruby"), (Interpreters, "crystal"), (IndentUnit, "2"),
+    ]),
     Language::new("cuda", "cu cuh", "//").with(&[(Like, "cpp")]),
     Language::new("cython", "pyx pxd pxi", "#").with(&[
         (Like, "python"), (Formatter, ""), (Servers, ""),
     ]),
-    Language::new("d", "d di", "//").with(&[(Interpreters, "rdmd"), (BlockComment, "/* */")]),
-    Language::new("dart", "dart", "//").with(&[(BlockComment, "/* */"), (IndentUnit, "2")]),
+    Language::new("d", "d di", "//").with(&[
+        (Interpreters, "rdmd"), (BlockComment, "/* */"), (Statements, "braces"),
+    ]),
+    Language::new("dart", "dart", "//").with(&[
+        (BlockComment, "/* */"), (LongStrings, "\"\"\" '''"), (Statements, "braces"),
+        (IndentUnit, "2"),
+    ]),
     Language::new("elisp", "el", ";;").with(&[
         (Like, "lisp"), (Files, ".emacs .spacemacs"), (Aliases, "emacs-lisp"),
     ]),
     Language::new("elixir", "ex exs", "#").with(&[
-        (Files, "mix.lock"), (Interpreters, "elixir"), (IndentUnit, "2"),
+        (Files, "mix.lock"), (Interpreters, "elixir"), (LongStrings, "\"\"\""),
+        (OpensWith, "else"), (OpensAfter, "do fn ->"), (ClosesWith, "end else"),
+        (IndentUnit, "2"),
     ]),
-    Language::new("elm", "elm", "--").with(&[(BlockComment, "{- -}")]),
+    Language::new("elm", "elm", "--").with(&[(BlockComment, "{- -}"), (CharLiterals, "on")]),
     Language::new("erlang", "erl hrl escript", "%").with(&[
         (Files, "rebar.config"), (Interpreters, "escript"),
     ]),
     Language::new("fennel", "fnl", ";;").with(&[(Like, "lisp"), (Interpreters, "fennel")]),
-    Language::new("fish", "fish", "#").with(&[(Interpreters, "fish")]),
+    Language::new("fish", "fish", "#").with(&[
+        (Interpreters, "fish"), (OpensWith, "function if for while switch begin else"),
+        (ClosesWith, "end else"),
+    ]),
     Language::new("fortran", "f90 f95 f03 f08", "!"),
     Language::new("fortran-fixed", "f for f77 fpp", "!"),
-    Language::new("fsharp", "fs fsi fsx", "//").with(&[(Aliases, "f#"), (BlockComment, "(* *)")]),
+    Language::new("fsharp", "fs fsi fsx", "//").with(&[
+        (Aliases, "f#"), (BlockComment, "(* *)"), (CharLiterals, "on"),
+    ]),
     Language::new("gas", "s", "/*").closed_by("*/").with(&[(Aliases, "arm")]),
-    Language::new("gdscript", "gd", "#").with(&[(IndentUnit, "tabs")]),
+    Language::new("gdscript", "gd", "#").with(&[
+        (Statements, "offside"), (OpensAfter, ":"), (IndentUnit, "tabs"),
+    ]),
     Language::new("gleam", "gleam", "//").with(&[(IndentUnit, "2")]),
     Language::new("glsl", "glsl vert frag geom tesc tese comp vsh fsh", "//").with(&[
-        (BlockComment, "/* */"),
+        (BlockComment, "/* */"), (Statements, "braces"), (Directives, "on"),
     ]),
     Language::new("gnuplot", "gp gnuplot gpi", "#").with(&[(Interpreters, "gnuplot")]),
     Language::new("groovy", "groovy gvy gradle", "//").with(&[
         (Files, "Jenkinsfile Jenkinsfile.*"), (Interpreters, "groovy"), (Aliases, "gradle"),
-        (BlockComment, "/* */"),
+        (BlockComment, "/* */"), (LongStrings, "\"\"\" '''"), (Statements, "braces"),
     ]),
     Language::new("haxe", "hx", "//").with(&[(BlockComment, "/* */")]),
     Language::new("hlsl", "hlsl hlsli", "//").with(&[(Like, "glsl")]),
@@ -170,21 +224,30 @@ pub(super) const LANGUAGES: &[Language] = &[
     Language::new("janet", "janet", "#").with(&[(Interpreters, "janet")]),
     Language::new("jq", "jq", "#").with(&[(Interpreters, "jq")]),
     Language::new("jsp", "jsp", "<%--").closed_by("--%>"),
-    Language::new("julia", "jl", "#").with(&[(Interpreters, "julia"), (BlockComment, "#= =#")]),
-    Language::new("lean", "lean", "--").with(&[(BlockComment, "/- -/"), (IndentUnit, "2")]),
+    Language::new("julia", "jl", "#").with(&[
+        (Interpreters, "julia"), (BlockComment, "#= =#"), (LongStrings, "\"\"\""),
+        (CharLiterals, "on"),
+        (OpensWith, "function if for while struct mutable module macro let try else \
+            elseif catch finally"),
+        (OpensAfter, "begin do"), (ClosesWith, "end else elseif catch finally"),
+    ]),
+    Language::new("lean", "lean", "--").with(&[
+        (BlockComment, "/- -/"), (CharLiterals, "on"), (IndentUnit, "2"),
+    ]),
     Language::new("lisp", "lisp cl lsp asd", ";;").with(&[
-        (Interpreters, "sbcl"), (IndentUnit, "2"),
+        (Interpreters, "sbcl"), (LongStrings, "\""), (CharLiterals, "on"),
+        (AutoClose, "( [ { \""), (IndentUnit, "2"),
     ]),
     Language::new("literate-haskell", "lhs", "").with(&[(Prose, "on")]),
     Language::new("livescript", "ls", "#").with(&[(Interpreters, "lsc")]),
     Language::new("llvm", "ll", ";"),
     Language::new("matlab", "matlab", "%").with(&[
         (Interpreters, "octave"), (Aliases, "octave"), (SharedExtensions, "m"),
-        (Markers, "function end % classdef"),
+        (Markers, "function end % classdef"), (CharLiterals, "on"),
     ]),
     Language::new("metal", "metal", "//").with(&[(Like, "cpp"), (Formatter, ""), (Servers, "")]),
     Language::new("mojo", "mojo", "#").with(&[(Like, "python"), (Formatter, ""), (Servers, "")]),
-    Language::new("nim", "nim nims nimble", "#").with(&[(IndentUnit, "2")]),
+    Language::new("nim", "nim nims nimble", "#").with(&[(OpensAfter, ": ="), (IndentUnit, "2")]),
     Language::new("nsis", "nsi nsh", ";"),
     Language::new("nushell", "nu", "#").with(&[(Interpreters, "nu"), (Aliases, "nu")]),
     Language::new("objective-c", "m", "//").with(&[
@@ -193,7 +256,7 @@ pub(super) const LANGUAGES: &[Language] = &[
     ]),
     Language::new("objective-cpp", "mm", "//").with(&[(Like, "cpp"), (Aliases, "objcpp")]),
     Language::new("ocaml", "ml mli", "(*").closed_by("*)").with(&[
-        (Interpreters, "ocaml"), (IndentUnit, "2"),
+        (Interpreters, "ocaml"), (CharLiterals, "on"), (IndentUnit, "2"),
     ]),
     Language::new("ocamllex", "mll", "(*").closed_by("*)"),
     Language::new("ocamlyacc", "mly", "/*").closed_by("*/"),
@@ -203,7 +266,7 @@ pub(super) const LANGUAGES: &[Language] = &[
         (Aliases, "delphi"), (BlockComment, "{ }"),
     ]),
     Language::new("perl", "pl pm t pod psgi", "#").with(&[
-        (Files, "cpanfile Makefile.PL"), (Interpreters, "perl"),
+        (Files, "cpanfile Makefile.PL"), (Interpreters, "perl"), (RegexLiterals, "on"),
     ]),
     Language::new("powershell", "ps1 psm1 psd1", "#").with(&[
         (Interpreters, "pwsh"), (Aliases, "ps1 pwsh"), (BlockComment, "<# #>"),
@@ -211,7 +274,9 @@ pub(super) const LANGUAGES: &[Language] = &[
     Language::new("prolog", "prolog", "%").with(&[
         (Interpreters, "swipl"), (BlockComment, "/* */"),
     ]),
-    Language::new("purescript", "purs", "--").with(&[(BlockComment, "{- -}"), (IndentUnit, "2")]),
+    Language::new("purescript", "purs", "--").with(&[
+        (BlockComment, "{- -}"), (CharLiterals, "on"), (IndentUnit, "2"),
+    ]),
     Language::new("qml", "qml", "//").with(&[(BlockComment, "/* */")]),
     Language::new("r", "r", "#").with(&[
         (Files, ".Rprofile"), (Interpreters, "Rscript"), (IndentUnit, "2"),
@@ -222,25 +287,28 @@ pub(super) const LANGUAGES: &[Language] = &[
     Language::new("rescript", "res resi", "//").with(&[(BlockComment, "/* */"), (IndentUnit, "2")]),
     Language::new("robot", "robot resource", "#"),
     Language::new("scala", "scala sbt sc", "//").with(&[
-        (Interpreters, "scala"), (BlockComment, "/* */"), (IndentUnit, "2"),
+        (Interpreters, "scala"), (BlockComment, "/* */"), (LongStrings, "\"\"\""),
+        (CharLiterals, "on"), (Statements, "braces"), (IndentUnit, "2"),
     ]),
     Language::new("scheme", "scm ss sld", ";;").with(&[(Like, "lisp"), (Interpreters, "guile")]),
-    Language::new("sml", "sml sig fun", "(*").closed_by("*)"),
-    Language::new("solidity", "sol", "//").with(&[(BlockComment, "/* */")]),
+    Language::new("sml", "sml sig fun", "(*").closed_by("*)").with(&[(CharLiterals, "on")]),
+    Language::new("solidity", "sol", "//").with(&[(BlockComment, "/* */"), (Statements, "braces")]),
     Language::new("starlark", "bzl star bazel", "#").with(&[
         (Like, "python"), (Files, "BUILD WORKSPACE Tiltfile BUCK"), (Aliases, "bazel"),
         (Formatter, ""), (Servers, ""),
     ]),
-    Language::new("systemverilog", "sv svh", "//").with(&[(BlockComment, "/* */")]),
+    Language::new("systemverilog", "sv svh", "//").with(&[
+        (BlockComment, "/* */"), (CharLiterals, "on"),
+    ]),
     Language::new("tcl", "tcl tk", "#").with(&[(Interpreters, "tclsh wish expect")]),
     Language::new("vala", "vala vapi", "//").with(&[(Like, "csharp"), (Servers, "")]),
-    Language::new("verilog", "v vh", "//").with(&[(BlockComment, "/* */")]),
-    Language::new("vhdl", "vhd vhdl", "--"),
+    Language::new("verilog", "v vh", "//").with(&[(BlockComment, "/* */"), (CharLiterals, "on")]),
+    Language::new("vhdl", "vhd vhdl", "--").with(&[(CharLiterals, "on")]),
     Language::new("vim", "vim", "\"").with(&[
         (Files, ".vimrc .gvimrc vimrc .exrc"), (Aliases, "viml"),
     ]),
     Language::new("visual-basic", "vb vbs bas", "'").with(&[(Aliases, "vb vba")]),
-    Language::new("vyper", "vy", "#"),
+    Language::new("vyper", "vy", "#").with(&[(Statements, "offside"), (OpensAfter, ":")]),
     Language::new("wat", "wat wast", ";;").with(&[(Like, "lisp")]),
     Language::new("wgsl", "wgsl", "//").with(&[(BlockComment, "/* */")]),
     // Templates, documents and markup.

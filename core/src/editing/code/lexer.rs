@@ -1,0 +1,176 @@
+//! Finds the strings and comments of a text from the marks of its language.
+
+use alloc::vec::Vec;
+
+use memchr::memchr;
+
+use crate::editing::language::Property;
+use crate::editing::syntax::Syntax;
+
+/// The characters after which a slash starts a regular expression.
+const BEFORE_REGEX: &[u8] = b"(,=:[!&|?{;";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::editing) enum Class {
+    String,
+    Comment,
+}
+
+/// A string or comment, as indices into the text.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::editing) struct Region {
+    pub(in crate::editing) class: Class,
+    pub(in crate::editing) start: usize,
+    pub(in crate::editing) end: usize,
+    /// The lengths of its marks. The second is 0 if the end of a line or of the text ends it.
+    pub(in crate::editing) mark_lens: [usize; 2],
+    pub(in crate::editing) spans_lines: bool,
+}
+
+/// One way to write a string or comment.
+struct Form<'a> {
+    class: Class,
+    open: &'a [u8],
+    close: &'a [u8],
+    spans_lines: bool,
+    has_escapes: bool,
+}
+
+pub(super) struct Lexer<'a> {
+    /// Longer opening marks come first.
+    forms: Vec<Form<'a>>,
+    /// Whether each byte can start a form.
+    pub(super) starts: [bool; 256],
+    prefixes: &'a [u8],
+    has_char_literals: bool,
+    has_regex_literals: bool,
+}
+
+pub(in crate::editing) const fn is_word_byte(byte: u8) -> bool {
+    byte.is_ascii_alphanumeric() || byte == b'_'
+}
+
+impl<'a> Lexer<'a> {
+    pub(super) fn new(syntax: Syntax<'a>) -> Self {
+        let mut forms = Vec::new();
+        let mut add = |class, open: &'a str, close: &'a str, spans_lines, has_escapes| {
+            forms.push(Form {
+                class,
+                open: open.as_bytes(),
+                close: close.as_bytes(),
+                spans_lines,
+                has_escapes,
+            });
+        };
+        if let Some([open, close]) = syntax.comment_marks() {
+            add(Class::Comment, open, close, !close.is_empty(), false);
+        }
+        for (class, list) in [
+            (Class::Comment, Property::BlockComment),
+            (Class::String, Property::RawStrings),
+        ] {
+            let mut marks = syntax.get(list).split_whitespace();
+            while let Some((open, close)) = marks.next().zip(marks.next()) {
+                add(class, open, close, true, false);
+            }
+        }
+        for mark in syntax.get(Property::LongStrings).split_whitespace() {
+            add(Class::String, mark, mark, true, true);
+        }
+        for mark in ["\"", "'"]
+            .into_iter()
+            .filter(|_| !syntax.has(Property::Prose))
+        {
+            add(Class::String, mark, mark, false, true);
+        }
+        forms.sort_by_key(|form| core::cmp::Reverse(form.open.len()));
+        let has_regex_literals = syntax.has(Property::RegexLiterals);
+        let mut starts = [false; 256];
+        starts[usize::from(b'/')] = has_regex_literals;
+        for form in &forms {
+            starts[usize::from(form.open[0])] = true;
+        }
+        Self {
+            forms,
+            starts,
+            prefixes: syntax.get(Property::StringPrefixes).as_bytes(),
+            has_char_literals: syntax.has(Property::CharLiterals),
+            has_regex_literals,
+        }
+    }
+
+    /// Returns the string or comment that starts at an index in code, if one does.
+    pub(super) fn region(&self, text: &[u8], start: usize) -> Option<Region> {
+        let (before, rest) = text.split_at(start);
+        let opens = |form: &&Form<'_>| rest.starts_with(form.open) && self.fits(form, before, rest);
+        let Some(form) = self.forms.iter().find(opens) else {
+            return self.has_regex_literals.then(|| regex(text, start))?;
+        };
+        let (mut at, mut close_len) = (start + form.open.len(), 0);
+        while let Some(&byte) = text.get(at) {
+            if !form.close.is_empty() && byte == form.close[0] && text[at..].starts_with(form.close)
+            {
+                close_len = form.close.len();
+                break;
+            } else if !form.spans_lines && matches!(byte, b'\n' | b'\r') {
+                break;
+            }
+            let is_escape = form.has_escapes && byte == b'\\';
+            at += 1
+                + usize::from(is_escape)
+                + usize::from(is_escape && text[at..].starts_with(b"\\\r"));
+        }
+        Some(Region {
+            class: form.class,
+            start,
+            end: text.len().min(at + close_len),
+            mark_lens: [form.open.len(), close_len],
+            spans_lines: form.spans_lines,
+        })
+    }
+
+    /// Rules out the other uses of a mark, as in `it's`, `&'a`, `$#` and `http://`.
+    fn fits(&self, form: &Form<'_>, before: &[u8], rest: &[u8]) -> bool {
+        let word = before.iter().rev().take_while(|byte| is_word_byte(**byte));
+        let is_prefix = || {
+            word.clone().take(3).count() < 3 && word.clone().all(|it| self.prefixes.contains(it))
+        };
+        match (form.open, before.last()) {
+            (b"'", _) if self.has_char_literals => {
+                rest.get(1) == Some(&b'\\') || rest.get(2) == Some(&b'\'')
+            }
+            (_, Some(b'\\')) | (b"#", Some(b'$' | b'{')) | (b"//", Some(b':')) => false,
+            (b"#", _) => word.clone().next().is_none(),
+            (b"'", _) => is_prefix(),
+            (open, _) => !is_word_byte(open[0]) || is_prefix(),
+        }
+    }
+}
+
+/// Returns the regular expression that a slash starts, if it ends on the same line.
+fn regex(text: &[u8], start: usize) -> Option<Region> {
+    let before = text[..start].trim_ascii_end();
+    let is_operand = before.last().is_none_or(|last| BEFORE_REGEX.contains(last))
+        || before.ends_with(b"return")
+        || before.ends_with(b"=>");
+    let rest = text[start..].strip_prefix(b"/").filter(|_| is_operand)?;
+    let line = &rest[..memchr(b'\n', rest).unwrap_or(rest.len())];
+    let (mut is_escaped, mut is_in_class) = (false, false);
+    let len = line.iter().position(|byte| {
+        let was_escaped = core::mem::take(&mut is_escaped);
+        match byte {
+            _ if was_escaped => {}
+            b'\\' => is_escaped = true,
+            b'[' | b']' => is_in_class = *byte == b'[',
+            _ => return *byte == b'/' && !is_in_class,
+        }
+        false
+    })?;
+    Some(Region {
+        class: Class::String,
+        start,
+        end: start + len + 2,
+        mark_lens: [1, 1],
+        spans_lines: false,
+    })
+}
