@@ -2,10 +2,10 @@
 //! `Call why,NAME,...` prints the message of an error instead.
 
 mod decorations;
+mod directory;
 mod keys;
 mod panel;
 mod services;
-mod directory;
 
 use std::collections::BTreeMap;
 
