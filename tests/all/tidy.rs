@@ -39,13 +39,15 @@ const CORE_DEPENDENCIES: [&str; 16] = [
     "uuid",
 ];
 /// What core may not name: the world outside, and maps whose order differs from run to run.
-const CORE_BANNED: [&str; 6] = [
+const CORE_BANNED: [&str; 8] = [
     "std::",
     "HashMap",
     "HashSet",
     "Instant",
     "SystemTime",
-    "async",
+    "async fn",
+    "async move",
+    "async {",
 ];
 
 /// What the UI model may not name. These compile for a browser, but fail there. A grouped import

@@ -1,4 +1,4 @@
-//! Which program formats which file. All read the text and print it anew.
+//! The formatters that a language can name. Each reads the text and prints the result.
 
 use wildmatch::WildMatch;
 
@@ -12,6 +12,8 @@ pub struct Settings {
     pub off: String,
     /// The edition of Rust.
     pub edition: String,
+    /// The name of the formatter of the file's language.
+    pub formatter: String,
 }
 
 impl Settings {
@@ -25,8 +27,6 @@ impl Settings {
 /// Returns the command line that formats the file of a path; none where there is nothing to do.
 #[must_use]
 pub fn command(path: &str, settings: &Settings) -> Option<Vec<String>> {
-    let name = path.rsplit('/').next()?;
-    let (_, ending) = name.rsplit_once('.')?;
     if settings.excludes(path) {
         return None;
     }
@@ -35,13 +35,12 @@ pub fn command(path: &str, settings: &Settings) -> Option<Vec<String>> {
         edition => edition,
     };
     let assumed = format!("--assume-filename={path}");
-    let words: &[&str] = match ending {
-        "rs" => &["rustfmt", "--edition", edition],
-        "go" => &["gofmt"],
-        "py" | "pyi" => &["black", "--quiet", "--stdin-filename", path, "-"],
-        "c" | "cc" | "cpp" | "h" | "hpp" => &["clang-format", &assumed],
-        "js" | "jsx" | "mjs" | "cjs" | "ts" | "tsx" | "json" | "css" | "scss" | "html" | "yaml"
-        | "yml" => &["prettier", "--stdin-filepath", path],
+    let words: &[&str] = match settings.formatter.as_str() {
+        "rustfmt" => &["rustfmt", "--edition", edition],
+        "gofmt" => &["gofmt"],
+        "black" => &["black", "--quiet", "--stdin-filename", path, "-"],
+        "clang-format" => &["clang-format", &assumed],
+        "prettier" => &["prettier", "--stdin-filepath", path],
         _ => return None,
     };
     Some(words.iter().map(|word| (*word).to_owned()).collect())
@@ -57,36 +56,35 @@ fn is_listed(patterns: &str, name: &str) -> bool {
 mod tests {
     use super::*;
 
-    fn line(path: &str, off: &str) -> Option<String> {
+    fn line(formatter: &str, path: &str, off: &str) -> Option<String> {
         let settings = Settings {
             off: off.into(),
-            edition: String::new(),
+            formatter: formatter.into(),
+            ..Settings::default()
         };
         command(path, &settings).map(|words| words.join(" "))
     }
 
     #[test]
-    fn each_language_has_its_formatter() {
-        for (path, expect) in [
-            ("/a/b.rs", "rustfmt --edition 2024"),
-            ("/a/b.go", "gofmt"),
-            ("/a/b.py", "black --quiet --stdin-filename /a/b.py -"),
-            ("/a/b.h", "clang-format --assume-filename=/a/b.h"),
-            ("/a/b.min.js", "prettier --stdin-filepath /a/b.min.js"),
+    fn each_formatter_has_its_arguments() {
+        for (formatter, expect) in [
+            ("rustfmt", "rustfmt --edition 2024"),
+            ("gofmt", "gofmt"),
+            ("black", "black --quiet --stdin-filename /a/b -"),
+            ("clang-format", "clang-format --assume-filename=/a/b"),
+            ("prettier", "prettier --stdin-filepath /a/b"),
         ] {
-            assert_eq!(line(path, "").as_deref(), Some(expect));
+            assert_eq!(line(formatter, "/a/b", "").as_deref(), Some(expect));
         }
-        for path in ["/a.rs/Makefile", "/a/b.txt", "rs", ""] {
-            assert_eq!(line(path, ""), None, "{path}");
-        }
+        assert_eq!(line("", "/a/b.rs", ""), None);
     }
 
     #[test]
     fn what_is_off_is_left_alone() {
         for off in ["*.rs", "x.y, *.rs", "/src/*", "b.r?"] {
-            assert_eq!(line("/src/b.rs", off), None, "{off}");
+            assert_eq!(line("rustfmt", "/src/b.rs", off), None, "{off}");
         }
-        assert!(line("/src/b.rs", "*.go rs").is_some());
+        assert!(line("rustfmt", "/src/b.rs", "*.go rs").is_some());
     }
 
     #[test]
@@ -94,6 +92,7 @@ mod tests {
         let settings = Settings {
             off: String::new(),
             edition: "2021".into(),
+            formatter: "rustfmt".into(),
         };
         assert_eq!(command("/a.rs", &settings).unwrap()[2], "2021");
     }

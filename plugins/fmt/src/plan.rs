@@ -97,12 +97,17 @@ mod tests {
             });
             Ok(found.collect())
         };
-        plan(
-            &format!("/p/a/{name}"),
-            "/p/a",
-            &Settings::default(),
-            &lookup,
-        )
+        let formatter = match name {
+            "x.rs" => "rustfmt",
+            "x.c" => "clang-format",
+            "x.py" => "black",
+            _ => "prettier",
+        };
+        let settings = Settings {
+            formatter: formatter.into(),
+            ..Settings::default()
+        };
+        plan(&format!("/p/a/{name}"), "/p/a", &settings, &lookup)
     }
 
     #[test]

@@ -37,14 +37,15 @@ impl Run {
     pub fn prepare(buffer: &BufferInfo) -> Result<Self> {
         let skip = |reason: &str| Err(Error::new(ErrorKind::Unsupported, reason));
         let value = |key: &str| desk::setting(key).unwrap_or_default();
+        let file = buffer.settings()?;
         let settings = Settings {
             off: value("tool.fmt.off"),
             edition: value("tool.fmt.edition"),
+            formatter: file.get("language.formatter").cloned().unwrap_or_default(),
         };
-        if command(&buffer.name, &Settings::default()).is_none() {
+        if settings.formatter.is_empty() {
             return skip("there is no formatter for this kind of file");
         }
-        let file = buffer.settings()?;
         // Trust applies to the resolved path, so the formatter must find its configuration there.
         let Some(path) = file.get("project.file") else {
             return skip("this is not a file");
@@ -54,6 +55,12 @@ impl Run {
             .any(|name| settings.excludes(name))
         {
             return skip("the setting tool.fmt.off excludes this file");
+        }
+        if command(path, &settings).is_none() {
+            return Err(Error::failed(format!(
+                "unknown formatter {}; use rustfmt, gofmt, black, clang-format or prettier",
+                settings.formatter
+            )));
         }
         // A formatter would corrupt other bytes.
         if buffer.is_lossy() || file.contains_key("encoding") {

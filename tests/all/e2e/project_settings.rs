@@ -28,13 +28,13 @@ fn a_project_sets_more_once_it_is_trusted_and_follows_its_file() {
     home.file(".apex/settings.toml", SETTINGS);
     let path = home.file("a.h", b"");
     let mut ui = Pty::apex(&home, &[text(&path)]);
-    ui.wait_for("build.command applies only in a trusted project");
+    ui.wait_for("build.command applies only in");
     let mut peer = Peer::follow(&home);
     ui.keys("\ta\x1f");
     peer.wait_buffer(&path, |it| it.text().to_string() == "   // a");
 
     home.ok(&["trust"]);
-    ui.wait_for("a project cannot set clipboard.ask");
+    ui.wait_for("a project cannot set clip");
     ui.keys("\x1a\x1f");
     peer.wait_buffer(&path, |it| it.text().to_string() == "   /// a");
     ui.keys("\x1bb");

@@ -50,12 +50,12 @@ fn only_an_allowed_tool_creates_directories_and_fills_the_trash() {
         ("dir,trash,@/.git", "error 1"),
         ("dir,trash,@/keys", "error 10"),
         ("dir,trash,@/missing", "error 3"),
-        ("insert,unsaved ", "ok"),
+        ("insert,un", "ok"),
         ("dir,trash,@/old", "error 10"),
     ]);
     ws.ok("Put");
     ws.check(&[("dir,trash,@/old", "ok")]);
     assert!(ws.path("new/inner").is_dir() && !ws.path("old").exists());
     let trashed = ws.home.path().join("data/Trash/files/old/deep/b.txt");
-    assert_eq!(fs::read_to_string(trashed).unwrap(), "unsaved kept\n");
+    assert_eq!(fs::read_to_string(trashed).unwrap(), "unkept\n");
 }

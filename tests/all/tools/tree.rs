@@ -48,7 +48,8 @@ fn create_rename_and_delete(editor: &mut Editor, round: usize) {
     let trashed = editor.home.path().join("data/Trash/files").join(new);
     assert_eq!(fs::read_to_string(trashed).unwrap(), "one two");
     assert!(!editor.home.files().join("src").join(old).exists());
-    editor.command("New main.txt");
+    editor.command("New src/main.txt");
+    editor.ui.wait_for("the main file");
 }
 
 #[test]
