@@ -19,7 +19,7 @@ struct Tree {
 }
 
 impl Tool for Tree {
-    const FOLLOW: &[&str] = &["layout"];
+    const FOLLOW: &[&str] = &["layout", "buffer:*/+tree"];
     const COMMANDS: &[(&str, &str)] = &[
         ("Tree", "show the file tree, or close it from inside"),
         ("TreeOpen", "open the current row of the file tree"),

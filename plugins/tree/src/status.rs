@@ -99,11 +99,14 @@ impl Status {
         self.is_current = false;
     }
 
-    /// Starts git if the marks may be out of date. Without git or trust, there are no marks.
+    /// Returns whether the marks may be out of date, and git may run again.
+    pub fn is_due(&self) -> bool {
+        !self.is_current && !self.is_busy
+    }
+
+    /// Starts git. Without git or trust, there are no marks.
     pub fn update(&mut self, root: &str) {
-        if self.is_busy || std::mem::replace(&mut self.is_current, true) {
-            return;
-        }
+        self.is_current = true;
         let argv: Vec<&str> = COMMAND.split_whitespace().collect();
         self.is_busy = matches!(files::kind(&format!("{root}/.git")), Ok(1..))
             && self.jobs.start(&argv, root, &[], ()).is_ok();

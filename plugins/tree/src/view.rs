@@ -173,10 +173,8 @@ impl View {
             &Event::Focused(Some(window)) => {
                 if let Some(path) = paths::of_window(window) {
                     self.reveal(&path);
-                    self.watch_repository();
                 }
             }
-            Event::Repository(_) => self.watch_repository(),
             _ => {}
         }
         Ok(())
@@ -184,7 +182,10 @@ impl View {
 
     /// Brings the panel, the watch and the stored state up to date.
     pub fn update(&mut self) -> Result {
-        self.status.update(self.outline.root());
+        if self.has_opened && self.status.is_due() {
+            self.watch_repository();
+            self.status.update(self.outline.root());
+        }
         if !std::mem::take(&mut self.is_changed) {
             return Ok(());
         }
@@ -202,7 +203,6 @@ impl View {
             if let Some((old, _)) = self.watch.replace(new) {
                 files::cancel(old);
             }
-            self.watch_repository();
             storage::store(Some(self.outline.root()), EXPANDED, Some(stored.as_bytes()))?;
         }
         Ok(())
@@ -212,10 +212,12 @@ impl View {
         format!("{}{SUFFIX}", self.outline.root())
     }
 
-    /// Notices a commit or a checkout, which apex reports for an open file of the repository.
+    /// Notices a commit or a checkout. Without git or trust, that fails and there are no marks.
     fn watch_repository(&self) {
-        let mut files = session::buffers().into_iter();
-        files.any(|it| it.is_file() && self.contains(&it.name) && repository::watch(it.id).is_ok());
+        let name = self.name();
+        if let Some(panel) = session::buffers().iter().find(|it| it.name == name) {
+            drop(repository::watch(panel.id));
+        }
     }
 
     fn reread(&mut self, path: &str) {
