@@ -228,7 +228,7 @@ mod tests {
             .iter()
             .map(|it| format!("{} = {:?}\n", it.key, it.example()));
         let text = others.collect::<String>()
-            + "[language.c]\nfiles = 'x'\nservers = 'x'\ncomment = 'x'\n'clipboard.ask' = 'yes'";
+            + "[language.c]\nfiles = 'x'\nformatter = 'x'\ncomment = 'x'\n'clipboard.ask' = 'yes'";
         let keys = |is_trusted| {
             let values = SettingsFile::parse_for_project(&text, is_trusted).values;
             values.into_keys().collect::<Vec<_>>().join(" ")
@@ -236,7 +236,7 @@ mod tests {
         let always = "indent indent.unit language.c.files reflow.width tab wrap wrap-indent";
         assert_eq!(keys(false), always);
         let trusted = "build.command completion.auto indent indent.unit language.c.comment \
-            language.c.files language.c.servers line-numbers pairs reflow.width rulers tab \
+            language.c.files language.c.formatter line-numbers pairs reflow.width rulers tab \
             whitespace wrap wrap-indent";
         assert_eq!(keys(true), trusted);
     }

@@ -96,8 +96,6 @@ properties! {
     Prose = "prose",
     /// The name of its formatter.
     Formatter = "formatter",
-    /// The names of its language servers.
-    Servers = "servers",
 }
 
 impl Property {

@@ -5,7 +5,7 @@ use super::property::Property::{
     Aliases, AlignsArguments, AutoClose, BlockComment, CharLiterals, ClosesWith, ContinuationWidth,
     Directives, Fences, Files, FlushCases, Formatter, IndentUnit, Interpreters, Jsx, Like,
     LongStrings, Markers, NeedsTabs, OpensAfter, OpensWith, Prose, RawStrings, RegexLiterals,
-    Servers, SharedExtensions, Statements, StringPrefixes, Tags,
+    SharedExtensions, Statements, StringPrefixes, Tags,
 };
 
 /// Each row starts with a name, the file extensions and the mark that starts a comment.
@@ -15,13 +15,13 @@ pub(super) const LANGUAGES: &[Language] = &[
     Language::new("rust", "rs", "//").with(&[
         (Aliases, "rs"), (BlockComment, "/* */"), (LongStrings, "\""),
         (RawStrings, "r\" \" r#\" \"# r##\" \"##"), (StringPrefixes, "bcr"), (CharLiterals, "on"),
-        (Statements, "braces"), (Formatter, "rustfmt"), (Servers, "rust-analyzer"),
+        (Statements, "braces"), (Formatter, "rustfmt"),
     ]),
     Language::new("c", "c h", "//").with(&[
         (ContinuationWidth, "4"),
         (BlockComment, "/* */"), (StringPrefixes, "LuU"), (Statements, "braces"),
         (AlignsArguments, "on"), (FlushCases, "on"), (Directives, "on"),
-        (Formatter, "clang-format"), (Servers, "clangd"),
+        (Formatter, "clang-format"),
     ]),
     Language::new("cpp", "cc cpp cxx c++ hh hpp hxx h++ ipp inl tpp cppm ixx ino", "//").with(&[
         (Like, "c"), (Aliases, "c++ cxx"), (SharedExtensions, "h"),
@@ -31,20 +31,18 @@ pub(super) const LANGUAGES: &[Language] = &[
     ]),
     Language::new("go", "go", "//").with(&[
         (Aliases, "golang"), (BlockComment, "/* */"), (RawStrings, "` `"), (Statements, "braces"),
-        (FlushCases, "on"), (IndentUnit, "tabs"), (Formatter, "gofmt"), (Servers, "gopls"),
+        (FlushCases, "on"), (IndentUnit, "tabs"), (Formatter, "gofmt"),
     ]),
     Language::new("gomod", "", "//").with(&[(Files, "go.mod go.work"), (IndentUnit, "tabs")]),
     Language::new("python", "py pyi pyw", "#").with(&[
         (Files, "SConstruct SConscript"), (Interpreters, "python pypy uv"),
         (Aliases, "py python3"), (LongStrings, "\"\"\" '''"), (StringPrefixes, "bfrtuBFRTU"),
         (Statements, "offside"), (OpensAfter, ":"), (AlignsArguments, "on"), (Formatter, "black"),
-        (Servers, "pyright"),
     ]),
     Language::new("javascript", "js mjs cjs jsx", "//").with(&[
         (Interpreters, "node nodejs bun"), (Aliases, "js jsx javascriptreact"),
         (BlockComment, "/* */"), (LongStrings, "`"), (RegexLiterals, "on"),
         (Statements, "braces"), (Jsx, "on"), (IndentUnit, "2"), (Formatter, "prettier"),
-        (Servers, "typescript-language-server"),
     ]),
     Language::new("typescript", "ts mts cts", "//").with(&[
         (Like, "javascript"), (Interpreters, "deno ts-node tsx"), (Aliases, "ts"), (Jsx, "off"),
@@ -174,7 +172,7 @@ pub(super) const LANGUAGES: &[Language] = &[
     ]),
     Language::new("cuda", "cu cuh", "//").with(&[(Like, "cpp")]),
     Language::new("cython", "pyx pxd pxi", "#").with(&[
-        (Like, "python"), (Formatter, ""), (Servers, ""),
+        (Like, "python"), (Formatter, ""),
     ]),
     Language::new("d", "d di", "//").with(&[
         (Interpreters, "rdmd"), (BlockComment, "/* */"), (Statements, "braces"),
@@ -245,8 +243,8 @@ pub(super) const LANGUAGES: &[Language] = &[
         (Interpreters, "octave"), (Aliases, "octave"), (SharedExtensions, "m"),
         (Markers, "function end % classdef"), (CharLiterals, "on"),
     ]),
-    Language::new("metal", "metal", "//").with(&[(Like, "cpp"), (Formatter, ""), (Servers, "")]),
-    Language::new("mojo", "mojo", "#").with(&[(Like, "python"), (Formatter, ""), (Servers, "")]),
+    Language::new("metal", "metal", "//").with(&[(Like, "cpp"), (Formatter, "")]),
+    Language::new("mojo", "mojo", "#").with(&[(Like, "python"), (Formatter, "")]),
     Language::new("nim", "nim nims nimble", "#").with(&[(OpensAfter, ": ="), (IndentUnit, "2")]),
     Language::new("nsis", "nsi nsh", ";"),
     Language::new("nushell", "nu", "#").with(&[(Interpreters, "nu"), (Aliases, "nu")]),
@@ -295,13 +293,13 @@ pub(super) const LANGUAGES: &[Language] = &[
     Language::new("solidity", "sol", "//").with(&[(BlockComment, "/* */"), (Statements, "braces")]),
     Language::new("starlark", "bzl star bazel", "#").with(&[
         (Like, "python"), (Files, "BUILD WORKSPACE Tiltfile BUCK"), (Aliases, "bazel"),
-        (Formatter, ""), (Servers, ""),
+        (Formatter, ""),
     ]),
     Language::new("systemverilog", "sv svh", "//").with(&[
         (BlockComment, "/* */"), (CharLiterals, "on"),
     ]),
     Language::new("tcl", "tcl tk", "#").with(&[(Interpreters, "tclsh wish expect")]),
-    Language::new("vala", "vala vapi", "//").with(&[(Like, "csharp"), (Servers, "")]),
+    Language::new("vala", "vala vapi", "//").with(&[(Like, "csharp")]),
     Language::new("verilog", "v vh", "//").with(&[(BlockComment, "/* */"), (CharLiterals, "on")]),
     Language::new("vhdl", "vhd vhdl", "--").with(&[(CharLiterals, "on")]),
     Language::new("vim", "vim", "\"").with(&[
@@ -321,7 +319,7 @@ pub(super) const LANGUAGES: &[Language] = &[
     ]),
     Language::new("haml", "haml", "-#").with(&[(IndentUnit, "2")]),
     Language::new("handlebars", "hbs handlebars mustache", "{{!--").closed_by("--}}").with(&[
-        (Like, "html"), (Formatter, ""), (Servers, ""),
+        (Like, "html"), (Formatter, ""),
     ]),
     Language::new("jinja", "j2 jinja jinja2 njk twig", "{#").closed_by("#}").with(&[
         (Aliases, "jinja2 twig"),
@@ -412,7 +410,7 @@ pub(super) const LANGUAGES: &[Language] = &[
         (Aliases, "pip-requirements"),
     ]),
     Language::new("resolv", "", "#").with(&[(Files, "resolv.conf")]),
-    Language::new("ron", "ron", "//").with(&[(Like, "rust"), (Formatter, ""), (Servers, "")]),
+    Language::new("ron", "ron", "//").with(&[(Like, "rust"), (Formatter, "")]),
     Language::new("salt", "sls", "#").with(&[(IndentUnit, "2")]),
     Language::new("ssh-config", "", "#").with(&[
         (Files, "ssh_config */.ssh/config"), (Aliases, "sshconfig"),
