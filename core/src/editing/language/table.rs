@@ -23,8 +23,8 @@ pub(super) const LANGUAGES: &[Language] = &[
         (AlignsArguments, "on"), (FlushCases, "on"), (Directives, "on"),
         (Formatter, "clang-format"),
     ]),
-    Language::new("cpp", "cc cpp cxx c++ hh hpp hxx h++ ipp inl tpp cppm ixx ino", "//").with(&[
-        (Like, "c"), (Aliases, "c++ cxx"), (SharedExtensions, "h"),
+    Language::new("cpp", "cc cpp cxx c++ hh hpp hxx h++ ipp inl tpp cppm ixx cu cuh ino", "//").with(&[
+        (Like, "c"), (Aliases, "c++ cuda"), (SharedExtensions, "h"),
         (Markers, "namespace template class public: private: protected: using virtual \
             constexpr"),
         (RawStrings, "R\"( )\""),
@@ -170,7 +170,6 @@ pub(super) const LANGUAGES: &[Language] = &[
     Language::new("crystal", "cr", "#").with(&[
         (Like, "ruby"), (Interpreters, "crystal"), (IndentUnit, "2"),
     ]),
-    Language::new("cuda", "cu cuh", "//").with(&[(Like, "cpp")]),
     Language::new("cython", "pyx pxd pxi", "#").with(&[
         (Like, "python"), (Formatter, ""),
     ]),
@@ -248,10 +247,7 @@ pub(super) const LANGUAGES: &[Language] = &[
     Language::new("nim", "nim nims nimble", "#").with(&[(OpensAfter, ": ="), (IndentUnit, "2")]),
     Language::new("nsis", "nsi nsh", ";"),
     Language::new("nushell", "nu", "#").with(&[(Interpreters, "nu"), (Aliases, "nu")]),
-    Language::new("objective-c", "m", "//").with(&[
-        (Like, "c"), (Aliases, "objc"), (SharedExtensions, "h"),
-        (Markers, "@interface @protocol @class"),
-    ]),
+    Language::new("objective-c", "m", "//").with(&[(Like, "c"), (Aliases, "objc")]),
     Language::new("objective-cpp", "mm", "//").with(&[(Like, "cpp"), (Aliases, "objcpp")]),
     Language::new("ocaml", "ml mli", "(*").closed_by("*)").with(&[
         (Interpreters, "ocaml"), (CharLiterals, "on"), (IndentUnit, "2"),

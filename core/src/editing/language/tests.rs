@@ -42,7 +42,6 @@ fn a_modeline_beats_the_name_which_beats_the_first_line() {
             "/* A device\n   class of its own */\nint class_id;\n",
             "c",
         ),
-        ("/a/x.h", "@interface A : NSObject\n", "objective-c"),
         ("/a/x.m", "function y = f(x)\n", "matlab"),
     ] {
         let found = detect_in(&Languages::default(), path, &text.into());
