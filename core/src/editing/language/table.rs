@@ -23,7 +23,8 @@ pub(super) const LANGUAGES: &[Language] = &[
         (AlignsArguments, "on"), (FlushCases, "on"), (Directives, "on"),
         (Formatter, "clang-format"),
     ]),
-    Language::new("cpp", "cc cpp cxx c++ hh hpp hxx h++ ipp inl tpp cppm ixx cu cuh ino", "//").with(&[
+    Language::new("cpp", "cc cpp cxx c++ hh hpp hxx h++ ipp inl tpp cppm ixx cu cuh \
+        ino", "//").with(&[
         (Like, "c"), (Aliases, "c++ cuda"), (SharedExtensions, "h"),
         (Markers, "namespace template class public: private: protected: using virtual \
             constexpr"),

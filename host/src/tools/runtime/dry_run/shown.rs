@@ -96,6 +96,8 @@ pub(super) fn request(request: &Request) -> Option<String> {
         Request::File(FileRequest::Create(path, text)) => format!("create {path} {text:?}"),
         Request::File(FileRequest::Rename(from, to)) => format!("rename {from} {to}"),
         Request::File(FileRequest::Delete(path)) => format!("delete {path}"),
+        Request::File(FileRequest::CreateDirectory(path)) => format!("create {path}/"),
+        Request::File(FileRequest::Trash(path)) => format!("trash {path}"),
         Request::Command(CommandRequest::Run(run)) => format!("execute {:?}", run.text),
         Request::Command(CommandRequest::ToolFinished(_, report)) if !report.output.is_empty() => {
             format!("print {:?}", report.output)
