@@ -32,7 +32,8 @@ pub(super) fn choose_command(ctx: &mut Context, run: &Run) -> Result<String, Err
     }
     let meta = ctx.state().meta();
     let default = meta.settings.get(DEFAULT_SETTING).map(String::as_str);
-    let own = PROJECT_SETTING.at((PathDigest::of(root), DEFAULT_SETTING));
+    let project = PathDigest::of(root.trim_end_matches('/'));
+    let own = PROJECT_SETTING.at((project, DEFAULT_SETTING));
     let configured = last
         .get(meta)
         .or(own.get(meta))
