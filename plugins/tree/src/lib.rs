@@ -67,7 +67,7 @@ impl Tree {
         if let Some(view) = self.view.take_if(|view| view.is_window(call.window)) {
             return view.close();
         }
-        let file = paths::of_window(call.window);
+        let file = paths::resolved(call.window);
         // A submodule's file is revealed in the enclosing tree.
         let suits = |view: &View| file.as_ref().is_none_or(|file| view.contains(file));
         let view = match &mut self.view {

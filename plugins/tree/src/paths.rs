@@ -2,18 +2,28 @@
 
 use std::path::Path;
 
-use apex_sdk::{Error, Result, WindowId, session};
+use apex_sdk::{BufferInfo, Error, Result, WindowId, session};
 
-/// Returns the file or directory that a window shows, with its links resolved.
+/// Returns the file or directory that a window shows, by the name in its tag.
 pub fn of_window(window: WindowId) -> Option<String> {
+    let body = body_of(window)?;
+    let name = if body.is_file() {
+        &body.name
+    } else {
+        body.name.strip_suffix('/')?
+    };
+    name.starts_with('/').then(|| name.into())
+}
+
+/// Like [`of_window`], with a file's links resolved, as they are in the tree's root.
+pub fn resolved(window: WindowId) -> Option<String> {
+    let file = || body_of(window)?.settings().ok()?.remove("project.file");
+    file().or_else(|| of_window(window))
+}
+
+fn body_of(window: WindowId) -> Option<BufferInfo> {
     let window = session::windows().into_iter().find(|it| it.id == window)?;
-    let body = session::buffer(window.body).ok()?;
-    if body.is_file() {
-        let resolved = body.settings().ok()?.remove("project.file");
-        return Some(resolved.unwrap_or(body.name));
-    }
-    let directory = body.name.strip_suffix('/')?;
-    directory.starts_with('/').then(|| directory.into())
+    session::buffer(window.body).ok()
 }
 
 /// Returns the directory and the last name.

@@ -171,7 +171,7 @@ impl View {
             }
             &Event::Focused(Some(window)) if self.is_window(window) => self.refresh(),
             &Event::Focused(Some(window)) => {
-                if let Some(path) = paths::of_window(window) {
+                if let Some(path) = paths::resolved(window) {
                     self.reveal(&path);
                 }
             }

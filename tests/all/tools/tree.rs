@@ -1,6 +1,7 @@
 //! The `tree` tool, driven by keyboard.
 
 use std::fs;
+use std::os::unix::fs::symlink;
 
 use apex_tests::harness::{Editor, Home, Peer};
 
@@ -87,4 +88,33 @@ fn open_buffers_follow_a_renamed_directory_and_nothing_is_overwritten() {
     wait_text(&editor, "lib/main.txt", "typed the main file\n");
     let next = editor.home.files().join("lib/next.txt");
     assert_eq!(fs::read_to_string(next).unwrap(), "the next file\n");
+    editor.ui.keys(&format!("\x1b[27u{PUT}"));
+    editor.command("RenameFile Main.txt");
+    wait_text(&editor, "lib/Main.txt", "typed the main file\n");
+    assert!(!editor.home.files().join("src").exists());
+}
+
+#[test]
+fn a_link_is_deleted_without_its_target_after_one_question() {
+    let mut editor = project(false);
+    let files = editor.home.files();
+    symlink("src", files.join("a-directory")).unwrap();
+    symlink("src/next.txt", files.join("a-file")).unwrap();
+    editor.command("New ../a-file");
+    editor.ui.wait_for("the next file");
+    editor.command("DeleteFile");
+    editor.ui.wait_for("change files");
+    editor.ui.keys("\x1bY");
+    editor.ui.wait_for("Move a-file to the trash?");
+    editor.ui.keys(&format!("y\r{TREE}"));
+    editor.ui.wait_for("a-directory@");
+    editor.ui.keys(&format!("{HOME}jdy\r"));
+    editor.ui.wait_gone("a-directory@");
+    assert!(!files.join("a-file").is_symlink() && files.join("src/next.txt").exists());
+    assert!(!editor.home.ok(&["trust", "--list"]).contains("trusted "));
+
+    editor.command("Del");
+    editor.ui.wait_gone(".gitignore");
+    editor.ui.keys(TREE);
+    editor.ui.wait_for(".gitignore");
 }
