@@ -1,7 +1,8 @@
 //! `keymaps` and `selections`: the order of keys on a slow link, and a hostile tool's calls.
 
 use apex_core::model::records::TOOL_KEYMAP;
-use apex_tests::harness::{Editor, Home, Peer};
+use apex_tests::harness::home::text;
+use apex_tests::harness::{Editor, Home, Peer, Pty};
 
 use super::workspace::Workspace;
 
@@ -45,6 +46,19 @@ fn keys_stay_in_order_on_a_slow_link_and_keymaps_end_with_their_instance() {
     wait_keymaps(&editor.home, 1);
     editor.kill_daemon();
     wait_keymaps(&editor.home, 0);
+}
+
+#[test]
+fn a_command_gets_the_cursor_of_a_ui_that_does_not_lead_the_buffer() {
+    let home = Home::new();
+    let path = home.file("a.txt", b"abc\n");
+    let mut editor = Editor::open(home, "caller", &path);
+    let leader = Pty::apex(&editor.home, &[text(&path)]);
+    leader.wait_for("abc");
+    editor.sync();
+    editor.ui.keys("\x1b[C\x1b[C");
+    editor.command("Call type,!");
+    Peer::follow(&editor.home).wait_buffer(&path, |it| it.text().to_string() == "ab!c\n");
 }
 
 #[test]

@@ -6,6 +6,7 @@ use apex_core::ids::{ViewId, WindowId};
 use apex_core::model::entry::Exec;
 use apex_core::model::state::State;
 use apex_core::protocol::v2::extension::call::{Origin, SelectionList};
+use apex_core::text::Span;
 
 use super::bindings::{Code, Result, check_limit};
 
@@ -50,6 +51,15 @@ impl Calls {
     pub(super) fn get(&self, call: u64) -> Result<&Call> {
         let missing = || Code::NotFound.error(format!("command {call} is not running"));
         self.0.get(&call).ok_or_else(missing)
+    }
+
+    /// Returns the primary selection that the user saw, if the text is still the same. The logged
+    /// one lags while the UI does not lead the buffer, as just after the file has opened.
+    pub(super) fn primary(&self, call: u64, state: &State) -> Option<Span> {
+        let list = self.0.get(&call)?.selections.as_ref()?;
+        let buffer = state.buffer(list.buffer)?;
+        let at = list.selections()?.primary().span();
+        (buffer.version() == list.version).then(|| at.clamped(buffer.text().len()))
     }
 
     /// Checks that a command can take another step in its UI, and counts that step.

@@ -122,6 +122,7 @@ impl Caller {
             ["execute", line] => Reply::Request(editor::execute(call.window, &expand(line))?),
             ["lease", ms] => Reply::Request(editor::acquire_lease(body.id, number(ms))?),
             ["insert", text] => Reply::Proposal(body.replace(Span::from(0..0), text.into())?),
+            ["type", text] => Reply::Proposal(body.replace(call.body_selection, text.into())?),
             ["annotate", count, message] => {
                 let one = Annotation {
                     at: Span::from(0..1),

@@ -529,7 +529,10 @@ impl<'w, 'a> Worker<'w, 'a> {
             let overlays = &mut self.instance.guest().overlays;
             overlays.begin_command(name, exec, features);
         }
-        let executed = events::executed(exec, &self.feed.state);
+        let mut executed = events::executed(exec, &self.feed.state);
+        if let Some(at) = self.instance.guest().calls.primary(call, &self.feed.state) {
+            executed.body_selection = at.into();
+        }
         let answer = self.instance.run(name, &executed).await;
         let answer = answer.inspect_err(|crash| {
             let tool = &self.config.tool.name;
