@@ -122,6 +122,10 @@ fn refusals_do_not_name_what_the_tool_may_not_read() {
             &*format!("buffer,{id}"),
             &*format!("shard.follow on buffer {id}"),
         ),
+        (
+            &*format!("decorate,buffer,{id}"),
+            &*format!("shard.follow on buffer {id}"),
+        ),
         ("execute,Putall", "a file that the tool cannot read"),
         ("kind,@/link", "@/link is outside"),
         ("check,@/link,true", "true in @/link"),
