@@ -73,6 +73,7 @@ fn hunks_are_staged_and_committed_on_a_slow_link_and_after_a_restart() {
     editor.ui.wait_for("lint failed");
     editor.command("Del");
     editor.ui.wait_gone("#1 Rename it");
+    editor.restart_tool();
     write_hook(&editor.home, "exit 0");
     editor.command("Commit");
     editor.ui.wait_for("#1 Rename it  Ctrl-S commits");
