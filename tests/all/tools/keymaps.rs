@@ -55,7 +55,7 @@ fn a_command_gets_the_cursor_of_a_ui_that_does_not_lead_the_buffer() {
     let mut editor = Editor::open(home, "caller", &path);
     let leader = Pty::apex(&editor.home, &[text(&path)]);
     leader.wait_for("abc");
-    editor.sync();
+    editor.ui.wait_for("your keys still edit");
     editor.ui.keys("\x1b[C\x1b[C");
     editor.command("Call type,!");
     Peer::follow(&editor.home).wait_buffer(&path, |it| it.text().to_string() == "ab!c\n");

@@ -5,6 +5,7 @@ use std::os::unix::fs::symlink;
 
 use apex_tests::harness::{Editor, Home, Peer};
 
+use super::first_start::trust_for;
 use crate::e2e::PUT;
 
 const TREE: &str = "\x1bB";
@@ -103,8 +104,8 @@ fn a_link_is_deleted_without_its_target_after_one_question() {
     editor.command("New ../a-file");
     editor.ui.wait_for("the next file");
     editor.command("DeleteFile");
-    editor.ui.wait_for("change files");
-    editor.ui.keys("\x1bY");
+    editor.ui.wait_for("tree wants to change files");
+    trust_for(&mut editor.ui, "DeleteFile");
     editor.ui.wait_for("Move a-file to the trash?");
     editor.ui.keys(&format!("y\r{TREE}"));
     editor.ui.wait_for("a-directory@");
