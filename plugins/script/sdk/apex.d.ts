@@ -460,6 +460,8 @@ declare module "apex" {
     ): () => void;
     /** Loads a file for as long as `action` runs. It gets a window only if it is edited. */
     withBuffer<T>(path: string, action: (buffer: Buffer) => Awaitable<T>): Promise<T>;
+    /** Asks the user for access if necessary, and throws without it. Call it before a prompt. */
+    checkWritable(directory: string): void;
     create(path: string, text?: string): Promise<void>;
     createDirectory(path: string): Promise<void>;
     rename(from: string, to: string): Promise<void>;

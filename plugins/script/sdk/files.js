@@ -60,6 +60,7 @@ export const files = {
       host.unload(buffer);
     }
   },
+  checkWritable: (directory) => directories.checkWritable(directory),
   create: async (path, text = "") => done(host.create(path, text)),
   createDirectory: async (path) => done(directories.createDirectory(path)),
   rename: async (from, to) => done(host.rename(from, to)),
