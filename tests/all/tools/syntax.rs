@@ -55,6 +55,32 @@ fn a_preview_has_colours_after_every_disruption() {
 }
 
 #[test]
+fn the_whole_file_folds_after_every_disruption_and_after_edits() {
+    let filler = "const A: u8 = 1;\n".repeat(2000);
+    let source = format!("fn near() {{\n  inner();\n}}\n{filler}fn far() {{\n  deep();\n}}\n");
+    let check = |editor: &mut Editor, _| {
+        editor.ui.keys(TO_START);
+        editor.ui.wait_for("1▾fn near");
+        editor.ui.keys(&format!("\x1bhfa{TO_END}"));
+        editor.ui.wait_for("▸fn far");
+        editor.ui.wait_gone("deep");
+        editor.ui.keys("\x1bhfu");
+        editor.ui.wait_for("deep");
+    };
+    let mut editor = open("a.rs", &source);
+    editor.through_disruptions(check);
+    editor.take_over_slowly();
+    check(&mut editor, 0);
+    editor
+        .ui
+        .keys(&format!("{TO_START}\x1b[200~// one\n// two\n\x1b[201~"));
+    editor.ui.wait_for("1▾// one");
+    editor.ui.wait_for("3▾fn near");
+    editor.ui.keys(TO_END);
+    editor.ui.wait_for("2006▾fn far");
+}
+
+#[test]
 fn colours_selection_and_outline_survive_every_disruption() {
     open("a.rs", SOURCE).through_disruptions(|editor, _| {
         wait_colours(editor, ["struct", "remark"], false);
