@@ -56,7 +56,7 @@ declare module "apex" {
     windows(): Window[];
     /** Returns the window with the keyboard. */
     focused(): Window | undefined;
-    /** Opens a file, given as "/path" or "/path:line". Needs `file.open`. */
+    /** Opens a file, given as "/path" or "/path:line", and places the cursor. Needs `file.open`. */
     open(address: string): Promise<void>;
     /** Shows text in an output window such as "+todo". Needs `shard.propose` for that name. */
     output(name: string, text: string, column?: number): Promise<Window>;
@@ -127,8 +127,11 @@ declare module "apex" {
     stop(): unknown;
     /** A buffer is new to the tool, or events were skipped. A long file is then loaded by edits. */
     open(buffer: Buffer): unknown;
-    /** A buffer's text has changed. Edits in quick succession cause one event. */
-    edit(buffer: Buffer): unknown;
+    /**
+     * A buffer's text has changed. Edits in quick succession cause one event. Each change refers to
+     * the text that the one before it left. To follow a position, use `Buffer.track` instead.
+     */
+    edit(buffer: Buffer, changes: Change[]): unknown;
     /** The user saved a buffer. */
     save(buffer: Buffer): unknown;
     /** A buffer has a new name. */
@@ -141,7 +144,10 @@ declare module "apex" {
     focus(window: Window): unknown;
     /** `Buffer.visible` has changed for some buffer. */
     scroll(): unknown;
-    /** Any event of the followed sources, as apex reports it. */
+    /**
+     * Any event in the form of wit.d.ts, before the event above that it causes. This follows
+     * nothing by itself, so name the sources with `apex.follow`.
+     */
     entry(entry: import("apex:tool/types@1.2.0").Entry): unknown;
   }
 
@@ -191,6 +197,22 @@ declare module "apex" {
     start: number;
     end: number;
     version?: number;
+  }
+
+  /** A range that apex keeps current. Text that is inserted at either end stays outside it. */
+  export interface TrackedRange extends Range {
+    readonly start: number;
+    readonly end: number;
+    readonly version: number;
+    /** Stops updating it. Closing the buffer does so too. */
+    release(): void;
+  }
+
+  /** A replacement that has been made. `text` has taken the place of `start` to `end`. */
+  export interface Change {
+    start: number;
+    end: number;
+    text: string;
   }
 
   export interface Selection extends Range {
@@ -262,6 +284,11 @@ declare module "apex" {
     matches(pattern: RegExp, range?: Range): Match[];
     line(number: number): Line;
     lineAt(position: number): Line;
+    /**
+     * Returns a range that follows its text through edits and reloads. It becomes empty if the text
+     * is deleted, until Undo restores that. Fails if `range` is from an older version.
+     */
+    track(range: Range): TrackedRange;
     /** Returns the range that each window shows. */
     visible(): Range[];
 

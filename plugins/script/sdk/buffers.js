@@ -8,8 +8,10 @@ import * as session from "apex:tool/session@1.2.0";
 import * as viewports from "apex:tool/viewports@1.2.0";
 
 import { Code, fail, refusal } from "./errors.js";
+import { explainMissing } from "./names.js";
 import { finished, propose } from "./requests.js";
 import { Snapshot } from "./text.js";
+import { track } from "./tracking.js";
 
 /** @import * as apex from "apex" */
 /** @import { Span } from "apex:tool/types@1.2.0" */
@@ -164,6 +166,14 @@ export class Buffer {
     return this.line(Number(positions.toLineColumn(this.id, BigInt(position), 0).line));
   }
 
+  /**
+   * @param {apex.Range} range
+   * @returns {apex.TrackedRange}
+   */
+  track(range) {
+    return track(this, range);
+  }
+
   visible() {
     const own = viewports.visible().filter(({ buffer }) => buffer === this.id);
     return own.map(({ at }) => rangeOf(at, this.version));
@@ -208,6 +218,9 @@ export class Buffer {
    * @param {apex.Range} [within]
    */
   decorate(layer, items, within) {
+    if (typeof layer !== "string" || !Array.isArray(items)) {
+      throw new TypeError('decorate takes a layer\'s name and an array, as in ("notes", items)');
+    }
     if (items.length === 0 && !within) return decorations.clear(this.id, layer);
     const styleOf = (/** @type {apex.Decoration} */ item) => item.style ?? "ui.virtual";
     const styles = [...new Set(items.map(styleOf))];
@@ -259,3 +272,6 @@ export class Window {
     await propose({ tag: "close", val: this.id });
   }
 }
+
+explainMissing("buffer", Buffer.prototype);
+explainMissing("window", Window.prototype);

@@ -7,7 +7,8 @@ import * as panels from "apex:tool/panels@1.2.0";
 import * as selections from "apex:tool/selections@1.2.0";
 
 import { Window, baseOf, rangeOf, spanOf } from "./buffers.js";
-import { guarded, throwingRecord, toRecord } from "./errors.js";
+import { guarded, report, throwingRecord, toRecord } from "./errors.js";
+import { advice, checkFields, explainMissing } from "./names.js";
 import { pick, prompt } from "./overlays.js";
 import { whenStarted } from "./requests.js";
 
@@ -17,6 +18,8 @@ import { whenStarted } from "./requests.js";
 /** @type {Map<string, {summary: string, run(call: apex.Call): unknown, prompts?: boolean}>} */
 const declared = new Map();
 let areListed = false;
+/** @type {Array<() => Error | undefined>} The checks that wait for all commands to be declared. */
+const checks = [];
 /** @type {Array<Parameters<apex.Apex["onLook"]>[1]>} */
 const lookups = [];
 
@@ -95,6 +98,8 @@ class Call {
   }
 }
 
+explainMissing("call", Call.prototype);
+
 /**
  * Returns the version of a window's body, unless it is a terminal or the tool may not read it.
  * @param {Window} window
@@ -112,10 +117,31 @@ export function command(name, summary, run, options = {}) {
   if (typeof name !== "string" || typeof summary !== "string" || typeof run !== "function") {
     throw new TypeError("apex.command takes a name, a summary and a function");
   }
+  checkFields("a command's options", options, ["prompts"]);
   if (!/^\S+$/.test(name)) throw new RangeError(`the command name "${name}" is not one word`);
   if (declared.has(name)) throw new RangeError(`the command ${name} is declared twice`);
   if (areListed) throw new Error("declare commands at the top level, before the tool has started");
   declared.set(name, { summary, run, prompts: options.prompts });
+}
+
+/**
+ * Reports a command line that does not start with one of the tool's commands. It may be empty.
+ * @param {string} owner
+ * @param {string} line
+ */
+export function checkCommand(owner, line) {
+  if (typeof line !== "string") throw new TypeError(`${owner} takes the name of a command`);
+  const [name] = line.trim().split(/\s/);
+  // An error that is made now has the caller's line.
+  const error = new RangeError(`${owner}: the tool has no command ${name}`);
+  const check = () => {
+    if (name === "" || declared.has(name)) return undefined;
+    const names = [...declared.keys()];
+    error.message += `; ${names.length > 0 ? advice(name, names) : "add it with apex.command"}`;
+    return error;
+  };
+  if (!areListed) checks.push(check);
+  else if (check()) throw error;
 }
 
 /** Tells the UI which commands open a prompt or picker. */
@@ -134,6 +160,7 @@ export function onLook(pattern, handler) {
 export const commands = {
   listCommands() {
     areListed = true;
+    for (const error of checks.splice(0).flatMap((check) => check() ?? [])) report(error);
     return Array.from(declared, ([name, { summary }]) => ({ name, summary }));
   },
   run(name, executed) {

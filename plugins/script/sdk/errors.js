@@ -7,6 +7,12 @@ export const Level = { debug: 1, info: 2, warning: 3, error: 4 };
 export const Code = { notFound: 3, stale: 5, failed: 11 };
 const FRAME_COUNT_MAX = 8;
 
+/** The name under which the engine loads the module "apex". */
+const MODULE = "apex:sdk/index.js";
+
+/** @type {(() => string) | undefined} */
+let suspected;
+
 /** A message for the user, as opposed to a fault in the tool. */
 class Failure extends Error {}
 
@@ -16,6 +22,14 @@ class Failure extends Error {}
  */
 export function fail(message) {
   throw new Failure(message);
+}
+
+/**
+ * Notes the likely cause of a TypeError in the running handler.
+ * @param {() => string} explain
+ */
+export function suspect(explain) {
+  suspected = explain;
 }
 
 /**
@@ -74,6 +88,7 @@ export function report(error) {
  * @param {() => unknown} handler
  */
 export function guarded(handler) {
+  suspected = undefined;
   try {
     const result = handler();
     if (result instanceof Promise) result.catch(report);
@@ -88,6 +103,7 @@ export function guarded(handler) {
  * @param {() => T} body
  */
 export function throwingRecord(body) {
+  suspected = undefined;
   try {
     return body();
   } catch (error) {
@@ -108,6 +124,11 @@ function isRecord(error) {
 function describe(error) {
   // QuickJS throws null if it has no memory for an Error.
   if (error === null) return "out of memory";
+  if (error instanceof TypeError && suspected) return `${error} (${suspected()})`;
+  if (error instanceof SyntaxError && error.message.includes(MODULE)) {
+    const advice = 'write `import apex from "apex"`, and then `apex.command` and so on';
+    return `${String(error).replace(MODULE, "apex")}; ${advice}`;
+  }
   return error instanceof Error ? String(error) : `uncaught ${format(error)}`;
 }
 

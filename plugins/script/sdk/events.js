@@ -1,17 +1,18 @@
 // The tool's start and stop, the events of the buffers that it follows, and its save hook.
 import * as editor from "apex:tool/editor@1.2.0";
-import * as permissions from "apex:tool/permissions@1.2.0";
 import * as session from "apex:tool/session@1.2.0";
 import * as viewports from "apex:tool/viewports@1.2.0";
 
 import { Window, bufferOf, forgetBuffer } from "./buffers.js";
 import { declarePrompts } from "./commands.js";
 import { guarded, report, throwingRecord } from "./errors.js";
-import { hasStarted, runDeferred, whenStarted } from "./requests.js";
+import { runDeferred, whenStarted } from "./requests.js";
+import { BUFFERS, followed, needSource } from "./sources.js";
+import { advance, changesOf, releaseAll, settle } from "./tracking.js";
 
 /** @import * as apex from "apex" */
+/** @import { Edited, Entry } from "apex:tool/types@1.2.0" */
 
-const BUFFERS = "buffer:*";
 /** Each event, and the shards that it comes from unless the tool names others. */
 const SOURCES = new Map([
   ["start", ""],
@@ -28,8 +29,6 @@ const USER_SAVES = [0, 2];
 
 /** @type {Map<string, Array<(...values: any[]) => unknown>>} */
 const handlers = new Map();
-/** @type {string[] | undefined} */
-let chosenPatterns;
 /** @type {((buffer: apex.Buffer) => unknown) | undefined} */
 let saveHandler;
 
@@ -42,29 +41,7 @@ export function on(name, handler) {
   handlers.set(name, [...(handlers.get(name) ?? []), handler]);
   // The first call subscribes.
   if (name === "scroll") whenStarted(() => viewports.visible());
-  if (source) whenStarted(() => checkSource(name, source));
-  if (hasStarted()) session.follow(patterns());
-}
-
-/** @type {apex.Apex["follow"]} */
-export function follow(...chosen) {
-  chosenPatterns = chosen;
-  if (hasStarted()) session.follow(chosen);
-}
-
-/**
- * @param {string} name
- * @param {string} source
- */
-function checkSource(name, source) {
-  if (chosenPatterns || permissions.isGranted("shard.follow", source)) return;
-  const advice = source === BUFFERS ? ", or name fewer buffers with apex.follow" : "";
-  throw new Error(`the ${name} event needs shard.follow for "${source}"; request it${advice}`);
-}
-
-function patterns() {
-  const sources = [...handlers.keys()].flatMap((name) => SOURCES.get(name) || []);
-  return chosenPatterns ?? [...new Set(sources)];
+  if (source) needSource(source, `the ${name} event`);
 }
 
 /**
@@ -87,7 +64,7 @@ export const lifecycle = {
     throwingRecord(runDeferred);
     emit("start");
     throwingRecord(declarePrompts);
-    return { follow: patterns(), history: false };
+    return { follow: followed(), history: false };
   },
   stop: () => emit("stop"),
 };
@@ -97,27 +74,59 @@ export const follower = {
   apply(batch) {
     // Handlers see the state after the whole batch, in which these buffers no longer exist.
     const closed = new Set(batch.flatMap(({ event }) => closedBy(event) ?? []));
-    const edited = new Set();
+    const edited = trackEdits(batch, closed);
     /** @type {(name: keyof apex.Events, id: bigint) => unknown} */
     const emitFor = (name, id) => closed.has(id) || emit(name, bufferOf(id));
     for (const entry of batch) {
       emit("entry", entry);
       const { tag, val } = entry.event;
       if (tag === "reset") val.flatMap(bufferIn).forEach((id) => emitFor("open", id));
-      else if (tag === "edited") edited.add(val.buffer);
       else if (tag === "named") emitFor("rename", val.buffer);
       else if (tag === "saved" && USER_SAVES.includes(val.cause)) emitFor("save", val.buffer);
       else if (tag === "selected" && val.part === 0) emitIfOpen("select", val.window);
       else if (tag === "focused") emitIfOpen("focus", val);
       else if (tag === "other" && val.kind === "viewports") emit("scroll");
     }
-    for (const id of edited) emitFor("edit", id);
+    for (const [buffer, edits] of edited) emitEdit(buffer, edits);
     for (const id of closed) {
       emit("close", bufferOf(id));
+      releaseAll(bufferOf(id));
       forgetBuffer(id);
     }
   },
 };
+
+/**
+ * Brings the tracked ranges up to date before any handler runs. Returns each buffer's edits.
+ * @param {Entry[]} batch
+ * @param {Set<bigint>} closed
+ */
+function trackEdits(batch, closed) {
+  /** @type {Map<apex.Buffer, Edited[]>} */
+  const edited = new Map();
+  /** @type {Set<bigint>} */
+  const changed = new Set();
+  for (const { event } of batch) {
+    if (event.tag === "reset") event.val.flatMap(bufferIn).forEach((id) => changed.add(id));
+    if (event.tag !== "edited" || closed.has(event.val.buffer)) continue;
+    const buffer = bufferOf(event.val.buffer);
+    const edits = edited.get(buffer) ?? [];
+    edits.push(event.val);
+    edited.set(buffer, edits);
+    changed.add(buffer.id);
+    advance(buffer, event.val);
+  }
+  for (const id of changed) if (!closed.has(id)) guarded(() => settle(bufferOf(id)));
+  return edited;
+}
+
+/**
+ * @param {apex.Buffer} buffer
+ * @param {Edited[]} edits
+ */
+function emitEdit(buffer, edits) {
+  if (handlers.has("edit")) emit("edit", buffer, edits.flatMap(changesOf));
+}
 
 /**
  * @param {keyof apex.Events} name

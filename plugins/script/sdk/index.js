@@ -8,13 +8,15 @@ import * as session from "apex:tool/session@1.2.0";
 import { Window, bufferOf } from "./buffers.js";
 import { command, onLook } from "./commands.js";
 import { Level, fail } from "./errors.js";
-import { beforeSave, follow, on } from "./events.js";
+import { beforeSave, on } from "./events.js";
 import { files } from "./files.js";
+import { explainMissing } from "./names.js";
 import { onComplete } from "./overlays.js";
 import { bind, onGutterClick, panel } from "./panels.js";
 import { isInstalled, run, spawn } from "./programs.js";
 import { finished, propose } from "./requests.js";
 import { ask, fetch, onHighlight, provide, storageOf } from "./services.js";
+import { follow } from "./sources.js";
 import { decode, encode } from "./text.js";
 
 export { commands, plumber } from "./commands.js";
@@ -52,4 +54,4 @@ const apex = {
   isGranted: (capability, subject = "") => permissions.isGranted(capability, subject),
 };
 
-export default apex;
+export default explainMissing("apex", apex);

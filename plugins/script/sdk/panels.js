@@ -2,23 +2,36 @@
 import * as keymaps from "apex:tool/keymaps@1.2.0";
 import * as panels from "apex:tool/panels@1.2.0";
 
+import { checkCommand } from "./commands.js";
+import { checkFields, explainMissing } from "./names.js";
 import { whenStarted } from "./requests.js";
 
 /** @import * as apex from "apex" */
 
 /** The sides of the screen, in the order of their numbers. */
 const SIDES = ["left", "right", "bottom"];
+const ROW_FIELDS = ["id", "text", "depth", "isExpanded"];
 
 /** @type {apex.Apex["panel"]} */
-export function panel(name, { side = "left", size = 0, activate = "", toggle = "" } = {}) {
+export function panel(name, given = {}) {
+  checkFields("a panel's options", given, ["side", "size", "activate", "toggle"]);
+  const { side = "left", size = 0, activate = "", toggle = "" } = given;
+  checkCommand("a panel's activate", activate);
+  checkCommand("a panel's toggle", toggle);
   if (!SIDES.includes(side)) throw new RangeError(`the side must be one of: ${SIDES.join(" ")}`);
   const options = { name, side: SIDES.indexOf(side), size, activate, toggle };
   const isOpen = () => panels.windowOf(name) !== null;
-  return {
+  /** @type {apex.Panel} */
+  const result = {
     get isOpen() {
       return isOpen();
     },
-    show(rows, { current, focus } = {}) {
+    show(rows, how = {}) {
+      checkFields("the options of show", how, ["current", "focus"]);
+      const { current, focus } = how;
+      if (focus && typeof focus.id !== "bigint") {
+        throw new TypeError("focus takes the running command's call, as in { focus: call }");
+      }
       panels.show(options, rows.map(rowOf), current ?? null, focus?.id ?? null);
     },
     update(rows, current) {
@@ -26,10 +39,17 @@ export function panel(name, { side = "left", size = 0, activate = "", toggle = "
     },
     close: () => panels.close(name),
   };
+  return explainMissing("panel", result);
 }
 
 /** @param {apex.Row} row */
-function rowOf({ id, text, depth = 0, isExpanded }) {
+function rowOf(row) {
+  checkFields("a row", row, ROW_FIELDS);
+  const { id, text, depth = 0, isExpanded } = row;
+  if (typeof id !== "string") throw new TypeError("a row needs an id, which is a string");
+  if (typeof text !== "string" && !Array.isArray(text)) {
+    throw new TypeError(`the row "${id}" needs a text, which is a string or an array of parts`);
+  }
   const segments = [text].flat().map((part) => {
     return typeof part === "string" ? { text: part, style: "" } : part;
   });
@@ -39,9 +59,13 @@ function rowOf({ id, text, depth = 0, isExpanded }) {
 
 /** @type {apex.Apex["bind"]} */
 export function bind(scope, keymap) {
+  if (!["window", "output", "mode"].some((kind) => kind in Object(scope))) {
+    throw new TypeError('a scope is { output: "+NAME" }, { window } or { mode: "NAME" }');
+  }
   const bindings = Object.entries(keymap).map(([keys, effect]) => {
     /** @type {apex.Binding} */
     const binding = typeof effect === "string" ? { command: effect } : effect;
+    checkFields(`the binding of ${keys}`, binding, ["command", "action", "mode"]);
     const { command = "", action = "", mode = null } = binding;
     return { keys, command, action, mode };
   });
@@ -60,5 +84,6 @@ function scopeOf(scope) {
 
 /** @type {apex.Apex["onGutterClick"]} */
 export function onGutterClick(command) {
+  checkCommand("apex.onGutterClick", command);
   whenStarted(() => panels.onGutterClick(command));
 }

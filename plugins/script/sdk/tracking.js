@@ -1,0 +1,120 @@
+// Ranges that follow their text through edits.
+import { BUFFERS, needSource } from "./sources.js";
+import { Snapshot } from "./text.js";
+
+/** @import * as apex from "apex" */
+/** @import { Edited } from "apex:tool/types@1.2.0" */
+
+/** The longest range whose text is remembered. */
+const REMEMBERED_LENGTH_MAX = 4096;
+
+/**
+ * Each buffer's ranges, with the last text that each had before it became empty.
+ * @type {Map<apex.Buffer, Map<apex.TrackedRange, string>>}
+ */
+const tracked = new Map();
+
+/**
+ * @param {apex.Buffer} buffer
+ * @param {apex.Range} initial
+ * @returns {apex.TrackedRange}
+ */
+export function track(buffer, initial) {
+  needSource(BUFFERS, "buffer.track");
+  const { start, end } = initial;
+  // Reading rejects a range that is invalid or outdated.
+  const text = buffer.read(initial);
+  const ranges = tracked.get(buffer) ?? new Map();
+  /** @type {apex.TrackedRange} */
+  const range = { start, end, version: buffer.version, release: () => ranges.delete(range) };
+  tracked.set(buffer, ranges.set(range, end - start > REMEMBERED_LENGTH_MAX ? "" : text));
+  return range;
+}
+
+/** @param {apex.Buffer} buffer */
+export function releaseAll(buffer) {
+  tracked.delete(buffer);
+}
+
+/**
+ * Returns an edit's splices in an order in which each applies to the result of the one before.
+ * @param {Edited} edited
+ * @returns {apex.Change[]}
+ */
+export function changesOf({ splices }) {
+  const descending = splices.toReversed();
+  return descending.map(({ at, text }) => ({ start: Number(at.q0), end: Number(at.q1), text }));
+}
+
+/**
+ * Moves a buffer's ranges through one edit.
+ * @param {apex.Buffer} buffer
+ * @param {Edited} edited
+ */
+export function advance(buffer, edited) {
+  const ranges = tracked.get(buffer);
+  if (!ranges?.size) return;
+  const changes = changesOf(edited).map(({ start, end, text }) => {
+    return { removedEnd: end, inserted: new Snapshot(text, start, Number(edited.after)) };
+  });
+  for (const [range, text] of ranges) {
+    if (range.version !== Number(edited.before)) continue;
+    for (const change of changes) Object.assign(range, moved(range, text, change));
+    Object.assign(range, { version: Number(edited.after) });
+  }
+}
+
+/**
+ * Remembers the ranges' texts, and finds those ranges again whose edits were not all reported.
+ * @param {apex.Buffer} buffer
+ */
+export function settle(buffer) {
+  const ranges = tracked.get(buffer);
+  if (!ranges?.size) return;
+  const { version, length } = buffer;
+  let whole;
+  for (const [range, text] of ranges) {
+    if (range.version !== version) {
+      whole ??= buffer.snapshot();
+      const clamped = { start: Math.min(range.start, length), end: Math.min(range.end, length) };
+      Object.assign(range, nearest(whole, text, range.start) ?? clamped, { version });
+    }
+    if (range.end - range.start > REMEMBERED_LENGTH_MAX) ranges.set(range, "");
+    else if (range.end > range.start) ranges.set(range, buffer.read(range));
+  }
+}
+
+/**
+ * @param {apex.Range} range
+ * @param {string} text
+ * @param {{removedEnd: number, inserted: Snapshot}} change
+ */
+function moved({ start, end }, text, { removedEnd, inserted }) {
+  // A reload or a formatter can replace far more than it changes, and Undo brings text back.
+  const isCovered = inserted.start <= start && end <= removedEnd;
+  const found = isCovered ? nearest(inserted, text, start) : undefined;
+  if (found) return found;
+  const shift = inserted.end - removedEnd;
+  if (removedEnd <= start) return { start: start + shift, end: end + shift };
+  if (end <= inserted.start) return { start, end };
+  return {
+    start: Math.min(start, inserted.start),
+    end: end >= removedEnd ? end + shift : inserted.start,
+  };
+}
+
+/**
+ * Returns the occurrence of a text that starts nearest to a position.
+ * @param {apex.Snapshot} within
+ * @param {string} text
+ * @param {number} position
+ */
+function nearest(within, text, position) {
+  if (text === "") return undefined;
+  const index = within.index(position);
+  const [found] = [within.text.lastIndexOf(text, index), within.text.indexOf(text, index)]
+    .filter((candidate) => candidate >= 0)
+    .sort((a, b) => Math.abs(a - index) - Math.abs(b - index));
+  if (found === undefined) return undefined;
+  return { start: within.position(found), end: within.position(found + text.length) };
+}
