@@ -150,6 +150,7 @@ impl Manifest {
             memory_len: self.memory_len,
             call_ms: self.call_ms,
             clamped: self.clamped.clone(),
+            keys: std::collections::BTreeMap::new(),
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use apex_config::keys::SPECIAL;
+use apex_config::keys::{KeyName, SHORTCUTS, SPECIAL};
 use apex_core::model::records;
 use serde::Deserialize;
 
@@ -10,8 +10,8 @@ const KEY_COUNT_MAX: usize = 64;
 const BINDING_LEN_MAX: usize = 200;
 
 #[derive(Deserialize)]
-struct File {
-    keys: BTreeMap<String, String>,
+struct File<Command> {
+    keys: BTreeMap<String, Command>,
 }
 
 pub(crate) fn check(keys: &BTreeMap<String, String>) -> Result<(), String> {
@@ -36,6 +36,31 @@ pub(crate) fn check(keys: &BTreeMap<String, String>) -> Result<(), String> {
     Ok(())
 }
 
+/// Returns the byte offset of the binding that [`check`] rejects with this message.
+pub(super) fn locate(manifest: &str, message: &str) -> Option<usize> {
+    let File::<toml::Spanned<String>> { keys } = toml::from_str(manifest).ok()?;
+    keys.into_iter().find_map(|(key, command)| {
+        let offset = command.span().start;
+        let error = check(&BTreeMap::from([(key, command.into_inner())])).err()?;
+        (error == message).then_some(offset)
+    })
+}
+
+/// Returns a warning for each binding that has no effect in a tool with these commands.
+pub(crate) fn warnings(keys: &BTreeMap<String, String>, commands: &[String]) -> Vec<String> {
+    let taken: Vec<_> = SHORTCUTS.split(' ').filter_map(KeyName::parse).collect();
+    let warning = |(key, command): (&String, &String)| {
+        let name = command.split_whitespace().next().unwrap_or_default();
+        if !commands.iter().any(|it| it == name) {
+            return Some(format!("[keys] {key}: the tool has no command {name}"));
+        }
+        let why = "apex's own binding takes precedence; choose another key";
+        let is_taken = KeyName::parse(key).is_some_and(|key| taken.contains(&key));
+        is_taken.then(|| format!("[keys] {key}: {why}"))
+    };
+    keys.iter().filter_map(warning).collect()
+}
+
 fn is_shortcut(mut name: &str) -> bool {
     let mut has_modifier = false;
     while let Some((modifier @ ("Ctrl" | "Alt" | "Shift"), rest)) = name.split_once('-') {
@@ -53,7 +78,7 @@ fn is_shortcut(mut name: &str) -> bool {
 
 /// Returns the record that tells UIs the keys of a valid manifest, if it has a `[keys]` table.
 pub(crate) fn setting(tool: &str, manifest: &str) -> Option<(String, String)> {
-    let File { keys } = toml::from_str(manifest).ok()?;
+    let File::<String> { keys } = toml::from_str(manifest).ok()?;
     let bindings = keys
         .iter()
         .map(|(key, command)| (key.as_str(), command.trim()));

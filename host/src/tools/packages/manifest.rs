@@ -2,6 +2,8 @@
 //!
 //! Unknown keys and capabilities are errors, so that a typo cannot silently drop a permission.
 
+use std::collections::BTreeMap;
+
 use serde::Deserialize;
 
 use crate::tools::limits;
@@ -26,6 +28,8 @@ pub struct Manifest {
     pub call_ms: u64,
     /// A warning for each limit that was lowered to its maximum.
     pub clamped: Vec<String>,
+    /// The default keys, with their command lines.
+    pub(crate) keys: BTreeMap<String, String>,
 }
 
 /// An invalid manifest.
@@ -82,7 +86,7 @@ struct File {
     #[serde(default)]
     limits: FileLimits,
     #[serde(default)]
-    keys: std::collections::BTreeMap<String, String>,
+    keys: BTreeMap<String, String>,
 }
 
 #[derive(Deserialize)]
@@ -147,6 +151,7 @@ impl Manifest {
             memory_len: memory_mib << 20,
             call_ms,
             clamped,
+            keys: file.keys,
         })
     }
 
@@ -181,7 +186,18 @@ pub(super) fn locate_error(text: &str) -> Option<(usize, String)> {
                 let offset = want.span().start;
                 (permission(want.into_inner()).err().as_ref() == Some(&error)).then_some(offset)
             });
-            (offset.unwrap_or(0), error.to_string())
+            let message = match error {
+                ManifestError::Scope {
+                    cap,
+                    scope,
+                    expected,
+                } if scope.is_empty() => {
+                    format!("{cap} needs a `scope`: use {expected}")
+                }
+                error => error.to_string(),
+            };
+            let offset = offset.or_else(|| super::keys::locate(text, &message));
+            (offset.unwrap_or(0), message)
         }
         Err(error) => {
             let offset = error.span().map_or(0, |span| span.start);

@@ -20,10 +20,12 @@ const MARKER: &str = "// apex-tool";
 /// The component that runs scripts. Its extension keeps daemons from loading it as a tool.
 const ENGINE: &str = "script.engine";
 /// The files that the daemon keeps in the user's plugin directory.
-const SUPPORT: [(&str, &str); 3] = [
+const SUPPORT: [(&str, &str); 5] = [
     ("apex.d.ts", embed!("sdk/apex.d.ts")),
     ("wit.d.ts", embed!("sdk/wit.d.ts")),
     ("examples/spell.js", embed!("examples/spell.js")),
+    ("examples/bookmarks.js", embed!("examples/bookmarks.js")),
+    ("examples/bookmarks.test", embed!("examples/bookmarks.test")),
 ];
 const JSCONFIG: &str = embed!("jsconfig.json");
 
@@ -72,6 +74,10 @@ pub(super) fn manifest(path: &Path, bytes: &[u8]) -> Result<String, String> {
         let why = format!("the header is longer than {len_max} bytes");
         return Err(at(marker_line, &why));
     }
+    if let Some(line) = stray_line(source, marker_line + line_count(header.as_bytes())) {
+        let why = "the header has ended at the empty line above; remove that, or put `//` on it";
+        return Err(at(line, why));
+    }
     let defaults = defaults(path, &header);
     let text = format!("{defaults}{header}");
     let Some((offset, why)) = manifest::locate_error(&text) else {
@@ -80,7 +86,26 @@ pub(super) fn manifest(path: &Path, bytes: &[u8]) -> Result<String, String> {
     // The header's first line is empty and stands for the marker.
     let before = text.as_bytes().get(defaults.len()..offset);
     let line = marker_line + before.map_or(0, line_count);
-    Err(at(line, &format!("invalid header: {why}")))
+    let content = header.lines().nth(line - marker_line).unwrap_or_default();
+    let is_prose = !content.contains(['=', '[', ']', '{', '}']) && !content.trim().is_empty();
+    let hint = match is_prose {
+        true => "; if this is a comment, leave an empty line before it",
+        false => "",
+    };
+    Err(at(line, &format!("invalid header: {why}{hint}")))
+}
+
+/// Returns the number of a line that looks like part of the header, in the comments below it.
+fn stray_line(source: &str, last_line: usize) -> Option<usize> {
+    let lines = (1..).zip(source.lines().map(str::trim)).skip(last_line);
+    let mut comments = lines.take_while(|(_, line)| line.is_empty() || line.starts_with("//"));
+    let is_setting = |line: &str| {
+        let pair = line.trim_start_matches('/').split_once('=');
+        pair.is_some_and(|(key, value)| {
+            matches!(key.trim(), "want" | "keys" | "limits") && value.trim().starts_with(['[', '{'])
+        })
+    };
+    comments.find_map(|(number, line)| is_setting(line).then_some(number))
 }
 
 /// Returns the number of the marker's line, and the TOML from the end of that line on.
@@ -159,7 +184,19 @@ mod tests {
             ),
             (
                 "// summary = ''\n// Sorts lines.",
-                "x.js:4: invalid header: ",
+                "x.js:4: invalid header: key with no value, expected `=`; if this is a comment",
+            ),
+            (
+                "// summary = ''\n\n// want = []",
+                "x.js:5: the header has ended",
+            ),
+            (
+                "// summary = ''\n// keys = { m = 'A' }",
+                "x.js:4: invalid header: [keys] cannot bind",
+            ),
+            (
+                "// summary = ''\n// want = [{ cap = 'file.open' }]",
+                "x.js:4: invalid header: file.open needs a `scope`",
             ),
             ("// id = 'a.b'\n// summary = ", "x.js:4: invalid header: "),
             (

@@ -19,6 +19,8 @@ pub struct Permissions {
     answers: Arc<Mutex<Option<Answers>>>,
     /// The tool whose call of a service is being answered. It must pass every check too.
     caller: Option<Box<Self>>,
+    /// Whether a denial says what to request. Components keep the released message.
+    has_advice: bool,
 }
 
 /// The requested permissions, by the user's answer.
@@ -67,7 +69,13 @@ impl Permissions {
         Self {
             answers,
             caller: None,
+            has_advice: false,
         }
+    }
+
+    /// Sets whether a denial says which permission to request.
+    pub(crate) fn with_advice(self, has_advice: bool) -> Self {
+        Self { has_advice, ..self }
     }
 
     /// Returns permissions that allow nothing.
@@ -112,6 +120,7 @@ impl Permissions {
         Ok(Self {
             answers: Arc::clone(&self.answers),
             caller,
+            has_advice: self.has_advice,
         })
     }
 
@@ -224,12 +233,14 @@ impl Permissions {
             "" => String::new(),
             subject => format!(" on {subject}"),
         };
-        let cap = cap.name();
+        let (want, cap) = (example_want(cap, subject), cap.name());
         let is_pending = answers.pending.iter().any(is_covered);
         let why = if is_pending {
             format!("the user has not yet granted the permission {cap}{on}")
         } else if answers.denied.iter().any(is_covered) {
             format!("the user denied the permission {cap}{on}")
+        } else if self.has_advice {
+            format!("the tool lacks the permission {cap}{on}; add {want} to `want` in its header")
         } else {
             format!("the manifest asks for no right {cap}{on}")
         };
@@ -295,6 +306,25 @@ impl Permissions {
         }
         Ok(())
     }
+}
+
+/// Returns an item of `want` for a denied subject, or a pattern for one.
+fn example_want(cap: Cap, subject: &str) -> String {
+    let name = cap.name();
+    let scope = match cap {
+        Cap::Notify => return format!("{{ cap = {name:?} }}"),
+        Cap::Run => {
+            return format!("{{ cap = {name:?}, scope = \"PROGRAM ...\", directory = \"*\" }}");
+        }
+        Cap::Open => "*",
+        Cap::ReadDir => OPEN_PROJECT,
+        Cap::WriteDir => TRUSTED_PROJECT,
+        Cap::Connect | Cap::Call | Cap::Variable => subject,
+        _ if subject.starts_with("buffer:+") || matches!(subject, "meta" | "layout") => subject,
+        _ if subject.starts_with("term") => "term:*",
+        _ => "buffer:*",
+    };
+    format!("{{ cap = {name:?}, scope = {scope:?} }}")
 }
 
 #[cfg(test)]

@@ -24,6 +24,7 @@ use crate::channels::reply::{Delivery, Response};
 use crate::channels::tool_channel::Port;
 use crate::channels::tool_port::ToolPort;
 use crate::tools::log::visible;
+use crate::tools::packages::keys;
 use crate::tools::permissions::capability::Cap;
 use crate::tools::runtime::bindings::wit::editor::Host as _;
 use crate::tools::runtime::bindings::{Entry, Error};
@@ -98,8 +99,10 @@ impl<'w, 'a> Worker<'w, 'a> {
         let mut instance = Instance::new(&tool.loaded, data, Arc::clone(&status.busy_ns)).await?;
         let refused = |error: Error| {
             let why = visible(&error.message, 500);
-            let why = format!("failed to start: {why}; retry with `apex tool reload {name}`");
-            End::Failed(why)
+            End::Failed(match tool.loaded.is_script() {
+                true => format!("failed to start: {why}"),
+                false => format!("failed to start: {why}; retry with `apex tool reload {name}`"),
+            })
         };
         let interest = instance.start(&settings).await?.map_err(refused)?;
         // Each call discards the effects that were not taken after the one before.
@@ -128,7 +131,8 @@ impl<'w, 'a> Worker<'w, 'a> {
             instance,
         };
         let names = worker.command_names.clone();
-        let mistakes = worker.instance.guest().keymaps.set_commands(names);
+        let mut mistakes = keys::warnings(&manifest.keys, &names);
+        mistakes.extend(worker.instance.guest().keymaps.set_commands(names));
         mistakes.iter().for_each(|line| config.log(line));
         worker.commit().await?;
         worker.apply_reset().await?;

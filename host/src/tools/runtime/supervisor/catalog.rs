@@ -116,7 +116,8 @@ impl Slot {
             tool: Tool {
                 name: Arc::clone(&self.name),
                 loaded: Arc::clone(loaded),
-                permissions: Permissions::of(&package.manifest.wants, self.status),
+                permissions: Permissions::of(&package.manifest.wants, self.status)
+                    .with_advice(loaded.is_script()),
                 log: Arc::clone(&self.log),
                 owner: Some(Owner::new(data_dir, &self.path, Arc::clone(package)).into()),
             },

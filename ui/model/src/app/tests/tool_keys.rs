@@ -1,6 +1,6 @@
 //! Tools' keymaps, and the keys and steps that follow a tool's command. The test plays the tool.
 
-use apex_config::keys::{RESERVED, SPECIAL, TOOL_ACTIONS};
+use apex_config::keys::{RESERVED, SHORTCUTS, SPECIAL, TOOL_ACTIONS};
 use apex_core::editing::{Selection, Selections};
 use apex_core::ids::{AttachmentId, ProposalId, Version};
 use apex_core::model::entry::AttachmentKind;
@@ -178,6 +178,12 @@ fn the_daemons_lists_agree_with_the_table_of_actions() {
     assert_eq!(allowed.join(" "), TOOL_ACTIONS);
     let reserved = with(ToolUse::Reserved).flat_map(|it| it.keys.split(", "));
     assert_eq!(reserved.collect::<Vec<_>>(), RESERVED);
+    let sequences = keymap.actions().iter().flat_map(|it| it.keys.split(", "));
+    let mut shortcuts: Vec<_> = sequences.filter_map(|it| it.split(' ').next()).collect();
+    shortcuts.retain(|name| ["Ctrl-", "Alt-", "F"].iter().any(|it| name.contains(it)));
+    shortcuts.sort_unstable();
+    shortcuts.dedup();
+    assert_eq!(shortcuts.join(" "), SHORTCUTS);
     for action in with(ToolUse::Allowed) {
         assert!(matches!(&action.input, Input::Edit(edit) if !edit.uses_clipboard()));
     }
