@@ -239,3 +239,103 @@ fn the_sdk_counts_code_points_and_awaits_programs_and_requests() {
     let expected = "[0,true,\"a\u{fffd}é\",[\"a.txt\"],\"x  y\"]\n";
     assert_eq!(author.exec("Run x  y").unwrap(), expected);
 }
+
+#[test]
+fn the_bookmarks_example_passes_its_test() {
+    let home = Home::new();
+    home.file(
+        "bookmarks.js",
+        include_bytes!("../../../plugins/script/examples/bookmarks.js"),
+    );
+    home.file(
+        "a.test",
+        include_bytes!("../../../plugins/script/examples/bookmarks.test"),
+    );
+    home.ok(&["tool", "test", "bookmarks.js", "a.test"]);
+}
+
+#[test]
+fn tracked_ranges_and_changes_follow_edits() {
+    let author = Author::new("🦀 one two\n");
+    author.write(
+        "let ranges, copy;
+        apex.command('Track', '', ({ buffer }) => {
+            ranges = buffer.matches(/\\w+/).map((word) => buffer.track(word));
+            copy = [...buffer.read()];
+        });
+        apex.command('Release', '', () => ranges[0].release());
+        apex.on('edit', (buffer, changes) => {
+            for (const { start, end, text } of changes) copy?.splice(start, end - start, ...text);
+            const places = ranges?.map(({ start, end }) => `${start}-${end}`);
+            console.log(`${places} ${copy?.join('') === buffer.read()}`);
+        });",
+    );
+    author.start("Release");
+    for (commands, expected) in [
+        (&["Track", "Edit ,x/ /c/ é /"][..], "4-7,10-13 true"),
+        (&["Edit ,x/one/d"], "4-4,7-10 true"),
+        (&["Edit ,c/two, and one/"], "9-12,0-3 true"),
+        (&["Release", "Edit 0i/>/"], "9-12,1-4 true"),
+    ] {
+        for command in commands {
+            author.exec(command).unwrap();
+        }
+        author.wait_log(expected);
+    }
+}
+
+#[test]
+fn mistakes_say_what_to_write_instead() {
+    let author = Author::new("");
+    let mistakes = [
+        (
+            "apex.registerCommand()",
+            "apex.registerCommand does not exist; did you mean command?",
+        ),
+        ("call.buffer.getLine(0)", "did you mean line?"),
+        (
+            "apex.open('/a')",
+            r#"add { cap = "file.open", scope = "*" }"#,
+        ),
+        ("apex.bind('+p', {})", "a scope is { output"),
+        ("apex.onGutterClick('Missing')", "no command Missing"),
+        ("call.buffer.decorate([])", "a layer's name"),
+        ("panel.show([], { focus: true })", "{ focus: call }"),
+        ("panel.show([{ id: 'a' }])", "needs a text"),
+        (
+            "panel.show([{ expanded: true }])",
+            "did you mean isExpanded?",
+        ),
+    ];
+    let bodies = mistakes.map(|(body, _)| format!("() => {body}")).join(", ");
+    author.write(&format!(
+        "const panel = apex.panel('+p', {{ activate: 'Nope' }});
+        apex.command('Try', '', (call) => [{bodies}][call.args]());"
+    ));
+    let keys = "// keys = { Ctrl-B = 'Try', Alt-Shift-J = 'Absent' }\nimport";
+    let source = fs::read_to_string(&author.script).unwrap();
+    fs::write(&author.script, source.replacen("import", keys, 1)).unwrap();
+    author.start("Try");
+    for (index, (_, advice)) in mistakes.iter().enumerate() {
+        assert_has(
+            &author.exec(&format!("Try {index}")).unwrap_err(),
+            &[advice],
+        );
+    }
+    let log = author.wait_log("Ctrl-B: apex's own binding");
+    assert_has(&log, &["no command Nope", "no command Absent"]);
+
+    let home = &author.home;
+    let named = "// apex-tool\n// summary = ''\nimport { command } from 'apex';";
+    home.file("named.js", named.as_bytes());
+    let thrown = home.file("thrown.js", b"// apex-tool\n// summary = ''\nmissing();");
+    home.file("a.test", b"file a\nopen a\nexpect log contains never\n");
+    let test = |file: &str| home.run(&["tool", "test", file, "a.test"]).stderr;
+    assert_has(&test("named.js"), &["import apex from"]);
+    let report = test(text(&thrown));
+    assert_has(&report, &[&format!("{}:3:", text(&thrown))]);
+    assert!(!report.contains("tool reload"), "{report}");
+    fs::write(&thrown, "// apex-tool\n// summary = ''\nlet = = 1;").unwrap();
+    let granted = home.run(&["tool", "grant", "--dev", text(&thrown)]);
+    assert_has(&granted.stderr, &["thrown.js:3:", "SyntaxError"]);
+}

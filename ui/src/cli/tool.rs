@@ -76,9 +76,11 @@ enum Order {
         #[arg(default_value = "wit")]
         directory: PathBuf,
     },
-    /// Describes a component and checks it against its manifest.
+    /// Describes a tool and checks it against its manifest.
+    ///
+    /// For a one-file tool, this checks the header and the syntax without running it.
     Check {
-        /// The component, with its manifest beside it.
+        /// A one-file tool, or a component with its manifest beside it.
         file: PathBuf,
     },
     /// Tests a tool with scripts, or replays a recorded session to it.
@@ -97,7 +99,7 @@ enum Order {
         #[arg(long, conflicts_with = "place")]
         bundled: bool,
         /// Installs a one-file tool that comes with apex.
-        #[arg(long, value_name = "NAME", value_parser = ["spell"])]
+        #[arg(long, value_name = "NAME", value_parser = ["bookmarks", "spell"])]
         #[arg(conflicts_with_all = ["place", "bundled"])]
         example: Option<String>,
         #[command(flatten)]
@@ -139,7 +141,7 @@ struct Grant {
     /// Grants only the permissions that the tool requires, not its optional ones.
     #[arg(long, value_name = "NAME")]
     needed: Option<String>,
-    /// Trusts the component at this path even after it changes; for developing a tool.
+    /// Trusts the tool at this path even after it changes; for developing it.
     #[arg(long, value_name = "PATH")]
     dev: Option<OsString>,
 }
@@ -156,7 +158,7 @@ pub(super) async fn run(
     let order = match arguments.order {
         Order::Grant(Grant {
             dev: Some(path), ..
-        }) => ToolOrder::GrantDev(place(context, &path)?),
+        }) => return grant_dev(context, &path, output).await,
         Order::Grant(Grant {
             needed: Some(name), ..
         }) => ToolOrder::GrantNeeded(name),
@@ -206,6 +208,27 @@ pub(super) async fn run(
         Order::Top { json } => return top::run(context, json, output).await,
         Order::Log { name } => return log(context, name, output).await,
     };
+    send(context, order, output).await
+}
+
+/// Grants whatever is at a path, and then reports a script that cannot load.
+async fn grant_dev(context: &Context, path: &OsStr, output: &mut Output) -> Result<(), CliError> {
+    let path = place(context, path)?;
+    send(context, ToolOrder::GrantDev(path.clone()), output).await?;
+    let path = Path::new(&path);
+    if context.route.is_remote() || path.extension().is_none_or(|end| end != "js") {
+        return Ok(());
+    }
+    output.flush()?;
+    match apexd::run(&[Path::new("check"), path]).await {
+        Err(CliError::Tool(why)) => Err(CliError::Tool(format!(
+            "{why}\nthe grant remains, so the script loads once you save a correction"
+        ))),
+        checked => checked.map(drop),
+    }
+}
+
+async fn send(context: &Context, order: ToolOrder, output: &mut Output) -> Result<(), CliError> {
     let mut asker = Asker::connect(context, Missing::Start).await?;
     let lines = asker
         .order("the tool command", |request| ClientMessage::Tool {

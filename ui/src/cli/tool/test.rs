@@ -42,7 +42,7 @@ const STOP_TIMEOUT: Duration = Duration::from_secs(10);
 
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// The tool's file.
+    /// The tool's component, or a one-file tool.
     file: PathBuf,
     /// Scripts, whose names end in `.test`, or one session file written by `apex export`.
     #[arg(required = true, value_name = "TEST")]
