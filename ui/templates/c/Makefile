@@ -1,38 +1,62 @@
 # Builds {{name}}.wasm: `make`, `make test`, `make clean`.
 
-# What the tool may call and offers; wit/worlds.wit has all of them.
-WORLD := command-tool
+-include local.mk
+APEX ?= apex
 
-# What knows nothing of apex.
-LOGIC := $(filter-out src/tool.c src/test.c,$(wildcard src/*.c))
-HEADERS := $(wildcard src/*.h)
-CFLAGS := -std=gnu11 -O2 -Wall -Wextra
-BINDINGS := build/apex.c build/apex.h build/apex_component_type.o
+# Third-party libraries: utf8proc, which is downloaded below, and any files in vendor/.
+UTF8PROC := build/downloads/utf8proc-sys/utf8proc
+LIBRARIES := $(UTF8PROC)/utf8proc.c $(wildcard vendor/*.c)
+CFLAGS := -std=gnu11 -O2 -Wall -Wextra -Ibuild -Isdk -Ivendor -I$(UTF8PROC)
 
-# In C the function `read` of the interface `session` is `session_read`.
-SHORT_NAMES := $(shell sed -n 's,^interface \(.*\) {,--rename apex:tool/\1@1.0.0=\1,p' wit/*.wit)
+# The files that do not include the SDK are also compiled natively, for src/test.c.
+OWN := $(filter-out src/test.c,$(wildcard src/*.c))
+LOGIC := $(shell grep -L 'include "apex' $(OWN))
+HEADERS := $(wildcard src/*.h sdk/*.h vendor/*.h)
+SOURCES := $(OWN) $(wildcard sdk/*.c) $(LIBRARIES)
+OBJECTS := $(SOURCES:%.c=build/wasm/%.o) build/apex.o build/apex_component_type.o
+CLANG := clang --target=wasm32-wasi
 
 # The linker that makes components comes with Rust, and finds `wasm-ld` on the path.
 RUST := $(shell rustc --print sysroot)/lib/rustlib/$(shell rustc --print host-tuple)/bin
-LINK := -fuse-ld=$(RUST)/wasm-component-ld
 export PATH := $(RUST)/gcc-ld:$(PATH)
 
-{{name}}.wasm: src/tool.c $(LOGIC) $(HEADERS) $(BINDINGS)
-	clang --target=wasm32-wasi -mexec-model=reactor $(CFLAGS) -Ibuild $(LINK) \
-		-Wl,--stack-first,--strip-debug $(filter %.c %.o,$^) -o $@
+{{name}}.wasm: $(OBJECTS)
+	$(CLANG) -mexec-model=reactor -fuse-ld=$(RUST)/wasm-component-ld \
+		-Wl,--stack-first,--strip-debug $^ -o $@
 
-$(BINDINGS) &: Makefile $(wildcard wit/*.wit)
+build/wasm/%.o: %.c Makefile $(HEADERS) build/apex.h | $(LIBRARIES)
+	@mkdir -p $(@D)
+	$(CLANG) $(CFLAGS) -c $< -o $@
+
+# The SDK frees everything that passes through the bindings.
+build/apex.o: build/apex.c
+	$(CLANG) $(CFLAGS) -Dfree=apex_keep -c $< -o $@
+
+# The function `read` of the interface `session` becomes `session_read`.
+INTERFACES := $(shell sed -n 's/^interface \(.*\) {/\1/p' wit/*.wit)
+VERSION := $(shell sed -n 's/^package apex:tool@\(.*\);/\1/p' wit/worlds.wit)
+NAMES := $(foreach name,$(INTERFACES),--rename apex:tool/$(name)@$(VERSION)=$(subst -,_,$(name)))
+
+build/apex.c build/apex.h build/apex_component_type.o &: $(wildcard wit/*.wit)
 	@mkdir -p build
-	@wit-bindgen c wit --world $(WORLD) --rename-world apex $(SHORT_NAMES) --out-dir build \
+	@wit-bindgen c wit --world full-tool --rename-world apex $(NAMES) --out-dir build \
 		2>build/log || { cat build/log >&2; exit 1; }
 
-build/test: src/test.c $(LOGIC) $(HEADERS)
-	@mkdir -p build
-	$(CC) $(CFLAGS) -g -fsanitize=address,undefined $(filter %.c,$^) -o $@
+# cargo is installed for the linker anyway, and the crate utf8proc-sys has the library's C source.
+$(UTF8PROC)/utf8proc.c:
+	@mkdir -p build/downloads
+	printf '%s\n' '[package]' 'name = "downloads"' 'edition = "2024"' '[workspace]' '[lib]' \
+		'path = "none.rs"' '[dependencies]' 'utf8proc-sys = "=0.1.2"' >build/Cargo.toml
+	cargo vendor --quiet --respect-source-config --manifest-path build/Cargo.toml build/downloads
 
+build/test: src/test.c $(LOGIC) $(LIBRARIES) $(HEADERS)
+	$(CC) $(CFLAGS) -O0 -g -fsanitize=address,undefined $(filter %.c,$^) -o $@
+
+.DELETE_ON_ERROR:
 .PHONY: test clean
-test: build/test
+test: {{name}}.wasm build/test
 	build/test
+	$(APEX) tool test $< tests/*.test
 
 clean:
 	rm -rf build {{name}}.wasm

@@ -1,8 +1,16 @@
 module example/{{name}}
 
-go 1.25
+go 1.25.0
 
-// What the generated bindings use of this module is in component/.
-require go.bytecodealliance.org/pkg v0.4.0
+require (
+	apex v0.0.0
+	golang.org/x/text v0.37.0
+)
 
-replace go.bytecodealliance.org/pkg => ./component
+require go.bytecodealliance.org/pkg v0.4.0 // indirect
+
+replace (
+	apex => ./sdk
+	// The part of this module that the generated bindings use.
+	go.bytecodealliance.org/pkg => ./sdk/component
+)

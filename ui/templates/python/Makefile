@@ -1,27 +1,38 @@
-# Builds {{name}}.wasm: `make`, `make test`, `make bindings`, `make clean`.
+# Builds {{name}}.wasm: `make`, `make test`, `make clean`.
 
-# What the tool may call and offers; wit/worlds.wit has all of them.
-WORLD := command-tool
-
+-include local.mk
+APEX ?= apex
 COMPONENTIZE ?= .venv/bin/componentize-py
-GENERATE := $(COMPONENTIZE) --quiet --wit-path wit --world $(WORLD)
+GENERATE := $(COMPONENTIZE) --quiet --wit-path wit --world full-tool
+PIP := .venv/bin/python -m pip --disable-pip-version-check install --quiet
 
-{{name}}.wasm: Makefile $(shell find src -name '*.py') $(wildcard wit/*.wit) | $(COMPONENTIZE)
-	$(GENERATE) componentize --python-path src --output $@ tool
+{{name}}.wasm: Makefile $(shell find src sdk -name '*.py') build/packages build/bindings
+	$(GENERATE) componentize -p src -p sdk -p build/packages --output $@ apex_exports
 
-.venv/bin/componentize-py: requirements.txt
-	python3 -m venv .venv
-	.venv/bin/pip install --quiet --requirement requirements.txt
+build/packages: requirements.txt | .venv/bin/pip
+	rm -rf $@
+	$(PIP) --no-compile --target $@ --requirement $<
+	mkdir -p $@
+
+# These declarations are for editors and type checkers. The component has its own copy.
+build/bindings: $(wildcard wit/*.wit) $(filter .venv/%,$(COMPONENTIZE))
+	rm -rf $@
+	$(GENERATE) bindings $@
+
+.venv/bin/componentize-py: requirements-dev.txt | .venv/bin/pip
+	$(PIP) --requirement $<
 	touch $@
 
-.PHONY: test bindings clean
-test:
-	PYTHONPATH=src python3 -m unittest discover tests
+.venv/bin/pip:
+	python3 -m venv .venv
 
-# The interface as editors and type checkers want to see it; the component has its own.
-bindings: | $(COMPONENTIZE)
-	rm -rf build
-	$(GENERATE) bindings build
+.DELETE_ON_ERROR:
+.PHONY: test bindings clean
+test: {{name}}.wasm
+	PYTHONPATH=src:build/packages python3 -B -m unittest discover tests
+	$(APEX) tool test $< tests/*.test
+
+bindings: build/bindings
 
 clean:
 	rm -rf .venv build {{name}}.wasm

@@ -19,14 +19,11 @@ pub(in crate::cli) const NAMES: &[&str] = TOOLS;
 /// The package of the JavaScript engine, which is built like a tool but has no manifest.
 const ENGINE: &str = "script";
 
-/// Returns the files of the Rust SDK, with paths that start with `sdk/`.
-pub(super) fn sdk_files() -> impl Iterator<Item = (String, String)> {
-    SOURCES.iter().filter_map(|(path, bytes)| {
-        let path = path.strip_prefix("plugins/sdk/")?;
-        Some((
-            format!("sdk/{path}"),
-            String::from_utf8_lossy(bytes).into_owned(),
-        ))
+/// Returns the text of each embedded file below a directory, with its path from there.
+pub(super) fn files_in(directory: &str) -> impl Iterator<Item = (String, String)> {
+    SOURCES.iter().filter_map(move |(path, bytes)| {
+        let path = path.strip_prefix(directory)?.strip_prefix('/')?;
+        Some((path.into(), String::from_utf8_lossy(bytes).into_owned()))
     })
 }
 

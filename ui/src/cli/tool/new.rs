@@ -1,13 +1,14 @@
-//! `apex tool new`: the project from which a tool begins, in the language of its author.
+//! `apex tool new`: creates a tool's project from a template.
 //!
-//! The templates stand in `ui/templates`, a folder a language. Names in double braces are filled
-//! in, in the files as in their names; the interface of apex is put beside as `wit/`. A final
-//! `.in` is dropped from a name; it hides a template from `cargo install --git`.
+//! `ui/templates` has a directory for each language. Names in double braces are filled in, both in
+//! files and in their names. A final `.in` is dropped from a name; it hides a template from
+//! `cargo install --git`.
 
-use std::fs;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
+use std::{env, fs};
 
+use super::{bundled, wit};
 use crate::cli::error::CliError;
 use apex_ui_model::is_built_in;
 
@@ -34,27 +35,6 @@ macro_rules! files {
     };
 }
 
-/// The interface of apex.
-const WIT: &[File] = files!["../wit":
-    "alarms.wit"
-    "children.wit"
-    "commands.wit"
-    "desk.wit"
-    "follower.wit"
-    "lifecycle.wit"
-    "outcomes.wit"
-    "plumber.wit"
-    "positions.wit"
-    "process.wit"
-    "proposals.wit"
-    "session.wit"
-    "terminal.wit"
-    "timers.wit"
-    "transfer.wit"
-    "types.wit"
-    "worlds.wit"
-];
-
 const RUST: &[File] = files!["templates/rust":
     ".gitignore"
     "Cargo.toml.in"
@@ -62,6 +42,7 @@ const RUST: &[File] = files!["templates/rust":
     "README.md"
     "src/lib.rs"
     "src/words.rs"
+    "tests/{{name}}.test"
     "{{name}}.toml"
 ];
 
@@ -69,10 +50,14 @@ const C: &[File] = files!["templates/c":
     ".gitignore"
     "Makefile"
     "README.md"
+    "sdk/apex_sdk.h"
+    "sdk/exports.c"
+    "sdk/helpers.c"
     "src/test.c"
     "src/tool.c"
     "src/words.c"
     "src/words.h"
+    "tests/{{name}}.test"
     "{{name}}.toml"
 ];
 
@@ -80,15 +65,22 @@ const GO: &[File] = files!["templates/go":
     ".gitignore"
     "Makefile"
     "README.md"
-    "apex.go"
-    "component/go.mod"
-    "component/wasi.wat"
-    "component/wasi.wit"
-    "component/wit/runtime/runtime.go"
-    "component/wit/runtime/runtime.s"
-    "component/wit/types/types.go"
     "go.mod"
+    "go.sum"
     "main.go"
+    "sdk/buffer.go"
+    "sdk/component/go.mod"
+    "sdk/component/wit/runtime/runtime.go"
+    "sdk/component/wit/runtime/runtime.s"
+    "sdk/component/wit/types/types.go"
+    "sdk/errors.go"
+    "sdk/events.go"
+    "sdk/exports.go"
+    "sdk/go.mod"
+    "sdk/jobs.go"
+    "sdk/layer.go"
+    "sdk/tool.go"
+    "tests/{{name}}.test"
     "words/words.go"
     "words/words_test.go"
     "{{name}}.toml"
@@ -98,10 +90,21 @@ const PYTHON: &[File] = files!["templates/python":
     ".gitignore"
     "Makefile"
     "README.md"
+    "pyrightconfig.json"
+    "requirements-dev.txt"
     "requirements.txt"
+    "sdk/apex/__init__.py"
+    "sdk/apex/buffer.py"
+    "sdk/apex/errors.py"
+    "sdk/apex/events.py"
+    "sdk/apex/jobs.py"
+    "sdk/apex/layer.py"
+    "sdk/apex/tool.py"
+    "sdk/apex_exports.py"
     "src/tool.py"
     "src/words.py"
     "tests/test_words.py"
+    "tests/{{name}}.test"
     "{{name}}.toml"
 ];
 
@@ -110,10 +113,13 @@ const JS: &[File] = files!["templates/js":
     "Makefile"
     "README.md"
     "package.json"
-    "src/console.js"
-    "src/tool.js"
-    "src/words.js"
-    "src/words.test.js"
+    "runtime/main.js"
+    "runtime/modules.d.ts"
+    "src/tool.ts"
+    "src/words.test.ts"
+    "src/words.ts"
+    "tests/{{name}}.test"
+    "tsconfig.json"
     "{{name}}.toml"
 ];
 
@@ -125,6 +131,23 @@ impl Language {
             Self::Go => GO,
             Self::Python => PYTHON,
             Self::Js => JS,
+        }
+    }
+
+    /// Returns the files that a project gets from outside its template.
+    fn shared_files(self) -> Vec<(String, String)> {
+        let into = |directory: &'static str| {
+            move |(path, text): (String, String)| (format!("{directory}/{path}"), text)
+        };
+        let wit = wit::files().map(into("wit"));
+        match self {
+            Self::Rust => bundled::files_in("plugins/sdk").map(into("sdk")).collect(),
+            Self::C | Self::Go | Self::Python => wit.collect(),
+            Self::Js => {
+                let sdk = bundled::files_in("plugins/script/sdk");
+                let sdk = sdk.filter(|(path, _)| path != "jsconfig.json");
+                sdk.map(into("sdk")).chain(wit).collect()
+            }
         }
     }
 }
@@ -157,16 +180,9 @@ pub(super) fn make(directory: &Path, language: Language, name: &str) -> Result<P
         CliError::Usage(format!("{}: {source}", path.display()))
     };
     fs::create_dir(&folder).map_err(|source| failed(&folder, source))?;
-    let wit = WIT
-        .iter()
-        .map(|(path, text)| (format!("wit/{path}"), (*text).to_owned()));
-    let interface: Vec<_> = match language {
-        Language::Rust => super::bundled::sdk_files().collect(),
-        _ => wit.collect(),
-    };
     let own = language.files().iter();
     let own = own.map(|(path, text)| (fill(path.trim_end_matches(".in"), name), fill(text, name)));
-    for (path, text) in own.chain(interface) {
+    for (path, text) in own.chain(language.shared_files()).chain(local_makefile()) {
         let path = folder.join(path);
         let written = (|| {
             fs::create_dir_all(path.parent().unwrap_or(&folder))?;
@@ -175,6 +191,19 @@ pub(super) fn make(directory: &Path, language: Language, name: &str) -> Result<P
         written.map_err(|source| failed(&path, source))?;
     }
     Ok(folder)
+}
+
+/// Returns a file that tells `make test` where this program is, unless it is the `apex` on `PATH`.
+fn local_makefile() -> Option<(String, String)> {
+    let program = env::current_exe().ok()?.canonicalize().ok()?;
+    let path = env::var_os("PATH").unwrap_or_default();
+    let mut found = env::split_paths(&path).flat_map(|bin| bin.join("apex").canonicalize());
+    if found.next().as_ref() == Some(&program) {
+        return None;
+    }
+    let quoted = program.to_str()?.replace('\'', r"'\''");
+    let escaped = quoted.replace('$', "$$").replace('#', r"\#");
+    Some(("local.mk".into(), format!("APEX ?= '{escaped}'\n")))
 }
 
 /// Returns the command that a new tool offers.
@@ -221,10 +250,6 @@ mod tests {
     fn every_file_of_a_template_is_in_the_program() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR"));
         let listed = |files: &[File]| files.iter().map(|(path, _)| (*path).to_owned()).collect();
-        // Tools without an SDK start from version 1.0 of the interface.
-        let mut wit = files_in(&root.join("../wit"));
-        wit.retain(|path| !path.contains('/'));
-        assert_eq!(wit, listed(WIT));
         for language in Language::value_variants() {
             let name = language.to_possible_value().unwrap();
             let folder = root.join("templates").join(name.get_name());
@@ -234,14 +259,14 @@ mod tests {
 
     #[test]
     fn names_are_filled_in_and_bad_ones_refused() {
-        let place = std::env::temp_dir().join(format!("apex-new-{}", std::process::id()));
+        let place = env::temp_dir().join(format!("apex-new-{}", std::process::id()));
         fs::create_dir(&place).unwrap();
         for language in Language::value_variants() {
             let name = format!("my-{}", language.to_possible_value().unwrap().get_name());
             let made = make(&place, *language, &name).unwrap();
             let paths = files_in(&made);
             assert!(paths.contains(&format!("{name}.toml")));
-            assert!(paths.iter().any(|path| path.ends_with("wit/types.wit")));
+            assert!(paths.iter().any(|path| path.ends_with("wit/panels.wit")));
             assert_eq!(paths.contains("Cargo.toml"), *language == Language::Rust);
             for path in paths {
                 let text = fs::read_to_string(made.join(&path)).unwrap();

@@ -10,8 +10,7 @@ use crate::cli::output::Output;
 
 /// Returns the name and text of each WIT file.
 pub(super) fn files() -> impl Iterator<Item = (String, String)> {
-    let sdk = bundled::sdk_files();
-    sdk.filter_map(|(path, text)| Some((path.strip_prefix("sdk/wit/")?.to_owned(), text)))
+    bundled::files_in("plugins/sdk/wit")
 }
 
 /// Writes the files that a directory lacks.

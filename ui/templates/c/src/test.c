@@ -1,4 +1,4 @@
-/// Tests what knows nothing of apex.
+/// Tests the code that does not use apex.
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,6 +19,7 @@ static const struct {
         "      1 a\n      1 b\n      1 c\n      1 d\n      1 e\n"
         "      1 f\n      1 g\n      1 h\n      1 i\n      1 j\n",
     },
+    {"a dash is not a letter", "é—é", "      2 é\n"},
     {"an empty text has no words", "", ""},
     {"a text may have no words", " -\n", ""},
 };

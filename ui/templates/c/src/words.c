@@ -1,35 +1,43 @@
 #include "words.h"
 
-#include <ctype.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <utf8proc.h>
 
-/// How many words are listed.
 enum { LISTED = 10 };
 
-/// A word, and how often it stands in the text; 0 for a free place in a table.
+/// A word, and its count, which is 0 in a free slot.
 struct word {
   const char *text;
   size_t length;
   size_t count;
 };
 
-/// Words by their hashes. There is room for a power of 2, and half of it is always free.
+/// A hash table. Its size is a power of 2, and half of it is always free.
 struct table {
   struct word *words;
   size_t room;
   size_t used;
 };
 
-/// Whether a byte of UTF-8 belongs to a word. Beyond ASCII all do: most of them are letters.
-static bool is_in_word(unsigned char byte) {
-  return byte >= 0x80 || byte == '_' || isalnum(byte);
+/// Returns the length of the letters, digits and underscores at the start of a text.
+static size_t word_length(const char *text, size_t length) {
+  size_t end = 0;
+  while (end < length) {
+    utf8proc_int32_t c;
+    utf8proc_ssize_t size = utf8proc_iterate((const uint8_t *)&text[end], length - end, &c);
+    if (size < 0 || (c != '_' && strchr("LMN", utf8proc_category_string(c)[0]) == NULL)) {
+      break;
+    }
+    end += size;
+  }
+  return end;
 }
 
-/// Returns the place of a word: its own, or a free one.
+/// Returns the slot of a word, or a free one.
 static struct word *find(const struct table *table, const char *text, size_t length) {
   uint32_t hash = 2166136261; // FNV-1a
   for (size_t i = 0; i < length; i++) {
@@ -81,8 +89,7 @@ static bool is_before(const struct word *word, const struct word *other) {
 char *most_frequent_words(const char *text, size_t length) {
   struct table table = {0};
   for (size_t start = 0, end; start < length; start = end + 1) {
-    for (end = start; end < length && is_in_word(text[end]); end++) {
-    }
+    end = start + word_length(&text[start], length - start);
     if (end > start) {
       count(&table, &text[start], end - start);
     }

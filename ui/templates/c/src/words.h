@@ -1,11 +1,11 @@
-/// Which words stand in a text, and how often. Knows nothing of apex.
+/// Counts words. This code does not use apex, so src/test.c can test it natively.
 #ifndef WORDS_H
 #define WORDS_H
 
 #include <stddef.h>
 
-/// Returns the most frequent words of a text of `length` bytes, one a line behind its count; equal
-/// ones by the alphabet. The caller frees it.
+/// Returns a line for each of the most frequent words in `length` bytes of text. Ties are in
+/// alphabetical order. The caller frees the result.
 char *most_frequent_words(const char *text, size_t length);
 
 #endif

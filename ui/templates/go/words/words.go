@@ -1,4 +1,4 @@
-// Package words tells which words stand in a text, and how often.
+// Package words counts words. It does not use apex, so ordinary unit tests can import it.
 package words
 
 import (
@@ -8,16 +8,16 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"golang.org/x/text/unicode/norm"
 )
 
-// listed is how many words are listed.
 const listed = 10
 
-// MostFrequent returns the most frequent words, one a line behind its count; equal ones by the
-// alphabet.
+// MostFrequent returns a line for each of the most frequent words. Ties are in alphabetical order.
 func MostFrequent(text string) string {
 	counts := map[string]int{}
-	for word := range strings.FieldsFuncSeq(text, isBetweenWords) {
+	for word := range strings.FieldsFuncSeq(norm.NFC.String(text), isBetweenWords) {
 		counts[word]++
 	}
 	words := slices.SortedFunc(maps.Keys(counts), func(a, b string) int {

@@ -1,14 +1,15 @@
-"""Tells which words stand in a text, and how often. Knows nothing of apex."""
+"""Counts words. This module does not use apex, so ordinary unit tests can import it."""
 
 import re
 from collections import Counter
 
+from more_itertools import take
+
 LISTED = 10
-"""How many words are listed."""
 
 
 def most_frequent(text: str) -> str:
-    """Returns the most frequent words, one a line behind its count; equal ones by the alphabet."""
+    """Returns a line for each of the most frequent words. Ties are in alphabetical order."""
     counts = Counter(re.findall(r"\w+", text))
     words = sorted(counts, key=lambda word: (-counts[word], word))
-    return "".join(f"{counts[word]:7} {word}\n" for word in words[:LISTED])
+    return "".join(f"{counts[word]:7} {word}\n" for word in take(LISTED, words))

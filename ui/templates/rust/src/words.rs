@@ -1,23 +1,18 @@
-//! Which words stand in a text, and how often.
+//! Counts words. This module does not use apex, so ordinary unit tests can call it.
 
 use std::cmp::Reverse;
-use std::collections::HashMap;
 
-/// How many words are listed.
+use itertools::Itertools as _;
+
 const LISTED: usize = 10;
 
-/// Returns the most frequent words, one a line behind its count; equal ones by the alphabet.
+/// Returns a line for each of the most frequent words. Ties are in alphabetical order.
 pub fn most_frequent(text: &str) -> String {
-    let mut counts = HashMap::new();
-    for word in text.split(|c: char| !c.is_alphanumeric() && c != '_') {
-        if !word.is_empty() {
-            *counts.entry(word).or_insert(0) += 1;
-        }
-    }
-    let mut counts: Vec<(&str, u64)> = counts.into_iter().collect();
-    counts.sort_unstable_by_key(|&(word, count)| (Reverse(count), word));
-    let lines = counts.iter().take(LISTED);
-    lines
+    text.split(|c: char| !c.is_alphanumeric() && c != '_')
+        .filter(|word| !word.is_empty())
+        .counts()
+        .into_iter()
+        .k_smallest_by_key(LISTED, |&(word, count)| (Reverse(count), word))
         .map(|(word, count)| format!("{count:7} {word}\n"))
         .collect()
 }

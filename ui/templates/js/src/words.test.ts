@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { mostFrequent } from './words.js';
+import { mostFrequent } from './words.ts';
 
 test('words are listed by their counts', () => {
   const text = 'b_1 (a) größer, b_1;\r\n\tgrößer b_1';

@@ -1,4 +1,4 @@
-// Package types has the types of WIT that Go has none for, as the generated bindings name them.
+// Package types has the WIT types that Go lacks, under the names that the generated bindings use.
 package types
 
 // Unit is the value of a result that has none.
@@ -17,7 +17,7 @@ type Tuple3[T0, T1, T2 any] struct {
 	F2 T2
 }
 
-// What Result.Tag gives.
+// The values of Result.Tag.
 const (
 	ResultOk = iota
 	ResultErr
@@ -64,7 +64,7 @@ func (r Result[T, E]) Err() E {
 	return r.err
 }
 
-// What Option.Tag gives.
+// The values of Option.Tag.
 const (
 	OptionNone = iota
 	OptionSome

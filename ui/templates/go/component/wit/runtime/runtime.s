@@ -1,1 +1,0 @@
-// Go takes functions without a body only beside a file in assembly.

@@ -1,0 +1,72 @@
+"""Shortcuts for buffers and for the commands that run in them."""
+
+from componentize_py_types import Err, Ok
+from wit_world.imports import desk, editor, project, proposals, session
+from wit_world.imports.types import BufferInfo, Error, Executed, Span, Splice
+
+from .errors import ErrorKind, failed
+
+_READ_COUNT = 1 << 18
+"""The most code points that always fit in one read of 1 MiB."""
+
+
+class Buffer(BufferInfo):
+    """A buffer as it is during the current call. Positions are indices into its `text()`."""
+
+    @staticmethod
+    def of(buffer: int) -> "Buffer":
+        """Returns the buffer with this id."""
+        return Buffer(**vars(session.buffer(buffer)))
+
+    def read(self, at: Span) -> str:
+        """Reads a span of any length."""
+        starts = range(at.q0, at.q1, _READ_COUNT)
+        chunks = (Span(q0, min(q0 + _READ_COUNT, at.q1)) for q0 in starts)
+        return "".join(session.read(self.id, chunk) for chunk in chunks)
+
+    def text(self) -> str:
+        """Reads the whole text."""
+        return self.read(Span(0, self.length))
+
+    def settings(self) -> dict[str, str]:
+        """Returns its settings, such as `language`. This reads the disk, so keep the result."""
+        return dict(project.buffer_settings(self.id))
+
+    def replace(self, at: Span, text: str) -> int:
+        """Proposes to replace a span of this version, and returns the proposal's id."""
+        edit = proposals.Edit(self.id, self.version, [Splice(at, text)])
+        return proposals.propose([proposals.Change_Edit(edit)])
+
+
+class Call(Executed):
+    """One invocation of a command."""
+
+    def arguments(self) -> str:
+        """Returns the text after the command's name, or else the argument of the mouse chord."""
+        words = self.text.split(maxsplit=1)
+        return (words[1] if len(words) > 1 else self.argument).strip()
+
+    def body(self) -> Buffer:
+        """Returns the buffer in the body of the window where the command ran."""
+        for window in session.windows():
+            if window.id == self.window and window.body != 0:
+                return Buffer.of(window.body)
+        message = "there is no buffer here; run the command in a file's window"
+        raise failed(message, ErrorKind.NOT_FOUND)
+
+    def is_interactive(self) -> bool:
+        """Returns whether a UI ran the command. Scripts cannot show overlays."""
+        return editor.is_ui(self.asked_by)
+
+    def print(self, text: str) -> None:
+        """Adds to the command's output, which goes to the script or to `+Errors`."""
+        editor.print(self.call, text)
+
+    def finish(self, error: Err[Error] | None = None) -> None:
+        """Ends a command that returned `Progress.PENDING`."""
+        desk.done(self.call, Ok(None) if error is None else error)
+
+
+def show_output(name: str, text: str) -> int:
+    """Proposes to show text in the output window of this name, and returns the proposal's id."""
+    return proposals.propose([proposals.Change_Board(proposals.Board(name, text, column=0))])

@@ -1,0 +1,181 @@
+"""Implements the component's exports in terms of `apex.Tool`. Only componentize-py imports this."""
+
+import importlib
+import sys
+from collections.abc import Callable
+from functools import cache
+from io import TextIOWrapper
+from typing import TypeVar
+
+from apex import Call, Level, Progress, Tool, events, failed, jobs, log
+from apex.tool import COMMANDS, EXPORTED
+from componentize_py_types import Err, Result
+from wit_world import exports
+from wit_world.exports.commands import Command
+from wit_world.exports.highlighter import StyledSpan
+from wit_world.exports.http_responses import HttpResponse
+from wit_world.exports.lifecycle import Interest
+from wit_world.exports.outcomes import Landed
+from wit_world.exports.overlay_events import Choice, CompletionRequest
+from wit_world.exports.responses import FileChange, LineMatch, Response
+from wit_world.exports.service_provider import ServiceCall
+from wit_world.imports.types import Entry, Error, Executed, Span
+
+T = TypeVar("T")
+
+importlib.import_module("tool")
+if len(EXPORTED) != 1:
+    raise ImportError("src/tool.py must mark exactly one class with @export_tool")
+
+
+@cache
+def _tool() -> Tool:
+    # Modules are imported during the build, when a constructor could not call apex.
+    return EXPORTED[0]()
+
+
+def _logged(action: Callable[..., T], *arguments: object) -> T | None:
+    try:
+        return action(*arguments)
+    except Err as error:
+        log(Level.WARNING, error.value.message)
+        return None
+
+
+def _flushed(action: Callable[..., T], *arguments: object) -> T:
+    try:
+        return action(*arguments)
+    finally:
+        _logged(_tool().flush)
+
+
+def _deliver(event: events.Event) -> None:
+    if not jobs.handle(event):
+        _tool().event(event)
+
+
+def _send(*batch: events.Event) -> None:
+    for event in batch:
+        _logged(_deliver, event)
+    _logged(_tool().flush)
+
+
+class Lifecycle(exports.Lifecycle):
+    def start(self, settings: list[tuple[str, str]]) -> Interest:
+        if isinstance(sys.stdout, TextIOWrapper):
+            sys.stdout.reconfigure(line_buffering=True)
+        _flushed(_tool().start)
+        return Interest(list(_tool().FOLLOW), history=False)
+
+    def stop(self) -> None:
+        _logged(_tool().stop)
+
+
+class Follower(exports.Follower):
+    def apply(self, batch: list[Entry]) -> None:
+        _send(*(event for entry in batch for event in events.translate(entry)))
+
+
+class Commands(exports.Commands):
+    def list_commands(self) -> list[Command]:
+        return [Command(name, summary) for name, (summary, _) in COMMANDS.items()]
+
+    def run(self, name: str, call: Executed) -> bool:
+        if name not in COMMANDS:
+            raise failed(f"{name} is not implemented")
+        _, method = COMMANDS[name]
+        return _flushed(method, _tool(), Call(**vars(call))) is not Progress.PENDING
+
+
+class Plumber(exports.Plumber):
+    def plumb(self, port: str, message: Executed) -> bool:
+        return _flushed(_tool().plumb, port, Call(**vars(message)))
+
+
+class SaveHook(exports.SaveHook):
+    def before_put(self, put: int, buffer: int) -> bool:
+        return _logged(_flushed, _tool().before_put, put, buffer) is not Progress.PENDING
+
+
+class Transfer(exports.Transfer):
+    def suspend(self) -> bytes:
+        return _logged(_tool().suspend) or b""
+
+    def resume(self, state: bytes) -> None:
+        _logged(_flushed, _tool().resume, state)
+
+
+class ServiceProvider(exports.ServiceProvider):
+    def answer(self, call: ServiceCall) -> str:
+        # `flush` would run with only the caller's permissions.
+        return _tool().answer(call)
+
+
+class Highlighter(exports.Highlighter):
+    def highlight(self, language: str, text: str, within: Span) -> list[StyledSpan]:
+        return _logged(_tool().highlight, language, text, within) or []
+
+
+class Outcomes(exports.Outcomes):
+    def decided(self, id: int, outcome: Result[list[Landed], Error]) -> None:
+        if isinstance(outcome, Err):
+            log(Level.INFO, f"proposal {id}: {outcome.value.message}")
+        _send(events.Decided(id, outcome))
+
+
+class Alarms(exports.Alarms):
+    def fired(self, tag: int) -> None:
+        _send(events.Timer(tag))
+
+
+class Children(exports.Children):
+    def output(self, process: int, channel: int, bytes: bytes) -> None:
+        _send(events.ChildOutput(process, channel, bytes))
+
+    def writable(self, process: int) -> None:
+        _send(events.ChildWritable(process))
+
+    def exited(self, process: int, code: int, signal: int) -> None:
+        _send(events.ChildExited(process, code, signal))
+
+
+class Responses(exports.Responses):
+    def listed(self, request: int, paths: list[str]) -> None:
+        _send(events.Listed(request, paths))
+
+    def matched(self, request: int, matches: list[LineMatch]) -> None:
+        _send(events.Matched(request, matches))
+
+    def changed(self, request: int, changes: list[FileChange]) -> None:
+        _send(events.Changed(request, changes))
+
+    def finished(self, request: int, outcome: Result[Response, Error]) -> None:
+        _send(events.Finished(request, outcome))
+
+    def lease_ended(self, buffer: int) -> None:
+        _send(events.LeaseEnded(buffer))
+
+
+class HttpResponses(exports.HttpResponses):
+    def received(self, request: int, outcome: Result[HttpResponse, Error]) -> None:
+        _send(events.Fetched(request, outcome))
+
+
+class OverlayEvents(exports.OverlayEvents):
+    def query_changed(self, id: int, generation: int, query: str) -> None:
+        _send(events.QueryChanged(id, generation, query))
+
+    def picked(self, id: int, chosen: Choice) -> None:
+        _send(events.Picked(id, chosen))
+
+    def submitted(self, id: int, text: str) -> None:
+        _send(events.Submitted(id, text))
+
+    def cancelled(self, id: int) -> None:
+        _send(events.Cancelled(id))
+
+    def completion_requested(self, request: CompletionRequest) -> None:
+        _send(request)
+
+    def completion_selected(self, request: int, index: int) -> None:
+        _send(events.CompletionSelected(request, index))
