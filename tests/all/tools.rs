@@ -38,6 +38,7 @@ mod scripts;
 mod sharing;
 mod spell;
 mod syntax;
+mod templates;
 mod terminals;
 mod todo;
 mod tree;

@@ -26,6 +26,7 @@ if [ $# -eq 0 ]; then
   clippy) sh "$scripts/rust.sh" "$folder" clippy --version >/dev/null ;;
   ruff) sh "$scripts/pip.sh" "$folder" ruff 0.17.8 ;;
   mypy) sh "$scripts/pip.sh" "$folder" mypy 2.5.0 ;;
+  mypy-sdk) sh "$0" "$folder" mypy && sh "$scripts/python.sh" "$folder" ;;
   vet) sh "$scripts/go.sh" "$folder" ;;
   eslint | tsc) install_npm_packages ;;
   shellcheck) sh "$scripts/packages.sh" shellcheck ;;
@@ -50,6 +51,14 @@ mypy)
   # A component's bindings exist only inside the component.
   "$folder/bin/mypy" --cache-dir "$folder/mypy-cache" --ignore-missing-imports \
     --follow-imports silent --check-untyped-defs --scripts-are-modules "$@"
+  ;;
+mypy-sdk)
+  bindings=$folder/python-bindings
+  rm -rf "$bindings"
+  "$folder/bin/componentize-py" --quiet --wit-path "$here/../../wit/1.2" --world full-tool \
+    bindings "$bindings"
+  MYPYPATH=$bindings "$folder/bin/mypy" --cache-dir "$folder/mypy-cache" --strict \
+    --ignore-missing-imports --follow-imports silent "$@"
   ;;
 vet) PATH=$folder/bin:$PATH GOOS=wasip1 GOARCH=wasm go vet . ;;
 eslint) "$npm/node_modules/.bin/eslint" --config "$npm/eslint.config.mjs" --max-warnings 0 "$@" ;;

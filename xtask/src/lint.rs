@@ -20,6 +20,9 @@ const FIXTURES: [&str; 2] = ["tests/data", "tests/cases"];
 /// The cargo workspace of the tools that tests use.
 const TEST_TOOLS: &str = "tests/guests";
 
+/// The template whose types are checked here, because building it takes too long for every run.
+const PYTHON_TEMPLATE: &str = "ui/templates/python";
+
 /// Runs every checker that has a file to check. The tools must be built, for their bindings.
 pub(crate) fn run() -> Result<(), ChoreError> {
     let root = files::root();
@@ -105,6 +108,7 @@ fn checkers(path: &Path, first_line: &str) -> &'static [&'static str] {
     match extension.or(interpreter).unwrap_or_default() {
         _ if is_exempt(path) => &[],
         "rs" if path.starts_with("plugins") || path.starts_with(TEST_TOOLS) => &["clippy"],
+        "py" if path.starts_with(PYTHON_TEMPLATE) && !is_test(path) => &["ruff", "mypy-sdk"],
         "py" | "python3" if is_source => &["ruff", "mypy"],
         "py" | "python3" => &["ruff"],
         "js" | "mjs" | "cjs" if is_source => &["eslint", "tsc"],
@@ -128,6 +132,7 @@ fn working_directory(checker: &str, path: &Path) -> PathBuf {
     match checker {
         "clippy" if path.starts_with(TEST_TOOLS) => TEST_TOOLS.into(),
         "clippy" => "plugins".into(),
+        "mypy-sdk" => PYTHON_TEMPLATE.into(),
         "mypy" | "tsc" | "vet" => path.parent().unwrap_or(path).to_owned(),
         _ => PathBuf::new(),
     }
@@ -167,6 +172,7 @@ mod tests {
             ("plugins/json/src/new.py", "", "ruff mypy"),
             ("plugins/json/src/tool.py", "", ""),
             ("plugins/json/tests/new.py", "", "ruff"),
+            ("ui/templates/python/sdk/new.py", "", "ruff mypy-sdk"),
             ("plugins/markdown/src/new.js", "", "eslint tsc"),
             ("plugins/markdown/src/new.test.js", "", "eslint"),
             ("plugins/todo/notes/new_test.go", "", "vet"),

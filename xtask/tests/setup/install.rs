@@ -265,6 +265,7 @@ fn the_rust_template_builds_and_runs_outside_the_checkout() {
         project.join("freq.wasm"),
     )
     .unwrap();
+    succeed(&mut home.command(&["tool", "test", "freq/freq.wasm", "freq/tests/freq.test"]));
     succeed(&mut home.command(&["tool", "install", "freq"]));
     succeed(&mut home.command(&["tool", "grant", "freq"]));
 

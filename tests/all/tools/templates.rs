@@ -1,0 +1,144 @@
+//! The templates of `apex tool new`, built with their own Makefiles. The Rust template is tested
+//! with the installation, in `xtask/tests/setup/install.rs`.
+//!
+//! Each language has a probe in `tests/data/templates`, which replaces the template's tool to use
+//! more of its SDK.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use apex_tests::harness::home::program;
+use apex_tests::harness::{Ended, Home, of_run};
+
+/// A new project named `probe`.
+struct Project {
+    directory: PathBuf,
+    home: Home,
+}
+
+impl Project {
+    fn new(language: &str) -> Self {
+        let home = Home::new();
+        home.ok(&["tool", "new", "--lang", language, "probe"]);
+        let directory = home.files().join("with space");
+        fs::rename(home.files().join("probe"), &directory).unwrap();
+        Self { directory, home }
+    }
+
+    /// Runs make with the real home directory, where the compilers keep their caches.
+    #[expect(clippy::disallowed_methods, reason = "make is not one of our programs")]
+    fn make(&self, goal: &str) {
+        // `env` gives only apex the private directories.
+        let variables = self.home.environment().into_iter();
+        let variables = variables.map(|(name, path)| format!("{name}='{}' ", path.display()));
+        let apex = program("apex");
+        let apex = format!("env {}'{}'", variables.collect::<String>(), apex.display());
+        let mut make = std::process::Command::new("make");
+        make.arg(goal).env("APEX", apex);
+        let ended = Ended::new(make.current_dir(&self.directory).output().unwrap());
+        assert_eq!(ended.code, Some(0), "{}{}", ended.text(), ended.stderr);
+    }
+
+    /// Builds the probe in place of a source file, and runs its script.
+    fn probe(&self, source: &str) {
+        let source = self.directory.join(source);
+        let probe = Path::new("probe").with_extension(source.extension().unwrap());
+        fs::write(source, fixture(probe)).unwrap();
+        fs::write(self.directory.join("probe.toml"), fixture("probe.toml")).unwrap();
+        self.make("probe.wasm");
+        self.run(&fixture("probe.test"));
+    }
+
+    fn run(&self, script: &str) {
+        self.home.file("script.test", script.as_bytes());
+        self.home
+            .ok(&["tool", "test", "with space/probe.wasm", "script.test"]);
+    }
+}
+
+fn fixture(name: impl AsRef<Path>) -> String {
+    let tests = Path::new(env!("CARGO_MANIFEST_DIR"));
+    fs::read_to_string(tests.join("data/templates").join(name)).unwrap()
+}
+
+#[test]
+fn a_new_project_passes_its_tests_and_its_sdk_delivers_events() {
+    let all = [
+        ("c", "src/tool.c"),
+        ("js", "src/tool.ts"),
+        ("go", "main.go"),
+        ("python", "src/tool.py"),
+    ];
+    // Python takes too long for every run, and the next test builds Go.
+    for (language, source) in of_run((&all[..2], &all[..])) {
+        let project = Project::new(language);
+        project.make("test");
+        project.probe(source);
+    }
+}
+
+#[test]
+fn go_reads_the_variables_and_files_that_are_granted_and_no_others() {
+    let project = Project::new("go");
+    project.probe("main.go");
+    let open = project.home.files().join("open");
+    fs::create_dir(&open).unwrap();
+    let granted = project.home.file("open/a", b"granted\n");
+    let secret = project.home.file("secret", b"secret\n");
+    let wants = format!(
+        "want = [\n{{ cap = 'env', scope = 'PROBE', optional = true }},\n\
+         {{ cap = 'dir.read', scope = '{}', optional = true }},",
+        open.display()
+    );
+    let manifest = fixture("probe.toml").replace("want = [", &wants);
+    fs::write(project.directory.join("probe.toml"), manifest).unwrap();
+    let options = "allow process.run dir.read\nenv PROBE=value\n";
+    let step = |path: &Path, expected: &str| {
+        format!(
+            "run System {}\nexpect screen contains got {expected} home=false written=false\n",
+            path.display()
+        )
+    };
+    let start = format!("{options}file a.txt text\nopen a.txt\n");
+    let steps = [
+        step(&granted, "[value granted] read=true entries=1"),
+        step(&secret, "[value ] read=false entries=0"),
+    ];
+    project.run(&format!("{start}{}", steps.concat()));
+    let denied = step(&granted, "[ ] read=false entries=0");
+    project.run(&format!("grant needed\n{start}{denied}"));
+}
+
+/// In these languages, a missing export is not noticed until apex calls it.
+#[test]
+fn the_go_and_python_sdks_cover_the_whole_world() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
+    let read = |path: &str| fs::read_to_string(root.join(path)).unwrap();
+    let worlds = read("wit/1.2/worlds.wit");
+    let (_, world) = worlds.split_once("world full-tool").unwrap();
+    let python = read("ui/templates/python/sdk/apex/__init__.py");
+    let names = |keyword| {
+        let lines = world.lines().map(str::trim);
+        lines.filter_map(move |line| line.strip_prefix(keyword)?.strip_suffix(';'))
+    };
+    for import in names("import ") {
+        let module = format!("\"{}\",", import.replace('-', "_"));
+        assert!(python.contains(&module), "Python lacks {import}");
+    }
+    let letters = |text: &str| text.to_lowercase().replace(['-', '_', '.'], "");
+    let go = letters(&read("ui/templates/go/sdk/exports.go"));
+    let python = letters(&read("ui/templates/python/sdk/apex_exports.py"));
+    let files = fs::read_dir(root.join("wit/1.2")).unwrap();
+    let wit = files.map(|file| fs::read_to_string(file.unwrap().path()).unwrap());
+    let wit: String = wit.collect();
+    for export in names("export ") {
+        let (_, body) = wit.split_once(&format!("interface {export} {{")).unwrap();
+        let lines = body.lines().take_while(|line| *line != "}");
+        for (function, _) in lines.filter_map(|line| line.trim().split_once(": func(")) {
+            let (interface, name) = (letters(export), letters(function));
+            let in_go = go.contains(&format!("{interface}{name} = "));
+            let in_python = python.contains(&format!("def {name}(self"));
+            assert!(in_go && in_python, "{export}.{function}");
+        }
+    }
+}
