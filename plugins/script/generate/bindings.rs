@@ -74,7 +74,7 @@ fn import(world: &World, interface: InterfaceId, function: &Function) -> String 
         function.name.to_snake_case(),
     );
     let path = format!("{}::{rust}", module(world, interface));
-    format!("({js:?}, |call| {{ {bindings}call.{finish}(|| {path}({arguments})) }}),\n")
+    format!("({js:?}, |call| {{ {bindings}call.{finish}({path}({arguments})) }}),\n")
 }
 
 fn export(world: &World, interface: InterfaceId, function: &Function) -> String {

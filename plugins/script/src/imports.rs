@@ -23,15 +23,12 @@ impl<'js> Call<'js> {
         T::from_js(value).map_err(|fault| fault.within(name))
     }
 
-    fn return_value<T: Convert>(&self, import: impl FnOnce() -> T) -> Converted<Value<'js>> {
-        Ok(import().to_js(&self.ctx)?)
+    fn return_value<T: Convert>(&self, value: T) -> Converted<Value<'js>> {
+        Ok(value.to_js(&self.ctx)?)
     }
 
-    fn return_or_throw<T: Convert>(
-        &self,
-        import: impl FnOnce() -> apex_sdk::Result<T>,
-    ) -> Converted<Value<'js>> {
-        let error = match import() {
+    fn return_or_throw<T: Convert>(&self, result: apex_sdk::Result<T>) -> Converted<Value<'js>> {
+        let error = match result {
             Ok(value) => return Ok(value.to_js(&self.ctx)?),
             Err(error) => error,
         };

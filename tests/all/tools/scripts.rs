@@ -1,10 +1,10 @@
 //! One-file tools: their life in the plugin directory, their errors, and the SDK.
 
 use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use apex_tests::harness::home::{Patience, text};
-use apex_tests::harness::{Home, Peer};
+use apex_tests::harness::{Home, Peer, Pty};
 
 use super::{note, state};
 
@@ -338,4 +338,49 @@ fn mistakes_say_what_to_write_instead() {
     fs::write(&thrown, "// apex-tool\n// summary = ''\nlet = = 1;").unwrap();
     let granted = home.run(&["tool", "grant", "--dev", text(&thrown)]);
     assert_has(&granted.stderr, &["thrown.js:3:", "SyntaxError"]);
+}
+
+#[test]
+fn a_new_script_runs_under_dev_and_reloads_when_it_is_saved() {
+    let author = Author::new("b a b\n");
+    let home = &author.home;
+    home.ok(&["tool", "new", "--lang", "script", "t"]);
+    let dev = Pty::apex(home, &["tool", "dev", text(&home.files().join("t"))]);
+    author.wait_command("T");
+    author.exec("T").unwrap();
+    Peer::follow(home).wait_buffer(Path::new("+t"), |list| *list.text() == "2 b\n1 a\n".into());
+    let script = home.files().join("t/t.js");
+    let source = fs::read_to_string(&script).unwrap();
+    fs::write(script, source + "console.log('saved', 6 * 7);").unwrap();
+    dev.wait_for("saved 42");
+}
+
+#[test]
+fn the_examples_in_the_manual_work_by_keyboard() {
+    let page = include_str!("../../../docs/one-file-tools.md");
+    let blocks = page.split("```js\n").skip(1);
+    let blocks = blocks.filter_map(|rest| Some(rest.split_once("```")?.0));
+    let source: String = blocks.filter(|block| block.contains("apex.")).collect();
+    let author = Author::new("🦀 fixme");
+    fs::write(&author.script, source).unwrap();
+    author.start("BufferClose");
+    let mut ui = Pty::apex(&author.home, &[text(&author.home.files().join("a.txt"))]);
+    ui.wait_for("fixme");
+    ui.keys("\x01\x1b[19~Upper\r");
+    ui.wait_for("unfinished");
+    ui.keys("\x01\x1b[19~Insert\r");
+    ui.wait_for("via t");
+    ui.keys("Zoë\r");
+    ui.wait_for("Goodbye");
+    ui.keys("bye\r");
+    ui.wait_for("Goodbye, Zoë!");
+    ui.keys("\x1b[19~BufferList\r");
+    let panel = |peer: &Peer| {
+        peer.buffer(Path::new("+buffers"))
+            .map(|it| it.1.text().to_string())
+    };
+    let mut peer = Peer::follow(&author.home);
+    peer.wait(|peer| panel(peer).filter(|rows| rows.contains("a.txt")));
+    ui.keys("q");
+    peer.wait(|peer| panel(peer).is_none().then_some(()));
 }

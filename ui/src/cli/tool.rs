@@ -111,7 +111,7 @@ enum Order {
     ///
     /// Like `apex tool grant --dev`, this grants whatever the tool's manifest requests.
     Dev {
-        /// The directory with the tool's Makefile.
+        /// The directory with the tool's Makefile, or a one-file tool.
         #[arg(default_value = ".")]
         directory: OsString,
     },

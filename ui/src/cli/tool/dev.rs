@@ -1,7 +1,7 @@
 //! `apex tool dev`: rebuilds a tool when its sources change, and follows its log.
 //!
 //! Every template builds with `make`. The daemon swaps in each build, because the plugin directory
-//! holds a link to the component.
+//! holds a link to the component. A one-file tool needs no build.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -24,9 +24,17 @@ pub(super) async fn run(
     directory: &Path,
     output: &mut Output,
 ) -> Result<(), CliError> {
+    if let Some(script) = script_at(directory) {
+        let mut log = link(context, &script, output).await?;
+        loop {
+            log.print_new(output).await?;
+            output.flush()?;
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+    }
     if !directory.join("Makefile").is_file() {
         return Err(CliError::Usage(format!(
-            "{} has no Makefile; name a directory created by `apex tool new`",
+            "{} has no Makefile; name a script, or a directory created by `apex tool new`",
             directory.display()
         )));
     }
@@ -47,6 +55,15 @@ pub(super) async fn run(
         output.flush()?;
         tokio::time::sleep(POLL_INTERVAL).await;
     }
+}
+
+/// Returns a path if it is a script, or else `NAME.js` in a directory `NAME` without a Makefile.
+fn script_at(place: &Path) -> Option<PathBuf> {
+    if place.extension().is_some_and(|extension| extension == "js") && !place.is_dir() {
+        return Some(place.to_owned());
+    }
+    let script = place.join(place.file_name()?).with_added_extension("js");
+    (script.is_file() && !place.join("Makefile").exists()).then_some(script)
 }
 
 /// Returns the modification time of each source file.

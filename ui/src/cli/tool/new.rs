@@ -23,6 +23,7 @@ pub(super) enum Language {
     Go,
     Python,
     Js,
+    Script,
 }
 
 /// A file of a template: its path in the project, and its text.
@@ -123,6 +124,12 @@ const JS: &[File] = files!["templates/js":
     "{{name}}.toml"
 ];
 
+const SCRIPT: &[File] = files!["templates/script":
+    "README.md"
+    "tests/{{name}}.test"
+    "{{name}}.js"
+];
+
 impl Language {
     const fn files(self) -> &'static [File] {
         match self {
@@ -131,6 +138,7 @@ impl Language {
             Self::Go => GO,
             Self::Python => PYTHON,
             Self::Js => JS,
+            Self::Script => SCRIPT,
         }
     }
 
@@ -147,6 +155,13 @@ impl Language {
                 let sdk = bundled::files_in("plugins/script/sdk");
                 let sdk = sdk.filter(|(path, _)| path != "jsconfig.json");
                 sdk.map(into("sdk")).chain(wit).collect()
+            }
+            Self::Script => {
+                let sdk = bundled::files_in("plugins/script/sdk");
+                let declarations = sdk.filter(|(path, _)| path.ends_with(".d.ts"));
+                let package = bundled::files_in("plugins/script");
+                let options = package.filter(|(path, _)| path == "jsconfig.json");
+                declarations.chain(options).collect()
             }
         }
     }
@@ -182,7 +197,8 @@ pub(super) fn make(directory: &Path, language: Language, name: &str) -> Result<P
     fs::create_dir(&folder).map_err(|source| failed(&folder, source))?;
     let own = language.files().iter();
     let own = own.map(|(path, text)| (fill(path.trim_end_matches(".in"), name), fill(text, name)));
-    for (path, text) in own.chain(language.shared_files()).chain(local_makefile()) {
+    let makefile = local_makefile().filter(|_| language != Language::Script);
+    for (path, text) in own.chain(language.shared_files()).chain(makefile) {
         let path = folder.join(path);
         let written = (|| {
             fs::create_dir_all(path.parent().unwrap_or(&folder))?;
@@ -265,8 +281,14 @@ mod tests {
             let name = format!("my-{}", language.to_possible_value().unwrap().get_name());
             let made = make(&place, *language, &name).unwrap();
             let paths = files_in(&made);
-            assert!(paths.contains(&format!("{name}.toml")));
-            assert!(paths.iter().any(|path| path.ends_with("wit/panels.wit")));
+            let is_script = *language == Language::Script;
+            assert_eq!(paths.contains(&format!("{name}.toml")), !is_script);
+            let interface = if is_script {
+                "wit.d.ts"
+            } else {
+                "wit/panels.wit"
+            };
+            assert!(paths.iter().any(|path| path.ends_with(interface)));
             assert_eq!(paths.contains("Cargo.toml"), *language == Language::Rust);
             for path in paths {
                 let text = fs::read_to_string(made.join(&path)).unwrap();
