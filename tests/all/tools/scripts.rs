@@ -1,6 +1,8 @@
 //! One-file tools: their life in the plugin directory, their errors, and the SDK.
 
 use std::fs;
+use std::io::{BufRead as _, BufReader, Write as _};
+use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 
 use apex_tests::harness::home::{Patience, text};
@@ -341,10 +343,11 @@ fn mistakes_say_what_to_write_instead() {
 }
 
 #[test]
-fn a_new_script_runs_under_dev_and_reloads_when_it_is_saved() {
+fn a_new_script_passes_its_test_and_reloads_under_dev() {
     let author = Author::new("b a b\n");
     let home = &author.home;
     home.ok(&["tool", "new", "--lang", "script", "t"]);
+    home.ok(&["tool", "test", "t/t.js", "t/tests/t.test"]);
     let dev = Pty::apex(home, &["tool", "dev", text(&home.files().join("t"))]);
     author.wait_command("T");
     author.exec("T").unwrap();
@@ -383,4 +386,44 @@ fn the_examples_in_the_manual_work_by_keyboard() {
     peer.wait(|peer| panel(peer).filter(|rows| rows.contains("a.txt")));
     ui.keys("q");
     peer.wait(|peer| panel(peer).is_none().then_some(()));
+}
+
+#[test]
+fn the_sdk_reaches_services_http_storage_and_saves() {
+    let author = Author::new("a  \n");
+    let server = TcpListener::bind("127.0.0.1:0").unwrap();
+    let address = server.local_addr().unwrap();
+    let provider = "// apex-tool\n// summary = ''\nimport apex from 'apex';
+        apex.provide('double', (number, { caller }) => [number * 2, caller]);
+        apex.command('Provided', '', () => {});";
+    fs::write(author.script.with_file_name("other.js"), provider).unwrap();
+    author.home.ok(&["tool", "grant", "other"]);
+    author.wait_command("Provided");
+    let body = r#"
+        apex.beforeSave((buffer) => {
+            return buffer.edit(buffer.matches(/ +$/m).map((it) => ({ ...it, text: "" })));
+        });
+        apex.command("Reach", "", async (call) => {
+            apex.storage.set("é", await apex.ask("other.double", 21));
+            const response = await apex.fetch(call.args);
+            call.print(JSON.stringify([apex.storage.get("é"), response.status, response.json()]));
+        });"#;
+    let wants = format!(
+        "{{ cap = 'service.call', scope = 'other.double' }}, \
+         {{ cap = 'net.connect', scope = '{address}' }}"
+    );
+    author.write_with(&wants, "", body);
+    author.start("Reach");
+    std::thread::spawn(move || {
+        let (stream, _) = server.accept().unwrap();
+        let mut lines = BufReader::new(&stream).lines().map(Result::unwrap);
+        lines.find(String::is_empty).unwrap();
+        let response = "HTTP/1.1 201 Created\r\ncontent-length: 4\r\n\r\n\"é\"";
+        (&stream).write_all(response.as_bytes()).unwrap();
+    });
+    let output = author.exec(&format!("Reach http://{address}/")).unwrap();
+    assert_eq!(output, "[[42,\"t\"],201,\"é\"]\n");
+    author.exec("Edit ,s/a/b/").unwrap();
+    author.exec("Put").unwrap();
+    assert_eq!(fs::read(author.home.files().join("a.txt")).unwrap(), b"b\n");
 }
