@@ -15,6 +15,7 @@ pub fn imports(world: &World) -> String {
         functions(interface).for_each(|function| used.add_func(&world.resolve, function));
     }
     let mut code: String = used.iter().filter_map(|id| conversion(world, id)).collect();
+    code += "#[expect(clippy::unit_arg, reason = \"some imports return nothing\")]\n";
     code += "pub const IMPORTS: &[(&str, &[(&str, Import)])] = &[\n";
     for &id in &world.imports {
         let entries: String = functions(id).map(|it| import(world, id, it)).collect();

@@ -188,7 +188,7 @@ fn endless_loops_and_exhausted_memory_are_contained() {
     let body = "const fill = () => { for (const all = []; ; ) all.push(new ArrayBuffer(1e6)); };
         apex.command('Loop', '', function spin() { for (;;) Math.abs(1); });
         apex.command('Fill', '', fill);
-        apex.command('Leak', '', () => { for (;;) globalThis.all = [globalThis.all, new ArrayBuffer(1e3)]; });";
+        apex.command('Leak', '', () => { for (;;) apex.all = [apex.all, new ArrayBuffer(1e3)]; });";
     author.write_with("", "memory-mib = 16, call-ms = 1000", body);
     author.start("Loop");
     assert_has(&author.exec("Fill").unwrap_err(), &["out of memory"]);
