@@ -181,8 +181,10 @@ export class Buffer {
 
   /** @param {apex.Edit[]} edits */
   async edit(edits) {
-    if (edits.length === 0) return;
-    const sorted = edits.toSorted((a, b) => a.start - b.start || a.end - b.end);
+    // An edit without effect would still mark the buffer as modified.
+    const effective = edits.filter(({ start, end, text }) => start !== end || text !== "");
+    if (effective.length === 0) return;
+    const sorted = effective.toSorted((a, b) => a.start - b.start || a.end - b.end);
     const splices = sorted.map((edit) => ({ at: spanOf(edit), text: edit.text }));
     await propose({ tag: "edit", val: { buffer: this.id, base: baseOf(this, edits), splices } });
   }

@@ -369,9 +369,9 @@ fn the_examples_in_the_manual_work_by_keyboard() {
     author.start("BufferClose");
     let mut ui = Pty::apex(&author.home, &[text(&author.home.files().join("a.txt"))]);
     ui.wait_for("fixme");
-    ui.keys("\x01\x1b[19~Upper\r");
+    ui.keys("\x1b[H\x1b[1;2F\x1b[19~Upper\r");
     ui.wait_for("unfinished");
-    ui.keys("\x01\x1b[19~Insert\r");
+    ui.keys("\x1b[19~Insert\r");
     ui.wait_for("via t");
     ui.keys("Zoë\r");
     ui.wait_for("Goodbye");
