@@ -586,6 +586,7 @@ declare module "apex:tool/project@1.2.0" {
    * Returns a buffer's settings, sorted by key. Ignore unknown keys. Any of these may be absent:
    *
    * - `language`: a lower-case name such as "rust", from the file name, its `#!` line or a setting.
+   * - `language.KEY`: a property of that language, such as `comment` or `formatter`. Since 1.2.
    * - `indent.style` and `indent.size`: "tab" or "space", and the columns of one level.
    * - `eol`: "crlf" if new lines end in CRLF.
    * - `encoding`: the file's encoding if it is not UTF-8, such as "UTF-16LE".
@@ -1487,6 +1488,11 @@ declare module "apex:tool/directories@1.2.0" {
    * is empty and means that watching has begun, so read the directories again then.
    */
   export function watchDirectories(paths: Array<string>): RequestId;
+  /**
+   * Succeeds if the tool may change the files in a directory. Like the functions that do, it asks the
+   * user once and fails with pending grant (2) meanwhile. Call it before opening a prompt.
+   */
+  export function checkWritable(path: string): void;
   /** Creates a directory and its parents. Fails if the path exists. Runs in order with `files.create`. */
   export function createDirectory(path: string): RequestId;
   /**
