@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use memchr::memchr;
+use memchr::memchr2;
 
 use crate::editing::language::Property;
 use crate::editing::syntax::Syntax;
@@ -147,14 +147,14 @@ impl<'a> Lexer<'a> {
     }
 }
 
-/// Returns the regular expression that a slash starts, if it ends on the same line.
+/// Returns the regular expression that a slash starts. One that is being typed ends with its line.
 fn regex(text: &[u8], start: usize) -> Option<Region> {
     let before = text[..start].trim_ascii_end();
     let is_operand = before.last().is_none_or(|last| BEFORE_REGEX.contains(last))
         || before.ends_with(b"return")
         || before.ends_with(b"=>");
     let rest = text[start..].strip_prefix(b"/").filter(|_| is_operand)?;
-    let line = &rest[..memchr(b'\n', rest).unwrap_or(rest.len())];
+    let line = &rest[..memchr2(b'\r', b'\n', rest).unwrap_or(rest.len())];
     let (mut is_escaped, mut is_in_class) = (false, false);
     let len = line.iter().position(|byte| {
         let was_escaped = core::mem::take(&mut is_escaped);
@@ -165,12 +165,13 @@ fn regex(text: &[u8], start: usize) -> Option<Region> {
             _ => return *byte == b'/' && !is_in_class,
         }
         false
-    })?;
+    });
+    let close_len = usize::from(len.is_some());
     Some(Region {
         class: Class::String,
         start,
-        end: start + len + 2,
-        mark_lens: [1, 1],
+        end: start + 1 + len.unwrap_or(line.len()) + close_len,
+        mark_lens: [1, close_len],
         spans_lines: false,
     })
 }
