@@ -6,6 +6,8 @@
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
+use apex_sys::private;
+
 use super::{bundled, manifest};
 use crate::tools::limits;
 
@@ -47,15 +49,11 @@ pub(crate) fn write_support_files(directory: &Path) -> io::Result<()> {
     for (name, text) in SUPPORT {
         let path = directory.join(name);
         if fs::read(&path).ok().as_deref() != Some(text.as_bytes()) {
-            fs::create_dir_all(path.parent().unwrap_or(directory))?;
-            fs::write(path, text)?;
+            private::create_dir(path.parent().unwrap_or(directory))?;
+            private::replace(&path, &[text.as_bytes()])?;
         }
     }
-    let jsconfig = directory.join("jsconfig.json");
-    if jsconfig.symlink_metadata().is_err() {
-        fs::write(jsconfig, JSCONFIG)?;
-    }
-    Ok(())
+    private::create_missing(&directory.join("jsconfig.json"), JSCONFIG.as_bytes())
 }
 
 /// Returns the valid manifest that a script's header stands for. An error starts with `FILE:LINE`.
@@ -153,7 +151,7 @@ mod tests {
     fn a_stored_header_is_read_however_it_was_saved() {
         let stored = include_str!("../../../../tests/data/script-header-1.js");
         let expected = parse("stored.js", stored).unwrap();
-        assert_eq!(expected.title(), "local.stored 0: Says “hello”.");
+        assert_eq!(expected.title(), "local.stored 0: \"Says “hello”.\"");
         let wants: Vec<_> = expected.wants.iter().map(ToString::to_string).collect();
         assert_eq!(
             wants,
