@@ -153,7 +153,7 @@ fn an_unknown_bench_is_told_with_those_that_are() {
     let error = run("fly", &mut Vec::new()).unwrap_err().to_string();
     let known = "edit, scale, snapshot, regexp, keys, selections, highlight, lsp, terminals, \
                  tools, entries, beside, languages, journal, followers, attach, open, find, diff, \
-                 idle, memory, scripts, recovery";
+                 tree, idle, memory, scripts, recovery";
     assert!(error.ends_with(known), "{error}");
 }
 

@@ -35,6 +35,12 @@ fn replace(home: &Home, bytes: &[u8]) {
     fs::rename(path.with_extension("new"), path).unwrap();
 }
 
+fn upgrade(home: &Home, bytes: &[u8]) {
+    replace(home, bytes);
+    home.wait_tool("heir", |it| note(it).contains("changed since the grant"));
+    home.ok(&["tool", "grant", "heir"]);
+}
+
 #[test]
 fn a_tool_that_was_starting_when_two_daemons_died_is_held_back_until_it_is_let_in() {
     let home = Home::new();
@@ -63,11 +69,7 @@ fn a_tool_that_was_starting_when_two_daemons_died_is_held_back_until_it_is_let_i
 #[test]
 fn a_new_version_takes_over_and_one_that_ends_at_once_gives_its_place_back() {
     let mut writer = Writer::new();
-    writer.home.install("heir");
-    let path = writer.home.plugins().join("heir.wasm");
-    writer
-        .home
-        .ok(&["tool", "grant", "--dev", path.to_str().unwrap()]);
+    writer.home.add_tool("heir");
     writer.peer.wait_attached("heir");
     writer
         .home
@@ -75,13 +77,13 @@ fn a_new_version_takes_over_and_one_that_ends_at_once_gives_its_place_back() {
     writer.write_line();
     wait_log(&writer.home, "counted 1");
     let good = built("heir", "wasm");
-    replace(&writer.home, &[&good[..], &[0, 2, 1, b'x']].concat());
+    upgrade(&writer.home, &[&good[..], &[0, 2, 1, b'x']].concat());
     wait_log(&writer.home, "took over 1");
     writer.write_line();
     wait_log(&writer.home, "counted 2");
 
     writer.home.ok(&["set", "tool.heir.how", "start"]);
-    replace(&writer.home, &built("hostile", "wasm"));
+    upgrade(&writer.home, &built("hostile", "wasm"));
     let words = "the new version failed at startup (it trapped: ";
     let tool = writer
         .home

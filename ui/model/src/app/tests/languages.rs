@@ -62,7 +62,7 @@ fn a_language_is_shown_in_its_own_way_at_once() {
     assert!(screen(&world).contains("end"));
     world.set("language.markdown.wrap", "off");
     assert!(!screen(&world).contains("end"));
-    world.act(0, "key Alt-H\ntype z");
+    world.keys("Alt-H z");
     assert!(screen(&world).contains("end"));
     assert!(
         !world

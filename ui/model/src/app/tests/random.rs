@@ -210,7 +210,10 @@ fn random_line_edits_keep_line_endings_whole_and_can_be_undone() {
         for _ in 0..40 {
             world.uis[0].app.ws.set_focus(view);
             world.act(0, &format!("key {}", dice.of(&keys)));
-            assert_eq!(world.uis[0].app.complaint(), None, "seed {seed}");
+            // Enter can split a comment in Markdown.
+            let refusal = apex_core::editing::PlanError::PartOfComment.to_string();
+            let complaint = world.uis[0].app.complaint().filter(|it| *it != refusal);
+            assert_eq!(complaint, None, "seed {seed}");
             let rest = text(&world)
                 .strip_prefix('\u{feff}')
                 .unwrap()
