@@ -1,6 +1,7 @@
 //! What a call asks for. Effects are performed after the call returns, so one that traps has none.
 
 use std::fmt;
+use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use apex_core::ids::{ProposalId, TermId};
@@ -96,15 +97,17 @@ impl CommandResult {
 }
 
 /// Work for the tool's actor. It must not block.
-pub(super) struct Action(Box<dyn FnOnce() + Send>);
+///
+/// The mutex is never contended. It keeps `Guest` `Sync`, as it was when it was released.
+pub(super) struct Action(Mutex<Box<dyn FnOnce() + Send>>);
 
 impl Action {
     pub(super) fn new(run: impl FnOnce() + Send + 'static) -> Self {
-        Self(Box::new(run))
+        Self(Mutex::new(Box::new(run)))
     }
 
     pub(super) fn run(self) {
-        (self.0)();
+        self.0.into_inner().unwrap_or_else(PoisonError::into_inner)();
     }
 }
 
