@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use apex_core::editing::language;
+use apex_core::editing::BufferSettings;
 use apex_core::model::records;
 use apex_core::protocol::v2::extension::highlight::{CodeBlock, Source, StyledSpan};
 use apex_core::protocol::v2::extension::overlay::Event;
@@ -64,12 +64,13 @@ impl TextColours {
             return;
         }
         let buffer = ws.focus.and_then(|view| ws.text(view));
-        let own = buffer.and_then(|(_, buffer, _)| language::name_of(buffer));
+        let settings = buffer.map(|(_, buffer, _)| BufferSettings::new(ws.state(), buffer));
+        let own = settings.and_then(|it| it.language().map(String::from));
         let len = text.chars().count() as u64;
         for (at, language) in &mut code {
             *at = at.clamped(len);
             if language.is_empty() {
-                language.push_str(own.unwrap_or_default());
+                language.push_str(own.as_deref().unwrap_or_default());
             }
         }
         let is_known = |old: &ColouredText| old.text == text && old.code == code;

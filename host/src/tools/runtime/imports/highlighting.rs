@@ -4,7 +4,8 @@ use std::fs::File;
 use std::io::Read as _;
 use std::path::Path;
 
-use apex_core::editing::language;
+use apex_core::editing::BufferSettings;
+use apex_core::editing::language::{self, Languages};
 use apex_core::model::records;
 use apex_core::protocol::v2::extension::highlight::{
     BLOCK_COUNT_MAX, CodeBlock, Source, StyledSpan,
@@ -170,7 +171,8 @@ fn read(guest: &Guest, name: &str) -> Option<(String, String)> {
     guest.check_buffer(Cap::Follow, name).ok()?;
     if let Some(id) = guest.state.buffer_named(name) {
         let buffer = guest.readable(id.raw()).ok()?;
-        let (language, text) = (language::name_of(buffer)?, buffer.text());
+        let settings = BufferSettings::new(&guest.state, buffer);
+        let (language, text) = (settings.language()?, buffer.text());
         let start = Span::new(0, READ_LEN_MAX).clamped(text.len());
         return Some((language.into(), text.slice(start)));
     }
@@ -181,8 +183,8 @@ fn read(guest: &Guest, name: &str) -> Option<(String, String)> {
         return None;
     }
     let text = read_start(&path)?;
-    let language = language::detect(name, text.lines().next()?)?;
-    Some((language.name.into(), text))
+    let language = language::detect_in(&Languages::of(&state, None), name, &text.as_str().into())?;
+    Some((language.into(), text))
 }
 
 fn read_start(path: &Path) -> Option<String> {
