@@ -33,7 +33,7 @@ const REPAIR_COUNT_MAX: u32 = 16;
 /// The most commands whose rows are remembered.
 const COMMAND_COUNT_MAX: usize = 64;
 
-/// What the tool has last asked for.
+/// The tool's latest request for a panel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Goal {
     /// The window is created if it does not exist.

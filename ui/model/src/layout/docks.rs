@@ -126,7 +126,7 @@ impl Docks {
     }
 }
 
-/// Returns the width of a side that the user has not resized. `size` is the tool's wish, or 0.
+/// Returns the width of a side that the user has not resized. `size` is the tool's, or 0.
 pub(crate) fn initial_width(size: u16, screen_width: u16) -> u16 {
     let wanted = if size == 0 { 32 } else { size };
     wanted.min((screen_width / 3).max(20)).max(WIDTH_MIN)
