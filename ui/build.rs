@@ -24,6 +24,7 @@ fn main() -> io::Result<()> {
     for file in ["Cargo.toml", "generate", "src", "sdk", "jsconfig.json"] {
         pending.push(Path::new("plugins/script").join(file));
     }
+    pending.push("plugins/syntax/engine".into());
     for tool in TOOLS {
         for file in ["Cargo.toml", "src", &format!("{tool}.toml")] {
             pending.push(Path::new("plugins").join(tool).join(file));

@@ -1,30 +1,19 @@
-//! Syntax highlighting, folds, selection and outlines from tree-sitter.
-//!
-//! Only `buffers`, `commands` and `tool` call apex. The other modules are tested natively.
+//! The bundled syntax tool: the engine in `engine/`, with the most used grammars.
 
 mod languages;
-
-mod nesting;
-
-mod document;
-
-mod highlight;
-
-mod structure;
-
-mod folds;
-
-mod outline;
-
-mod service;
-
-mod buffers;
-
-mod commands;
-
-mod tool;
 
 #[cfg(test)]
 mod tests;
 
-apex_sdk::export_tool!(tool::Syntax);
+use syntax_engine::{Grammars, Language, Syntax};
+
+#[derive(Default)]
+struct Bundled;
+
+impl Grammars for Bundled {
+    fn all() -> &'static [Language] {
+        &languages::LANGUAGES
+    }
+}
+
+apex_sdk::export_tool!(Syntax<Bundled>);

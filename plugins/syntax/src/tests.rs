@@ -5,10 +5,11 @@ use std::ops::Range;
 
 use apex_sdk::types::Edited;
 use apex_sdk::{Mirror, Splice};
+use syntax_engine::document::Document;
+use syntax_engine::{Grammars as _, Language, highlight, structure};
 
-use crate::document::Document;
-use crate::languages::{LANGUAGES, Language};
-use crate::{highlight, structure};
+use crate::Bundled;
+use crate::languages::LANGUAGES;
 
 /// A language, a text that defines only `area`, and the styles of some of its words.
 const SAMPLES: &[[&str; 3]] = &[
@@ -84,8 +85,13 @@ const SAMPLES: &[[&str; 3]] = &[
     ],
 ];
 
+fn grammar(name: &str) -> &'static Language {
+    Bundled::register();
+    Language::named(name).unwrap()
+}
+
 fn parse(language: &str, text: &str) -> Document {
-    let mut document = Document::new(Language::named(language).unwrap(), Mirror::new(text, 0));
+    let mut document = Document::new(grammar(language), Mirror::new(text, 0));
     while !document.step() {}
     document
 }
@@ -205,7 +211,7 @@ fn after_random_edits_the_colours_equal_those_of_a_fresh_parse() {
 #[test]
 fn an_edit_restarts_an_unfinished_parse() {
     let text = SAMPLES[0][1].repeat(300);
-    let mut document = Document::new(Language::named("rust").unwrap(), Mirror::new(&text, 0));
+    let mut document = Document::new(grammar("rust"), Mirror::new(&text, 0));
     assert!(!document.step());
     replace(&mut document, 0..0, "use a;\n");
     assert!(styles(&document) == styles(&parse("rust", &format!("use a;\n{text}"))));
@@ -232,8 +238,7 @@ fn blocks_are_either_parsed_or_refused_as_too_deep() {
             ("markdown", stairs("\t", "1. a\n")),
             ("markdown", ">".repeat(depth)),
         ] {
-            let mut document =
-                Document::new(Language::named(language).unwrap(), Mirror::new(&text, 0));
+            let mut document = Document::new(grammar(language), Mirror::new(&text, 0));
             assert_eq!(document.is_too_deep(), depth == 400, "{text}");
             while !document.is_too_deep() && !document.step() {}
         }

@@ -1,6 +1,7 @@
+use syntax_engine::folds;
+use syntax_engine::outline::Outline;
+
 use super::*;
-use crate::folds;
-use crate::outline::Outline;
 
 /// A language, a text with `|` for line ends, and the first and last line of each fold.
 const CASES: &[[&str; 3]] = &[

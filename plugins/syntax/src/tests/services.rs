@@ -1,8 +1,8 @@
 use apex_sdk::ErrorKind;
 use serde_json::{Value, json};
+use syntax_engine::service;
 
 use super::*;
-use crate::service;
 
 #[test]
 fn the_node_and_language_are_found_inside_embedded_code() {

@@ -6,7 +6,7 @@ use apex_sdk::overlays::{self, Item, Location, Picker};
 use apex_sdk::{BufferInfo, Call, Error, Result, Rope, Selector, Span, editor};
 
 use crate::document::Parsed;
-use crate::languages::{LANGUAGES, Language};
+use crate::languages::Language;
 use crate::{highlight, structure};
 
 const DEFINITION_COUNT_MAX: usize = 50_000;
@@ -122,7 +122,7 @@ pub fn set_language(name: &str, buffer: &BufferInfo) -> Result {
         ("text", _) => Some(name),
         (_, Some(language)) => Some(language.name()),
         (_, None) => {
-            let names = LANGUAGES.each_ref().map(Language::name).join(", ");
+            let names = Vec::from_iter(Language::all().iter().map(Language::name)).join(", ");
             return Err(Error::failed(format!(
                 "unknown language {name}; use auto, text, {names}"
             )));

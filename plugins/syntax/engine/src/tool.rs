@@ -5,6 +5,7 @@
 //! whole buffer, and are found only after a longer pause. Until then apex moves them through edits.
 
 use std::collections::BTreeMap;
+use std::marker::PhantomData;
 use std::ops::Range;
 use std::time::Duration;
 
@@ -17,6 +18,7 @@ use apex_sdk::{
 use crate::buffers::{Buffers, language_of};
 use crate::commands::{self, Expansion};
 use crate::document::{Document, Parsed};
+use crate::languages::Grammars;
 use crate::outline::Outline;
 use crate::{folds, highlight, service};
 
@@ -57,14 +59,15 @@ struct Folds {
 }
 
 #[derive(Default)]
-pub struct Syntax {
+pub struct Syntax<G> {
+    grammars: PhantomData<G>,
     buffers: Buffers,
     painted: BTreeMap<BufferId, Painted>,
     folds: BTreeMap<BufferId, Folds>,
     expansion: Expansion,
 }
 
-impl Tool for Syntax {
+impl<G: Grammars> Tool for Syntax<G> {
     const FOLLOW: &[&str] = &["buffer:*"];
     const COMMANDS: &[(&str, &str)] = &[
         ("Expand", "selects the enclosing syntax node"),
@@ -75,6 +78,7 @@ impl Tool for Syntax {
     ];
 
     fn start(&mut self) -> Result {
+        G::register();
         services::provide("node")?;
         highlighting::provide_highlighting()?;
         overlays::declare_commands(&["Structure".into()])
@@ -176,7 +180,7 @@ impl Tool for Syntax {
     }
 }
 
-impl Syntax {
+impl<G: Grammars> Syntax<G> {
     fn update(&mut self, id: BufferId, views: &Ranges) -> Result {
         let buffer = session::buffer(id)?;
         let Ok((document, is_done)) = self.buffers.parse(&buffer, SLICE) else {
