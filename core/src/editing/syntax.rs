@@ -38,7 +38,7 @@ impl<'a> Syntax<'a> {
             .slice(Span::new(line.q0, line.q1.min(line.q0 + 256)));
         let inner = find(&before, own.trim()).and_then(|(name, offset)| {
             Some(Self {
-                name: outer.languages.named(&name)?,
+                name: outer.languages.of_fence(&name)?,
                 start: from + before[..offset].chars().count() as u64,
                 ..outer
             })

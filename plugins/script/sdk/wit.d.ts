@@ -1534,6 +1534,7 @@ declare module "apex:tool/http@1.2.0" {
 
 /** Colours for code outside buffers: in a picker's preview and in documentation. Since 1.2. */
 declare module "apex:tool/highlighting@1.2.0" {
+  export type BufferId = import("apex:tool/types@1.2.0").BufferId;
   export type Error = import("apex:tool/types@1.2.0").Error;
   export type Span = import("apex:tool/types@1.2.0").Span;
   /** Code in a popup or in documentation. */
@@ -1559,6 +1560,12 @@ declare module "apex:tool/highlighting@1.2.0" {
    * it requires the scope `buffer:*`.
    */
   export function provideHighlighting(): void;
+  /**
+   * Looks a language up by its name, an alias or a file extension, in any case. Returns `language`
+   * and `language.KEY` as in `project.buffer-settings`, or nothing if apex does not know it. With
+   * a buffer, which requires `shard.follow`, the settings of that buffer's project count too.
+   */
+  export function findLanguage(name: string, buffer: BufferId | null): Array<[string, string]>;
 }
 
 /** Startup and shutdown. Every tool must export this interface; all other exports are optional. */

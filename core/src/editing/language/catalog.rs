@@ -82,6 +82,13 @@ impl<'a> Languages<'a> {
         (self.names().find(is_defined)).or_else(|| self.find(Property::Aliases, is_word))
     }
 
+    /// Returns the language of fenced code, which can also be named by a file extension.
+    #[must_use]
+    pub fn of_fence(&self, word: &str) -> Option<&'a str> {
+        let is_word = |other: &str| other.trim_start_matches('.').eq_ignore_ascii_case(word);
+        (self.named(word)).or_else(|| self.find(Property::Extensions, is_word))
+    }
+
     /// Returns a language's property unless that is empty.
     #[must_use]
     pub fn property(&self, language: &str, property: Property) -> Option<&'a str> {

@@ -94,6 +94,8 @@ properties! {
     NeedsTabs = "needs-tabs",
     /// `on` if the text is mostly sentences, so that an apostrophe is not closed.
     Prose = "prose",
+    /// Words that are coloured as keywords if it has no grammar.
+    Keywords = "keywords",
     /// The name of its formatter.
     Formatter = "formatter",
 }

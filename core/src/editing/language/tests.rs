@@ -70,6 +70,12 @@ fn no_name_or_extension_belongs_to_two_languages() {
 }
 
 #[test]
+fn a_fence_has_a_name_an_alias_or_an_extension() {
+    let found = ["Ruby", "c++", "hpp", "text", ""].map(|it| Languages::default().of_fence(it));
+    assert_eq!(found, [Some("ruby"), Some("cpp"), Some("cpp"), None, None]);
+}
+
+#[test]
 fn a_language_inherits_what_it_does_not_set() {
     let languages = Languages::default();
     for language in LANGUAGES {

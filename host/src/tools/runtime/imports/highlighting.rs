@@ -14,6 +14,7 @@ use apex_core::protocol::v2::extension::overlay::{PREVIEW_LINE_COUNT_MAX, Update
 use apex_core::replica::private::is_private_name;
 use apex_core::text::Span;
 
+use super::project;
 use crate::project::buffers::Buffers;
 use crate::storage::files::{name_of, paths};
 use crate::tools::permissions::capability::Cap;
@@ -37,6 +38,19 @@ impl Host for Guest {
         self.check_any(Cap::Follow)?;
         let setting = records::HIGHLIGHTER.at(&self.identity.tool).set("on");
         self.request(Effect::Set(setting))
+    }
+
+    fn find_language(
+        &mut self,
+        name: String,
+        buffer: Option<u64>,
+    ) -> Result<Vec<(String, String)>> {
+        let buffer = buffer.map(|id| self.readable(id)).transpose()?;
+        let languages = Languages::of(&self.state, buffer);
+        let found = languages.of_fence(&name);
+        Ok(found.map_or_else(Vec::new, |name| {
+            project::language_settings(&languages, name)
+        }))
     }
 
     fn mark_popup(&mut self, popup: u64, code: Vec<highlighting::CodeBlock>) -> Result {

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use apex_core::editing::BufferSettings;
 use apex_core::editing::indent::{self, Indent};
-use apex_core::editing::language::Property;
+use apex_core::editing::language::{self, Languages, Property};
 use apex_core::model::entry::BufferKind;
 use apex_core::model::records;
 
@@ -48,11 +48,7 @@ impl Host for Guest {
         settings.remove(records::PROJECT_ID.key());
         let effective = BufferSettings::new(&self.state, buffer);
         if let Some(name) = effective.language() {
-            settings.insert("language".into(), name.to_lowercase());
-        }
-        for property in Property::ALL.iter().filter(|it| !it.identifies()) {
-            let key = format!("language.{}", property.key());
-            settings.extend(effective.property(*property).map(|it| (key, it.into())));
+            settings.extend(language_settings(effective.languages(), name));
         }
         let (style, size) = match indent::unit(&effective) {
             Indent::Tab => ("tab", indent::tab_stop(&effective)),
@@ -94,6 +90,17 @@ impl Host for Guest {
         self.check_request()?;
         self.check_trust(&directory, &directory, &program).map(drop)
     }
+}
+
+/// Returns a language's name and properties, as tools see them.
+pub(super) fn language_settings(languages: &Languages<'_>, name: &str) -> Vec<(String, String)> {
+    let properties = Property::ALL.iter().filter(|it| !it.identifies());
+    let properties = properties.filter_map(|&property| {
+        let value = languages.property(name, property)?;
+        Some((format!("language.{}", property.key()), value.to_owned()))
+    });
+    let own = (language::SETTING.to_owned(), name.to_lowercase());
+    std::iter::once(own).chain(properties).collect()
 }
 
 /// Returns the canonical directory of a buffer's file, if the tool may read it and run programs.
