@@ -103,6 +103,20 @@ fn a_new_version_takes_over_and_one_that_ends_at_once_gives_its_place_back() {
 }
 
 #[test]
+fn granting_a_version_that_is_being_compiled_does_not_restart_the_running_one() {
+    let home = Home::with_empty_cache();
+    home.ok(&["new", "main"]);
+    home.add_tool("heir");
+    home.wait_tool("heir", |tool| state(tool) == "running");
+    // Go's runtime takes long to compile.
+    replace(&home, &built("sink-go", "wasm"));
+    let old = home.tool("heir").unwrap()["sha256"].take();
+    home.ok(&["tool", "grant", "heir"]);
+    let log = home.ok(&["tool", "log", "heir"]);
+    assert_eq!(log.matches(old.as_str().unwrap()).count(), 1, "{log}");
+}
+
+#[test]
 fn new_versions_one_after_the_other_leave_nothing_behind() {
     let home = Home::new();
     let daemon = home.daemon();

@@ -152,9 +152,14 @@ impl<'a> Admin<'a> {
         let Some(slot) = slots.iter().find(|slot| slot.path == path) else {
             return;
         };
+        let is_compiling = matches!(slot.file, FileState::Compiling(_));
         let name = Arc::clone(&slot.name);
         let before = self.runner.get(path).map(|it| it.version.clone());
         self.runner.apply(self.catalog.resolve(&name));
+        // The new version takes over once it is compiled, and inherits the running one's state.
+        if is_compiling && self.find(&name).is_ok_and(|it| it.slot.status.is_granted()) {
+            return;
+        }
         // A different version has just been started.
         if let (Some(before), Some(now)) = (before, self.runner.get(path))
             && before.package == now.version.package
