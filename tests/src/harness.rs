@@ -19,6 +19,8 @@ pub mod home;
 
 pub mod servers;
 
+pub mod signals;
+
 pub mod disk;
 
 mod skipped;

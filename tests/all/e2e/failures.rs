@@ -7,8 +7,8 @@ use std::path::Path;
 use apex_core::model::entry::SaveCause;
 use apex_tests::harness::home::{program, text};
 use apex_tests::harness::ordinary::is_ordinary;
-use apex_tests::harness::{Ended, Home, Peer, Pty};
-use rustix::process::{Pid, Signal, kill_process};
+use apex_tests::harness::{Ended, Home, Peer, Pty, signals};
+use rustix::process::Signal;
 
 use super::{PUT, screen, wait_saved};
 
@@ -16,16 +16,15 @@ use super::{PUT, screen, wait_saved};
 fn a_save_that_waits_for_a_stalled_daemon_is_reported_until_it_is_done() {
     let home = Home::new();
     let daemon = home.daemon();
-    let pid = Pid::from_raw(daemon.pid().cast_signed()).unwrap();
     let path = home.file("a.txt", b"");
     let mut pty = screen(&home, &path);
     let mut peer = Peer::follow(&home);
     pty.keys(&format!("one{PUT}"));
     wait_saved(&mut peer, &path, SaveCause::Put);
-    kill_process(pid, Signal::STOP).unwrap();
+    signals::send(daemon.pid(), Signal::STOP);
     pty.keys(&format!(" two{PUT}"));
     pty.wait_for("not saved yet: a.txt");
-    kill_process(pid, Signal::CONT).unwrap();
+    signals::send(daemon.pid(), Signal::CONT);
     pty.wait_gone("not saved yet");
     assert_eq!(fs::read(&path).unwrap(), b"one two");
 }

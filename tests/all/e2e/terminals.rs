@@ -8,8 +8,9 @@ use apex_core::model::term::{Term, mode};
 use apex_core::protocol::v2::{Answer, ClientMessage, Run, Takeover};
 use apex_core::replica::node::windows::Placement;
 use apex_tests::harness::home::Patience;
+use apex_tests::harness::signals;
 use apex_tests::harness::{Home, Peer, Pty};
-use rustix::process::{Pid, Signal};
+use rustix::process::Signal;
 
 use super::{TO_END, text};
 
@@ -88,8 +89,7 @@ fn a_shell_outlives_its_screen_and_ends_with_its_window() {
     while is_alive(&other) {
         patience.check(|| format!("{other} is alive\n{}", pty.text()));
     }
-    let sleeper = Pid::from_raw(sleeper.trim().parse().unwrap()).unwrap();
-    rustix::process::kill_process(sleeper, Signal::KILL).unwrap();
+    signals::send(sleeper.trim().parse().unwrap(), Signal::KILL);
 }
 
 #[test]
@@ -139,14 +139,13 @@ fn with_the_setting_keys_are_predicted_after_a_slow_echo() {
     pty.keys("a");
     pty.wait_for("go: a");
     let cat = fs::read_to_string(path).unwrap().trim().parse().unwrap();
-    let cat = Pid::from_raw(cat).unwrap();
-    rustix::process::kill_process(cat, Signal::STOP).unwrap();
+    signals::send(cat, Signal::STOP);
     pty.keys("bc");
     pty.wait_for("go: abc");
     // Backspace. This program makes nothing of it.
     pty.keys("\x7f");
     pty.wait_gone("go: abc");
-    rustix::process::kill_process(cat, Signal::CONT).unwrap();
+    signals::send(cat, Signal::CONT);
     pty.wait_for("go: abc");
     pty.keys("d");
     pty.wait_for("go: abcd");

@@ -84,8 +84,13 @@ fn check_component(name: &str, bytes: &[u8], expected: &str) {
     wait_end(&mut peer, &errors, "conform: größer 🦀\n");
     let printed = home.ok(&["cat", "+conform"]);
     let printed = printed.replace(text(home.path()), "~");
-    // That the file is new in its directory is told when the disk has been quiet: at any time.
-    let is_timed = |line: &&str| line.contains("file((b1, \"~/files/\", true))");
+    // These come at any time: the new file in the directory, which is reported once the disk is
+    // quiet, and the end of the tool's own permission request.
+    let timed = [
+        "file((b1, \"~/files/\", true))",
+        "\"grant.details.conform\"",
+    ];
+    let is_timed = |line: &&str| timed.iter().any(|event| line.contains(event));
     let lines = printed.split_inclusive('\n');
     let printed: String = lines.filter(|line| !is_timed(line)).collect();
     for (number, (line, expected)) in (1..).zip(printed.lines().zip(expected.lines())) {

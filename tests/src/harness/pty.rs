@@ -5,10 +5,11 @@ use std::path::Path;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard};
 
 use portable_pty::{Child, CommandBuilder, MasterPty, PtySize, native_pty_system};
-use rustix::process::{Pid, Signal, kill_process};
+use rustix::process::Signal;
 
 use super::home::{Home, PATIENCE, program};
 use super::screen::Screen;
+use super::signals;
 
 /// Cells across.
 pub const WIDTH: u16 = 110;
@@ -201,11 +202,7 @@ impl Pty {
 
     /// Sends the program a signal.
     pub fn signal(&self, signal: Signal) {
-        let pid = self
-            .child
-            .process_id()
-            .and_then(|id| i32::try_from(id).ok());
-        kill_process(pid.and_then(Pid::from_raw).unwrap(), signal).unwrap();
+        signals::send(self.child.process_id().unwrap(), signal);
     }
 
     /// Ends the program so that it can do nothing about it.
