@@ -413,10 +413,10 @@ impl Text {
     /// Returns whether it holds bytes that were not valid UTF-8.
     #[must_use]
     pub fn is_lossy(&self) -> bool {
-        // All escapes share their first three bytes but for the last two bits of the third.
-        self.rope
-            .chunks()
-            .any(|chunk| chunk.chars().any(|c| escaped_byte(c).is_some()))
+        // In UTF-8, every escape starts with this byte, which is rare otherwise.
+        let may_have = |chunk: &&str| memchr::memchr(0xF4, chunk.as_bytes()).is_some();
+        let mut chunks = self.rope.chunks().filter(may_have);
+        chunks.any(|chunk| chunk.chars().any(|c| escaped_byte(c).is_some()))
     }
 }
 
@@ -567,6 +567,16 @@ pub fn encode(text: &str) -> Vec<u8> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_an_escape_makes_a_text_lossy() {
+        let is_lossy = |last: char| {
+            let source = alloc::format!("{}{last}", "é漢🦀\n".repeat(2000));
+            Text::from(source.as_str()).is_lossy()
+        };
+        assert!(is_lossy(*ESCAPES.start()) && is_lossy(*ESCAPES.end()));
+        assert!(!is_lossy('a') && !is_lossy('\u{10FE7F}') && !is_lossy('\u{10FF00}'));
+    }
 
     #[test]
     fn pieces_from_a_position_make_the_rest_of_the_text() {

@@ -4,6 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::marker::PhantomData;
+use core::ops::Bound;
 
 use super::codec::Codec;
 use super::spec::parameter;
@@ -130,7 +131,7 @@ impl<K: Codec + ?Sized, V: Codec + ?Sized> Family<K, V> {
         self,
         store: &'a impl Store,
     ) -> impl Iterator<Item = (K::Value<'a>, V::Value<'a>)> {
-        let settings = store.stored().iter();
+        let settings = self.candidates(store);
         settings.filter_map(move |(key, value)| Some((self.parameter(key)?, V::decode(value)?)))
     }
 
@@ -139,9 +140,21 @@ impl<K: Codec + ?Sized, V: Codec + ?Sized> Family<K, V> {
         let stored = store.stored();
         let is_obsolete =
             |key: &&String| parameter(self.pattern, key).is_some() && !wanted.contains_key(*key);
-        let keys = stored.keys().filter(is_obsolete).chain(wanted.keys());
+        let keys = self.candidates(store).map(|(key, _)| key);
+        let keys = keys.filter(is_obsolete).chain(wanted.keys());
         keys.filter(|key| stored.get(*key) != wanted.get(*key))
             .map(|key| Setting::new(key, wanted.get(key).cloned()))
             .collect()
+    }
+
+    /// Returns the settings whose keys start like the family's.
+    fn candidates<'a, S: Store>(
+        &self,
+        store: &'a S,
+    ) -> impl Iterator<Item = (&'a String, &'a String)> + use<'a, S, K, V> {
+        let prefix = self.pattern.split('*').next().unwrap_or_default();
+        let from_prefix = (Bound::Included(prefix), Bound::Unbounded);
+        let settings = store.stored().range::<str, _>(from_prefix);
+        settings.take_while(move |(key, _)| key.starts_with(prefix))
     }
 }
