@@ -4,6 +4,7 @@
 use apex_core::editing::indent::{self, Indent};
 use apex_core::editing::language::{self, Languages, Property};
 use apex_core::model::records::{self, Owner, Scope};
+pub use apex_core::model::switch::truth;
 use apex_core::replica::private::{PATTERNS_DEFAULT, PATTERNS_SETTING};
 
 use crate::spelling::nearest;
@@ -321,16 +322,6 @@ pub fn refusal_for_project(key: &str, is_trusted: bool) -> Option<String> {
 
 fn find(key: &str) -> Option<&'static Setting> {
     SETTINGS.iter().find(|setting| setting.key == key)
-}
-
-/// Returns what a value means as a switch.
-#[must_use]
-pub fn truth(value: &str) -> Option<bool> {
-    match value {
-        "on" | "yes" | "true" => Some(true),
-        "off" | "no" | "false" => Some(false),
-        _ => None,
-    }
 }
 
 /// Returns the columns in a value of [`RULERS`], and the words that are not columns.

@@ -41,3 +41,5 @@ pub mod plumb;
 pub mod state;
 
 pub mod preset;
+
+pub mod switch;

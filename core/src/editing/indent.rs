@@ -9,6 +9,7 @@ use crate::model::entry::BufferKind;
 use crate::model::preset;
 use crate::model::records::EDITORCONFIG;
 use crate::model::state::State;
+use crate::model::switch::truth;
 use crate::text::{Span, Text};
 
 /// The setting with the style: `tabs`, or a number of spaces. Only a buffer's own value takes
@@ -68,7 +69,7 @@ pub fn tab_stop(settings: &BufferSettings<'_>) -> u16 {
 pub(crate) fn is_automatic(state: &State, buffer: Option<&Buffer>) -> bool {
     let own = buffer.and_then(|buffer| BufferSettings::new(state, buffer).specific(AUTOMATIC));
     match own.or_else(|| state.meta().settings.get(AUTOMATIC).map(String::as_str)) {
-        Some(value) => matches!(value, "on" | "true"),
+        Some(value) => truth(value) == Some(true),
         None => !preset::is_acme(state) && buffer.map(Buffer::kind) == Some(BufferKind::File),
     }
 }

@@ -14,6 +14,7 @@ use super::selection::Selection;
 use super::syntax::Syntax;
 use super::word::is_word;
 use crate::model::entry::BufferKind;
+use crate::model::switch::truth;
 use crate::text::edit::Splice;
 use crate::text::reader::Reader;
 use crate::text::{Span, Text};
@@ -37,9 +38,7 @@ impl<'a> AutoPairs<'a> {
     /// Returns `None` if pairs are off or `typed` is not part of one.
     pub(super) fn new(cx: &'a Context<'a>, typed: char) -> Option<Self> {
         let is_on = || match cx.settings.get(SETTING) {
-            Some(value) => {
-                matches!(value, "on" | "true" | "yes") && cx.buffer.kind() == BufferKind::File
-            }
+            Some(value) => truth(value) == Some(true) && cx.buffer.kind() == BufferKind::File,
             None => cx.is_source(),
         };
         ((closer_of(typed).is_some() || is_closer(typed)) && is_on()).then(|| Self {

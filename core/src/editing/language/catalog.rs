@@ -9,6 +9,7 @@ use super::table::LANGUAGES;
 use crate::model::buffer::Buffer;
 use crate::model::records::{PROJECT_ID, PROJECT_SETTING};
 use crate::model::state::State;
+use crate::model::switch::truth;
 
 const KEY_PREFIX: &str = "language.";
 /// The most steps from one language to those that it is like. This also ends a cycle.
@@ -102,10 +103,7 @@ impl<'a> Languages<'a> {
     /// Returns whether a language's property is `on`.
     #[must_use]
     pub fn has(&self, language: &str, property: Property) -> bool {
-        matches!(
-            self.property(language, property),
-            Some("on" | "true" | "yes")
-        )
+        self.property(language, property).and_then(truth) == Some(true)
     }
 
     /// Returns a language and those that it is like, nearest first.

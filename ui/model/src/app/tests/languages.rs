@@ -26,6 +26,12 @@ fn settings_change_how_a_language_is_edited() {
             "key Tab",
             "    |",
         ),
+        (
+            "indent=yes",
+            "f",
+            "key Tab\ntype a\nkey Enter",
+            "    a\n    |",
+        ),
         ("indent.unit=3", "f.js", "key Tab", "   |"),
         ("indent.unit=3", "f.go", "key Tab", "\t|"),
         ("language.go.indent.unit=3", "f.go", "key Tab", "   |"),
