@@ -40,11 +40,6 @@ clippy)
   export CLIPPY_CONF_DIR="$here"
   sh "$scripts/rust.sh" "$folder" clippy --quiet --release --message-format short --color never \
     --target-dir "${folder%/*}/guests-build" -- --cap-lints warn
-  # A bundled tool's tests run natively.
-  if [ -d sdk ]; then
-    cargo clippy --quiet --all-targets --message-format short --color never \
-      --target-dir "${folder%/*}/guests-native" -- --cap-lints warn
-  fi
   ;;
 ruff) "$folder/bin/ruff" check --quiet --no-cache --output-format concise "$@" ;;
 mypy)

@@ -9,7 +9,6 @@ use std::thread;
 use crate::ChoreError;
 use crate::api;
 use crate::bench;
-use crate::dist;
 use crate::files;
 use crate::guests;
 use crate::process::{ProcessError, Step};
@@ -44,10 +43,10 @@ pub(crate) fn run(is_long: bool) -> Result<(), ChoreError> {
 fn run_stages(stages: &mut Stages, skipped: &Path, is_long: bool) -> Result<(), ChoreError> {
     stages.run("set-up", || set_up(is_long))?;
     stages.run("format", check_format)?;
-    stages.run("build the programs", dist::build_programs)?;
     stages.run("build the tools", guests::build)?;
-    stages.run("build and lint the tests", || {
-        tests(is_long).arg("--no-run").run()
+    stages.run("build and lint the programs and tests", || {
+        let build = workspace("build", is_long);
+        build.words("--bin apex --bin apexd --tests").run()
     })?;
     stages.run("API documentation", || check_documentation(is_long))?;
     if is_long {
@@ -75,7 +74,7 @@ fn lint_when_idle() -> Result<Output, ProcessError> {
 }
 
 fn run_tests(skipped: &Path, is_long: bool) -> Result<(), ProcessError> {
-    let tests = tests(is_long).env("APEX_SKIPPED", skipped);
+    let tests = workspace("test --no-fail-fast", is_long).env("APEX_SKIPPED", skipped);
     if is_long {
         // Each long test uses the whole machine.
         return tests
@@ -92,23 +91,21 @@ fn cargo(words: &str) -> Step {
     Step::new("cargo").words(words).folder(&files::root())
 }
 
-/// Returns the command for the workspace's tests, which run the optimized programs. Building them
-/// also runs clippy on every crate.
+/// Returns a cargo command for the whole workspace. Building a crate also runs clippy on it.
 ///
-/// The tests themselves are worth optimizing only for a long run. They are all built with the
+/// Optimizing apex takes longer than it saves, except in a long run. Everything is built with the
 /// simulator's planted bugs, which are off until a test switches one on, to build the core once.
-fn tests(is_long: bool) -> Step {
-    let tests = if is_long {
-        cargo("test --release")
+fn workspace(command: &str, is_long: bool) -> Step {
+    let step = if is_long {
+        let programs = files::target().join("release");
+        cargo(command).arg("--release").env("APEX_BIN", programs)
     } else {
-        quick::cargo("test")
+        quick::cargo(command)
             .words("--config profile.release.debug=false")
             .env("CARGO_INCREMENTAL", "0")
             .env("APEX_UNOPTIMIZED_TESTS", "1")
     };
-    tests
-        .words("--workspace --features apex-sim/canaries --no-fail-fast")
-        .env("APEX_BIN", files::target().join("release"))
+    step.words("--workspace --features apex-sim/canaries")
         .env("PATH", toolchain::path())
         .env("RUSTC_WORKSPACE_WRAPPER", files::root().join(CLIPPY))
 }
@@ -136,12 +133,16 @@ fn check_format() -> Result<(), ChoreError> {
     Ok(())
 }
 
-/// Runs the tests of the tools that need no apex.
+/// Lints and runs the tests of the tools that need no apex.
 fn test_tools() -> Result<(), ChoreError> {
     let target = files::target().join("guests-native");
     for folder in guests::packages()? {
-        let tests = cargo("test --target-dir").arg(&target);
-        tests.folder(&folder).run()?;
+        cargo("test --target-dir")
+            .arg(&target)
+            .env("RUSTC_WORKSPACE_WRAPPER", files::root().join(CLIPPY))
+            .env("CLIPPY_CONF_DIR", files::root().join("xtask/lint"))
+            .folder(&folder)
+            .run()?;
     }
     Ok(guests::test_foreign()?)
 }

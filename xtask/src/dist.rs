@@ -65,7 +65,7 @@ pub(crate) fn uninstall(arguments: &[OsString]) -> Result<(), ChoreError> {
 }
 
 /// Builds `apex` and `apexd`.
-pub(crate) fn build_programs() -> Result<(), ChoreError> {
+fn build_programs() -> Result<(), ChoreError> {
     let cargo = Step::new("cargo").words("build --release -p apex-host -p apex-ui --bins");
     Ok(cargo.folder(&files::root()).run()?)
 }

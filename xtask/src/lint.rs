@@ -1,4 +1,4 @@
-//! `cargo xtask lint`: linters and type checkers for the code that the workspace's clippy misses.
+//! `cargo xtask lint`: linters and type checkers for the code that the tests do not build.
 //!
 //! A checker is installed and run only once a file in its language exists that is not listed in
 //! `xtask/lint/exempt.txt`. Linters cover tests too; type checkers cover only source files.
