@@ -40,6 +40,8 @@ pub struct Setting {
     /// Describes what is wrong with a value, if the values cannot be listed.
     check: fn(&str) -> Option<String>,
     reach: Reach,
+    /// Whether tools get it among a buffer's settings.
+    is_for_tools: bool,
 }
 
 /// The narrowest group of files that can have its own value of a setting.
@@ -65,6 +67,7 @@ impl Setting {
             synonyms: &[],
             check: |_| None,
             reach: Reach::Session,
+            is_for_tools: false,
         }
     }
 
@@ -98,6 +101,18 @@ impl Setting {
         Self { reach, ..self }
     }
 
+    const fn read_by_tools(mut self) -> Self {
+        self.is_for_tools = true;
+        self
+    }
+
+    /// Returns the listed choice for another spelling of it, such as `off` for `false`.
+    #[must_use]
+    pub fn canonical<'a>(&self, value: &'a str) -> &'a str {
+        let is_same = |choice: &&str| truth(choice).is_some() && truth(choice) == truth(value);
+        self.choices.iter().copied().find(is_same).unwrap_or(value)
+    }
+
     /// Returns whether a language can have its own value.
     #[must_use]
     pub const fn is_per_language(&self) -> bool {
@@ -115,11 +130,8 @@ impl Setting {
     #[must_use]
     pub fn next_choice(&self, value: &str) -> Option<&'static str> {
         let choices = Some(self.choices).filter(|choices| !choices.is_empty())?;
+        let value = self.canonical(value);
         let current = choices.iter().position(|choice| *choice == value);
-        let current = current.or_else(|| {
-            let is_same = |choice: &&str| truth(choice).is_some() && truth(choice) == truth(value);
-            choices.iter().position(is_same)
-        });
         Some(choices[current.map_or(0, |index| index + 1) % choices.len()])
     }
 
@@ -205,6 +217,18 @@ pub const SETTINGS: &[Setting] = &[
         .help("`off` completes only on request, as the acme preset does by default.")
         .switch()
         .in_acme("off"),
+    Setting::new("inlay-hints", "on")
+        .per(Reach::Buffer)
+        .help("`off` hides inferred types and parameter names, as the acme preset does.")
+        .switch()
+        .in_acme("off")
+        .read_by_tools(),
+    Setting::new("highlight-symbol", "on")
+        .per(Reach::Buffer)
+        .help("`off` does not mark the uses of the symbol at the cursor, as in the acme preset.")
+        .switch()
+        .in_acme("off")
+        .read_by_tools(),
     Setting::new("clipboard.ask", "no")
         .help("`yes` reads the clipboard through your terminal (OSC 52).")
         .choices(&["yes", "no"])
@@ -237,6 +261,11 @@ pub const SETTINGS: &[Setting] = &[
     Setting::new("tool.fmt.off", UNSET).help("Patterns of files that fmt skips."),
     Setting::new("tool.fmt.edition", UNSET).help("Rust edition for fmt, overriding the project's."),
 ];
+
+/// Returns the settings that tools get among a buffer's own.
+pub fn for_tools() -> impl Iterator<Item = &'static Setting> {
+    SETTINGS.iter().filter(|setting| setting.is_for_tools)
+}
 
 /// Returns the section of `apex set --help` that lists the settings.
 #[must_use]

@@ -744,7 +744,8 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
         ("with blocked commands", read("with blocked commands")),
         ("with decoration kinds", read("with decoration kinds")),
         ("with command steps", read("with command steps")),
-        ("with file access", Features::ALL),
+        ("with file access", read("with file access")),
+        ("with accepted completions", Features::ALL),
     ];
     check_lines(
         file,

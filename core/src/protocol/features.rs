@@ -52,10 +52,12 @@ pub enum Feature {
     CommandSteps,
     /// The peer understands decisions about one tool's access to a project's files.
     FileAccess,
+    /// The daemon tells a tool that the user accepted one of its completions.
+    AcceptedCompletions,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 16] = [
+const NAMES: [(Feature, &str); 17] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -72,6 +74,7 @@ const NAMES: [(Feature, &str); 16] = [
     (Feature::DecorationKinds, "decoration-kinds"),
     (Feature::CommandSteps, "command-steps"),
     (Feature::FileAccess, "file-access"),
+    (Feature::AcceptedCompletions, "accepted-completions"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

@@ -1,5 +1,7 @@
 //! Everything that can happen to a tool, as one enum.
 
+use std::str::FromStr;
+
 use crate::types::{self, Edited, FileChanged, Named, Opened, Other, Saved, Selection, TermOutput};
 use crate::{
     BufferId, Call, Choice, CompletionRequest, FileChange, HttpResponse, Landed, LineMatch,
@@ -66,6 +68,10 @@ pub enum Event {
     Repository(BufferId),
     /// The result of the [`crate::http::fetch`] with this id.
     Http(u64, Result<HttpResponse>),
+    /// The user has inserted a completion.
+    CompletionAccepted { request: u64, index: u32 },
+    /// The tool can now work on the call for which [`crate::services::defer`] returned this id.
+    Deferred(u64),
 }
 
 /// An event of a child process.
@@ -152,6 +158,11 @@ pub(crate) fn translate(entry: types::Entry, mut emit: impl FnMut(Event)) {
         types::Event::Other(other) => match (other.kind.as_str(), buffer_of(&entry.shard)) {
             ("viewports", _) => Event::Viewports,
             ("trust", _) => Event::Trust,
+            ("completion-accepted", _) => Event::CompletionAccepted {
+                request: number(&other, "request"),
+                index: number(&other, "index"),
+            },
+            ("deferred", _) => Event::Deferred(number(&other, "id")),
             ("buffer-setting", Some(buffer)) => Event::BufferSetting(buffer),
             ("repository", Some(buffer)) => Event::Repository(buffer),
             ("file-restored", Some(buffer)) => {
@@ -167,4 +178,12 @@ pub(crate) fn translate(entry: types::Entry, mut emit: impl FnMut(Event)) {
 
 fn buffer_of(shard: &str) -> Option<BufferId> {
     shard.strip_prefix("buffer/")?.parse().ok()
+}
+
+/// Reads a field of a body that has only numbers, which spares every tool a JSON parser.
+fn number<T: FromStr + Default>(event: &Other, field: &str) -> T {
+    let tokens = event.body.split(|c: char| !c.is_ascii_alphanumeric());
+    let mut tokens = tokens.filter(|token| !token.is_empty());
+    let value = tokens.find(|token| *token == field).and(tokens.next());
+    value.and_then(|it| it.parse().ok()).unwrap_or_default()
 }

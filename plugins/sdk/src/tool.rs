@@ -56,6 +56,7 @@ pub trait Tool: Default + 'static {
     /// Answers another tool's call of a service from [`crate::services::provide`].
     ///
     /// The tool has only the permissions that the caller has too, and `flush` does not follow.
+    /// [`crate::services::defer`] allows a later answer.
     fn answer(&mut self, call: ServiceCall) -> Result<String> {
         Err(Error::failed(format!("{} is not implemented", call.name)))
     }

@@ -96,6 +96,8 @@ fn a_call_gives_no_access_that_the_caller_lacks() {
         ("provider.do,.,edit,60000", "error 1"),
         ("provider.do,.,file @/secret.md,60000", "error 1"),
         ("provider.do,.,list @,60000", "error 1"),
+        ("provider.do,.,defer,60000", "ok later"),
+        ("provider.do,.,defer fail,60000", "error 11"),
         ("provider.do,.,timer,60000", "error 1"),
         ("provider.do,.,write,60000", "error 1"),
         ("provider.do,.,nest provider.do,60000", "error 1"),

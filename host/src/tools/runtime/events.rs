@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use apex_config::settings;
 use apex_core::bytes::Bytes;
 use apex_core::editing::language::{self, Property};
 use apex_core::ids::{AttachmentId, BufferId, GroupId, Seq, Shard, TermId, ViewId, WindowId};
@@ -10,6 +11,7 @@ use apex_core::model::buffer::{Buffer, Effect};
 use apex_core::model::entry::{
     BufferKind, BufferOp, Exec, LayoutOp, MetaOp, Op, SaveCause, TermLine, TermOp,
 };
+use apex_core::model::preset;
 use apex_core::model::records::PROJECT_SETTING;
 use apex_core::model::state::State;
 use apex_core::text::Span;
@@ -105,7 +107,8 @@ impl ToolEvent {
         self.converted()?.name.as_deref()
     }
 
-    /// Returns whether the entry may have changed the language of any buffer, or its properties.
+    /// Returns whether the entry may have changed the language of any buffer, its properties, or
+    /// a setting that tools read with them.
     pub(super) fn changes_languages(&self) -> bool {
         let Some(MetaOp::Setting { key, .. }) = self.meta_op() else {
             return false;
@@ -113,7 +116,11 @@ impl ToolEvent {
         let key = PROJECT_SETTING
             .parameter(key)
             .map_or(&**key, |(_, key)| key);
-        language::split_key(key).is_some_and(|(_, key)| Property::parse(key).is_some())
+        let is_read = |key| settings::for_tools().any(|setting| setting.key == key);
+        match language::split_key(key) {
+            Some((_, key)) => Property::parse(key).is_some() || is_read(key),
+            None => key == preset::SETTING || is_read(key),
+        }
     }
 
     /// Returns the entry that tells a buffer's follower about [`Self::changes_languages`].
@@ -316,6 +323,17 @@ fn buffer_event(op: &BufferOp, id: BufferId) -> Option<Event> {
         }
         _ => return None,
     })
+}
+
+/// Returns the entry that tells a tool that the user has inserted one of its completions.
+pub(super) fn completion_accepted(request: u64, index: u32) -> Arc<Entry> {
+    let body = json!({ "request": request, "index": index });
+    Entry::unlogged(Shard::Meta, Event::other("completion-accepted", &body))
+}
+
+/// Returns the entry with which a tool starts to work on a call that it has deferred.
+pub(super) fn call_deferred(id: u64) -> Arc<Entry> {
+    Entry::unlogged(Shard::Meta, Event::other("deferred", &json!({ "id": id })))
 }
 
 fn buffer_setting(buffer: BufferId, key: &str) -> Event {

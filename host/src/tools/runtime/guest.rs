@@ -29,7 +29,7 @@ use super::overlays::Overlays;
 use super::panels::Panels;
 use super::repositories::RepositoryWatches;
 use super::requests::{Pending, REQUEST_COUNT_MAX, Requests, Task};
-use super::services::{Directory, Provider};
+use super::services::{Deferred, Directory, Provider};
 use super::storage::Storage;
 use crate::channels::session_link::SessionLink;
 use crate::channels::tool_port::ToolPort;
@@ -101,6 +101,7 @@ pub struct Guest {
     pub(super) keymaps: Keymaps,
     pub(super) children: Children,
     pub(super) provider: Arc<Provider>,
+    pub(super) deferred: Deferred,
     pub(super) storage: Storage,
     pub(super) requests: Requests,
     pub(super) decorator: Decorator,
@@ -125,6 +126,7 @@ impl Guest {
             keymaps: Keymaps::default(),
             children: Children::new(),
             provider: Arc::default(),
+            deferred: Deferred::default(),
             storage: Storage::new(identity.owner.clone()),
             requests: Requests::new(identity.port.clone()),
             decorator: Decorator::new(identity.me, identity.link.channel.decorations()),

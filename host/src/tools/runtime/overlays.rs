@@ -178,7 +178,7 @@ impl Overlays {
                 self.requests.truncate(RECENT_COUNT_MAX);
                 for_tool.id = id;
             }
-            Event::Selected { request, .. } => {
+            Event::Selected { request, .. } | Event::Accepted { request, .. } => {
                 let is_same = |it: &&Completing| (it.ui, it.request.id) == (ui, *request);
                 *request = self.requests.iter().find(is_same)?.id;
             }

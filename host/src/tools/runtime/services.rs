@@ -1,6 +1,6 @@
 //! Carries calls between the tools of a session.
 //!
-//! A caller never waits, and a provider answers within one call, so tools cannot deadlock.
+//! Neither a caller nor a provider blocks, and every call has a deadline, so tools cannot deadlock.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::{Arc, Mutex, Weak};
@@ -37,6 +37,15 @@ pub(super) struct Call {
     /// The caller's state. The provider must have caught up with it.
     pub(super) seen: Arc<State>,
     pub(super) reply: oneshot::Sender<Result<String>>,
+}
+
+/// The calls that an instance will answer later. They fail when it is dropped.
+#[derive(Debug, Default)]
+pub(super) struct Deferred {
+    last_id: u64,
+    /// The id that the answer in progress has asked for.
+    requested: Option<u64>,
+    calls: BTreeMap<u64, Call>,
 }
 
 impl Directory {
@@ -85,6 +94,32 @@ impl Provider {
         calls.retain(Call::is_awaited);
         let ready = calls.iter().position(|call| call.is_ready(state))?;
         calls.remove(ready)
+    }
+}
+
+impl Deferred {
+    /// Returns the id under which the call that is being answered will be kept.
+    pub(super) fn request(&mut self) -> u64 {
+        self.last_id += u64::from(self.requested.is_none());
+        *self.requested.insert(self.last_id)
+    }
+
+    pub(super) const fn take_requested(&mut self) -> Option<u64> {
+        self.requested.take()
+    }
+
+    pub(super) fn insert(&mut self, id: u64, call: Call) {
+        self.calls.retain(|_, call| call.is_awaited());
+        self.calls.insert(id, call);
+    }
+
+    /// Takes a call, unless its caller has stopped waiting.
+    pub(super) fn remove(&mut self, id: u64) -> Option<Call> {
+        self.calls.remove(&id).filter(Call::is_awaited)
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        !self.calls.values().any(Call::is_awaited)
     }
 }
 

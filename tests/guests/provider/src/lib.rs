@@ -1,6 +1,8 @@
 //! The service `provider.do` does what its request says, without asking who calls.
 
-use apex_sdk::{Error, Result, ServiceCall, Tool, files, process, services, session, timers};
+use apex_sdk::{
+    Error, Event, Result, ServiceCall, Tool, files, process, services, session, timers,
+};
 
 #[derive(Default)]
 struct Provider;
@@ -8,6 +10,13 @@ struct Provider;
 impl Tool for Provider {
     fn start(&mut self) -> Result {
         services::provide("do")
+    }
+
+    fn event(&mut self, event: Event) -> Result {
+        match event {
+            Event::Deferred(id) => services::reply(id, Ok(" later")),
+            _ => Ok(()),
+        }
     }
 
     fn answer(&mut self, call: ServiceCall) -> Result<String> {
@@ -22,6 +31,8 @@ impl Tool for Provider {
             }
             ["file", path] => files::read(path),
             ["list", path] => files::list_files(path).map(done),
+            ["defer"] => services::defer().map(done),
+            ["defer", "fail"] => services::defer().and(Err(Error::failed("as requested"))),
             ["timer"] => timers::set(0, 1).map(|()| String::new()),
             ["write"] => process::write(1, b"x").map(done),
             ["nest", service] => services::call(service, None, "who", 1000).map(done),

@@ -273,6 +273,7 @@ impl Assist {
         let extra = insert::carry(ws, view, chosen.base, chosen.item.extra.clone())?;
         let group = self.insert(ws, editor, view, &insertion, extra)?;
         self.used = Some(Used::Chose(Choice::Insert(insertion)));
+        chosen.announce_acceptance(ws, caret.buffer);
         if let Some(origin) = chosen.origin.filter(|_| chosen.item.extra.is_empty()) {
             self.accepted.insert(
                 0,

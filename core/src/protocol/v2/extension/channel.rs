@@ -84,6 +84,12 @@ impl ToTool {
     pub const fn required_version(&self) -> Option<(BufferId, Version)> {
         match self {
             Self::Overlay(_, overlay::Event::Complete(at)) => Some((at.buffer, at.version)),
+            Self::Overlay(
+                _,
+                overlay::Event::Accepted {
+                    buffer, version, ..
+                },
+            ) => Some((*buffer, *version)),
             _ => None,
         }
     }

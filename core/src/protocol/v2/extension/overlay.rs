@@ -118,6 +118,14 @@ pub enum Event {
     },
     /// Asks a tool that provides highlighting for colours. It answers only if it has any.
     Highlight(u64, Source),
+    /// The user has inserted a completion, which made this version of the buffer. Only a daemon
+    /// with [`Feature::AcceptedCompletions`] decodes it.
+    Accepted {
+        request: u64,
+        index: u32,
+        buffer: BufferId,
+        version: Version,
+    },
 }
 
 impl Event {

@@ -165,8 +165,13 @@ impl<'w, 'a> Worker<'w, 'a> {
                 Event::Ui(ui, message) => {
                     let guest = self.instance.guest();
                     guest.state.clone_from(&self.feed.state);
-                    if let Some(event) = imports::overlay_event(guest, ui, &message) {
-                        self.callback(Callback::Overlay(event)).await?;
+                    match imports::overlay_event(guest, ui, &message) {
+                        Some(overlay::Event::Accepted { request, index, .. }) => {
+                            let event = events::completion_accepted(request, index);
+                            self.apply(vec![event]).await?;
+                        }
+                        Some(event) => self.callback(Callback::Overlay(event)).await?,
+                        None => {}
                     }
                     self.flush_overlays();
                 }
@@ -485,9 +490,14 @@ impl<'w, 'a> Worker<'w, 'a> {
         let guest = self.instance.guest();
         let answer = imports::check_call(guest, &call).and(answer);
         guest.identity = own;
+        let deferred = guest.deferred.take_requested().filter(|_| answer.is_ok());
         self.commit().await?;
-        drop(call.reply.send(answer));
-        Ok(())
+        let Some(id) = deferred else {
+            drop(call.reply.send(answer));
+            return Ok(());
+        };
+        self.instance.guest().deferred.insert(id, call);
+        self.apply(vec![events::call_deferred(id)]).await
     }
 
     async fn highlight(&mut self, ui: AttachmentId, id: u64, source: &Source) -> Result<(), End> {
@@ -591,6 +601,7 @@ impl<'w, 'a> Worker<'w, 'a> {
             && self.running.is_empty()
             && guest.children.count() == 0
             && guest.requests.is_idle()
+            && guest.deferred.is_empty()
     }
 
     /// Stops the instance, and returns its saved state.

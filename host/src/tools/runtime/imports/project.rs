@@ -7,7 +7,7 @@ use apex_core::editing::BufferSettings;
 use apex_core::editing::indent::{self, Indent};
 use apex_core::editing::language::{self, Languages, Property};
 use apex_core::model::entry::BufferKind;
-use apex_core::model::records;
+use apex_core::model::{preset, records};
 
 use crate::project;
 use crate::storage::files::{name_of, path_of};
@@ -49,6 +49,11 @@ impl Host for Guest {
         let effective = BufferSettings::new(&self.state, buffer);
         if let Some(name) = effective.language() {
             settings.extend(language_settings(effective.languages(), name));
+        }
+        for setting in apex_config::settings::for_tools() {
+            let default = || setting.default_in(preset::is_acme(&self.state));
+            let value = effective.get(setting.key).unwrap_or_else(default);
+            settings.insert(setting.key.into(), setting.canonical(value).into());
         }
         let (style, size) = match indent::unit(&effective) {
             Indent::Tab => ("tab", indent::tab_stop(&effective)),

@@ -12,6 +12,7 @@ use crate::tools::runtime::bindings::exports::responses::Response;
 use crate::tools::runtime::bindings::exports::service_provider::ServiceCall;
 use crate::tools::runtime::bindings::wit::services::Host;
 use crate::tools::runtime::bindings::{Code, Result, check_limit, duration};
+use crate::tools::runtime::effects::{Action, Effect};
 use crate::tools::runtime::exports::Callback;
 use crate::tools::runtime::guest::{Guest, Identity};
 use crate::tools::runtime::requests::Pending;
@@ -67,6 +68,28 @@ impl Host for Guest {
             receive(&service, answer, deadline_ms).await
         };
         self.spawn(Pending::Call, work, Callback::Finished)
+    }
+
+    fn defer(&mut self) -> Result<u64> {
+        if !self.identity.permissions.has_caller() {
+            return Err(Code::NotFound.error("there is no call to defer; use this in `answer`"));
+        }
+        Ok(self.deferred.request())
+    }
+
+    fn reply(&mut self, id: u64, answer: Result<String>) -> Result {
+        self.check_not_answering()?;
+        let ended = || Code::NotFound.error(format!("call {id} is not waiting for an answer"));
+        let call = self.deferred.remove(id).ok_or_else(ended)?;
+        let allowed = answering_identity(self, &call).and_then(|limited| {
+            let own = std::mem::replace(&mut self.identity, limited);
+            let allowed = check_call(self, &call);
+            self.identity = own;
+            allowed
+        });
+        let send = move || drop(call.reply.send(allowed.and(answer)));
+        self.effects.push(Effect::Run(Action::new(send)));
+        Ok(())
     }
 }
 

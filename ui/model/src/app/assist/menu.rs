@@ -10,6 +10,7 @@ use std::rc::Rc;
 use apex_core::ids::{AttachmentId, BufferId, Millis, Version, ViewId, WindowId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
+use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::extension::overlay::{
     Completion, CompletionRequest, Event, Resolution,
 };
@@ -121,6 +122,23 @@ impl Candidate {
             overhang: slice(cursor, cursor + self.overhang),
             text: self.item.text.clone(),
             is_snippet: self.item.is_snippet,
+        }
+    }
+
+    /// Tells the item's tool that it has just been inserted.
+    pub(super) fn announce_acceptance(&self, ws: &mut Workspace, buffer: BufferId) {
+        let features = ws.session.client.daemon_features();
+        if let Some(origin) = self.origin
+            && features.has(Feature::AcceptedCompletions)
+            && let Some(version) = ws.state().buffer(buffer).map(Buffer::version)
+        {
+            let accepted = Event::Accepted {
+                request: origin.request,
+                index: origin.index,
+                buffer,
+                version,
+            };
+            tools::send(ws, origin.tool, accepted);
         }
     }
 }

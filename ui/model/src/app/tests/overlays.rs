@@ -198,6 +198,25 @@ fn tab_accepts_the_first_row_of_an_unrequested_menu_except_in_acme() {
 }
 
 #[test]
+fn a_tool_hears_that_its_completion_was_accepted_but_not_that_it_was_dismissed() {
+    for (key, is_accepted) in [("key Tab", true), ("key Esc", false)] {
+        let mut rig = Rig::new("|");
+        rig.act("type fu");
+        let offered = rig.offer(snippet("function"));
+        rig.act(key);
+        let sent = &rig.world.uis[0].requests;
+        let heard = sent.iter().any(|(_, request)| {
+            let Request::ToTool(message @ ToTool::Overlay(_, event)) = request else {
+                return false;
+            };
+            matches!(event, overlay::Event::Accepted { request, .. } if *request == offered.id)
+                && message.required_version() > Some((offered.buffer, offered.version))
+        });
+        assert_eq!(heard, is_accepted, "{key}");
+    }
+}
+
+#[test]
 fn an_unrequested_menu_changes_no_other_key() {
     for keys in [
         "type \\n",
