@@ -4,6 +4,7 @@
 //! operations run only if it is accepted.
 
 mod operations;
+mod spelling;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -258,7 +259,8 @@ impl Transaction {
         })
     }
 
-    /// Checks that a rename replaces the same name in unopened files as in open ones.
+    /// Checks that a rename replaces the same name in unopened files as in open ones, in any
+    /// spelling.
     fn check_old_names(&self) -> Result {
         let (mut certain, mut doubtful) = (BTreeSet::new(), BTreeMap::new());
         for (path, edit) in &self.edits {
@@ -266,7 +268,7 @@ impl Transaction {
                 if at.is_empty() || self.new_name.as_ref() != Some(text) {
                     continue;
                 }
-                let old = edit.base.text().slice(at.range());
+                let old = edit.base.text().slice(at.range()).to_string();
                 if self.snapshot.documents.contains_key(path) {
                     certain.insert(old);
                 } else {
@@ -274,7 +276,8 @@ impl Transaction {
                 }
             }
         }
-        match doubtful.iter().find(|(old, _)| !certain.contains(*old)) {
+        let is_known = |old: &str| certain.iter().any(|it| spelling::is_same_name(it, old));
+        match doubtful.iter().find(|(old, _)| !is_known(old)) {
             Some((_, path)) if !certain.is_empty() => Err(self.error(path, MAY_DIFFER)),
             _ => Ok(()),
         }

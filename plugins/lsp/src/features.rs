@@ -2,13 +2,18 @@
 
 mod context;
 mod places;
+pub mod switches;
 
 pub mod actions;
+pub mod calls;
 pub mod completion;
 pub mod diagnostics;
 pub mod format;
 pub mod freshness;
+pub mod highlights;
+pub mod hints;
 pub mod hover;
+pub mod moves;
 pub mod navigation;
 pub mod rename;
 pub mod signature;

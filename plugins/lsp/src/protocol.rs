@@ -3,6 +3,7 @@
 pub mod capabilities;
 pub mod frame;
 pub mod message;
+pub mod renames;
 pub mod types;
 pub mod uri;
 pub mod watchers;

@@ -15,7 +15,9 @@ use std::time::{Duration, Instant, SystemTime};
 use apex_sdk::types::{Edited, Version};
 use apex_sdk::{Error, ErrorKind, FileChange, Result};
 use lsp_types::FileChangeType;
-use lsp_types::notification::{DidChangeWatchedFiles, DidSaveTextDocument, Notification as _};
+use lsp_types::notification::{
+    DidChangeWatchedFiles, DidRenameFiles, DidSaveTextDocument, Notification as _,
+};
 use lsp_types::request::{DocumentDiagnosticRequest, Request as _};
 use ropey::Rope;
 use serde::Deserialize;
@@ -32,6 +34,7 @@ use crate::document::Document;
 use crate::edit::Snapshot;
 use crate::protocol::capabilities::Capabilities;
 use crate::protocol::message::{self, Json, List};
+use crate::protocol::renames::Move;
 use crate::protocol::uri;
 use crate::tasks::{self, Signal, Slot, logged};
 use crate::text::Encoding;
@@ -72,6 +75,8 @@ pub struct Server {
     pub touched_at: Cell<Instant>,
     /// Whether it is down because the user has withdrawn the project's trust.
     pub lacks_trust: Cell<bool>,
+    /// How often it has asked for its inlay hints to be fetched again.
+    pub hint_refresh_count: Cell<u64>,
     status: RefCell<Status>,
     connection: Connection,
     capabilities: RefCell<Capabilities>,
@@ -94,6 +99,7 @@ impl Server {
             changed: Signal::default(),
             touched_at: Instant::now().into(),
             lacks_trust: Cell::default(),
+            hint_refresh_count: Cell::default(),
             status: Status::Starting.into(),
             connection: Connection::default(),
             capabilities: RefCell::default(),
@@ -262,6 +268,19 @@ impl Server {
             self.connection
                 .notify::<DidChangeWatchedFiles>(json!({"changes": watched}));
             self.schedule_pull(None);
+        }
+    }
+
+    /// Returns whether the server wants a request or notification about a move.
+    pub fn follows_move(&self, method: &str, moved: &Move) -> bool {
+        let capabilities = self.capabilities.borrow();
+        let mut registrations = capabilities.all_options(method);
+        registrations.any(|options| moved.is_selected(options, &self.root))
+    }
+
+    pub fn report_move(&self, moved: &Move) {
+        if self.follows_move(DidRenameFiles::METHOD, moved) && self.check_ready().is_ok() {
+            self.connection.notify::<DidRenameFiles>(moved.params());
         }
     }
 

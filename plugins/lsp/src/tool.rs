@@ -2,16 +2,22 @@
 
 use std::rc::Rc;
 
-use apex_sdk::{BufferId, Call, Error, Event, Progress, Result, Tool, overlays};
+use apex_sdk::{BufferId, Call, Error, Event, Progress, Result, ServiceCall, Tool, overlays};
 use lsp_types::request::{
-    GotoDefinition, GotoImplementation, GotoTypeDefinition, References, Request as _,
+    GotoDeclaration, GotoDefinition, GotoImplementation, GotoTypeDefinition, References,
+    Request as _,
 };
 
+use crate::features::calls::{self, Direction};
 use crate::features::completion::{self, Completer};
 use crate::features::format::{self, FormatOnPut};
+use crate::features::highlights::Highlights;
+use crate::features::hints::{self, Hints};
+use crate::features::moves::Moves;
 use crate::features::navigation::find;
 use crate::features::signature::Signatures;
 use crate::features::status::{self, Indicator};
+use crate::features::switches::Switchboard;
 use crate::features::{Context, actions, diagnostics, freshness, hover, rename, symbols};
 use crate::tasks::{self, logged};
 use crate::workspace::Workspace;
@@ -23,19 +29,30 @@ pub struct Lsp {
     signatures: Rc<Signatures>,
     format_on_put: FormatOnPut,
     indicator: Indicator,
+    switches: Switchboard,
+    hints: Hints,
+    highlights: Highlights,
+    moves: Moves,
 }
 
 impl Tool for Lsp {
-    const FOLLOW: &[&str] = &["buffer:*"];
+    const FOLLOW: &[&str] = &["buffer:*", "layout"];
     const COMMANDS: &[(&str, &str)] = &[
         ("Actions", "offers fixes and refactorings for the selection"),
         ("AllSymbols", "searches the project's symbols"),
+        ("Callees", "lists the functions that a function calls"),
+        ("Callers", "lists the calls of a function"),
         ("Completions", "prints the completions at the cursor"),
+        ("Decl", "goes to the declaration"),
         ("Def", "goes to the definition"),
         ("Diagnostics", "lists the project's errors and warnings"),
-        ("Format", "formats the file"),
+        ("Format", "formats the selection or the file"),
         ("Hover", "shows the type and documentation at the cursor"),
         ("Impl", "goes to the implementations"),
+        (
+            "InlayHints",
+            "shows or hides inferred types and parameter names",
+        ),
         (
             "Lsp",
             "lists language servers; also Lsp log, restart and stop",
@@ -56,6 +73,7 @@ impl Tool for Lsp {
             &["Diagnostics", "Rename", "Symbols", "AllSymbols"].map(Into::into),
         )?;
         overlays::provide_completions()?;
+        Moves::provide()?;
         self.format_on_put.recover();
         logged(self.workspace.configure());
         Ok(())
@@ -64,6 +82,9 @@ impl Tool for Lsp {
     fn command(&mut self, call: Call) -> Result<Progress> {
         if call.name() == "Lsp" {
             return status::run(&call, &mut self.workspace).map(|()| Progress::Done);
+        }
+        if call.name() == "InlayHints" {
+            return hints::switch(&call, &mut self.switches).map(|()| Progress::Done);
         }
         if let ("Diagnostics", Some(ids)) = (call.name(), call.arguments().strip_prefix("--wait")) {
             return freshness::run(call.clone(), ids, &mut self.workspace);
@@ -80,7 +101,10 @@ impl Tool for Lsp {
         tasks::spawn(async move {
             let result = match context.call.name() {
                 "Actions" => actions::run(&context).await,
+                "Callees" => calls::run(&context, Direction::Outgoing).await,
+                "Callers" => calls::run(&context, Direction::Incoming).await,
                 "Completions" => completion::list(&context).await,
+                "Decl" => find(&context, GotoDeclaration::METHOD, "declaration").await,
                 "Def" => find(&context, GotoDefinition::METHOD, "definition").await,
                 "Diagnostics" => diagnostics::run(&context, &servers).await,
                 "Format" => format::run(&context).await,
@@ -100,6 +124,8 @@ impl Tool for Lsp {
     }
 
     fn event(&mut self, event: Event) -> Result {
+        self.switches.event(&event);
+        self.highlights.event(&event);
         let workspace = &mut self.workspace;
         match event {
             Event::Edited(edit) => workspace.edited(&edit),
@@ -118,6 +144,10 @@ impl Tool for Lsp {
                 self.completer.request(request, served.clone());
             }
             Event::CompletionSelected { request, index } => self.completer.resolve(request, index),
+            Event::CompletionAccepted { request, index } => {
+                self.completer.accepted(request, index, &self.signatures);
+            }
+            Event::Deferred(id) => self.moves.start(id, workspace),
             Event::Request(id, ref outcome) => {
                 workspace.watched(id, outcome);
                 tasks::deliver(event);
@@ -133,7 +163,13 @@ impl Tool for Lsp {
         // These depend on what the tasks did, and may start others.
         self.indicator.update(&self.workspace);
         logged(self.format_on_put.update(&self.workspace));
+        self.hints.update(&self.workspace, &mut self.switches);
+        logged(self.highlights.update(&self.workspace, &mut self.switches));
         tasks::run()
+    }
+
+    fn answer(&mut self, call: ServiceCall) -> Result<String> {
+        self.moves.defer(&call)
     }
 
     fn before_put(&mut self, put: u64, buffer: BufferId) -> Result<Progress> {

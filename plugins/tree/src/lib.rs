@@ -3,6 +3,7 @@
 mod operations;
 mod outline;
 mod paths;
+mod renaming;
 mod status;
 mod view;
 

@@ -3,10 +3,12 @@
 use std::collections::BTreeMap;
 
 use apex_sdk::{
-    Call, Error, Event, OverlayEvent, Progress, RequestEvent, Result, directories, files, overlays,
+    Call, Error, Event, OverlayEvent, Progress, RequestEvent, Response, Result, directories, files,
+    overlays,
 };
 
 use crate::paths;
+use crate::renaming::Renaming;
 
 const DIRECTORY: u32 = 2;
 
@@ -28,6 +30,7 @@ pub enum Outcome {
 pub struct Operations {
     prompts: BTreeMap<u64, (Call, Kind, String)>,
     requests: BTreeMap<u64, (Call, Outcome)>,
+    renamings: BTreeMap<u64, (Call, Renaming)>,
 }
 
 impl Operations {
@@ -89,10 +92,31 @@ impl Operations {
                 }
             }
             Event::Request(id, RequestEvent::Finished(result)) => {
+                if let Some((call, renaming)) = self.renamings.remove(id) {
+                    return self.advance(call, renaming, result.clone());
+                }
                 let (call, outcome) = self.requests.remove(id)?;
                 Some((call, result.clone().map(|_| outcome)))
             }
             _ => None,
+        }
+    }
+
+    fn advance(
+        &mut self,
+        call: Call,
+        mut renaming: Renaming,
+        result: Result<Response>,
+    ) -> Option<(Call, Result<Outcome>)> {
+        match renaming.advance(&call, result) {
+            Ok(Some(request)) => {
+                self.renamings.insert(request, (call, renaming));
+                None
+            }
+            ended => {
+                let Renaming { from, to, .. } = renaming;
+                Some((call, ended.map(|_| Outcome::Renamed { from, to })))
+            }
         }
     }
 
@@ -115,7 +139,9 @@ impl Operations {
                 if answer.ends_with('/') {
                     to = format!("{to}/{name}");
                 }
-                (files::rename(&from, &to)?, Outcome::Renamed { from, to })
+                let (renaming, id) = Renaming::start(from, to)?;
+                self.renamings.insert(id, (call, renaming));
+                return Ok(Progress::Pending);
             }
             Kind::Delete if ["y", "yes"].contains(&&*answer.to_lowercase()) => {
                 (directories::trash(target)?, Outcome::Deleted)

@@ -4,7 +4,9 @@ mod agents;
 mod edits;
 mod faults;
 mod interactive;
+mod moves;
 mod protocol;
+mod reading;
 mod real;
 mod scripted;
 

@@ -89,6 +89,13 @@ impl Screen {
         Some(self.term.grid()[Line(y.into())][Column(x.into())].fg)
     }
 
+    /// Returns the background colour of the first cell of a text.
+    #[must_use]
+    pub fn background_of(&self, text: &str) -> Option<Color> {
+        let (x, y) = self.find(text)?;
+        Some(self.term.grid()[Line(y.into())][Column(x.into())].bg)
+    }
+
     /// Returns the screen as an SVG image. The program must use true colour.
     #[must_use]
     pub fn svg(&self) -> String {

@@ -175,7 +175,7 @@ async fn apply(context: &Context, action: &Action<'_>) -> Result<String> {
 }
 
 /// Runs a command in the server. Returns the summary of its edits, or else `summary`.
-async fn execute(server: &Server, command: &Value, summary: &str) -> Result<String> {
+pub(super) async fn execute(server: &Server, command: &Value, summary: &str) -> Result<String> {
     let running = Rc::new(RunningCommand {
         snapshot: Some(server.snapshot()).into(),
         outcome: Ok(summary.to_owned()).into(),

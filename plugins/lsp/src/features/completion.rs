@@ -1,26 +1,28 @@
-//! Answers the UI's completion requests, and resolves the selected item.
+//! Answers the UI's completion requests, resolves the selected item, and runs its command.
 
 mod items;
 
 use std::cell::RefCell;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 use std::time::Duration;
 
-use apex_sdk::{CompletionRequest, Error, Result, Splice, highlighting, overlays};
+use apex_sdk::{CompletionRequest, Error, Result, Splice, WindowId, highlighting, overlays};
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use lsp_types::request::{Completion, Request as _, ResolveCompletionItem};
-use lsp_types::{CompletionItem, CompletionTriggerKind};
+use lsp_types::{Command, CompletionItem, CompletionTriggerKind};
 use serde_json::json;
 
 use self::items::{Candidates, Cursor};
+use super::actions;
 use super::context::{Context, Need, is_trigger, position_params};
+use super::signature::Signatures;
 use crate::document::Document;
 use crate::markup::Prose;
 use crate::protocol::message::Json;
 use crate::server::Server;
-use crate::tasks::{self, Slot};
+use crate::tasks::{self, Signal, Slot};
 use crate::text;
 use crate::workspace::Served;
 
@@ -39,7 +41,11 @@ struct Menu {
     request: u64,
     document: Rc<Document>,
     cursor: Cursor,
+    window: WindowId,
     originals: Vec<(Rc<Server>, Json)>,
+    /// The command of each item that has been resolved.
+    commands: RefCell<BTreeMap<u32, Option<Command>>>,
+    resolved: Signal,
 }
 
 impl Completer {
@@ -64,7 +70,10 @@ impl Completer {
                     request: id,
                     document: served.document,
                     cursor,
+                    window: request.window,
                     originals,
+                    commands: RefCell::default(),
+                    resolved: Signal::default(),
                 };
                 let mut menus = this.menus.borrow_mut();
                 menus.push_front(Rc::new(menu));
@@ -77,10 +86,27 @@ impl Completer {
     /// Fetches an item's documentation and imports. The user may already have accepted it, so later
     /// typing does not cancel this.
     pub fn resolve(&self, request: u64, index: u32) {
-        let menus = self.menus.borrow();
-        if let Some(menu) = menus.iter().find(|menu| menu.request == request).cloned() {
-            tasks::spawn(async move { menu.resolve(index).await });
+        if let Some(menu) = self.menu(request) {
+            tasks::spawn(async move {
+                let result = menu.resolve(index).await;
+                menu.commands.borrow_mut().entry(index).or_default();
+                menu.resolved.notify();
+                result
+            });
         }
+    }
+
+    /// Runs the command of an item that the user has inserted.
+    pub fn accepted(&self, request: u64, index: u32, signatures: &Rc<Signatures>) {
+        if let Some(menu) = self.menu(request) {
+            let signatures = Rc::clone(signatures);
+            tasks::spawn(async move { menu.run_command(index, &signatures).await });
+        }
+    }
+
+    fn menu(&self, request: u64) -> Option<Rc<Menu>> {
+        let menus = self.menus.borrow();
+        menus.iter().find(|menu| menu.request == request).cloned()
     }
 }
 
@@ -91,11 +117,12 @@ impl Menu {
         };
         let base = self.document.current();
         let item: CompletionItem = server.parse(original)?;
-        let detail = items::detail(&item);
+        let (detail, listed_command) = (items::detail(&item), item.command.clone());
         let options = server
             .options(Completion::METHOD, &self.document)
             .unwrap_or_default();
         if options["resolveProvider"] != true {
+            self.commands.borrow_mut().insert(index, listed_command);
             let known = items::documentation(&item, &detail);
             return self.send(index, &known, base.version(), &[]);
         }
@@ -103,6 +130,8 @@ impl Menu {
             .request(ResolveCompletionItem::METHOD, server.parse(original)?)
             .await;
         let resolved = reply.and_then(|json| server.parse(&json)).unwrap_or(item);
+        let command = resolved.command.clone().or(listed_command);
+        self.commands.borrow_mut().insert(index, command);
         let edits = resolved
             .additional_text_edits
             .as_deref()
@@ -121,6 +150,26 @@ impl Menu {
         }
         let documentation = items::documentation(&resolved, &detail);
         self.send(index, &documentation, base.version(), &extra)
+    }
+
+    async fn run_command(&self, index: u32, signatures: &Rc<Signatures>) -> Result {
+        let Some((server, _)) = self.originals.get(index as usize) else {
+            return Ok(());
+        };
+        let is_resolved = || self.commands.borrow().contains_key(&index);
+        tasks::timeout(server.timeout(), self.resolved.wait_until(is_resolved)).await;
+        let Some(command) = self.commands.borrow_mut().remove(&index).flatten() else {
+            return Ok(());
+        };
+        // Servers also name commands of VS Code, which they do not run themselves.
+        if command.command.ends_with(".triggerParameterHints") {
+            signatures.update(server, &self.document, self.window);
+        } else if !command.command.starts_with("editor.action.")
+            && let Err(error) = actions::execute(server, &json!(command), "").await
+        {
+            server.log.borrow_mut().add(&error.message);
+        }
+        Ok(())
     }
 
     fn send(&self, index: u32, documentation: &Prose, base: u64, extra: &[Splice]) -> Result {

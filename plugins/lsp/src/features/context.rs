@@ -19,6 +19,7 @@ use crate::{tasks, text};
 
 const RETRY_DELAY: Duration = Duration::from_millis(100);
 const NOTICE_TIME: Duration = Duration::from_secs(5);
+const WARNING_TIME: Duration = Duration::from_secs(30);
 
 pub struct Context {
     pub call: Call,
@@ -102,7 +103,7 @@ impl Context {
     }
 
     /// Moves the command's selection past what was typed since, unless that touched its word.
-    fn selection(&self) -> Result<Span> {
+    pub fn selection(&self) -> Result<Span> {
         let (at, current) = (self.call.body_selection, self.document.current());
         if current.version() == self.base.version() {
             return Ok(at);
@@ -172,9 +173,18 @@ pub fn report(call: &Call, message: &str) -> Result {
     if !call.is_interactive() {
         return call.print(&format!("{message}\n"));
     }
-    let notice = desk::notify(Level::Info as u32, &one_line(message))?;
+    notice(Level::Info, message)
+}
+
+/// Shows a notice for a while.
+pub fn notice(level: Level, message: &str) -> Result {
+    let time = match level {
+        Level::Info => NOTICE_TIME,
+        _ => WARNING_TIME,
+    };
+    let notice = desk::notify(level as u32, &one_line(message))?;
     tasks::spawn(async move {
-        tasks::sleep(NOTICE_TIME).await;
+        tasks::sleep(time).await;
         desk::clear(notice);
         Ok(())
     });

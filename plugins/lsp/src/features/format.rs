@@ -4,9 +4,10 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 use std::time::Duration;
 
-use apex_sdk::{BufferId, Error, ErrorKind, Level, Progress, Result, desk, editor, session};
+use apex_sdk::{BufferId, Error, ErrorKind, Level, Progress, Result, Span, desk, editor, session};
 use lsp_types::TextEdit;
-use lsp_types::request::{Formatting, Request as _};
+use lsp_types::request::{Formatting, RangeFormatting, Request as _};
+use ropey::Rope;
 use serde_json::json;
 
 use super::context::{Context, report};
@@ -15,8 +16,8 @@ use crate::edit::Transaction;
 use crate::protocol::types::DocumentChange;
 use crate::protocol::uri;
 use crate::server::Server;
-use crate::tasks;
 use crate::workspace::{Served, Workspace};
+use crate::{tasks, text};
 
 const HOOK_ORDER: u32 = 200;
 const HOOK_DEADLINE_MS: u32 = 2000;
@@ -24,6 +25,51 @@ const HOOK_DEADLINE_MS: u32 = 2000;
 const UPDATE_COUNT_MAX: usize = 8;
 
 pub async fn run(context: &Context) -> Result {
+    let (call, text) = (&context.call, context.base.text());
+    let (at, is_demanded) = (call.body_selection, call.arguments() == "selection");
+    // Scripts have always got the whole file, whatever an earlier command left selected.
+    let is_meant = call.is_interactive()
+        && call.arguments() != "file"
+        && !at.is_empty()
+        && at.range() != (0..text.len_chars());
+    if !is_demanded && !is_meant {
+        return report(call, &format_file(context).await?);
+    }
+    let summary = match range_formatter(context).await {
+        Ok(server) => {
+            let transaction = Transaction::new(server.snapshot());
+            let at = lines_of(context.document.current().text(), context.selection()?);
+            let changes = request(server, &context.document, Some(at)).await?;
+            format!("selection: {}", transaction.apply(changes).await?)
+        }
+        Err(error) if is_demanded => return Err(error),
+        Err(_) => format!(
+            "whole file, as the server cannot format a selection: {}",
+            format_file(context).await?
+        ),
+    };
+    report(call, &summary)
+}
+
+async fn range_formatter(context: &Context) -> Result<&Rc<Server>> {
+    let method = RangeFormatting::METHOD;
+    let preferred = put_formatter(&context.servers, &context.document);
+    match preferred.filter(|it| it.options(method, &context.document).is_some()) {
+        Some(server) => Ok(server),
+        None => context.server(method).await,
+    }
+}
+
+/// Returns the whole lines that a span touches, without the last one's ending. Some servers would
+/// otherwise format the next line too, or leave the first one's indentation.
+fn lines_of(text: &Rope, at: Span) -> Span {
+    let line = |offset: u64| text.char_to_line(text.len_chars().min(offset as usize));
+    let (first, last) = (line(at.q0), line(at.q1.saturating_sub(1).max(at.q0)));
+    let last_len = text::line(text, last as u32).map_or(0, |line| line.len_chars());
+    (text.line_to_char(first)..text.line_to_char(last) + last_len).into()
+}
+
+async fn format_file(context: &Context) -> Result<String> {
     let server = match put_formatter(&context.servers, &context.document) {
         Some(server) => server,
         None => context
@@ -32,8 +78,8 @@ pub async fn run(context: &Context) -> Result {
             .map_err(without_server)?,
     };
     let transaction = Transaction::new(server.snapshot());
-    let changes = request(server, &context.document).await?;
-    report(&context.call, &transaction.apply(changes).await?)
+    let changes = request(server, &context.document, None).await?;
+    transaction.apply(changes).await
 }
 
 /// Marks the reason that no server formats a file, so that the UI tries `fmt` instead.
@@ -44,7 +90,11 @@ pub fn without_server(error: Error) -> Error {
     Error::new(ErrorKind::Unsupported, error.message)
 }
 
-async fn request(server: &Server, document: &Document) -> Result<Vec<DocumentChange>> {
+async fn request(
+    server: &Server,
+    document: &Document,
+    within: Option<Span>,
+) -> Result<Vec<DocumentChange>> {
     let settings = session::buffer(document.buffer)?.settings()?;
     let size = settings
         .get("indent.size")
@@ -53,11 +103,16 @@ async fn request(server: &Server, document: &Document) -> Result<Vec<DocumentCha
     let uses_spaces = settings
         .get("indent.style")
         .is_none_or(|style| style != "tab");
-    let params = json!({
+    let mut params = json!({
         "textDocument": document.identifier(),
         "options": {"tabSize": size, "insertSpaces": uses_spaces},
     });
-    let reply = server.request(Formatting::METHOD, params).await?;
+    let mut method = Formatting::METHOD;
+    if let Some(at) = within {
+        method = RangeFormatting::METHOD;
+        params["range"] = json!(server.encoding().range(document.current().text(), at));
+    }
+    let reply = server.request(method, params).await?;
     let edits: Option<Vec<TextEdit>> = server.parse(&reply)?;
     Ok(vec![DocumentChange::edit(
         uri::from_path(&document.file.path),
@@ -133,7 +188,7 @@ impl FormatOnPut {
 async fn format_and_save(server: &Server, document: &Document) -> Result {
     let (version, mut transaction) = (document.version(), Transaction::new(server.snapshot()));
     transaction.saves = true;
-    let changes = request(server, document).await?;
+    let changes = request(server, document, None).await?;
     if document.version() == version {
         transaction.apply(changes).await?;
     }
@@ -142,4 +197,17 @@ async fn format_and_save(server: &Server, document: &Document) -> Result {
 
 fn key(buffer: BufferId) -> String {
     format!("tool.lsp.formats.{buffer}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_selection_widens_to_its_lines_and_stops_before_the_next() {
+        let text = Rope::from("ab\r\ncd\r\nef");
+        for (selected, lines) in [(1..5, 0..6), (4..8, 4..6), (4..4, 4..6), (9..10, 8..10)] {
+            assert_eq!(lines_of(&text, selected.into()).range(), lines);
+        }
+    }
 }

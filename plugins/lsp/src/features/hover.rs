@@ -3,9 +3,12 @@
 use apex_sdk::Result;
 use lsp_types::Hover;
 use lsp_types::request::{HoverRequest, Request as _};
+use serde_json::Value;
 
 use super::context::{Context, Need, position_params};
+use super::diagnostics::describe;
 use crate::markup::{self, Prose};
+use crate::server::diagnostics::Item;
 
 pub async fn run(context: &Context) -> Result {
     let server = context.server(HoverRequest::METHOD).await?;
@@ -27,15 +30,19 @@ pub async fn run(context: &Context) -> Result {
             .of(&context.document.file.path)
             .flat_map(|report| &report.items);
         let here = items.filter(|item| (item.range.start..=item.range.end).contains(&at));
-        parts.extend(
-            here.take(5)
-                .map(super::diagnostics::describe)
-                .map(Prose::from),
-        );
+        parts.extend(here.take(5).map(explain));
     }
     parts.extend(hover.map(|hover| markup::hover(hover.contents)));
     match markup::paragraphs(parts) {
         prose if prose.text.is_empty() => context.nothing("no information here"),
         prose => context.show_prose(&prose),
     }
+}
+
+/// Returns a diagnostic with the address of its rule's documentation.
+fn explain(item: &Item) -> Prose {
+    let original: Value = serde_json::from_str(item.original.get()).unwrap_or_default();
+    let link = original["codeDescription"]["href"].as_str();
+    let link = link.map(|link| format!("\n{}", markup::one_line(link)));
+    Prose::from(describe(item) + &link.unwrap_or_default())
 }

@@ -1,4 +1,4 @@
-//! `Def`, `Type`, `Impl` and `Refs`.
+//! `Def`, `Decl`, `Type`, `Impl` and `Refs`.
 
 use apex_sdk::Result;
 use lsp_types::request::{References, Request as _};

@@ -1,13 +1,20 @@
 //! `Rename`.
 
-use apex_sdk::{Error, OverlayEvent, Result, overlays};
-use lsp_types::request::{Rename, Request as _};
+use std::time::Duration;
+
+use apex_sdk::{Error, ErrorKind, OverlayEvent, Result, Span, overlays};
+use lsp_types::PrepareRenameResponse;
+use lsp_types::request::{PrepareRenameRequest, Rename, Request as _};
 
 use super::context::{Context, Need, position_params, report};
 use crate::edit::Transaction;
 use crate::protocol::types::WorkspaceEdit;
-use crate::tasks::{Events, Source};
+use crate::tasks::{self, Events, Source};
 use crate::text;
+
+const NOTHING: &str = "there is nothing to rename here";
+/// Keys wait for the prompt, so it opens without the answer of a slower server.
+const PREPARE_WAIT: Duration = Duration::from_secs(3);
 
 pub async fn run(context: &Context) -> Result {
     let Some(name) = new_name(context).await? else {
@@ -21,7 +28,7 @@ pub async fn run(context: &Context) -> Result {
     });
     let reply = reply.await?;
     let Some(edit) = server.parse::<Option<WorkspaceEdit>>(&reply.json)? else {
-        return context.nothing("there is nothing to rename here");
+        return context.nothing(NOTHING);
     };
     let mut transaction = Transaction::new(reply.snapshot);
     transaction.new_name = Some(name);
@@ -33,16 +40,24 @@ pub async fn run(context: &Context) -> Result {
 
 /// Returns the argument, or asks for it. `None` means that the user cancelled.
 async fn new_name(context: &Context) -> Result<Option<String>> {
-    let (call, text) = (&context.call, context.base.text());
+    let call = &context.call;
     if !call.arguments().is_empty() {
         return Ok(Some(call.arguments().into()));
     }
     if !call.is_interactive() {
         return Err(Error::failed("the new name is missing; use `Rename NEW`"));
     }
-    let old = text
-        .slice(text::word_at(text, call.body_selection.q0).range())
-        .to_string();
+    let old = match tasks::timeout(PREPARE_WAIT, prepare(context))
+        .await
+        .flatten()
+    {
+        Some(Ok(old)) => old,
+        Some(Err(refusal)) => return context.nothing(&refusal.message).map(|()| None),
+        None => slice(
+            context,
+            text::word_at(context.base.text(), call.body_selection.q0),
+        ),
+    };
     let prompt = overlays::prompt(call.call, "Rename to", &old)?;
     Ok(
         match Events::of(Source::Overlay(prompt)).next_overlay().await {
@@ -52,4 +67,40 @@ async fn new_name(context: &Context) -> Result<Option<String>> {
             _ => None,
         },
     )
+}
+
+/// Returns the name to offer or why there is none, or `None` if the server has no opinion.
+async fn prepare(context: &Context) -> Option<Result<String>> {
+    let (server, document) = (
+        context.server(Rename::METHOD).await.ok()?,
+        &context.document,
+    );
+    let is_indexing = || server.progress.borrow().is_indexing();
+    if server.options(Rename::METHOD, document)?["prepareProvider"] != true
+        || document.version() != context.base.version()
+        || is_indexing()
+    {
+        return None;
+    }
+    let params = position_params(server, document, context.call.body_selection.q0);
+    let answer = match server.request(PrepareRenameRequest::METHOD, params).await {
+        _ if is_indexing() => return None,
+        Err(error) => return (error.kind() == ErrorKind::Refused).then_some(Err(error)),
+        Ok(json) => server.parse(&json).ok()?,
+    };
+    Some(match answer {
+        Some(PrepareRenameResponse::RangeWithPlaceholder { placeholder, .. }) => Ok(placeholder),
+        Some(PrepareRenameResponse::Range(range)) => Ok(slice(
+            context,
+            server.encoding().span(context.base.text(), range),
+        )),
+        Some(PrepareRenameResponse::DefaultBehavior {
+            default_behavior: true,
+        }) => return None,
+        _ => Err(Error::failed(NOTHING)),
+    })
+}
+
+fn slice(context: &Context, at: Span) -> String {
+    context.base.text().slice(at.range()).to_string()
 }

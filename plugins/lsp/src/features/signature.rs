@@ -9,7 +9,9 @@ use lsp_types::request::{Request as _, SignatureHelpRequest};
 use lsp_types::{ParameterLabel, SignatureHelp};
 
 use super::context::{Context, Need, is_trigger, position_params};
+use crate::document::Document;
 use crate::markup::{Prose, clip};
+use crate::server::Server;
 use crate::tasks::Slot;
 use crate::text::{self, Encoding};
 use crate::workspace::Served;
@@ -73,10 +75,14 @@ impl Signatures {
                             && (typed == ";" || is_trigger(&options["retriggerCharacters"], typed)))
                 })
         });
-        let Some(server) = server.cloned() else {
-            return;
-        };
-        let (this, document) = (Rc::clone(self), Rc::clone(&served.document));
+        if let Some(server) = server {
+            self.update(server, &served.document, window);
+        }
+    }
+
+    /// Shows the signature of the call at a window's cursor, or closes the popup.
+    pub fn update(self: &Rc<Self>, server: &Rc<Server>, document: &Rc<Document>, window: WindowId) {
+        let (this, server, document) = (Rc::clone(self), Rc::clone(server), Rc::clone(document));
         self.request.start(async move {
             let (base, cursor) = (document.current(), session::selection_of(window, 0)?.at.q0);
             let reply = server

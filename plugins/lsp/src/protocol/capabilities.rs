@@ -74,12 +74,23 @@ impl Capabilities {
             .or_else(|| self.declared(method))
     }
 
+    /// Returns the options of every registration of a method that does not apply to a document.
+    pub fn all_options<'a>(&'a self, method: &'a str) -> impl Iterator<Item = &'a Value> {
+        let registered = self.registered.iter().filter(move |it| it.method == method);
+        (registered.map(|known| &known.options)).chain(self.declared(method))
+    }
+
     fn declared(&self, method: &str) -> Option<&Value> {
         let sync = &self.declared["textDocumentSync"];
+        let operations = &self.declared["workspace"]["fileOperations"];
         let options = match method {
             DidSaveTextDocument::METHOD if sync.is_number() => sync,
             DidSaveTextDocument::METHOD => &sync["save"],
             "textDocument/formatting" => &self.declared["documentFormattingProvider"],
+            "textDocument/rangeFormatting" => &self.declared["documentRangeFormattingProvider"],
+            "textDocument/prepareCallHierarchy" => &self.declared["callHierarchyProvider"],
+            "workspace/willRenameFiles" => &operations["willRename"],
+            "workspace/didRenameFiles" => &operations["didRename"],
             "workspace/symbol" => &self.declared["workspaceSymbolProvider"],
             _ => &self.declared[format!("{}Provider", method.split_once('/')?.1)],
         };

@@ -115,27 +115,19 @@ impl Diagnostics {
         parsed.sort_by_key(|(diagnostic, _)| diagnostic.severity);
         report.total = list.total;
         report.items = Vec::new();
-        for (
-            Diagnostic {
-                range,
-                severity,
-                message,
-            },
-            json,
-        ) in parsed
-        {
+        for (diagnostic, json) in parsed {
             if report.items.len() < FILE_COUNT_MAX && report.len + json.get().len() <= room {
                 report.len += json.get().len();
-                let severity = match severity {
+                let severity = match diagnostic.severity {
                     Some(DiagnosticSeverity::WARNING) => Severity::Warning,
                     Some(DiagnosticSeverity::INFORMATION) => Severity::Information,
                     Some(DiagnosticSeverity::HINT) => Severity::Hint,
                     _ => Severity::Error,
                 };
                 report.items.push(Item {
-                    range,
+                    range: diagnostic.range,
                     severity,
-                    message,
+                    message: diagnostic.text(),
                     original: json.to_owned(),
                 });
             }

@@ -6,9 +6,9 @@ use lsp_types::notification::{
     LogMessage, Notification as _, Progress, PublishDiagnostics, ShowMessage,
 };
 use lsp_types::request::{
-    ApplyWorkspaceEdit, RegisterCapability, Request as _, ShowMessageRequest, UnregisterCapability,
-    WorkDoneProgressCreate, WorkspaceConfiguration, WorkspaceDiagnosticRefresh,
-    WorkspaceFoldersRequest,
+    ApplyWorkspaceEdit, InlayHintRefreshRequest, RegisterCapability, Request as _,
+    ShowMessageRequest, UnregisterCapability, WorkDoneProgressCreate, WorkspaceConfiguration,
+    WorkspaceDiagnosticRefresh, WorkspaceFoldersRequest,
 };
 use lsp_types::{MessageType, RegistrationParams, ShowMessageParams, UnregistrationParams};
 use serde::Deserialize;
@@ -143,6 +143,7 @@ fn request(
         }
         WorkspaceFoldersRequest::METHOD => result = Ok(workspace_folders(server)),
         WorkspaceDiagnosticRefresh::METHOD => server.schedule_pull(None),
+        InlayHintRefreshRequest::METHOD => server.hint_refresh_count.update(|count| count + 1),
         ShowMessageRequest::METHOD => notification(server, method, params)?,
         WorkDoneProgressCreate::METHOD => {}
         // An offer to rename what was just extracted. Refusing it would fail the refactoring.

@@ -62,6 +62,27 @@ fn diagnostics_wait_for_the_report_on_an_edit_or_a_change_on_disk() {
 }
 
 #[test]
+fn a_diagnostic_has_its_source_and_code_everywhere() {
+    let (home, mut agent) = start();
+    let (window, mut published) = (Window::open(&home, "a.x"), publish(&home, "unused"));
+    let item = &mut published["params"]["diagnostics"][0];
+    (item["source"], item["code"]) = ("Ruff".into(), "F401".into());
+    item["codeDescription"] = json!({"href": "https://example.org/F401"});
+    send(&window, &[published]);
+    let text = "unused [Ruff F401]";
+    assert_current(&agent.call("diagnostics", &json!({})), text);
+    assert_eq!(
+        window.exec("Diagnostics"),
+        format!("a.x:2:1: error: {text}\n")
+    );
+    window.move_after("thr");
+    assert_contains(
+        &window.exec("Hover"),
+        &format!("{text}\nhttps://example.org/F401"),
+    );
+}
+
+#[test]
 fn diagnostics_say_what_no_server_has_confirmed() {
     let (home, mut agent) = start();
     let window = Window::open(&home, "a.x");

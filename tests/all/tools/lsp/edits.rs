@@ -106,6 +106,20 @@ fn a_rename_works_whether_or_not_the_server_counts_a_byte_order_mark() {
 }
 
 #[test]
+fn a_rename_reaches_another_spelling_in_an_unopened_file() {
+    let files = [("a.x", "# Get Started"), ("b.x", "(#get-started)")];
+    let home = start(&scripted::config("utf-16"), &files);
+    let changes = files.map(|(name, _)| edits(&home, name, &[edit(0, 2, 13, "intro")]));
+    on(
+        &home,
+        RENAME,
+        &json!({"result": {"documentChanges": changes}}),
+    );
+    Window::open(&home, "a.x").exec("Rename intro");
+    assert_eq!(Window::open(&home, "b.x").text(), "(#intro)");
+}
+
+#[test]
 fn an_action_creates_moves_and_deletes_files_through_apply_edit() {
     let home = scripted::start("");
     let window = Window::open(&home, "a.x");

@@ -7,7 +7,7 @@ use apex_tests::harness::{Editor, Peer};
 use serde_json::json;
 
 use super::scripted::{self, HOVER, RENAME, edit, edits, on, publish, range, received, send, uri};
-use super::{Window, path, wait_text};
+use super::{Window, assert_contains, path, wait_text};
 use crate::e2e::TO_END;
 
 const F12: &str = "\x1b[24~";
@@ -105,6 +105,66 @@ fn completion_has_documentation_tab_stops_and_imports() {
     wait_buffer(&editor, "a.x", "import zip\none two\nthree\n😀.zip x y");
     editor.ui.keys("(");
     editor.ui.wait_for("y(count: int)");
+}
+
+#[test]
+fn a_completions_command_runs_once_it_is_inserted() {
+    let mut editor = open();
+    let home = &editor.home;
+    let items =
+        ["zag", "zip"].map(|it| json!({"label": it, "command": {"title": "", "command": it}}));
+    on(home, "textDocument/completion", &json!({"result": items}));
+    let params = json!({"edit": {"documentChanges": [edits(home, "a.x", &[edit(2, 3, 3, "()")])]}});
+    let request = json!({"id": "edit", "method": "workspace/applyEdit", "params": params});
+    on(
+        home,
+        "workspace/executeCommand",
+        &json!({"send": [request]}),
+    );
+    editor.ui.keys(&format!("{TO_END}z"));
+    editor.ui.wait_for("zip");
+    editor.ui.keys("\x0e\x0e\r");
+    wait_buffer(&editor, "a.x", "one two\nthree\nzip()");
+    assert!(!received(&editor.home).contains(r#""arguments":[],"command":"zag""#));
+}
+
+#[test]
+fn the_server_prepares_a_rename_and_formats_a_selection() {
+    let home = scripted::start("");
+    let capabilities = json!({
+        "renameProvider": {"prepareProvider": true},
+        "documentFormattingProvider": true,
+        "documentRangeFormattingProvider": true,
+    });
+    scripted::declare(&home, capabilities);
+    for (method, text) in [("formatting", "file "), ("rangeFormatting", "range ")] {
+        let script = json!({"result": [edit(0, 0, 0, text)]});
+        on(&home, &format!("textDocument/{method}"), &script);
+    }
+    let file = path(&home, "a.x");
+    let mut editor = Editor::open(home, "lsp", &file);
+    let (home, ui) = (&editor.home, &mut editor.ui);
+    let window = Window::open(home, "a.x");
+    scripted::assert_synchronized(&window);
+    ui.keys("\x1br");
+    ui.wait_for("nothing to rename here");
+    let prepared = json!({"range": range(0, 0, 3), "placeholder": "the-name"});
+    on(
+        home,
+        "textDocument/prepareRename",
+        &json!({"result": prepared}),
+    );
+    ui.keys("\x1br");
+    ui.wait_for("the-name");
+    ui.keys("\x15other\r");
+    wait_text(r#""newName":"other""#, || received(home));
+
+    ui.keys("\x1b[B\x1b[1;2C\x1b=");
+    ui.wait_for("range one");
+    assert_contains(&received(home), &format!(r#""range":{}"#, range(1, 0, 5)));
+    window.exec("Format");
+    window.exec("Format selection");
+    assert_eq!(window.text(), "range file range one two\nthree\n");
 }
 
 #[test]

@@ -37,6 +37,14 @@ pub(super) fn on(home: &Home, method: &str, script: &Value) {
     .unwrap();
 }
 
+/// Gives the server these capabilities, besides hover. Call it before a file is opened.
+pub(super) fn declare(home: &Home, mut capabilities: Value) {
+    capabilities["hoverProvider"] = true.into();
+    capabilities["textDocumentSync"] = 2.into();
+    let result = json!({"capabilities": capabilities});
+    on(home, "initialize", &json!({"result": result}));
+}
+
 pub(super) fn received(home: &Home) -> String {
     let bytes = fs::read(home.path().join("received.jsonl")).unwrap_or_default();
     String::from_utf8_lossy(&bytes).into_owned()

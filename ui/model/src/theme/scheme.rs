@@ -11,8 +11,9 @@ use super::rgb::{self, Rgb};
 use super::role::{Mark, Role, Surface, Tone};
 
 /// The styles whose background must be visible on whatever is below it.
-const HIGHLIGHTS: [&str; 5] = [
+const HIGHLIGHTS: [&str; 6] = [
     "match",
+    "match.symbol",
     "ui.popup.selected",
     "ui.selection",
     "ui.selection.tag",

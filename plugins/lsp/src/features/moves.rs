@@ -1,0 +1,216 @@
+//! The services `will-rename` and `did-rename`, which update imports when a tool moves a file.
+//!
+//! Servers compute their edits before the move, but these are applied after it. A move that fails
+//! therefore changes nothing, and a caller that cannot move files cannot cause an edit. The answers
+//! name no file, as the caller may not be allowed to see it.
+
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+use std::time::{Duration, Instant};
+
+use apex_sdk::{Error, Level, Result, ServiceCall, files, services};
+use futures::future::join_all;
+use lsp_types::request::{Request as _, WillRenameFiles};
+use serde::Deserialize;
+
+use super::context::notice;
+use crate::edit::{Snapshot, Transaction};
+use crate::protocol::renames::Move;
+use crate::protocol::types::{DocumentChange, WorkspaceEdit};
+use crate::protocol::uri;
+use crate::server::{Server, Status};
+use crate::tasks;
+use crate::workspace::Workspace;
+
+const BEFORE: &str = "will-rename";
+const AFTER: &str = "did-rename";
+/// The longest that servers can delay a move.
+const WAIT: Duration = Duration::from_secs(5);
+/// The edits for a move that has not been reported by then are dropped.
+const EXPIRY: Duration = Duration::from_secs(60);
+const RETRY_DELAY: Duration = Duration::from_millis(100);
+/// Results of [`files::kind`].
+const MISSING: u32 = 0;
+const DIRECTORY: u32 = 2;
+
+#[derive(Default)]
+pub struct Moves {
+    deferred: BTreeMap<u64, (bool, Request)>,
+    plans: Rc<RefCell<BTreeMap<Request, Plan>>>,
+}
+
+#[derive(Clone, Deserialize, PartialEq, Eq, PartialOrd, Ord)]
+struct Request {
+    from: String,
+    to: String,
+}
+
+struct Plan {
+    made_at: Instant,
+    moved: Move,
+    answers: Vec<(Rc<Server>, Result<Edits>)>,
+}
+
+/// A server's edits, with the paths that the files have after the move.
+type Edits = Option<(Snapshot, Vec<DocumentChange>)>;
+
+impl Moves {
+    pub fn provide() -> Result {
+        [BEFORE, AFTER].into_iter().try_for_each(services::provide)
+    }
+
+    pub fn defer(&mut self, call: &ServiceCall) -> Result<String> {
+        let usage = |_| Error::failed(r#"the request must be {"from": PATH, "to": PATH}"#);
+        let request = serde_json::from_str(&call.request).map_err(usage)?;
+        let deferred = (call.name == BEFORE, request);
+        self.deferred.insert(services::defer()?, deferred);
+        Ok(String::new())
+    }
+
+    pub fn start(&mut self, id: u64, workspace: &Workspace) {
+        let Some((is_before, request)) = self.deferred.remove(&id) else {
+            return;
+        };
+        let plans = Rc::clone(&self.plans);
+        (plans.borrow_mut()).retain(|_, plan| plan.made_at.elapsed() < EXPIRY);
+        let earlier = plans.borrow_mut().remove(&request);
+        let resolved = resolve(&request, workspace);
+        let mut servers = workspace.servers().to_vec();
+        servers.retain(|server| {
+            uri::relative(&resolved.from, &server.project).is_some()
+                && !matches!(server.status(), Status::Down(_))
+        });
+        tasks::spawn(async move {
+            if !is_before {
+                let answer = match earlier {
+                    Some(plan) => plan.finish().await,
+                    None => Ok(String::new()),
+                };
+                // The caller need not wait for this answer.
+                services::reply(id, answer.as_deref()).ok();
+                return Ok(());
+            }
+            let plan = Plan::new(resolved, servers).await;
+            // If the caller has given up, the file may have moved while the servers were at work.
+            services::reply(id, Ok(""))?;
+            plans.borrow_mut().extend(plan.map(|plan| (request, plan)));
+            Ok(())
+        });
+    }
+}
+
+/// Returns the paths as servers know them, if a file was opened through a linked directory.
+fn resolve(request: &Request, workspace: &Workspace) -> Request {
+    let mut files = workspace.served().values().map(|it| &it.document.file);
+    let Some(file) = files.find(|file| file.name == request.from) else {
+        return request.clone();
+    };
+    let (mut linked, mut real) = (file.name.as_str(), file.path.as_str());
+    while let Some(((linked_parent, a), (real_parent, b))) =
+        linked.rsplit_once('/').zip(real.rsplit_once('/'))
+        && a == b
+    {
+        (linked, real) = (linked_parent, real_parent);
+    }
+    // If the file itself is the link, nothing that the server knows is moved.
+    match uri::relative(&request.to, linked).filter(|_| linked != file.name) {
+        Some(rest) if linked != real => Request {
+            from: file.path.clone(),
+            to: format!("{real}/{rest}"),
+        },
+        _ => request.clone(),
+    }
+}
+
+impl Plan {
+    async fn new(Request { from, to }: Request, servers: Vec<Rc<Server>>) -> Option<Self> {
+        // Looking at a file of another project would ask for trust.
+        servers.first()?;
+        let kind = files::kind(&from).ok().filter(|kind| *kind != MISSING)?;
+        let moved = Move {
+            from,
+            to,
+            is_directory: kind == DIRECTORY,
+        };
+        let asked = servers.iter().map(|server| async {
+            let late = || server.error(&format!("no answer within {} s", WAIT.as_secs()));
+            let edits = tasks::timeout(WAIT, ask(server, &moved)).await;
+            edits.unwrap_or_else(|| Err(late()))
+        });
+        let answers = join_all(asked).await;
+        Some(Self {
+            made_at: Instant::now(),
+            moved,
+            answers: servers.into_iter().zip(answers).collect(),
+        })
+    }
+
+    /// Tells the servers of the move and applies their edits. Returns the answer for the caller.
+    async fn finish(self) -> Result<String> {
+        if files::kind(&self.moved.from)? != MISSING {
+            return Err(Error::failed("the file has not been moved"));
+        }
+        let (mut edited, mut answer) = (BTreeSet::new(), Ok(String::new()));
+        for (server, edits) in self.answers {
+            server.report_move(&self.moved);
+            let outcome = match edits {
+                Ok(None) => continue,
+                Ok(Some((snapshot, changes))) => {
+                    // Two servers for one language would make the same edits.
+                    let paths = BTreeSet::from_iter(changes.iter().filter_map(|it| it.path()));
+                    if !edited.is_disjoint(&paths) {
+                        continue;
+                    }
+                    edited.extend(paths);
+                    Transaction::new(snapshot).apply(changes).await
+                }
+                Err(error) => Err(error),
+            };
+            match outcome {
+                Ok(summary) => {
+                    notice(Level::Info, &format!("imports: {summary}"))?;
+                    answer = answer.map(|_| "updated imports; Putall saves them".into());
+                }
+                Err(error) => {
+                    let message = format!("imports were not updated: {}", error.message);
+                    server.log.borrow_mut().add(&message);
+                    notice(Level::Warning, &message)?;
+                    answer = Err(Error::failed("imports were not updated; see `Lsp log`"));
+                }
+            }
+        }
+        answer
+    }
+}
+
+async fn ask(server: &Server, moved: &Move) -> Result<Edits> {
+    let has_started = || server.status() != Status::Starting;
+    server.changed.wait_until(has_started).await;
+    if !server.follows_move(WillRenameFiles::METHOD, moved) {
+        return Ok(None);
+    }
+    let is_indexed = || !server.progress.borrow().is_indexing();
+    let (snapshot, reply) = loop {
+        server.changed.wait_until(is_indexed).await;
+        let snapshot = server.snapshot();
+        match server
+            .request(WillRenameFiles::METHOD, moved.params())
+            .await
+        {
+            Err(error) if error.retry => tasks::sleep(RETRY_DELAY).await,
+            _ if !is_indexed() => {}
+            reply => break (snapshot, reply?),
+        }
+    };
+    let edit: Option<WorkspaceEdit> = server.parse(&reply)?;
+    let changes = moved.follow(edit.unwrap_or_default().into_changes());
+    let documents = snapshot.documents.into_iter();
+    let snapshot = Snapshot {
+        documents: documents
+            .map(|(path, it)| (moved.path(&path), it))
+            .collect(),
+        ..snapshot
+    };
+    Ok((!changes.is_empty()).then_some((snapshot, changes)))
+}

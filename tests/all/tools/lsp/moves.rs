@@ -1,0 +1,98 @@
+//! `RenameFile` updates imports, and works without `lsp` too.
+
+use apex_tests::harness::{Home, Peer};
+use serde_json::{Value, json};
+
+use super::scripted::{self, SOURCE, declare, edit, edits, on, received, uri};
+use super::{Window, assert_contains, on_disk, path, wait_text, write};
+
+const WILL: &str = "workspace/willRenameFiles";
+const DID: &str = "workspace/didRenameFiles";
+
+fn start() -> Home {
+    let home = scripted::start("");
+    let filters = json!({"filters": [
+        {"pattern": {"glob": "**/*.x", "matches": "file"}},
+        {"pattern": {"glob": "**", "matches": "folder"}},
+    ]});
+    let operations = json!({"willRename": filters, "didRename": filters});
+    declare(&home, json!({"workspace": {"fileOperations": operations}}));
+    write(&home, "sub/c.x", SOURCE);
+    write(&home, "notes", "");
+    home.add_tool("tree");
+    Peer::follow(&home).wait(|peer| peer.state().meta().tool_of("RenameFile").map(drop));
+    home
+}
+
+fn import_edits(home: &Home, names: &[&str]) -> Value {
+    let changes = names
+        .iter()
+        .map(|name| edits(home, name, &[edit(0, 4, 7, "moved")]));
+    json!({"result": {"documentChanges": Vec::from_iter(changes)}})
+}
+
+#[test]
+fn the_edits_follow_a_move_and_keep_unsaved_text() {
+    let home = start();
+    let window = Window::open(&home, "a.x");
+    window.replace(14..14, "unsaved");
+    scripted::assert_synchronized(&window);
+    on(&home, WILL, &import_edits(&home, &["a.x", "b.x"]));
+
+    window.fails("RenameFile b.x", "exists");
+    assert_eq!(window.text(), "one two\nthree\nunsaved");
+    assert!(!received(&home).contains(DID));
+
+    let printed = window.exec("RenameFile new.x");
+    assert_eq!(printed, "updated imports; Putall saves them\n");
+    let moved = Window::open(&home, "new.x");
+    assert_eq!(moved.text(), "one moved\nthree\nunsaved");
+    assert_eq!(Window::open(&home, "b.x").text(), "one moved\nthree\n");
+    assert_eq!(on_disk(&moved.path), SOURCE);
+    scripted::assert_synchronized(&moved);
+    assert_contains(&received(&home), DID);
+
+    on(&home, WILL, &import_edits(&home, &["sub/c.x"]));
+    let count = received(&home).matches(WILL).count();
+    assert_eq!(Window::open(&home, "notes").exec("RenameFile text"), "");
+    assert_eq!(received(&home).matches(WILL).count(), count);
+
+    home.ok(&["open", path(&home, "sub").to_str().unwrap()]);
+    let listing = Peer::follow(&home).wait(|peer| {
+        let mut buffers = peer.state().buffers();
+        let (_, buffer) = buffers.find(|(_, it)| it.name().ends_with("/sub/"))?;
+        buffer.views().find_map(|(view, _)| view.window())
+    });
+    let id = listing.raw().to_string();
+    home.ok(&["window", "-w", &id, "exec", "RenameFile dir"]);
+    assert_eq!(Window::open(&home, "dir/c.x").text(), "one moved\nthree\n");
+}
+
+#[test]
+fn a_file_moves_whatever_happens_to_its_imports() {
+    let home = start();
+    let window = Window::open(&home, "a.x");
+    scripted::assert_synchronized(&window);
+    let rename = |name: &str| {
+        let ended = window.run(&format!("RenameFile {name}"));
+        assert_eq!(ended.code, Some(0), "{}", ended.stderr);
+        assert_eq!(on_disk(&path(&home, name)), SOURCE);
+        assert_eq!(Window::open(&home, name).text(), SOURCE);
+        ended.stderr
+    };
+    let outside = json!({"changes": {uri(&home, "../outside.x"): [edit(0, 0, 0, "x")]}});
+    for (name, script, cause) in [
+        ("1.x", json!({"result": outside}), "outside the project"),
+        ("2.x", json!({"silent": true}), "no answer within 5 s"),
+        ("3.x", json!({"exit": 1}), "restarting"),
+    ] {
+        on(&home, WILL, &script);
+        assert_contains(&rename(name), "imports were not updated");
+        wait_text(cause, || window.exec("Lsp log"));
+    }
+    on(&home, WILL, &import_edits(&home, &["b.x"]));
+    home.ok(&["tool", "grant", "--needed", "tree"]);
+    Peer::follow(&home).wait(|peer| peer.state().meta().tool_of("RenameFile").map(drop));
+    assert_eq!(rename("4.x"), "");
+    assert_eq!(Window::open(&home, "b.x").text(), SOURCE);
+}
