@@ -588,6 +588,7 @@ declare module "apex:tool/project@1.2.0" {
    * - `language`: a lower-case name such as "rust", from the file name, its `#!` line or a setting.
    * - `language.KEY`: a property of that language, such as `comment` or `formatter`. Since 1.2.
    * - `indent.style` and `indent.size`: "tab" or "space", and the columns of one level.
+   * - `inlay-hints` and `highlight-symbol`: "on" or "off". Since 1.2.
    * - `eol`: "crlf" if new lines end in CRLF.
    * - `encoding`: the file's encoding if it is not UTF-8, such as "UTF-16LE".
    * - `project.root`: the project root.
@@ -1450,6 +1451,15 @@ declare module "apex:tool/services@1.2.0" {
    * - failed (11) if the provider stops or crashes before it answers.
    */
   export function call(service: string, buffer: BufferId | null, request: string, deadlineMs: number): RequestId;
+  /**
+   * Keeps open the call that `service-provider.answer` is handling, and returns an id for `reply`.
+   * If `answer` succeeds, its text is ignored, and `follower.apply` receives an `other` event of
+   * kind "deferred" with the body `{"id": ID}`. From then on the tool has its own permissions, so
+   * it must itself refuse what the caller should not get. Fails with not found (3) elsewhere.
+   */
+  export function defer(): bigint;
+  /** Answers a deferred call. Fails with not found (3) if the caller no longer waits. */
+  export function reply(id: bigint, answer: { tag: "ok"; val: string } | { tag: "err"; val: Error }): void;
 }
 
 /**
@@ -1835,7 +1845,13 @@ declare module "apex:tool/overlay-events@1.2.0" {
     cancelled(id: bigint): void;
     /** The user typed or asked for completions. */
     completionRequested(request: CompletionRequest): void;
-    /** The user selected an item for the first time. This also precedes accepting it. */
+    /**
+     * The user selected an item for the first time. This also precedes accepting it.
+     *
+     * Since 1.2, once the user has accepted an item and the tool has seen that edit, `follower.apply`
+     * receives an `other` event of kind "completion-accepted" with the body
+     * `{"request": ID, "index": INDEX}`.
+     */
     completionSelected(request: bigint, index: number): void;
   }
 }
