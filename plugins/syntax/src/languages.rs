@@ -2,10 +2,11 @@
 
 use syntax_engine::Language;
 use {
-    tree_sitter_bash as bash, tree_sitter_c as c, tree_sitter_cpp as cpp, tree_sitter_go as go,
-    tree_sitter_java as java, tree_sitter_javascript as js, tree_sitter_json as json,
-    tree_sitter_md as md, tree_sitter_python as python, tree_sitter_rust as rust,
-    tree_sitter_toml_ng as toml, tree_sitter_typescript as ts, tree_sitter_yaml as yaml,
+    tree_sitter_bash as bash, tree_sitter_c as c, tree_sitter_cpp as cpp, tree_sitter_css as css,
+    tree_sitter_go as go, tree_sitter_html as html, tree_sitter_java as java,
+    tree_sitter_javascript as js, tree_sitter_json as json, tree_sitter_md as md,
+    tree_sitter_python as python, tree_sitter_rust as rust, tree_sitter_toml_ng as toml,
+    tree_sitter_typescript as ts, tree_sitter_vue_next as vue, tree_sitter_yaml as yaml,
 };
 
 // These grammars have no tags query of their own.
@@ -18,47 +19,57 @@ const YAML_TAGS: &str = "(block_mapping_pair key: (_) @name value: (block_node))
 const MARKDOWN_TAGS: &str = "
     (atx_heading (inline) @name) @definition.heading
     (setext_heading (paragraph) @name) @definition.heading";
+const CSS_TAGS: &str = "
+    (rule_set (selectors) @name) @definition.rule
+    (keyframes_statement (keyframes_name) @name) @definition.keyframes";
 
-pub static LANGUAGES: [Language; 15] = [
+// The crates' queries for these lack scripts in other languages, or are written for Neovim.
+const HTML_HIGHLIGHTS: &str = include_str!("../queries/html/highlights.scm");
+const HTML_INJECTIONS: &str = include_str!("../queries/html/injections.scm");
+const HTML_TAGS: &str = include_str!("../queries/html/tags.scm");
+const VUE_HIGHLIGHTS: &str = include_str!("../queries/vue/highlights.scm");
+const VUE_INJECTIONS: &str = include_str!("../queries/vue/injections.scm");
+
+pub static LANGUAGES: [Language; 18] = [
     Language::new(
-        "rust rs",
+        "rust",
         || rust::LANGUAGE.into(),
         &[rust::HIGHLIGHTS_QUERY],
         &[rust::TAGS_QUERY],
     ),
     Language::new(
-        "c h",
+        "c",
         || c::LANGUAGE.into(),
         &[c::HIGHLIGHT_QUERY],
         &[c::TAGS_QUERY],
     ),
     Language::new(
-        "cpp c++ cc cxx hpp",
+        "cpp",
         || cpp::LANGUAGE.into(),
         &[c::HIGHLIGHT_QUERY, cpp::HIGHLIGHT_QUERY],
         &[cpp::TAGS_QUERY],
     ),
     Language::new(
-        "go golang",
+        "go",
         || go::LANGUAGE.into(),
         &[go::HIGHLIGHTS_QUERY],
         &[go::TAGS_QUERY],
     )
     .with_first_pattern_winning(),
     Language::new(
-        "python py python3",
+        "python",
         || python::LANGUAGE.into(),
         &[python::HIGHLIGHTS_QUERY],
         &[python::TAGS_QUERY],
     ),
     Language::new(
-        "javascript js jsx mjs",
+        "javascript",
         || js::LANGUAGE.into(),
         &[js::HIGHLIGHT_QUERY, js::JSX_HIGHLIGHT_QUERY],
         &[js::TAGS_QUERY],
     ),
     Language::new(
-        "typescript ts",
+        "typescript",
         || ts::LANGUAGE_TYPESCRIPT.into(),
         &[js::HIGHLIGHT_QUERY, ts::HIGHLIGHTS_QUERY],
         &[js::TAGS_QUERY, ts::TAGS_QUERY],
@@ -80,13 +91,13 @@ pub static LANGUAGES: [Language; 15] = [
         &[java::TAGS_QUERY],
     ),
     Language::new(
-        "bash sh shell zsh",
+        "bash",
         || bash::LANGUAGE.into(),
         &[bash::HIGHLIGHT_QUERY],
         &[BASH_TAGS],
     ),
     Language::new(
-        "json jsonc jsonl",
+        "json",
         || json::LANGUAGE.into(),
         &[json::HIGHLIGHTS_QUERY],
         &[JSON_TAGS],
@@ -99,13 +110,33 @@ pub static LANGUAGES: [Language; 15] = [
         &[TOML_TAGS],
     ),
     Language::new(
-        "yaml yml",
+        "yaml",
         || yaml::LANGUAGE.into(),
         &[yaml::HIGHLIGHTS_QUERY],
         &[YAML_TAGS],
     ),
     Language::new(
-        "markdown md",
+        "css",
+        || css::LANGUAGE.into(),
+        &[css::HIGHLIGHTS_QUERY],
+        &[CSS_TAGS],
+    ),
+    Language::new(
+        "html",
+        || html::LANGUAGE.into(),
+        &[html::HIGHLIGHTS_QUERY, HTML_HIGHLIGHTS],
+        &[HTML_TAGS],
+    )
+    .with_parts(&[HTML_INJECTIONS]),
+    Language::new(
+        "vue",
+        || vue::LANGUAGE.into(),
+        &[html::HIGHLIGHTS_QUERY, HTML_HIGHLIGHTS, VUE_HIGHLIGHTS],
+        &[HTML_TAGS],
+    )
+    .with_parts(&[HTML_INJECTIONS, VUE_INJECTIONS]),
+    Language::new(
+        "markdown",
         || md::LANGUAGE.into(),
         &[md::HIGHLIGHT_QUERY_BLOCK],
         &[MARKDOWN_TAGS],

@@ -1,18 +1,57 @@
-//! The bundled syntax tool: the engine in `engine/`, with the most used grammars.
+//! The bundled syntax tool: the engine in `engine/`, with the most used grammars, and a fallback
+//! that colours the other languages.
 
 mod languages;
+
+mod fallback;
 
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use apex_sdk::{BufferId, BufferInfo, Event, Result};
+use syntax_engine::highlight::Run;
 use syntax_engine::{Grammars, Language, Syntax};
 
+use crate::fallback::choice::{self, Choice};
+
 #[derive(Default)]
-struct Bundled;
+struct Bundled {
+    fallback: fallback::buffers::Buffers,
+}
 
 impl Grammars for Bundled {
     fn all() -> &'static [Language] {
         &languages::LANGUAGES
+    }
+
+    fn find(name: &str, buffer: Option<BufferId>) -> Option<&'static Language> {
+        match choice::choose(name, buffer)? {
+            Choice::Grammar(grammar) => Some(grammar),
+            Choice::Lexer(_) => None,
+        }
+    }
+
+    fn colour(language: &str, text: &str, chars: &Range<usize>) -> Vec<Run> {
+        fallback::texts::runs(language, text, chars)
+    }
+
+    fn notices() -> String {
+        fallback::sublime::notices()
+    }
+
+    fn colour_buffer(&mut self, buffer: &BufferInfo, chars: &Range<usize>) -> Option<Vec<Run>> {
+        self.fallback.runs(buffer, chars)
+    }
+
+    fn event(&mut self, event: &Event) {
+        self.fallback.event(event);
+    }
+
+    fn flush(&mut self, visible: &BTreeMap<BufferId, Vec<Range<usize>>>) -> Result {
+        self.fallback.flush(visible)
     }
 }
 

@@ -1,10 +1,11 @@
+mod fallback;
 mod folding;
 mod services;
 
 use std::ops::Range;
 
 use apex_sdk::types::Edited;
-use apex_sdk::{Mirror, Splice};
+use apex_sdk::{BufferId, Mirror, Settings, Splice};
 use syntax_engine::document::Document;
 use syntax_engine::{Grammars as _, Language, highlight, structure};
 
@@ -79,11 +80,55 @@ const SAMPLES: &[[&str; 3]] = &[
         "area=property 1=number é=comment",
     ],
     [
+        "css",
+        "/* é */\narea {\n  top: 1px;\n  content: \"b\";\n}\n",
+        "é=comment top=property 1=number b=string",
+    ],
+    [
+        "html",
+        "<p id=\"area\">é &lt;</p>\n<script type=\"module\">\nif (a) f(1)\n</script>\n\
+         <style>\n@import 'z';\n</style>\n<script type=\"text/x\">2</script>\n",
+        "p=tag area=string &=escape if=keyword @=keyword 2=",
+    ],
+    [
+        "vue",
+        "<template>\n  <p v-if=\"w > 1\">é {{ 2 }}</p>\n</template>\n<script lang=\"ts\">\n\
+         function area(w: number) {}\n</script>\n<style lang=scss>\n// z\n</style>\n",
+        "v-if=keyword 1=number 2=number number=type.builtin z=comment",
+    ],
+    [
         "markdown",
         "# area\n\n*é* b\n\n```rs\nfn f() {}\n```\n\n> ```py\n> def g():\n>   pass\n> ```\n\n",
         "area=text.title é=text.emphasis fn=keyword pass=keyword",
     ],
 ];
+
+/// Stands in for apex's table of languages.
+pub fn properties_of(name: &str, _: Option<BufferId>) -> Settings {
+    let (name, properties): (_, &[_]) = match name {
+        "rs" => ("rust", &[]),
+        "py" => ("python", &[]),
+        "ts" => ("typescript", &[]),
+        "md" => ("markdown", &[]),
+        "template" => (name, &[("like", "page"), ("comment", "#")]),
+        "page" => (name, &[("like", "html")]),
+        "crystal" | "cycle" => (name, &[("like", "cycle")]),
+        "small" => (
+            name,
+            &[
+                ("comment", "REM"),
+                ("block-comment", "(* *)"),
+                ("long-strings", "\"\"\""),
+                ("char-literals", "on"),
+                ("keywords", "if end end-if %do"),
+            ],
+        ),
+        _ => (name, &[]),
+    };
+    let setting = |(key, value): &(&str, &str)| (format!("language.{key}"), value.to_string());
+    let own = ("language".into(), name.to_lowercase());
+    properties.iter().map(setting).chain([own]).collect()
+}
 
 fn grammar(name: &str) -> &'static Language {
     Bundled::register();
@@ -154,6 +199,19 @@ fn every_language_has_colours_and_an_outline_with_any_line_ending() {
 }
 
 #[test]
+fn every_grammar_has_a_draft_with_keywords_and_literals() {
+    for language in &LANGUAGES {
+        assert!(language.draft().is_some(), "{}", language.name());
+    }
+    let document = parse("rust", "fn f() { \"a\" } // b");
+    let runs = highlight::draft_runs(document.parsed().unwrap(), &(0..19)).into_iter();
+    let styles = runs
+        .map(|run| run.style)
+        .filter(|it| !it.starts_with("punct"));
+    assert_eq!(Vec::from_iter(styles), ["keyword", "string", "comment"]);
+}
+
+#[test]
 fn colours_do_not_depend_on_the_viewport() {
     for [language, text, _] in SAMPLES {
         let document = parse(language, text);
@@ -209,12 +267,42 @@ fn after_random_edits_the_colours_equal_those_of_a_fresh_parse() {
 }
 
 #[test]
+fn an_edit_changes_only_the_lines_that_it_affects() {
+    let mut document = parse("c", "int é;\nint b;\nint c; // */\nint d;\n");
+    document.take_changed_lines();
+    replace(&mut document, 12..12, "b");
+    assert_eq!(document.take_changed_lines(), 7..15);
+    replace(&mut document, 7..7, "/*");
+    assert_eq!(document.take_changed_lines(), 7..30);
+}
+
+#[test]
 fn an_edit_restarts_an_unfinished_parse() {
     let text = SAMPLES[0][1].repeat(300);
     let mut document = Document::new(grammar("rust"), Mirror::new(&text, 0));
     assert!(!document.step());
     replace(&mut document, 0..0, "use a;\n");
     assert!(styles(&document) == styles(&parse("rust", &format!("use a;\n{text}"))));
+}
+
+#[test]
+fn a_long_script_is_parsed_incrementally_and_the_selection_grows_out_of_it() {
+    let text = format!("<script>\n{}</script>", "f(ab, 'c');\n".repeat(300));
+    let mut document = parse("html", &text);
+    let parsed = document.parsed().unwrap();
+    let steps = std::iter::successors(Some(12..12), |at| structure::enclosing(parsed, at));
+    let steps = Vec::from_iter(steps.map(|at| parsed.text.slice(at).to_string()));
+    assert_eq!(steps[1..3], ["ab", "(ab, 'c')"]);
+    assert_eq!(steps.last(), Some(&text));
+    for (at, piece) in [(0, "<p>"), (24, "/*"), (50, "*/"), (12, "'"), (12, "'")] {
+        styles(&document);
+        replace(&mut document, at..at, piece);
+        styles(&document);
+        document.request_exact_tree();
+        while !document.step() {}
+        let fresh = parse("html", &document.mirror().text().to_string());
+        assert!(styles(&document) == styles(&fresh), "{piece}");
+    }
 }
 
 #[test]

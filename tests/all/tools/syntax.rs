@@ -1,5 +1,7 @@
 //! The `syntax` tool.
 
+mod languages;
+
 use apex_core::model::records;
 use apex_core::text::Span;
 use apex_tests::harness::home::{Patience, text};
@@ -106,7 +108,7 @@ fn colours_follow_scrolling_and_the_language() {
     wait_colours(&editor, ["struct", "remark"], true);
     editor.command("Syntax auto");
     wait_colours(&editor, ["struct", "remark"], false);
-    let unknown = editor.window(&["exec", "Syntax cobol"]);
+    let unknown = editor.window(&["exec", "Syntax nonsense"]);
     assert!(unknown.stderr.contains("unknown language"), "{unknown:?}");
 }
 

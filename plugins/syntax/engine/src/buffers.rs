@@ -112,10 +112,18 @@ impl Buffers {
     }
 }
 
-pub fn language_of(buffer: &BufferInfo) -> Result<&'static Language> {
-    let name = buffer.settings()?.remove("language").unwrap_or_default();
-    Language::named(&name).ok_or_else(|| {
-        Error::failed("there is no grammar for this file; choose one with `Syntax LANGUAGE`")
+/// Returns the name of a buffer's language, which is empty if it has none.
+pub fn language_of(buffer: &BufferInfo) -> Result<String> {
+    Ok(buffer.settings()?.remove("language").unwrap_or_default())
+}
+
+pub fn grammar_of(buffer: &BufferInfo) -> Result<&'static Language> {
+    let name = language_of(buffer)?;
+    Language::find(&name, Some(buffer.id)).ok_or_else(|| {
+        Error::failed(match name.as_str() {
+            "" | "text" => "this file has no language; choose one with `Syntax LANGUAGE`".into(),
+            _ => format!("there is no grammar for {name}; see `apex language list`"),
+        })
     })
 }
 
@@ -125,7 +133,7 @@ fn load(buffer: &BufferInfo) -> Result<Document> {
             "files of more than {CHAR_COUNT_MAX} characters are not parsed"
         )));
     }
-    let document = Document::new(language_of(buffer)?, Mirror::load(buffer)?);
+    let document = Document::new(grammar_of(buffer)?, Mirror::load(buffer)?);
     if document.is_too_deep() {
         return Err(Error::failed("the file is nested too deeply to parse"));
     }

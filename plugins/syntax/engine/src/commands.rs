@@ -3,16 +3,19 @@
 use std::ops::Range;
 
 use apex_sdk::overlays::{self, Item, Location, Picker};
+use apex_sdk::positions::{self, LineColumn};
 use apex_sdk::{BufferInfo, Call, Error, Result, Rope, Selector, Span, editor};
 
 use crate::document::Parsed;
-use crate::languages::Language;
-use crate::{highlight, structure};
+use crate::languages::{Language, Run, properties_of};
+use crate::structure;
 
 const DEFINITION_COUNT_MAX: usize = 50_000;
 const PICKER_BATCH_COUNT: usize = 1024;
 const EXCERPT_COUNT_MAX: usize = 80;
 const STYLES_CHAR_COUNT_MAX: usize = 20_000;
+/// The unit of a column in `positions`.
+const CODE_POINTS: u32 = 0;
 
 /// The selections that `Expand` has passed through, for `Shrink`.
 #[derive(Default)]
@@ -96,39 +99,57 @@ pub fn structure(call: &Call, buffer: &BufferInfo, parsed: Parsed) -> Result {
 }
 
 /// Prints the style names in the selection, or else in the cursor's line.
-pub fn styles(call: &Call, parsed: Parsed) -> Result {
-    let text = parsed.text;
-    let mut range = call.body_selection.range();
-    if range.is_empty() {
-        let line = text.char_to_line(range.start.min(text.len_chars()));
-        range = text.line_to_char(line)..text.line_to_char(line + 1);
+pub fn styles(
+    call: &Call,
+    buffer: &BufferInfo,
+    colour: impl FnOnce(&Range<usize>) -> Result<Vec<Run>>,
+) -> Result {
+    let mut at = call.body_selection;
+    let mut first = positions::to_line_column(buffer.id, at.q0, CODE_POINTS)?;
+    if at.is_empty() {
+        at.q0 -= std::mem::take(&mut first.column);
+        let next = LineColumn {
+            line: first.line + 1,
+            column: 0,
+        };
+        at.q1 = positions::from_line_column(buffer.id, next, CODE_POINTS).unwrap_or(buffer.length);
     }
-    if range.len() > STYLES_CHAR_COUNT_MAX {
+    if at.range().len() > STYLES_CHAR_COUNT_MAX {
         return Err(Error::failed(format!(
             "select at most {STYLES_CHAR_COUNT_MAX} characters"
         )));
     }
-    let lines = highlight::runs(parsed, &range).into_iter().map(|run| {
-        let (line, column) = line_and_column(text, run.at.start);
-        format!("{line}:{column} {} {}\n", run.style, excerpt(text, run.at))
+    let (text, start) = (Rope::from(buffer.read(at)?), at.range().start);
+    let lines = colour(&at.range())?.into_iter().map(|run| {
+        let at = run.at.start - start..run.at.end - start;
+        let (line, column) = line_and_column(&text, at.start);
+        let column = u64::from(column) + if line == 1 { first.column } else { 0 };
+        let line = u64::from(line) + first.line;
+        format!("{line}:{column} {} {}\n", run.style, excerpt(&text, at))
     });
     call.print(&lines.collect::<String>())
 }
 
-/// Sets the buffer's language.
-pub fn set_language(name: &str, buffer: &BufferInfo) -> Result {
-    let value = match (name, Language::named(name)) {
-        ("auto", _) => None,
-        ("text", _) => Some(name),
-        (_, Some(language)) => Some(language.name()),
-        (_, None) => {
-            let names = Vec::from_iter(Language::all().iter().map(Language::name)).join(", ");
-            return Err(Error::failed(format!(
-                "unknown language {name}; use auto, text, {names}"
-            )));
+/// Prints or sets the buffer's language.
+pub fn language(call: &Call, buffer: &BufferInfo) -> Result {
+    let value = match call.arguments().to_lowercase().as_str() {
+        "" => {
+            let name = buffer.settings()?.remove("language");
+            return call.print(&format!("{}\n", name.as_deref().unwrap_or("text")));
+        }
+        "auto" => None,
+        "text" => Some("text".to_owned()),
+        name => {
+            let known = properties_of(name, Some(buffer.id)).remove("language");
+            let known = known.or_else(|| Some(Language::named(name)?.name().into()));
+            Some(known.ok_or_else(|| {
+                Error::failed(format!(
+                    "unknown language {name}; use auto, text, a name such as ruby, or an extension"
+                ))
+            })?)
         }
     };
-    editor::set_buffer_setting(buffer.id, "language", value)
+    editor::set_buffer_setting(buffer.id, "language", value.as_deref())
 }
 
 /// Both count from 1.

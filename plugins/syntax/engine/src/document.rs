@@ -12,6 +12,7 @@ use tree_sitter::{
 
 use crate::languages::Language;
 use crate::nesting::Nesting;
+use crate::trees::Trees;
 
 /// Progress reports in one step, which then takes a few milliseconds. Steps are counted instead of
 /// timed because a pause can change how the parser recovers from an error.
@@ -35,8 +36,11 @@ pub struct Document {
     mirror: Mirror,
     parser: Parser,
     tree: Option<Tree>,
+    embedded: Trees,
     state: State,
     nesting: Nesting,
+    /// The bytes whose text or nodes have changed since [`Self::take_changed_lines`].
+    changed: Option<Range<usize>>,
 }
 
 /// A tree with the text that it was parsed from.
@@ -45,6 +49,7 @@ pub struct Parsed<'a> {
     pub language: &'static Language,
     pub text: &'a Rope,
     pub tree: &'a Tree,
+    pub embedded: &'a Trees,
 }
 
 impl Document {
@@ -59,6 +64,8 @@ impl Document {
             mirror,
             parser: language.parser(),
             tree: None,
+            changed: None,
+            embedded: Trees::default(),
             state: State::NeedsFullParse,
         }
     }
@@ -77,7 +84,13 @@ impl Document {
         self.mirror.apply_with(edit, |text, splice| {
             self.parser.reset();
             if let Some(tree) = &mut self.tree {
-                tree.edit(&input_edit(text, splice));
+                let edit = input_edit(text, splice);
+                tree.edit(&edit);
+                self.embedded.edit(&edit);
+                let (start, end) = (edit.start_byte, edit.new_end_byte);
+                let old = self.changed.take().unwrap_or(start..start);
+                let moved_end = (old.end.saturating_add(end)).saturating_sub(edit.old_end_byte);
+                self.changed = Some(old.start.min(start)..moved_end.max(end));
                 self.state = State::Edited;
             }
         })?;
@@ -99,7 +112,7 @@ impl Document {
         if is_approximate {
             self.state = State::NeedsFullParse;
         }
-        is_approximate
+        self.embedded.discard_approximate() || is_approximate
     }
 
     /// Does some parsing, and returns whether the tree is up to date.
@@ -118,8 +131,28 @@ impl Document {
         } else {
             State::Approximate
         };
+        self.changed = Some(match old.zip(self.changed.clone()) {
+            Some((old, edited)) => old.changed_ranges(&tree).fold(edited, |all, at| {
+                all.start.min(at.start_byte)..all.end.max(at.end_byte)
+            }),
+            None => 0..self.mirror.text().len_bytes(),
+        });
         self.tree = Some(tree);
         true
+    }
+
+    /// Returns the lines whose colours have probably changed since the last call, in code points.
+    pub fn take_changed_lines(&mut self) -> Range<usize> {
+        let text = self.mirror.text();
+        match self.changed.take() {
+            // The outer tree does not show what has changed in embedded code.
+            Some(_) if self.language.injections().is_some() => 0..text.len_chars(),
+            Some(bytes) => {
+                let line = |byte: usize| text.byte_to_line(byte.min(text.len_bytes()));
+                text.line_to_char(line(bytes.start))..text.line_to_char(line(bytes.end) + 1)
+            }
+            None => 0..0,
+        }
     }
 
     /// Returns whether [`Self::step`] has nothing to do.
@@ -134,6 +167,7 @@ impl Document {
             language: self.language,
             text: self.mirror.text(),
             tree,
+            embedded: &self.embedded,
         })
     }
 }

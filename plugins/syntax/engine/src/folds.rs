@@ -8,6 +8,7 @@ use std::ops::Range;
 use tree_sitter::Node;
 
 use crate::document::Parsed;
+use crate::embedded::Injection;
 
 /// The most ranges in a file. Beyond that, the shortest are left out.
 pub const COUNT_MAX: usize = 10_000;
@@ -22,11 +23,12 @@ const BLOCKS: &str = "block_comment comment string raw_string_literal string_lit
     preproc_if preproc_ifdef preproc_elif preproc_else \
     expression_case type_case communication_case default_case switch_case switch_default \
     switch_block_statement_group jsx_element jsx_self_closing_element \
+    element script_element style_element template_element \
     table table_array_element block_mapping_pair block_sequence_item \
     fenced_code_block list_item block_quote pipe_table html_block minus_metadata plus_metadata";
 /// Children that end the fold of such a node.
 const BLOCK_ENDS: &str = "done esac fi #endif elif_clause else_clause preproc_elif preproc_else \
-    jsx_closing_element";
+    jsx_closing_element end_tag";
 const COMMENTS: &str = "comment line_comment";
 const IMPORTS: &str = "use_declaration import_statement import_from_statement import_declaration \
     preproc_include";
@@ -38,16 +40,10 @@ pub fn ranges(parsed: Parsed) -> Vec<Range<usize>> {
         folds: BTreeMap::new(),
         headings: Vec::new(),
     };
-    let (mut parents, mut cursor) = (vec![parsed.tree.root_node()], parsed.tree.walk());
-    while let Some(parent) = parents.pop() {
-        let children: Vec<Node> = parent.children(&mut cursor).collect();
-        finder.brackets(&children);
-        finder.block(parent, &children);
-        finder.runs(&children);
-        finder.headings.extend(children.iter().filter_map(heading));
-        let is_long = |node: &Node| node.start_position().row < node.end_position().row;
-        parents.extend(children.into_iter().filter(is_long));
-    }
+    finder.visit(parsed.tree.root_node());
+    Injection::visit_parts(parsed, 0..parsed.text.len_bytes(), |part| {
+        finder.visit(part.tree.root_node());
+    });
     finder.sections();
     let text = parsed.text;
     let chars = |(first, last)| text.line_to_char(first)..text.line_to_char(last + 1);
@@ -63,6 +59,19 @@ struct Finder<'a> {
 }
 
 impl Finder<'_> {
+    fn visit(&mut self, root: Node) {
+        let (mut parents, mut cursor) = (vec![root], root.walk());
+        while let Some(parent) = parents.pop() {
+            let children: Vec<Node> = parent.children(&mut cursor).collect();
+            self.brackets(&children);
+            self.block(parent, &children);
+            self.runs(&children);
+            self.headings.extend(children.iter().filter_map(heading));
+            let is_long = |node: &Node| node.start_position().row < node.end_position().row;
+            parents.extend(children.into_iter().filter(is_long));
+        }
+    }
+
     fn brackets(&mut self, children: &[Node]) {
         let mut open = Vec::new();
         for child in children.iter().filter(|child| !child.is_named()) {

@@ -4,29 +4,33 @@ use std::cmp::Reverse;
 use std::ops::Range;
 
 use apex_sdk::Mirror;
-use tree_sitter::{Node, Query, QueryMatch};
+use tree_sitter::Query;
 
-use crate::document::{Document, Parsed, parse_step};
-use crate::languages::Language;
+use crate::document::{Document, Parsed};
+use crate::embedded::{self, Injection};
+pub use crate::languages::Run;
+use crate::languages::{Language, colour_without_grammar};
 
-/// Embedded code is parsed whenever it is painted, so its size and nesting are limited.
-const INJECTION_LEN_MAX: usize = 64 << 10;
-pub const INJECTION_DEPTH_MAX: usize = 3;
-const INJECTION_STEP_COUNT_MAX: usize = 40;
 /// A text outside any buffer is parsed in one go, which delays the colours of the buffers.
 const TEXT_STEP_COUNT_MAX: usize = 200;
 /// Captures that remove the style of the text around them.
 const UNSTYLED: [&str; 2] = ["none", "embedded"];
 
-/// Code points with one style.
-#[derive(Debug, PartialEq, Eq)]
-pub struct Run {
-    pub at: Range<usize>,
-    pub style: &'static str,
-}
-
 /// Returns the styled parts of a range of code points, in order and without overlaps.
 pub fn runs(parsed: Parsed, chars: &Range<usize>) -> Vec<Run> {
+    runs_painted_by(parsed, chars, |canvas| canvas.paint(parsed, 0))
+}
+
+/// Like [`runs`], with only the styles that are quick to prepare.
+pub fn draft_runs(parsed: Parsed, chars: &Range<usize>) -> Vec<Run> {
+    runs_painted_by(parsed, chars, |canvas| {
+        if let Some(query) = parsed.language.draft() {
+            canvas.paint_captures(parsed, query);
+        }
+    })
+}
+
+fn runs_painted_by(parsed: Parsed, chars: &Range<usize>, paint: impl Fn(&mut Canvas)) -> Vec<Run> {
     let bytes = parsed.bytes(chars);
     if bytes.is_empty() {
         return Vec::new();
@@ -35,7 +39,7 @@ pub fn runs(parsed: Parsed, chars: &Range<usize>) -> Vec<Run> {
         styles: vec![None; bytes.len()],
         bytes: bytes.clone(),
     };
-    canvas.paint(parsed, 0);
+    paint(&mut canvas);
     let mut runs: Vec<Run> = Vec::new();
     let mut offset = 0;
     for (at, character) in (chars.start..).zip(parsed.text.byte_slice(bytes).chars()) {
@@ -54,7 +58,10 @@ pub fn runs(parsed: Parsed, chars: &Range<usize>) -> Vec<Run> {
 
 /// Like [`runs`], for a text that is in no buffer.
 pub fn runs_of_text(language: &str, text: &str, chars: &Range<usize>) -> Option<Vec<Run>> {
-    let mut document = Document::new(Language::named(language)?, Mirror::new(text, 0));
+    let Some(grammar) = Language::find(language, None) else {
+        return Some(colour_without_grammar(language, text, chars));
+    };
+    let mut document = Document::new(grammar, Mirror::new(text, 0));
     if document.is_too_deep() || !(0..TEXT_STEP_COUNT_MAX).any(|_| document.step()) {
         return None;
     }
@@ -69,7 +76,18 @@ struct Canvas {
 
 impl Canvas {
     fn paint(&mut self, parsed: Parsed, depth: usize) {
-        let query = parsed.language.highlights();
+        self.paint_captures(parsed, parsed.language.highlights());
+        if depth < embedded::DEPTH_MAX {
+            for injection in Injection::all(parsed, self.bytes.clone()) {
+                let painted = injection.with_tree(parsed, |inner| self.paint(inner, depth + 1));
+                if painted.is_none() && !injection.is_too_long(parsed) {
+                    self.paint_without_grammar(parsed, &injection);
+                }
+            }
+        }
+    }
+
+    fn paint_captures(&mut self, parsed: Parsed, query: &'static Query) {
         let direction = if parsed.language.first_pattern_wins {
             -1
         } else {
@@ -90,89 +108,27 @@ impl Canvas {
             let [from, to] = [bytes.start, bytes.end].map(|at| at.clamp(start, end) - start);
             self.styles[from..to].fill((!UNSTYLED.contains(&style)).then_some(style));
         }
-        if depth < INJECTION_DEPTH_MAX {
-            let injections = Injection::all(parsed, start..end);
-            for (language, tree) in injections.iter().filter_map(|it| it.parse(parsed)) {
-                let inner = Parsed {
-                    language,
-                    text: parsed.text,
-                    tree: &tree,
-                };
-                self.paint(inner, depth + 1);
+    }
+
+    fn paint_without_grammar(&mut self, outer: Parsed, injection: &Injection) {
+        let pieces = injection.pieces();
+        let mut text = String::new();
+        // The offset of each character in the outer text.
+        let mut offsets = Vec::new();
+        for piece in pieces.take_while(|piece| piece.start < self.bytes.end) {
+            let mut offset = piece.start;
+            for character in outer.text.byte_slice(piece).chars() {
+                text.push(character);
+                offsets.push(offset);
+                offset += character.len_utf8();
+            }
+        }
+        let Range { start, end } = self.bytes;
+        let [first, last] = [start, end].map(|at| offsets.partition_point(|it| *it < at));
+        for run in colour_without_grammar(&injection.language, &text, &(first..last)) {
+            for offset in &offsets[run.at] {
+                self.styles[offset - start] = Some(run.style);
             }
         }
     }
-}
-
-/// Text in another language, such as a code block in Markdown.
-pub struct Injection {
-    /// The name that the text gives it. There may be no grammar for it.
-    pub language: String,
-    ranges: Vec<tree_sitter::Range>,
-}
-
-impl Injection {
-    /// Returns those that overlap a range of bytes.
-    pub fn all(outer: Parsed, bytes: Range<usize>) -> Vec<Self> {
-        let mut all = Vec::new();
-        if let Some(query) = outer.language.injections() {
-            outer.matches(query, bytes, |found| {
-                all.extend(Self::new(outer, query, found))
-            });
-        }
-        all
-    }
-
-    fn new(outer: Parsed, query: &Query, found: &QueryMatch) -> Option<Self> {
-        let captured = |name| {
-            found
-                .nodes_for_capture_index(query.capture_index_for_name(name)?)
-                .next()
-        };
-        let language = match captured("injection.language") {
-            Some(node) => outer.text.get_byte_slice(node.byte_range())?.to_string(),
-            None => {
-                let mut settings = query.property_settings(found.pattern_index).iter();
-                let setting = settings.find(|setting| &*setting.key == "injection.language")?;
-                setting.value.as_deref()?.to_owned()
-            }
-        };
-        let ranges = own_ranges(captured("injection.content")?);
-        Some(Self { language, ranges })
-    }
-
-    pub fn contains(&self, byte: usize) -> bool {
-        let mut ranges = self.ranges.iter();
-        ranges.any(|range| (range.start_byte..range.end_byte).contains(&byte))
-    }
-
-    pub fn parse(&self, outer: Parsed) -> Option<(&'static Language, tree_sitter::Tree)> {
-        let language = Language::named(&self.language)?;
-        if self.ranges.last()?.end_byte - self.ranges.first()?.start_byte > INJECTION_LEN_MAX {
-            return None;
-        }
-        let mut parser = language.parser();
-        parser.set_included_ranges(&self.ranges).ok()?;
-        let mut steps = 0..INJECTION_STEP_COUNT_MAX;
-        let tree = steps.find_map(|_| parse_step(&mut parser, outer.text, None))?;
-        Some((language, tree))
-    }
-}
-
-/// Returns a node's text without its named children, such as the `>` before each quoted line.
-fn own_ranges(node: Node) -> Vec<tree_sitter::Range> {
-    let mut rest = node.range();
-    let mut ranges = Vec::new();
-    for child in node.named_children(&mut node.walk()) {
-        ranges.push(tree_sitter::Range {
-            end_byte: child.start_byte(),
-            end_point: child.start_position(),
-            ..rest
-        });
-        rest.start_byte = child.end_byte();
-        rest.start_point = child.end_position();
-    }
-    ranges.push(rest);
-    ranges.retain(|range| range.start_byte < range.end_byte);
-    ranges
 }

@@ -1,20 +1,81 @@
 //! A grammar with its queries, and the table of the running tool.
 
+use std::collections::BTreeMap;
+use std::ops::Range;
 use std::sync::OnceLock;
 
+use apex_sdk::{BufferId, BufferInfo, Event, Result, Settings, highlighting};
 use tree_sitter::{Parser, Query};
 
-/// The tool's table. Embedded code and previews look their grammar up here by name.
-static REGISTERED: OnceLock<&[Language]> = OnceLock::new();
+use crate::draft;
 
-/// The languages that one tool is built with.
+/// The tool's table. Embedded code and previews look their grammar up here by name.
+static REGISTERED: OnceLock<Registered> = OnceLock::new();
+
+struct Registered {
+    all: &'static [Language],
+    find: fn(&str, Option<BufferId>) -> Option<&'static Language>,
+    colour: fn(&str, &str, &Range<usize>) -> Vec<Run>,
+}
+
+/// Code points with one style.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Run {
+    pub at: Range<usize>,
+    pub style: &'static str,
+}
+
+/// The languages that one tool is built with. It may also colour some without a grammar.
 pub trait Grammars: Default + 'static {
     fn all() -> &'static [Language];
 
+    /// Returns the grammar for a name that none has itself, such as an alias.
+    fn find(name: &str, buffer: Option<BufferId>) -> Option<&'static Language> {
+        Language::named(properties_of(name, buffer).get("language")?)
+    }
+
+    /// Colours a range of code points in a text that has no grammar.
+    fn colour(_language: &str, _text: &str, _chars: &Range<usize>) -> Vec<Run> {
+        Vec::new()
+    }
+
+    /// Returns the licences that `Syntax --licences` prints.
+    fn notices() -> String {
+        String::new()
+    }
+
+    /// Colours a range of code points in a buffer, or returns `None` to leave it to a grammar.
+    fn colour_buffer(&mut self, _buffer: &BufferInfo, _chars: &Range<usize>) -> Option<Vec<Run>> {
+        None
+    }
+
+    /// Receives every event of the tool.
+    fn event(&mut self, _event: &Event) {}
+
+    /// Paints the viewports of the buffers that have no grammar.
+    fn flush(&mut self, _visible: &BTreeMap<BufferId, Vec<Range<usize>>>) -> Result {
+        Ok(())
+    }
+
     /// Makes these the languages that [`Language::named`] finds.
     fn register() {
-        REGISTERED.get_or_init(Self::all);
+        REGISTERED.get_or_init(|| Registered {
+            all: Self::all(),
+            find: Self::find,
+            colour: Self::colour,
+        });
     }
+}
+
+/// Looks a name or an alias up in apex's table. The result is empty for an unknown one.
+pub fn properties_of(name: &str, buffer: Option<BufferId>) -> Settings {
+    let found = highlighting::find_language(name, buffer);
+    found.into_iter().flatten().collect()
+}
+
+pub(crate) fn colour_without_grammar(language: &str, text: &str, chars: &Range<usize>) -> Vec<Run> {
+    let tool = REGISTERED.get();
+    tool.map_or_else(Vec::new, |tool| (tool.colour)(language, text, chars))
 }
 
 type Sources = &'static [&'static str];
@@ -42,30 +103,35 @@ impl LazyQuery {
 }
 
 pub struct Language {
-    /// apex's name for the language, then the other names that Markdown code fences use.
-    names: &'static str,
+    /// The name in apex's table of languages.
+    name: &'static str,
     grammar: fn() -> tree_sitter::Language,
     highlights: LazyQuery,
+    draft: OnceLock<Option<Query>>,
     tags: LazyQuery,
     injections: LazyQuery,
     /// Whether the highlight query lists specific patterns before general ones, instead of after.
     pub first_pattern_wins: bool,
+    /// Whether its embedded code has folds and symbols of its own, as scripts do in HTML.
+    pub has_parts: bool,
 }
 
 impl Language {
     pub const fn new(
-        names: &'static str,
+        name: &'static str,
         grammar: fn() -> tree_sitter::Language,
         highlights: Sources,
         tags: Sources,
     ) -> Self {
         Self {
-            names,
+            name,
             grammar,
             highlights: LazyQuery::new(highlights),
+            draft: OnceLock::new(),
             tags: LazyQuery::new(tags),
             injections: LazyQuery::new(&[]),
             first_pattern_wins: false,
+            has_parts: false,
         }
     }
 
@@ -79,19 +145,27 @@ impl Language {
         self
     }
 
+    pub const fn with_parts(mut self, injections: Sources) -> Self {
+        self.has_parts = true;
+        self.with_injections(injections)
+    }
+
     pub fn all() -> &'static [Self] {
-        REGISTERED.get().copied().unwrap_or_default()
+        REGISTERED.get().map_or(&[], |tool| tool.all)
     }
 
     pub fn named(name: &str) -> Option<&'static Self> {
-        let is_name = |known: &str| known.eq_ignore_ascii_case(name);
-        Self::all()
-            .iter()
-            .find(|language| language.names.split(' ').any(is_name))
+        let mut all = Self::all().iter();
+        all.find(|language| language.name.eq_ignore_ascii_case(name))
+    }
+
+    /// Returns the grammar for any name of a language, as the buffer's project defines it.
+    pub fn find(name: &str, buffer: Option<BufferId>) -> Option<&'static Self> {
+        Self::named(name).or_else(|| (REGISTERED.get()?.find)(name, buffer))
     }
 
     pub fn name(&self) -> &'static str {
-        self.names.split(' ').next().unwrap_or_default()
+        self.name
     }
 
     /// Returns whether text must pass [`crate::nesting::Nesting`] before it is parsed.
@@ -109,6 +183,19 @@ impl Language {
 
     pub fn highlights(&self) -> &Query {
         self.highlights.get(self)
+    }
+
+    pub fn has_compiled_highlights(&self) -> bool {
+        self.highlights.compiled.get().is_some()
+    }
+
+    /// Returns the part of the highlight query that compiles quickly.
+    pub fn draft(&self) -> Option<&Query> {
+        let compile = || {
+            let source = draft::simple_patterns(&self.highlights.sources.join("\n"));
+            Query::new(&(self.grammar)(), &source).ok()
+        };
+        self.draft.get_or_init(compile).as_ref()
     }
 
     pub fn tags(&self) -> &Query {

@@ -3,11 +3,17 @@
 //! The bundled tool `syntax` and every language package are this engine with their own grammars.
 //! Only `buffers`, `commands` and `tool` call apex. The bundled tool tests the others natively.
 
+mod draft;
+
 pub mod languages;
 
 mod nesting;
 
+mod trees;
+
 pub mod document;
+
+mod embedded;
 
 pub mod highlight;
 
@@ -19,7 +25,7 @@ pub mod outline;
 
 pub mod service;
 
-mod buffers;
+pub mod buffers;
 
 mod commands;
 

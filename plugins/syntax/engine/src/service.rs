@@ -6,7 +6,7 @@ use apex_sdk::{Error, ErrorKind, Result};
 use serde_json::{Value, json};
 
 use crate::document::Parsed;
-use crate::highlight::{INJECTION_DEPTH_MAX, Injection};
+use crate::embedded::{self, Injection};
 
 const PARENT_COUNT_MAX: usize = 64;
 
@@ -61,21 +61,13 @@ fn descend(
     }
     let own = parsed.language.name().to_owned();
     let mut injections = Injection::all(parsed, byte..end).into_iter();
-    let found = injections.find(|it| it.contains(byte) && depth < INJECTION_DEPTH_MAX);
+    let found = injections
+        .find(|it| depth < embedded::DEPTH_MAX && it.pieces().any(|at| at.contains(&byte)));
     let Some(injection) = found else {
         return own;
     };
-    let language = match injection.parse(parsed) {
-        Some((language, tree)) => {
-            let inner = Parsed {
-                language,
-                text: parsed.text,
-                tree: &tree,
-            };
-            descend(inner, byte, depth + 1, nodes)
-        }
-        None => injection.language.to_lowercase(),
-    };
+    let language = injection.with_tree(parsed, |inner| descend(inner, byte, depth + 1, nodes));
+    let language = language.unwrap_or_else(|| injection.language.to_lowercase());
     // A paragraph has a grammar of its own, but is still Markdown.
     if language == "markdown_inline" {
         own

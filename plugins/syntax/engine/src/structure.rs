@@ -3,10 +3,18 @@
 use std::ops::Range;
 
 use crate::document::Parsed;
+use crate::embedded::Injection;
 
 /// Returns the smallest named node that contains a range of code points and is larger than it.
 pub fn enclosing(parsed: Parsed, chars: &Range<usize>) -> Option<Range<usize>> {
     let bytes = parsed.bytes(chars);
+    let mut in_part = None;
+    Injection::visit_parts(parsed, bytes.start..bytes.end + 1, |part| {
+        in_part = in_part.take().or_else(|| enclosing(part, chars));
+    });
+    if in_part.is_some() {
+        return in_part;
+    }
     let innermost = parsed
         .tree
         .root_node()
@@ -30,6 +38,9 @@ pub fn definitions(parsed: Parsed) -> Vec<Range<usize>> {
         if let Some(name) = captured("definition.").and(captured("name")) {
             names.push(parsed.chars(name.node.byte_range()));
         }
+    });
+    Injection::visit_parts(parsed, 0..parsed.text.len_bytes(), |part| {
+        names.extend(definitions(part));
     });
     names.sort_by_key(|name| name.start);
     names.dedup();

@@ -1,21 +1,22 @@
 //! Keeps the visible text coloured, and its buffers foldable.
 //!
-//! An edit repaints only the viewports. A pause or a scroll also paints a margin around them, so
-//! that text usually has its colours before it scrolls into view. Foldable ranges cover the
-//! whole buffer, and are found only after a longer pause. Until then apex moves them through edits.
+//! An edit repaints only the changed lines in the viewports. A pause or a scroll paints them all,
+//! and a margin around them, so that text usually has its colours before it scrolls into view.
+//! Foldable ranges cover the whole buffer, and are found only after a longer pause. Until then apex
+//! moves them through edits.
 
 use std::collections::BTreeMap;
-use std::marker::PhantomData;
 use std::ops::Range;
 use std::time::Duration;
 
+use apex_sdk::types::Edited;
 use apex_sdk::{
     BufferId, BufferInfo, Call, Error, ErrorKind, Event, Layer, Mirror, Progress, Result,
     ServiceCall, Span, StyledSpan, Tool, decorations, highlighting, overlays, services, session,
     timers, viewports,
 };
 
-use crate::buffers::{Buffers, language_of};
+use crate::buffers::{Buffers, grammar_of};
 use crate::commands::{self, Expansion};
 use crate::document::{Document, Parsed};
 use crate::languages::Grammars;
@@ -40,14 +41,25 @@ const FOLD_TIMER: u64 = 2;
 /// Finding folds visits the whole tree, so the pause grows by a millisecond for this much text.
 const FOLD_COUNT_PER_MS: u64 = 1000;
 const FOLD_PAUSE_MS: u64 = 400;
+const REST_TIMER: u64 = 3;
+/// Even an incremental parse takes longer in a longer text. From this length on, the tool rests
+/// after one, for a millisecond per so many code points, and then takes the new edits together.
+const LONG_COUNT_MIN: u64 = 500_000;
+const REST_COUNT_PER_MS: u64 = 4000;
 
 type Ranges = Vec<Range<usize>>;
+type Colour = fn(Parsed, &Range<usize>) -> Vec<highlight::Run>;
 
 /// The part of a buffer whose colours are up to date.
+#[derive(Default)]
 struct Painted {
     version: u64,
     ranges: Ranges,
     margin: usize,
+    /// Whether only changed lines were painted last, so that a pause must paint the others.
+    is_partial: bool,
+    /// Whether the first parse no longer needs a preview.
+    is_previewed: bool,
 }
 
 #[derive(Default)]
@@ -60,11 +72,12 @@ struct Folds {
 
 #[derive(Default)]
 pub struct Syntax<G> {
-    grammars: PhantomData<G>,
+    grammars: G,
     buffers: Buffers,
     painted: BTreeMap<BufferId, Painted>,
     folds: BTreeMap<BufferId, Folds>,
     expansion: Expansion,
+    is_resting: bool,
 }
 
 impl<G: Grammars> Tool for Syntax<G> {
@@ -85,19 +98,21 @@ impl<G: Grammars> Tool for Syntax<G> {
     }
 
     fn command(&mut self, call: Call) -> Result<Progress> {
-        let buffer = call.body()?;
-        if call.name() == "Syntax" && !call.arguments().is_empty() {
-            return commands::set_language(call.arguments(), &buffer).map(|()| Progress::Done);
+        if call.name() == "Syntax" && call.arguments() == "--licences" {
+            return call.print(&G::notices()).map(|()| Progress::Done);
         }
-        let (document, _) = self.buffers.parse(&buffer, COMMAND_WAIT)?;
-        let unfinished = || Error::failed("the file is still being parsed; try again");
-        let parsed = document.parsed().ok_or_else(unfinished)?;
+        let buffer = call.body()?;
+        if call.name() == "Syntax" {
+            return commands::language(&call, &buffer).map(|()| Progress::Done);
+        }
+        if call.name() == "Styles" {
+            return self.styles(&call, &buffer).map(|()| Progress::Done);
+        }
+        let parsed = wait_for_tree(&mut self.buffers, &buffer)?;
         match call.name() {
             "Expand" => self.expansion.expand(&call, &buffer, parsed),
             "Shrink" => self.expansion.shrink(&call, &buffer),
-            "Structure" => commands::structure(&call, &buffer, parsed),
-            "Styles" => commands::styles(&call, parsed),
-            _ => call.print(&format!("{}\n", parsed.language.name())),
+            _ => commands::structure(&call, &buffer, parsed),
         }?;
         Ok(Progress::Done)
     }
@@ -127,9 +142,13 @@ impl<G: Grammars> Tool for Syntax<G> {
 
     fn event(&mut self, event: Event) -> Result {
         self.expansion.selector.handle(&event);
+        self.grammars.event(&event);
         match event {
             Event::Edited(edit) => {
                 self.buffers.edit(&edit);
+                if let Some(painted) = self.painted.get_mut(&edit.buffer) {
+                    painted.edit(&edit);
+                }
                 if let Some(folds) = self.folds.get_mut(&edit.buffer) {
                     folds.outline.edit(&edit);
                     folds.is_edited = true;
@@ -143,13 +162,12 @@ impl<G: Grammars> Tool for Syntax<G> {
             Event::Timer(PAUSE_TIMER) => {
                 for (buffer, painted) in &mut self.painted {
                     let document = self.buffers.get(*buffer);
-                    if document.is_some_and(Document::request_exact_tree)
-                        || painted.margin == EDIT_MARGIN
-                    {
+                    if document.is_some_and(Document::request_exact_tree) || painted.is_partial {
                         painted.ranges.clear();
                     }
                 }
             }
+            Event::Timer(REST_TIMER) => self.is_resting = false,
             Event::Timer(FOLD_TIMER) => {
                 for folds in self.folds.values_mut().filter(|folds| folds.is_edited) {
                     folds.version = None;
@@ -171,7 +189,7 @@ impl<G: Grammars> Tool for Syntax<G> {
         for buffer in self.buffers.surplus(|buffer| visible.contains_key(buffer)) {
             self.forget(buffer);
         }
-        let mut result = Ok(());
+        let mut result = self.grammars.flush(&visible);
         for (buffer, views) in visible {
             result = result.and(self.update(buffer, &views));
             result = result.and(self.update_folds(buffer));
@@ -181,45 +199,68 @@ impl<G: Grammars> Tool for Syntax<G> {
 }
 
 impl<G: Grammars> Syntax<G> {
+    fn styles(&mut self, call: &Call, buffer: &BufferInfo) -> Result {
+        commands::styles(call, buffer, |chars| {
+            match self.grammars.colour_buffer(buffer, chars) {
+                Some(runs) => Ok(runs),
+                None => Ok(highlight::runs(
+                    wait_for_tree(&mut self.buffers, buffer)?,
+                    chars,
+                )),
+            }
+        })
+    }
+
     fn update(&mut self, id: BufferId, views: &Ranges) -> Result {
         let buffer = session::buffer(id)?;
-        let Ok((document, is_done)) = self.buffers.parse(&buffer, SLICE) else {
+        let is_long = buffer.length >= LONG_COUNT_MIN;
+        let old = self.painted.get(&id);
+        let is_edited = old.is_some_and(|old| old.version != buffer.version);
+        let is_covered = old.is_some_and(|old| old.covers(views, 0));
+        if is_edited {
+            // A full parse may follow the pause.
+            let extra_ms = u64::from(is_long) * buffer.length / FOLD_COUNT_PER_MS;
+            timers::set(PAUSE_MS + extra_ms, PAUSE_TIMER)?;
+        }
+        if is_long && is_edited && is_covered && self.is_resting {
+            return Ok(());
+        }
+        // The first colours do not wait for a slice of parsing.
+        let is_new = old.is_none();
+        let slice = if is_new { Duration::ZERO } else { SLICE };
+        let is_done = self.buffers.parse(&buffer, slice).map(|(_, done)| done);
+        let (Ok(is_done), Some(document)) = (is_done, self.buffers.get(id)) else {
             self.clear(id);
             self.clear_folds(id);
             return Ok(());
         };
-        let old = self.painted.get(&id);
-        let mut new = Painted {
+        let painted = self.painted.entry(id).or_insert(Painted {
             version: buffer.version,
-            ranges: Vec::new(),
-            margin: SCROLL_MARGIN / views.len(),
-        };
-        let Some(parsed) = document.parsed().filter(|_| is_done) else {
+            ..Painted::default()
+        });
+        if is_new && !document.language.has_compiled_highlights() {
             timers::set(0, CONTINUE_TIMER)?;
-            if old.is_none() {
-                self.painted.insert(id, new);
-                preview(document, &buffer, views)?;
-            }
-            return Ok(());
-        };
-        match old {
-            Some(old) if old.version != buffer.version => {
-                timers::set(PAUSE_MS, PAUSE_TIMER)?;
-                new.margin = EDIT_MARGIN;
-                new.ranges = widen(views, new.margin);
-                for range in &new.ranges {
-                    let part = layer(parsed, std::slice::from_ref(range));
-                    part.show_within(id, buffer.version, LAYER, range.clone().into())?;
-                }
-            }
-            Some(old) if old.covers(views) => return Ok(()),
-            _ => {
-                new.ranges = widen(views, new.margin);
-                layer(parsed, &new.ranges).show(id, buffer.version, LAYER)?;
-            }
+            return preview(document, &buffer, views, highlight::draft_runs);
         }
-        self.painted.insert(id, new);
-        Ok(())
+        if !is_done {
+            timers::set(0, CONTINUE_TIMER)?;
+            return match std::mem::replace(&mut painted.is_previewed, true) {
+                false => preview(document, &buffer, views, highlight::runs),
+                true => Ok(()),
+            };
+        }
+        if is_edited && is_long {
+            self.is_resting = true;
+            timers::set(buffer.length / REST_COUNT_PER_MS, REST_TIMER)?;
+        }
+        let changed = document.take_changed_lines();
+        match document.parsed() {
+            Some(parsed) if is_edited => painted.paint_changes(parsed, &buffer, views, changed),
+            Some(parsed) if !painted.covers(views, painted.margin / 2) => {
+                painted.paint(parsed, &buffer, views)
+            }
+            _ => Ok(()),
+        }
     }
 
     fn update_folds(&mut self, id: BufferId) -> Result {
@@ -253,7 +294,7 @@ impl<G: Grammars> Syntax<G> {
     /// Starts over if a buffer's language has changed, or if it had no tree.
     fn check_language(&mut self, buffer: BufferId) {
         let is_same = self.buffers.get(buffer).is_some_and(|document| {
-            let language = session::buffer(buffer).and_then(|info| language_of(&info));
+            let language = session::buffer(buffer).and_then(|info| grammar_of(&info));
             language.is_ok_and(|language| language.name() == document.language.name())
         });
         if !is_same {
@@ -293,13 +334,78 @@ impl<G: Grammars> Syntax<G> {
 }
 
 impl Painted {
-    /// Returns whether at least half of the margin is left around each viewport.
-    fn covers(&self, views: &Ranges) -> bool {
-        widen(views, self.margin / 2).iter().all(|view| {
+    /// Moves the ranges as apex moves their colours.
+    fn edit(&mut self, edit: &Edited) {
+        if edit.after <= self.version {
+            return;
+        }
+        for splice in edit.splices.iter().rev() {
+            let (at, count) = (splice.at.range(), splice.text.chars().count());
+            let moved = |q: usize| q.max(at.end) - at.len() + count;
+            for range in &mut self.ranges {
+                if range.start > at.start {
+                    range.start = moved(range.start);
+                }
+                if range.end >= at.start {
+                    range.end = moved(range.end);
+                }
+            }
+        }
+    }
+
+    /// Returns whether each viewport has colours, with a margin around it.
+    fn covers(&self, views: &Ranges, margin: usize) -> bool {
+        widen(views, margin).iter().all(|view| {
             let mut ranges = self.ranges.iter();
             ranges.any(|range| range.start <= view.start && view.end <= range.end)
         })
     }
+
+    fn paint(&mut self, parsed: Parsed, buffer: &BufferInfo, views: &Ranges) -> Result {
+        let margin = SCROLL_MARGIN / views.len();
+        let ranges = widen(views, margin);
+        layer(parsed, &ranges, highlight::runs).show(buffer.id, buffer.version, LAYER)?;
+        *self = Self {
+            version: buffer.version,
+            ranges,
+            margin,
+            is_partial: false,
+            is_previewed: true,
+        };
+        Ok(())
+    }
+
+    fn paint_changes(
+        &mut self,
+        parsed: Parsed,
+        buffer: &BufferInfo,
+        views: &Ranges,
+        changed: Range<usize>,
+    ) -> Result {
+        let (near, is_covered) = (widen(views, EDIT_MARGIN), self.covers(views, EDIT_MARGIN));
+        for view in &near {
+            let mut range = view.clone();
+            if is_covered {
+                range = view.start.max(changed.start)..view.end.min(changed.end);
+            }
+            if range.start <= range.end {
+                let part = layer(parsed, std::slice::from_ref(&range), highlight::runs);
+                part.show_within(buffer.id, buffer.version, LAYER, range.into())?;
+            }
+        }
+        let is_inside = |it: &Range<usize>| it.start <= changed.start && changed.end <= it.end;
+        if !is_covered || !near.iter().any(is_inside) {
+            self.ranges = near;
+        }
+        (self.version, self.margin, self.is_partial) = (buffer.version, EDIT_MARGIN, true);
+        Ok(())
+    }
+}
+
+fn wait_for_tree<'a>(buffers: &'a mut Buffers, buffer: &BufferInfo) -> Result<Parsed<'a>> {
+    let (document, _) = buffers.parse(buffer, COMMAND_WAIT)?;
+    let unfinished = || Error::failed("the file is still being parsed; try again");
+    document.parsed().ok_or_else(unfinished)
 }
 
 /// Adds a margin to each range, and merges those that overlap.
@@ -317,11 +423,9 @@ fn widen(views: &Ranges, margin: usize) -> Ranges {
     ranges
 }
 
-fn layer(parsed: Parsed, ranges: &[Range<usize>]) -> Layer {
+fn layer(parsed: Parsed, ranges: &[Range<usize>], colour: Colour) -> Layer {
     let mut layer = Layer::default();
-    let runs = ranges
-        .iter()
-        .flat_map(|range| highlight::runs(parsed, range));
+    let runs = ranges.iter().flat_map(|range| colour(parsed, range));
     for run in runs.take(Layer::ITEM_COUNT_MAX) {
         layer.style(run.at.into(), run.style);
     }
@@ -329,15 +433,16 @@ fn layer(parsed: Parsed, ranges: &[Range<usize>]) -> Layer {
 }
 
 /// Paints viewports near the top of a file by parsing only the text up to them.
-fn preview(document: &Document, buffer: &BufferInfo, views: &Ranges) -> Result {
+fn preview(document: &Document, buffer: &BufferInfo, views: &Ranges, colour: Colour) -> Result {
+    let text = document.mirror().text();
     let end = views.iter().map(|view| view.end).max().unwrap_or(0) + SCROLL_MARGIN;
-    let start = document.mirror().text().get_slice(..end);
-    let Some(start) = start.filter(|_| end <= PREVIEW_COUNT_MAX) else {
+    if end > PREVIEW_COUNT_MAX {
         return Ok(());
-    };
+    }
+    let start = text.slice(..end.min(text.len_chars()));
     let mut partial = Document::new(document.language, Mirror::new(&start.to_string(), 0));
     while !partial.step() {}
     partial.parsed().map_or(Ok(()), |parsed| {
-        layer(parsed, &widen(views, 0)).show(buffer.id, buffer.version, LAYER)
+        layer(parsed, &widen(views, 0), colour).show(buffer.id, buffer.version, LAYER)
     })
 }

@@ -6,6 +6,14 @@ use super::*;
 /// A language, a text with `|` for line ends, and the first and last line of each fold.
 const CASES: &[[&str; 3]] = &[
     [
+        "vue",
+        "<template>|<p>|a|</p>|</template>|<script>|f({|  a,|})|</script>|\
+         <style>|a {|  b: c;|}|</style>|",
+        "1-4 2-3 6-9 7-8 11-14 12-13",
+    ],
+    ["html", "<!-- a|b -->|<ul>|<li>c|<li>d|</ul>|", "1-2 3-5"],
+    ["css", "@media print {|  a {|    b: c;|  }|}|", "1-4 2-3"],
+    [
         "rust",
         "use a;|use b;||/// é|/// b|fn f(|  a: u8,|) {|  g(a,|    1);||}|",
         "1-2 4-5 6-7 8-11 9-10",

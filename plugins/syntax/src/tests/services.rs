@@ -48,7 +48,10 @@ fn a_text_outside_buffers_is_coloured_in_its_context() {
     assert_eq!(runs, [(4..10, "string"), (11..13, "keyword")]);
     let signature = highlight::runs_of_text("rust", "pub fn f(a: u8) -> B", &(0..20));
     assert_eq!(signature.unwrap()[0].style, "keyword");
-    assert_eq!(highlight::runs_of_text("cobol", "a", &(0..1)), None);
+    assert_eq!(
+        highlight::runs_of_text("unknown", "1", &(0..1)),
+        Some(vec![])
+    );
     assert_eq!(
         highlight::runs_of_text("md", &">".repeat(400), &(0..1)),
         None
