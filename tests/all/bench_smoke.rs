@@ -151,9 +151,9 @@ fn the_attach_bench_comes_leads_and_comes_back() {
 #[test]
 fn an_unknown_bench_is_told_with_those_that_are() {
     let error = run("fly", &mut Vec::new()).unwrap_err().to_string();
-    let known = "edit, scale, snapshot, regexp, keys, selections, highlight, lsp, terminals, \
-                 tools, entries, beside, languages, journal, followers, attach, open, find, diff, \
-                 tree, idle, memory, scripts, recovery";
+    let known = "edit, scale, snapshot, regexp, keys, selections, highlight, colours, lsp, \
+                 terminals, tools, entries, beside, languages, journal, followers, attach, open, \
+                 find, diff, tree, idle, memory, scripts, recovery";
     assert!(error.ends_with(known), "{error}");
 }
 
@@ -164,6 +164,12 @@ fn the_highlight_bench_sees_colours_change_without_journal_entries() {
         .to_string();
     let (_, row) = table.split_once("journal bytes from tools").unwrap();
     assert_eq!(row.split_whitespace().next(), Some("0.00"), "{table}");
+}
+
+#[test]
+fn the_colours_bench_sees_a_statement_and_the_end_of_a_file_coloured() {
+    let table = apex_tests::bench::colours::run(1, 11, 0, 2000).unwrap();
+    assert!(table.to_string().contains("2000 lines: colours"));
 }
 
 #[test]

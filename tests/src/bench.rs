@@ -22,6 +22,8 @@ pub mod helix;
 
 pub mod highlight;
 
+pub mod colours;
+
 pub mod lsp;
 
 pub mod streams;
@@ -70,7 +72,7 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 24] = [
+pub const NAMES: [&str; 25] = [
     "edit",
     "scale",
     "snapshot",
@@ -78,6 +80,7 @@ pub const NAMES: [&str; 24] = [
     "keys",
     "selections",
     "highlight",
+    "colours",
     "lsp",
     "terminals",
     "tools",
@@ -135,6 +138,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
             proposals: 4096,
         })?,
         "highlight" => highlight::run(&[1, 10], 3, 10)?,
+        "colours" => colours::run(3, 102, 50_000, 100_000)?,
         "lsp" => lsp::run(3, 21, 200)?,
         "entries" => entries::run(5, 8192)?,
         "beside" => beside::run(5, 200)?,

@@ -231,7 +231,7 @@ fn decorate_blocks(home: &Home, terminal: &mut Terminal) -> Result<(), BenchErro
     Ok(())
 }
 
-fn start_bundled_tools(home: &Home) {
+pub(super) fn start_bundled_tools(home: &Home) {
     home.ok(&["trust"]);
     home.ok(&["new", "main"]);
     for tool in BUNDLED_TOOLS {

@@ -65,6 +65,15 @@ pub fn work(pid: u32) -> Result<Work, BenchError> {
     Ok(work)
 }
 
+/// Returns the processes that a process's main thread has started.
+///
+/// # Errors
+/// There is no such process.
+pub fn children(pid: u32) -> Result<Vec<u32>, BenchError> {
+    let list = read(format!("/proc/{pid}/task/{pid}/children").into())?;
+    Ok(list.split_whitespace().flat_map(str::parse).collect())
+}
+
 fn unreadable(pid: u32) -> BenchError {
     BenchError::Wrong(format!("the system does not say what process {pid} does"))
 }
