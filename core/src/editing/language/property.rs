@@ -98,6 +98,10 @@ properties! {
     Keywords = "keywords",
     /// The name of its formatter.
     Formatter = "formatter",
+    /// `off` if the formatter runs only on request, even with `FormatOnSave`.
+    FormatOnSave = "format-on-save",
+    /// Its language servers. Of those joined by `|`, the first that is installed is used.
+    Servers = "servers",
 }
 
 impl Property {

@@ -3,9 +3,9 @@
 use super::builtin::Language;
 use super::property::Property::{
     Aliases, AlignsArguments, AutoClose, BlockComment, CharLiterals, ClosesWith, ContinuationWidth,
-    Directives, Fences, Files, FlushCases, Formatter, IndentUnit, Interpreters, Jsx, Keywords,
-    Like, LongStrings, Markers, NeedsTabs, OpensAfter, OpensWith, Prose, RawStrings, RegexLiterals,
-    SharedExtensions, Statements, StringPrefixes, Tags,
+    Directives, Fences, Files, FlushCases, FormatOnSave, Formatter, IndentUnit, Interpreters, Jsx,
+    Keywords, Like, LongStrings, Markers, NeedsTabs, OpensAfter, OpensWith, Prose, RawStrings,
+    RegexLiterals, Servers, SharedExtensions, Statements, StringPrefixes, Tags,
 };
 
 /// Each row starts with a name, the file extensions and the mark that starts a comment.
@@ -15,13 +15,13 @@ pub(super) const LANGUAGES: &[Language] = &[
     Language::new("rust", "rs", "//").with(&[
         (Aliases, "rs"), (BlockComment, "/* */"), (LongStrings, "\""),
         (RawStrings, "r\" \" r#\" \"# r##\" \"##"), (StringPrefixes, "bcr"), (CharLiterals, "on"),
-        (Statements, "braces"), (Formatter, "rustfmt"),
+        (Statements, "braces"), (Formatter, "rustfmt"), (Servers, "rust-analyzer"),
     ]),
     Language::new("c", "c h", "//").with(&[
         (ContinuationWidth, "4"),
         (BlockComment, "/* */"), (StringPrefixes, "LuU"), (Statements, "braces"),
         (AlignsArguments, "on"), (FlushCases, "on"), (Directives, "on"),
-        (Formatter, "clang-format"),
+        (Formatter, "clang-format"), (Servers, "clangd"),
     ]),
     Language::new("cpp", "cc cpp cxx c++ hh hpp hxx h++ ipp inl tpp cppm ixx cu cuh \
         ino", "//").with(&[
@@ -32,18 +32,22 @@ pub(super) const LANGUAGES: &[Language] = &[
     ]),
     Language::new("go", "go", "//").with(&[
         (Aliases, "golang"), (BlockComment, "/* */"), (RawStrings, "` `"), (Statements, "braces"),
-        (FlushCases, "on"), (IndentUnit, "tabs"), (Formatter, "gofmt"),
+        (FlushCases, "on"), (IndentUnit, "tabs"), (Formatter, "gofmt"), (Servers, "gopls"),
     ]),
-    Language::new("gomod", "", "//").with(&[(Files, "go.mod go.work"), (IndentUnit, "tabs")]),
+    Language::new("gomod", "", "//").with(&[
+        (Files, "go.mod go.work"), (IndentUnit, "tabs"), (Servers, "gopls"),
+    ]),
     Language::new("python", "py pyi pyw", "#").with(&[
         (Files, "SConstruct SConscript"), (Interpreters, "python pypy uv"),
         (Aliases, "py python3"), (LongStrings, "\"\"\" '''"), (StringPrefixes, "bfrtuBFRTU"),
         (Statements, "offside"), (OpensAfter, ":"), (AlignsArguments, "on"), (Formatter, "black"),
+        (Servers, "pyright|basedpyright|ty|pylsp|jedi-language-server ruff"),
     ]),
     Language::new("javascript", "js mjs cjs jsx", "//").with(&[
         (Interpreters, "node nodejs bun"), (Aliases, "js jsx javascriptreact"),
         (BlockComment, "/* */"), (LongStrings, "`"), (RegexLiterals, "on"),
         (Statements, "braces"), (Jsx, "on"), (IndentUnit, "2"), (Formatter, "prettier"),
+        (Servers, "typescript-language-server|vtsls|tsc"),
     ]),
     Language::new("typescript", "ts mts cts", "//").with(&[
         (Like, "javascript"), (Interpreters, "deno ts-node tsx"), (Aliases, "ts"), (Jsx, "off"),
@@ -53,6 +57,7 @@ pub(super) const LANGUAGES: &[Language] = &[
     ]),
     Language::new("java", "java", "//").with(&[
         (BlockComment, "/* */"), (LongStrings, "\"\"\""), (Statements, "braces"),
+        (Formatter, "google-java-format"), (FormatOnSave, "off"), (Servers, "jdtls"),
     ]),
     Language::new("bash", "sh bash zsh ksh bats ebuild zsh-theme", "#").with(&[
         (Files, ".bashrc .bash_profile .bash_aliases .bash_logout .profile .zshrc \
@@ -60,42 +65,47 @@ pub(super) const LANGUAGES: &[Language] = &[
             .envrc PKGBUILD APKBUILD .bashrc.* .zshrc.*"),
         (Interpreters, "sh bash dash ash ksh zsh"), (Aliases, "sh shell zsh shellscript"),
         (LongStrings, "\""), (RawStrings, "' '"), (OpensWith, "case else"),
-        (OpensAfter, "then do"), (ClosesWith, "fi done esac else elif"),
+        (OpensAfter, "then do"), (ClosesWith, "fi done esac else elif"), (Formatter, "shfmt"),
+        (FormatOnSave, "off"), (Servers, "bash-language-server"),
     ]),
     Language::new("json", "json jsonc json5 jsonl ndjson geojson webmanifest ipynb \
                 code-workspace code-snippets", "//").with(&[
         (Files, "flake.lock composer.lock Pipfile.lock deno.lock bun.lock .babelrc \
             .eslintrc .prettierrc .swcrc"),
         (Aliases, "jsonc json5"), (BlockComment, "/* */"), (IndentUnit, "2"),
-        (Formatter, "prettier"),
+        (Formatter, "prettier"), (Servers, "vscode-json-language-server"),
     ]),
     Language::new("toml", "toml", "#").with(&[
         (Files, "Cargo.lock Pipfile poetry.lock uv.lock"), (LongStrings, "\"\"\""),
-        (RawStrings, "''' '''"),
+        (RawStrings, "''' '''"), (Formatter, "taplo"), (FormatOnSave, "off"),
+        (Servers, "taplo|tombi"),
     ]),
     Language::new("yaml", "yaml yml cff", "#").with(&[
         (Files, ".clang-format .clang-tidy .clangd"), (Aliases, "yml"),
         (OpensAfter, ": | > |- >-"), (IndentUnit, "2"), (Formatter, "prettier"),
+        (Servers, "yaml-language-server"),
     ]),
     Language::new("markdown", "md markdown mdx mkd mdown", "<!--").closed_by("-->").with(&[
-        (Aliases, "md"), (Fences, "on"), (Prose, "on"),
+        (Aliases, "md"), (Fences, "on"), (Prose, "on"), (Formatter, "prettier"),
+        (FormatOnSave, "off"), (Servers, "marksman"),
     ]),
     Language::new("html", "html htm xhtml shtml", "<!--").closed_by("-->").with(&[
         (Tags, "on"), (IndentUnit, "2"), (Prose, "on"), (Formatter, "prettier"),
+        (Servers, "vscode-html-language-server"),
     ]),
-    Language::new("vue", "vue", "<!--").closed_by("-->").with(&[(Like, "html")]),
+    Language::new("vue", "vue", "<!--").closed_by("-->").with(&[(Like, "html"), (Servers, "")]),
     Language::new("svelte", "svelte", "<!--").closed_by("-->").with(&[
-        (Like, "html"), (Formatter, ""),
+        (Like, "html"), (Formatter, ""), (Servers, "svelteserver"),
     ]),
     Language::new("astro", "astro", "<!--").closed_by("-->").with(&[
-        (Like, "html"), (Formatter, ""),
+        (Like, "html"), (Formatter, ""), (Servers, ""),
     ]),
     Language::new("xml", "xml svg xsl xslt xsd plist rss atom xaml csproj fsproj vbproj \
                 props targets wsdl", "<!--").closed_by("-->").with(&[
-        (Aliases, "svg"), (Tags, "on"), (Prose, "on"),
+        (Aliases, "svg"), (Tags, "on"), (Prose, "on"), (Servers, "lemminx"),
     ]),
     Language::new("css", "css pcss", "/*").closed_by("*/").with(&[
-        (IndentUnit, "2"), (Formatter, "prettier"),
+        (IndentUnit, "2"), (Formatter, "prettier"), (Servers, "vscode-css-language-server"),
     ]),
     Language::new("scss", "scss", "//").with(&[(Like, "css"), (BlockComment, "/* */")]),
     Language::new("less", "less", "//").with(&[(Like, "scss")]),
@@ -105,9 +115,12 @@ pub(super) const LANGUAGES: &[Language] = &[
         (Files, "Makefile makefile GNUmakefile Kbuild Makefile.* makefile.*"),
         (Interpreters, "make"), (Aliases, "makefile"), (NeedsTabs, "on"),
     ]),
-    Language::new("cmake", "cmake", "#").with(&[(Files, "CMakeLists.txt")]),
+    Language::new("cmake", "cmake", "#").with(&[
+        (Files, "CMakeLists.txt"), (Servers, "neocmakelsp"),
+    ]),
     Language::new("dockerfile", "dockerfile containerfile", "#").with(&[
         (Files, "Dockerfile Containerfile Dockerfile.* Containerfile.*"), (Aliases, "docker"),
+        (Servers, "docker-langserver"),
     ]),
     Language::new("ruby", "rb rake gemspec ru podspec", "#").with(&[
         (Files, "Gemfile Rakefile Vagrantfile Podfile Brewfile Guardfile Fastfile \
@@ -116,38 +129,45 @@ pub(super) const LANGUAGES: &[Language] = &[
         (OpensWith, "def class module if unless while until for case begin else elsif \
             when rescue ensure"),
         (OpensAfter, "do"), (ClosesWith, "end else elsif when rescue ensure"), (IndentUnit, "2"),
+        (Servers, "ruby-lsp|solargraph"),
     ]),
     Language::new("php", "php phtml", "//").with(&[
         (Interpreters, "php"), (BlockComment, "/* */"), (LongStrings, "\" '"),
-        (Statements, "braces"),
+        (Statements, "braces"), (Servers, "intelephense"),
     ]),
     Language::new("lua", "lua rockspec", "--").with(&[
         (Files, ".luacheckrc"), (Interpreters, "lua luajit"), (BlockComment, "--[[ ]]"),
         (RawStrings, "[[ ]]"), (OpensWith, "else"), (OpensAfter, "then do repeat function"),
-        (ClosesWith, "end else elseif until"),
+        (ClosesWith, "end else elseif until"), (Formatter, "stylua"), (FormatOnSave, "off"),
+        (Servers, "lua-language-server"),
     ]),
     Language::new("csharp", "cs csx", "//").with(&[
         (Aliases, "c# cs"), (BlockComment, "/* */"), (RawStrings, "@\" \""),
-        (Statements, "braces"),
+        (Statements, "braces"), (Servers, "csharp-ls"),
     ]),
     Language::new("kotlin", "kt kts", "//").with(&[
         (Aliases, "kt"), (BlockComment, "/* */"), (LongStrings, "\"\"\""), (Statements, "braces"),
+        (Formatter, "ktfmt"), (FormatOnSave, "off"), (Servers, "kotlin-language-server"),
     ]),
     Language::new("swift", "swift", "//").with(&[
         (BlockComment, "/* */"), (LongStrings, "\"\"\""), (Statements, "braces"),
-        (FlushCases, "on"),
+        (FlushCases, "on"), (Formatter, "swift-format"), (FormatOnSave, "off"),
+        (Servers, "sourcekit-lsp"),
     ]),
-    Language::new("zig", "zig zon", "//").with(&[(Statements, "braces")]),
+    Language::new("zig", "zig zon", "//").with(&[
+        (Statements, "braces"), (Formatter, "zig"), (FormatOnSave, "off"), (Servers, "zls"),
+    ]),
     Language::new("sql", "sql ddl psql", "--").with(&[
         (Aliases, "mysql postgresql plsql"), (BlockComment, "/* */"),
     ]),
     Language::new("nix", "nix", "#").with(&[
         (BlockComment, "/* */"), (LongStrings, "\""), (RawStrings, "'' ''"), (CharLiterals, "on"),
-        (IndentUnit, "2"),
+        (IndentUnit, "2"), (Formatter, "nixfmt"), (FormatOnSave, "off"), (Servers, "nil"),
     ]),
     Language::new("haskell", "hs hsc", "--").with(&[
         (Interpreters, "runghc runhaskell"), (Aliases, "hs"), (BlockComment, "{- -}"),
-        (CharLiterals, "on"), (IndentUnit, "2"),
+        (CharLiterals, "on"), (IndentUnit, "2"), (Formatter, "ormolu"), (FormatOnSave, "off"),
+        (Servers, "haskell-language-server"),
     ]),
     // Other programming languages.
     Language::new("actionscript", "as", "//").with(&[(BlockComment, "/* */")]),
@@ -182,7 +202,9 @@ pub(super) const LANGUAGES: &[Language] = &[
         (Keywords, "as break const continue else enum extern fn for if impl let loop match mod \
             mut of pub ref return struct trait type use while"),
     ]),
-    Language::new("camlp4", "ml4", "(*").closed_by("*)").with(&[(Like, "ocaml")]),
+    Language::new("camlp4", "ml4", "(*").closed_by("*)").with(&[
+        (Like, "ocaml"), (Formatter, ""), (Servers, ""),
+    ]),
     Language::new("cfml", "cfm cfml cfc", "<!---").closed_by("--->"),
     Language::new("chapel", "chpl", "//").with(&[
         (BlockComment, "/* */"), (Statements, "braces"),
@@ -190,24 +212,24 @@ pub(super) const LANGUAGES: &[Language] = &[
             module on param proc record reduce ref return select then use var when while yield"),
     ]),
     Language::new("clojure", "clj cljs cljc edn bb", ";;").with(&[
-        (Like, "lisp"), (Interpreters, "bb"), (Aliases, "clj"),
+        (Like, "lisp"), (Interpreters, "bb"), (Aliases, "clj"), (Servers, "clojure-lsp"),
     ]),
     Language::new("cobol", "cbl cob cpy", "*>"),
     Language::new("coffeescript", "coffee cson", "#").with(&[
         (Interpreters, "coffee"), (Aliases, "coffee"), (IndentUnit, "2"),
     ]),
     Language::new("crystal", "cr", "#").with(&[
-        (Like, "ruby"), (Interpreters, "crystal"), (IndentUnit, "2"),
+        (Like, "ruby"), (Interpreters, "crystal"), (IndentUnit, "2"), (Servers, ""),
     ]),
     Language::new("cython", "pyx pxd pxi", "#").with(&[
-        (Like, "python"), (Formatter, ""),
+        (Like, "python"), (Formatter, ""), (Servers, ""),
     ]),
     Language::new("d", "d di", "//").with(&[
         (Interpreters, "rdmd"), (BlockComment, "/* */"), (Statements, "braces"),
     ]),
     Language::new("dart", "dart", "//").with(&[
         (BlockComment, "/* */"), (LongStrings, "\"\"\" '''"), (Statements, "braces"),
-        (IndentUnit, "2"),
+        (IndentUnit, "2"), (Formatter, "dart"), (FormatOnSave, "off"), (Servers, "dart"),
     ]),
     Language::new("eiffel", "e", "--").with(&[
         (CharLiterals, "on"),
@@ -221,7 +243,7 @@ pub(super) const LANGUAGES: &[Language] = &[
     Language::new("elixir", "ex exs", "#").with(&[
         (Files, "mix.lock"), (Interpreters, "elixir"), (LongStrings, "\"\"\""),
         (OpensWith, "else"), (OpensAfter, "do fn ->"), (ClosesWith, "end else"),
-        (IndentUnit, "2"),
+        (IndentUnit, "2"), (Formatter, "mix"), (FormatOnSave, "off"), (Servers, "elixir-ls"),
     ]),
     Language::new("elm", "elm", "--").with(&[(BlockComment, "{- -}"), (CharLiterals, "on")]),
     Language::new("elvish", "elv", "#").with(&[
@@ -230,12 +252,12 @@ pub(super) const LANGUAGES: &[Language] = &[
             while with"),
     ]),
     Language::new("erlang", "erl hrl escript", "%").with(&[
-        (Files, "rebar.config"), (Interpreters, "escript"),
+        (Files, "rebar.config"), (Interpreters, "escript"), (Servers, "elp"),
     ]),
     Language::new("fennel", "fnl", ";;").with(&[(Like, "lisp"), (Interpreters, "fennel")]),
     Language::new("fish", "fish", "#").with(&[
         (Interpreters, "fish"), (OpensWith, "function if for while switch begin else"),
-        (ClosesWith, "end else"),
+        (ClosesWith, "end else"), (Formatter, "fish_indent"), (FormatOnSave, "off"),
     ]),
     Language::new("forth", "4th fth forth", "\\").with(&[
         (Interpreters, "gforth"), (CharLiterals, "on"),
@@ -254,7 +276,7 @@ pub(super) const LANGUAGES: &[Language] = &[
     Language::new("gleam", "gleam", "//").with(&[
         (IndentUnit, "2"),
         (Keywords, "as assert case const echo fn if import let opaque panic pub todo type use"),
-        (LongStrings, "\""),
+        (LongStrings, "\""), (Formatter, "gleam"), (FormatOnSave, "off"), (Servers, "gleam"),
     ]),
     Language::new("glsl", "glsl vert frag geom tesc tese comp vsh fsh", "//").with(&[
         (BlockComment, "/* */"), (Statements, "braces"), (Directives, "on"),
@@ -308,7 +330,7 @@ pub(super) const LANGUAGES: &[Language] = &[
     Language::new("literate-haskell", "lhs", "").with(&[(Prose, "on")]),
     Language::new("livescript", "ls", "#").with(&[(Interpreters, "lsc")]),
     Language::new("llvm", "ll", ";"),
-    Language::new("luau", "luau", "--").with(&[(Like, "lua"), (Formatter, "")]),
+    Language::new("luau", "luau", "--").with(&[(Like, "lua"), (Formatter, ""), (Servers, "")]),
     Language::new("m4", "m4", "dnl").with(&[
         (Files, "configure.ac"), (CharLiterals, "on"),
         (Keywords, "changequote define divert dumpdef eval ifdef ifelse include popdef pushdef \
@@ -318,8 +340,8 @@ pub(super) const LANGUAGES: &[Language] = &[
         (Interpreters, "octave"), (Aliases, "octave"), (SharedExtensions, "m"),
         (Markers, "function end % classdef"), (CharLiterals, "on"),
     ]),
-    Language::new("metal", "metal", "//").with(&[(Like, "cpp"), (Formatter, "")]),
-    Language::new("mojo", "mojo", "#").with(&[(Like, "python"), (Formatter, "")]),
+    Language::new("metal", "metal", "//").with(&[(Like, "cpp"), (Formatter, ""), (Servers, "")]),
+    Language::new("mojo", "mojo", "#").with(&[(Like, "python"), (Formatter, ""), (Servers, "")]),
     Language::new("moonscript", "moon", "--").with(&[
         (Interpreters, "moon"), (IndentUnit, "2"),
         (Keywords, "and break class continue do else elseif export extends for from if import \
@@ -341,11 +363,12 @@ pub(super) const LANGUAGES: &[Language] = &[
     Language::new("objective-cpp", "mm", "//").with(&[(Like, "cpp"), (Aliases, "objcpp")]),
     Language::new("ocaml", "ml mli", "(*").closed_by("*)").with(&[
         (Interpreters, "ocaml"), (CharLiterals, "on"), (IndentUnit, "2"),
+        (Formatter, "ocamlformat"), (FormatOnSave, "off"), (Servers, "ocamllsp"),
     ]),
     Language::new("ocamllex", "mll", "(*").closed_by("*)"),
     Language::new("ocamlyacc", "mly", "/*").closed_by("*/"),
     Language::new("odin", "odin", "//").with(&[(BlockComment, "/* */"), (IndentUnit, "tabs")]),
-    Language::new("opencl", "ocl", "//").with(&[(Like, "c")]),
+    Language::new("opencl", "ocl", "//").with(&[(Like, "c"), (Servers, "")]),
     Language::new("openscad", "scad", "//").with(&[
         (BlockComment, "/* */"), (Statements, "braces"),
         (Keywords, "assert each echo else for function if include let module use"),
@@ -403,7 +426,7 @@ pub(super) const LANGUAGES: &[Language] = &[
     ]),
     Language::new("scala", "scala sbt sc", "//").with(&[
         (Interpreters, "scala"), (BlockComment, "/* */"), (LongStrings, "\"\"\""),
-        (CharLiterals, "on"), (Statements, "braces"), (IndentUnit, "2"),
+        (CharLiterals, "on"), (Statements, "braces"), (IndentUnit, "2"), (Servers, "metals"),
     ]),
     Language::new("scheme", "scm ss sld", ";;").with(&[(Like, "lisp"), (Interpreters, "guile")]),
     Language::new("smalltalk", "st", "\"").closed_by("\"").with(&[
@@ -413,7 +436,7 @@ pub(super) const LANGUAGES: &[Language] = &[
     Language::new("solidity", "sol", "//").with(&[(BlockComment, "/* */"), (Statements, "braces")]),
     Language::new("starlark", "bzl star bazel", "#").with(&[
         (Like, "python"), (Files, "BUILD WORKSPACE Tiltfile BUCK"), (Aliases, "bazel"),
-        (Formatter, ""),
+        (Formatter, "buildifier"), (FormatOnSave, "off"), (Servers, ""),
     ]),
     Language::new("systemverilog", "sv svh", "//").with(&[
         (BlockComment, "/* */"), (CharLiterals, "on"),
@@ -429,7 +452,7 @@ pub(super) const LANGUAGES: &[Language] = &[
         (Keywords, "ASSUME CASE CHOOSE CONSTANT CONSTANTS DOMAIN ELSE ENABLED EXCEPT EXTENDS \
             IF IN INSTANCE LET MODULE SUBSET THEN THEOREM UNCHANGED UNION VARIABLE VARIABLES"),
     ]),
-    Language::new("vala", "vala vapi", "//").with(&[(Like, "csharp")]),
+    Language::new("vala", "vala vapi", "//").with(&[(Like, "csharp"), (Servers, "")]),
     Language::new("verilog", "v vh", "//").with(&[(BlockComment, "/* */"), (CharLiterals, "on")]),
     Language::new("vhdl", "vhd vhdl", "--").with(&[(CharLiterals, "on")]),
     Language::new("vim", "vim", "\"").with(&[
@@ -445,9 +468,11 @@ pub(super) const LANGUAGES: &[Language] = &[
             static super this var while"),
     ]),
     // Templates, documents and markup.
-    Language::new("adp", "adp", "<!--").closed_by("-->").with(&[(Like, "html"), (Formatter, "")]),
+    Language::new("adp", "adp", "<!--").closed_by("-->").with(&[
+        (Like, "html"), (Formatter, ""), (Servers, ""),
+    ]),
     Language::new("asciidoc", "adoc asciidoc", "//").with(&[(Prose, "on")]),
-    Language::new("bibtex", "bib", "%"),
+    Language::new("bibtex", "bib", "%").with(&[(Servers, "texlab")]),
     Language::new("eex", "eex heex leex", "<%#").closed_by("%>").with(&[
         (Aliases, "heex"), (IndentUnit, "2"),
     ]),
@@ -458,12 +483,14 @@ pub(super) const LANGUAGES: &[Language] = &[
     ]),
     Language::new("haml", "haml", "-#").with(&[(IndentUnit, "2")]),
     Language::new("handlebars", "hbs handlebars mustache", "{{!--").closed_by("--}}").with(&[
-        (Like, "html"), (Formatter, ""),
+        (Like, "html"), (Formatter, ""), (Servers, ""),
     ]),
     Language::new("jinja", "j2 jinja jinja2 njk", "{#").closed_by("#}").with(&[
         (Aliases, "jinja2"),
     ]),
-    Language::new("latex", "tex sty cls ltx dtx", "%").with(&[(Aliases, "tex"), (Prose, "on")]),
+    Language::new("latex", "tex sty cls ltx dtx", "%").with(&[
+        (Aliases, "tex"), (Prose, "on"), (Servers, "texlab"),
+    ]),
     Language::new("mediawiki", "mediawiki wiki", "<!--").closed_by("-->").with(&[(Prose, "on")]),
     Language::new("mermaid", "mmd mermaid", "%%").with(&[
         (Prose, "on"),
@@ -489,10 +516,13 @@ pub(super) const LANGUAGES: &[Language] = &[
     Language::new("textile", "textile", "").with(&[(Prose, "on")]),
     Language::new("twig", "twig", "{#").closed_by("#}"),
     Language::new("typst", "typ", "//").with(&[
-        (BlockComment, "/* */"), (IndentUnit, "2"), (Prose, "on"),
+        (BlockComment, "/* */"), (IndentUnit, "2"), (Prose, "on"), (Formatter, "typstyle"),
+        (FormatOnSave, "off"), (Servers, "tinymist"),
     ]),
     Language::new("vim-help", "vimhelp", "").with(&[(Aliases, "help"), (Prose, "on")]),
-    Language::new("yaws", "yaws", "<!--").closed_by("-->").with(&[(Like, "html"), (Formatter, "")]),
+    Language::new("yaws", "yaws", "<!--").closed_by("-->").with(&[
+        (Like, "html"), (Formatter, ""), (Servers, ""),
+    ]),
     // Configuration, data and build files.
     Language::new("apache", "htaccess", "#").with(&[
         (Files, "httpd.conf apache2.conf"), (Aliases, "apacheconf"),
@@ -578,6 +608,7 @@ pub(super) const LANGUAGES: &[Language] = &[
     Language::new("group", "", "").with(&[(Files, "/etc/group")]),
     Language::new("hcl", "tf hcl tfvars nomad", "#").with(&[
         (Aliases, "terraform"), (BlockComment, "/* */"), (IndentUnit, "2"),
+        (Formatter, "terraform"), (FormatOnSave, "off"), (Servers, "terraform-ls"),
     ]),
     Language::new("hosts", "", "#").with(&[(Files, "/etc/hosts")]),
     Language::new("http", "http", "#"),
@@ -612,7 +643,7 @@ pub(super) const LANGUAGES: &[Language] = &[
         (LongStrings, "'''"),
     ]),
     Language::new("nant", "", "<!--").closed_by("-->").with(&[
-        (Like, "xml"), (Files, "default.build *.nant"),
+        (Like, "xml"), (Files, "default.build *.nant"), (Servers, ""),
     ]),
     Language::new("nginx", "", "#").with(&[(Files, "nginx.conf */nginx/*.conf */nginx/sites-*/*")]),
     Language::new("nickel", "ncl", "#").with(&[
@@ -645,7 +676,7 @@ pub(super) const LANGUAGES: &[Language] = &[
         (Aliases, "pip-requirements"),
     ]),
     Language::new("resolv", "", "#").with(&[(Files, "resolv.conf")]),
-    Language::new("ron", "ron", "//").with(&[(Like, "rust"), (Formatter, "")]),
+    Language::new("ron", "ron", "//").with(&[(Like, "rust"), (Formatter, ""), (Servers, "")]),
     Language::new("rpm-spec", "spec", "#").with(&[
         (Aliases, "spec"), (Prose, "on"),
         (Keywords, "%build %changelog %check %define %description %else %endif %files %global \

@@ -85,6 +85,8 @@ fn a_language_inherits_what_it_does_not_set() {
     let property = |name, property| languages.property(name, property);
     assert_eq!(property("TSX", Property::Formatter), Some("prettier"));
     assert_eq!(property("tsx", Property::Interpreters), None);
-    assert_eq!(property("starlark", Property::Formatter), None);
+    assert_eq!(property("cython", Property::Formatter), None);
+    assert_eq!(property("cpp", Property::Servers), Some("clangd"));
+    assert_eq!(property("ron", Property::Servers), None);
     assert_eq!(property("scss", Property::CommentEnd), None);
 }
