@@ -12,48 +12,16 @@ pub(crate) mod walk;
 pub(crate) mod watch;
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::io;
-use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use apex_core::model::records::{self, PathDigest};
+pub(crate) use apex_sys::project::{is_marked, is_repository, is_vcs_metadata, resolve, root};
 
 use crate::storage::files::name_of;
 
 /// Size limit of a configuration file, in bytes.
 pub(crate) const CONFIG_LEN_MAX: u64 = 1 << 20;
-
-const VCS_MARKERS: &[&str] = &[
-    ".git",
-    ".hg",
-    ".jj",
-    ".svn",
-    ".bzr",
-    ".pijul",
-    "_darcs",
-    ".fslckout",
-];
-const BUILD_MANIFESTS: &[&str] = &[
-    "Cargo.toml",
-    "go.mod",
-    "package.json",
-    "deno.json",
-    "pyproject.toml",
-    "setup.py",
-    "CMakeLists.txt",
-    "meson.build",
-    "Makefile",
-    "pom.xml",
-    "build.gradle",
-    "build.gradle.kts",
-    "build.zig",
-    "Gemfile",
-    "composer.json",
-    "mix.exs",
-    "Package.swift",
-    "MODULE.bazel",
-];
 
 /// Why a project's configuration file is unusable.
 #[derive(Debug, thiserror::Error)]
@@ -66,68 +34,6 @@ pub(crate) enum ProjectError {
         line: usize,
         problem: &'static str,
     },
-}
-
-/// Returns the project root for files in a canonical directory. Files directly in the home
-/// directory or in `/` have none.
-pub(crate) fn root(directory: &Path) -> Option<&Path> {
-    root_outside(directory, &home())
-}
-
-fn home() -> PathBuf {
-    std::env::home_dir().map_or_else(|| "/".into(), |home| resolve(&home))
-}
-
-/// Returns whether any user can create a marker in a directory, as in /tmp.
-fn is_shared(directory: &Path) -> bool {
-    directory
-        .metadata()
-        .is_ok_and(|data| data.mode() & 0o1002 == 0o1002)
-}
-
-fn root_outside<'a>(directory: &'a Path, home: &Path) -> Option<&'a Path> {
-    let is_eligible = |dir: &&Path| !home.starts_with(dir);
-    let nearest = |markers: &[&str]| {
-        directory
-            .ancestors()
-            .take_while(|dir| is_eligible(dir) && !is_shared(dir))
-            .find(|dir| markers.iter().any(|marker| dir.join(marker).exists()))
-    };
-    nearest(VCS_MARKERS)
-        .or_else(|| nearest(BUILD_MANIFESTS))
-        .or_else(|| Some(directory).filter(is_eligible))
-}
-
-/// Returns whether a directory is the root of a repository.
-pub(crate) fn is_repository(directory: &Path) -> bool {
-    VCS_MARKERS.iter().any(|name| directory.join(name).exists())
-}
-
-/// Returns whether a directory is the root of a repository or has a build manifest.
-pub(crate) fn is_marked(directory: &Path) -> bool {
-    is_repository(directory)
-        || BUILD_MANIFESTS
-            .iter()
-            .any(|name| directory.join(name).exists())
-}
-
-/// Returns whether a path is, or is inside, a directory such as `.git`.
-pub(crate) fn is_vcs_metadata(path: &Path) -> bool {
-    path.iter().any(|part| {
-        VCS_MARKERS
-            .iter()
-            .any(|marker| part.eq_ignore_ascii_case(marker))
-    })
-}
-
-/// Resolves symbolic links in the part of an absolute path that exists.
-pub(crate) fn resolve(path: &Path) -> PathBuf {
-    let resolved = path.ancestors().find_map(|existing| {
-        let mut real = fs::canonicalize(existing).ok()?;
-        real.extend(path.strip_prefix(existing).ok()?);
-        Some(real)
-    });
-    resolved.unwrap_or_else(|| path.to_owned())
 }
 
 /// Returns the buffer settings that follow from a file's location, as listed in `project.wit`.
@@ -194,38 +100,10 @@ fn read_bounded(path: &Path, len_max: u64) -> io::Result<Option<Vec<u8>>> {
 
 #[cfg(test)]
 mod tests {
+    use std::fs;
+
     use super::*;
     use crate::storage::disk::testing::TempDir;
-
-    #[test]
-    fn the_root_is_the_repository_else_the_manifest_else_the_directory_but_never_home() {
-        let temp = TempDir::new();
-        let home = temp.path();
-        for marker in [
-            ".git",
-            "Makefile",
-            "r/.git",
-            "r/a/Cargo.toml",
-            "r/sub/.git",
-            "m/go.mod",
-        ] {
-            fs::create_dir_all(home.join(marker).parent().unwrap()).unwrap();
-            fs::write(home.join(marker), "").unwrap();
-        }
-        for (directory, expected) in [
-            ("r/a/src", "r"),
-            ("r/sub/x", "r/sub"),
-            ("m/x", "m"),
-            ("x/y", "x/y"),
-        ] {
-            assert_eq!(
-                root_outside(&home.join(directory), home),
-                Some(&*home.join(expected))
-            );
-        }
-        assert_eq!(root_outside(home, home), None);
-        assert_eq!(root_outside(Path::new("/"), home), None);
-    }
 
     #[test]
     fn a_new_file_behind_a_link_has_the_settings_of_its_real_location() {

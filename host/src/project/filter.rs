@@ -14,10 +14,11 @@ use std::os::unix::ffi::OsStrExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock};
 
+use apex_sys::project::{VCS_MARKERS, home, is_shared};
 use ignore::gitignore::{Gitignore, GitignoreBuilder};
 
 use super::git::{Config, INDEX_LEN_MAX, Index, Repository};
-use super::{CONFIG_LEN_MAX, VCS_MARKERS, home, is_shared, read_bounded};
+use super::{CONFIG_LEN_MAX, read_bounded};
 use crate::lock::lock;
 
 /// Reads each ignore file and index at most once, so it serves one walk.

@@ -19,6 +19,8 @@ pub mod private;
 
 pub mod process;
 
+pub mod project;
+
 pub mod socket;
 
 pub mod watch;

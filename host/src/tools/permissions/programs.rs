@@ -4,6 +4,7 @@ use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
 use apex_core::text::wildcard;
+use apex_sys::project;
 
 use crate::storage::files::{name_of, path_of};
 
@@ -14,9 +15,6 @@ pub const EXPECTED: &str = "a command line such as \"rustfmt --edition * ...\"; 
 
 /// The last word of a pattern that leaves all further words free.
 const REST: &str = "...";
-
-/// Where package managers install a project's programs.
-const PROJECT_BINS: [&str; 2] = ["node_modules/.bin", ".venv/bin"];
 
 /// A command line as a manifest asks for it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -140,7 +138,7 @@ impl Program {
             self.directory
                 .ancestors()
                 .take_while(|directory| directory.starts_with(root))
-                .flat_map(|directory| PROJECT_BINS.map(|bin| directory.join(bin).join(&*name)))
+                .flat_map(|directory| project::BINS.map(|bin| directory.join(bin).join(&*name)))
                 .find(|file| is_program(file))
         };
         if let Some(copy) = copy {
