@@ -9,6 +9,8 @@ pub mod keys;
 
 pub mod statements;
 
+pub mod servers;
+
 pub mod settings;
 
 pub mod settings_file;

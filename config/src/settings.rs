@@ -7,6 +7,7 @@ use apex_core::model::records::{self, Owner, Scope};
 pub use apex_core::model::switch::truth;
 use apex_core::replica::private::{PATTERNS_DEFAULT, PATTERNS_SETTING};
 
+use crate::servers;
 use crate::spelling::nearest;
 
 /// The key of the setting that names the theme. Only a UI knows which themes exist.
@@ -301,6 +302,9 @@ pub fn warning(key: &str) -> Option<String> {
     if let Some((name, key)) = language::split_key(key) {
         return language_warning(name, key);
     }
+    if servers::is_key(key) {
+        return Some(format!("{key} has no effect here; use tools/lsp.toml"));
+    }
     let known = || SETTINGS.iter().map(|setting| setting.key);
     let is_foreign = tool_of(key).is_some() && known().all(|other| tool_of(other) != tool_of(key));
     let is_valid = is_foreign || known().any(|other| other == key);
@@ -338,6 +342,7 @@ pub fn refusal_for_project(key: &str, is_trusted: bool) -> Option<String> {
         (Some(Property::Like | Property::IndentUnit | Property::NeedsTabs), _) => Reach::Text,
         (Some(property), _) if property.identifies() => Reach::Text,
         (Some(_), _) => Reach::Buffer,
+        (None, _) if servers::is_key(key) => Reach::Project,
         (None, key) => find(key).map_or(Reach::Session, |setting| setting.reach),
     };
     match reach {

@@ -6,6 +6,7 @@ use apex_core::editing::language::{self, Property};
 use apex_core::replica::private::PATTERNS_SETTING;
 use toml::Value;
 
+use crate::servers;
 use crate::settings::{self, SETTINGS};
 use crate::statements::{self, Statement};
 
@@ -43,13 +44,21 @@ impl SettingsFile {
     /// Parses the text of a file.
     #[must_use]
     pub fn parse(text: &str) -> Self {
+        Self::read(text, false)
+    }
+
+    fn read(text: &str, is_project: bool) -> Self {
         let (statements, errors) = statements::read(text);
         let mut file = Self {
             errors,
             ..Self::default()
         };
         for statement in statements {
-            file.add(statement);
+            if is_project && servers::is_key(&statement.path.join(".")) {
+                file.add_to_server(&statement);
+            } else {
+                file.add(statement);
+            }
         }
         let lines: Vec<_> = text.split_inclusive('\n').collect();
         file.ignored = file
@@ -63,7 +72,7 @@ impl SettingsFile {
     /// Parses a project's file, and keeps the settings that the project may make.
     #[must_use]
     pub fn parse_for_project(text: &str, is_trusted: bool) -> Self {
-        let mut file = Self::parse(text);
+        let mut file = Self::read(text, true);
         let mut count = 0;
         file.values.retain(|key, value| {
             let line = file.lines[key];
@@ -95,6 +104,17 @@ impl SettingsFile {
         self.values.contains_key(key) || self.ignored.contains(name)
     }
 
+    fn add_to_server(&mut self, Statement { line, path, value }: &Statement) {
+        match servers::setting(path, value) {
+            _ if value.is_table() => {}
+            Ok((key, text)) => {
+                self.lines.insert(key.clone(), *line);
+                self.values.insert(key, text);
+            }
+            Err(cause) => self.errors.push((*line, cause)),
+        }
+    }
+
     fn add(&mut self, Statement { line, path, value }: Statement) {
         let mut key = path.join(".");
         if let Some((name, _)) = language::split_key(&key) {
@@ -107,7 +127,8 @@ impl SettingsFile {
         if value.is_table() {
             return;
         }
-        if let Some(cause) = settings::reserved(&key) {
+        let misplaced = || servers::is_key(&key).then(|| settings::warning(&key))?;
+        if let Some(cause) = settings::reserved(&key).or_else(misplaced) {
             return self.errors.push((line, cause));
         }
         let Some(text) = text_of(&key, value) else {
@@ -239,6 +260,26 @@ mod tests {
             language.c.files language.c.formatter line-numbers pairs reflow.width rulers tab \
             whitespace wrap wrap-indent";
         assert_eq!(keys(true), trusted);
+    }
+
+    #[test]
+    fn only_a_trusted_project_defines_servers_and_their_values_keep_their_types() {
+        let text = "[server.mine]\ncommand = ['a b', 'c']\nsettings.on = 'true'\n\
+                    [server.mine.settings.schemas]\n'https://a.b/c' = [1, {d = false}]\n";
+        let file = SettingsFile::parse_for_project(text, true);
+        assert_eq!(file.mistakes(), [""; 0]);
+        let kept = servers::text(file.values.iter().map(|(key, it)| (&**key, &**it)));
+        assert_eq!(kept.parse::<toml::Table>(), text.parse());
+        for (file, cause) in [
+            (SettingsFile::parse_for_project(text, false), "run Trust"),
+            (SettingsFile::parse(text), "use tools/lsp.toml"),
+            (
+                SettingsFile::parse_for_project("server.a = 1", true),
+                "[server.NAME]",
+            ),
+        ] {
+            assert!(file.values.is_empty() && file.mistakes()[0].contains(cause));
+        }
     }
 
     #[test]

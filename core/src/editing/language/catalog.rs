@@ -107,7 +107,7 @@ impl<'a> Languages<'a> {
     }
 
     /// Returns a language and those that it is like, nearest first.
-    fn lineage<'b>(&'b self, language: &'b str) -> impl Iterator<Item = &'b str> {
+    pub fn lineage<'b>(&'b self, language: &'b str) -> impl Iterator<Item = &'b str> {
         let like = |name: &&str| self.named(self.own(name, Property::Like)?);
         core::iter::successors(Some(language), like).take(LIKE_COUNT_MAX)
     }

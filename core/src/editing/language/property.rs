@@ -100,7 +100,7 @@ properties! {
     Formatter = "formatter",
     /// `off` if the formatter runs only on request, even with `FormatOnSave`.
     FormatOnSave = "format-on-save",
-    /// Its language servers. Of those joined by `|`, the first that is installed is used.
+    /// Its language servers. Of alternatives, the first that is installed is used.
     Servers = "servers",
 }
 

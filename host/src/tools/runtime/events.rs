@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use apex_config::settings;
+use apex_config::{servers, settings};
 use apex_core::bytes::Bytes;
 use apex_core::editing::language::{self, Property};
 use apex_core::ids::{AttachmentId, BufferId, GroupId, Seq, Shard, TermId, ViewId, WindowId};
@@ -119,7 +119,7 @@ impl ToolEvent {
         let is_read = |key| settings::for_tools().any(|setting| setting.key == key);
         match language::split_key(key) {
             Some((_, key)) => Property::parse(key).is_some() || is_read(key),
-            None => key == preset::SETTING || is_read(key),
+            None => key == preset::SETTING || is_read(key) || servers::is_key(key),
         }
     }
 

@@ -1,5 +1,7 @@
 //! The `config` interface, and the programs that a tool's configuration file allows.
 
+use apex_config::servers;
+use apex_core::model::records::{PROJECT_SETTING, PathDigest};
 use toml::Value;
 
 use crate::project;
@@ -35,19 +37,38 @@ fn read(identity: &Identity) -> Result<UserFile> {
     })
 }
 
-/// Returns what to check against the tool's permissions: `@configured` if only the user's file
-/// allows the program, and otherwise the program itself.
-pub(super) fn permission_subject(identity: &Identity, program: &Program) -> Program {
+/// Returns a project's `[server.NAME]` tables, if they are for this tool. A project that is not
+/// trusted has none.
+pub(super) fn project_servers(guest: &Guest, project: PathDigest) -> Option<String> {
+    if *guest.identity.tool != *servers::TOOL {
+        return None;
+    }
+    let all = PROJECT_SETTING.members(guest.state.meta());
+    let own = all.filter_map(|((of, key), value)| (of == project).then_some((key, value)));
+    Some(servers::text(own))
+}
+
+/// Returns what to check against the tool's permissions: `@configured` if only the user's file or
+/// the project's settings allow the program, and otherwise the program itself.
+pub(super) fn permission_subject(guest: &Guest, program: &Program) -> Program {
+    let identity = &guest.identity;
     let configured = Program {
         words: vec![CONFIGURED.into()],
         ..program.clone()
     };
     let is_granted = |program: &Program| identity.permissions.needs_trust(program, "").is_ok();
+    let is_listed = |text: String| {
+        let table = text.parse().map(Value::Table);
+        table.is_ok_and(|table| lists(&table, &program.words.clone().into()))
+    };
+    let of_project = || {
+        let root = project::root(&program.directory)?;
+        project_servers(guest, PathDigest::of(&name_of(root)))
+    };
     if !is_granted(program)
         && is_granted(&configured)
-        && let Ok(file) = read(identity)
-        && let Ok(table) = file.text.parse()
-        && lists(&Value::Table(table), &program.words.clone().into())
+        && (read(identity).is_ok_and(|file| is_listed(file.text))
+            || of_project().is_some_and(is_listed))
     {
         return configured;
     }

@@ -71,7 +71,7 @@ fn find(guest: &mut Guest, argv: Vec<String>, dir: &str, set: Variables) -> Resu
     guest.check_not_answering()?;
     guest.check_request()?;
     let mut program = validate(argv, dir, set)?;
-    let subject = super::config::permission_subject(&guest.identity, &program);
+    let subject = super::config::permission_subject(guest, &program);
     let environment = inherited(&guest.identity, &subject);
     // Errors repeat what the tool gave, because it may not be allowed to see where a link leads.
     let given = Program {

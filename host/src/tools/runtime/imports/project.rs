@@ -55,6 +55,9 @@ impl Host for Guest {
             let value = effective.get(setting.key).unwrap_or_else(default);
             settings.insert(setting.key.into(), setting.canonical(value).into());
         }
+        let project = records::PROJECT_ID.get(buffer);
+        let servers = project.and_then(|it| super::config::project_servers(self, it));
+        settings.extend(servers.map(|text| ("project.servers".into(), text)));
         let (style, size) = match indent::unit(&effective) {
             Indent::Tab => ("tab", indent::tab_stop(&effective)),
             Indent::Spaces(count) => ("space", count),
@@ -105,7 +108,11 @@ pub(super) fn language_settings(languages: &Languages<'_>, name: &str) -> Vec<(S
         Some((format!("language.{}", property.key()), value.to_owned()))
     });
     let own = (language::SETTING.to_owned(), name.to_lowercase());
-    std::iter::once(own).chain(properties).collect()
+    // A language that the settings define is unknown to programs, but the one it is like is not.
+    let base = languages.lineage(name).find_map(language::named);
+    let base = base.filter(|base| !base.name.eq_ignore_ascii_case(name));
+    let base = base.map(|base| ("language.base".to_owned(), base.name.to_owned()));
+    std::iter::once(own).chain(base).chain(properties).collect()
 }
 
 /// Returns the canonical directory of a buffer's file, if the tool may read it and run programs.
