@@ -94,16 +94,15 @@ impl<'a> Request<'a> {
         matches!(&self.earlier, Earlier::Known(old, answer) if !old.includes(*answer, want))
     }
 
-    /// Returns the line for one of the permissions.
-    pub(crate) fn describe(&self, want: &Permission) -> String {
-        let mark = if self.is_new(want) { NEW_MARK } else { "" };
-        format!("{mark}{}", prompt::describe(want))
+    /// Returns what precedes the line of one of the permissions.
+    pub(crate) fn mark(&self, want: &Permission) -> &'static str {
+        if self.is_new(want) { NEW_MARK } else { "" }
     }
 
     /// Returns the details, followed by the permissions.
     pub(crate) fn lines(&self) -> Vec<String> {
-        let wants = self.manifest.wants.iter();
-        let wants = wants.map(|want| format!("  {}", self.describe(want)));
+        let wants = prompt::describe_all(&self.manifest.wants, |want| self.mark(want));
+        let wants = wants.iter().map(|line| format!("  {line}"));
         self.details().into_iter().chain(wants).collect()
     }
 }

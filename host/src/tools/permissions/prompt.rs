@@ -5,6 +5,7 @@ use std::borrow::Borrow;
 use apex_core::protocol::v2::wording::OPTIONAL_MARK;
 
 use super::capability::{Cap, HERE, OPEN_PROJECT, Permission, TRUSTED_PROJECT};
+use super::programs::{command_line, inherited};
 use crate::tools::log::visible;
 
 const ID_LEN_MAX: usize = 64;
@@ -15,7 +16,31 @@ const REASON_LEN_MAX: usize = 300;
 /// Returns one line that says what a permission allows, followed by the author's reason.
 #[must_use]
 pub fn describe(want: &Permission) -> String {
-    let mut line = plain(&action(want), usize::MAX);
+    describe_group(&[want])
+}
+
+/// Returns a line for each permission, after its mark. Consecutive ones that differ only in their
+/// command lines share a line if they give the same reason.
+pub(crate) fn describe_all(
+    wants: impl IntoIterator<Item = impl Borrow<Permission>>,
+    mark: impl Fn(&Permission) -> &'static str,
+) -> Vec<String> {
+    let is_alike = |one: &&Permission, other: &&Permission| {
+        (one.cap, other.cap) == (Cap::Run, Cap::Run)
+            && !one.reason.is_empty()
+            && (&one.reason, &one.directory) == (&other.reason, &other.directory)
+            && (one.is_optional, mark(one)) == (other.is_optional, mark(other))
+            && inherited(&one.scope).eq(inherited(&other.scope))
+    };
+    let owners: Vec<_> = wants.into_iter().collect();
+    let wants: Vec<&Permission> = owners.iter().map(Borrow::borrow).collect();
+    let line = |group: &[&Permission]| format!("{}{}", mark(group[0]), describe_group(group));
+    wants.chunk_by(is_alike).map(line).collect()
+}
+
+fn describe_group(group: &[&Permission]) -> String {
+    let want = group[0];
+    let mut line = plain(&action(group), usize::MAX);
     if want.is_optional {
         line.push_str(OPTIONAL_MARK);
     }
@@ -58,13 +83,12 @@ pub(crate) fn list(
     heading: String,
     permissions: impl IntoIterator<Item = impl Borrow<Permission>>,
 ) -> Vec<String> {
-    let items = permissions
-        .into_iter()
-        .map(|it| format!("  {}", describe(it.borrow())));
+    let items = describe_all(permissions, |_| "  ");
     std::iter::once(heading).chain(items).collect()
 }
 
-fn action(want: &Permission) -> String {
+fn action(group: &[&Permission]) -> String {
+    let want = group[0];
     let scope = want.scope.as_str();
     let directory = match scope {
         HERE => "the current directory",
@@ -82,7 +106,7 @@ fn action(want: &Permission) -> String {
         Cap::Open if matches!(scope, "*" | "/*") => "Open any file".into(),
         Cap::Open => format!("Open files matching {scope}"),
         Cap::Notify => "Show notices".into(),
-        Cap::Run => program(want),
+        Cap::Run => programs(group),
         Cap::ReadDir => format!("Read everything under {directory}"),
         Cap::WriteDir => format!("Read, change and delete everything under {directory}"),
         Cap::Variable => format!("Read the environment variable {scope}"),
@@ -93,21 +117,29 @@ fn action(want: &Permission) -> String {
     }
 }
 
-fn program(want: &Permission) -> String {
-    let line = match super::programs::command_line(&want.scope) {
+fn programs(group: &[&Permission]) -> String {
+    let want = group[0];
+    let lines = group.iter().map(|want| match command_line(&want.scope) {
         "@configured" => "the programs that you configure for it".into(),
         line => format!("`{line}`"),
+    });
+    let lines = lines.collect::<Vec<String>>().join(", ");
+    // The conditions come before a long list, where they are read.
+    let (line, list) = match group.len() {
+        1 => (lines, String::new()),
+        count => (format!("{count} programs"), format!(" ({lines})")),
     };
     let sentence = match want.directory.as_str() {
         "*" | "/*" => format!("Run {line} in any directory"),
         TRUSTED_PROJECT => format!("Run {line} and project code, only in trusted projects"),
         pattern => format!("Run {line} in {pattern}"),
     };
-    match &super::programs::inherited(&want.scope).collect::<Vec<_>>()[..] {
+    let sentence = match &inherited(&want.scope).collect::<Vec<_>>()[..] {
         [] => sentence,
         names if names.contains(&"*") => format!("{sentence}, with all your environment variables"),
         names => format!("{sentence}, with your variables {}", names.join(" ")),
-    }
+    };
+    sentence + &list
 }
 
 fn subjects(scope: &str) -> String {
@@ -134,6 +166,25 @@ mod tests {
         assert_eq!(release("a.b", "1, bundled"), "a.b 1__bundled");
         let wants = manifest("{ cap = 'notify', reason = '(optional)    x' }").wants;
         assert_eq!(describe(&wants[0]), "Show notices: [optional] x");
+    }
+
+    #[test]
+    fn programs_share_a_line_only_if_nothing_else_differs() {
+        let run = |scope, rest| format!("{{ cap = 'process.run', scope = '{scope}', {rest} }}");
+        let wants = [
+            run("a", "directory = '/x', reason = 'why'"),
+            run("b -c", "directory = '/x', reason = 'why'"),
+            run("d", "directory = '*', reason = 'why'"),
+            run("e", "directory = '*', reason = 'why', inherit = ['E']"),
+        ];
+        assert_eq!(
+            describe_all(&manifest(&wants.join(",")).wants, |_| ""),
+            [
+                "Run 2 programs in /x (`a`, `b -c`): why",
+                "Run `d` in any directory: why",
+                "Run `e` in any directory, with your variables E: why",
+            ]
+        );
     }
 
     #[test]

@@ -133,14 +133,11 @@ impl<'a> Report<'a> {
         let is_asked = |want: &&Permission| {
             want.is_optional || status != GrantStatus::Answered(Extent::Needed)
         };
-        let describe = |want| match &request {
-            Some(request) => request.describe(want),
-            None => prompt::describe(want),
-        };
+        let mark = |want: &Permission| request.as_ref().map_or("", |it| it.mark(want));
         let wants = package.manifest.wants.iter().filter(is_asked);
         let grant = Grant {
             sha256: digest(&package.sha256),
-            wants: wants.map(describe).collect(),
+            wants: prompt::describe_all(wants, mark),
             is_granted: (!status.is_open()).then(|| status.is_granted()),
         };
         let record = records::GRANT_DETAILS.at(&self.slot.name);
