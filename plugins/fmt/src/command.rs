@@ -6,6 +6,7 @@ use std::rc::Rc;
 use apex_sdk::proposals::{self, Change, Replacement};
 use apex_sdk::{BufferInfo, Call, Error, ErrorKind, Event, Jobs, Output, Result};
 
+use crate::formatters::describe;
 use crate::run::{Outcome, Run};
 
 /// A command, and its buffer as the formatter got it.
@@ -27,7 +28,8 @@ impl Commands {
         }
         let buffer = call.body()?;
         let run = Run::prepare(&buffer)?;
-        let missing = format!("{} is not installed (see `apex doctor`)", run.argv[0]);
+        let (name, install) = (&run.argv[0], describe(&run.argv[0], "install"));
+        let missing = format!("{name} is not installed ({})", install.unwrap_or_default());
         run.start(&mut self.running, Request { call, buffer })
             .map_err(|error| match error.kind() {
                 ErrorKind::NotFound => Error::new(ErrorKind::Unsupported, missing),

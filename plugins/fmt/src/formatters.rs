@@ -1,6 +1,14 @@
 //! The formatters that a language can name. Each reads the text and prints the result.
 
+use std::sync::LazyLock;
+
+use toml::de::DeTable;
 use wildmatch::WildMatch;
+
+static FORMATTERS: LazyLock<DeTable<'static>> = LazyLock::new(|| {
+    let text = include_str!("formatters.toml");
+    DeTable::parse(text).expect("a test parses it").into_inner()
+});
 
 /// The edition of Rust where the user has not said which: the newest.
 const EDITION: &str = "2024";
@@ -34,16 +42,20 @@ pub fn command(path: &str, settings: &Settings) -> Option<Vec<String>> {
         "" => EDITION,
         edition => edition,
     };
-    let assumed = format!("--assume-filename={path}");
-    let words: &[&str] = match settings.formatter.as_str() {
-        "rustfmt" => &["rustfmt", "--edition", edition],
-        "gofmt" => &["gofmt"],
-        "black" => &["black", "--quiet", "--stdin-filename", path, "-"],
-        "clang-format" => &["clang-format", &assumed],
-        "prettier" => &["prettier", "--stdin-filepath", path],
-        _ => return None,
-    };
-    Some(words.iter().map(|word| (*word).to_owned()).collect())
+    let fill = |word: &str| word.replace("{edition}", edition).replace("{path}", path);
+    let words = describe(&settings.formatter, "command")?.split(' ');
+    Some(words.map(fill).collect())
+}
+
+/// Returns the names of all formatters.
+pub fn names() -> Vec<&'static str> {
+    FORMATTERS.keys().map(|name| &**name.get_ref()).collect()
+}
+
+/// Returns a formatter's `command` or `install`.
+pub fn describe(formatter: &str, key: &str) -> Option<&'static str> {
+    let table = FORMATTERS.get(formatter)?.get_ref();
+    table.get(key)?.get_ref().as_str()
 }
 
 fn is_listed(patterns: &str, name: &str) -> bool {
@@ -77,6 +89,17 @@ mod tests {
             assert_eq!(line(formatter, "/a/b", "").as_deref(), Some(expect));
         }
         assert_eq!(line("", "/a/b.rs", ""), None);
+    }
+
+    #[test]
+    fn each_formatter_is_named_after_its_program_and_permitted() {
+        assert!(names().len() >= 20);
+        for name in names() {
+            let line = line(name, "*", "").unwrap().replace(EDITION, "*");
+            assert_eq!(line.split(' ').next(), Some(name));
+            let scope = format!("scope = \"{line}\"");
+            assert!(include_str!("../fmt.toml").contains(&scope), "{scope}");
+        }
     }
 
     #[test]

@@ -61,7 +61,7 @@ pub fn plan(
         "prettier" => {
             path.contains("/node_modules/") || is_listed_in(".prettierignore")? || is_git_ignored()?
         }
-        "black" => is_git_ignored()?,
+        "black" | "ruff" => is_git_ignored()?,
         _ => false,
     };
     Ok((!is_exempt).then_some(Plan { words, needs_trust }))

@@ -6,7 +6,7 @@ use apex_sdk::{
     BufferInfo, Error, ErrorKind, ExitStatus, Jobs, Output, Result, desk, programs, project,
 };
 
-use crate::formatters::{Settings, command};
+use crate::formatters::{Settings, command, names};
 use crate::plan::{Plan, plan, restore_conventions};
 
 /// The limits on input and output ensure that the result fits into one proposal.
@@ -58,8 +58,9 @@ impl Run {
         }
         if command(path, &settings).is_none() {
             return Err(Error::failed(format!(
-                "unknown formatter {}; use rustfmt, gofmt, black, clang-format or prettier",
-                settings.formatter
+                "unknown formatter {}; use one of {}",
+                settings.formatter,
+                names().join(", ")
             )));
         }
         // A formatter would corrupt other bytes.

@@ -11,8 +11,8 @@ use std::rc::Rc;
 use apex_sdk::proposals::{self, Change, Replacement};
 use apex_sdk::types::Saved;
 use apex_sdk::{
-    BufferId, Call, ErrorKind, Event, Jobs, Level, Output, Progress, Result, Save, SaveCause,
-    SaveHook, Tool, desk, editor, log, permissions, session,
+    BufferId, BufferInfo, Call, ErrorKind, Event, Jobs, Level, Output, Progress, Result, Save,
+    SaveCause, SaveHook, Tool, desk, editor, log, permissions, session,
 };
 
 use crate::command::Commands;
@@ -151,6 +151,9 @@ impl Fmt {
         let Some(buffer) = task.save.current()?.filter(|_| is_wanted) else {
             return Ok(());
         };
+        if is_only_on_request(&buffer) {
+            return Ok(());
+        }
         if buffer.version != task.save.version {
             self.retry(task);
             return Ok(());
@@ -208,6 +211,12 @@ impl Fmt {
 
 fn formats_on_save() -> bool {
     permissions::is_granted("file.put", "buffer:/")
+}
+
+fn is_only_on_request(buffer: &BufferInfo) -> bool {
+    let settings = buffer.settings().unwrap_or_default();
+    let value = settings.get("language.format-on-save");
+    value.is_some_and(|value| matches!(&**value, "off" | "false" | "no"))
 }
 
 fn show_errors(save: &Save, text: String) -> Result {

@@ -141,6 +141,23 @@ fn fmt_obeys_the_project_and_reports_a_missing_formatter_once() {
 }
 
 #[test]
+fn a_further_formatter_runs_on_save_only_where_the_settings_ask() {
+    let mut fixture = Fixture::new("fmt");
+    for name in ["shfmt", "stylua", "black", "ruff"] {
+        fixture.script(&format!("bin/{name}"), &format!("cat; echo {name}"));
+    }
+    let settings = "language.lua.format-on-save = true\nlanguage.Python.formatter = 'ruff'";
+    fixture.write("p/.apex/settings.toml", settings);
+    fixture.home.ok(&["trust", "p"]);
+    for name in ["x.sh", "x.lua", "x.py"] {
+        fixture.save(&format!("p/{name}"), "x\n");
+    }
+    fixture.wait_file("p/x.lua", "x\nstylua\n");
+    fixture.wait_file("p/x.py", "x\nruff\n");
+    assert!(!fixture.fmt_log().contains("shfmt"));
+}
+
+#[test]
 fn project_code_runs_only_after_the_user_answers_the_question() {
     let mut fixture = Fixture::new("fmt");
     fixture.script(PRETTIER, UPPERCASE);

@@ -11,6 +11,7 @@ use super::manifest::Manifest;
 use crate::tools::hash;
 use crate::tools::permissions::capability::{Permission, TRUSTED_PROJECT};
 use crate::tools::permissions::grants::{Extent, is_same};
+use crate::tools::permissions::programs::inherited;
 
 /// Every set of permissions that a bundled tool has requested, as manifests separated by empty
 /// lines. The grants file stores only a digest, and this list gives the permissions behind it.
@@ -27,6 +28,9 @@ const DEFAULTS: [(&str, Extent); 7] = [
     ("org.apex.tree", Extent::All),
     ("org.apex.watch", Extent::All),
 ];
+/// The tools whose programs grow with the table of languages. In a trusted project, each could
+/// already run any code of the project, so a further program there needs no new answer.
+const LANGUAGE_TOOLS: [&str; 2] = ["org.apex.fmt", "org.apex.lsp"];
 
 /// Returns whether a component, given by its manifest and hash, ships with this daemon.
 pub(super) fn is_bundled(manifest: &Manifest, sha256: &str) -> bool {
@@ -92,8 +96,12 @@ pub(super) fn earlier(id: &str, digest: &str) -> Option<Manifest> {
 fn asks_no_more(manifest: &Manifest, earlier: &Manifest, is_partial: bool) -> bool {
     let covers = |old: &Permission, new: &Permission| {
         let is_narrowed = old.directory == "*" && new.directory == TRUSTED_PROJECT;
+        let is_further_program = LANGUAGE_TOOLS.contains(&manifest.id.as_str())
+            && new.directory == TRUSTED_PROJECT
+            && inherited(&new.scope).all(|glob| inherited(&old.scope).any(|it| it == glob));
         old.cap == new.cap
             && (old.scope == new.scope
+                || is_further_program
                 || (old.scope == "buffer:*" && new.scope.starts_with("buffer:")))
             && (old.directory == new.directory || is_narrowed)
             && !(is_partial && old.is_optional && !new.is_optional)
@@ -172,6 +180,22 @@ mod tests {
         }
         let fewer_required = versions[0].wants_digest();
         assert_eq!(inherit(current, &fewer_required, Extent::All), None);
+    }
+
+    #[test]
+    fn more_servers_and_formatters_need_no_new_answer_if_they_need_trust() {
+        for id in LANGUAGE_TOOLS {
+            let mut current = history().filter(|known| known.id == id).last().unwrap();
+            let first = history().find(|known| known.id == id).unwrap();
+            for answer in [Extent::All, Extent::None] {
+                assert_eq!(
+                    inherit(&current, &first.wants_digest(), answer),
+                    Some(answer)
+                );
+            }
+            current.wants.last_mut().unwrap().directory = "*".into();
+            assert_eq!(inherit(&current, &first.wants_digest(), Extent::All), None);
+        }
     }
 
     #[test]
