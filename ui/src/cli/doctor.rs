@@ -1,6 +1,9 @@
 //! `apex doctor`: checks the installation and its environment, and names a fix for each problem.
 
 mod daemon;
+mod formatters;
+mod handshake;
+mod programs;
 mod report;
 mod servers;
 mod terminal;
@@ -11,10 +14,12 @@ use crate::cli::error::CliError;
 use crate::cli::output::Output;
 use report::Report;
 
-/// Checks the terminal, clipboard, daemon, tools and formatters, and says how to fix problems.
+/// Checks the terminal, clipboard, daemon, tools, formatters and servers, and suggests fixes.
 ///
 /// Starts the daemon if it is not running, and changes nothing else. Exits with 1 if it finds an
 /// error. Warnings, such as a missing formatter, do not affect the exit code.
+///
+/// Each installed language server is started briefly, unless it belongs to an untrusted project.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {}
 
@@ -37,9 +42,9 @@ pub(super) async fn run(context: &Context, output: &mut Output) -> Result<(), Cl
             report.add("tools", [tools::unknown()]);
         }
     }
-    let formatters = tools::check_formatters(&context.directory);
-    report.add("formatters", formatters);
-    report.add("servers", servers::check(&context.directory).await);
+    let programs = programs::Programs::new(&context.directory);
+    report.add("formatters", formatters::check(&programs));
+    report.add("servers", servers::check(programs).await);
     output.text(&report.text())?;
     output.flush()?;
     match report.error_count() {

@@ -54,7 +54,10 @@ impl Programs {
     /// Returns the untrusted project that has a program or a directory of programs. An activated
     /// virtual environment puts such a directory on `PATH`.
     pub(super) fn untrusted_owner(&self, path: &Path) -> Option<PathBuf> {
-        let current = project::root(&self.directory).filter(|root| project::is_marked(root));
+        // A directory such as /usr is not a project, but its programs are on `PATH`.
+        let is_listed = || search_path().any(|bin| path.starts_with(bin));
+        let current = project::root(&self.directory);
+        let current = current.filter(|root| project::is_marked(root) || !is_listed());
         [path.to_owned(), project::resolve(path)]
             .iter()
             .find_map(|path| {

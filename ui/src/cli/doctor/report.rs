@@ -2,6 +2,8 @@
 
 use crate::cli::output::table;
 
+const NAME_COUNT_MAX: usize = 6;
+
 /// The result of one check.
 #[derive(Debug)]
 pub(super) struct Finding {
@@ -12,6 +14,7 @@ pub(super) struct Finding {
 #[derive(Debug)]
 enum Status {
     Ok,
+    Note,
     Warning { fix: String },
     Error { fix: String },
 }
@@ -22,6 +25,14 @@ impl Finding {
             text: text.into(),
             status: Status::Ok,
         }
+    }
+
+    /// Lists programs that few users need, a few in each row.
+    pub(super) fn not_installed(names: &[String]) -> impl Iterator<Item = Self> {
+        names.chunks(NAME_COUNT_MAX).map(|names| Self {
+            text: format!("not installed: {}", names.join(", ")),
+            status: Status::Note,
+        })
     }
 
     /// Reports that an optional feature is unavailable.
@@ -54,6 +65,7 @@ impl Report {
             self.error_count += usize::from(matches!(status, Status::Error { .. }));
             let (label, fix) = match status {
                 Status::Ok => ("ok", None),
+                Status::Note => ("note", None),
                 Status::Warning { fix } => ("warning", Some(fix)),
                 Status::Error { fix } => ("error", Some(fix)),
             };
