@@ -152,12 +152,13 @@ fn set_up(is_long: bool) -> Result<(), ChoreError> {
     toolchain::require(PROGRAMS)?;
     toolchain::of("sharing").run_quietly()?;
     let more_servers = if is_long {
-        "gopls clangd typescript"
+        "gopls clangd typescript-language-server tsc ruff pylsp ty vscode yaml-language-server \
+         bash-language-server docker-langserver lua-language-server taplo marksman"
     } else {
         ""
     };
     toolchain::of("servers")
-        .words("rust-analyzer pyright")
+        .words("rust-analyzer pyright-langserver")
         .words(more_servers)
         .run_quietly()?;
     need_component("rustfmt", "fmt")?;

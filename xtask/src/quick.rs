@@ -40,7 +40,7 @@ pub(crate) fn run(filter: &str) -> Result<(), ChoreError> {
             .any(|name| listed.contains(name))
         {
             crate::toolchain::of("servers")
-                .words("rust-analyzer pyright")
+                .words("rust-analyzer pyright-langserver")
                 .run_quietly()?;
         }
         if ["all", "setup"].contains(suite) {

@@ -1,7 +1,7 @@
 //! A source file that is open in a window, with its recent versions.
 
 use std::cell::{Cell, RefCell};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 use apex_sdk::types::{Edited, Version};
 use apex_sdk::{BufferId, BufferInfo, Error, Mirror, Result, Splice};
@@ -17,7 +17,7 @@ const HISTORY_COUNT_MAX: usize = 64;
 const LARGE_EDIT: usize = 100_000;
 
 /// The properties of a buffer that decide which servers handle it.
-#[derive(PartialEq, Eq)]
+#[derive(Default, PartialEq, Eq)]
 pub struct SourceFile {
     /// The buffer's name.
     pub name: String,
@@ -25,22 +25,34 @@ pub struct SourceFile {
     pub path: String,
     pub project: String,
     pub language: String,
+    /// The built-in language that it is like, if the settings define the language.
+    pub base_language: String,
+    /// The language's property `servers`.
+    pub servers: String,
+    pub formatter: String,
 }
 
 impl SourceFile {
-    pub fn of(buffer: &BufferInfo) -> Result<Self> {
-        let mut settings = buffer.settings()?;
-        let path = settings.remove("project.file").filter(|_| buffer.is_file());
+    pub fn new(buffer: &BufferInfo, settings: &BTreeMap<String, String>) -> Result<Self> {
+        let value = |key: &str| settings.get(key).cloned();
+        let path = value("project.file").filter(|_| buffer.is_file());
         let path =
             path.ok_or_else(|| Error::failed("run this command in a source file's window"))?;
         Ok(Self {
             name: buffer.name.clone(),
-            project: settings
-                .remove("project.root")
-                .unwrap_or_else(|| parent(&path).into()),
-            language: settings.remove("language").unwrap_or_default(),
+            project: value("project.root").unwrap_or_else(|| parent(&path).into()),
+            language: value("language").unwrap_or_default(),
+            base_language: value("language.base").unwrap_or_default(),
+            servers: value("language.servers").unwrap_or_default(),
+            formatter: value("language.formatter").unwrap_or_default(),
             path,
         })
+    }
+
+    /// Returns each list of alternatives that its language names.
+    pub fn server_names(&self) -> impl Iterator<Item = impl Iterator<Item = &str>> {
+        let lists = self.servers.split_whitespace();
+        lists.map(|list| list.split('|').filter(|name| !name.is_empty()))
     }
 }
 

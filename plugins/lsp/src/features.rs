@@ -2,6 +2,7 @@
 
 mod context;
 mod places;
+mod several;
 pub mod switches;
 
 pub mod actions;

@@ -4,15 +4,16 @@
 
 mod protocol;
 
-mod config;
 mod markup;
-mod root;
 mod tasks;
 mod text;
 
 mod document;
 
+mod config;
 mod edit;
+
+mod root;
 
 mod server;
 

@@ -1,6 +1,6 @@
 //! Finds the directory in which a server runs: the outermost workspace within the project.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use toml::{Table, Value};
 
@@ -20,10 +20,17 @@ const STANDALONE_MARKERS: [&str; 9] = [
     ".venv",
 ];
 const CARGO_MANIFEST: &str = "Cargo.toml";
+/// The directories in which package managers keep other people's code.
+const DEPENDENCY_DIRECTORIES: [&str; 2] = ["/node_modules/", "/site-packages/"];
+const VIRTUAL_ENVIRONMENTS: [&str; 2] = [".venv", "venv"];
+/// Where the host looks for a project's own copy of a program.
+const PROJECT_BINS: [&str; 2] = ["node_modules/.bin", ".venv/bin"];
 
 /// The files of a project.
 pub trait Files {
     fn exists(&self, path: &Path) -> bool;
+    /// Returns whether a path is a link out of the project, whose target cannot be examined.
+    fn leads_outside(&self, path: &Path) -> bool;
     fn read(&self, path: &Path) -> Option<String>;
 }
 
@@ -34,10 +41,7 @@ pub fn find<'a>(
     project: &'a str,
     directory: &'a str,
 ) -> &'a str {
-    let directories: Vec<_> = (Path::new(directory).ancestors())
-        .take_while(|directory| directory.starts_with(project))
-        .filter(|directory| !directory.to_string_lossy().contains("/node_modules/"))
-        .collect();
+    let directories = ancestors(project, directory);
     let has = |directory: &Path, marker: &str| files.exists(&directory.join(marker));
     let nearest = |marker: &String| directories.iter().position(|it| has(it, marker));
     let Some(start) = markers.iter().find_map(nearest) else {
@@ -58,6 +62,34 @@ pub fn find<'a>(
         }
     }
     root.to_str().unwrap_or(project)
+}
+
+/// Returns whether a file belongs to an installed package.
+pub fn is_dependency(path: &str) -> bool {
+    DEPENDENCY_DIRECTORIES.iter().any(|it| path.contains(it))
+}
+
+/// Returns the Python of the virtual environment that is nearest to a directory.
+pub fn interpreter(files: &impl Files, project: &str, directory: &str) -> Option<String> {
+    let directories = ancestors(project, directory).into_iter();
+    let mut all = directories.flat_map(|it| VIRTUAL_ENVIRONMENTS.map(|name| it.join(name)));
+    let found = all.find(|it| files.exists(&it.join("pyvenv.cfg")) || files.leads_outside(it))?;
+    Some(found.join("bin/python").to_str()?.into())
+}
+
+/// Returns the project's own copy of a program that would run in a root.
+pub fn own_copy(files: &impl Files, program: &str, project: &str, root: &str) -> Option<PathBuf> {
+    let directories = ancestors(project, root).into_iter();
+    let mut all = directories.flat_map(|it| PROJECT_BINS.map(|bin| it.join(bin).join(program)));
+    all.find(|path| files.exists(path) || files.leads_outside(path))
+}
+
+/// Returns a directory and those above it in the project, except for installed packages.
+fn ancestors<'a>(project: &str, directory: &'a str) -> Vec<&'a Path> {
+    (Path::new(directory).ancestors())
+        .take_while(|directory| directory.starts_with(project))
+        .filter(|directory| !is_dependency(&directory.to_string_lossy()))
+        .collect()
 }
 
 fn declares_workspace(files: &impl Files, directory: &Path, marker: &str) -> bool {
@@ -105,6 +137,10 @@ mod tests {
             self.read(path).is_some()
         }
 
+        fn leads_outside(&self, path: &Path) -> bool {
+            self.read(path).is_some_and(|text| text == "link")
+        }
+
         fn read(&self, path: &Path) -> Option<String> {
             let mut files = self.iter().map(|it| it.split_once(' ').unwrap_or((it, "")));
             let (_, text) = files.find(|(name, _)| Path::new(name) == path)?;
@@ -115,7 +151,7 @@ mod tests {
     /// Checks the root of a file in `/p/a/b/src`, in the project `/p`.
     #[track_caller]
     fn check(server: &str, files: &[&str], expected: &str) {
-        let servers = config::parse("").unwrap();
+        let servers = config::parse("", "").unwrap();
         let server = servers.iter().find(|it| it.name.starts_with(server));
         let root = find(&files, &server.unwrap().roots, "/p", "/p/a/b/src");
         assert_eq!(root, expected);
@@ -147,6 +183,21 @@ mod tests {
         let cargo = "/p/Cargo.toml [workspace]";
         check("rust", &[cargo, "/p/a/Cargo.toml", "/p/a/Cargo.lock"], "/p");
         check("rust", &[], "/p");
+    }
+
+    #[test]
+    fn the_nearest_virtual_environment_in_the_project_is_found() {
+        for (files, expected) in [
+            (
+                &["/p/.venv/pyvenv.cfg", "/p/a/venv/pyvenv.cfg"][..],
+                Some("/p/a/venv"),
+            ),
+            (&["/p/.venv link", "/p/a/venv/module.py"], Some("/p/.venv")),
+            (&["/.venv/pyvenv.cfg"], None),
+        ] {
+            let expected = expected.map(|it| format!("{it}/bin/python"));
+            assert_eq!(interpreter(&files, "/p", "/p/a/b"), expected);
+        }
     }
 
     #[test]

@@ -1,9 +1,10 @@
-//! One language server for one root directory. It outlives restarts of its process.
+//! One language server for one or more root directories. It outlives restarts of its process.
 
 mod activity;
 mod connection;
 pub mod diagnostics;
 mod documents;
+mod folders;
 mod incoming;
 pub mod lifecycle;
 
@@ -13,12 +14,13 @@ use std::rc::{Rc, Weak};
 use std::time::{Duration, Instant, SystemTime};
 
 use apex_sdk::types::{Edited, Version};
-use apex_sdk::{Error, ErrorKind, FileChange, Result};
+use apex_sdk::{Error, ErrorKind, FileChange, Result, programs};
 use lsp_types::FileChangeType;
 use lsp_types::notification::{
-    DidChangeWatchedFiles, DidRenameFiles, DidSaveTextDocument, Notification as _,
+    DidChangeWatchedFiles, DidChangeWorkspaceFolders, DidRenameFiles, DidSaveTextDocument,
+    Notification as _,
 };
-use lsp_types::request::{DocumentDiagnosticRequest, Request as _};
+use lsp_types::request::{DocumentDiagnosticRequest, Formatting, RangeFormatting, Request as _};
 use ropey::Rope;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -29,8 +31,9 @@ use self::activity::{Log, Progress};
 use self::connection::Connection;
 use self::diagnostics::{Delivery, Diagnostics};
 use self::documents::Documents;
+use self::folders::Folders;
 use crate::config::ServerConfig;
-use crate::document::Document;
+use crate::document::{Document, SourceFile};
 use crate::edit::Snapshot;
 use crate::protocol::capabilities::Capabilities;
 use crate::protocol::message::{self, Json, List};
@@ -60,13 +63,14 @@ pub struct RunningCommand {
 
 pub struct Server {
     pub config: Rc<ServerConfig>,
+    /// The directory of its process, which is also its first workspace folder.
     pub root: String,
     /// The trusted project that contains the root. Edits must stay inside it.
     pub project: String,
     pub diagnostics: RefCell<Diagnostics>,
     pub log: RefCell<Log>,
     pub progress: RefCell<Progress>,
-    /// Files outside the project that this server has pointed to. It also serves those.
+    /// Library files that this server has pointed to. It also serves those.
     pub libraries: RefCell<BTreeSet<String>>,
     pub running_command: RefCell<Weak<RunningCommand>>,
     /// Notified after every event of the process.
@@ -77,6 +81,11 @@ pub struct Server {
     pub lacks_trust: Cell<bool>,
     /// How often it has asked for its inlay hints to be fetched again.
     pub hint_refresh_count: Cell<u64>,
+    /// Whether it is down because its process did not answer `initialize`.
+    pub has_failed_to_start: Cell<bool>,
+    /// Set when it has started or failed to, until the workspace has reacted.
+    pub is_start_unseen: Cell<bool>,
+    folders: RefCell<Folders>,
     status: RefCell<Status>,
     connection: Connection,
     capabilities: RefCell<Capabilities>,
@@ -89,6 +98,7 @@ impl Server {
     pub fn new(config: Rc<ServerConfig>, root: String, project: String) -> Self {
         Self {
             diagnostics: Diagnostics::new(&config.name).into(),
+            folders: Folders::new(root.clone()).into(),
             config,
             root,
             project,
@@ -100,6 +110,8 @@ impl Server {
             touched_at: Instant::now().into(),
             lacks_trust: Cell::default(),
             hint_refresh_count: Cell::default(),
+            has_failed_to_start: Cell::default(),
+            is_start_unseen: Cell::default(),
             status: Status::Starting.into(),
             connection: Connection::default(),
             capabilities: RefCell::default(),
@@ -125,14 +137,49 @@ impl Server {
         self.documents.borrow().all()
     }
 
+    pub fn is_idle(&self) -> bool {
+        self.documents().is_empty()
+    }
+
+    pub fn folders(&self) -> Vec<String> {
+        self.folders.borrow().all().to_vec()
+    }
+
+    pub fn has_folder(&self, root: &str) -> bool {
+        self.folders.borrow().all().iter().any(|it| it == root)
+    }
+
+    /// Returns whether it is running, and can take further roots.
+    pub fn accepts_folders(&self) -> bool {
+        self.capabilities.borrow().accepts_folders()
+    }
+
+    pub fn add_folder(&self, root: &str) {
+        let documents = self.documents();
+        let open = Vec::from_iter(documents.iter().map(|it| it.file.path.as_str()));
+        let event = self.folders.borrow_mut().add(root, &open);
+        self.connection
+            .notify::<DidChangeWorkspaceFolders>(json!({"event": event}));
+    }
+
     /// Returns the options of a method, if the server is running and supports it for a document.
     pub fn options(&self, method: &str, document: &Document) -> Option<Value> {
         let file = &document.file;
-        let language = self.config.language_id(&file.path, &file.language)?;
-        self.capabilities
-            .borrow()
-            .options(method, &file.path, language)
-            .cloned()
+        let (capabilities, language) = (self.capabilities.borrow(), self.config.language_id(file));
+        let options = capabilities.options(method, &file.path, language)?;
+        let is_formatting = matches!(method, Formatting::METHOD | RangeFormatting::METHOD);
+        (!is_formatting || !self.yields_formatting(file)).then(|| options.clone())
+    }
+
+    /// Returns whether the language's formatter is to be used instead: one that the user has
+    /// chosen, or the usual one if it is installed.
+    fn yields_formatting(&self, file: &SourceFile) -> bool {
+        let (usual, chosen) = (&self.config.yields_to, &file.formatter);
+        if usual.is_empty() || chosen.is_empty() || chosen == self.config.program() {
+            return false;
+        }
+        let is_installed = || programs::is_installed(std::slice::from_ref(usual), &self.root);
+        chosen != usual || is_installed().unwrap_or(true)
     }
 
     pub fn snapshot(&self) -> Snapshot {
@@ -209,10 +256,7 @@ impl Server {
 
     pub fn open(self: &Rc<Self>, document: &Rc<Document>) {
         let file = &document.file;
-        let language = self
-            .config
-            .language_id(&file.path, &file.language)
-            .unwrap_or_default();
+        let language = self.config.language_id(file);
         self.documents
             .borrow_mut()
             .add(Rc::clone(document), language.into());
@@ -275,7 +319,7 @@ impl Server {
     pub fn follows_move(&self, method: &str, moved: &Move) -> bool {
         let capabilities = self.capabilities.borrow();
         let mut registrations = capabilities.all_options(method);
-        registrations.any(|options| moved.is_selected(options, &self.root))
+        registrations.any(|options| moved.is_selected(options, &self.project))
     }
 
     pub fn report_move(&self, moved: &Move) {

@@ -9,14 +9,18 @@ mod protocol;
 mod reading;
 mod real;
 mod scripted;
+mod servers;
+mod unconfigured;
 
+use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use apex_core::text::Span;
 use apex_tests::harness::home::{Patience, text};
-use apex_tests::harness::{Ended, Home, Peer, servers};
+use apex_tests::harness::servers::{configure, environment};
+use apex_tests::harness::{Ended, Home, Peer};
 
 /// URIs must escape this name.
 const PROJECT: &str = "my prøject";
@@ -32,16 +36,18 @@ fn write(home: &Home, name: &str, contents: &str) {
 
 /// Returns a user with a trusted project and a session in which the tool runs.
 fn start(config: &str, files: &[(&str, &str)]) -> Home {
+    start_with(environment(), config, files)
+}
+
+fn start_with(variables: Vec<(&str, OsString)>, config: &str, files: &[(&str, &str)]) -> Home {
     let home = Home::new();
     fs::create_dir_all(path(&home, ".jj")).unwrap();
     for (name, contents) in files {
         write(&home, name, contents);
     }
-    servers::configure(&home, config);
+    configure(&home, config);
     let mut create = home.command(&["new", "main"]);
-    create
-        .envs(servers::environment())
-        .env("PROJECT_VARIABLE", "inherited");
+    create.envs(variables).env("PROJECT_VARIABLE", "inherited");
     assert!(create.output().unwrap().status.success());
     home.ok(&["trust", text(&path(&home, ""))]);
     home.add_tool("lsp");

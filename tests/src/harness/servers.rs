@@ -16,9 +16,18 @@ pub const CARGO_TOML: &str = "[package]\nname = 'demo'\nversion = '0.1.0'\nediti
 /// Returns the variables with which a test's user finds the servers and their toolchains.
 #[must_use]
 pub fn environment() -> Vec<(&'static str, OsString)> {
-    let bin = target().join("toolchains/servers/bin");
-    let mut path = bin.into_os_string();
-    path.push(":");
+    environment_with(&[])
+}
+
+/// Like [`environment`], with servers that are kept apart so that they run in no other test.
+#[must_use]
+pub fn environment_with(extra: &[&str]) -> Vec<(&'static str, OsString)> {
+    let (folder, mut path) = (target().join("toolchains/servers"), OsString::new());
+    let own = extra.iter().map(|name| folder.join(name).join("path"));
+    for bin in own.chain([folder.join("bin")]) {
+        path.push(bin);
+        path.push(":");
+    }
     path.push(env::var_os("PATH").unwrap_or_default());
     let rustup = env::var_os("RUSTUP_HOME");
     let rustup = rustup.unwrap_or_else(|| env::home_dir().unwrap().join(".rustup").into());

@@ -206,6 +206,6 @@ pub fn is_trigger(characters: &Value, typed: &str) -> bool {
         .is_some_and(|list| list.iter().any(|character| character == typed))
 }
 
-fn is_empty(json: &Json) -> bool {
+pub fn is_empty(json: &Json) -> bool {
     matches!(json.get(), "null" | "[]")
 }

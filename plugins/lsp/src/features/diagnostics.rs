@@ -9,8 +9,8 @@ use apex_sdk::{Result, Severity};
 use super::context::{Context, report};
 use super::places::{Locator, PLACE_COUNT_MAX, Place, Places, present};
 use crate::markup::one_line;
-use crate::server::Server;
 use crate::server::diagnostics::Item;
+use crate::server::{Server, Status};
 use crate::tasks;
 
 /// How long a script waits for pushed diagnostics. A server need not send unchanged ones.
@@ -59,8 +59,13 @@ pub async fn run(context: &Context, all_servers: &[Rc<Server>]) -> Result {
 /// Waits for the diagnostics of the current text, since a script may just have changed it.
 async fn refresh(context: &Context) -> Result {
     let document = &context.document;
+    let is_down = |server: &Rc<Server>| matches!(server.status(), Status::Down(_));
     for server in &context.servers {
-        server.ready().await?;
+        // A broken server has been reported, and must not hide what the others have found.
+        match server.ready().await {
+            Err(_) if is_down(server) && !context.servers.iter().all(is_down) => continue,
+            result => result?,
+        }
         let is_indexed = || !server.progress.borrow().is_indexing();
         let was_indexed = is_indexed();
         if server.pull_diagnostics(document).await? && was_indexed && is_indexed() {

@@ -5,21 +5,20 @@ use lsp_types::Hover;
 use lsp_types::request::{HoverRequest, Request as _};
 use serde_json::Value;
 
-use super::context::{Context, Need, position_params};
+use super::context::{Context, position_params};
 use super::diagnostics::describe;
+use super::several::ask_all;
 use crate::markup::{self, Prose};
 use crate::server::diagnostics::Item;
 
 pub async fn run(context: &Context) -> Result {
-    let server = context.server(HoverRequest::METHOD).await?;
-    let reply = context.ask(server, HoverRequest::METHOD, Need::AnyResult, |at| {
+    let answers = ask_all(context, HoverRequest::METHOD, |server, at| {
         position_params(server, &context.document, at.q0)
     });
-    let reply = reply.await;
+    let answers = answers.await;
     if context.is_stale() {
         return Ok(());
     }
-    let hover: Option<Hover> = server.parse(&reply?.json)?;
     let mut parts = Vec::new();
     for server in &context.servers {
         let at = server
@@ -32,7 +31,10 @@ pub async fn run(context: &Context) -> Result {
         let here = items.filter(|item| (item.range.start..=item.range.end).contains(&at));
         parts.extend(here.take(5).map(explain));
     }
-    parts.extend(hover.map(|hover| markup::hover(hover.contents)));
+    for (server, reply) in answers? {
+        let hover: Option<Hover> = server.parse(&reply.json)?;
+        parts.extend(hover.map(|hover| markup::hover(hover.contents)));
+    }
     match markup::paragraphs(parts) {
         prose if prose.text.is_empty() => context.nothing("no information here"),
         prose => context.show_prose(&prose),

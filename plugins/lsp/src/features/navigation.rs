@@ -6,31 +6,32 @@ use serde_json::json;
 
 use super::context::{Context, Need, position_params};
 use super::places::{Locator, PLACE_COUNT_MAX, Places, present};
+use super::several::ask_in_turn;
 use crate::protocol::message::List;
 use crate::protocol::types::Location;
 use crate::protocol::uri;
 
 /// Jumps to the only result of a request, or lists the results.
 pub async fn find(context: &Context, method: &str, noun: &str) -> Result {
-    let server = context.server(method).await?;
     let is_references = method == References::METHOD;
     let need = if is_references {
         Need::AllResults
     } else {
         Need::AnyResult
     };
-    let reply = context.ask(server, method, need, |at| {
+    let answer = ask_in_turn(context, method, need, |server, at| {
         let mut params = position_params(server, &context.document, at.q0);
         if is_references {
             params["context"] = json!({"includeDeclaration": true});
         }
         params
     });
-    let reply = reply.await;
+    let answer = answer.await;
     if context.is_stale() {
         return Ok(());
     }
-    let list = List::<Location>::parse(&reply?.json).map_err(|error| server.invalid(&error))?;
+    let (server, reply) = answer?;
+    let list = List::<Location>::parse(&reply.json).map_err(|error| server.invalid(&error))?;
     let found = list.items.iter().take(PLACE_COUNT_MAX);
     let found = found.filter_map(|found| Some((uri::to_path(&found.uri)?, found.range.start)));
     let mut found = Vec::from_iter(found);

@@ -13,7 +13,7 @@ use crate::markup::one_line;
 use crate::protocol::uri;
 use crate::server::Server;
 use crate::tasks::{self, Events, Source};
-use crate::text;
+use crate::{root, text};
 
 pub const PLACE_COUNT_MAX: usize = 10_000;
 /// How much is read from disk for one list. Later places keep the server's columns.
@@ -82,12 +82,12 @@ impl<'a> Locator<'a> {
     }
 
     fn read(&mut self, path: &str) -> Option<Rope> {
-        // Reading a library would ask the user to trust it as a project.
-        if uri::relative(path, &self.server.project).is_none() {
+        let is_outside = uri::relative(path, &self.server.project).is_none();
+        if is_outside || root::is_dependency(path) {
             self.server.libraries.borrow_mut().insert(path.into());
-            return None;
         }
-        if self.read_len > READ_LEN_MAX {
+        // Reading a library would ask the user to trust it as a project.
+        if is_outside || self.read_len > READ_LEN_MAX {
             return None;
         }
         let text = files::read(path).ok()?;

@@ -76,7 +76,9 @@ fn describe(server: &Server) -> String {
         (Status::Running, None) => "running".into(),
         (Status::Down(reason), _) => reason,
     };
-    format!("{}\t{}\t{state}", server.config.name, server.root)
+    let failure = progress.failure().map(|text| format!("; {text}"));
+    let (name, roots) = (&server.config.name, server.folders().join(" "));
+    format!("{name}\t{roots}\t{state}{}", failure.unwrap_or_default())
 }
 
 fn show(call: &Call, lines: &[String]) -> Result {

@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 
 use super::context::{Context, Need};
 use super::places::{Locator, PLACE_COUNT_MAX, Place, Places, fill, picker, present};
+use super::several::ask_in_turn;
 use crate::markup::one_line;
 use crate::protocol::message::List;
 use crate::protocol::types::Symbol;
@@ -65,10 +66,8 @@ async fn search(context: &Context, query: &str) -> Result<Places> {
 }
 
 async fn fetch(context: &Context, method: &str, params: Value) -> Result<Places> {
-    let server = context.server(method).await?;
-    let reply = context
-        .ask(server, method, Need::AnyResult, |_| params.clone())
-        .await?;
+    let answer = ask_in_turn(context, method, Need::AnyResult, |_, _| params.clone());
+    let (server, reply) = answer.await?;
     let list = List::<Symbol>::parse(&reply.json).map_err(|error| server.invalid(&error))?;
     let (mut items, mut omitted) = (Vec::new(), list.total - list.items.len());
     let mut pending = Vec::from_iter(list.items.into_iter().rev());

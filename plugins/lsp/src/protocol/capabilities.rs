@@ -1,6 +1,8 @@
 //! The features that a server supports, whether it declared them at the start or registered them.
 
-use lsp_types::notification::{DidChangeWatchedFiles, DidSaveTextDocument, Notification as _};
+use lsp_types::notification::{
+    DidChangeWatchedFiles, DidChangeWorkspaceFolders, DidSaveTextDocument, Notification as _,
+};
 use lsp_types::{FileChangeType, Registration, TextDocumentSyncKind};
 use serde_json::Value;
 
@@ -95,6 +97,14 @@ impl Capabilities {
             _ => &self.declared[format!("{}Provider", method.split_once('/')?.1)],
         };
         (!matches!(options, Value::Null | Value::Bool(false))).then_some(options)
+    }
+
+    pub fn accepts_folders(&self) -> bool {
+        let declared = &self.declared["workspace"]["workspaceFolders"]["changeNotifications"];
+        let mut methods = self.registered.iter().map(|known| &known.method);
+        *declared == true
+            || declared.is_string()
+            || methods.any(|method| method == DidChangeWorkspaceFolders::METHOD)
     }
 
     pub fn sync_kind(&self) -> TextDocumentSyncKind {

@@ -1,6 +1,6 @@
 //! A server's log, warnings and progress.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
 
 use apex_sdk::{Level, desk};
 use lsp_types::{ProgressParams, ProgressParamsValue, WorkDoneProgress};
@@ -19,8 +19,8 @@ pub struct Log {
     pub first_errors: String,
     /// Standard error since its last line feed.
     partial_line: Vec<u8>,
-    topics: BTreeSet<String>,
-    notices: Vec<u64>,
+    /// The notice of each topic that has been shown.
+    notices: BTreeMap<String, Option<u64>>,
 }
 
 impl Log {
@@ -50,15 +50,22 @@ impl Log {
     /// Logs a problem, and shows it if it is the first on its topic.
     pub fn warn(&mut self, topic: &str, text: &str) {
         self.add(text);
-        if self.topics.len() < WARNING_COUNT_MAX && self.topics.insert(one_line(topic)) {
-            self.notices
-                .extend(desk::notify(Level::Warning as u32, &one_line(text)));
+        if self.notices.len() < WARNING_COUNT_MAX {
+            let notify = || desk::notify(Level::Warning as u32, &one_line(text)).ok();
+            self.notices.entry(one_line(topic)).or_insert_with(notify);
+        }
+    }
+
+    /// Removes the notice of a problem that is over.
+    pub fn withdraw(&mut self, topic: &str) {
+        if let Some(Some(notice)) = self.notices.remove(&one_line(topic)) {
+            desk::clear(notice);
         }
     }
 
     pub fn clear_warnings(&mut self) {
-        self.topics.clear();
-        self.notices.drain(..).for_each(desk::clear);
+        let notices = std::mem::take(&mut self.notices).into_values();
+        notices.flatten().for_each(desk::clear);
     }
 
     pub fn lines(&self) -> impl Iterator<Item = &String> {
@@ -69,6 +76,8 @@ impl Log {
 #[derive(Default)]
 pub struct Progress {
     jobs: BTreeMap<String, Job>,
+    /// The errors that the server shows as jobs that stay open, by their tokens.
+    failures: BTreeMap<String, String>,
     /// From rust-analyzer's status extension, which also covers the gaps between its jobs.
     pub is_quiescent: Option<bool>,
 }
@@ -78,11 +87,26 @@ struct Job {
     percentage: Option<u32>,
 }
 
+/// A change to the errors that a server reports as progress, with the text of the error.
+#[derive(Debug, PartialEq, Eq)]
+pub enum Failure {
+    Began(String),
+    Ended(String),
+}
+
 impl Progress {
-    pub fn update(&mut self, params: ProgressParams) {
+    pub fn update(&mut self, params: ProgressParams) -> Option<Failure> {
         let token = format!("{:?}", params.token);
         let ProgressParamsValue::WorkDone(progress) = params.value;
         match progress {
+            WorkDoneProgress::Begin(begin) if is_failure(&begin.title) => {
+                let parts = [Some(begin.title), begin.message].into_iter().flatten();
+                let text = one_line(&Vec::from_iter(parts).join(": "));
+                if self.failures.len() < JOB_COUNT_MAX {
+                    self.failures.insert(token, text.clone());
+                }
+                return Some(Failure::Began(text));
+            }
             WorkDoneProgress::Begin(begin) if self.jobs.len() < JOB_COUNT_MAX => {
                 let job = Job {
                     title: one_line(&begin.title),
@@ -94,8 +118,17 @@ impl Progress {
                 let job = self.jobs.entry(token);
                 job.and_modify(|job| job.percentage = report.percentage.or(job.percentage));
             }
-            _ => drop(self.jobs.remove(&token)),
+            _ => {
+                self.jobs.remove(&token);
+                return self.failures.remove(&token).map(Failure::Ended);
+            }
         }
+        None
+    }
+
+    /// Returns an error that the server still reports.
+    pub fn failure(&self) -> Option<&str> {
+        self.failures.values().next().map(String::as_str)
     }
 
     /// Returns whether answers may be incomplete. LSP has no flag for that, so titles must do.
@@ -125,5 +158,38 @@ impl Progress {
             job.percentage
                 .map_or_else(|| title.into(), |done| format!("{title} {done}%")),
         )
+    }
+}
+
+/// Returns whether a job's title announces an error. LSP has no flag for that either.
+fn is_failure(title: &str) -> bool {
+    let title = title.to_lowercase();
+    let words = title.split(|c: char| !c.is_alphanumeric());
+    let words = Vec::from_iter(words.filter(|word| !word.is_empty()));
+    matches!(
+        words[..],
+        ["error" | "failed" | "cannot" | "unable", ..] | [.., "error" | "failed" | "failure"]
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, from_value, json};
+
+    use super::*;
+
+    #[test]
+    fn an_error_that_stays_open_is_not_a_job() {
+        let mut progress = Progress::default();
+        let report = |value: Value| from_value(json!({"token": 1, "value": value})).unwrap();
+        let begin = json!({"kind": "begin", "title": "Error loading workspace", "message": "why"});
+        let text = || "Error loading workspace: why".to_owned();
+        assert_eq!(progress.update(report(begin)), Some(Failure::Began(text())));
+        assert!(progress.is_idle() && progress.failure().is_some());
+        let end = report(json!({"kind": "end"}));
+        assert_eq!(progress.update(end), Some(Failure::Ended(text())));
+        let begin = json!({"kind": "begin", "title": "Loading error.rs"});
+        assert_eq!(progress.update(report(begin)), None);
+        assert!(progress.is_indexing() && progress.failure().is_none());
     }
 }

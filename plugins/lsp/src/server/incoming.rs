@@ -15,6 +15,7 @@ use serde::Deserialize;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
+use super::activity::Failure;
 use super::diagnostics::Delivery;
 use super::{Server, Status};
 use crate::edit::Transaction;
@@ -61,10 +62,6 @@ pub fn handle(server: &Rc<Server>, message: Message) {
     }
 }
 
-pub fn workspace_folders(server: &Server) -> Value {
-    json!([{"uri": uri::from_path(&server.root), "name": server.root.rsplit('/').next()}])
-}
-
 fn notification(server: &Rc<Server>, method: &str, params: &RawValue) -> serde_json::Result<()> {
     match method {
         PublishDiagnostics::METHOD => {
@@ -76,7 +73,14 @@ fn notification(server: &Rc<Server>, method: &str, params: &RawValue) -> serde_j
                 server.set_diagnostics(&path, Delivery::Push, version, &published.diagnostics);
             }
         }
-        Progress::METHOD => server.progress.borrow_mut().update(parse(params)?),
+        Progress::METHOD => {
+            let change = server.progress.borrow_mut().update(parse(params)?);
+            match change {
+                Some(Failure::Began(text)) => server.warn(&text, &text),
+                Some(Failure::Ended(text)) => server.log.borrow_mut().withdraw(&text),
+                None => {}
+            }
+        }
         LogMessage::METHOD | ShowMessage::METHOD | ShowMessageRequest::METHOD => {
             let ShowMessageParams { typ, message } = parse(params)?;
             let is_problem = matches!(typ, MessageType::ERROR | MessageType::WARNING);
@@ -129,7 +133,7 @@ fn request(
                 server
                     .capabilities
                     .borrow_mut()
-                    .register(registration, &server.root);
+                    .register(registration, &server.project);
             }
             server.schedule_pull(None);
         }
@@ -141,7 +145,7 @@ fn request(
                     .unregister(&removed.id, &removed.method);
             }
         }
-        WorkspaceFoldersRequest::METHOD => result = Ok(workspace_folders(server)),
+        WorkspaceFoldersRequest::METHOD => result = Ok(server.folders.borrow().describe()),
         WorkspaceDiagnosticRefresh::METHOD => server.schedule_pull(None),
         InlayHintRefreshRequest::METHOD => server.hint_refresh_count.update(|count| count + 1),
         ShowMessageRequest::METHOD => notification(server, method, params)?,

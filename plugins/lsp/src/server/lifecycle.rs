@@ -21,6 +21,8 @@ const RESTART_COUNT_MAX: u32 = 3;
 /// A process that ran this long resets the count of restarts.
 const STABLE: Duration = Duration::from_secs(180);
 const SHUTDOWN_GRACE: Duration = Duration::from_secs(1);
+const ROOM_WAIT: Duration = Duration::from_secs(10);
+const ROOM_INTERVAL: Duration = Duration::from_millis(100);
 const STOPPED: &str = "stopped; `Lsp restart` starts it again";
 
 pub fn start(server: &Rc<Server>) {
@@ -28,8 +30,13 @@ pub fn start(server: &Rc<Server>) {
     server.process.start(async move {
         let reason = supervise(&supervised).await;
         supervised.log.borrow_mut().clear_warnings();
-        supervised.warn("down", &reason);
+        if supervised.config.tentative && supervised.has_failed_to_start.get() {
+            supervised.log.borrow_mut().add(&reason);
+        } else {
+            supervised.warn("down", &reason);
+        }
         disconnect(&supervised, &reason);
+        announce_start(&supervised);
         Ok(())
     });
 }
@@ -38,6 +45,7 @@ pub fn start(server: &Rc<Server>) {
 pub fn stop(server: &Rc<Server>) {
     let was_running = server.status() == Status::Running;
     mark_down(server, STOPPED);
+    announce_start(server);
     server.log.borrow_mut().clear_warnings();
     if !was_running {
         server.process.cancel();
@@ -61,7 +69,7 @@ pub fn stop(server: &Rc<Server>) {
 async fn supervise(server: &Rc<Server>) -> String {
     let mut crash_count = 0;
     loop {
-        let child = match Child::spawn(&server.config.command, &server.root) {
+        let child = match spawn(server).await {
             Ok(child) => child,
             Err(error) if error.is_not_allowed() => {
                 server.lacks_trust.set(true);
@@ -72,7 +80,10 @@ async fn supervise(server: &Rc<Server>) -> String {
         let started = Instant::now();
         let reason = run(server, child).await;
         match server.status() {
-            Status::Starting => return start_failure(server, &reason),
+            Status::Starting => {
+                server.has_failed_to_start.set(crash_count == 0);
+                return start_failure(server, &reason);
+            }
             // `stop` is about to cancel this task.
             Status::Down(_) => return future::pending().await,
             Status::Running => {}
@@ -91,6 +102,25 @@ async fn supervise(server: &Rc<Server>) -> String {
         server.status.replace(Status::Starting);
         tasks::sleep(Duration::from_millis(200) * crash_count).await;
     }
+}
+
+/// Starts the process. At the host's limit, waits for a server that is shutting down.
+async fn spawn(server: &Server) -> Result<Child> {
+    let started = Instant::now();
+    loop {
+        match Child::spawn(&server.config.command, &server.root) {
+            Err(error) if error.retry && started.elapsed() < ROOM_WAIT => {
+                tasks::sleep(ROOM_INTERVAL).await;
+            }
+            result => return result,
+        }
+    }
+}
+
+/// Lets the workspace assign the buffers that wait for the outcome of a start.
+fn announce_start(server: &Server) {
+    server.is_start_unseen.set(true);
+    tasks::call_after(Duration::ZERO);
 }
 
 fn start_failure(server: &Server, reason: &str) -> String {
@@ -121,13 +151,12 @@ async fn initialize(server: &Rc<Server>) -> Result {
         "clientInfo": {"name": "apex", "version": env!("CARGO_PKG_VERSION")},
         "rootPath": server.root,
         "rootUri": uri::from_path(&server.root),
-        "workspaceFolders": incoming::workspace_folders(server),
+        "workspaceFolders": server.folders.borrow().describe(),
         "capabilities": client,
     });
     let config = &server.config;
-    let options = [&config.initialization_options, config.section(&config.name)];
-    if let Some(options) = options.into_iter().find(|options| !options.is_null()) {
-        params["initializationOptions"] = options.clone();
+    if !config.initialization_options.is_null() {
+        params["initializationOptions"] = config.initialization_options.clone();
     }
     let reply = server
         .connection
@@ -142,12 +171,14 @@ async fn initialize(server: &Rc<Server>) -> Result {
     server.capabilities.borrow_mut().declare(declared.clone());
     documents.reset(Some(server.capabilities.borrow().sync_kind()));
     server.connection.notify::<Initialized>(json!({}));
-    let settings = config.settings.as_object().cloned().unwrap_or_default();
-    server
-        .connection
-        .notify::<DidChangeConfiguration>(json!({"settings": settings}));
+    // To some servers, empty settings mean that every feature is off.
+    if let Some(settings) = config.settings() {
+        let params = json!({"settings": settings});
+        server.connection.notify::<DidChangeConfiguration>(params);
+    }
     documents.flush(&server.connection);
     server.status.replace(Status::Running);
+    announce_start(server);
     server.changed.notify();
     server.schedule_pull(None);
     Ok(())

@@ -157,5 +157,5 @@ fn each_root_has_one_instance_of_each_server() {
     window.exec("Lsp stop");
     window.fails("Hover", "stopped");
     window.exec("Lsp restart");
-    assert_synchronized(&window);
+    assert_eq!(window.exec("Hover").matches("one two").count(), 2);
 }

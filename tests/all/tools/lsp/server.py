@@ -2,6 +2,7 @@
 
 It appends every message to received.jsonl. For the method a/b it reads the script a.b.json:
 
+    only    the position encoding of the one server that obeys the script
     wait    a file that must exist before the server continues
     send    requests and notifications to send first; it waits for the responses
     raw     text to write instead of a reply
@@ -113,6 +114,8 @@ def handle(message):
     synchronize(method, params)
     path = HOME / (method.replace("/", ".") + ".json")
     script = json.loads(path.read_bytes()) if path.exists() else {}
+    if script.get("only", sys.argv[1]) != sys.argv[1]:
+        script = {}
     while "wait" in script and HOME.exists() and not (HOME / script["wait"]).exists():
         time.sleep(0.01)
     for outgoing in script.get("send", []):

@@ -1,0 +1,186 @@
+//! The definition of one server.
+
+use std::collections::BTreeMap;
+
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::settings::{self, merge};
+use crate::document::SourceFile;
+use crate::protocol::watchers::Glob;
+
+/// The servers that have always been built in, with the language id of their `files`. They precede
+/// the user's own servers, and the later ones follow them, so that old files keep their meaning.
+const ORIGINALS: [(&str, &str); 5] = [
+    ("rust-analyzer", "rust"),
+    ("gopls", "go"),
+    ("clangd", "c"),
+    ("pyright", "python"),
+    ("typescript-language-server", "javascript"),
+];
+
+/// One `[server.NAME]` table. `docs/language-servers.md` describes the keys.
+#[derive(Clone, Debug, Deserialize, PartialEq)]
+#[serde(default, deny_unknown_fields, rename_all = "kebab-case")]
+pub struct ServerConfig {
+    #[serde(skip)]
+    pub name: String,
+    /// Whether it is built in, or runs the program of a server that is.
+    #[serde(skip)]
+    pub(super) is_known: bool,
+    /// Whether the user or the project has a table for it.
+    #[serde(skip)]
+    pub is_customized: bool,
+    pub enabled: bool,
+    pub command: Vec<String>,
+    pub languages: Vec<String>,
+    pub files: Vec<String>,
+    pub roots: Vec<String>,
+    pub(super) settings: Value,
+    pub initialization_options: Value,
+    pub(super) section: String,
+    language_ids: BTreeMap<String, String>,
+    pub interpreter: String,
+    pub format_on_put: bool,
+    pub yields_to: String,
+    pub tentative: bool,
+    pub timeout_seconds: u32,
+    pub install: String,
+    /// Run by `apex doctor`.
+    check: Vec<String>,
+}
+
+impl Default for ServerConfig {
+    fn default() -> Self {
+        Self {
+            name: String::new(),
+            is_known: false,
+            is_customized: false,
+            enabled: true,
+            command: Vec::new(),
+            languages: Vec::new(),
+            files: Vec::new(),
+            roots: Vec::new(),
+            settings: Value::Null,
+            initialization_options: Value::Null,
+            section: String::new(),
+            language_ids: BTreeMap::new(),
+            interpreter: String::new(),
+            format_on_put: false,
+            yields_to: String::new(),
+            tentative: false,
+            timeout_seconds: 20,
+            install: String::new(),
+            check: Vec::new(),
+        }
+    }
+}
+
+impl ServerConfig {
+    pub fn is_original(&self) -> bool {
+        ORIGINALS.iter().any(|(name, _)| *name == self.name)
+    }
+
+    /// Returns whether its own `languages` or `files` include a file.
+    pub fn lists(&self, file: &SourceFile) -> bool {
+        let name = file_name(&file.path);
+        self.languages.contains(&file.language)
+            || self.files.iter().any(|glob| Glob::new(glob).matches(name))
+    }
+
+    /// Returns whether it is another server, or that server's program under another name.
+    pub fn replaces(&self, other: &Self) -> bool {
+        self.name == other.name || runs(&self.command, &other.command)
+    }
+
+    /// Returns the protocol's `languageId` for a file. It is empty if the server must not get it.
+    pub fn language_id<'a>(&'a self, file: &'a SourceFile) -> &'a str {
+        let name = file_name(&file.path);
+        let extension = name.rsplit('.').next().unwrap_or(name);
+        let language = if self.languages.contains(&file.language) {
+            &file.language
+        } else if self.lists(file) && !file.server_names().flatten().any(|it| it == self.name) {
+            let original = ORIGINALS.iter().find(|(name, _)| *name == self.name);
+            let first = self.languages.first().map(String::as_str);
+            return first.or(original.map(|it| it.1)).unwrap_or(extension);
+        } else if self.is_known && !file.base_language.is_empty() {
+            &file.base_language
+        } else {
+            &file.language
+        };
+        let matches = |glob: &str| {
+            Glob::new(glob).matches(if glob.contains('/') { &file.path } else { name })
+        };
+        let by_name = self.language_ids.iter().find(|(glob, _)| matches(glob));
+        let own = by_name.map(|(_, id)| id);
+        match (own.or(self.language_ids.get(language)), language.as_str()) {
+            (Some(id), _) => id,
+            (None, "tsx") => "typescriptreact",
+            (None, "javascript") if extension == "jsx" => "javascriptreact",
+            (None, "bash") => "shellscript",
+            (None, language) => language,
+        }
+    }
+
+    /// Returns the name of its program.
+    pub fn program(&self) -> &str {
+        program(&self.command)
+    }
+
+    /// Returns what to do if the program is missing or broken.
+    pub fn remedy(&self) -> String {
+        match self.install.as_str() {
+            "" => "check its command in tools/lsp.toml, then run `Lsp restart`".into(),
+            advice if advice.starts_with("install ") => format!("{advice}, then run `Lsp restart`"),
+            install => format!("run `{install}`, then `Lsp restart`"),
+        }
+    }
+
+    /// Returns all settings, unless there are none.
+    pub fn settings(&self) -> Option<&Value> {
+        Some(&self.settings).filter(|all| !settings::is_empty(all))
+    }
+
+    /// Returns a dotted section of the settings.
+    pub fn section(&self, section: &str) -> &Value {
+        let keys = section.split('.').filter(|key| !key.is_empty());
+        keys.fold(&self.settings, |value, key| &value[key])
+    }
+
+    /// Returns a copy that uses a Python interpreter, unless the user has chosen one.
+    pub fn with_interpreter(&self, path: &str) -> Self {
+        let mut copy = self.clone();
+        let (target, keys) = match self.interpreter.split_once('.') {
+            Some(("settings", keys)) => (&mut copy.settings, keys),
+            Some(("initialization-options", keys)) => (&mut copy.initialization_options, keys),
+            _ => return copy,
+        };
+        let wrap = |inner: Value, key: &str| json!({ key: inner });
+        let mut combined = keys.rsplit('.').fold(path.into(), wrap);
+        if !target.is_null() {
+            merge(&mut combined, target.take());
+        }
+        *target = combined;
+        copy
+    }
+}
+
+fn file_name(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
+}
+
+/// Returns the name of a command's program, which may follow `env` and its variables.
+pub(super) fn program(command: &[String]) -> &str {
+    let mut words = command.iter().filter(|word| !word.contains('='));
+    let found = words.find(|word| file_name(word) != "env");
+    found.map_or("", |word| file_name(word))
+}
+
+/// Returns whether a command runs another one, perhaps by its path or through `uv run` or the like.
+pub(super) fn runs(command: &[String], other: &[String]) -> bool {
+    let Some((program, arguments)) = other.split_first() else {
+        return false;
+    };
+    let mut parts = command.windows(other.len());
+    parts.any(|part| file_name(&part[0]) == program && part[1..] == *arguments)
+}

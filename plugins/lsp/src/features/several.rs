@@ -1,0 +1,82 @@
+//! Requests that go to more than one of a file's servers.
+
+use std::rc::Rc;
+use std::time::Duration;
+
+use apex_sdk::{Result, Span};
+use futures::future::{join, join_all};
+use serde_json::Value;
+
+use super::context::{Context, Need, Reply, is_empty};
+use crate::server::Server;
+use crate::tasks;
+
+/// How long the user waits for a server other than the first.
+const OTHERS_WAIT: Duration = Duration::from_secs(1);
+
+pub type Answer<'a> = (&'a Rc<Server>, Reply);
+
+/// Returns the answer of each server that has one, in order. Fails only if none has.
+pub async fn ask_all<'a>(
+    context: &'a Context,
+    method: &str,
+    params: impl Fn(&Server, Span) -> Value,
+) -> Result<Vec<Answer<'a>>> {
+    let (first, need) = (context.server(method).await?, Need::AnyResult);
+    let own = context.ask(first, method, need, |at| params(first, at));
+    let others = after(context, first).map(|it| ask_other(context, it, method, need, &params));
+    let (own, others) = join(own, join_all(others)).await;
+    let mut answers = Vec::from_iter(others.into_iter().flatten());
+    match own {
+        Ok(reply) => answers.insert(0, (first, reply)),
+        Err(error) if answers.is_empty() => return Err(error),
+        Err(_) => {}
+    }
+    Ok(answers)
+}
+
+/// Returns the first answer that is not empty, or else that of the first server.
+pub async fn ask_in_turn<'a>(
+    context: &'a Context,
+    method: &str,
+    need: Need,
+    params: impl Fn(&Server, Span) -> Value,
+) -> Result<Answer<'a>> {
+    let first = context.server(method).await?;
+    let own = context.ask(first, method, need, |at| params(first, at));
+    let own = own.await?;
+    if is_empty(&own.json) {
+        for server in after(context, first) {
+            if let Some(answer) = ask_other(context, server, method, need, &params).await {
+                return Ok(answer);
+            }
+        }
+    }
+    Ok((first, own))
+}
+
+fn after<'a>(context: &'a Context, first: &'a Rc<Server>) -> impl Iterator<Item = &'a Rc<Server>> {
+    let all = context.servers.iter();
+    all.skip_while(move |it| !Rc::ptr_eq(it, first)).skip(1)
+}
+
+/// Returns a further server's answer, unless it is empty, late or an error.
+async fn ask_other<'a>(
+    context: &Context,
+    server: &'a Rc<Server>,
+    method: &str,
+    need: Need,
+    params: &impl Fn(&Server, Span) -> Value,
+) -> Option<Answer<'a>> {
+    let ask = async {
+        server.ready().await.ok()?;
+        server.options(method, &context.document)?;
+        let reply = context.ask(server, method, need, |at| params(server, at));
+        reply.await.ok().filter(|reply| !is_empty(&reply.json))
+    };
+    let wait = match context.call.is_interactive() {
+        true => OTHERS_WAIT,
+        false => server.timeout(),
+    };
+    Some((server, tasks::timeout(wait, ask).await??))
+}
