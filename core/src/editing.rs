@@ -10,6 +10,8 @@ pub mod language;
 
 mod settings;
 
+pub mod claims;
+
 pub mod indent;
 
 mod selection;

@@ -122,10 +122,22 @@ impl Store for Meta {
 }
 
 impl Meta {
-    /// Returns the tool that offers a command.
+    /// Returns the tool that offers a command. One that serves only some languages comes last.
     #[must_use]
     pub fn tool_of(&self, word: &str) -> Option<&str> {
-        records::COMMAND.at(word).get(self).map(|(tool, _)| tool)
+        let general = records::COMMAND.at(word).get(self).map(|(tool, _)| tool);
+        general.or_else(|| {
+            let mut tools = records::LANGUAGE_COMMANDS.members(self);
+            let found = tools.find(|(tool, words)| words.contains(&word) && self.has_tool(tool));
+            found.map(|(tool, _)| tool)
+        })
+    }
+
+    /// Returns whether a tool offers a command, at least in some languages.
+    #[must_use]
+    pub fn offers(&self, tool: &str, word: &str) -> bool {
+        let words = records::LANGUAGE_COMMANDS.at(tool).get(self);
+        words.is_some_and(|words| words.contains(&word)) || self.tool_of(word) == Some(tool)
     }
 
     /// Returns whether a tool with this name is attached.

@@ -67,12 +67,16 @@ registry! {
     /// The colours with which the daemon answers the queries of programs in terminals. The leading
     /// UI publishes them, and a script may in a session without one.
     TERMINAL_COLOURS: Record<str> = "theme.colours", Session, User, Permanent;
+    /// The commands that a tool offers only in its own languages.
+    LANGUAGE_COMMANDS: Family<str, Words> = "tool.*.language-commands", Session, Tool, Attachment;
     /// A tool's commands that open a prompt or picker.
     DIALOG_COMMANDS: Family<str, Words> = "tool.*.overlay-commands", Session, Tool, Attachment;
     /// Exists while a tool provides completions.
     COMPLETER: Family<str, str> = "tool.*.provides-completions", Session, Tool, Attachment;
     /// Exists while a tool colours previews and documentation.
     HIGHLIGHTER: Family<str, str> = "tool.*.provides-highlighting", Session, Tool, Attachment;
+    /// The languages in a tool's manifest, while it runs.
+    TOOL_LANGUAGES: Family<str, Words> = "tool.*.serves-languages", Session, Tool, Attachment;
     /// The buffers in which the bundled json tool has marked errors.
     JSON_MARKED: Record<Words> = "tool.json.marked", Session, Tool, Attachment;
     /// Tells the bundled fmt tool that a language server formats a buffer.

@@ -17,7 +17,7 @@ use apex_host::systemd;
 use apex_host::terminal;
 use apex_host::tools::ToolHost;
 use apex_host::tools::packages::{share, test_grant};
-use apex_host::tools::runtime::{check, dry_run, filter};
+use apex_host::tools::runtime::{ask, check, dry_run, filter};
 use clap::{Parser, Subcommand};
 use mimalloc::MiMalloc;
 use rustix::process::Signal;
@@ -79,6 +79,13 @@ enum Command {
     /// Lists the permissions of tools in a test; used by `apex tool test`.
     #[command(hide = true)]
     TestPermissions(test_grant::Arguments),
+    /// Calls a service of a tool that has no permissions; used by `apex language add`.
+    #[command(hide = true)]
+    Ask {
+        file: PathBuf,
+        service: String,
+        request: String,
+    },
     /// Replays a recorded session to a tool; used by `apex tool test`.
     Rehearse {
         /// The component, with its manifest beside it.
@@ -138,6 +145,11 @@ fn run_command(paths: Result<Paths, ConfigError>, command: &Command) -> io::Resu
         Command::Share(arguments) => paths
             .and_then(|paths| check::share(&paths, arguments))
             .map(|()| String::new()),
+        Command::Ask {
+            file,
+            service,
+            request,
+        } => paths.and_then(|paths| ask::ask(&paths.cache_dir, file, service, request)),
         Command::Rehearse {
             file,
             session,

@@ -151,6 +151,7 @@ impl Manifest {
             call_ms: self.call_ms,
             clamped: self.clamped.clone(),
             keys: std::collections::BTreeMap::new(),
+            languages: Vec::new(),
         }
     }
 }

@@ -73,6 +73,8 @@ pub mod check;
 
 pub mod dry_run;
 
+pub mod ask;
+
 #[cfg(test)]
 mod tests;
 

@@ -55,7 +55,7 @@ pub(crate) fn run_own(
 ) -> Result {
     let word = text.split_whitespace().next().unwrap_or_default();
     let meta = cx.env.state().meta();
-    if meta.tool_of(word) != Some(tool) {
+    if !meta.offers(tool, word) {
         return Err(Error::alert(if meta.has_tool(tool) {
             format!("{tool} has no command {word}")
         } else {

@@ -123,10 +123,12 @@ impl ToolLoad {
         Availability::of(&self.state)
     }
 
-    /// Returns whether the tool has started in a session, or is a filter.
+    /// Returns whether the tool has started in a session, waits for a file in its language, or is
+    /// a filter.
     #[must_use]
     pub fn is_ready(&self) -> bool {
-        self.state == "filter" || self.state == "running" && self.calls > 0
+        matches!(self.state.as_str(), "filter" | "idle")
+            || self.state == "running" && self.calls > 0
     }
 
     /// Returns whether the tool will offer its commands soon.

@@ -30,6 +30,8 @@ pub struct Manifest {
     pub clamped: Vec<String>,
     /// The default keys, with their command lines.
     pub(crate) keys: BTreeMap<String, String>,
+    /// The only languages that the tool serves, in lower case. Without any it serves all.
+    pub(crate) languages: Vec<String>,
 }
 
 /// An invalid manifest.
@@ -81,6 +83,8 @@ struct File {
     id: String,
     version: String,
     summary: String,
+    #[serde(default)]
+    languages: Vec<String>,
     #[serde(default)]
     want: Vec<toml::Spanned<FilePermission>>,
     #[serde(default)]
@@ -152,6 +156,7 @@ impl Manifest {
             call_ms,
             clamped,
             keys: file.keys,
+            languages: check_languages(&file.languages)?,
         })
     }
 
@@ -280,6 +285,16 @@ fn check_id(id: &str) -> Result<(), ManifestError> {
     }
 }
 
+fn check_languages(names: &[String]) -> Result<Vec<String>, ManifestError> {
+    let is_name = |name: &String| !name.is_empty() && name.chars().all(|c| c.is_ascii_graphic());
+    if !names.iter().all(is_name) {
+        let message = "each of `languages` must be one word, such as \"ruby\"";
+        return Err(ManifestError::Toml(message.into()));
+    }
+    check_text("languages", &names.join(" "))?;
+    Ok(names.iter().map(|name| name.to_lowercase()).collect())
+}
+
 fn check_text(what: &'static str, text: &str) -> Result<(), ManifestError> {
     if text.len() <= limits::MANIFEST_STRING_LEN_MAX && !text.chars().any(char::is_control) {
         Ok(())
@@ -316,6 +331,14 @@ mod tests {
             Cap::names().iter().all(|name| error.contains(name)),
             "{error}"
         );
+    }
+
+    #[test]
+    fn languages_are_single_words_in_any_case() {
+        let manifest = Manifest::parse(&format!("{HEAD}languages = ['Ruby', 'c++']")).unwrap();
+        assert_eq!(manifest.languages, ["ruby", "c++"]);
+        assert!(error("languages = ['a b']").contains("one word"));
+        assert!(error("languages = ['']").contains("one word"));
     }
 
     #[test]

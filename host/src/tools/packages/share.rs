@@ -64,6 +64,7 @@ enum Command {
     Sync {
         lock: Option<PathBuf>,
     },
+    Languages,
 }
 
 /// Runs a command, printing its results as they happen.
@@ -87,6 +88,7 @@ pub(crate) fn execute(
         }
         Command::Update { names } => ("update", update(cx, names)),
         Command::Sync { lock } => ("sync", sync(cx, lock.as_deref())),
+        Command::Languages => ("list the languages", languages(paths)),
     };
     result.map_err(|error| printable(&format!("apex: cannot {verb}: {error}")))
 }
@@ -162,6 +164,29 @@ fn sync(cx: &Context<'_>, lock: Option<&Path>) -> Result {
             .into()),
         }
     })
+}
+
+/// Prints a line of JSON for each language of each installed tool, for `apex language`.
+fn languages(paths: &Paths) -> Result {
+    let installed = Installed::read(&paths.plugins())?;
+    let grants = Grants::read(&paths.grants())?;
+    for pin in installed.pins() {
+        let path = installed.path_of(&pin.name);
+        let Ok(package) = watch::read(&path).and_then(|file| Package::of(&file)) else {
+            continue;
+        };
+        for language in &package.manifest.languages {
+            let row = serde_json::json!({
+                "language": language,
+                "tool": pin.name,
+                "summary": package.manifest.summary,
+                "path": path.to_string_lossy(),
+                "is_granted": grants.status(&path, &package).is_granted(),
+            });
+            writeln!(io::stdout(), "{row}")?;
+        }
+    }
+    Ok(())
 }
 
 /// Runs `action` on every tool, even after a failure.

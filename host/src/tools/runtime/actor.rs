@@ -111,6 +111,7 @@ impl<'a> Actor<'a> {
                 Err(End::Crashed(crash)) => {
                     self.pending.interrupt_commands(&self.feed.state);
                     self.pending.remove_keymaps(&self.feed.state);
+                    self.pending.release_languages();
                     // The effects of the calls before the crash remain valid.
                     self.connection.send(&mut self.pending).await?;
                     let delay = self.plan_restart(&crash)?;

@@ -111,6 +111,7 @@ fn replay(
         status: Arc::default(),
         registry: Registry::default(),
         services: services::Directory::default(),
+        report_language: Box::new(drop),
         restart_wait_ms: RESTART_WAIT_MS,
         trust: None,
         trial_end: None,

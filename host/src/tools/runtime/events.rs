@@ -12,7 +12,7 @@ use apex_core::model::entry::{
     BufferKind, BufferOp, Exec, LayoutOp, MetaOp, Op, SaveCause, TermLine, TermOp,
 };
 use apex_core::model::preset;
-use apex_core::model::records::PROJECT_SETTING;
+use apex_core::model::records::{PROJECT_SETTING, TOOL_LANGUAGES};
 use apex_core::model::state::State;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
@@ -107,12 +107,15 @@ impl ToolEvent {
         self.converted()?.name.as_deref()
     }
 
-    /// Returns whether the entry may have changed the language of any buffer, its properties, or
-    /// a setting that tools read with them.
+    /// Returns whether the entry may have changed the language of any buffer, its properties, its
+    /// tool, or a setting that tools read with them.
     pub(super) fn changes_languages(&self) -> bool {
         let Some(MetaOp::Setting { key, .. }) = self.meta_op() else {
             return false;
         };
+        if TOOL_LANGUAGES.parameter(key).is_some() {
+            return true;
+        }
         let key = PROJECT_SETTING
             .parameter(key)
             .map_or(&**key, |(_, key)| key);
@@ -163,6 +166,16 @@ impl ToolEvent {
         matches!(op, Some(Op::Buffer(BufferOp::Saved(_))))
             || self.name().is_some()
             || self.gone().is_some()
+    }
+
+    /// Returns the buffer whose name, file or settings, and so whose language, may have changed.
+    pub(super) fn redetected(&self) -> Option<BufferId> {
+        let op = &self.converted()?.record.entry.op;
+        let is_setting = matches!(op, Op::Buffer(BufferOp::Setting { .. }));
+        match self.shard {
+            Shard::Buffer(id) if is_setting || self.affects_files() => Some(id),
+            _ => None,
+        }
     }
 
     /// Returns the entries for a tool. `shard` is the tool's copy of the shard's name.

@@ -6,6 +6,7 @@
 mod admin;
 mod catalog;
 mod compiler;
+mod demand;
 mod mirror;
 mod report;
 mod runner;
@@ -249,6 +250,7 @@ impl Supervisor {
                         }
                     }
                     RunnerEvent::TrialEnded => self.runner.drop_expired_fallbacks(),
+                    RunnerEvent::Previewed(session, it) => self.runner.note_preview(session, &it),
                 },
                 Some(event) = inputs.files.recv() => blocking(|| self.file_event(event)),
                 Some(compiled) = inputs.compiled.recv() => blocking(|| {
@@ -258,6 +260,9 @@ impl Supervisor {
                 }),
                 () = async { sleep_until(deadline.unwrap_or_else(Instant::now)).await },
                     if deadline.is_some() => blocking(|| self.answer_queries(u64::MAX)),
+            }
+            if self.runner.meet_demand() {
+                blocking(|| self.wake_tools());
             }
         };
         blocking(|| self.starts.end());
@@ -275,10 +280,17 @@ impl Supervisor {
             }
             WatchEvent::Gone(path) => self.runner.apply(self.catalog.removed(path)),
             WatchEvent::Settled(scan) => {
+                self.wake_tools();
                 self.publish();
                 self.answer_queries(scan);
             }
         }
+    }
+
+    /// Compiles the tools whose languages a session has shown, and watches for the others.
+    fn wake_tools(&mut self) {
+        self.runner.await_languages(self.catalog.languages());
+        self.catalog.wake(|languages| self.runner.needs(languages));
     }
 
     /// Handles messages in order, batching records and mail. Returns a shutdown's reply handle.
@@ -365,6 +377,7 @@ impl Supervisor {
             match query.message {
                 ToolHostMessage::Order { order, reply } => {
                     let answer = admin.execute(order);
+                    self.wake_tools();
                     self.publish();
                     drop(reply.send(answer));
                 }

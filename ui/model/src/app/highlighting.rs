@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use apex_core::editing::BufferSettings;
+use apex_core::ids::AttachmentId;
 use apex_core::model::records;
 use apex_core::protocol::v2::extension::highlight::{CodeBlock, Source, StyledSpan};
 use apex_core::protocol::v2::extension::overlay::Event;
@@ -20,6 +21,8 @@ pub(super) struct FileColours {
     path: String,
     skip: Option<u32>,
     request: Option<u64>,
+    /// The tools that were asked. The request itself can start one for the file's language.
+    providers: Vec<AttachmentId>,
     /// By line number, from 1.
     pub(super) lines: BTreeMap<u64, Vec<StyledSpan>>,
 }
@@ -30,7 +33,10 @@ impl FileColours {
             *self = Self::default();
             self.path.clone_from(&excerpt.location.path);
         }
-        if excerpt.lines.is_ok() && self.skip != Some(excerpt.skipped) {
+        let providers = tools::providers(ws, &records::HIGHLIGHTER);
+        let is_asked = self.skip == Some(excerpt.skipped) && self.providers == providers;
+        if excerpt.lines.is_ok() && !is_asked {
+            self.providers = providers;
             let (path, skip) = (self.path.clone(), excerpt.skipped);
             self.request = ask(ws, &Source::File { path, skip });
             self.skip = self.request.map(|_| skip);

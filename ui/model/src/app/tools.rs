@@ -2,6 +2,7 @@
 
 pub(super) mod bundled;
 
+use apex_core::editing::claims;
 use apex_core::exec::search::{is_word, run_at};
 use apex_core::exec::{self, Invocation};
 use apex_core::ids::{AttachmentId, ViewId};
@@ -96,8 +97,8 @@ pub(super) struct ToolCommand {
 
 impl ToolCommand {
     pub(super) fn of(ws: &Workspace, invocation: &Invocation) -> Option<Self> {
-        let line = match invocation {
-            Invocation::Command { text, .. } => text.trim().to_owned(),
+        let (view, line) = match invocation {
+            Invocation::Command { view, text, .. } => (*view, text.trim().to_owned()),
             Invocation::Tool { tool, text, .. } => {
                 let (tool, line) = (tool.clone(), text.trim().to_owned());
                 return Some(Self { tool, line }).filter(|it| it.is_offered(ws));
@@ -110,19 +111,15 @@ impl ToolCommand {
                         is_word(c) || ".-+/@<>|!".contains(c)
                     });
                 }
-                format!(
-                    "{} {}",
-                    buffer.text().slice(at),
-                    argument.as_deref().unwrap_or("")
-                )
-                .trim()
-                .to_owned()
+                let argument = argument.as_deref().unwrap_or("");
+                let line = format!("{} {argument}", buffer.text().slice(at));
+                (*view, line.trim().to_owned())
             }
             _ => return None,
         };
-        let (meta, word) = (ws.state().meta(), line.split_whitespace().next()?);
+        let word = line.split_whitespace().next()?;
         let tool = if exec::is_tool_command(ws.state(), word) {
-            meta.tool_of(word)
+            claims::command_tool(ws.state(), word, view)
         } else {
             starting_tool(ws.state(), word)
         };
@@ -137,7 +134,7 @@ impl ToolCommand {
     }
 
     pub(super) fn is_offered(&self, ws: &Workspace) -> bool {
-        ws.state().meta().tool_of(self.name()) == Some(self.tool.as_str())
+        ws.state().meta().offers(&self.tool, self.name())
     }
 
     /// Returns whether the tool has declared that the command opens a prompt or picker.

@@ -210,7 +210,7 @@ impl Router {
         }
         if is_for_tool
             && command.wants_report
-            && let Some(tool) = self.tools.provider(ctx, &submission.text)
+            && let Some(tool) = self.tools.provider(ctx, &submission)
         {
             let id = log(ctx.authority.node_mut(), script.attachment, &submission)?;
             self.tools.calls.insert(id, Call { script, tool, mode });

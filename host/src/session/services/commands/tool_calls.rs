@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::{AttachmentId, ConnectionId, ExecId};
+use apex_core::editing::claims;
+use apex_core::ids::{AttachmentId, ConnectionId, ExecId, ViewId};
 use apex_core::protocol::event::Event;
 use apex_core::protocol::request::CommandRequest;
-use apex_core::protocol::v2::extension::exec::{Mode, Report};
+use apex_core::protocol::v2::extension::exec::{Mode, Report, Submission};
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage, adapter, extension};
 
 use crate::channels::reply::Reply;
@@ -27,9 +28,9 @@ pub(super) struct ToolCalls {
 
 impl ToolCalls {
     /// Returns the hosted tool that provides a command line.
-    pub(super) fn provider(&self, ctx: &Context, line: &str) -> Option<AttachmentId> {
-        let word = line.split_whitespace().next()?;
-        let name = ctx.state().meta().tool_of(word)?;
+    pub(super) fn provider(&self, ctx: &Context, command: &Submission) -> Option<AttachmentId> {
+        let word = command.text.split_whitespace().next()?;
+        let name = claims::command_tool(ctx.state(), word, ViewId::Body(command.window))?;
         ctx.authority.attachment_of(*self.hosted.get(name)?)
     }
 

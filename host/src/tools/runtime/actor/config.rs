@@ -40,6 +40,8 @@ pub(in crate::tools::runtime) struct Config {
     pub(in crate::tools::runtime) status: Arc<Status>,
     pub(crate) registry: Registry,
     pub(in crate::tools::runtime) services: Directory,
+    /// Reports the language of a preview, which another tool may be waiting for.
+    pub(crate) report_language: Box<dyn Fn(String) + Send + Sync>,
     /// The delay before the first restart.
     pub(crate) restart_wait_ms: u64,
     /// A crash before this time is final, and the previous version runs again.

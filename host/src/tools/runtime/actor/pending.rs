@@ -156,17 +156,41 @@ impl PendingRequests {
         }
     }
 
-    pub(super) fn register_commands(&mut self, commands: &[Command]) {
+    pub(super) fn register_commands(&mut self, commands: &[Command], languages: &[String]) {
+        let mut words = Vec::new();
         for Command { name, summary } in commands {
             let is_word = (1..=COMMAND_LEN_MAX).contains(&name.len())
                 && !name.contains(|c: char| c.is_whitespace() || c.is_control());
-            if is_word {
+            if is_word && !languages.is_empty() {
+                words.push(name.as_str());
+            } else if is_word {
                 let (record, tool) = (records::COMMAND.at(name), &self.identity.tool);
                 self.set(record.set((tool, &visible(summary, SUMMARY_LEN_MAX))));
             } else {
                 let line = format!("ignored command {name:?}: the name must be one short word");
                 self.identity.log.push_host(&line);
             }
+        }
+        if !words.is_empty() {
+            let record = records::LANGUAGE_COMMANDS.at(&self.identity.tool);
+            self.set(record.set(words));
+        }
+    }
+
+    /// Takes over the buffers of some languages from the general tools.
+    pub(super) fn claim_languages(&mut self, languages: &[String]) {
+        if !languages.is_empty() {
+            let record = records::TOOL_LANGUAGES.at(&self.identity.tool);
+            self.set(record.set(languages.iter().map(String::as_str).collect()));
+        }
+    }
+
+    /// Undoes [`Self::claim_languages`].
+    pub(super) fn release_languages(&mut self) {
+        let is_claim = |key: &String| records::TOOL_LANGUAGES.parameter(key).is_some();
+        let claim = self.settings.extract_if(.., is_claim).next();
+        if let Some(key) = claim {
+            self.request(MetaOp::Setting { key, value: None });
         }
     }
 

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use apex_core::editing::claims;
 use apex_core::ids::{AttachmentId, BufferId, RequestId, Shard};
 use apex_core::model::entry::Exec;
 use apex_core::protocol::request::CommandRequest;
@@ -34,6 +35,7 @@ use crate::tools::runtime::events::{self, ToolEvent};
 use crate::tools::runtime::exports::{Callback, HeldPut};
 use crate::tools::runtime::files::{Changed, Files};
 use crate::tools::runtime::guest::Guest;
+use crate::tools::runtime::imports::HighlightJob;
 use crate::tools::runtime::instance::Instance;
 use crate::tools::runtime::replica::Batch;
 use crate::tools::runtime::subscription::Subscription;
@@ -114,7 +116,7 @@ impl<'w, 'a> Worker<'w, 'a> {
         let patterns = imports::followable(instance.guest(), &interest.follow).map_err(refused)?;
         let commands = instance.list_commands().await?;
         instance.guest().effects.splice(..0, effects);
-        pending.register_commands(&commands);
+        pending.register_commands(&commands, &manifest.languages);
         let may_reload = manifest.wants_caps().contains(&Cap::Get) && !config.is_dry_run();
         let mut worker = Self {
             subscription: Subscription::new(patterns, tool.permissions.clone(), &feed.state),
@@ -135,6 +137,7 @@ impl<'w, 'a> Worker<'w, 'a> {
         mistakes.extend(worker.instance.guest().keymaps.set_commands(names));
         mistakes.iter().for_each(|line| config.log(line));
         worker.commit().await?;
+        worker.pending.claim_languages(&manifest.languages);
         worker.apply_reset().await?;
         // The session must have the commands by the time that the tool counts as running.
         worker.connection.send(worker.pending).await?;
@@ -503,7 +506,18 @@ impl<'w, 'a> Worker<'w, 'a> {
     async fn highlight(&mut self, ui: AttachmentId, id: u64, source: &Source) -> Result<(), End> {
         self.enter();
         let mut styles = Vec::new();
-        for job in imports::HighlightJob::all(self.instance.guest(), source) {
+        let (config, jobs) = (
+            self.config,
+            HighlightJob::all(self.instance.guest(), source),
+        );
+        for job in &jobs {
+            (config.report_language)(job.language.clone());
+        }
+        let is_own = match HighlightJob::claimant(&jobs, self.feed.state.meta()) {
+            Some(tool) => tool == &*config.tool.name,
+            None => config.tool.loaded.manifest.languages.is_empty(),
+        };
+        for job in jobs.into_iter().filter(|_| is_own) {
             job.split(&self.instance.highlight(&job).await?, &mut styles);
             self.commit().await?;
         }
@@ -518,8 +532,8 @@ impl<'w, 'a> Worker<'w, 'a> {
 
     async fn dispatch_command(&mut self, exec: &Exec) -> Result<(), End> {
         let word = exec.text.split_whitespace().next().unwrap_or_default();
-        // If two tools offer a command, the later one owns it.
-        let owner = self.feed.state.meta().tool_of(word);
+        // If two general tools offer a command, the later one owns it.
+        let owner = claims::command_tool(&self.feed.state, word, exec.view);
         let is_own = owner.is_none_or(|owner| owner == &*self.config.tool.name);
         if is_own && self.command_names.iter().any(|name| name == word) {
             self.run_command(word, exec).await?;

@@ -4,8 +4,9 @@ use std::fs::File;
 use std::io::Read as _;
 use std::path::Path;
 
-use apex_core::editing::BufferSettings;
 use apex_core::editing::language::{self, Languages};
+use apex_core::editing::{BufferSettings, claims};
+use apex_core::model::meta::Meta;
 use apex_core::model::records;
 use apex_core::protocol::v2::extension::highlight::{
     BLOCK_COUNT_MAX, CodeBlock, Source, StyledSpan,
@@ -93,8 +94,9 @@ impl Job {
             }
             // Documentation can quote any file.
             Source::Code(blocks) if guest.check_all(Cap::Follow).is_ok() => {
+                let languages = Languages::of(&guest.state, None);
                 let job = |(language, text): &(String, String)| Self {
-                    language: language.clone(),
+                    language: languages.named(language).unwrap_or(language).into(),
                     text: text.clone(),
                     parts: vec![Span::new(0, text.chars().count() as u64)],
                 };
@@ -102,6 +104,16 @@ impl Job {
             }
             _ => Vec::new(),
         }
+    }
+
+    /// Returns the tool that has claimed the languages of all the calls. It alone answers, because
+    /// a UI takes the first answer.
+    pub(crate) fn claimant<'a>(jobs: &[Self], meta: &'a Meta) -> Option<&'a str> {
+        let mut tools = jobs
+            .iter()
+            .map(|it| claims::highlighter(meta, &it.language));
+        let first = tools.next()?;
+        first.filter(|_| tools.all(|other| other == first))
     }
 
     /// Includes the text around a preview if it can, because the preview may start or end inside a

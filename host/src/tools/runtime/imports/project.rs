@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use apex_core::editing::BufferSettings;
 use apex_core::editing::indent::{self, Indent};
 use apex_core::editing::language::{self, Languages, Property};
+use apex_core::editing::{BufferSettings, claims};
 use apex_core::model::entry::BufferKind;
 use apex_core::model::{preset, records};
 
@@ -49,6 +49,9 @@ impl Host for Guest {
         let effective = BufferSettings::new(&self.state, buffer);
         if let Some(name) = effective.language() {
             settings.extend(language_settings(effective.languages(), name));
+            let other = claims::highlighter(self.state.meta(), name);
+            let other = other.filter(|tool| **tool != *self.identity.tool);
+            settings.extend(other.map(|tool| ("coloured-by".into(), tool.into())));
         }
         for setting in apex_config::settings::for_tools() {
             let default = || setting.default_in(preset::is_acme(&self.state));

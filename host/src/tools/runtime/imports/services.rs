@@ -3,7 +3,9 @@
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use apex_core::editing::{BufferSettings, claims};
 use apex_core::limits::{MESSAGE_LEN_MAX, NAME_LEN_MAX};
+use apex_core::model::records;
 use tokio::sync::oneshot;
 
 use crate::tools::log::visible;
@@ -50,7 +52,10 @@ impl Host for Guest {
         let deadline_ms = duration(deadline_ms, DEADLINE_MS_MAX)?;
         let invalid = || Code::OutOfRange.error("name the service as TOOL.SERVICE");
         let (tool, name) = service.rsplit_once('.').ok_or_else(invalid)?;
-        let provider = self.identity.services.find(tool, name)?;
+        let find = |tool| self.identity.services.find(tool, name);
+        let substitute = buffer.and_then(|buffer| substitute(self, tool, buffer));
+        let provider = substitute.and_then(|it| find(it).ok());
+        let provider = provider.map_or_else(|| find(tool), Ok)?;
         let (reply, answer) = oneshot::channel();
         let call = Call {
             message: ServiceCall {
@@ -109,6 +114,13 @@ pub(crate) fn check_call(guest: &Guest, call: &Call) -> Result {
     }
     let buffer = call.message.buffer;
     buffer.map_or(Ok(()), |id| guest.readable(id).map(drop))
+}
+
+/// Returns the tool that takes the place of a highlighter in a buffer's language.
+fn substitute<'a>(guest: &'a Guest, tool: &str, buffer: u64) -> Option<&'a str> {
+    records::HIGHLIGHTER.at(tool).get(guest.state.meta())?;
+    let settings = BufferSettings::new(&guest.state, guest.readable(buffer).ok()?);
+    claims::highlighter(guest.state.meta(), settings.language()?)
 }
 
 fn send(provider: &Weak<Provider>, call: Call) {

@@ -1,6 +1,6 @@
 //! The files in the plugin directories: their states, and which versions may run.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -11,7 +11,7 @@ use crate::tools::packages::filters::{Scripts, is_filter};
 use crate::tools::packages::owner::Owner;
 use crate::tools::packages::package::Package;
 use crate::tools::packages::script::is_script;
-use crate::tools::packages::watch::{Contents, Found};
+use crate::tools::packages::watch::{self, Contents, Found};
 use crate::tools::permissions::grants::{GrantStatus, Grants};
 use crate::tools::permissions::live::Permissions;
 use crate::tools::runtime::actor::Tool;
@@ -39,6 +39,8 @@ pub(super) enum FileState {
         why: String,
         sha256: String,
     },
+    /// It is neither compiled nor in memory, because no session has shown one of its languages.
+    Idle(Arc<Package>),
     Compiling(Arc<Package>),
     Ready(Arc<Package>, Arc<Loaded>),
     /// Two daemons in a row crashed while starting it.
@@ -62,7 +64,8 @@ impl Slot {
         match &self.file {
             FileState::Invalid { .. } => None,
             FileState::Filter { package, .. } => package.as_ref(),
-            FileState::Compiling(package)
+            FileState::Idle(package)
+            | FileState::Compiling(package)
             | FileState::Ready(package, _)
             | FileState::Held(package, _)
             | FileState::RolledBack { package, .. } => Some(package),
@@ -203,6 +206,8 @@ impl Catalog {
                         let why = "apexd crashed twice while starting this tool; it is disabled";
                         slot.log.push_host(why);
                         slot.replace(FileState::Held(package, contents.bytes));
+                    } else if running.is_none() && !package.manifest.languages.is_empty() {
+                        slot.replace(FileState::Idle(package));
                     } else {
                         slot.compile(package, contents.bytes, &self.compiler, &self.starts);
                     }
@@ -210,6 +215,29 @@ impl Catalog {
             },
         }
         self.resolve(&name)
+    }
+
+    /// Returns the languages in the manifests of granted tools.
+    pub(super) fn languages(&self) -> BTreeSet<String> {
+        let granted = self.slots.values().filter(|slot| slot.status.is_granted());
+        let manifests = granted.filter_map(|slot| Some(&slot.package()?.manifest));
+        manifests.flat_map(|it| it.languages.clone()).collect()
+    }
+
+    /// Compiles the idle tools that are granted and whose languages are needed.
+    pub(super) fn wake(&mut self, is_needed: impl Fn(&[String]) -> bool) {
+        for slot in self.slots.values_mut() {
+            // If the file has changed, the watcher is about to report that.
+            if let FileState::Idle(package) = &slot.file
+                && slot.status.is_granted()
+                && is_needed(&package.manifest.languages)
+                && let Ok(contents) = watch::read(&slot.path)
+                && contents.sha256 == package.sha256
+            {
+                let package = Arc::clone(package);
+                slot.compile(package, contents.bytes, &self.compiler, &self.starts);
+            }
+        }
     }
 
     pub(super) fn removed(&mut self, path: PathBuf) -> Plan {

@@ -1,11 +1,13 @@
 //! The tool host's replica of one session. It is a second copy of every buffer, so it exists only
 //! while the session has tools.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use apex_core::ids::{ConnectionId, RequestId};
 use apex_core::protocol::v2::ClientMessage;
 
+use super::demand::Demand;
 use crate::channels::session_link::SessionLink;
 use crate::channels::tool_host::{SessionRecords, SessionSnapshot};
 use crate::tools::runtime::replica::{Backlog, Chunk, Replica};
@@ -14,6 +16,7 @@ use crate::tools::runtime::services::Directory;
 pub(super) struct Mirror {
     pub(super) link: SessionLink,
     pub(super) services: Directory,
+    pub(super) demand: Demand,
     /// The number of the latest subscription. Snapshots for earlier ones are ignored.
     subscription: u64,
     /// The entries that all its replicas have applied.
@@ -33,6 +36,7 @@ impl Mirror {
         Self {
             link,
             services: Directory::default(),
+            demand: Demand::default(),
             subscription: 0,
             count: 0,
             state: State::Unsubscribed,
@@ -43,12 +47,25 @@ impl Mirror {
     pub(super) fn subscribe(&mut self, backlog: &Backlog) {
         match &self.state {
             State::Following(replica) => backlog.begin(replica),
-            State::AwaitingSnapshot => {}
-            State::Unsubscribed => {
-                self.subscription += 1;
-                self.state = State::AwaitingSnapshot;
-                self.link.follow(Some(self.subscription));
-            }
+            _ => self.request_snapshot(),
+        }
+    }
+
+    /// Looks for buffers in these languages, from now on.
+    pub(super) fn await_languages(&mut self, languages: &BTreeSet<String>) {
+        self.demand.offer(languages);
+        match &self.state {
+            State::Following(replica) => self.demand.scan(replica.state()),
+            _ if self.demand.is_waiting() => self.request_snapshot(),
+            _ => {}
+        }
+    }
+
+    fn request_snapshot(&mut self) {
+        if matches!(self.state, State::Unsubscribed) {
+            self.subscription += 1;
+            self.state = State::AwaitingSnapshot;
+            self.link.follow(Some(self.subscription));
         }
     }
 
@@ -64,6 +81,7 @@ impl Mirror {
         }
         let mut replica = Replica::new(snapshot.snapshot, &snapshot.marks);
         replica.count_from(self.count);
+        self.demand.scan(replica.state());
         self.state = State::Following(Box::new(replica));
         self.replica()
     }
@@ -81,8 +99,11 @@ impl Mirror {
             return Ok(Vec::new());
         };
         let chunks = replica.apply(batches.iter().flat_map(|batch| batch.records.iter()));
-        match chunks {
-            Ok(_) => self.count = replica.count(),
+        match &chunks {
+            Ok(chunks) => {
+                self.count = replica.count();
+                self.demand.follow(chunks);
+            }
             Err(_) => self.unsubscribe(),
         }
         chunks.map_err(|error| error.to_string())

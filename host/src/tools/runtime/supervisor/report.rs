@@ -151,6 +151,11 @@ impl<'a> Report<'a> {
     /// Returns the state in one word, and what happened and comes next.
     fn state(&self) -> (&'static str, String) {
         match self.running {
+            Some(Running {
+                version, actors, ..
+            }) if actors.is_empty() && !version.package.manifest.languages.is_empty() => {
+                idle(&version.package)
+            }
             Some(running) => {
                 let actors = running.actors.values().map(|actor| actor.status.phase());
                 let worst = actors.max_by_key(|(phase, note)| (*phase, !note.is_empty()));
@@ -175,6 +180,7 @@ impl<'a> Report<'a> {
                     ("denied", format!("`apex tool grant {name}` lets it run"))
                 }
                 _ if !self.slot.status.is_granted() => ("waiting", self.advice()),
+                FileState::Idle(package) => idle(package),
                 FileState::Compiling(_) => ("compiling", "starts when it is compiled".to_owned()),
                 FileState::Held(..) => {
                     let name = &self.slot.name;
@@ -220,7 +226,10 @@ impl<'a> Report<'a> {
                     self.slot.path.display()
                 )
             }
-            FileState::Ready(..) | FileState::Held(..) | FileState::Filter { .. } => String::new(),
+            FileState::Idle(_)
+            | FileState::Ready(..)
+            | FileState::Held(..)
+            | FileState::Filter { .. } => String::new(),
         }
     }
 
@@ -246,4 +255,12 @@ impl<'a> Report<'a> {
         };
         format!("{why}{wants}; `apex tool grant {name}` lets it run")
     }
+}
+
+fn idle(package: &Package) -> (&'static str, String) {
+    let languages = package.manifest.languages.join(" or ");
+    (
+        "idle",
+        format!("starts when a file in {languages} is shown"),
+    )
 }

@@ -1,6 +1,6 @@
-//! Runs one version of each tool, with an actor in every session.
+//! Runs one version of each tool, with an actor in every session that needs it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -88,6 +88,8 @@ impl ActorHandle {
 pub(super) enum RunnerEvent {
     ActorStopped(SessionId),
     TrialEnded,
+    /// A preview or popup has code in this language.
+    Previewed(SessionId, String),
 }
 
 /// What all actors share.
@@ -101,7 +103,8 @@ pub(super) struct Spawner {
 }
 
 impl Spawner {
-    /// Adds an actor to a session. It starts when the task of its predecessor has finished.
+    /// Adds an actor to a session that needs the tool. It starts when the task of its predecessor
+    /// has finished.
     fn spawn(
         &self,
         tool: &mut Running,
@@ -109,6 +112,12 @@ impl Spawner {
         mirror: &mut Mirror,
         predecessor: Option<Task>,
     ) {
+        if !mirror
+            .demand
+            .needs(&tool.version.package.manifest.languages)
+        {
+            return;
+        }
         let (backlog, status) = (Arc::<Backlog>::default(), Arc::<Status>::default());
         mirror.subscribe(&backlog);
         let (stop, stop_receiver) = watch::channel(false);
@@ -121,6 +130,7 @@ impl Spawner {
             status: Arc::clone(&status),
             registry: self.registry.clone(),
             services: mirror.services.clone(),
+            report_language: self.language_reporter(session),
             restart_wait_ms: self.restart_wait_ms,
             trust: Some(self.trust.clone()),
             trial_end: tool.fallback.as_ref().map(|(_, end)| *end),
@@ -140,7 +150,7 @@ impl Spawner {
             let saved = actor::run(&config, inherited, Some(start)).await;
             config.backlog.close();
             // The supervisor may have stopped.
-            let _ = events.send(RunnerEvent::ActorStopped(session));
+            drop(events.send(RunnerEvent::ActorStopped(session)));
             saved
         });
         tool.actors.insert(
@@ -153,11 +163,19 @@ impl Spawner {
             },
         );
     }
+
+    fn language_reporter(&self, session: SessionId) -> Box<dyn Fn(String) + Send + Sync> {
+        let events = self.events.clone();
+        // The supervisor may have stopped.
+        Box::new(move |language| drop(events.send(RunnerEvent::Previewed(session, language))))
+    }
 }
 
 pub(super) struct Runner {
     tools: BTreeMap<PathBuf, Running>,
     sessions: BTreeMap<SessionId, Mirror>,
+    /// The languages in the manifests of granted tools.
+    languages: BTreeSet<String>,
     spawner: Spawner,
 }
 
@@ -166,6 +184,7 @@ impl Runner {
         Self {
             tools: BTreeMap::new(),
             sessions: BTreeMap::new(),
+            languages: BTreeSet::new(),
             spawner,
         }
     }
@@ -197,6 +216,44 @@ impl Runner {
         }
     }
 
+    /// Watches all sessions for these languages, and for those of the running versions.
+    pub(super) fn await_languages(&mut self, mut languages: BTreeSet<String>) {
+        let running = self.tools.values().map(|it| &it.version.package.manifest);
+        languages.extend(running.flat_map(|it| it.languages.iter().cloned()));
+        if languages != self.languages {
+            for mirror in self.sessions.values_mut() {
+                mirror.await_languages(&languages);
+            }
+            self.languages = languages;
+        }
+    }
+
+    pub(super) fn note_preview(&mut self, session: SessionId, language: &str) {
+        if let Some(mirror) = self.sessions.get_mut(&session) {
+            mirror.demand.note(language);
+        }
+    }
+
+    /// Returns whether any session needs a tool with these languages in its manifest.
+    pub(super) fn needs(&self, languages: &[String]) -> bool {
+        self.sessions.values().any(|it| it.demand.needs(languages))
+    }
+
+    /// Adds actors to the sessions that have shown a new language. Returns whether there were any.
+    pub(super) fn meet_demand(&mut self) -> bool {
+        let mut has_grown = false;
+        for (id, mirror) in &mut self.sessions {
+            if mirror.demand.take_growth() {
+                has_grown = true;
+                let absent = self.tools.values_mut();
+                for tool in absent.filter(|tool| !tool.actors.contains_key(id)) {
+                    self.spawner.spawn(tool, *id, mirror, None);
+                }
+            }
+        }
+        has_grown
+    }
+
     /// Runs a version afresh in all sessions, in place of the current one.
     pub(super) fn start(&mut self, version: Version) {
         self.replace(version, None, false);
@@ -219,7 +276,7 @@ impl Runner {
                 // The extra second lets a failure just before the deadline be reported first.
                 sleep_until(trial_end + Duration::from_secs(1)).await;
                 // The supervisor may have stopped.
-                let _ = events.send(RunnerEvent::TrialEnded);
+                drop(events.send(RunnerEvent::TrialEnded));
             });
         }
         let fallback = fallback.map(|version| (version, trial_end));
@@ -271,6 +328,7 @@ impl Runner {
         }
         if live_actors(&self.tools, session).next().is_none()
             && let Some(mirror) = self.sessions.get_mut(&session)
+            && self.languages.is_empty()
         {
             mirror.unsubscribe();
         }
@@ -285,6 +343,7 @@ impl Runner {
 
     pub(super) fn open(&mut self, opened: SessionOpened) {
         let mut mirror = Mirror::new(opened.link);
+        mirror.await_languages(&self.languages);
         for tool in self.tools.values_mut() {
             self.spawner.spawn(tool, opened.session, &mut mirror, None);
         }

@@ -9,6 +9,7 @@
 use std::collections::VecDeque;
 
 use apex_core::editing::Selections;
+use apex_core::editing::claims;
 use apex_core::ids::{AttachmentId, BufferId, GroupId, Millis, ProposalId, RequestId, ViewId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{AttachmentKind, BufferKind, Exec, MetaOp};
@@ -277,7 +278,7 @@ fn recipient(ws: &Workspace, exec: &Exec) -> Option<AttachmentId> {
     if exec.is_look || is_refused || !features.has(Feature::CommandSteps) {
         return None;
     }
-    let name = state.meta().tool_of(exec.text.split_whitespace().next()?)?;
+    let name = claims::command_tool(state, exec.text.split_whitespace().next()?, exec.view)?;
     let attachments = state.meta().attachments.iter();
     let named = attachments.filter(|(_, it)| it.kind == AttachmentKind::Tool && it.name == name);
     named.map(|(id, _)| *id).max()
