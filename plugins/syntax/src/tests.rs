@@ -1,3 +1,4 @@
+mod dialect;
 mod fallback;
 mod folding;
 mod services;

@@ -112,9 +112,14 @@ impl Buffers {
     }
 }
 
-/// Returns the name of a buffer's language, which is empty if it has none.
+/// Returns the name of a buffer's language, which is empty if it has none. Fails if a language
+/// package has claimed it.
 pub fn language_of(buffer: &BufferInfo) -> Result<String> {
-    Ok(buffer.settings()?.remove("language").unwrap_or_default())
+    let mut settings = buffer.settings()?;
+    if let Some(tool) = settings.get("coloured-by") {
+        return Err(Error::failed(format!("the tool {tool} handles this file")));
+    }
+    Ok(settings.remove("language").unwrap_or_default())
 }
 
 pub fn grammar_of(buffer: &BufferInfo) -> Result<&'static Language> {
@@ -122,7 +127,7 @@ pub fn grammar_of(buffer: &BufferInfo) -> Result<&'static Language> {
     Language::find(&name, Some(buffer.id)).ok_or_else(|| {
         Error::failed(match name.as_str() {
             "" | "text" => "this file has no language; choose one with `Syntax LANGUAGE`".into(),
-            _ => format!("there is no grammar for {name}; see `apex language list`"),
+            _ => format!("there is no grammar for {name}; see `apex language ls`"),
         })
     })
 }

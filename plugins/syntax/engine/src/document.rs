@@ -10,6 +10,7 @@ use tree_sitter::{
     QueryCursorOptions, QueryCursorState, QueryMatch, StreamingIterator as _, Tree,
 };
 
+use crate::dialect;
 use crate::languages::Language;
 use crate::nesting::Nesting;
 use crate::trees::Trees;
@@ -202,7 +203,9 @@ impl Parsed<'_> {
         let mut matches =
             cursor.matches_with_options(query, self.tree.root_node(), source, options);
         while let Some(found) = matches.next() {
-            visit(found);
+            if dialect::accepts(query, found) {
+                visit(found);
+            }
         }
     }
 }

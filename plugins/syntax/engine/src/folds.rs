@@ -45,6 +45,7 @@ pub fn ranges(parsed: Parsed) -> Vec<Range<usize>> {
         finder.visit(part.tree.root_node());
     });
     finder.sections();
+    finder.captures();
     let text = parsed.text;
     let chars = |(first, last)| text.line_to_char(first)..text.line_to_char(last + 1);
     finder.finish().into_iter().map(chars).collect()
@@ -101,6 +102,27 @@ impl Finder<'_> {
         {
             self.add(colon.start_position().row, self.last_line(*body));
         }
+    }
+
+    /// Adds the nodes that the language's own query names. A word such as `end` closes one.
+    fn captures(&mut self) {
+        let parsed = self.parsed;
+        let Some(query) = parsed.language.folds() else {
+            return;
+        };
+        let fold = query.capture_index_for_name("fold").unwrap_or(u32::MAX);
+        parsed.matches(query, 0..parsed.text.len_bytes(), |found| {
+            for node in found.nodes_for_capture_index(fold) {
+                let tail =
+                    std::iter::successors(Some(node), |it| it.children(&mut it.walk()).last());
+                let first = node.start_position().row;
+                let is_closer = |it: &Node| !it.is_named() || it.kind().starts_with("end");
+                match tail.skip(1).find(is_closer) {
+                    Some(closer) => self.add_until(first, closer),
+                    None => self.add(first, self.last_line(node)),
+                }
+            }
+        });
     }
 
     /// Adds comments, and imports, that follow each other without a gap.

@@ -6,6 +6,7 @@ use std::ops::Range;
 use apex_sdk::Mirror;
 use tree_sitter::Query;
 
+use crate::dialect;
 use crate::document::{Document, Parsed};
 use crate::embedded::{self, Injection};
 pub use crate::languages::Run;
@@ -95,10 +96,13 @@ impl Canvas {
         };
         let mut captures = Vec::new();
         parsed.matches(query, self.bytes.clone(), |found| {
-            let priority = direction * found.pattern_index as isize;
+            let index = found.pattern_index;
+            let priority = (dialect::priority(query, index), direction * index as isize);
             for capture in found.captures() {
                 let style = query.capture_names()[capture.index as usize];
-                captures.push((capture.node.byte_range(), priority, style));
+                if !style.starts_with('_') {
+                    captures.push((capture.node.byte_range(), priority, style));
+                }
             }
         });
         // Inner nodes are painted over outer ones.

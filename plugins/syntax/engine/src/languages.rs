@@ -5,9 +5,9 @@ use std::ops::Range;
 use std::sync::OnceLock;
 
 use apex_sdk::{BufferId, BufferInfo, Event, Result, Settings, highlighting};
-use tree_sitter::{Parser, Query};
+use tree_sitter::{Parser, Query, QueryError};
 
-use crate::draft;
+use crate::{dialect, draft};
 
 /// The tool's table. Embedded code and previews look their grammar up here by name.
 static REGISTERED: OnceLock<Registered> = OnceLock::new();
@@ -95,10 +95,12 @@ impl LazyQuery {
     }
 
     fn get(&self, language: &Language) -> &Query {
-        self.compiled.get_or_init(|| {
-            let query = Query::new(&(language.grammar)(), &self.sources.join("\n"));
-            query.expect("a test compiles every query")
-        })
+        let compile = || self.compile(language);
+        (self.compiled).get_or_init(|| compile().expect("a test or a sample compiles every query"))
+    }
+
+    fn compile(&self, language: &Language) -> std::result::Result<Query, QueryError> {
+        dialect::compile(&(language.grammar)(), &self.sources.join("\n"))
     }
 }
 
@@ -110,6 +112,7 @@ pub struct Language {
     draft: OnceLock<Option<Query>>,
     tags: LazyQuery,
     injections: LazyQuery,
+    folds: LazyQuery,
     /// Whether the highlight query lists specific patterns before general ones, instead of after.
     pub first_pattern_wins: bool,
     /// Whether its embedded code has folds and symbols of its own, as scripts do in HTML.
@@ -130,6 +133,7 @@ impl Language {
             draft: OnceLock::new(),
             tags: LazyQuery::new(tags),
             injections: LazyQuery::new(&[]),
+            folds: LazyQuery::new(&[]),
             first_pattern_wins: false,
             has_parts: false,
         }
@@ -148,6 +152,12 @@ impl Language {
     pub const fn with_parts(mut self, injections: Sources) -> Self {
         self.has_parts = true;
         self.with_injections(injections)
+    }
+
+    /// Adds a query whose `@fold` captures fold, besides brackets and comments.
+    pub const fn with_folds(mut self, sources: Sources) -> Self {
+        self.folds.sources = sources;
+        self
     }
 
     pub fn all() -> &'static [Self] {
@@ -181,6 +191,27 @@ impl Language {
         parser
     }
 
+    /// Loads the grammar and compiles the queries, and explains the first failure.
+    pub fn check(&self) -> std::result::Result<(), String> {
+        let loaded = Parser::new().set_language(&(self.grammar)());
+        loaded.map_err(|why| format!("{why}; generate the parser with another tree-sitter"))?;
+        let queries = [
+            ("highlights", &self.highlights),
+            ("outline", &self.tags),
+            ("folds", &self.folds),
+        ];
+        for (name, query) in queries {
+            let invalid = |why| format!("the {name} query does not suit the grammar: {why}");
+            let compiled = query.compile(self).map_err(invalid)?;
+            query.compiled.get_or_init(|| compiled);
+        }
+        Ok(())
+    }
+
+    pub fn folds(&self) -> Option<&Query> {
+        (!self.folds.sources.is_empty()).then(|| self.folds.get(self))
+    }
+
     pub fn highlights(&self) -> &Query {
         self.highlights.get(self)
     }
@@ -193,7 +224,7 @@ impl Language {
     pub fn draft(&self) -> Option<&Query> {
         let compile = || {
             let source = draft::simple_patterns(&self.highlights.sources.join("\n"));
-            Query::new(&(self.grammar)(), &source).ok()
+            dialect::compile(&(self.grammar)(), &source).ok()
         };
         self.draft.get_or_init(compile).as_ref()
     }

@@ -3,6 +3,8 @@
 //! The bundled tool `syntax` and every language package are this engine with their own grammars.
 //! Only `buffers`, `commands` and `tool` call apex. The bundled tool tests the others natively.
 
+mod dialect;
+
 mod draft;
 
 pub mod languages;
@@ -24,6 +26,8 @@ pub mod folds;
 pub mod outline;
 
 pub mod service;
+
+pub mod sample;
 
 pub mod buffers;
 

@@ -21,7 +21,7 @@ use crate::commands::{self, Expansion};
 use crate::document::{Document, Parsed};
 use crate::languages::Grammars;
 use crate::outline::Outline;
-use crate::{folds, highlight, service};
+use crate::{folds, highlight, sample, service};
 
 const LAYER: &str = "syntax";
 const FOLD_LAYER: &str = "folds";
@@ -118,6 +118,10 @@ impl<G: Grammars> Tool for Syntax<G> {
     }
 
     fn answer(&mut self, call: ServiceCall) -> Result<String> {
+        if call.name == sample::SERVICE {
+            G::register();
+            return sample::describe(&G::all()[0], &call.request);
+        }
         let missing = || Error::new(ErrorKind::OutOfRange, "the call must name a buffer");
         let buffer = session::buffer(call.buffer.ok_or_else(missing)?)?;
         // No `flush` follows to do this.
