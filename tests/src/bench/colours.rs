@@ -91,7 +91,9 @@ fn apex_cpu([before, after]: [&str; 2], key_count: usize) -> Result<Vec<f64>, Be
     let mut terminal = open(&home, &place)?;
     terminal.until(|screen| differ(screen, "fn probe", "marker"))?;
     let pids = [terminal.pid()?, daemon.pid()];
-    cpu_per_key(&mut terminal, &pids, key_count)
+    let spent = cpu_per_key(&mut terminal, &pids, key_count)?;
+    terminal.until(|screen| differ(screen, "let total", "total"))?;
+    Ok(spent)
 }
 
 /// Neovim's UI and its server are two processes.
@@ -120,7 +122,7 @@ fn cpu_per_key(
         terminal.press(&[key])?;
         terminal.settle(KEY_PAUSE)?;
     }
-    terminal.until(|screen| differ(screen, "let total", "total"))?;
+    terminal.until(|screen| screen.find("let total").is_some())?;
     let spent = rest(terminal, pids)?.into_iter().zip(before);
     let per_key =
         |(after, before): (Work, Work)| after.since(before).run_ns as f64 / 1e6 / key_count as f64;
