@@ -155,6 +155,12 @@ fn styles(document: &Document) -> Vec<&'static str> {
 }
 
 fn replace(document: &mut Document, at: Range<usize>, text: &str) -> Edited {
+    let edit = edit(document, at, text);
+    while !document.step() {}
+    edit
+}
+
+fn edit(document: &mut Document, at: Range<usize>, text: &str) -> Edited {
     let before = document.mirror().version();
     let splices = vec![Splice {
         at: at.into(),
@@ -170,7 +176,6 @@ fn replace(document: &mut Document, at: Range<usize>, text: &str) -> Edited {
         by_proposal: false,
     };
     document.edit(&edit).unwrap();
-    while !document.step() {}
     edit
 }
 
@@ -275,6 +280,25 @@ fn an_edit_changes_only_the_lines_that_it_affects() {
     assert_eq!(document.take_changed_lines(), 7..15);
     replace(&mut document, 7..7, "/*");
     assert_eq!(document.take_changed_lines(), 7..30);
+}
+
+#[test]
+fn only_a_letter_that_lengthens_a_name_waits_for_a_pause() {
+    let mut document = parse("rust", "");
+    let mut waiting = String::new();
+    for (at, letter) in "letter = self.abc;".char_indices() {
+        edit(&mut document, at..at, &letter.to_string());
+        if document.can_wait_for_pause() {
+            waiting.push(letter);
+        } else {
+            while !document.step() {}
+        }
+    }
+    assert_eq!(waiting, "eerelbc");
+    edit(&mut document, 17..17, "d");
+    assert!(document.can_wait_for_pause());
+    document.request_exact_tree();
+    assert!(!document.can_wait_for_pause());
 }
 
 #[test]

@@ -22,6 +22,8 @@ const STEP_REPORT_COUNT: usize = 50;
 const QUERY_DEPTH_MAX: u32 = 512;
 const OPEN_MATCH_COUNT_MAX: u32 = 256;
 const QUERY_TIME_MAX: Duration = Duration::from_secs(2);
+/// No keyword is longer.
+const WORD_COUNT_MAX: usize = 32;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum State {
@@ -42,6 +44,8 @@ pub struct Document {
     nesting: Nesting,
     /// The bytes whose text or nodes have changed since [`Self::take_changed_lines`].
     changed: Option<Range<usize>>,
+    /// Whether every edit since the last parse has only lengthened a word that is not a keyword.
+    has_only_longer_words: bool,
 }
 
 /// A tree with the text that it was parsed from.
@@ -66,6 +70,7 @@ impl Document {
             parser: language.parser(),
             tree: None,
             changed: None,
+            has_only_longer_words: false,
             embedded: Trees::default(),
             state: State::NeedsFullParse,
         }
@@ -92,6 +97,9 @@ impl Document {
                 let old = self.changed.take().unwrap_or(start..start);
                 let moved_end = (old.end.saturating_add(end)).saturating_sub(edit.old_end_byte);
                 self.changed = Some(old.start.min(start)..moved_end.max(end));
+                self.has_only_longer_words = self.has_only_longer_words
+                    && self.language.injections().is_none()
+                    && lengthens_word(&tree.language(), text, splice);
                 self.state = State::Edited;
             }
         })?;
@@ -109,6 +117,7 @@ impl Document {
 
     /// Requests a full parse if its result could differ from the tree. Returns whether it did.
     pub fn request_exact_tree(&mut self) -> bool {
+        self.has_only_longer_words &= self.state != State::Edited;
         let is_approximate = self.state == State::Approximate;
         if is_approximate {
             self.state = State::NeedsFullParse;
@@ -139,6 +148,7 @@ impl Document {
             None => 0..self.mirror.text().len_bytes(),
         });
         self.tree = Some(tree);
+        self.has_only_longer_words = true;
         true
     }
 
@@ -154,6 +164,12 @@ impl Document {
             }
             None => 0..0,
         }
+    }
+
+    /// Returns whether there are edits to parse, which probably change no colours. apex gives a new
+    /// letter the colour of its word.
+    pub fn can_wait_for_pause(&self) -> bool {
+        self.state == State::Edited && self.has_only_longer_words
     }
 
     /// Returns whether [`Self::step`] has nothing to do.
@@ -231,6 +247,26 @@ fn continue_if(condition: bool) -> ControlFlow<()> {
     } else {
         ControlFlow::Break(())
     }
+}
+
+/// Returns whether a splice adds a letter to a word, which is a keyword neither before nor after.
+fn lengthens_word(grammar: &tree_sitter::Language, text: &Rope, splice: &Splice) -> bool {
+    let is_letter = |c: &char| c.is_ascii_alphanumeric() || *c == '_';
+    let after = text.chars_at(splice.at.range().start);
+    let before = after.clone().reversed().take(WORD_COUNT_MAX);
+    let before = Vec::from_iter(before.take_while(is_letter));
+    let old = String::from_iter(before.into_iter().rev());
+    let is_keyword = |word: &str| {
+        let mut kinds = [false, true].into_iter();
+        kinds.any(|is_named| grammar.id_for_node_kind(word, is_named) != 0)
+    };
+    splice.at.is_empty()
+        && splice.text.len() == 1
+        && splice.text.chars().all(|c| is_letter(&c))
+        && after.take(1).all(|c| !is_letter(&c))
+        && !old.is_empty()
+        && !is_keyword(&old)
+        && !is_keyword(&(old + &splice.text))
 }
 
 fn input_edit(text: &Rope, splice: &Splice) -> InputEdit {

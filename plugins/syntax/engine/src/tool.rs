@@ -217,6 +217,11 @@ impl<G: Grammars> Syntax<G> {
 
     fn update(&mut self, id: BufferId, views: &Ranges) -> Result {
         let buffer = session::buffer(id)?;
+        // A file is empty until it is loaded.
+        if buffer.length == 0 {
+            self.clear(id);
+            return Ok(());
+        }
         let is_long = buffer.length >= LONG_COUNT_MIN;
         let old = self.painted.get(&id);
         let is_edited = old.is_some_and(|old| old.version != buffer.version);
@@ -226,7 +231,8 @@ impl<G: Grammars> Syntax<G> {
             let extra_ms = u64::from(is_long) * buffer.length / FOLD_COUNT_PER_MS;
             timers::set(PAUSE_MS + extra_ms, PAUSE_TIMER)?;
         }
-        if is_long && is_edited && is_covered && self.is_resting {
+        let can_wait = (self.buffers.get(id)).is_some_and(|it| it.can_wait_for_pause());
+        if is_edited && is_covered && (can_wait || is_long && self.is_resting) {
             return Ok(());
         }
         // The first colours do not wait for a slice of parsing.
@@ -447,6 +453,10 @@ fn preview(document: &Document, buffer: &BufferInfo, views: &Ranges, colour: Col
     let mut partial = Document::new(document.language, Mirror::new(&start.to_string(), 0));
     while !partial.step() {}
     partial.parsed().map_or(Ok(()), |parsed| {
-        layer(parsed, &widen(views, 0), colour).show(buffer.id, buffer.version, LAYER)
+        layer(parsed, &widen(views, SCROLL_MARGIN / 2), colour).show(
+            buffer.id,
+            buffer.version,
+            LAYER,
+        )
     })
 }
