@@ -1,4 +1,4 @@
-//! Lists the source files that `apex tool install --bundled` and `apex tool new` embed.
+//! Lists the source files that `apex tool` and `apex language` embed.
 //!
 //! `cargo install` copies only programs, so the program itself carries the sources of the tools.
 
@@ -24,7 +24,10 @@ fn main() -> io::Result<()> {
     for file in ["Cargo.toml", "generate", "src", "sdk", "jsconfig.json"] {
         pending.push(Path::new("plugins/script").join(file));
     }
-    pending.push("plugins/syntax/engine".into());
+    for directory in ["engine", "package", "recipes"] {
+        pending.push(Path::new("plugins/syntax").join(directory));
+    }
+    pending.extend(["LICENSE-APACHE", "LICENSE-MIT"].map(PathBuf::from));
     for tool in TOOLS {
         for file in ["Cargo.toml", "src", &format!("{tool}.toml")] {
             pending.push(Path::new("plugins").join(tool).join(file));

@@ -23,6 +23,7 @@ mod hostile;
 mod hostile_services;
 mod json;
 mod keymaps;
+mod language_packages;
 mod load;
 mod logins;
 mod lsp;

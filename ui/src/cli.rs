@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use apex_core::protocol::v2::Takeover;
-use clap::Parser;
+use clap::{CommandFactory as _, FromArgMatches as _, Parser};
 
 use crate::cli::screen::FileOptions;
 use crate::link::remote::{Destination, Remote};
@@ -55,6 +55,8 @@ mod tools;
 mod trust;
 
 mod tool;
+
+mod language;
 
 mod hash;
 
@@ -160,6 +162,7 @@ enum Command {
     Trust(trust::Arguments),
     Tools(tools::Arguments),
     Tool(tool::Arguments),
+    Language(language::Arguments),
     Hash(hash::Arguments),
     Log(log::Arguments),
     Export(export::Arguments),
@@ -181,7 +184,7 @@ enum Command {
 /// Runs the program and returns its exit code.
 #[must_use]
 pub fn main() -> ExitCode {
-    let arguments = match Arguments::try_parse() {
+    let arguments = match parse(&Vec::from_iter(std::env::args_os())) {
         Ok(arguments) => arguments,
         // clap quotes arguments as they are.
         Err(error) if error.use_stderr() && has_unprintable_argument() => {
@@ -202,6 +205,18 @@ pub fn main() -> ExitCode {
         complain(&error.words());
     }
     ExitCode::from(error.exit_code())
+}
+
+/// Parses a command line. Without one of its own commands, `language` is the name of a file, as in
+/// earlier releases.
+fn parse(words: &[OsString]) -> Result<Arguments, clap::Error> {
+    Arguments::try_parse_from(words).or_else(|error| {
+        let without = Arguments::command().mut_subcommand(language::NAME, |it| it.name("\0"));
+        let matches = without.try_get_matches_from(words).ok();
+        let arguments = matches.and_then(|it| Arguments::from_arg_matches(&it).ok());
+        let arguments = arguments.filter(|it| language::is_file(&it.files));
+        arguments.ok_or(error)
+    })
 }
 
 fn has_unprintable_argument() -> bool {
@@ -270,6 +285,7 @@ async fn context(arguments: &Arguments) -> Result<Context, CliError> {
             | Command::Doctor(_)
             | Command::Proxy(_)
             | Command::Completions(_)
+            | Command::Language(_)
             | Command::Man(_)
             | Command::Replay(_),
         ) => return Ok(context),
@@ -311,6 +327,7 @@ async fn run_command(
         Command::Trust(arguments) => trust::run(context, &arguments, output).await,
         Command::Tools(arguments) => tools::run(context, &arguments, output).await,
         Command::Tool(arguments) => tool::run(context, arguments, output).await,
+        Command::Language(arguments) => Box::pin(language::run(context, arguments, output)).await,
         Command::Hash(arguments) => hash::run(context, &arguments, output).await,
         Command::Log(arguments) => log::run(context, &arguments, output).await,
         Command::Export(arguments) => export::run(context, &arguments, output).await,
@@ -371,10 +388,11 @@ fn working_directory() -> Result<PathBuf, CliError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use clap::CommandFactory;
 
     fn parse(words: &[&str]) -> Result<Arguments, clap::Error> {
-        Arguments::try_parse_from(std::iter::once("apex").chain(words.iter().copied()))
+        super::parse(&Vec::from_iter(
+            ["apex"].iter().chain(words).map(OsString::from),
+        ))
     }
 
     #[test]
@@ -389,6 +407,8 @@ mod tests {
             (&["./ls"], &["./ls"]),
             (&["a b", "ls"], &["a b", "ls"]),
             (&["--session", "x", "a:12"], &["a:12"]),
+            (&["language"], &["language"]),
+            (&["--private", "language", "a"], &["language", "a"]),
             (&[], &[]),
         ] {
             let arguments = parse(words).unwrap();
@@ -422,6 +442,8 @@ mod tests {
             &["tool", "grant"],
             &["tool", "grant", "tidy", "--dev", "/x"],
             &["open"],
+            &["language", "add"],
+            &["language", "ls", "a"],
             &["--private"],
             &["--private", "open", "x"],
             &["window", "exec"],

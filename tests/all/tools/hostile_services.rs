@@ -28,7 +28,7 @@ fn grant(home: &Home, wants: &[(&str, &str)]) {
 }
 
 /// Returns a workspace whose tool `caller` has these permissions, and may read `*.txt`.
-fn workspace(wants: &[(&str, &str)]) -> Workspace {
+pub(super) fn workspace(wants: &[(&str, &str)]) -> Workspace {
     Workspace::with_tool(false, "Call", |home| {
         grant(home, &[&[("shard.follow", "buffer:*.txt")], wants].concat());
     })

@@ -22,7 +22,7 @@ fn open(name: &str, source: &str) -> Editor {
 }
 
 #[track_caller]
-fn wait_colours(editor: &Editor, words: [&str; 2], are_equal: bool) {
+pub(super) fn wait_colours(editor: &Editor, words: [&str; 2], are_equal: bool) {
     let what = format!("equal colours for {words:?}: {are_equal}");
     editor.ui.wait(&what, |screen| {
         let [first, second] = words.map(|word| screen.colour_of(word));

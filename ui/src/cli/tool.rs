@@ -1,10 +1,10 @@
 //! `apex tool`: what the user decides about one tool.
 
-mod apexd;
+pub(super) mod apexd;
 pub(super) mod bundled;
 mod dev;
 mod new;
-mod share;
+pub(super) mod share;
 mod test;
 mod top;
 mod wit;
@@ -229,18 +229,19 @@ async fn grant_dev(context: &Context, path: &OsStr, output: &mut Output) -> Resu
 }
 
 async fn send(context: &Context, order: ToolOrder, output: &mut Output) -> Result<(), CliError> {
-    let mut asker = Asker::connect(context, Missing::Start).await?;
-    let lines = asker
-        .order("the tool command", |request| ClientMessage::Tool {
-            request,
-            order,
-        })
-        .await?;
+    let lines = request(context, order).await?;
     lines.iter().try_for_each(|line| output.line(line))
 }
 
+/// Has the daemon carry out a command, and returns its report.
+pub(super) async fn request(context: &Context, order: ToolOrder) -> Result<Vec<String>, CliError> {
+    let mut asker = Asker::connect(context, Missing::Start).await?;
+    let message = |request| ClientMessage::Tool { request, order };
+    asker.order("the tool command", message).await
+}
+
 /// Returns the absolute path that a word of the command line means.
-fn place(context: &Context, path: &OsStr) -> Result<String, CliError> {
+pub(super) fn place(context: &Context, path: &OsStr) -> Result<String, CliError> {
     let path = path
         .to_str()
         .ok_or_else(|| CliError::Usage(format!("the path {} is not UTF-8", path.display())))?;

@@ -11,7 +11,7 @@ use crate::link::start::Launch;
 ///
 /// # Errors
 /// [`CliError`]; what it says when it fails.
-pub(super) async fn run(arguments: &[&Path]) -> Result<String, CliError> {
+pub(in crate::cli) async fn run(arguments: &[&Path]) -> Result<String, CliError> {
     let launch = Launch::of_process().map_err(LinkError::from)?;
     let ran = launch.run(arguments).await.map_err(LinkError::from)?;
     if ran.status.success() {

@@ -20,11 +20,36 @@ pub(in crate::cli) const NAMES: &[&str] = TOOLS;
 const ENGINE: &str = "script";
 
 /// Returns the text of each embedded file below a directory, with its path from there.
-pub(super) fn files_in(directory: &str) -> impl Iterator<Item = (String, String)> {
+pub(in crate::cli) fn files_in(directory: &str) -> impl Iterator<Item = (String, String)> {
     SOURCES.iter().filter_map(move |(path, bytes)| {
         let path = path.strip_prefix(directory)?.strip_prefix('/')?;
         Some((path.into(), String::from_utf8_lossy(bytes).into_owned()))
     })
+}
+
+/// Returns the text of an embedded file.
+pub(in crate::cli) fn file(path: &str) -> Option<&'static str> {
+    let (_, bytes) = SOURCES.iter().find(|(other, _)| *other == path)?;
+    str::from_utf8(bytes).ok()
+}
+
+/// Writes the embedded files into a directory, laid out as in the repository. If they are already
+/// there it touches none, so that cargo can reuse an earlier build.
+pub(in crate::cli) fn unpack(root: &Path) -> io::Result<()> {
+    let is_current =
+        |(path, bytes): &(&str, &[u8])| fs::read(root.join(path)).is_ok_and(|old| old == *bytes);
+    if SOURCES.iter().all(is_current) {
+        return Ok(());
+    }
+    if root.exists() {
+        fs::remove_dir_all(root)?;
+    }
+    for (path, bytes) in SOURCES {
+        let path = root.join(path);
+        fs::create_dir_all(path.parent().unwrap_or(root))?;
+        fs::write(path, bytes)?;
+    }
+    Ok(())
 }
 
 /// Builds the tools and puts them where `apexd` looks for them. If a build fails, nothing changes.
@@ -77,16 +102,8 @@ struct Sources(PathBuf);
 
 impl Sources {
     fn unpack(root: PathBuf) -> io::Result<Self> {
-        // An interrupted run leaves the directory behind.
-        if root.exists() {
-            fs::remove_dir_all(&root)?;
-        }
         let sources = Self(root);
-        for (path, bytes) in SOURCES {
-            let path = sources.0.join(path);
-            fs::create_dir_all(path.parent().unwrap_or(&sources.0))?;
-            fs::write(path, bytes)?;
-        }
+        unpack(&sources.0)?;
         Ok(sources)
     }
 

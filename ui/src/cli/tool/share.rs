@@ -41,8 +41,8 @@ pub(super) enum Share {
 }
 
 /// The options of `apex tool install` for a download.
-#[derive(Debug, clap::Args)]
-pub(super) struct Download {
+#[derive(Debug, Default, clap::Args)]
+pub(in crate::cli) struct Download {
     /// Installs a download under this name (default: the last part of its address).
     #[arg(long, conflicts_with = "bundled")]
     name: Option<String>,
@@ -57,7 +57,7 @@ impl Download {
         is_address(place) || self.name.is_some() || self.sha256.is_some()
     }
 
-    pub(super) fn run(self, context: &Context, address: &OsStr) -> Result<(), CliError> {
+    pub(in crate::cli) fn run(self, context: &Context, address: &OsStr) -> Result<(), CliError> {
         let mut command = apexd(context)?;
         command.arg("install");
         command.args(self.name.map(|name| format!("--name={name}")));
@@ -83,12 +83,12 @@ impl Share {
     }
 }
 
-fn is_address(place: &OsStr) -> bool {
+pub(in crate::cli) fn is_address(place: &OsStr) -> bool {
     let parts = place.to_str().and_then(|place| place.split_once("://"));
     parts.is_some_and(|(scheme, _)| scheme.chars().all(|c| c.is_ascii_alphabetic()))
 }
 
-pub(super) fn require_local(context: &Context) -> Result<(), CliError> {
+pub(in crate::cli) fn require_local(context: &Context) -> Result<(), CliError> {
     if context.route.is_remote() {
         let message = "this command does not support --ssh; run it on the other machine";
         return Err(CliError::Usage(message.into()));
