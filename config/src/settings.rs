@@ -339,7 +339,12 @@ pub fn refusal_for_project(key: &str, is_trusted: bool) -> Option<String> {
         of_language.and_then(Property::parse),
         of_language.unwrap_or(key),
     ) {
-        (Some(Property::Like | Property::IndentUnit | Property::NeedsTabs), _) => Reach::Text,
+        (
+            Some(
+                Property::Like | Property::IndentUnit | Property::NeedsTabs | Property::ReflowWidth,
+            ),
+            _,
+        ) => Reach::Text,
         (Some(property), _) if property.identifies() => Reach::Text,
         (Some(_), _) => Reach::Buffer,
         (None, _) if servers::is_key(key) => Reach::Project,

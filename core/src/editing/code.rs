@@ -4,6 +4,7 @@
 //! long file, from a line that looks like the start of a top-level item. The result is thus the
 //! same in every UI and macro, and no key waits for a tool.
 
+mod brackets;
 mod lexer;
 
 use alloc::vec::Vec;
@@ -11,14 +12,17 @@ use core::ops::Range;
 
 use memchr::{memchr, memmem, memrchr};
 
+use self::brackets::Brackets;
 use self::lexer::Lexer;
 pub(super) use self::lexer::{Class, Region, is_word_byte};
 use super::context::Context;
 use super::syntax::{LOOKBEHIND_COUNT, Syntax};
 use crate::text::Span;
 
-/// The most characters that are read. Positions beyond them have no syntax.
+/// The most characters that are read after the first selection. Later positions have no syntax.
 const LEN_MAX: u64 = 4_000_000;
+/// How far beyond the selections a matching bracket is searched for, in characters.
+const BRACKET_REACH: u64 = 1_000_000;
 /// A longer line has no structure, so that many cursors on it take linear time.
 const LINE_LEN_MAX: usize = 4096;
 
@@ -27,80 +31,83 @@ pub(super) struct Code {
     start: u64,
     pub(super) bytes: Vec<u8>,
     regions: Vec<Region>,
-    brackets: Vec<Bracket>,
-}
-
-#[derive(Clone, Copy)]
-struct Bracket {
-    at: usize,
-    /// The opening bracket that it closes.
-    partner: Option<usize>,
-    /// The innermost bracket that is open after it.
-    enclosing: Option<usize>,
+    pub(super) brackets: Brackets,
 }
 
 impl Code {
+    /// Reads the selections, and `lookahead` characters after them.
+    pub(super) fn at_selections(cx: &Context<'_>, syntax: Syntax<'_>, lookahead: u64) -> Self {
+        let all = extent(cx);
+        let end = (all.q1 + lookahead).min(all.q0 + LEN_MAX);
+        Self::new(cx, Some(syntax), Span::new(all.q0, end))
+    }
+
+    /// Reads the text in which the brackets around the selections are matched. From code, those in
+    /// strings and comments do not count. From inside these, all do.
+    pub(super) fn for_brackets(cx: &Context<'_>) -> Self {
+        let all = extent(cx);
+        let span = Span::new(all.q0.saturating_sub(BRACKET_REACH), all.q1 + BRACKET_REACH);
+        let syntax = Syntax::of(cx).filter(|it| it.start <= all.q0);
+        let code = Self::new(cx, syntax, span);
+        let primary = code.index(cx.selections.primary().span().q0);
+        match primary.and_then(|at| code.region_around(at)) {
+            Some(_) => Self::scan(code.start, code.bytes, None),
+            None => code,
+        }
+    }
+
     /// Reads a span, the text before it and the rest of its last line.
-    pub(super) fn new(cx: &Context<'_>, syntax: Syntax<'_>, span: Span) -> Self {
-        let mut start = span.q0.saturating_sub(LOOKBEHIND_COUNT).max(syntax.start);
+    fn new(cx: &Context<'_>, syntax: Option<Syntax<'_>>, span: Span) -> Self {
+        let floor = syntax.map_or(0, |it| it.start);
+        let mut start = span.q0.saturating_sub(LOOKBEHIND_COUNT).max(floor);
         let end = cx.text.line_end(span.q1.min(cx.text.len()));
         let end = end.min(span.q1 + LINE_LEN_MAX as u64);
         let mut bytes = Vec::new();
-        for chunk in cx
-            .text
-            .chunks_of(Span::new(start, end.clamp(start, start + LEN_MAX)))
-        {
+        for chunk in cx.text.chunks_of(Span::new(start, end.max(start))) {
             if chunk.is_ascii() {
                 bytes.extend_from_slice(chunk.as_bytes());
             } else {
                 bytes.extend(chunk.chars().map(narrow));
             }
         }
-        if start > syntax.start {
+        if start > floor {
             let skipped = item_start(&bytes[..bytes.len().min(index_of(span.q0 - start))]);
             bytes.drain(..skipped);
             start += skipped as u64;
         }
-        let mut code = Self {
-            start,
-            bytes,
-            regions: Vec::new(),
-            brackets: Vec::new(),
-        };
-        code.scan(&Lexer::new(syntax));
-        code
+        Self::scan(start, bytes, syntax.map(Lexer::new).as_ref())
     }
 
-    /// Reads the selections, and `lookahead` characters after them.
-    pub(super) fn at_selections(cx: &Context<'_>, syntax: Syntax<'_>, lookahead: u64) -> Self {
-        let mut spans = cx.selections.spans();
-        let first = spans.next().unwrap_or_default();
-        let end = spans.next_back().unwrap_or(first).q1 + lookahead;
-        Self::new(cx, syntax, Span::new(first.q0, end))
-    }
-
-    fn scan(&mut self, lexer: &Lexer<'_>) {
-        let mut stops = lexer.starts;
+    fn scan(start: u64, bytes: Vec<u8>, lexer: Option<&Lexer<'_>>) -> Self {
+        let mut stops = lexer.map_or([false; 256], |it| it.starts);
         for bracket in b"()[]{}" {
             stops[usize::from(*bracket)] = true;
         }
-        let (bytes, mut open, mut at) = (&self.bytes, Vec::new(), 0);
+        let (mut regions, mut brackets) = (Vec::new(), Brackets::default());
+        // A here-document starts after the rest of the line that announces it.
+        let (mut announced, mut at) = (None::<Region>, 0);
         while let Some(distance) = bytes[at..].iter().position(|it| stops[usize::from(*it)]) {
             at += distance;
-            if let Some(region) = lexer.region(bytes, at) {
-                self.regions.push(region);
-                at = region.end;
-                continue;
+            let due = announced
+                .take_if(|it| it.start <= at)
+                .filter(|it| it.start == at);
+            match due.or_else(|| lexer?.region(&bytes, at)) {
+                Some(region) if region.start == at => {
+                    regions.push(region);
+                    at = region.end;
+                }
+                later => {
+                    announced = announced.or(later);
+                    brackets.add(&bytes, at);
+                    at += 1;
+                }
             }
-            if let Some(partner) = pair(bytes, at, &mut open) {
-                let enclosing = open.last().copied();
-                self.brackets.push(Bracket {
-                    at,
-                    partner: Some(partner).filter(|partner| *partner != at),
-                    enclosing,
-                });
-            }
-            at += 1;
+        }
+        Self {
+            start,
+            bytes,
+            regions,
+            brackets,
         }
     }
 
@@ -128,15 +135,9 @@ impl Code {
         (at < region.end || region.mark_lens[1] == 0).then_some(region)
     }
 
-    /// Returns whether the character at a position is outside strings and comments.
-    pub(super) fn is_code(&self, q: u64) -> bool {
-        self.index(q).and_then(|at| self.region_of(at)).is_none()
-    }
-
     /// Returns the innermost bracket that is open at an index.
     pub(super) fn enclosing(&self, at: usize) -> Option<usize> {
-        let index = self.brackets.partition_point(|bracket| bracket.at < at);
-        self.brackets[..index].last()?.enclosing
+        self.brackets.enclosing(at)
     }
 
     /// Returns the start of the line that contains an index.
@@ -144,6 +145,22 @@ impl Code {
         let from = at.saturating_sub(LINE_LEN_MAX);
         let found = memrchr(b'\n', &self.bytes[from..at]).map(|it| from + it + 1);
         found.or((from == 0).then_some(0))
+    }
+
+    /// Returns the start of the first line below an index that is not blank.
+    pub(super) fn line_below(&self, at: usize) -> Option<usize> {
+        let rest = &self.bytes[at..self.bytes.len().min(at + LINE_LEN_MAX)];
+        let end = memchr(b'\n', rest)?;
+        let blanks = rest[end..]
+            .iter()
+            .position(|it| !it.is_ascii_whitespace())?;
+        self.line_start(at + end + blanks)
+    }
+
+    /// Returns the start of the line directly below an index, unless it is blank.
+    pub(super) fn next_line(&self, at: usize) -> Option<usize> {
+        let below = self.line_below(at)?;
+        (self.line_start(below - 1)? <= at).then_some(below)
     }
 
     /// Returns the indentation of the line that starts at an index.
@@ -197,10 +214,9 @@ impl Code {
     pub(super) fn head(&self, mut at: usize) -> Option<usize> {
         loop {
             let line = self.line_start(at)?;
-            let first = self.brackets.partition_point(|it| it.at < line);
-            let brackets = self.brackets[first..].iter().take_while(|it| it.at < at);
+            let partner = self.brackets.first_partner(line, at);
             let region = self.region_around(line).map(|region| region.start);
-            match brackets.filter_map(|it| it.partner).chain(region).min() {
+            match partner.into_iter().chain(region).min() {
                 Some(earlier) if earlier < line => at = earlier,
                 _ => return Some(line),
             }
@@ -211,6 +227,13 @@ impl Code {
 /// Returns the byte that stands for a character in [`Code`].
 pub(super) fn narrow(c: char) -> u8 {
     u8::try_from(c).ok().filter(u8::is_ascii).unwrap_or(b'x')
+}
+
+/// Returns the span from the first selection to the last.
+fn extent(cx: &Context<'_>) -> Span {
+    let mut spans = cx.selections.spans();
+    let first = spans.next().unwrap_or_default();
+    Span::new(first.q0, spans.next_back().unwrap_or(first).q1)
 }
 
 fn index_of(count: u64) -> usize {
@@ -228,24 +251,4 @@ fn item_start(bytes: &[u8]) -> usize {
     found
         .or_else(|| Some(memchr(b'\n', bytes)? + 1))
         .unwrap_or(0)
-}
-
-/// Updates the open brackets for a character, and returns the opening bracket of its pair.
-fn pair(bytes: &[u8], at: usize, open: &mut Vec<usize>) -> Option<usize> {
-    let wanted = match bytes[at] {
-        b'(' | b'[' | b'{' => {
-            open.push(at);
-            return Some(at);
-        }
-        b')' => b'(',
-        b']' => b'[',
-        b'}' => b'{',
-        _ => return None,
-    };
-    // A few brackets inside the pair may be unfinished, but a stray `)` must not end a block.
-    let is_inside = |it: &&usize| wanted == b'{' || bytes[**it] != b'{';
-    let mut candidates = open.iter().rev().take(4).take_while(is_inside);
-    let depth = candidates.position(|it| bytes[*it] == wanted)?;
-    open.truncate(open.len() - depth);
-    open.pop()
 }

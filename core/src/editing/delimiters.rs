@@ -1,6 +1,4 @@
-//! Finds the brackets and quotes around many positions without reading the text once for each.
-//!
-//! From code, the brackets in strings and comments do not count. From inside those, all do.
+//! The characters that form pairs, and the strings around many positions.
 
 use alloc::vec::Vec;
 use core::cell::OnceCell;
@@ -10,13 +8,11 @@ use super::context::Context;
 use super::language::Property;
 use super::syntax::Syntax;
 use super::word::is_word;
+use crate::text::Span;
 use crate::text::reader::Reader;
-use crate::text::{Span, Text};
 
 pub(super) const BRACKETS: [(char, char); 3] = [('(', ')'), ('[', ']'), ('{', '}')];
 pub(super) const QUOTES: [char; 3] = ['"', '\'', '`'];
-/// How far beyond the outermost positions a bracket is searched for, in characters.
-const SEARCH_COUNT_MAX: usize = 1_000_000;
 
 /// Returns the character that closes a bracket or quote.
 pub(super) fn closer_of(open: char) -> Option<char> {
@@ -26,125 +22,6 @@ pub(super) fn closer_of(open: char) -> Option<char> {
 
 pub(super) fn is_closer(c: char) -> bool {
     QUOTES.contains(&c) || BRACKETS.iter().any(|pair| pair.1 == c)
-}
-
-/// The unmatched brackets around a set of positions. Each kind is searched for on first use.
-pub(super) struct Brackets<'a> {
-    text: &'a Text,
-    /// Present if only the brackets in code count.
-    code: Option<Code>,
-    positions: Vec<u64>,
-    /// For each opening and each closing bracket, the answer at each position.
-    found: [[OnceCell<Vec<Option<u64>>>; 2]; BRACKETS.len()],
-}
-
-impl<'a> Brackets<'a> {
-    pub(super) fn new(cx: &'a Context<'a>, positions: impl Iterator<Item = u64>) -> Self {
-        let (text, lookahead) = (&cx.text, SEARCH_COUNT_MAX as u64);
-        let code = Syntax::of(cx).map(|syntax| Code::at_selections(cx, syntax, lookahead));
-        let is_in_code = |code: &Code| {
-            let primary = code.index(cx.selections.primary().span().q0);
-            primary.and_then(|at| code.region_around(at)).is_none()
-        };
-        let mut positions: Vec<_> = positions.map(|q| q.min(text.len())).collect();
-        positions.sort();
-        Self {
-            text,
-            code: code.filter(is_in_code),
-            positions,
-            found: Default::default(),
-        }
-    }
-
-    /// Returns the unmatched bracket before one of the positions that `close` would close there.
-    pub(super) fn opener(&self, close: char, q: u64) -> Option<u64> {
-        let kind = BRACKETS.iter().position(|pair| pair.1 == close)?;
-        let found = self.found[kind][0].get_or_init(|| {
-            let (text, first) = (self.text, self.positions[0]);
-            unmatched(
-                self.positions.iter().map(|q| q - first),
-                (first..)
-                    .zip(text.chars_from(first))
-                    .map(|it| self.visible(it)),
-                (0..first)
-                    .rev()
-                    .zip(text.chars_before(first))
-                    .map(|it| self.visible(it)),
-                BRACKETS[kind],
-            )
-        });
-        found[self.positions.binary_search(&q).ok()?]
-    }
-
-    /// Returns the unmatched bracket at or after one of the positions that closes `open`.
-    pub(super) fn closer(&self, open: char, q: u64) -> Option<u64> {
-        let kind = BRACKETS.iter().position(|pair| pair.0 == open)?;
-        let count = self.positions.len();
-        let found = self.found[kind][1].get_or_init(|| {
-            let (text, last) = (self.text, self.positions[count - 1]);
-            unmatched(
-                self.positions.iter().rev().map(|q| last - q),
-                (0..last)
-                    .rev()
-                    .zip(text.chars_before(last))
-                    .map(|it| self.visible(it)),
-                (last..)
-                    .zip(text.chars_from(last))
-                    .map(|it| self.visible(it)),
-                (BRACKETS[kind].1, open),
-            )
-        });
-        found[count - 1 - self.positions.binary_search(&q).ok()?]
-    }
-
-    /// Returns the inside of the innermost pair around one of the positions.
-    pub(super) fn around(&self, q: u64) -> Option<Span> {
-        let inside = |(open, close)| {
-            let start = self.opener(close, q)? + 1;
-            Some(Span::new(start, self.closer(open, q)?))
-        };
-        BRACKETS.into_iter().filter_map(inside).max()
-    }
-
-    /// Replaces a bracket that does not count with a space.
-    fn visible(&self, (q, c): (u64, char)) -> (u64, char) {
-        let is_bracket = matches!(c, '(' | ')' | '[' | ']' | '{' | '}');
-        let is_hidden = is_bracket && self.code.as_ref().is_some_and(|code| !code.is_code(q));
-        (q, if is_hidden { ' ' } else { c })
-    }
-}
-
-/// Finds the nearest unmatched `wanted` behind each of several positions, which lie at ascending
-/// `distances` along `ahead`. `behind` reads the other way from the same start.
-fn unmatched(
-    distances: impl Iterator<Item = u64>,
-    mut ahead: impl Iterator<Item = (u64, char)>,
-    behind: impl Iterator<Item = (u64, char)>,
-    (wanted, partner): (char, char),
-) -> Vec<Option<u64>> {
-    let mut behind = behind.take(SEARCH_COUNT_MAX);
-    // In the text read so far: the unmatched `wanted`, and the count of unmatched `partner`.
-    let (mut stack, mut partners, mut passed) = (Vec::new(), 0_u64, 0);
-    let nearest = |distance: u64| {
-        for (_, (q, c)) in (passed..distance).zip(&mut ahead) {
-            if c == wanted {
-                stack.push(q);
-            } else if c == partner && stack.pop().is_none() {
-                partners += 1;
-            }
-        }
-        passed = distance;
-        while stack.is_empty() {
-            match behind.next()? {
-                (_, c) if c == partner => partners += 1,
-                (_, c) if c == wanted && partners > 0 => partners -= 1,
-                (q, c) if c == wanted => stack.push(q),
-                _ => {}
-            }
-        }
-        stack.last().copied()
-    };
-    distances.map(nearest).collect()
 }
 
 /// A string.

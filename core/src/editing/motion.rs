@@ -3,8 +3,8 @@
 use alloc::vec::Vec;
 
 use super::cells::{self, is_blank_line, margin};
+use super::code::Code;
 use super::context::Context;
-use super::delimiters::{BRACKETS, Brackets};
 use super::plan::PlanError;
 use super::selection::{Selection, Selections};
 use super::{pairs, word};
@@ -148,22 +148,16 @@ fn blank_after_text(text: &Text, numbers: impl Iterator<Item = u64>) -> Option<u
 /// # Errors
 /// [`PlanError::NoBracket`] if no cursor can move.
 pub fn to_matching_bracket(cx: &Context<'_>) -> Result<Selections, PlanError> {
-    let starts = cx.selections.spans().map(|span| span.q0);
-    let around = starts.flat_map(|q| [q.saturating_sub(1), q, q + 1]);
-    let brackets = Brackets::new(cx, around);
-    let partner = |q: u64| {
-        let c = cx.text.char_at(q)?;
-        brackets.closer(c, q + 1).or_else(|| brackets.opener(c, q))
+    let code = Code::for_brackets(cx);
+    let target = |at: usize| {
+        (code.brackets.partner(at))
+            .or_else(|| code.brackets.partner(at.checked_sub(1)?))
+            .or_else(|| code.enclosing(at))
     };
     let mut has_moved = false;
     let selections = cx.selections.transform(|from| {
-        let q = from.span().q0;
-        let openers = BRACKETS
-            .iter()
-            .filter_map(|pair| brackets.opener(pair.1, q));
-        let found = partner(q)
-            .or_else(|| partner(q.checked_sub(1)?))
-            .or_else(|| openers.max());
+        let found = code.index(from.span().q0).and_then(target);
+        let found = found.map(|at| code.position(at));
         has_moved |= found.is_some();
         found.map_or(from, Selection::cursor)
     });

@@ -5,9 +5,9 @@ use alloc::vec::Vec;
 use ecow::EcoString;
 
 use super::cells::{margin, skip_blanks};
-use super::code::Class;
+use super::code::{Class, Code};
 use super::context::Context;
-use super::delimiters::{Brackets, QUOTES, Quotes, closer_of, is_closer};
+use super::delimiters::{QUOTES, Quotes, closer_of, is_closer};
 use super::language::Property;
 use super::plan::{Builder, Plan, PlanError};
 use super::selection::Selection;
@@ -193,11 +193,15 @@ fn replace_enclosing(
 ) -> Vec<Splice> {
     let wanted = || cx.selections.iter().filter(|at| is_wanted(**at));
     let points: Vec<_> = wanted().map(|at| point_inside(&cx.text, *at)).collect();
-    let brackets = Brackets::new(cx, points.iter().copied());
+    let code = Code::for_brackets(cx);
+    let in_brackets = |q| {
+        let [open, close] = code.brackets.around(code.index(q)?)?;
+        Some(Span::new(code.position(open + 1), code.position(close)))
+    };
     let mut quotes = Quotes::new(cx);
     let innermost = |q: &u64| {
         let string = quotes.around(*q).filter(|string| string.is_closed);
-        let (string, bracketed) = (string.map(|string| string.inside), brackets.around(*q));
+        let (string, bracketed) = (string.map(|string| string.inside), in_brackets(*q));
         let is_in_string = |at: &Span| string.is_none_or(|all| all.q0 < at.q0 && at.q1 < all.q1);
         bracketed.filter(is_in_string).or(string)
     };

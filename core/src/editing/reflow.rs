@@ -10,6 +10,7 @@ use unicode_width::UnicodeWidthStr as _;
 
 use super::cells::{self, is_blank, is_blank_line};
 use super::context::Context;
+use super::language::Property;
 use super::plan::{Plan, PlanError};
 use super::syntax::Syntax;
 use super::{indent, lines};
@@ -17,9 +18,8 @@ use crate::model::records::EDITORCONFIG;
 use crate::text::edit::Splice;
 use crate::text::{self, Span};
 
-const SETTING: &str = "reflow.width";
+const SETTING: &str = Property::ReflowWidth.key();
 const WIDTH_DEFAULT: usize = 80;
-const COMMIT_WIDTH_DEFAULT: usize = 72;
 /// The starts of lines that keep their form: headings, tables and the ends of block comments.
 const VERBATIM: [&str; 7] = ["#", "|", "/*", "*/", "<!--", "-->", "\"\"\""];
 const FENCES: [&str; 2] = ["```", "~~~"];
@@ -30,12 +30,18 @@ const FENCES: [&str; 2] = ["```", "~~~"];
 /// # Errors
 /// [`PlanError::NoParagraph`] if there is nothing to refill.
 pub fn reflow(cx: &Context<'_>) -> Result<Plan, PlanError> {
-    let token = Syntax::of(cx)
+    let syntax = Syntax::of(cx);
+    let has_stars = |it: Syntax<'_>| {
+        let marks = [Property::Comment, Property::BlockComment].map(|mark| it.get(mark));
+        marks.iter().any(|mark| mark.starts_with("/*"))
+    };
+    let token = syntax
         .and_then(Syntax::comment_marks)
         .filter(|[_, end]| end.is_empty());
     let filler = Filler {
         cx,
         token: token.map(|[start, _]| start),
+        has_stars: syntax.is_some_and(has_stars),
         width: width(cx),
         tab_width: indent::tab_stop(&cx.settings).into(),
     };
@@ -63,14 +69,10 @@ fn width(cx: &Context<'_>) -> usize {
         cx.buffer.setting(SETTING),
         EDITORCONFIG.at("max_line_length").get(cx.buffer),
         cx.settings.get(SETTING),
+        cx.settings.property(Property::ReflowWidth),
     ];
     let mut widths = values.into_iter().filter_map(|value| value?.parse().ok());
-    widths
-        .find(|width| *width > 0)
-        .unwrap_or(match cx.language_name() {
-            Some("git-commit") => COMMIT_WIDTH_DEFAULT,
-            _ => WIDTH_DEFAULT,
-        })
+    widths.find(|width| *width > 0).unwrap_or(WIDTH_DEFAULT)
 }
 
 /// Returns the sorted, disjoint lines to examine: those selected, and those around each cursor up
@@ -164,6 +166,8 @@ struct Filler<'a> {
     cx: &'a Context<'a>,
     /// The token that starts the language's line comments.
     token: Option<&'a str>,
+    /// Whether the lines of a block comment can start with `*`.
+    has_stars: bool,
     width: usize,
     tab_width: usize,
 }
@@ -194,8 +198,7 @@ impl Filler<'_> {
         {
             return line.trim_start_matches(|c| token.contains(c) || c == '!');
         }
-        let has_block_comments = self.token == Some("//") || self.cx.language_name() == Some("css");
-        let inner = line.strip_prefix('*').filter(|_| has_block_comments);
+        let inner = line.strip_prefix('*').filter(|_| self.has_stars);
         inner
             .filter(|rest| rest.is_empty() || rest.starts_with(' '))
             .unwrap_or(line)

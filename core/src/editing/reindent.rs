@@ -1,8 +1,12 @@
 //! Automatic indentation: of a new line, and of a line whose start shows where it belongs.
 
+mod docstrings;
+
 mod rules;
 
 mod statements;
+
+mod offside;
 
 mod margins;
 
@@ -13,8 +17,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::OnceCell;
 
-use self::margins::{Margin, Margins};
-use self::rules::{Lead, Rules};
+use self::margins::Margins;
+use self::rules::{Lead, Margin, Rules};
 use super::cells::is_blank;
 use super::code::narrow;
 use super::context::Context;
@@ -81,9 +85,7 @@ impl<'a> Indenter<'a> {
         let (index, rest) = (code.index(at.q0)?, rest.trim_ascii_start());
         let line = code.line_start(index)?;
         if is_bare {
-            return rest
-                .is_empty()
-                .then(|| self.after_blank_line(at.q1, index, own))?;
+            return rest.is_empty().then(|| self.after_blank_line(index, own))?;
         }
         // A comment on its own lines continues where the user put it.
         if code.region_around(index).is_none_or(|it| !it.spans_lines)
@@ -104,26 +106,20 @@ impl<'a> Indenter<'a> {
         )
     }
 
-    /// Returns the margin after a blank line that ends at `q`, unless it is that line's own.
-    fn after_blank_line(&self, q: u64, index: usize, own: &[u8]) -> Option<Margin> {
+    /// Returns the margin after a blank line, unless it is that line's own.
+    fn after_blank_line(&self, index: usize, own: &[u8]) -> Option<Margin> {
         let (rules, margins) = (self.rules()?, self.margins()?);
-        let next = self.cx.text.line_end(q) + 1;
-        let next_margin = self.blanks(Span::new(next.min(self.cx.text.len()), u64::MAX));
-        let start = (next + next_margin.len() as u64).min(self.cx.text.len());
-        let next_line = self.rest_of_line(start, CLAUSE_COUNT_MAX);
-        let is_statement = !next_line.is_empty() && rules.lead(&next_line) == Lead::Plain;
-        match margins.gap_before(index) {
-            // The new line is apart from the block above, and next to the statement below.
-            Some(0) if is_statement && next_margin.len() < own.len() => Some(next_margin),
-            Some(1..) => Some(Margin::new()),
-            // An empty line in the middle of a block has lost its indentation.
-            _ if own.is_empty() && !rules.is_prose => {
-                let is_in_block =
-                    margins.code().enclosing(index).is_some() || !next_margin.is_empty();
-                margins.wanted(index, Lead::Plain).filter(|_| is_in_block)
-            }
-            _ => None,
-        }
+        let code = margins.code();
+        let is_indented = |line| !code.margin(line).is_empty();
+        // An empty line in the middle of a block has lost its indentation.
+        let is_lost = own.is_empty()
+            && !rules.is_prose
+            && (code.enclosing(index).is_some() || code.next_line(index).is_some_and(is_indented));
+        let restored = is_lost
+            .then(|| margins.wanted(index, Lead::Plain))
+            .flatten();
+        let own = restored.as_deref().unwrap_or(own);
+        margins.after_blank_line(index, own).or(restored)
     }
 
     /// Corrects the indentation of the line on which a character is about to replace `at`. Except
@@ -161,12 +157,12 @@ impl<'a> Indenter<'a> {
         let mut rest = reader
             .chars_from(at.q1)
             .take_while(|c| !matches!(c, '\n' | '\r'));
-        if new == old || !matches!(new, Lead::Closer(_)) && !rest.all(is_closer) {
+        let is_forced = matches!(new, Lead::Closer(_) | Lead::Clause(_));
+        if new == old || !is_forced && !rest.all(is_closer) {
             return None;
         }
         let margins = self.margins()?;
         let index = margins.code().index(line.q0)?;
-        let is_forced = matches!(new, Lead::Closer(_) | Lead::Clause(_));
         if !is_forced && margins.wanted(index, old)? != own {
             return None;
         }

@@ -25,18 +25,22 @@ impl<'a> Syntax<'a> {
             name: cx.language_name()?,
             start: cx.text.content_start(),
         };
-        let find = match () {
-            () if outer.has(Property::Fences) => open_fence,
-            () if outer.has(Property::Tags) => open_element,
-            () => return Some(outer),
-        };
+        let has_fences = outer.has(Property::Fences);
+        if !has_fences && !outer.has(Property::Tags) {
+            return Some(outer);
+        }
         let line = cx.text.line_content(q);
         let from = line.q0.saturating_sub(LOOKBEHIND_COUNT).max(outer.start);
         let before = cx.text.slice(Span::new(from, line.q0));
         let own = cx
             .text
             .slice(Span::new(line.q0, line.q1.min(line.q0 + 256)));
-        let inner = find(&before, own.trim()).and_then(|(name, offset)| {
+        let found = if has_fences {
+            open_fence(&before, own.trim())
+        } else {
+            open_element(outer.languages, &before, own.trim())
+        };
+        let inner = found.and_then(|(name, offset)| {
             Some(Self {
                 name: outer.languages.of_fence(&name)?,
                 start: from + before[..offset].chars().count() as u64,
@@ -93,23 +97,30 @@ fn open_fence(before: &str, next: &str) -> Option<(String, usize)> {
 }
 
 /// Like [`open_fence`], for a `script` or `style` element.
-fn open_element(before: &str, next: &str) -> Option<(String, usize)> {
+fn open_element(languages: &Languages<'_>, before: &str, next: &str) -> Option<(String, usize)> {
     let before = before.to_ascii_lowercase();
-    let elements = [("script", "javascript"), ("style", "css")].into_iter();
-    let last = |(tag, default)| {
-        let mut starts = before.rmatch_indices(tag).map(|(at, _)| at);
-        let at = starts.find(|at| before[..*at].ends_with('<') || before[..*at].ends_with("</"))?;
-        before[..at].ends_with('<').then_some((at, tag, default))
-    };
-    let (at, tag, default) = elements.filter_map(last).max()?;
-    let (attributes, _) = before[at + tag.len()..].split_once('>')?;
-    let is_commented = before[..at].rfind("<!--") > before[..at].rfind("-->");
-    let is_closed = next.starts_with("</") || attributes.ends_with('/');
-    if is_commented || is_closed || attributes.starts_with(|c: char| !c.is_whitespace()) {
-        return None;
+    let mut rest = before.as_str();
+    loop {
+        rest = rest.split_once('<')?.1;
+        if rest.starts_with("!--") {
+            rest = rest.split_once("-->")?.1;
+            continue;
+        }
+        let (tag, default) = match rest.split(['<', '>', ' ', '\t', '\r', '\n']).next() {
+            Some("script") => ("</script", "javascript"),
+            Some("style") => ("</style", "css"),
+            _ => continue,
+        };
+        let (attributes, inside) = rest.split_once('>')?;
+        if attributes.ends_with('/') {
+            rest = inside;
+        } else if let Some((_, after)) = inside.split_once(tag) {
+            rest = after;
+        } else {
+            let value = attributes.split_once("lang=").map_or("", |(_, rest)| rest);
+            let named = value.split(['"', '\'', ' ']).find(|it| !it.is_empty());
+            let name = named.and_then(|it| languages.named(it)).unwrap_or(default);
+            return (!next.starts_with("</")).then(|| (name.into(), before.len() - inside.len()));
+        }
     }
-    let named = attributes.split_once("lang=");
-    let name = named.and_then(|(_, rest)| rest.split(['"', '\'', ' ']).find(|it| !it.is_empty()));
-    let offset = at + tag.len() + attributes.len() + 1;
-    Some((name.unwrap_or(default).into(), offset))
 }

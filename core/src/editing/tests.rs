@@ -316,7 +316,21 @@ fn python_blocks_end_by_themselves() {
             ["if a:\n\tpass|", "\n", "if a:\n\tpass\n|"],
             ["    return f(a,|", "\n", "    return f(a,\n             |"],
             ["if a:\n    b|\nc", "\n\n", "if a:\n    b\n\n|\nc"],
-            ["if a:\n    b|\n\nc", "\n\n", "if a:\n    b\n\n    |\n\nc"],
+            ["if a:\n    b|\n\nc", "\n\n", "if a:\n    b\n\n|\n\nc"],
+            ["if a:\n  b|\n\n  c", "\n\n", "if a:\n  b\n\n  |\n\n  c"],
+            ["if a:\n  b|\nelse:", "\n\n", "if a:\n  b\n\n  |\nelse:"],
+            ["if a:\n  b\n\n  c|", "\n\n", "if a:\n  b\n\n  c\n\n  |"],
+            [
+                "if a:\n  if b:\n    c|",
+                "\n<bs>\n",
+                "if a:\n  if b:\n    c\n\n  |",
+            ],
+            ["if a:\n  b\n  |", "else:  # c", "if a:\n  b\nelse:  # c|"],
+            [
+                "a = \"\"\"\n  b:|",
+                "\n\"\"\"",
+                "a = \"\"\"\n  b:\n  \"\"\"|",
+            ],
             ["    returned = 1|", "\n", "    returned = 1\n    |"],
             ["if a:\n    |", "elsewhere:", "if a:\n    elsewhere:|"],
         ],
@@ -394,6 +408,32 @@ fn comments_use_the_marks_at_the_cursor_and_never_nest() {
             row("```py\n```\na|", "```py\n```\n<!-- a| -->"),
         ],
     );
+}
+
+#[test]
+#[rustfmt::skip]
+fn text_inside_strings_and_elements_stays_there() {
+    for (name, row) in [
+        ("f.sh", ["|{\ncat << E\na ' }\nE\n}", "<bracket>", "{\ncat << E\na ' }\nE\n|}"]),
+        ("f.sh", ["  cat <<'E'\na\nE|", "\n", "  cat <<'E'\na\nE\n  |"]),
+        ("f.rb", ["f|(<<~E)\n  )\nE\n", "<bracket>", "f(<<~E|)\n  )\nE\n"]),
+        ("f.sh", ["a=$((1 << N))\nif a; then|", "\n", "a=$((1 << N))\nif a; then\n    |"]),
+        ("f.js", ["`${f|(g())}`", "<bracket>", "`${f(g()|)}`"]),
+        ("f.js", ["f|(`${a ? `)` : b}`)", "<bracket>", "f(`${a ? `)` : b}`|)"]),
+        ("f.js", ["f|(/[)]/)", "<bracket>", "f(/[)]/|)"]),
+        ("f.cc", ["R\"(\nf|(a)\n)\"", "<bracket>", "R\"(\nf(a|)\n)\""]),
+        ("f.py", ["|[\n']'\n# [\n]", "<bracket>", "[\n']'\n# [\n|]"]),
+        ("f.py", ["if a:# b|", "\n", "if a:# b\n    |"]),
+        ("f.py", ["\"\"\"a\n|", "\"\"\"", "\"\"\"a\n\"\"\"|"]),
+        ("f.py", ["|", "f'if'", "f'if'|"]),
+        ("f.py", ["\"\"\"\"a\"\"\"\nif b:|", "\n", "\"\"\"\"a\"\"\"\nif b:\n    |"]),
+        ("f.py", ["if a:\n  b\n  else| # c", ":", "if a:\n  b\nelse:| # c"]),
+        ("f.svelte", ["<!-- <script> -->\na|", "<comment>", "<!-- <script> -->\n<!-- a| -->"]),
+        ("f.vue", ["<script>\n// <style>\na|", "<comment>", "<script>\n// <style>\n// a|"]),
+        ("f.vue", ["<style lang=\"x\">\na|", "<comment>", "<style lang=\"x\">\n/* a| */"]),
+    ] {
+        check(name, &[row]);
+    }
 }
 
 #[test]

@@ -2,13 +2,17 @@
 
 use alloc::vec::Vec;
 
-use memchr::memchr2;
+use memchr::{memchr, memchr2};
 
 use crate::editing::language::Property;
 use crate::editing::syntax::Syntax;
 
 /// The characters after which a slash starts a regular expression.
 const BEFORE_REGEX: &[u8] = b"(,=:[!&|?{;";
+/// How far the end of a here-document is looked for.
+const HEREDOC_LEN_MAX: usize = 16_384;
+/// How far the end of `${` is looked for.
+const INTERPOLATION_LEN_MAX: usize = 256;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::editing) enum Class {
@@ -44,6 +48,7 @@ pub(super) struct Lexer<'a> {
     prefixes: &'a [u8],
     has_char_literals: bool,
     has_regex_literals: bool,
+    has_heredocs: bool,
 }
 
 pub(in crate::editing) const fn is_word_byte(byte: u8) -> bool {
@@ -87,6 +92,10 @@ impl<'a> Lexer<'a> {
         let has_regex_literals = syntax.has(Property::RegexLiterals);
         let mut starts = [false; 256];
         starts[usize::from(b'/')] = has_regex_literals;
+        let has_heredocs = syntax.has(Property::Heredocs);
+        for byte in b"<\n" {
+            starts[usize::from(*byte)] = has_heredocs;
+        }
         for form in &forms {
             starts[usize::from(form.open[0])] = true;
         }
@@ -96,15 +105,21 @@ impl<'a> Lexer<'a> {
             prefixes: syntax.get(Property::StringPrefixes).as_bytes(),
             has_char_literals: syntax.has(Property::CharLiterals),
             has_regex_literals,
+            has_heredocs,
         }
     }
 
-    /// Returns the string or comment that starts at an index in code, if one does.
+    /// Returns the string or comment that starts at an index in code, if one does, or the
+    /// here-document that is announced there.
     pub(super) fn region(&self, text: &[u8], start: usize) -> Option<Region> {
         let (before, rest) = text.split_at(start);
         let opens = |form: &&Form<'_>| rest.starts_with(form.open) && self.fits(form, before, rest);
         let Some(form) = self.forms.iter().find(opens) else {
-            return self.has_regex_literals.then(|| regex(text, start))?;
+            return match rest {
+                [b'/', ..] if self.has_regex_literals => regex(text, start),
+                [b'<', b'<', ..] if self.has_heredocs => heredoc(text, start + 2),
+                _ => None,
+            };
         };
         let (mut at, mut close_len) = (start + form.open.len(), 0);
         while let Some(&byte) = text.get(at) {
@@ -114,6 +129,9 @@ impl<'a> Lexer<'a> {
                 break;
             } else if !form.spans_lines && matches!(byte, b'\n' | b'\r') {
                 break;
+            }
+            if byte == b'$' && form.has_escapes && form.open == b"`" {
+                at += interpolation_len(&text[at + 1..]).unwrap_or(0);
             }
             let is_escape = form.has_escapes && byte == b'\\';
             at += 1
@@ -145,6 +163,51 @@ impl<'a> Lexer<'a> {
             (open, _) => !is_word_byte(open[0]) || is_prefix(),
         }
     }
+}
+
+/// Returns the length of the braces at the start of a text, which can contain further strings.
+fn interpolation_len(text: &[u8]) -> Option<usize> {
+    let line = text
+        .strip_prefix(b"{")?
+        .iter()
+        .take_while(|it| **it != b'\n');
+    let mut depth = 1;
+    let inner = line.take(INTERPOLATION_LEN_MAX).position(|byte| {
+        depth += i32::from(*byte == b'{') - i32::from(*byte == b'}');
+        depth == 0
+    });
+    Some(inner? + 2)
+}
+
+/// Returns the lines of the here-document whose word follows an index. Without a line that has
+/// only that word, `<<` is an operator.
+fn heredoc(text: &[u8], after_mark: usize) -> Option<Region> {
+    let rest = &text[after_mark..text.len().min(after_mark + HEREDOC_LEN_MAX)];
+    let skipped = rest
+        .iter()
+        .take_while(|it| b"<-~ '\"\\".contains(it))
+        .count();
+    let len = rest[skipped..]
+        .iter()
+        .take_while(|it| is_word_byte(**it))
+        .count();
+    let word = Some(&rest[skipped..skipped + len]).filter(|word| !word.is_empty())?;
+    let start = memchr(b'\n', rest)?;
+    let mut end = start;
+    for line in rest[start + 1..].split(|it| *it == b'\n') {
+        // In PHP, the statement can end on the same line.
+        if let Some(after @ ([] | [b';'])) = line.trim_ascii().strip_prefix(word) {
+            return Some(Region {
+                class: Class::String,
+                start: after_mark + start,
+                end: after_mark + end + 1 + line.trim_ascii_end().len() - after.len(),
+                mark_lens: [0, len],
+                spans_lines: true,
+            });
+        }
+        end += 1 + line.len();
+    }
+    None
 }
 
 /// Returns the regular expression that a slash starts. One that is being typed ends with its line.

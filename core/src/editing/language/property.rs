@@ -64,6 +64,8 @@ properties! {
     CharLiterals = "char-literals",
     /// `on` if regular expressions are written between slashes.
     RegexLiterals = "regex-literals",
+    /// `on` if it has here-documents, as in `<<EOF`.
+    Heredocs = "heredocs",
     /// The brackets and quotes that are closed automatically. The default is all.
     AutoClose = "auto-close",
     /// `braces` if statements are as in C, or `offside` if they are as in Python.
@@ -96,6 +98,8 @@ properties! {
     Prose = "prose",
     /// Words that are coloured as keywords if it has no grammar.
     Keywords = "keywords",
+    /// The width to which paragraphs are refilled.
+    ReflowWidth = "reflow.width",
     /// The name of its formatter.
     Formatter = "formatter",
     /// `off` if the formatter runs only on request, even with `FormatOnSave`.

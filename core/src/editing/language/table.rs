@@ -3,9 +3,10 @@
 use super::builtin::Language;
 use super::property::Property::{
     Aliases, AlignsArguments, AutoClose, BlockComment, CharLiterals, ClosesWith, ContinuationWidth,
-    Directives, Fences, Files, FlushCases, FormatOnSave, Formatter, IndentUnit, Interpreters, Jsx,
-    Keywords, Like, LongStrings, Markers, NeedsTabs, OpensAfter, OpensWith, Prose, RawStrings,
-    RegexLiterals, Servers, SharedExtensions, Statements, StringPrefixes, Tags,
+    Directives, Fences, Files, FlushCases, FormatOnSave, Formatter, Heredocs, IndentUnit,
+    Interpreters, Jsx, Keywords, Like, LongStrings, Markers, NeedsTabs, OpensAfter, OpensWith,
+    Prose, RawStrings, ReflowWidth, RegexLiterals, Servers, SharedExtensions, Statements,
+    StringPrefixes, Tags,
 };
 
 /// Each row starts with a name, the file extensions and the mark that starts a comment.
@@ -66,7 +67,7 @@ pub(super) const LANGUAGES: &[Language] = &[
         (Interpreters, "sh bash dash ash ksh zsh"), (Aliases, "sh shell zsh shellscript"),
         (LongStrings, "\""), (RawStrings, "' '"), (OpensWith, "case else"),
         (OpensAfter, "then do"), (ClosesWith, "fi done esac else elif"), (Formatter, "shfmt"),
-        (FormatOnSave, "off"), (Servers, "bash-language-server"),
+        (FormatOnSave, "off"), (Servers, "bash-language-server"), (Heredocs, "on"),
     ]),
     Language::new("json", "json jsonc json5 jsonl ndjson geojson webmanifest ipynb \
                 code-workspace code-snippets", "//").with(&[
@@ -125,7 +126,7 @@ pub(super) const LANGUAGES: &[Language] = &[
     Language::new("ruby", "rb rake gemspec ru podspec", "#").with(&[
         (Files, "Gemfile Rakefile Vagrantfile Podfile Brewfile Guardfile Fastfile \
             .irbrc"),
-        (Interpreters, "ruby"), (Aliases, "rb"), (RegexLiterals, "on"),
+        (Interpreters, "ruby"), (Aliases, "rb"), (RegexLiterals, "on"), (Heredocs, "on"),
         (OpensWith, "def class module if unless while until for case begin else elsif \
             when rescue ensure"),
         (OpensAfter, "do"), (ClosesWith, "end else elsif when rescue ensure"), (IndentUnit, "2"),
@@ -133,7 +134,7 @@ pub(super) const LANGUAGES: &[Language] = &[
     ]),
     Language::new("php", "php phtml", "//").with(&[
         (Interpreters, "php"), (BlockComment, "/* */"), (LongStrings, "\" '"),
-        (Statements, "braces"), (Servers, "intelephense"),
+        (Statements, "braces"), (Servers, "intelephense"), (Heredocs, "on"),
     ]),
     Language::new("lua", "lua rockspec", "--").with(&[
         (Files, ".luacheckrc"), (Interpreters, "lua luajit"), (BlockComment, "--[[ ]]"),
@@ -378,6 +379,7 @@ pub(super) const LANGUAGES: &[Language] = &[
     ]),
     Language::new("perl", "pl pm t pod psgi", "#").with(&[
         (Files, "cpanfile Makefile.PL"), (Interpreters, "perl"), (RegexLiterals, "on"),
+        (Heredocs, "on"),
     ]),
     Language::new("pony", "pony", "//").with(&[
         (BlockComment, "/* */"), (LongStrings, "\"\"\""), (CharLiterals, "on"), (IndentUnit, "2"),
@@ -581,7 +583,7 @@ pub(super) const LANGUAGES: &[Language] = &[
     ]),
     Language::new("git-commit", "", "#").with(&[
         (Files, "COMMIT_EDITMSG MERGE_MSG TAG_EDITMSG SQUASH_MSG"), (Aliases, "gitcommit"),
-        (Prose, "on"),
+        (Prose, "on"), (ReflowWidth, "72"),
     ]),
     Language::new("git-config", "", "#").with(&[
         (Like, "ini"), (Files, ".gitconfig .gitmodules */.git/config */git/config"),

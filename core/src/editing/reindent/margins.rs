@@ -3,9 +3,9 @@
 //! Every answer is relative to a nearby line, so the text's own style continues and a mistake
 //! further up does not spread.
 
-use alloc::vec::Vec;
-
-use super::rules::{Lead, Rules, Style, first_word, lists};
+use super::docstrings::Docstring;
+use super::offside::Blocks;
+use super::rules::{Lead, Margin, Rules, Style, first_word, lists};
 use super::statements::Statements;
 use crate::editing::code::{Class, Code, Region};
 use crate::editing::context::Context;
@@ -15,23 +15,35 @@ use crate::editing::tags;
 
 /// The statements after which a block that is only indented cannot continue.
 const EXITS: &str = "return pass break continue raise";
-
-/// Blanks at the start of a line.
-pub(super) type Margin = Vec<u8>;
+/// How far after the selections the next line is looked for, in characters.
+const LOOKAHEAD_COUNT: u64 = 1024;
 
 pub(super) struct Margins<'a> {
     cx: &'a Context<'a>,
     statements: Statements<'a>,
     aligns_arguments: bool,
+    /// One level of indentation.
+    unit: Margin,
+    /// The further indentation of an expression's next line.
+    continuation: Margin,
 }
 
 impl<'a> Margins<'a> {
     pub(super) fn new(cx: &'a Context<'a>, rules: Rules<'a>) -> Self {
-        let code = Code::at_selections(cx, rules.syntax, 0);
+        let code = Code::at_selections(cx, rules.syntax, LOOKAHEAD_COUNT);
+        let least = Indent::parse(rules.syntax.get(Property::ContinuationWidth));
+        let continuation = match (cx.indent(), least) {
+            (Indent::Spaces(width), Some(Indent::Spaces(least))) => {
+                Indent::Spaces(width.max(least))
+            }
+            (unit, _) => unit,
+        };
         Self {
             cx,
             statements: Statements { code, rules },
             aligns_arguments: rules.syntax.has(Property::AlignsArguments),
+            unit: cx.indent().text().into(),
+            continuation: continuation.text().into(),
         }
     }
 
@@ -47,11 +59,15 @@ impl<'a> Margins<'a> {
             .region_around(at)
             .filter(|it| it.spans_lines || at < it.end)
         {
-            return self.inside(region, at);
+            return self.inside(region, at, lead);
         }
         let end = statements.previous(at);
         match lead {
-            Lead::Plain => end.map_or(Some(Margin::new()), |end| self.after(end)),
+            Lead::Plain | Lead::Markup(_) => {
+                let usual = end.map_or(Some(Margin::new()), |end| self.after(end))?;
+                let after_gap = |blocks: Blocks<'_>| blocks.after_gap(at, gap(code, at), &usual);
+                Some(self.blocks().and_then(after_gap).unwrap_or(usual))
+            }
             Lead::Directive => Some(Margin::new()),
             Lead::Closer(closer) => {
                 let opener = code.enclosing(at)?;
@@ -66,9 +82,23 @@ impl<'a> Margins<'a> {
             },
             Lead::Case => self.of_case(at).or_else(|| self.after(end?)),
             Lead::End => Some(self.shallower(self.after(end?)?)),
-            Lead::Clause(heads) => self.of_clause(at, heads),
-            Lead::Definition => self.of_method(at, end?).or_else(|| self.after(end?)),
+            Lead::Clause(heads) => self.blocks()?.of_clause(at, heads),
+            Lead::Definition => (self
+                .blocks()?
+                .of_method(at, gap(code, at), &self.after(end?)?))
+            .or_else(|| self.wanted(at, Lead::Plain)),
         }
+    }
+
+    /// Returns the margin of the line after a blank one, if the gap ends a block.
+    pub(super) fn after_blank_line(&self, at: usize, own: &[u8]) -> Option<Margin> {
+        let (blocks, gap) = (self.blocks()?, gap(self.code(), at));
+        let Some(region) = self.code().region_around(at) else {
+            return blocks.after_gap(at, gap + 1, own);
+        };
+        let docstring = self.docstring(region)?;
+        let is_by_hand = docstring.margin(at, None, gap)? != own;
+        docstring.margin(at, None, gap + 1).filter(|_| !is_by_hand)
     }
 
     /// Returns the margin of an ordinary line after the code that ends at an index.
@@ -104,9 +134,10 @@ impl<'a> Margins<'a> {
         if statements.rules.opens(text) {
             return Some(self.deeper_if(true, first));
         }
-        let is_exit = lists(EXITS, first_word(code.line(first))) && enclosing.is_none();
-        let ends_tag = self.ends_empty_tag(text);
-        if is_exit && statements.rules.style == Style::Offside || ends_tag {
+        let is_exit = statements.rules.style == Style::Offside
+            && enclosing.is_none()
+            && (lists(EXITS, first_word(code.line(first))) || text == b"...");
+        if is_exit || self.ends_empty_tag(text) {
             return Some(self.shallower(self.of(first)));
         }
         Some(self.of(first))
@@ -142,9 +173,16 @@ impl<'a> Margins<'a> {
         Some([b"\t".repeat(tabs), b" ".repeat(column - tabs * tab)].concat())
     }
 
-    /// Lines up the stars of a block comment. In a string, the text decides.
-    fn inside(&self, region: Region, at: usize) -> Option<Margin> {
+    /// Indents a docstring, or lines up the stars of a block comment. Elsewhere, the text decides.
+    fn inside(&self, region: Region, at: usize, lead: Lead) -> Option<Margin> {
         let code = self.code();
+        if let Some(docstring) = self.docstring(region) {
+            return match lead {
+                Lead::Markup(markup) => docstring.margin(at, Some(markup), gap(code, at)),
+                Lead::Closer(_) | Lead::Clause(_) => None,
+                _ => docstring.margin(at, None, gap(code, at)),
+            };
+        }
         let line = code.line_start(at)?;
         let is_first = region.class == Class::Comment && region.start >= line;
         (is_first && code.line(line).starts_with(b"/*")).then(|| [code.margin(line), b" "].concat())
@@ -186,46 +224,16 @@ impl<'a> Margins<'a> {
         Some(self.deeper_if(!is_flush, statements.base(self.code().enclosing(at)?)?))
     }
 
-    /// Finds the nearest enclosing statement that a clause such as `else` can belong to.
-    fn of_clause(&self, at: usize, heads: &[&str]) -> Option<Margin> {
-        let (statements, code) = (&self.statements, self.code());
-        let starts_with = |line: &usize, words: &[&str]| {
-            let text = code.line(*line);
-            let word = first_word(text.strip_prefix(b"async ").unwrap_or(text));
-            words.iter().any(|other| other.as_bytes() == word)
-        };
-        let outward = statements.outward(at, code.margin(at).len());
-        let candidates = outward.filter(|line| starts_with(line, heads));
-        // A loop rarely has an `else`.
-        let head = candidates.min_by_key(|line| starts_with(line, &["for", "while"]))?;
-        code.enclosing(at).is_none().then(|| self.of(head))
+    fn blocks(&self) -> Option<Blocks<'_>> {
+        (self.statements.rules.style == Style::Offside).then_some(Blocks {
+            statements: &self.statements,
+            unit_len: self.unit.len(),
+        })
     }
 
-    /// After a blank line, a definition inside a method starts the next method.
-    fn of_method(&self, at: usize, end: usize) -> Option<Margin> {
-        let (statements, code) = (&self.statements, self.code());
-        if blank_count(code, end, at) == 0 || statements.last(end) == b':' {
-            return None;
-        }
-        let mut inner = None;
-        for line in statements.outward(at, self.after(end)?.len()) {
-            if code.line(line).starts_with(b"class ") {
-                return inner.map(|member| self.of(member));
-            }
-            inner = Some(line);
-        }
-        None
-    }
-
-    /// Where only indentation ends a block, returns how many blank lines precede an index, unless
-    /// they are inside a statement or follow the head of a block.
-    pub(super) fn gap_before(&self, at: usize) -> Option<usize> {
-        let (statements, code) = (&self.statements, self.code());
-        let is_between_statements = statements.rules.style == Style::Offside
-            && code.enclosing(at).is_none()
-            && code.region_around(at).is_none();
-        let end = is_between_statements.then(|| statements.previous(at))??;
-        (statements.last(end) != b':').then(|| blank_count(code, end, at))
+    fn docstring(&self, region: Region) -> Option<Docstring<'_>> {
+        self.blocks()
+            .and(Docstring::new(self.code(), region, &self.unit))
     }
 
     fn opens_element(&self, line: &[u8]) -> bool {
@@ -247,26 +255,13 @@ impl<'a> Margins<'a> {
     }
 
     fn deeper_if(&self, is_deeper: bool, line: usize) -> Margin {
-        let mut margin = self.of(line);
-        if is_deeper {
-            margin.extend(self.cx.indent().text().bytes());
-        }
-        margin
+        let extra = if is_deeper { &self.unit[..] } else { &[] };
+        [self.code().margin(line), extra].concat()
     }
 
     /// Returns the margin of an expression's next line.
     fn wrapped(&self, line: usize) -> Margin {
-        let least = self
-            .statements
-            .rules
-            .syntax
-            .get(Property::ContinuationWidth);
-        match (self.cx.indent(), Indent::parse(least)) {
-            (Indent::Spaces(width), Some(Indent::Spaces(least))) if least > width => {
-                [self.of(line), b" ".repeat(least.into())].concat()
-            }
-            _ => self.deeper_if(true, line),
-        }
+        [self.code().margin(line), &self.continuation].concat()
     }
 
     fn shallower(&self, mut margin: Margin) -> Margin {
@@ -277,11 +272,13 @@ impl<'a> Margins<'a> {
     }
 }
 
-/// Returns how many blank lines precede the line that contains `at`, after `end`.
-fn blank_count(code: &Code, end: usize, at: usize) -> usize {
-    let gap = code.bytes[end..at]
-        .iter()
-        .rev()
-        .take_while(|it| it.is_ascii_whitespace());
-    gap.filter(|it| **it == b'\n').count().saturating_sub(1)
+/// Returns how many blank lines are directly above an index, if only blanks precede it on its line.
+fn gap(code: &Code, at: usize) -> usize {
+    let before = code.bytes[..at].iter().rev();
+    let blanks = before.take_while(|it| it.is_ascii_whitespace());
+    blanks
+        .filter(|it| **it == b'\n')
+        .take(3)
+        .count()
+        .saturating_sub(1)
 }

@@ -1,5 +1,8 @@
 //! A language's rules for indentation, and what the start of a line means under them.
 
+use alloc::vec::Vec;
+
+use super::docstrings::Markup;
 use crate::editing::code::is_word_byte;
 use crate::editing::language::Property;
 use crate::editing::syntax::Syntax;
@@ -9,14 +12,9 @@ const LEADING: [&str; 14] = [
     "&&", "||", "??", "?.", "? ", ": ", "= ", "== ", "!= ", "+ ", "- ", "* ", "/ ", "<< ",
 ];
 const DEFINITIONS: [&str; 4] = ["def ", "async def ", "class ", "@"];
-/// Python's clauses, each with the keywords that it can follow.
-const CLAUSES: [(&str, &[&str]); 5] = [
-    ("else", &["if", "elif", "except", "for", "while"]),
-    ("elif", &["if", "elif"]),
-    ("except", &["try", "except"]),
-    ("finally", &["try", "except", "else"]),
-    ("case", &["case"]),
-];
+
+/// Blanks at the start of a line.
+pub(super) type Margin = Vec<u8>;
 
 /// The start of a line, as far as it decides the line's indentation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,9 +30,11 @@ pub(super) enum Lead {
     Directive,
     /// A word or tag that ends a block.
     End,
-    /// A complete clause, with the keywords of the statements that it can belong to.
-    Clause(&'static [&'static str]),
+    /// A clause, with the keywords of the statements that it can belong to.
+    Clause(&'static str),
     Definition,
+    /// A line that is special in a docstring, and plain elsewhere.
+    Markup(Markup),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -99,21 +99,23 @@ impl<'a> Rules<'a> {
             Style::Braces if first == b'>' => Lead::End,
             Style::Braces if starts(&["| "]) => Lead::Alternative,
             Style::Braces if starts(&["case ", "default:"]) => Lead::Case,
+            Style::Braces if !word.is_empty() => Lead::Plain,
             Style::Braces if starts(&LEADING) || first == b'.' && !starts(&[".."]) => {
                 Lead::Operator
             }
             Style::Offside if starts(&DEFINITIONS) => Lead::Definition,
-            // A conditional expression can also have `else` at the start of a line.
-            Style::Offside if line.ends_with(b":") && (word != b"else" || line == b"else:") => {
-                let found = CLAUSES.iter().find(|(name, _)| name.as_bytes() == word);
-                found.map_or(Lead::Plain, |(_, heads)| Lead::Clause(heads))
-            }
-            Style::Plain | Style::Braces | Style::Offside => Lead::Plain,
+            Style::Offside => (clause_heads(word, &line[word.len()..]).map(Lead::Clause))
+                .or_else(|| Markup::of(line).map(Lead::Markup))
+                .unwrap_or(Lead::Plain),
+            Style::Plain | Style::Braces => Lead::Plain,
         }
     }
 
     /// Returns whether the language's words make a line start a block that it does not end.
     pub(super) fn opens(&self, line: &[u8]) -> bool {
+        if self.opens_with.is_empty() && self.opens_after.is_empty() {
+            return false;
+        }
         let is_mark = |it: &&str| !is_word_byte(it.as_bytes()[0]);
         let mut marks = self.opens_after.split_whitespace().filter(is_mark);
         let mut words = line.split(|it| !is_word_byte(*it));
@@ -124,5 +126,19 @@ impl<'a> Rules<'a> {
             lists(self.opens_after, word) || is_open && !lists(self.closes_with, word)
         });
         is_open || marks.any(|mark| line.ends_with(mark.as_bytes()))
+    }
+}
+
+/// Returns the keywords that a clause of Python can follow, if a line starts with one.
+fn clause_heads(word: &[u8], rest: &[u8]) -> Option<&'static str> {
+    match (word, rest) {
+        // A conditional expression can also have `else` at the start of a line.
+        (b"else", [b':', ..]) => Some("if elif except for while"),
+        (b"elif", [b' ' | b'(', ..]) => Some("if elif"),
+        (b"except", [b' ' | b':' | b'*', ..]) => Some("try except"),
+        (b"finally", [b':', ..]) => Some("try except else"),
+        // This is also an ordinary name.
+        (b"case", [b' ', next, ..]) if *next != b'=' && rest.contains(&b':') => Some("case"),
+        _ => None,
     }
 }

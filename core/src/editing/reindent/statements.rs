@@ -52,12 +52,17 @@ impl Statements<'_> {
 
     /// Returns the last character of code before an index, or a quote for a string.
     pub(super) fn last(&self, end: usize) -> u8 {
-        self.code.masked(end - 1..end)[0]
+        let in_region = self.code.region_of(end - 1).map(|_| b'"');
+        in_region.unwrap_or(self.code.bytes[end - 1])
     }
 
     /// Returns whether the code that ends at an index needs the next line.
     pub(super) fn is_unfinished(&self, end: usize) -> bool {
-        let text = self.code.masked(end.saturating_sub(8)..end);
+        let last = self.code.bytes[end - 1];
+        if b",;:()[]{}".contains(&last) || self.last(end) == b'"' {
+            return false;
+        }
+        let text = &self.code.bytes[..end];
         let is_member = text.ends_with(b".") && !text.ends_with(b"..");
         match self.rules.style {
             Style::Braces if is_member => true,
@@ -85,7 +90,8 @@ impl Statements<'_> {
             let is_closed = self.last(end) == b')' && self.code.enclosing(end - 1) == Some(opener);
             Some(lists(CONDITIONS, word) && is_closed)
         };
-        self.rules.style == Style::Braces && check() == Some(true)
+        let can_end = matches!(self.code.bytes[end - 1], b')' | b'e' | b'o');
+        self.rules.style == Style::Braces && can_end && check() == Some(true)
     }
 
     /// Returns whether an operator at the start of the next line would continue this code.

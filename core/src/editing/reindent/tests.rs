@@ -151,6 +151,49 @@ x = 1"##,
 }
 
 #[test]
+fn a_blank_line_ends_a_short_block_in_python() {
+    retype(
+        "f.py",
+        "def f():¶    for a in b:¶        if a:¶            continue¶¶        g()¶¶        h()¶\
+         \x20       return¶¶    if c:¶        g()¶¶    h()¶¶    i()",
+    );
+}
+
+#[test]
+fn docstrings_follow_their_markup() {
+    retype(
+        "f.py",
+        r#"
+def f(a, b):
+    """Does it.
+
+    :param a: A description that is too long to fit on one line, so
+        it continues.
+    :param b: Short.
+
+    .. versionchanged:: 2.0
+        Takes two.
+
+    Args:
+        a (int): Another description that is too long for a line, as
+            https://example.com shows.
+        *b: Short.
+
+    Example::
+
+        if a:
+            f()
+
+    a : int
+        The first.
+    b : str
+        The second.
+    """
+    g()"#,
+    );
+}
+
+#[test]
 fn words_and_tags_make_blocks() {
     retype(
         "f.lua",
