@@ -125,7 +125,15 @@ fn only_the_public_files_of_the_project_are_accessible() {
     let mut agent = Agent::start(&mut home.command(&["mcp"]));
     let paths = "../outside up/outside no/../../outside gone hard .git/new vcs/config diary alias";
     for path in paths.split(' ').chain([text(&outside)]) {
-        for call in ["read", "show", "save", "diagnostics"] {
+        for call in [
+            "read",
+            "show",
+            "save",
+            "diagnostics",
+            "list_files",
+            "create_directory",
+            "symbols",
+        ] {
             let result = agent.call(call, &json!({ "path": path }));
             assert_eq!(result["error"], "denied", "{call} {path}");
         }
@@ -138,6 +146,10 @@ fn only_the_public_files_of_the_project_are_accessible() {
         found["matches"],
         json!([{ "path": "public", "line": 1, "text": "secret" }])
     );
+    for is_recursive in [false, true] {
+        let listed = agent.call("list_files", &json!({ "recursive": is_recursive }));
+        assert_eq!(listed["paths"], json!(["public"]));
+    }
     let listed = agent.call("list_buffers", &json!({}));
     assert_eq!(
         listed["buffers"],
@@ -169,11 +181,60 @@ fn a_read_only_server_pages_large_files_and_cannot_write() {
         "invalid"
     );
     let listed = agent.request("tools/list", &json!({}));
-    assert_eq!(listed["result"]["tools"].as_array().unwrap().len(), 5);
-    for name in ["edit", "save", "show"] {
+    assert_eq!(listed["result"]["tools"].as_array().unwrap().len(), 9);
+    for name in ["edit", "save", "show", "rename", "create_directory"] {
         let response = agent.request("tools/call", &json!({ "name": name }));
         assert_eq!(response["error"]["code"], -32602);
     }
+}
+
+#[test]
+fn directories_are_created_and_listed_and_lines_are_numbered() {
+    let home = Home::new();
+    home.file(".ignore", b"log");
+    home.file("log", b"a\r\nb\nc");
+    let mut agent = Agent::start(&mut home.command(&["mcp"]));
+    for _ in 0..2 {
+        let created = agent.call("create_directory", &json!({ "path": "src/deep/" }));
+        assert_eq!(created["path"], "src/deep");
+    }
+    let creation = agent.prepare("src/deep/new", "", "text");
+    agent.edit(&[creation]);
+    for path in ["log", "log/sub", "src/deep/new"] {
+        for call in ["create_directory", "list_files"] {
+            let result = agent.call(call, &json!({ "path": path }));
+            assert_eq!(result["error"], "invalid", "{call} {path}");
+        }
+    }
+    for (arguments, paths, is_truncated) in [
+        (json!({}), json!([".ignore", "log", "src/"]), false),
+        (json!({ "limit": 1 }), json!([".ignore"]), true),
+        (
+            json!({ "path": "src/deep" }),
+            json!(["src/deep/new"]),
+            false,
+        ),
+        (
+            json!({ "recursive": true }),
+            json!([".ignore", "src/deep/new"]),
+            false,
+        ),
+    ] {
+        let expected = json!({ "paths": paths, "truncated": is_truncated });
+        assert_eq!(agent.call("list_files", &arguments), expected);
+    }
+    agent.call("save", &json!({ "path": "src/deep/new" }));
+    assert_eq!(
+        fs::read(home.files().join("src/deep/new")).unwrap(),
+        b"text"
+    );
+
+    let first = agent.call(
+        "read",
+        &json!({ "path": "log", "limit": 1, "line_numbers": true }),
+    );
+    assert_eq!(first["text"], "1\ta\r\n");
+    assert_eq!(agent.call("read", &first["next"])["text"], "2\tb\n3\tc");
 }
 
 #[test]

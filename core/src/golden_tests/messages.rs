@@ -745,7 +745,11 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
         ("with decoration kinds", read("with decoration kinds")),
         ("with command steps", read("with command steps")),
         ("with file access", read("with file access")),
-        ("with accepted completions", Features::ALL),
+        (
+            "with accepted completions",
+            read("with accepted completions"),
+        ),
+        ("with agent files", Features::ALL),
     ];
     check_lines(
         file,

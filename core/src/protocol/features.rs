@@ -54,10 +54,12 @@ pub enum Feature {
     FileAccess,
     /// The daemon tells a tool that the user accepted one of its completions.
     AcceptedCompletions,
+    /// The daemon lists and creates directories for agents, and unloads their buffers.
+    AgentFiles,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 17] = [
+const NAMES: [(Feature, &str); 18] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -75,6 +77,7 @@ const NAMES: [(Feature, &str); 17] = [
     (Feature::CommandSteps, "command-steps"),
     (Feature::FileAccess, "file-access"),
     (Feature::AcceptedCompletions, "accepted-completions"),
+    (Feature::AgentFiles, "agent-files"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

@@ -129,7 +129,18 @@ impl Transaction {
         Ok(summary.join(", "))
     }
 
-    async fn change_buffers(&mut self, changes: Vec<DocumentChange>) -> Result {
+    /// Validates changes to text and returns them, for another author to propose.
+    pub async fn plan(mut self, changes: Vec<DocumentChange>) -> Result<Vec<Edit>> {
+        self.add_changes(changes).await?;
+        let edits = self.edits.values().map(|edit| Edit {
+            buffer: edit.buffer,
+            base: edit.base.version(),
+            splices: edit.splices.clone(),
+        });
+        Ok(edits.collect())
+    }
+
+    async fn add_changes(&mut self, changes: Vec<DocumentChange>) -> Result {
         for change in changes {
             match change {
                 DocumentChange::Edit {
@@ -145,7 +156,11 @@ impl Transaction {
             }
         }
         self.edits.retain(|_, edit| edit.text != *edit.base.text());
-        self.check_old_names()?;
+        self.check_old_names()
+    }
+
+    async fn change_buffers(&mut self, changes: Vec<DocumentChange>) -> Result {
+        self.add_changes(changes).await?;
         let mut changes = Vec::new();
         for path in self.operations.deleted_files() {
             let buffer = self.load(&path).await?;

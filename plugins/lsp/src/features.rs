@@ -16,6 +16,7 @@ pub mod hints;
 pub mod hover;
 pub mod moves;
 pub mod navigation;
+pub mod query;
 pub mod rename;
 pub mod signature;
 pub mod status;

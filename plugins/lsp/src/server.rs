@@ -182,6 +182,11 @@ impl Server {
         chosen != usual || is_installed().unwrap_or(true)
     }
 
+    /// Returns whether the server is running and supports a method that needs no document.
+    pub fn supports(&self, method: &str) -> bool {
+        self.capabilities.borrow().options(method, "", "").is_some()
+    }
+
     pub fn snapshot(&self) -> Snapshot {
         let documents = self.documents().into_iter().map(|document| {
             let text = document.current();
@@ -254,8 +259,14 @@ impl Server {
         self.documents.borrow_mut().flush(&self.connection)
     }
 
+    /// Opens a document, unless it is open. It replaces any that a query opened for that file.
     pub fn open(self: &Rc<Self>, document: &Rc<Document>) {
         let file = &document.file;
+        match self.document(&file.path) {
+            Some(open) if Rc::ptr_eq(&open, document) => return,
+            Some(other) => self.close(&other),
+            None => {}
+        }
         let language = self.config.language_id(file);
         self.documents
             .borrow_mut()

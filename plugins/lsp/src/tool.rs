@@ -18,7 +18,7 @@ use crate::features::navigation::find;
 use crate::features::signature::Signatures;
 use crate::features::status::{self, Indicator};
 use crate::features::switches::Switchboard;
-use crate::features::{Context, actions, diagnostics, freshness, hover, rename, symbols};
+use crate::features::{Context, actions, diagnostics, freshness, hover, query, rename, symbols};
 use crate::tasks::{self, logged};
 use crate::workspace::Workspace;
 
@@ -80,6 +80,9 @@ impl Tool for Lsp {
     }
 
     fn command(&mut self, call: Call) -> Result<Progress> {
+        if let ("Lsp", Some(json)) = (call.name(), call.arguments().strip_prefix("query ")) {
+            return query::run(call.clone(), json, &self.workspace);
+        }
         if call.name() == "Lsp" {
             return status::run(&call, &mut self.workspace).map(|()| Progress::Done);
         }

@@ -19,12 +19,14 @@ use apex_sdk::{
     BufferId, BufferInfo, Error, ErrorKind, Level, RequestEvent, Result, SaveCause, session,
 };
 
+use self::choice::Choice;
 use self::definitions::Definitions;
 use self::library::Owner;
 use self::pool::Pool;
 use self::search::Search;
 use self::warnings::Warnings;
 use crate::document::{Document, SourceFile};
+use crate::protocol::uri;
 use crate::server::{Server, Status};
 use crate::tasks::{self, logged};
 
@@ -137,6 +139,25 @@ impl Workspace {
             Some(served) if !is_due => Ok(served.clone()),
             _ => self.refresh(buffer, false),
         }
+    }
+
+    /// Returns the servers that have been started and suit a file. It starts none.
+    pub fn started_for(&self, file: &SourceFile) -> Vec<Rc<Server>> {
+        let configs = self.definitions.of(&file.project).unwrap_or_default();
+        let choice = Choice::new(&configs, file);
+        let mut servers = self.servers().to_vec();
+        servers.retain(|it| it.project == file.project && choice.includes(&it.config.name));
+        // A server with a nearer root around the file comes first.
+        servers.sort_by_key(|server| {
+            let rest = |root: &String| uri::relative(&file.path, root).map(str::len);
+            server
+                .folders()
+                .iter()
+                .filter_map(rest)
+                .min()
+                .unwrap_or(usize::MAX)
+        });
+        servers
     }
 
     pub fn close(&mut self, buffer: BufferId) {
@@ -278,9 +299,7 @@ impl Workspace {
             None => Rc::new(Document::load(buffer, file)?),
         };
         for server in &servers {
-            if server.document(&document.file.path).is_none() {
-                server.open(&document);
-            }
+            server.open(&document);
         }
         let served = Served { document, servers };
         self.served.insert(buffer.id, served.clone());

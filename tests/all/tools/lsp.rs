@@ -6,6 +6,7 @@ mod faults;
 mod interactive;
 mod moves;
 mod protocol;
+mod queries;
 mod reading;
 mod real;
 mod scripted;

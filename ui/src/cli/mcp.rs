@@ -6,7 +6,10 @@
 mod calls;
 mod diagnostics;
 mod disk;
+mod lsp;
+mod navigation;
 mod page;
+mod rename;
 mod replace;
 mod session;
 mod tools;
@@ -34,7 +37,7 @@ pub(super) struct Arguments {
     /// The directory that the agent may access (default: the working directory's project root).
     #[arg(long, value_name = "DIR")]
     root: Option<String>,
-    /// Offers no call that edits, saves or moves the cursor.
+    /// Offers no call that changes a file or moves the cursor.
     #[arg(long)]
     read_only: bool,
 }

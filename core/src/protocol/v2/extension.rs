@@ -156,12 +156,13 @@ impl Request {
     /// Returns the feature that a daemon needs to answer it.
     #[must_use]
     pub const fn feature(&self) -> Feature {
-        use agent::AgentRequest::{Compare, Reload};
+        use agent::AgentRequest::{Compare, CreateDirectory, List, Reload, Unload};
         match self {
             Self::OpenPrivate(_) | Self::UnsavedPrivate(_) => Feature::PrivateBuffers,
             Self::TerminalInput(_) => Feature::TerminalInput,
             Self::Shell(shell::ShellRequest::LocateFrom { .. }) => Feature::LocateFrom,
             Self::Agent(_, Compare(_) | Reload(_)) => Feature::AgentDisk,
+            Self::Agent(_, List { .. } | CreateDirectory(_) | Unload(_)) => Feature::AgentFiles,
             Self::SettingsFile => Feature::SettingsFile,
             Self::WatchTerminals => Feature::TerminalActivity,
             Self::RestartShell(_) => Feature::RestartShell,

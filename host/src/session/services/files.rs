@@ -167,6 +167,10 @@ impl Files {
             FileRequest::Agent(_, AgentRequest::Reload(buffer)) => {
                 self.reload_for_agent(ctx, reply, buffer);
             }
+            FileRequest::Agent(_, AgentRequest::Unload(buffer)) => {
+                opens.windowless.release(reply.attachment, Some(buffer));
+                ctx.answer(&reply, Ok(Answer::Done));
+            }
             FileRequest::Agent(root, request) => {
                 let job = agent::job(ctx.state(), tracker, root, request);
                 self.answer_later(reply, job);

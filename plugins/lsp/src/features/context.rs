@@ -71,8 +71,7 @@ impl Context {
         Err(failure.unwrap_or_else(|| self.servers[0].error(&unsupported)))
     }
 
-    /// Sends a request, and repeats it if the server was not ready. `params` receives the
-    /// command's selection in the current text.
+    /// Like [`ask`]. `params` receives the command's selection in the current text.
     pub async fn ask(
         &self,
         server: &Server,
@@ -80,26 +79,7 @@ impl Context {
         need: Need,
         params: impl Fn(Span) -> Value,
     ) -> Result<Reply> {
-        let started = Instant::now();
-        let is_indexing = || server.progress.borrow().is_indexing();
-        loop {
-            let (snapshot, was_indexing) = (server.snapshot(), is_indexing());
-            let reply = server.request(method, params(self.selection()?)).await;
-            let is_early = was_indexing || is_indexing();
-            let should_retry = match &reply {
-                Ok(json) => is_early && (need == Need::AllResults || is_empty(json)),
-                Err(error) => error.retry || (is_early && error.kind() == ErrorKind::Refused),
-            };
-            if !should_retry {
-                return reply.map(|json| Reply { json, snapshot });
-            }
-            tasks::sleep(RETRY_DELAY).await;
-            let remaining = server.timeout().saturating_sub(started.elapsed());
-            let indexed = server.changed.wait_until(|| !is_indexing());
-            if remaining.is_zero() || tasks::timeout(remaining, indexed).await.is_none() {
-                return Err(server.error("still indexing; try again when it has finished"));
-            }
-        }
+        ask(server, method, need, || self.selection().map(&params)).await
     }
 
     /// Moves the command's selection past what was typed since, unless that touched its word.
@@ -165,6 +145,35 @@ impl Context {
             return report(&self.call, message);
         }
         Err(Error::failed(message))
+    }
+}
+
+/// Sends a request, and repeats it if the server was not ready.
+pub async fn ask(
+    server: &Server,
+    method: &str,
+    need: Need,
+    params: impl Fn() -> Result<Value>,
+) -> Result<Reply> {
+    let started = Instant::now();
+    let is_indexing = || server.progress.borrow().is_indexing();
+    loop {
+        let (snapshot, was_indexing) = (server.snapshot(), is_indexing());
+        let reply = server.request(method, params()?).await;
+        let is_early = was_indexing || is_indexing();
+        let should_retry = match &reply {
+            Ok(json) => is_early && (need == Need::AllResults || is_empty(json)),
+            Err(error) => error.retry || (is_early && error.kind() == ErrorKind::Refused),
+        };
+        if !should_retry {
+            return reply.map(|json| Reply { json, snapshot });
+        }
+        tasks::sleep(RETRY_DELAY).await;
+        let remaining = server.timeout().saturating_sub(started.elapsed());
+        let indexed = server.changed.wait_until(|| !is_indexing());
+        if remaining.is_zero() || tasks::timeout(remaining, indexed).await.is_none() {
+            return Err(server.error("still indexing; try again when it has finished"));
+        }
     }
 }
 

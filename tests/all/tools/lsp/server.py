@@ -27,7 +27,7 @@ HOME = Path.home()
 CODEC, UNIT = {"utf-8": ("utf-8", 1), "utf-16": ("utf-16-le", 2), "utf-32": ("utf-32-le", 4)}[
     sys.argv[1]
 ]
-FEATURES = "hover definition references rename documentFormatting workspaceSymbol"
+FEATURES = "hover definition references rename documentFormatting documentSymbol workspaceSymbol"
 CAPABILITIES = {
     **{f"{feature}Provider": True for feature in FEATURES.split()},
     "positionEncoding": sys.argv[1],

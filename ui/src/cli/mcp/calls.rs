@@ -12,6 +12,9 @@ use serde_json::{Value, json};
 
 use crate::cli::error::CliError;
 
+/// The most files that one call can change.
+pub(super) const FILE_COUNT_MAX: usize = 100;
+
 #[derive(Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum Call {
@@ -23,6 +26,12 @@ pub(super) enum Call {
     Edit(Edit),
     Show(Show),
     Save(Save),
+    ListFiles(ListFiles),
+    CreateDirectory(CreateDirectory),
+    Definition(Locate),
+    References(Locate),
+    Symbols(Symbols),
+    Rename(Rename),
 }
 
 #[derive(Deserialize, JsonSchema)]
@@ -40,6 +49,9 @@ pub(super) struct Read {
     pub(super) limit: Option<NonZeroU32>,
     /// Reads this version instead of the newest, so that pages fit together.
     pub(super) version: Option<String>,
+    /// Puts a number and a tab before each line. They are not part of the text for `edit`.
+    #[serde(default)]
+    pub(super) line_numbers: bool,
 }
 
 #[derive(Deserialize, JsonSchema)]
@@ -106,6 +118,64 @@ pub(super) struct Save {
     pub(super) path: String,
     /// Saves only if the buffer still has this version.
     pub(super) version: Option<String>,
+}
+
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct ListFiles {
+    /// A directory (default: the project root).
+    #[serde(default)]
+    pub(super) path: String,
+    /// Lists the files at any depth that are not ignored, instead of the directory's entries.
+    #[serde(default)]
+    pub(super) recursive: bool,
+    /// The most results to return (default 100, at most 1000).
+    pub(super) limit: Option<NonZeroUsize>,
+}
+
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct CreateDirectory {
+    pub(super) path: String,
+}
+
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Locate {
+    pub(super) path: String,
+    pub(super) line: NonZeroU32,
+    /// The symbol's name as it is written on that line. Give this or `column`.
+    pub(super) symbol: Option<String>,
+    /// A column in the symbol, or with `symbol`, the column from which to look for it.
+    pub(super) column: Option<NonZeroU32>,
+    /// The most results to return (default 100, at most 1000).
+    pub(super) limit: Option<NonZeroUsize>,
+}
+
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Symbols {
+    /// Lists the symbols of this file (default: searches the project).
+    pub(super) path: Option<String>,
+    /// A name, or a part of one.
+    #[serde(default)]
+    pub(super) query: String,
+    /// The most results to return (default 100, at most 1000).
+    pub(super) limit: Option<NonZeroUsize>,
+}
+
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Rename {
+    pub(super) path: String,
+    /// The version that `read` or the previous `edit` returned. `line` refers to it.
+    pub(super) version: String,
+    pub(super) line: NonZeroU32,
+    /// The symbol's name as it is written on that line. Give this or `column`.
+    pub(super) symbol: Option<String>,
+    /// A column in the symbol, or with `symbol`, the column from which to look for it.
+    pub(super) column: Option<NonZeroU32>,
+    pub(super) new_name: String,
 }
 
 /// A failed call, as the agent receives it.
@@ -201,14 +271,18 @@ impl From<ErrorMessage> for Failure {
 }
 
 pub(super) fn describe(is_read_only: bool) -> Vec<Tool> {
-    fn tool<T: JsonSchema + 'static>(name: &'static str, description: &'static str) -> Tool {
-        let mut tool = Tool::new(name, description, JsonObject::new()).with_input_schema::<T>();
-        // Some clients reject an object schema without this member.
-        let schema = Arc::make_mut(&mut tool.input_schema);
-        schema.entry("properties").or_insert_with(|| json!({}));
-        tool
+    let hint = |tool: Tool, is_read: bool| {
+        tool.annotate(ToolAnnotations::new().read_only(is_read).open_world(false))
+    };
+    let mut tools = Vec::from(reads().map(|tool| hint(tool, true)));
+    if !is_read_only {
+        tools.extend(writes().map(|tool| hint(tool, false)));
     }
-    let reads = [
+    tools
+}
+
+fn reads() -> [Tool; 9] {
+    [
         tool::<Nothing>(
             "list_buffers",
             "Lists the open files and whether they are modified.",
@@ -231,8 +305,30 @@ pub(super) fn describe(is_read_only: bool) -> Vec<Tool> {
             "Lists the errors and warnings in open files, after waiting up to 10 s for language \
              servers. Unless `current` is true, they may be missing or out of date.",
         ),
-    ];
-    let writes = [
+        tool::<ListFiles>(
+            "list_files",
+            "Lists a directory, including new files that are not saved yet. The path of a \
+             directory ends in a slash.",
+        ),
+        tool::<Locate>(
+            "definition",
+            "Finds the definition of a symbol, if the user's language server is running.",
+        ),
+        tool::<Locate>(
+            "references",
+            "Finds the declaration and the uses of a symbol, if the user's language server is \
+             running.",
+        ),
+        tool::<Symbols>(
+            "symbols",
+            "Lists the functions, types and other symbols of a file, or searches the project for \
+             them, if the user's language server is running.",
+        ),
+    ]
+}
+
+fn writes() -> [Tool; 5] {
+    [
         tool::<Edit>(
             "edit",
             "Edits one or more files atomically, as one undo step, and returns their new \
@@ -247,13 +343,23 @@ pub(super) fn describe(is_read_only: bool) -> Vec<Tool> {
             "save",
             "Writes a buffer to disk, including the user's unsaved changes.",
         ),
-    ];
-    let hint = |tool: Tool, is_read: bool| {
-        tool.annotate(ToolAnnotations::new().read_only(is_read).open_world(false))
-    };
-    let mut tools = Vec::from(reads.map(|tool| hint(tool, true)));
-    if !is_read_only {
-        tools.extend(writes.map(|tool| hint(tool, false)));
-    }
-    tools
+        tool::<Rename>(
+            "rename",
+            "Renames a symbol throughout the project, if the user's language server is running. \
+             Like `edit`, it is atomic and one undo step, returns the new versions, and leaves the \
+             files unsaved.",
+        ),
+        tool::<CreateDirectory>(
+            "create_directory",
+            "Creates a directory on disk, with any missing parents. It may exist already.",
+        ),
+    ]
+}
+
+fn tool<T: JsonSchema + 'static>(name: &'static str, description: &'static str) -> Tool {
+    let mut tool = Tool::new(name, description, JsonObject::new()).with_input_schema::<T>();
+    // Some clients reject an object schema without this member.
+    let schema = Arc::make_mut(&mut tool.input_schema);
+    schema.entry("properties").or_insert_with(|| json!({}));
+    tool
 }

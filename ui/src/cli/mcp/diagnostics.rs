@@ -5,15 +5,12 @@ use std::collections::BTreeMap;
 use apex_core::ids::{BufferId, Version};
 use apex_core::model::decoration::Diagnostic;
 use apex_core::protocol::v2::extension::agent::Content;
-use apex_core::protocol::v2::extension::exec::{Mode, Packet, Submission};
 use apex_core::protocol::v2::extension::{Request, payload};
 use serde_json::{Value, json};
 
 use super::calls::{Diagnostics, Failure, warn};
-use super::disk;
 use super::session::Session;
-use crate::cli::ask::within;
-use crate::cli::join::DECIDE_SECONDS;
+use super::{disk, lsp};
 
 const DIAGNOSTIC_COUNT_MAX: usize = 200;
 const WHAT: &str = "the diagnostics request";
@@ -97,33 +94,17 @@ async fn wait(
     session: &mut Session,
     buffers: &Buffers,
 ) -> Result<BTreeMap<String, String>, Failure> {
-    let following = &mut session.following;
-    let (node, ids) = (following.node(), buffers.keys().map(BufferId::to_string));
-    // Without the tool, this would be a shell command.
-    let has_tool = node.state().meta().tool_of("Diagnostics") == Some("lsp");
+    let (node, ids) = (
+        session.following.node(),
+        buffers.keys().map(BufferId::to_string),
+    );
     let window = buffers.keys().find_map(|id| node.window_of_buffer(*id));
-    let Some(window) = window.filter(|_| has_tool) else {
+    let Some(window) = window.filter(|_| lsp::provides(session, "Diagnostics")) else {
         return Ok(ids.map(|id| (id, "none".into())).collect());
     };
     let text = format!("Diagnostics --wait {}", Vec::from_iter(ids).join(" "));
-    let mode = Mode::Wait;
-    following.begin_request(Request::RunCommand(Submission { window, text, mode }))?;
-    let reply = async {
-        loop {
-            match following.take_reply() {
-                Some(reply) => return Ok(reply),
-                None => following.step().await?,
-            }
-        }
-    };
-    let answer = within(DECIDE_SECONDS, WHAT, reply).await?.ok();
-    let Some(Packet::Finished(report)) = answer.as_ref().and_then(Packet::from_answer) else {
-        return Ok(BTreeMap::new());
-    };
-    let states = report
-        .output
-        .lines()
-        .filter_map(|line| line.split_once(' '));
+    let output = lsp::run(session, window, text).await?;
+    let states = output.lines().filter_map(|line| line.split_once(' '));
     Ok(states
         .map(|(id, state)| (id.into(), state.into()))
         .collect())

@@ -7,7 +7,7 @@ use apex_core::model::buffer::Buffer;
 use apex_core::protocol::v2::ErrorCode;
 use apex_core::protocol::v2::extension::agent::{AgentRequest, Content, File, OnDisk};
 use apex_core::protocol::v2::extension::payload;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::calls::{Failure, warn};
 use super::session::Session;
@@ -107,6 +107,36 @@ pub(super) fn mark(result: &mut Value, path: &str, disk: Option<OnDisk>) {
         result["disk"] = label.into();
     }
     warn_about(result, path, disk);
+}
+
+/// Describes a file that the agent has just changed.
+pub(super) fn edited(
+    session: &mut Session,
+    path: &str,
+    id: BufferId,
+    disk: Option<OnDisk>,
+) -> Value {
+    // The edit has been applied, so a buffer that was closed since is not an error.
+    let current = session.snapshot(path, id).ok();
+    let version = current.map(|current| session.versions.keep(current));
+    let mut file = json!({ "path": path, "version": version });
+    mark(&mut file, path, disk);
+    file
+}
+
+/// Warns about each buffer whose unsaved text was used although its file differs.
+pub(super) async fn warn_about_all(
+    session: &mut Session,
+    result: &mut Value,
+    mut differences: Differences,
+) -> Result<(), Failure> {
+    differences.retain(|id, _| is_modified(session, *id));
+    if !differences.is_empty() {
+        for (id, path) in session.buffers().await? {
+            warn_about(result, &path, differences.remove(&id));
+        }
+    }
+    Ok(())
 }
 
 pub(super) fn warn_about(result: &mut Value, path: &str, disk: Option<OnDisk>) {

@@ -1,6 +1,6 @@
 //! Lines, columns and pages of text.
 
-use std::num::NonZeroU32;
+use std::num::{NonZeroU32, NonZeroUsize};
 
 use apex_core::text::{Span, Text};
 use serde_json::{Value, json};
@@ -8,8 +8,25 @@ use serde_json::{Value, json};
 use super::calls::{Failure, Read};
 
 const LINE_COUNT_DEFAULT: u32 = 2000;
+const RESULT_COUNT_DEFAULT: usize = 100;
+const RESULT_COUNT_MAX: usize = 1000;
 /// The most code points that one call returns.
 pub(super) const PAGE_LEN_MAX: u64 = 32_000;
+
+/// Returns how many results a call may return.
+pub(super) fn result_count(limit: Option<NonZeroUsize>) -> usize {
+    limit
+        .map_or(RESULT_COUNT_DEFAULT, NonZeroUsize::get)
+        .min(RESULT_COUNT_MAX)
+}
+
+/// Puts a number and a tab before each line.
+pub(super) fn numbered(text: &str, first: u64) -> String {
+    let lines = (first..).zip(text.split_inclusive('\n'));
+    lines
+        .flat_map(|(number, line)| [format!("{number}\t"), line.into()])
+        .collect()
+}
 
 pub(super) fn position(
     text: &Text,

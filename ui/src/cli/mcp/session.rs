@@ -1,6 +1,6 @@
 //! An agent's attachment. Every path and buffer that it uses has passed the daemon's checks.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use apex_core::ids::{BufferId, ViewId};
@@ -24,6 +24,8 @@ use crate::cli::join::hello;
 const WHAT: &str = "the project request";
 /// How long after an edit the user counts as typing.
 const TYPING: Duration = Duration::from_secs(2);
+/// How long to wait for released buffers to go. Another client may still need one.
+const UNLOAD_WAIT: Duration = Duration::from_secs(1);
 
 pub(super) struct Session {
     pub(super) following: Following,
@@ -33,6 +35,8 @@ pub(super) struct Session {
     pub(super) last_file: Option<ViewId>,
     /// Whether the daemon has turned out to be unable to compare buffers with their files.
     pub(super) is_daemon_old: bool,
+    /// The buffers that were loaded only for the current call.
+    borrowed: BTreeSet<BufferId>,
     client: String,
     /// The last edit by a UI. At first it is the time of joining, since earlier ones are unknown.
     typed_at: Instant,
@@ -66,6 +70,7 @@ impl Session {
             root: payload::decode(&answer).map_err(CliError::Answer)?,
             versions: Versions::default(),
             is_daemon_old: false,
+            borrowed: BTreeSet::new(),
             typed_at: Instant::now(),
         })
     }
@@ -166,20 +171,61 @@ impl Session {
         }
         let name = format!("{}/{}", self.root, file.path);
         let id = if matches!(file.content, Content::Disk(_) | Content::Large) {
-            match self
-                .following
-                .ask_extension(WHAT, Request::LoadFile(name))
-                .await?
-            {
-                Answer::Opened { buffer, .. } => buffer,
-                _ => return Err(CliError::Unexpected(WHAT).into()),
-            }
+            self.load(name).await?
         } else {
             let opened = self.following.open(&name).await?;
             self.following.read_to_end(opened, &name).await?;
             opened.buffer
         };
-        // A link may have been replaced since the path was checked.
+        self.confirm(file, id).await
+    }
+
+    /// Like [`Self::open`] for an existing file, until [`Self::release`].
+    pub(super) async fn borrow(&mut self, file: &File) -> Result<BufferId, Failure> {
+        if let Content::Open(id) = file.content
+            && self.following.node().window_of_buffer(id).is_some()
+        {
+            return self.open(file).await;
+        }
+        let id = self.load(format!("{}/{}", self.root, file.path)).await?;
+        self.borrowed.insert(id);
+        self.confirm(file, id).await
+    }
+
+    /// Unloads the borrowed buffers that have no window, so that the next call does not find them.
+    pub(super) async fn release(&mut self) {
+        let borrowed = std::mem::take(&mut self.borrowed);
+        for id in &borrowed {
+            // With an old daemon, they stay until the agent leaves.
+            if self.request(AgentRequest::Unload(*id)).await.is_err() {
+                return;
+            }
+        }
+        let following = &mut self.following;
+        let unloaded = async {
+            for id in borrowed {
+                while following.node().state().buffer(id).is_some()
+                    && following.node().window_of_buffer(id).is_none()
+                    && following.step().await.is_ok()
+                {}
+            }
+        };
+        let _elapsed = tokio::time::timeout(UNLOAD_WAIT, unloaded).await;
+    }
+
+    async fn load(&mut self, name: String) -> Result<BufferId, Failure> {
+        match self
+            .following
+            .ask_extension(WHAT, Request::LoadFile(name))
+            .await?
+        {
+            Answer::Opened { buffer, .. } => Ok(buffer),
+            _ => Err(CliError::Unexpected(WHAT).into()),
+        }
+    }
+
+    /// Checks a path again, since a link may have been replaced while its file was loading.
+    async fn confirm(&mut self, file: &File, id: BufferId) -> Result<BufferId, Failure> {
         if self.file(&file.path).await?.content != Content::Open(id) {
             return Err(Failure::conflict(&file.path));
         }

@@ -1,7 +1,5 @@
 //! Runs an agent's calls.
 
-use std::num::NonZeroUsize;
-
 use apex_core::ids::{BufferId, ViewId};
 use apex_core::limits;
 use apex_core::model::proposal::Change;
@@ -10,21 +8,22 @@ use apex_core::text::edit::Splice;
 use apex_core::text::{Span, Text};
 use serde_json::{Value, json};
 
-use super::calls::{Call, Edit, Failure, FileEdit, Read, Save, Search, Show, warn};
+use super::calls::{
+    Call, CreateDirectory, Edit, FILE_COUNT_MAX, Failure, FileEdit, ListFiles, Read, Save, Search,
+    Show, warn,
+};
+use super::lsp::Query;
 use super::page::{self, PAGE_LEN_MAX, line_and_column};
 use super::session::Session;
 use super::versions::Snapshot;
-use super::{diagnostics, disk, replace};
+use super::{diagnostics, disk, navigation, rename, replace};
 
-const MATCH_COUNT_DEFAULT: usize = 100;
-const MATCH_COUNT_MAX: usize = 1000;
-const FILE_COUNT_MAX: usize = 100;
 const EDIT_COUNT_MAX: usize = 1000;
 
 type Result<T = Value> = std::result::Result<T, Failure>;
 
 pub(super) async fn run(session: &mut Session, call: Call) -> Result {
-    match call {
+    let result = match call {
         Call::ListBuffers(_) => list_buffers(session).await,
         Call::Selection(_) => selection(session).await,
         Call::Read(call) => read(session, &call).await,
@@ -33,7 +32,37 @@ pub(super) async fn run(session: &mut Session, call: Call) -> Result {
         Call::Edit(call) => edit(session, &call).await,
         Call::Show(call) => show(session, &call).await,
         Call::Save(call) => save(session, &call).await,
+        Call::ListFiles(call) => list_files(session, call).await,
+        Call::CreateDirectory(call) => create_directory(session, call).await,
+        Call::Definition(call) => navigation::locate(session, &call, Query::Definition).await,
+        Call::References(call) => navigation::locate(session, &call, Query::References).await,
+        Call::Symbols(call) => navigation::symbols(session, &call).await,
+        Call::Rename(call) => rename::run(session, &call).await,
+    };
+    if !matches!(result, Err(Failure::Disconnected(_))) {
+        session.release().await;
     }
+    result
+}
+
+async fn list_files(session: &mut Session, call: ListFiles) -> Result {
+    let limit = page::result_count(call.limit);
+    let request = AgentRequest::List {
+        path: call.path,
+        is_recursive: call.recursive,
+        limit: limit + 1,
+    };
+    let mut paths: Vec<String> = session.ask(request).await?;
+    let is_truncated = paths.len() > limit;
+    paths.truncate(limit);
+    Ok(json!({ "paths": paths, "truncated": is_truncated }))
+}
+
+async fn create_directory(session: &mut Session, call: CreateDirectory) -> Result {
+    let path: String = session
+        .ask(AgentRequest::CreateDirectory(call.path))
+        .await?;
+    Ok(json!({ "path": path }))
 }
 
 async fn list_buffers(session: &mut Session) -> Result {
@@ -97,14 +126,18 @@ async fn read(session: &mut Session, call: &Read) -> Result {
         let mut next = line_and_column(&text, page.q1);
         next["path"] = json!(file.path);
         next["version"] = json!(version);
+        if call.line_numbers {
+            next["line_numbers"] = true.into();
+        }
         next
     });
+    let (line, shown) = (text.line_of(page.q0) + 1, text.slice(page));
     let mut result = json!({
         "path": file.path,
         "version": version,
         "exists": file.content != Content::Missing && disk != Some(OnDisk::Deleted),
-        "line": text.line_of(page.q0) + 1,
-        "text": text.slice(page),
+        "line": line,
+        "text": if call.line_numbers { page::numbered(&shown, line) } else { shown },
         "next": next,
     });
     disk::mark(&mut result, &file.path, disk);
@@ -131,10 +164,7 @@ fn seen(session: &Session, current: &Snapshot, version: &str) -> Result<Snapshot
 }
 
 async fn search(session: &mut Session, call: Search) -> Result {
-    let limit = call
-        .limit
-        .map_or(MATCH_COUNT_DEFAULT, NonZeroUsize::get)
-        .min(MATCH_COUNT_MAX);
+    let limit = page::result_count(call.limit);
     let search = agent::Search {
         pattern: call.pattern,
         is_regex: call.regex,
@@ -145,14 +175,8 @@ async fn search(session: &mut Session, call: Search) -> Result {
     let is_truncated = matches.len() > limit;
     matches.truncate(limit);
     let mut result = json!({ "matches": matches, "truncated": is_truncated });
-    let mut differences = disk::compare(session, &call.path).await?;
-    // The other files were searched on disk.
-    differences.retain(|id, _| disk::is_modified(session, *id));
-    if !differences.is_empty() {
-        for (id, path) in session.buffers().await? {
-            disk::warn_about(&mut result, &path, differences.remove(&id));
-        }
-    }
+    let differences = disk::compare(session, &call.path).await?;
+    disk::warn_about_all(session, &mut result, differences).await?;
     Ok(result)
 }
 
@@ -190,12 +214,7 @@ async fn edit(session: &mut Session, call: &Edit) -> Result {
     for plan in plans {
         let path = plan.snapshot.path.clone();
         session.versions.keep_edited(plan.snapshot, &plan.splices);
-        // The edit has been applied, so a buffer that was closed since is not an error.
-        let current = session.snapshot(&path, plan.buffer).ok();
-        let version = current.map(|current| session.versions.keep(current));
-        let mut file = json!({ "path": path, "version": version });
-        disk::mark(&mut file, &path, plan.disk);
-        files.push(file);
+        files.push(disk::edited(session, &path, plan.buffer, plan.disk));
     }
     Ok(json!({ "files": files }))
 }

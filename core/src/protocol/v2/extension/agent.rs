@@ -33,6 +33,20 @@ pub enum AgentRequest {
     Compare(String),
     /// Reloads a buffer unless it has unsaved changes. The answer has no payload.
     Reload(BufferId),
+    /// Lists a directory. The payload is a `Vec<String>` of sorted paths from the root. That of a
+    /// directory ends in a slash.
+    List {
+        /// The directory, from the root.
+        path: String,
+        /// Whether to list the files at any depth that are not ignored, instead of its entries.
+        is_recursive: bool,
+        /// The most paths to return.
+        limit: usize,
+    },
+    /// Creates a directory and its parents. The payload is its path from the root, a `String`.
+    CreateDirectory(String),
+    /// Releases a buffer that the client loaded without a window. The answer has no payload.
+    Unload(BufferId),
 }
 
 /// How a file differs from what its buffer last loaded or saved. Add variants at the end only.

@@ -1,6 +1,7 @@
 //! Answers the file requests of `apex mcp`, confined to a project. Scopes block on the disk.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Component, Path, PathBuf};
 use std::sync::Mutex;
@@ -35,6 +36,8 @@ const FILE_LEN_MAX: u64 = 16 << 20;
 const SENT_LEN_MAX: u64 = limits::APPEND_LEN_MAX as u64 / 5;
 /// Matches are filtered after the search, so it looks for more than a client can ask for.
 const MATCH_COUNT_MAX: usize = 10_000;
+/// The most files that are sorted for a listing.
+const LISTED_COUNT_MAX: usize = 500_000;
 
 type Result<T> = std::result::Result<T, ErrorMessage>;
 
@@ -81,6 +84,12 @@ fn answer(state: &State, loaded: &Loaded, root: &Root, request: AgentRequest) ->
         AgentRequest::File(name) => payload::encode(&scope.file(&name)?),
         AgentRequest::Search(search) => payload::encode(&scope.search(search)?),
         AgentRequest::Compare(name) => payload::encode(&scope.compare(loaded, &name)?),
+        AgentRequest::List {
+            path,
+            is_recursive,
+            limit,
+        } => payload::encode(&scope.list(&path, is_recursive, limit)?),
+        AgentRequest::CreateDirectory(name) => payload::encode(&scope.create_directory(&name)?),
         _ => Err(extension::unsupported()),
     }
 }
@@ -174,6 +183,46 @@ impl Scope<'_> {
         Ok(self.buffers_under(&within).filter_map(compare).collect())
     }
 
+    fn list(&self, name: &str, is_recursive: bool, limit: usize) -> Result<Vec<String>> {
+        let within = self.check(name)?;
+        let is_listed = |path: &Path| is_recursive || path.parent() == Some(&within);
+        let is_modified = |id| self.state.buffer(id).is_some_and(Buffer::is_modified);
+        let unsaved = self.open.iter().filter(|(path, id)| {
+            path.starts_with(&within) && *path != within && is_listed(path) && is_modified(*id)
+        });
+        let mut paths: BTreeSet<_> = unsaved.map(|(path, _)| path.clone()).collect();
+        let is_accessible = |path: &PathBuf| self.check(&name_of(path)).is_ok();
+        if within.is_dir() {
+            paths.extend(entries(&within, name, is_recursive)?);
+        } else if !paths.iter().any(is_accessible) {
+            return Err(invalid(&format!(
+                "{name} is not a directory; give one from the project root, or none for the root"
+            )));
+        }
+        let shown = |path: PathBuf| self.relative(&path) + if path.is_dir() { "/" } else { "" };
+        Ok(paths
+            .into_iter()
+            .filter(is_accessible)
+            .take(limit)
+            .map(shown)
+            .collect())
+    }
+
+    fn create_directory(&self, name: &str) -> Result<String> {
+        let path = self.check(name)?;
+        let failed = |why: &dyn std::fmt::Display| {
+            invalid(&format!(
+                "cannot create {name}: {why}; choose another path, or ask the user"
+            ))
+        };
+        // The buffer could not be saved afterwards.
+        if self.open.iter().any(|(open, _)| path.starts_with(open)) {
+            return Err(failed(&"a file of that name is open"));
+        }
+        fs::create_dir_all(&path).map_err(|error| failed(&error))?;
+        Ok(self.relative(&path))
+    }
+
     fn search(&self, search: agent::Search) -> Result<Vec<Match>> {
         let within = self.check(&search.path)?;
         let is_unsaved = || self.buffers_under(&within).any(|(_, it)| it.is_modified());
@@ -238,6 +287,23 @@ impl Loaded {
         // The session's own writes are not changes.
         (!self.known.is_being_written(id) && latest() == before).then_some(disk)
     }
+}
+
+fn entries(directory: &Path, name: &str, is_recursive: bool) -> Result<Vec<PathBuf>> {
+    if !is_recursive {
+        let entries = fs::read_dir(directory);
+        let entries =
+            entries.map_err(|error| unreadable(&format!("cannot list {name}: {error}")))?;
+        return Ok(entries.flatten().map(|entry| entry.path()).collect());
+    }
+    let (found, cancel) = (Mutex::new(Vec::new()), AtomicBool::new(false));
+    let keep = |names: Vec<String>| {
+        lock(&found).extend(names.iter().map(|name| directory.join(path_of(name))));
+    };
+    if project::walk::list(directory, LISTED_COUNT_MAX, &cancel, &keep).is_truncated {
+        return Err(invalid(&"there are too many files; give a `path`"));
+    }
+    Ok(std::mem::take(&mut *lock(&found)))
 }
 
 fn unreadable(why: &impl std::fmt::Display) -> ErrorMessage {
