@@ -421,6 +421,7 @@ fn text_inside_strings_and_elements_stays_there() {
         ("f.js", ["`${f|(g())}`", "<bracket>", "`${f(g()|)}`"]),
         ("f.js", ["f|(`${a ? `)` : b}`)", "<bracket>", "f(`${a ? `)` : b}`|)"]),
         ("f.js", ["f|(/[)]/)", "<bracket>", "f(/[)]/|)"]),
+        ("f.ts", ["f|(a! / b)", "<bracket>", "f(a! / b|)"]),
         ("f.cc", ["R\"(\nf|(a)\n)\"", "<bracket>", "R\"(\nf(a|)\n)\""]),
         ("f.py", ["|[\n']'\n# [\n]", "<bracket>", "[\n']'\n# [\n|]"]),
         ("f.py", ["if a:# b|", "\n", "if a:# b\n    |"]),

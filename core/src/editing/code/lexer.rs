@@ -213,7 +213,10 @@ fn heredoc(text: &[u8], after_mark: usize) -> Option<Region> {
 /// Returns the regular expression that a slash starts. One that is being typed ends with its line.
 fn regex(text: &[u8], start: usize) -> Option<Region> {
     let before = text[..start].trim_ascii_end();
-    let is_operand = before.last().is_none_or(|last| BEFORE_REGEX.contains(last))
+    // TypeScript has `!` after an operand too.
+    let is_assertion =
+        matches!(before, [.., last, b'!'] if is_word_byte(*last) || b")]".contains(last));
+    let is_operand = before.last().is_none_or(|last| BEFORE_REGEX.contains(last)) && !is_assertion
         || before.ends_with(b"return")
         || before.ends_with(b"=>");
     let rest = text[start..].strip_prefix(b"/").filter(|_| is_operand)?;
