@@ -4,6 +4,8 @@
 //! long file, from a line that looks like the start of a top-level item. The result is thus the
 //! same in every UI and macro, and no key waits for a tool.
 
+mod finger;
+
 mod brackets;
 mod lexer;
 
@@ -13,6 +15,7 @@ use core::ops::Range;
 use memchr::{memchr, memmem, memrchr};
 
 use self::brackets::Brackets;
+use self::finger::Finger;
 use self::lexer::Lexer;
 pub(super) use self::lexer::{Class, Region, is_word_byte};
 use super::context::Context;
@@ -31,6 +34,7 @@ pub(super) struct Code {
     start: u64,
     pub(super) bytes: Vec<u8>,
     regions: Vec<Region>,
+    finger: Finger,
     pub(super) brackets: Brackets,
 }
 
@@ -107,6 +111,7 @@ impl Code {
             start,
             bytes,
             regions,
+            finger: Finger::default(),
             brackets,
         }
     }
@@ -122,7 +127,9 @@ impl Code {
 
     /// Returns the string or comment that contains the character at an index.
     pub(super) fn region_of(&self, at: usize) -> Option<Region> {
-        let index = self.regions.partition_point(|region| region.end <= at);
+        let index = self
+            .finger
+            .partition_point(&self.regions, |it| it.end <= at);
         self.regions
             .get(index)
             .copied()
@@ -193,7 +200,9 @@ impl Code {
     /// Returns a range's text with strings as quotes and comments as spaces.
     pub(super) fn masked(&self, range: Range<usize>) -> Vec<u8> {
         let mut masked = self.bytes[range.clone()].to_vec();
-        let first = self.regions.partition_point(|it| it.end <= range.start);
+        let first = self
+            .finger
+            .partition_point(&self.regions, |it| it.end <= range.start);
         for region in self.regions[first..]
             .iter()
             .take_while(|it| it.start < range.end)

@@ -17,6 +17,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::OnceCell;
 
+use ecow::EcoString;
+
 use self::margins::Margins;
 use self::rules::{Lead, Margin, Rules};
 use super::cells::is_blank;
@@ -73,7 +75,9 @@ impl<'a> Indenter<'a> {
             // Leave no line of only whitespace behind.
             at.q0 = start;
         }
-        let new = String::from(ending) + &text_of(&margin) + &closer_line;
+        let mut new = EcoString::from(ending);
+        new.extend(margin.into_iter().map(char::from));
+        new.push_str(&closer_line);
         let cursor = out.replace(at, new).q1 - closer_line.len() as u64;
         Selection::cursor(cursor).with_closers(selection.closers)
     }

@@ -2,6 +2,8 @@
 
 use alloc::vec::Vec;
 
+use super::finger::Finger;
+
 /// How many brackets inside a pair may lack their closer.
 const UNCLOSED_COUNT_MAX: usize = 3;
 
@@ -11,6 +13,7 @@ pub(in crate::editing) struct Brackets {
     all: Vec<Bracket>,
     /// The indices into `all` of the brackets that are open after the last one.
     open: Vec<usize>,
+    finger: Finger,
 }
 
 #[derive(Clone, Copy)]
@@ -67,7 +70,7 @@ impl Brackets {
 
     /// Returns the innermost bracket that is open at an index.
     pub(in crate::editing) fn enclosing(&self, at: usize) -> Option<usize> {
-        let index = self.all.partition_point(|it| it.at < at);
+        let index = self.count_before(at);
         self.all[..index].last()?.enclosing
     }
 
@@ -85,6 +88,10 @@ impl Brackets {
     }
 
     fn starting_at(&self, at: usize) -> &[Bracket] {
-        &self.all[self.all.partition_point(|it| it.at < at)..]
+        &self.all[self.count_before(at)..]
+    }
+
+    fn count_before(&self, at: usize) -> usize {
+        self.finger.partition_point(&self.all, |it| it.at < at)
     }
 }

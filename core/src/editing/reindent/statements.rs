@@ -138,16 +138,13 @@ impl Statements<'_> {
 
     /// Returns the line with which the closer of a bracket aligns.
     pub(super) fn base(&self, opener: usize) -> Option<usize> {
-        let (head, first) = (self.code.head(opener)?, self.expression(opener)?);
+        let head = self.code.head(opener)?;
+        if self.code.bytes[opener] != b'{' || self.lead(head) == Lead::Operator {
+            return Some(head);
+        }
+        let first = self.expression(opener)?;
         let is_block = lists(BLOCKS, first_word(self.code.line(first)));
-        let is_method = self.lead(head) == Lead::Operator;
-        Some(
-            if is_block && self.code.bytes[opener] == b'{' && !is_method {
-                first
-            } else {
-                head
-            },
-        )
+        Some(if is_block { first } else { head })
     }
 
     /// Returns the first lines of the statements before a line in its brackets, nearest first.

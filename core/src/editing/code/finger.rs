@@ -1,0 +1,42 @@
+//! A binary search that starts near its previous result, because cursors are handled in order.
+
+use core::cell::Cell;
+
+/// How many items on each side of the previous result are searched first.
+const REACH: usize = 8;
+
+/// The previous result of searching one sorted list.
+#[derive(Default)]
+pub(super) struct Finger(Cell<usize>);
+
+impl Finger {
+    /// Returns the same as [`slice::partition_point`].
+    pub(super) fn partition_point<T>(&self, items: &[T], is_before: impl Fn(&T) -> bool) -> usize {
+        let end = items.len().min(self.0.get() + REACH);
+        let start = end.saturating_sub(2 * REACH);
+        let is_near =
+            items[..start].last().is_none_or(&is_before) && !items.get(end).is_some_and(&is_before);
+        let (start, end) = if is_near {
+            (start, end)
+        } else {
+            (0, items.len())
+        };
+        self.0
+            .set(start + items[start..end].partition_point(is_before));
+        self.0.get()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_previous_search_does_not_change_the_result() {
+        let items: [usize; 40] = core::array::from_fn(|index| index);
+        for (previous, wanted) in (0..=40).flat_map(|one| (0..=40).map(move |other| (one, other))) {
+            let finger = Finger(Cell::new(previous));
+            assert_eq!(finger.partition_point(&items, |it| *it < wanted), wanted);
+        }
+    }
+}
