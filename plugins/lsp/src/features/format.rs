@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 use std::time::Duration;
 
-use apex_sdk::{BufferId, Error, ErrorKind, Level, Progress, Result, Span, desk, editor, session};
+use apex_sdk::{
+    BufferId, Call, Error, ErrorKind, Level, Progress, Result, Span, desk, editor, session,
+};
 use lsp_types::TextEdit;
 use lsp_types::request::{Formatting, RangeFormatting, Request as _};
 use ropey::Rope;
@@ -26,7 +28,7 @@ const UPDATE_COUNT_MAX: usize = 8;
 
 pub async fn run(context: &Context) -> Result {
     let (call, text) = (&context.call, context.base.text());
-    let (at, is_demanded) = (call.body_selection, call.arguments() == "selection");
+    let (at, is_demanded) = (call.body_selection, demands_selection(call));
     // Scripts have always got the whole file, whatever an earlier command left selected.
     let is_meant = call.is_interactive()
         && call.arguments() != "file"
@@ -42,13 +44,22 @@ pub async fn run(context: &Context) -> Result {
             let changes = request(server, &context.document, Some(at)).await?;
             format!("selection: {}", transaction.apply(changes).await?)
         }
-        Err(error) if is_demanded => return Err(error),
+        Err(_) if is_demanded => {
+            let server = &context.servers[0];
+            server.check_ready()?;
+            return Err(server.error("cannot format a selection; run `Format file`"));
+        }
         Err(_) => format!(
             "whole file, as the server cannot format a selection: {}",
             format_file(context).await?
         ),
     };
     report(call, &summary)
+}
+
+/// Returns whether a command must not fall back to formatting the whole file.
+pub fn demands_selection(call: &Call) -> bool {
+    call.arguments() == "selection"
 }
 
 async fn range_formatter(context: &Context) -> Result<&Rc<Server>> {

@@ -20,7 +20,7 @@ use crate::protocol::renames::Move;
 use crate::protocol::types::{DocumentChange, WorkspaceEdit};
 use crate::protocol::uri;
 use crate::server::{Server, Status};
-use crate::tasks;
+use crate::tasks::{self, logged};
 use crate::workspace::Workspace;
 
 const BEFORE: &str = "will-rename";
@@ -169,13 +169,13 @@ impl Plan {
             };
             match outcome {
                 Ok(summary) => {
-                    notice(Level::Info, &format!("imports: {summary}"))?;
+                    logged(notice(Level::Info, &format!("imports: {summary}")));
                     answer = answer.map(|_| "updated imports; Putall saves them".into());
                 }
                 Err(error) => {
                     let message = format!("imports were not updated: {}", error.message);
                     server.log.borrow_mut().add(&message);
-                    notice(Level::Warning, &message)?;
+                    logged(notice(Level::Warning, &message));
                     answer = Err(Error::failed("imports were not updated; see `Lsp log`"));
                 }
             }

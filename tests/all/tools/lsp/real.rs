@@ -75,6 +75,7 @@ fn rust_analyzer() {
     assert_contains(&main.exec("Rename forms"), "moved shapes.rs to forms.rs");
     main.move_after("surf");
     wait_text("forms.rs:2:", || main.run("Def").text());
+    assert_contains(&main.exec("Callers"), "main.rs:4:26: main: ");
 }
 
 #[test]
