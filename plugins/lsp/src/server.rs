@@ -335,7 +335,8 @@ impl Server {
 
     pub fn report_move(&self, moved: &Move) {
         if self.follows_move(DidRenameFiles::METHOD, moved) && self.check_ready().is_ok() {
-            self.connection.notify::<DidRenameFiles>(moved.params());
+            self.connection
+                .notify::<DidRenameFiles>(Move::params([moved]));
         }
     }
 

@@ -14,10 +14,10 @@ use futures::future::join_all;
 use lsp_types::request::{Request as _, WillRenameFiles};
 use serde::Deserialize;
 
-use super::context::notice;
+use super::context::{Context, Need, notice};
 use crate::edit::{Snapshot, Transaction};
 use crate::protocol::renames::Move;
-use crate::protocol::types::{DocumentChange, WorkspaceEdit};
+use crate::protocol::types::{DocumentChange, FileOperation, WorkspaceEdit};
 use crate::protocol::uri;
 use crate::server::{Server, Status};
 use crate::tasks::{self, logged};
@@ -98,6 +98,53 @@ impl Moves {
             Ok(())
         });
     }
+}
+
+/// Adds the text edits to a rename that only moves files. rust-analyzer leaves them out for a
+/// client that supports `willRenameFiles`, because it expects that request to follow.
+pub async fn add_imports(
+    context: &Context,
+    server: &Server,
+    snapshot: Snapshot,
+    changes: Vec<DocumentChange>,
+) -> Result<(Snapshot, Vec<DocumentChange>)> {
+    let method = WillRenameFiles::METHOD;
+    let mut moves = moves_in(&changes, &server.project);
+    moves.retain(|moved| server.follows_move(method, moved));
+    if moves.is_empty() || changes.iter().any(|change| change.path().is_some()) {
+        return Ok((snapshot, changes));
+    }
+    let params = |_| Move::params(&moves);
+    let reply = context
+        .ask(server, method, Need::AllResults, params)
+        .await?;
+    let edit: Option<WorkspaceEdit> = server.parse(&reply.json)?;
+    let mut all = edit.unwrap_or_default().into_changes();
+    all.retain(|change| change.path().is_some());
+    all.extend(changes);
+    Ok((reply.snapshot, all))
+}
+
+/// Returns the moves within a project that some changes will make.
+pub fn moves_in(changes: &[DocumentChange], project: &str) -> Vec<Move> {
+    let moves = changes.iter().filter_map(|change| {
+        let DocumentChange::File {
+            operation: FileOperation::Rename { old_uri, new_uri },
+            ..
+        } = change
+        else {
+            return None;
+        };
+        let (from, to) = (uri::to_path(old_uri)?, uri::to_path(new_uri)?);
+        uri::relative(&from, project)?;
+        let is_directory = files::kind(&from).ok()? == DIRECTORY;
+        Some(Move {
+            from,
+            to,
+            is_directory,
+        })
+    });
+    moves.collect()
 }
 
 /// Returns the paths as servers know them, if a file was opened through a linked directory.
@@ -195,7 +242,7 @@ async fn ask(server: &Server, moved: &Move) -> Result<Edits> {
         server.changed.wait_until(is_indexed).await;
         let snapshot = server.snapshot();
         match server
-            .request(WillRenameFiles::METHOD, moved.params())
+            .request(WillRenameFiles::METHOD, Move::params([moved]))
             .await
         {
             Err(error) if error.retry => tasks::sleep(RETRY_DELAY).await,

@@ -7,6 +7,7 @@ use lsp_types::PrepareRenameResponse;
 use lsp_types::request::{PrepareRenameRequest, Rename, Request as _};
 
 use super::context::{Context, Need, position_params, report};
+use super::moves;
 use crate::edit::Transaction;
 use crate::protocol::types::WorkspaceEdit;
 use crate::tasks::{self, Events, Source};
@@ -30,12 +31,14 @@ pub async fn run(context: &Context) -> Result {
     let Some(edit) = server.parse::<Option<WorkspaceEdit>>(&reply.json)? else {
         return context.nothing(NOTHING);
     };
-    let mut transaction = Transaction::new(reply.snapshot);
+    let completed = moves::add_imports(context, server, reply.snapshot, edit.into_changes());
+    let (snapshot, changes) = completed.await?;
+    let moved = moves::moves_in(&changes, &server.project);
+    let mut transaction = Transaction::new(snapshot);
     transaction.new_name = Some(name);
-    report(
-        &context.call,
-        &transaction.apply(edit.into_changes()).await?,
-    )
+    let summary = transaction.apply(changes).await?;
+    moved.iter().for_each(|moved| server.report_move(moved));
+    report(&context.call, &summary)
 }
 
 /// Returns the argument, or asks for it. `None` means that the user cancelled.

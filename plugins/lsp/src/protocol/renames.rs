@@ -14,9 +14,12 @@ pub struct Move {
 
 impl Move {
     /// Returns `RenameFilesParams`.
-    pub fn params(&self) -> Value {
-        let [old, new] = [&self.from, &self.to].map(|path| uri::from_path(path));
-        json!({"files": [{"oldUri": old, "newUri": new}]})
+    pub fn params<'a>(moves: impl IntoIterator<Item = &'a Self>) -> Value {
+        let files = moves.into_iter().map(|moved| {
+            let [old, new] = [&moved.from, &moved.to].map(|path| uri::from_path(path));
+            json!({"oldUri": old, "newUri": new})
+        });
+        json!({"files": Vec::from_iter(files)})
     }
 
     /// Returns whether `FileOperationRegistrationOptions` select it.

@@ -73,6 +73,7 @@ fn rust_analyzer() {
     let main = Window::open(&home, "main.rs");
     main.move_after("mod sha");
     assert_contains(&main.exec("Rename forms"), "moved shapes.rs to forms.rs");
+    assert_contains(&main.text(), "mod forms;");
     main.move_after("surf");
     wait_text("forms.rs:2:", || main.run("Def").text());
     assert_contains(&main.exec("Callers"), "main.rs:4:26: main: ");
