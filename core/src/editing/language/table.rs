@@ -106,7 +106,8 @@ pub(super) const LANGUAGES: &[Language] = &[
         (Aliases, "svg"), (Tags, "on"), (Prose, "on"), (Servers, "lemminx"),
     ]),
     Language::new("css", "css pcss", "/*").closed_by("*/").with(&[
-        (IndentUnit, "2"), (Formatter, "prettier"), (Servers, "vscode-css-language-server"),
+        (Aliases, "postcss"), (IndentUnit, "2"),
+        (Formatter, "prettier"), (Servers, "vscode-css-language-server"),
     ]),
     Language::new("scss", "scss", "//").with(&[(Like, "css"), (BlockComment, "/* */")]),
     Language::new("less", "less", "//").with(&[(Like, "scss")]),
