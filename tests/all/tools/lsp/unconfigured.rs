@@ -19,7 +19,13 @@ fn check(name: &str, files: &[(&str, &str)], problem: &str) -> Option<Home> {
     } else {
         name
     };
-    let home = start_with(servers::environment_with(&[package]), OFFLINE, files);
+    // These are installed for other tests, and would come first.
+    let config = match name {
+        "pylsp" | "ty" => format!("{OFFLINE}\nserver.pyright.enabled = false"),
+        "tsc" => format!("{OFFLINE}\nserver.typescript-language-server.enabled = false"),
+        _ => OFFLINE.into(),
+    };
+    let home = start_with(servers::environment_with(&[package]), &config, files);
     let window = Window::open(&home, files[0].0);
     wait_text(problem, || {
         let listed = window.run("Diagnostics").text();
@@ -32,11 +38,6 @@ fn check(name: &str, files: &[(&str, &str)], problem: &str) -> Option<Home> {
     let mut lines = status.lines().filter_map(|line| line.split_once('\t'));
     assert!(lines.any(|(found, _)| found == name), "{status}");
     Some(home)
-}
-
-/// Makes the project's settings choose one of several alternatives.
-fn choose(language: &str, server: &str) -> String {
-    format!("language.{language}.servers = '{server}'")
 }
 
 const PYTHON: (&str, &str) = ("a.py", "import os\n\ncount: int = 'many'\nprint(nothing)\n");
@@ -55,16 +56,12 @@ fn ruff_beside_pyright() {
 
 #[test]
 fn pylsp() {
-    let settings = choose("python", "pylsp");
-    let files = [PYTHON, (".apex/settings.toml", &settings)];
-    check("pylsp", &files, "undefined name 'nothing'");
+    check("pylsp", &[PYTHON], "undefined name 'nothing'");
 }
 
 #[test]
 fn ty() {
-    let settings = choose("python", "ty");
-    let files = [PYTHON, (".apex/settings.toml", &settings)];
-    check("ty", &files, "is not assignable to `int`");
+    check("ty", &[PYTHON], "is not assignable to `int`");
 }
 
 #[test]
