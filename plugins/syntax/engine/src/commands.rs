@@ -135,7 +135,10 @@ pub fn language(call: &Call, buffer: &BufferInfo) -> Result {
     let value = match call.arguments().to_lowercase().as_str() {
         "" => {
             let name = buffer.settings()?.remove("language");
-            return call.print(&format!("{}\n", name.as_deref().unwrap_or("text")));
+            let name = name.filter(|name| name != "text").ok_or_else(|| {
+                Error::failed("this file has no language; choose one with `Syntax LANGUAGE`")
+            })?;
+            return call.print(&format!("{name}\n"));
         }
         "auto" => None,
         "text" => Some("text".to_owned()),

@@ -26,12 +26,7 @@ fn settings_change_how_a_language_is_edited() {
             "key Tab",
             "    |",
         ),
-        (
-            "indent=yes",
-            "f",
-            "key Tab\ntype a\nkey Enter",
-            "    a\n    |",
-        ),
+        ("indent=yes", "f", "key Tab\ntype a\nkey Enter", "\ta\n\t|"),
         ("indent.unit=3", "f.js", "key Tab", "   |"),
         ("indent.unit=3", "f.go", "key Tab", "\t|"),
         ("language.go.indent.unit=3", "f.go", "key Tab", "   |"),
