@@ -34,13 +34,18 @@ pub(crate) fn run(names: &[OsString]) -> Result<(), ChoreError> {
                 .arg("rust-analyzer")
                 .run_quietly()?;
         }
-        let helix = toolchain::of("conda").words("helix=25.07.1 hx");
-        if let Err(error) = helix.run_quietly() {
-            say(&format!("{error}; comparisons with Helix need hx on PATH"));
+        for (package, program) in [("helix=25.07.1", "hx"), ("nvim=0.12.2", "nvim")] {
+            let install = toolchain::of("conda").arg(package).arg(program);
+            if let Err(error) = install.run_quietly() {
+                say(&format!(
+                    "{error}; comparisons with {program} need it on PATH"
+                ));
+            }
         }
         "bench"
     };
-    let bench = Step::new(files::target().join("release").join(program)).unset("APEX_PEERS");
+    let bench = Step::new(files::target().join("release").join(program));
+    let bench = bench.unset("APEX_PEERS").env("PATH", toolchain::path());
     let mut bench = names.iter().fold(bench, Step::arg);
     if (names.is_empty() || names.iter().any(|name| name == "edit"))
         && let Some(peers) = build_peers()
