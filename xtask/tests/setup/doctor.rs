@@ -1,7 +1,7 @@
 //! `apex doctor` finds each kind of problem and names its fix.
 
-use std::fs;
-use std::os::unix::fs::symlink;
+use std::fs::{self, Permissions};
+use std::os::unix::fs::{PermissionsExt as _, symlink};
 
 use apex_tests::harness::{Ended, Home};
 
@@ -25,8 +25,13 @@ fn check(home: &Home, variables: &[(&str, &str)], code: i32, expected: &[&str]) 
     report
 }
 
+/// Adds a program that succeeds, and passes for a language server.
 fn add_program(home: &Home, name: &str) {
-    symlink("/bin/true", home.files().join(name)).unwrap();
+    let answer = r#"{"id":1,"result":{"capabilities":{}}}"#;
+    let len = answer.len();
+    let script = format!("#!/bin/sh\nprintf 'Content-Length: {len}\\r\\n\\r\\n{answer}'\n");
+    let path = home.file(name, script.as_bytes());
+    fs::set_permissions(path, Permissions::from_mode(0o755)).unwrap();
 }
 
 #[test]
@@ -51,6 +56,7 @@ fn a_complete_installation_has_no_problems() {
         "ok daemon",
         "ok tools tidy",
         "ok formatters black",
+        "ok servers gopls",
     ];
     let report = check(&home, &[("DISPLAY", "unused")], 0, &expected);
     assert!(!report.contains("fix:"), "{report}");
@@ -61,6 +67,7 @@ fn missing_optional_parts_are_warnings_with_fixes() {
     let home = Home::new();
     home.install("tidy");
     add_program(&home, "black");
+    symlink("/bin/true", home.files().join("gopls")).unwrap();
     let _daemon = home.daemon_of(|daemon| {
         daemon.env("PATH", home.plugins());
     });
@@ -77,6 +84,7 @@ fn missing_optional_parts_are_warnings_with_fixes() {
         "missing: find, fmt, git, lsp, syntax, tree, watch fix: unset APEX_PLUGINS",
         "fix: rustup component add rustfmt",
         "black: /",
+        "gopls does not run: it exited without an answer",
     ];
     check(&home, &variables, 0, &expected);
 }

@@ -67,7 +67,7 @@ pub(super) fn first_line(text: &str) -> String {
 
 async fn exchange(input: &mut ChildStdin, output: ChildStdout, params: Value) -> io::Result<Value> {
     let request = json!({"id": REQUEST_ID, "method": "initialize", "params": params});
-    send(input, request).await?;
+    send(input, request).await;
     let mut output = BufReader::new(output).take(OUTPUT_LEN_MAX);
     let mut len = 0;
     loop {
@@ -87,15 +87,16 @@ async fn exchange(input: &mut ChildStdin, output: ChildStdout, params: Value) ->
         let message: Value = serde_json::from_slice(&body).map_err(invalid)?;
         match (message.get("method"), message.get("id")) {
             (None, Some(id)) if *id == REQUEST_ID => return Ok(message),
-            (Some(_), Some(id)) => send(input, json!({"id": id, "result": null})).await?,
+            (Some(_), Some(id)) => send(input, json!({"id": id, "result": null})).await,
             _ => {}
         }
     }
 }
 
-async fn send(input: &mut ChildStdin, mut message: Value) -> io::Result<()> {
+/// A server that no longer reads has exited, which its output shows.
+async fn send(input: &mut ChildStdin, mut message: Value) {
     message["jsonrpc"] = "2.0".into();
     let body = message.to_string();
     let frame = format!("Content-Length: {}\r\n\r\n{body}", body.len());
-    input.write_all(frame.as_bytes()).await
+    input.write_all(frame.as_bytes()).await.ok();
 }
