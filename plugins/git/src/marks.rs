@@ -24,7 +24,11 @@ const LAYERS: [&str; 4] = ["git", "inline", "conflicts", "blame"];
 const FETCH_COUNT_MAX: usize = 4;
 /// Every other timer here starts fetches, and has its delay as its tag.
 const PAINT_TIMER: u64 = 0;
+/// The pause in typing after which a file is painted. Painting reads and compares all of it, so a
+/// long file waits for a longer pause.
 const PAINT_DELAY_MS: u64 = 80;
+const PAINT_DELAY_MAX_MS: u64 = 1000;
+const CHARS_PER_DELAY_MS: u64 = 2000;
 /// Limits how often git runs while a rebase or the like keeps changing the repository.
 const CHANGE_DELAY_MS: u64 = 100;
 /// The delay before a filter runs again, and before another attempt after a limit was reached.
@@ -54,6 +58,8 @@ struct Shown {
     fetching: Task<Result<Baseline>>,
     blaming: Task<Result<Annotations>>,
     is_painted: bool,
+    /// The buffer's length when it was last painted.
+    length: u64,
     /// Whether each of [`LAYERS`] has items.
     has_layer: [bool; LAYERS.len()],
 }
@@ -134,7 +140,9 @@ impl Marks {
                 self.edited.insert(edit.buffer);
                 // Output that streams into another window must not postpone the marks for ever.
                 if self.edited.len() == 1 {
-                    timers::set(PAINT_DELAY_MS, PAINT_TIMER)?;
+                    let extra_ms = self.shown[&edit.buffer].length / CHARS_PER_DELAY_MS;
+                    let delay_ms = PAINT_DELAY_MAX_MS.min(PAINT_DELAY_MS + extra_ms);
+                    timers::set(delay_ms, PAINT_TIMER)?;
                 }
             }
             Event::Timer(PAINT_TIMER) => {
@@ -238,6 +246,7 @@ impl Shown {
 
     fn paint(&mut self, id: BufferId, extras: &Extras) -> Result {
         let buffer = session::buffer(id)?;
+        self.length = buffer.length;
         if self
             .baseline
             .as_ref()
