@@ -68,7 +68,7 @@ struct Entry {
     is_granted: bool,
 }
 
-/// What `add` was given.
+/// An argument of `add`.
 enum Source {
     Recipe(Box<Recipe>),
     /// The absolute path of a component.

@@ -258,19 +258,22 @@ fn an_error_reported_as_progress_is_shown_until_it_ends_and_is_not_indexing() {
     let home = scripted::start("");
     let window = Window::open(&home, "a.x");
     let progress = |value| json!({"method": "$/progress", "params": {"token": 1, "value": value}});
-    let begin = json!({"kind": "begin", "title": "Error loading workspace", "message": "mend it"});
+    let begin =
+        json!({"kind": "begin", "title": "Error loading workspace", "message": "fix go.mod"});
     send(&window, &[progress(begin), publish(&home, "problem")]);
     assert_contains(&window.exec("Diagnostics"), "problem");
     assert_contains(
         &window.exec("Lsp"),
-        "running; Error loading workspace: mend it",
+        "running; Error loading workspace: fix go.mod",
     );
-    wait_text("mend it", || notices(&home));
+    wait_text("fix go.mod", || notices(&home));
     on(
         &home,
         HOVER,
         &json!({"send": [progress(json!({"kind": "end"}))]}),
     );
     window.exec("Hover");
-    wait_text("false", || notices(&home).contains("mend it").to_string());
+    wait_text("false", || {
+        notices(&home).contains("fix go.mod").to_string()
+    });
 }
