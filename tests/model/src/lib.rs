@@ -3,11 +3,14 @@
 //! It shares no code with apex, so that a mistake in a rule cannot hide in its check. Each
 //! [`Flaw`] breaks one rule; the checker must find what that leads to, or it would not find it in
 //! the rules either.
+//!
+//! Here a lease may move at any moment. [`sharing`] models when the daemon chooses to move it.
 
 use stateright::{Model, Property};
 
 use crate::world::{Party, SERVER, World};
 
+pub mod sharing;
 pub mod world;
 
 #[cfg(test)]
@@ -24,6 +27,8 @@ pub struct Bounds {
     pub drops: u8,
     /// Readers that are told to take a snapshot.
     pub forgets: u8,
+    /// Transfers and suspensions that the daemon starts by itself.
+    pub moves: u8,
 }
 
 /// A rule that is broken on purpose.
@@ -85,6 +90,11 @@ pub enum Action {
     ComeBack(Party),
     /// A reader is told to take a snapshot.
     Forget(Party),
+    /// The daemon moves the shard to a UI that has not asked: a typist, an heir, or a suspended UI
+    /// that is heard from again.
+    Move(Party),
+    /// The daemon takes the shard from a silent holder.
+    Suspend,
     /// The daemon compacts as far as it may.
     Compact,
 }
@@ -127,6 +137,9 @@ impl Model for Leases {
             if left.asks > 0 {
                 actions.extend([Action::Ask(party, false), Action::Ask(party, true)]);
             }
+            if left.moves > 0 && world.lease.holder != party {
+                actions.push(Action::Move(party));
+            }
             if !ui.up.is_empty() {
                 actions.push(Action::Receive(party));
             }
@@ -145,6 +158,8 @@ impl Model for Leases {
         }
         if world.transfer.is_some() {
             actions.push(Action::EndTransfer);
+        } else if left.moves > 0 && world.lease.holder != SERVER {
+            actions.push(Action::Suspend);
         }
         if self.compactable(world) > world.base {
             actions.push(Action::Compact);
@@ -175,11 +190,19 @@ impl Model for Leases {
                 world.past.left.drops -= 1;
                 world.drop_connection(party, flaw);
             }
-            Action::EndGrace => world.end_grace(flaw),
+            Action::EndGrace => world.reclaim(flaw),
             Action::ComeBack(party) => world.come_back(party),
             Action::Forget(party) => {
                 world.past.left.forgets -= 1;
                 world.forget(party);
+            }
+            Action::Move(party) => {
+                world.past.left.moves -= 1;
+                world.hand_over(party, false, flaw);
+            }
+            Action::Suspend => {
+                world.past.left.moves -= 1;
+                world.reclaim(flaw);
             }
             Action::Compact => world.base = self.compactable(&world),
         }

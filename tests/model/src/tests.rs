@@ -10,7 +10,20 @@ const fn bounds(entries: u8, asks: u8, drops: u8, forgets: u8) -> Bounds {
         asks,
         drops,
         forgets,
+        moves: 0,
     }
+}
+
+/// Returns bounds in which only the daemon moves the shard.
+const fn moving(entries: u8, moves: u8, drops: u8) -> Bounds {
+    Bounds {
+        moves,
+        ..bounds(entries, 0, drops, 0)
+    }
+}
+
+pub(crate) fn is_long() -> bool {
+    std::env::var_os("APEX_LONG").is_some_and(|long| !long.is_empty())
 }
 
 /// Explores the whole of a model whose rules all hold; says what it saw and how many states.
@@ -49,7 +62,7 @@ fn break_rule(flaw: Flaw, bounds: Bounds, name: &'static str) {
 /// A run without `APEX_LONG` explores the same situations with fewer entries.
 #[test]
 fn the_rules_hold_in_every_state() {
-    let is_long = std::env::var_os("APEX_LONG").is_some_and(|long| !long.is_empty());
+    let is_long = is_long();
     let entries = |short, long| if is_long { long } else { short };
     let mut seen = Vec::new();
     let mut counts = Vec::new();
@@ -59,9 +72,13 @@ fn the_rules_hold_in_every_state() {
         // A connection that drops and comes back, before its grace ends or behind it.
         bounds(entries(2, 3), 1, 1, 0),
         // Both.
-        bounds(entries(2, 3), 1, 1, 1),
+        bounds(entries(1, 3), 1, 1, 1),
         // The shard goes away and back: five epochs.
         bounds(entries(2, 3), 2, 0, 0),
+        // The shard follows a typist, or its holder is suspended and gets it back.
+        moving(entries(2, 3), 2, 0),
+        // The same, with a connection that drops.
+        moving(entries(1, 2), 2, 1),
     ] {
         let (sometimes, count) = explore(bounds);
         println!("{bounds:?}: {count} states");
@@ -80,10 +97,10 @@ fn the_rules_hold_in_every_state() {
     ];
     if is_long {
         assert_eq!(seen, all);
-        assert_eq!(counts, [1_439_125, 391_984, 3_380_328, 1_015_252]);
+        assert_eq!(counts[..4], [1_439_125, 391_984, 3_380_328, 1_015_252]);
     } else {
         assert_eq!(seen, all[..2]);
-        assert_eq!(counts, [178_683, 42_957, 312_719, 109_421]);
+        assert_eq!(counts, [178_683, 42_957, 27_907, 109_421, 91_965, 69_090]);
     }
 }
 
@@ -115,6 +132,12 @@ fn an_acknowledgement_before_the_append_is_a_lie() {
 fn a_tail_that_is_dropped_never_lands() {
     let lost = "in the end all that was typed landed";
     break_rule(Flaw::TailDropped, bounds(1, 1, 0, 0), lost);
+}
+
+#[test]
+fn a_suspended_ui_that_drops_its_tail_loses_it() {
+    let lost = "in the end all that was typed landed";
+    break_rule(Flaw::TailDropped, moving(1, 1, 0), lost);
 }
 
 #[test]

@@ -317,7 +317,8 @@ impl World {
         self.route_waiting();
     }
 
-    fn reclaim(&mut self, flaw: Flaw) {
+    /// The daemon takes the shard back.
+    pub fn reclaim(&mut self, flaw: Flaw) {
         let (old, rise) = (self.lease.holder, u8::from(flaw != Flaw::EpochKept));
         let epoch = self.lease.epoch + rise;
         self.lease = Lease {
@@ -344,7 +345,8 @@ impl World {
         }
     }
 
-    fn hand_over(&mut self, to: Party, is_steal: bool, flaw: Flaw) {
+    /// The daemon starts to move the shard to a UI.
+    pub fn hand_over(&mut self, to: Party, is_steal: bool, flaw: Flaw) {
         let holder = self.lease.holder;
         if holder == to {
             self.transfer = None;
@@ -365,11 +367,6 @@ impl World {
             self.reclaim(flaw);
             self.grant(to);
         }
-    }
-
-    /// The grace of a dropped holder ends.
-    pub fn end_grace(&mut self, flaw: Flaw) {
-        self.reclaim(flaw);
     }
 
     /// A connection drops with all that is on its way.
