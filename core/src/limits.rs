@@ -90,6 +90,10 @@ pub const DIVERGED_TAIL_LEN_MAX: usize = 256 << 10;
 
 /// How long a holder may take to answer a lease request, in milliseconds.
 pub const TRANSFER_MS: u64 = 500;
+
+/// How long a sharing UI must be idle in a buffer before another UI that is active there gets the
+/// lease, in milliseconds.
+pub const IDLE_MS: u64 = 1_000;
 /// How long a tool may lead a buffer at a time, in milliseconds.
 pub const TOOL_LEASE_MS_MAX: u64 = 600_000;
 /// How long a dropped UI keeps its attachment, in milliseconds.

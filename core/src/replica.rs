@@ -11,6 +11,7 @@ pub mod client;
 
 pub mod anchor;
 
+pub mod sharing;
 pub mod views;
 
 pub mod pending;

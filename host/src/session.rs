@@ -336,6 +336,11 @@ impl Session {
                 }
             }
             Input::Request(reply, Request::Inspect(_, what)) => self.inspect(reply, what),
+            Input::Request(reply, Request::Share) => {
+                if let Some(connection) = reply.connection() {
+                    ctx.authority.share(connection);
+                }
+            }
             Input::Request(reply, request) => self.admit(reply, request),
             Input::Drained(connection) => ctx.authority.resync(now, connection, &mut ctx.out),
             Input::Disconnect(connection) => {
@@ -434,6 +439,10 @@ impl Session {
     fn request(&mut self, reply: Reply, request: Request) {
         let ctx = &mut self.ctx;
         match request {
+            Request::Active(buffer) => {
+                let (now, ui) = (ctx.now(), reply.attachment);
+                ctx.authority.note_activity(now, ui, buffer, &mut ctx.out);
+            }
             Request::File(request) => self.files.request(ctx, reply, request),
             Request::Process(ProcessRequest::Kill(id)) if self.terminals.kill(id) => {
                 ctx.answer(&reply, Ok(Answer::Done));

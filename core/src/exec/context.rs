@@ -94,6 +94,8 @@ pub(super) enum Wait {
     Job(Continuation<Value>),
     Driver(Continuation<()>),
     Condition(Predicate, Option<Millis>, Continuation<()>),
+    /// Waits for the lead, and for other UIs to release these shards.
+    Lead(Vec<Shard>, Continuation<()>),
     /// Queued until no job is computing on the task's buffer.
     Turn(Continuation<()>),
 }
@@ -272,13 +274,32 @@ impl<'a> Context<'a> {
         id
     }
 
-    /// Passes a continuation to `run`, unless its task was cancelled.
-    pub(super) fn wake(&mut self, key: Key, run: impl FnOnce(&mut Self, Wait) -> Result) {
+    /// Passes a continuation to `run`, unless its task was cancelled. If another UI has had the
+    /// lead since, the task first waits to get it back.
+    pub(super) fn wake(&mut self, key: Key, run: impl ThenWith<Wait>) {
         if let Some((id, wait)) = self.runtime.waits.remove(&key) {
             self.step(id, |cx| {
                 cx.task().wait_count -= 1;
-                run(cx, wait)
+                if matches!(wait, Wait::Driver(_)) || !cx.env.awaits_lead(&[]) {
+                    return run(cx, wait);
+                }
+                let opens = matches!(&wait, Wait::Request(it) if it.purpose == Purpose::Open);
+                cx.task().moves_focus |= opens;
+                cx.with_lead(Vec::new(), |cx| run(cx, wait))
             });
+        }
+    }
+
+    /// Requests the leases that tasks are waiting for.
+    pub(super) fn request_leases(&mut self) {
+        let Driver::Client(client) = &mut self.env.driver else {
+            return;
+        };
+        for (_, (_, wait)) in self.runtime.waits.range(Key::Condition(0)..) {
+            if let Wait::Lead(shards, _) = wait {
+                let request = client.request_leases(&[&[Shard::Layout], &shards[..]].concat());
+                self.effects.extend(request.map(Effect::Send));
+            }
         }
     }
 
@@ -383,6 +404,16 @@ impl Context<'_> {
     /// Continues when a buffer's whole file has been read.
     pub(crate) fn after_load(&mut self, buffer: BufferId, then: impl Then) -> Result {
         self.until(None, move |env| !env.is_loading(buffer), then)
+    }
+
+    /// Continues when a sharing UI has the lead, and no other holds one of `shards`.
+    pub(crate) fn with_lead(&mut self, shards: Vec<Shard>, then: impl Then) -> Result {
+        if !self.env.awaits_lead(&shards) {
+            return then(self);
+        }
+        let key = Key::Condition(self.runtime.next_id());
+        self.wait(key, Wait::Lead(shards, boxed(then)));
+        Ok(())
     }
 
     /// Continues when the driver may change a view's buffer.

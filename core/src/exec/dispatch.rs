@@ -164,9 +164,12 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
                 is_private,
                 ..Target::at(address)
             };
-            open::open(cx, "/", &path, target)
+            cx.task().moves_focus = cx.env.awaits_lead(&[]);
+            cx.with_lead(Vec::new(), move |cx| open::open(cx, "/", &path, target))
         }),
-        Invocation::RestartShell { view } => cx.spawn(view, |cx| shell::restart(cx, view)),
+        Invocation::RestartShell { view } => cx.spawn(view, |cx| {
+            cx.with_lead(Vec::new(), move |cx| shell::restart(cx, view))
+        }),
         Invocation::Tool {
             view,
             place,

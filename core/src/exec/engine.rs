@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-use super::context::{Context, Key, Purpose, Runtime, Wait};
+use super::context::{Context, Key, Purpose, Runtime, ThenWith, Wait};
 use super::dispatch::{self, Invocation};
 use super::effect::{Effect, Ticket};
 use super::env::Env;
@@ -43,6 +43,7 @@ impl Engine {
         remote::interrupt_if_displaced(&mut cx);
         run(&mut cx);
         wake_ready(&mut cx);
+        cx.request_leases();
         cx.effects
     }
 
@@ -82,8 +83,9 @@ impl Engine {
                 cx.replied(*request, answer.clone());
             }
             ClientEvent::Decided { id, outcome } => {
+                let outcome = outcome.clone();
                 cx.wake(Key::Proposal(*id), |cx, wait| match wait {
-                    Wait::Decision(then) => then(cx, outcome.clone()),
+                    Wait::Decision(then) => then(cx, outcome),
                     _ => Ok(()),
                 });
             }
@@ -132,13 +134,8 @@ impl Engine {
         })
     }
 
-    fn wake(
-        &mut self,
-        env: Env<'_>,
-        id: u64,
-        run: impl FnOnce(&mut Context<'_>, Wait) -> Result,
-    ) -> Vec<Effect> {
-        self.enter(env, |cx| cx.wake(Key::Driver(id), |cx, wait| run(cx, wait)))
+    fn wake(&mut self, env: Env<'_>, id: u64, run: impl ThenWith<Wait>) -> Vec<Effect> {
+        self.enter(env, |cx| cx.wake(Key::Driver(id), run))
     }
 
     /// Cancels all long commands.
@@ -153,7 +150,7 @@ impl Engine {
         let requests: Vec<_> = self.requests().collect();
         self.enter(env, |cx| {
             for (key, purpose) in requests {
-                cx.wake(key, |cx, _| Err(unanswered(cx, purpose)));
+                cx.wake(key, move |cx, _| Err(unanswered(cx, purpose)));
             }
             // The daemon has told the scripts, and a restarted one reuses their ids.
             for task in cx.runtime.tasks.values_mut() {
@@ -306,11 +303,12 @@ fn wake_ready(cx: &mut Context<'_>) {
             Wait::Condition(is_ready, deadline, _) => {
                 deadline.is_some_and(|at| at <= cx.env.now) || is_ready(&cx.env)
             }
+            Wait::Lead(shards, _) => !cx.env.awaits_lead(shards),
             _ => !cx.runtime.is_blocked(*task),
         });
         let Some((&key, _)) = ready else { return };
         cx.wake(key, |cx, wait| match wait {
-            Wait::Condition(_, _, then) | Wait::Turn(then) => then(cx, ()),
+            Wait::Condition(_, _, then) | Wait::Lead(_, then) | Wait::Turn(then) => then(cx, ()),
             _ => Ok(()),
         });
     }

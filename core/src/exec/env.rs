@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::error::{Error, Result};
+use super::error::{Error, OFFLINE, Result};
 use crate::ids::{BufferId, Millis, SERVER, Shard, TermId, ViewId, WindowId};
 use crate::model::buffer::{Buffer, View};
 use crate::model::state::State;
@@ -115,9 +115,22 @@ impl<'a> Env<'a> {
         }
     }
 
+    /// Returns whether the driver leads, or can have the lead whenever it needs it.
+    pub(super) fn can_lead(&self) -> bool {
+        self.is_leading() || matches!(&self.driver, Driver::Client(client) if client.is_sharing())
+    }
+
+    /// Returns whether a command should wait for the lead, or for other UIs to release `shards`.
+    pub(super) fn awaits_lead(&self, shards: &[Shard]) -> bool {
+        matches!(&self.driver, Driver::Client(client) if client.awaits_lead(shards))
+    }
+
     pub(super) fn require_lead(&self) -> Result {
         if self.is_leading() {
             return Ok(());
+        }
+        if self.can_lead() && self.is_offline() {
+            return Err(Error::alert(OFFLINE));
         }
         if !self.has_ui() {
             return Err(Error::alert("interrupted: a UI took over the session"));
@@ -139,7 +152,7 @@ impl<'a> Env<'a> {
             Driver::Daemon(authority, _) => authority.is_loading(shard),
             // The lease is usable only once all entries before its grant have arrived.
             Driver::Client(client) => {
-                client.is_leading()
+                client.can_lead()
                     && !self.node().leads(shard)
                     && self.node().log().lease(shard).is_some_and(|lease| {
                         [SERVER, self.node().attachment()].contains(&lease.holder)

@@ -1,9 +1,12 @@
 //! Commands that come from scripts, through the daemon.
 
+use alloc::vec;
+
 use super::builtins::look;
 use super::context::Context;
 use super::dispatch::{self, Line};
 use super::effect::Effect;
+use super::env::Env;
 use super::error::Error;
 use super::table::is_tool_command;
 use crate::ids::{RequestId, SERVER, Shard, ViewId};
@@ -48,7 +51,7 @@ pub(super) fn submit(cx: &mut Context<'_>, id: u64, submission: Submission) {
     cx.spawn(view, |cx| {
         cx.task().script = Some(id);
         let (buffer, _) = cx.env.buffer(view)?;
-        cx.after_load(buffer, move |cx| {
+        let run = move |cx: &mut Context<'_>| {
             if !cx.env.is_leading() {
                 return Err(Error::alert(
                     "interrupted by a takeover; the command did not run",
@@ -62,6 +65,9 @@ pub(super) fn submit(cx: &mut Context<'_>, id: u64, submission: Submission) {
                 ..Line::new(view, cx.env.dot(view), &text)
             };
             dispatch::run(cx, line)
+        };
+        cx.after_load(buffer, move |cx| {
+            cx.with_lead(vec![Shard::Buffer(buffer)], run)
         })
     });
 }
@@ -73,8 +79,8 @@ pub(super) fn withdraw(cx: &mut Context<'_>, id: u64) {
 /// Stops the long commands of scripts once the driver no longer leads: the user could neither
 /// see nor cancel them.
 pub(super) fn interrupt_if_displaced(cx: &mut Context<'_>) {
-    if !cx.runtime.tasks.is_empty() && (!cx.env.node().leads(Shard::Layout) || cx.env.is_offline())
-    {
+    let is_displaced = |env: &Env<'_>| !env.node().leads(Shard::Layout) && !env.can_lead();
+    if !cx.runtime.tasks.is_empty() && (is_displaced(&cx.env) || cx.env.is_offline()) {
         let reason = "interrupted by a takeover or a lost connection";
         cx.cancel(reason, |_, task| task.script.is_some());
     }

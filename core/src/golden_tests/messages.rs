@@ -749,7 +749,8 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
             "with accepted completions",
             read("with accepted completions"),
         ),
-        ("with agent files", Features::ALL),
+        ("with agent files", read("with agent files")),
+        ("with sharing", Features::ALL),
     ];
     check_lines(
         file,

@@ -87,6 +87,8 @@ registry! {
     /// An open question about trusting a project, by its root and the tool that asks.
     TRUST_QUESTION: Family<(PathDigest, &'static str), Question<'static>> = "trust.question.*",
         Session, Tool, Attachment;
+    /// Exists for each UI that shares the session instead of taking it over.
+    SHARING_UI: Family<AttachmentId, str> = "ui.shares.*", Session, Daemon, Attachment;
     /// Where typing goes in a window in which `apex win` runs. A killed one leaves this behind.
     WIN_INPUT: Family<WindowId, WinInput> = "win.*", Session, Tool, Permanent;
 

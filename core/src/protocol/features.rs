@@ -56,10 +56,12 @@ pub enum Feature {
     AcceptedCompletions,
     /// The daemon lists and creates directories for agents, and unloads their buffers.
     AgentFiles,
+    /// The daemon moves leases between the UIs that share a session.
+    Sharing,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 18] = [
+const NAMES: [(Feature, &str); 19] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -78,6 +80,7 @@ const NAMES: [(Feature, &str); 18] = [
     (Feature::FileAccess, "file-access"),
     (Feature::AcceptedCompletions, "accepted-completions"),
     (Feature::AgentFiles, "agent-files"),
+    (Feature::Sharing, "sharing"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

@@ -8,6 +8,8 @@
 //! |---|---|
 //! | `attachments` | Who is attached, and who is connected? |
 //! | `leases` | Who may append to each shard, and who is waiting to? |
+//! | `turns` | Which sharing UI gets which leases next? |
+//! | `liveness` | Which sharing UI has stopped answering? |
 //! | `proposals` | Where is each proposal, and why is it applied at most once? |
 //! | `mirrors` | Which clients have entries that the log rejected or lost? |
 //! | `durability` | Which messages must wait for the journal? |
@@ -15,13 +17,15 @@
 //! | `marks` | Do the replicas agree? |
 //!
 //! The coordination of entries, proposals and leases is in this file. The rest is in `connections`,
-//! `recovery`, `tool_leases`, `requests` and `queries`.
+//! `handover`, `recovery`, `tool_leases`, `requests` and `queries`.
 
 mod attachments;
 mod catch_up;
 mod connections;
 mod durability;
+mod handover;
 mod leases;
+mod liveness;
 mod marks;
 mod mirrors;
 mod output;
@@ -32,6 +36,7 @@ mod replay;
 mod requests;
 mod reservations;
 mod tool_leases;
+mod turns;
 
 use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString};
@@ -41,6 +46,7 @@ use alloc::vec::Vec;
 use self::attachments::{Attachments, Role};
 use self::durability::Durability;
 use self::leases::{LeaseChange, Leases};
+use self::liveness::Liveness;
 use self::marks::{HashMarks, HashQueries};
 use self::mirrors::Mirrors;
 pub use self::output::{Asker, HostRequest, Output};
@@ -48,6 +54,7 @@ use self::proposals::{Blocked, Decision, Part, Proposals, Route, Router};
 pub use self::replay::RecoverError;
 pub(super) use self::replay::replay_one;
 use self::reservations::Reservations;
+use self::turns::Turns;
 use super::node::{Node, NodeError};
 use crate::bytes::Bytes;
 use crate::canary::{self, Canary};
@@ -69,6 +76,9 @@ use crate::protocol::wire;
 pub const FORMAT: u32 = 1;
 // These limits are part of the format, because `apply` enforces them.
 const _: () = assert!(limits::NOTICE_COUNT_MAX == 256 && limits::EXEC_COUNT_MAX == 64);
+
+/// The most turns that start in one call of [`Authority::settle`]. The UIs' answers cause the next.
+const TURN_COUNT_MAX: usize = 8;
 
 /// The parameters of a new session.
 #[derive(Clone, Debug)]
@@ -92,6 +102,8 @@ pub struct Authority {
     former_runs: Vec<Incarnation>,
     attachments: Attachments,
     leases: Leases,
+    turns: Turns,
+    liveness: Liveness,
     proposals: Proposals,
     mirrors: Mirrors,
     durability: Durability,
@@ -134,6 +146,8 @@ impl Authority {
             former_runs: Vec::new(),
             attachments: Attachments::default(),
             leases: Leases::default(),
+            turns: Turns::default(),
+            liveness: Liveness::default(),
             proposals: Proposals::default(),
             mirrors: Mirrors::default(),
             durability: Durability::after(Place::default()),
@@ -253,6 +267,7 @@ impl Authority {
         message: ClientMessage,
         out: &mut Vec<Output>,
     ) {
+        self.liveness.clear(from);
         let reject = |shards| move |error| Output::error(connection, error, shards);
         match message {
             ClientMessage::Append(appends) => self.append(now, sender, &appends, out),
@@ -315,12 +330,20 @@ impl Authority {
     /// Publishes the daemon's new entries and then routes the queued proposals, so that a new
     /// leader learns of its leases before it is asked to decide anything.
     pub fn settle(&mut self, now: Millis, out: &mut Vec<Output>) {
+        self.fill_vacant_lead(now);
         self.publish(out);
-        let queue = self.proposals.take_queue(now);
-        if !queue.is_empty() {
-            self.route(now, queue, out);
+        for _ in 0..TURN_COUNT_MAX {
+            let queue = self.proposals.take_queue(now);
+            if !queue.is_empty() {
+                self.route(now, queue, out);
+                self.publish(out);
+            }
+            if !self.advance_turn(now, out) {
+                break;
+            }
             self.publish(out);
         }
+        self.watch_holders(now);
         if self.hash_marks.next_deadline().is_none() {
             self.restart_idle_timer(now);
         }
@@ -329,6 +352,7 @@ impl Authority {
     /// Acts on the deadlines that have passed.
     pub fn tick(&mut self, now: Millis, out: &mut Vec<Output>) {
         self.change_leases(now, |leases| leases.expire(now));
+        self.suspend_silent(now);
         for id in self.attachments.expired(now) {
             self.detach(now, id);
         }
@@ -344,6 +368,8 @@ impl Authority {
     pub fn next_deadline(&self) -> Option<Millis> {
         let deadlines = [
             self.leases.next_deadline(),
+            self.turns.next_deadline(),
+            self.liveness.next_deadline(),
             self.attachments.next_deadline(),
             self.proposals.next_deadline(),
             self.hash_marks.next_deadline(),
@@ -482,6 +508,11 @@ impl Authority {
     fn route(&mut self, now: Millis, queue: Vec<Part>, out: &mut Vec<Output>) {
         let mut blocked = Blocked::default();
         for part in queue {
+            if self.gather(&part) {
+                blocked.add(&self.node, &part);
+                self.proposals.keep_queued(part);
+                continue;
+            }
             let router = Router {
                 node: &self.node,
                 attachments: &self.attachments,
@@ -618,12 +649,24 @@ impl Authority {
         {
             watcher.role = Role::Ui;
             self.journal_attachment(from);
+            self.record_sharing(from);
         }
-        self.change_leases(now, |leases| match shards {
-            [] => leases.take_over(now, from, is_steal),
-            _ => leases.request_for_ui(now, from, shards, is_steal),
-        });
+        if shards.is_empty() {
+            self.take_over(now, from, is_steal);
+        } else if self.shares(from) && !is_steal {
+            self.turns.request(from, shards.iter().copied());
+        } else {
+            self.change_leases(now, |leases| {
+                leases.request_for_ui(now, from, shards, is_steal);
+            });
+        }
         Ok(())
+    }
+
+    fn take_over(&mut self, now: Millis, ui: AttachmentId, is_steal: bool) {
+        // The other UIs get their buffers back when their users return to them.
+        self.turns = Turns::default();
+        self.change_leases(now, |leases| leases.take_over(now, ui, is_steal));
     }
 
     /// Changes leases, then withdraws each proposal whose leader has lost one of its shards.

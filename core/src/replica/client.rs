@@ -37,6 +37,7 @@ mod outbox;
 mod proposals;
 mod reconcile;
 mod shards;
+mod sharing;
 mod tails;
 mod typed;
 
@@ -56,6 +57,7 @@ use self::outbox::{Outbox, has_own, own_after, retain_unsynced};
 use self::proposals::Proposals;
 use self::reconcile::Reconciler;
 use self::shards::ShardChanges;
+use self::sharing::Requests;
 use self::tails::{Resolution, Tails};
 pub use self::tails::{private_recovery, recovery};
 use self::typed::Typed;
@@ -81,6 +83,7 @@ pub struct Client {
     outbox: Outbox,
     shards: ShardChanges,
     leases: Leases,
+    requests: Requests,
     proposals: Proposals,
     decisions: Decisions,
     tails: Tails,
@@ -101,6 +104,7 @@ impl Client {
             outbox: Outbox::default(),
             shards: ShardChanges::default(),
             leases: Leases::default(),
+            requests: Requests::default(),
             proposals: Proposals::default(),
             decisions: Decisions::default(),
             tails: Tails::default(),
@@ -157,6 +161,32 @@ impl Client {
     #[must_use]
     pub fn is_leading(&self) -> bool {
         self.valid_node().is_some_and(|n| n.leads(Shard::Layout))
+    }
+
+    /// Returns whether this UI shares the session, and so gets any lease when it needs it.
+    #[must_use]
+    pub fn is_sharing(&self) -> bool {
+        self.node().is_some_and(sharing::is_sharing)
+    }
+
+    /// Returns whether this UI leads the session, or can have the lead whenever it needs it.
+    #[must_use]
+    pub fn can_lead(&self) -> bool {
+        self.is_leading() || self.is_sharing()
+    }
+
+    /// Returns whether a command should wait for the lead, or for other UIs to release `shards`.
+    #[must_use]
+    pub fn awaits_lead(&self, shards: &[Shard]) -> bool {
+        let has_lead = |node| sharing::has_lead(node, shards);
+        self.is_sharing() && !self.is_disconnected() && !self.valid_node().is_some_and(has_lead)
+    }
+
+    /// Returns a sharing UI's request for leases, unless they are on their way. The layout stands
+    /// for the lead. Call it whenever they are still missing.
+    pub fn request_leases(&mut self, shards: &[Shard]) -> Option<ClientMessage> {
+        let node = self.node.as_ref().filter(|_| self.connection.is_ready())?;
+        self.requests.request(node, shards)
     }
 
     /// Returns the layout's leader.
@@ -286,6 +316,7 @@ impl Client {
     /// new one and recovers its unaccepted typing.
     pub fn rejoin(&mut self) -> ClientMessage {
         self.outbox.reconnect();
+        self.requests.forget();
         self.leases.forget_reclaims();
         self.proposals.interrupt();
         self.decisions.reconnect();
@@ -452,6 +483,7 @@ impl Client {
             .restart(&old, fresh, continuity.is_final, &retained);
         self.shards.settle(fresh, continuity.is_final);
         self.leases.forget_reclaims();
+        self.requests.forget();
         self.decisions.restart();
         self.checker.restart(&fresh.state);
     }
@@ -533,6 +565,7 @@ impl Client {
             self.events.push(ClientEvent::Entries(records));
         }
         if !moved_leases.is_empty() {
+            self.requests.forget();
             let node = self.valid_node_mut();
             if !node.is_some_and(|node| node.adopt_new_shards(&moved_leases)) {
                 self.begin_leading();

@@ -31,6 +31,7 @@ use super::anchor::Anchor;
 use super::client::Client;
 use super::node::Node;
 use super::node::decide::refused;
+use super::sharing::{self, Tie};
 use super::views::{Local, Run, Views, leads};
 use crate::editing::{Plan, Selections};
 use crate::ids::{BufferId, GroupId, Millis, ProposalId, Shard, ViewId};
@@ -212,7 +213,7 @@ impl<T: Task> Pending<T> {
         let is_behind = match task.role() {
             Role::Edit | Role::Lease => !leads(node, view) || ahead.buffers.contains(&buffer),
             Role::Motion => is_in_run,
-            Role::Command => ahead.buffers.contains(&buffer),
+            Role::Command => ahead.buffers.contains(&buffer) || awaits_lead(client, buffer),
         };
         is_behind
             || ahead.blocks(client, task)
@@ -444,12 +445,16 @@ impl<T: Task> Pending<T> {
         let is_open = node.buffer_of(view).is_ok();
         let is_ready = match role {
             Role::Lease if !is_open => return Some(Progress::Due(Due::Closed(self.take(index)?))),
-            Role::Lease if !client.is_leading() => {
+            Role::Lease if !client.can_lead() => {
                 return Some(Progress::Due(Due::Displaced(self.take(index)?)));
             }
             _ if !is_open => {
                 self.divert(node, index);
                 return Some(Progress::Replaced);
+            }
+            Role::Command | Role::Lease if awaits_lead(client, step.buffer) => {
+                out.extend(client.request_leases(&[Shard::Layout, Shard::Buffer(step.buffer)]));
+                return Some(Progress::Waiting);
             }
             Role::Motion | Role::Command => true,
             Role::Edit => leads(node, view) || can_propose(client, step.buffer),
@@ -487,9 +492,12 @@ impl<T: Task> Pending<T> {
         out: &mut Vec<ClientMessage>,
     ) -> Progress<T> {
         let buffer = self.steps[index].buffer;
+        if client.is_sharing() {
+            out.extend(client.request_leases(&[Shard::Buffer(buffer)]));
+        }
         if self.requested.insert(buffer) {
             self.notices.push(Notice::AwaitingLease(buffer));
-            if !client.is_disconnected() {
+            if !client.is_disconnected() && !client.is_sharing() {
                 client.flush(out);
                 let (shards, steal) = (vec![Shard::Buffer(buffer)], false);
                 out.push(ClientMessage::LeaseRequest { shards, steal });
@@ -657,7 +665,7 @@ impl<T: Task> Pending<T> {
     /// or `None` if the refusal does not matter.
     pub fn on_refused(&mut self, client: &Client, buffer: BufferId) -> Option<Vec<T>> {
         // After a takeover that lost to another UI, the steps continue as proposals.
-        if !self.requested.remove(&buffer) || !client.is_leading() {
+        if !self.requested.remove(&buffer) || !client.can_lead() {
             return None;
         }
         let is_waiting = |step: &Step<T>| {
@@ -721,6 +729,10 @@ fn locate(client: &Client, view: ViewId) -> Option<(&Node, BufferId)> {
     Some((node, node.state().buffer_of(view)?))
 }
 
+fn awaits_lead(client: &Client, buffer: BufferId) -> bool {
+    client.awaits_lead(&[Shard::Buffer(buffer)])
+}
+
 /// Returns whether edits to a buffer that this UI does not lead are proposed. Otherwise they wait
 /// for the lease.
 #[must_use]
@@ -730,5 +742,8 @@ pub fn can_propose(client: &Client, buffer: BufferId) -> bool {
         node.state().meta().attachments.get(&lease.holder)
     });
     let is_tool = leader.is_some_and(|leader| leader.kind != AttachmentKind::Ui);
-    !client.is_leading() || !client.is_disconnected() && !is_tool
+    // Only a tag's leader can tell the user's edits to the name from the editor's own.
+    let is_tag = |node: &Node| sharing::tie(node.state(), Shard::Buffer(buffer)) == Tie::Tag;
+    let needs_lease = is_tool || client.is_sharing() && client.node().is_some_and(is_tag);
+    !client.can_lead() || !client.is_disconnected() && !needs_lease
 }

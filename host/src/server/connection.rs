@@ -93,6 +93,7 @@ pub(crate) async fn serve(stream: UnixStream, daemon: DaemonHandle) {
         build: String::new(),
         has_frame: false,
         has_sent_extension: false,
+        sharing: None,
         session: None,
         origin: Origin::default(),
     };
@@ -144,6 +145,8 @@ struct Connection {
     has_sent_extension: bool,
     /// The build string in the client's preamble.
     build: String,
+    /// The request by which a UI has offered to share the session that it will attach to.
+    sharing: Option<Reply>,
     /// Set by `Hello`.
     session: Option<SessionHandle>,
     origin: Origin,
@@ -272,6 +275,9 @@ impl Connection {
         session
             .send(Input::Connect(self.id, peer, Some(features)))
             .await?;
+        if let Some(reply) = self.sharing.take() {
+            session.send(Input::Request(reply, Request::Share)).await?;
+        }
         self.session = Some(session);
         self.forward(vec![ClientMessage::Hello(hello)]).await
     }
@@ -285,6 +291,7 @@ impl Connection {
             Request::Interactive(directory) => {
                 self.origin.directory = Some(project::resolve(&path_of(&directory)));
             }
+            Request::Share => self.sharing = Some(reply),
             Request::Daemon(request) => self.daemon.request(reply, request).await,
             Request::Subscribe(Topic::Sessions) => {
                 self.daemon.send(daemon::Input::Subscribe(reply)).await;

@@ -58,10 +58,19 @@ fn with_window(
 ) -> Result {
     cx.env.require_lead()?;
     let window = cx.env.window(call.view)?;
-    if cx.env.terminal(ViewId::Body(window)).is_some() {
-        return then(cx, window);
-    }
-    cx.with_lease(ViewId::Body(window), move |cx| then(cx, window))
+    cx.with_lead(buffers_of(&cx.env, &[window]), move |cx| {
+        if cx.env.terminal(ViewId::Body(window)).is_some() {
+            return then(cx, window);
+        }
+        cx.with_lease(ViewId::Body(window), move |cx| then(cx, window))
+    })
+}
+
+/// Returns the shards of the windows' bodies and tags.
+fn buffers_of(env: &Env<'_>, windows: &[WindowId]) -> Vec<Shard> {
+    let views = (windows.iter()).flat_map(|id| [ViewId::Body(*id), ViewId::Tag(*id)]);
+    let buffers = views.filter_map(|view| env.state().buffer_of(view));
+    buffers.map(Shard::Buffer).collect()
 }
 
 pub(crate) fn zerox(cx: &mut Context<'_>, call: &Call) -> Result {
@@ -237,7 +246,14 @@ fn column(env: &Env<'_>, view: ViewId) -> Result<(ColumnId, Vec<WindowId>)> {
 }
 
 pub(crate) fn delcol(cx: &mut Context<'_>, call: &Call) -> Result {
-    let (column, windows) = column(&cx.env, call.view)?;
+    let (view, (_, windows)) = (call.view, column(&cx.env, call.view)?);
+    cx.with_lead(buffers_of(&cx.env, &windows), move |cx| {
+        close_column(cx, view)
+    })
+}
+
+fn close_column(cx: &mut Context<'_>, view: ViewId) -> Result {
+    let (column, windows) = column(&cx.env, view)?;
     for window in &windows {
         let (id, _) = cx.env.buffer(ViewId::Body(*window))?;
         if !cx.env.leads(id)
@@ -249,7 +265,7 @@ pub(crate) fn delcol(cx: &mut Context<'_>, call: &Call) -> Result {
             )));
         }
     }
-    let (view, checked) = (call.view, windows.clone());
+    let checked = windows.clone();
     confirm(cx, "Delcol", windows, move |cx| {
         if self::column(&cx.env, view)? != (column, checked) {
             return Err(Error::alert("the column has changed; run Delcol again"));

@@ -158,6 +158,8 @@ fn from_extension(request: extension::Request) -> Request {
         E::CommandFinished(id, report) => Request::Command(CommandRequest::Finished(id, report)),
         E::ToTool(message) => Request::Tool(ToolRequest::Message(message)),
         E::Diagnostics => Request::Tool(ToolRequest::Diagnostics),
+        E::Share => Request::Share,
+        E::Active(buffer) => Request::Active(buffer),
         E::Shell(request) => from_shell(request),
     }
 }

@@ -127,6 +127,11 @@ pub enum Request {
         /// Whether the user named the directory.
         is_explicit: bool,
     },
+    /// Says, before `Hello`, that this UI shares the session with other UIs instead of taking it
+    /// over. There is no reply.
+    Share,
+    /// Says that the user of a sharing UI has acted, with this buffer focused. There is no reply.
+    Active(Option<BufferId>),
 }
 
 impl Request {
@@ -168,6 +173,7 @@ impl Request {
             Self::RestartShell(_) => Feature::RestartShell,
             Self::ToTool(channel::ToTool::Origin(..)) => Feature::CommandSteps,
             Self::SetFileAccess { .. } => Feature::FileAccess,
+            Self::Share | Self::Active(_) => Feature::Sharing,
             _ => Feature::Extensions,
         }
     }

@@ -99,6 +99,8 @@ pub(super) struct Attachments {
     by_connection: BTreeMap<ConnectionId, AttachmentId>,
     /// The features of the connections that may be of another build.
     features: BTreeMap<ConnectionId, Features>,
+    /// The connections whose UI has offered to share the session.
+    sharing: BTreeSet<ConnectionId>,
 }
 
 impl Attachments {
@@ -154,6 +156,7 @@ impl Attachments {
     /// Starts the grace period of a connection's attachment, and returns the attachment.
     pub(super) fn disconnect(&mut self, now: Millis, from: ConnectionId) -> Option<AttachmentId> {
         self.features.remove(&from);
+        self.sharing.remove(&from);
         let id = self.by_connection.remove(&from)?;
         let attachment = self.all.get_mut(&id)?;
         attachment.presence = grace(now, attachment.kind());
@@ -222,6 +225,15 @@ impl Attachments {
             .get(&connection)
             .copied()
             .unwrap_or(Features::ALL)
+    }
+
+    pub(super) fn offer_sharing(&mut self, connection: ConnectionId) {
+        self.sharing.insert(connection);
+    }
+
+    pub(super) fn offers_sharing(&self, id: AttachmentId) -> bool {
+        self.connection_of(id)
+            .is_some_and(|connection| self.sharing.contains(&connection))
     }
 
     pub(super) fn id_of(&self, connection: ConnectionId) -> Option<AttachmentId> {

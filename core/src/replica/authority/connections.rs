@@ -47,6 +47,12 @@ impl Authority {
             out.push(Output::Close(replaced));
             self.forget_connection(now, id);
         }
+        self.liveness.clear(id);
+        self.record_sharing(id);
+        if resume.is_none() {
+            self.give_lead(now, id, hello.takeover);
+        }
+        self.fill_vacant_lead(now);
         self.publish(out);
         if resume.is_none() || is_new_process(hello) {
             self.journal_attachment(id);
@@ -80,11 +86,20 @@ impl Authority {
         let is_watcher = hello.takeover == Takeover::Watch;
         let record = new_record(id, secret.hash(), is_watcher);
         self.attachments.insert(now, kind, record);
-        if kind == AttachmentKind::Ui && (!is_watcher || canary::is_on(Canary::WatcherLeads)) {
-            let is_steal = hello.takeover == Takeover::Steal;
-            self.change_leases(now, |leases| leases.take_over(now, id, is_steal));
-        }
         Ok(id)
+    }
+
+    /// Gives a new UI the lead, unless it only watches.
+    fn give_lead(&mut self, now: Millis, id: AttachmentId, takeover: Takeover) {
+        let is_due = match takeover {
+            _ if !self.attachments.is_ui(id) => false,
+            Takeover::Watch => canary::is_on(Canary::WatcherLeads),
+            Takeover::Transfer => !self.join_others(now, id),
+            Takeover::Steal => true,
+        };
+        if is_due {
+            self.take_over(now, id, takeover == Takeover::Steal);
+        }
     }
 
     /// Sends a resuming client the entries that it has missed, or else a snapshot.
@@ -164,6 +179,7 @@ impl Authority {
     pub fn disconnect(&mut self, now: Millis, connection: ConnectionId, out: &mut Vec<Output>) {
         if let Some(id) = self.attachments.disconnect(now, connection) {
             self.forget_connection(now, id);
+            self.turns.forget(id);
             self.change_leases(now, |leases| leases.complete_transfers_from(now, id));
             self.settle(now, out);
         }
@@ -195,6 +211,8 @@ impl Authority {
             return;
         };
         self.proposals.forget_author(id);
+        self.turns.forget(id);
+        self.liveness.clear(id);
         self.forget_connection(now, id);
         for (key, value) in attachment.settings {
             // After a power failure, the setting may have a value that someone else gave it.

@@ -70,6 +70,10 @@ impl Leases {
         self.leading_ui
     }
 
+    pub(super) const fn set_leading_ui(&mut self, ui: AttachmentId) {
+        self.leading_ui = Some(ui);
+    }
+
     pub(super) fn begin_load(&mut self, shard: Shard) {
         self.states.insert(shard, LeaseState::Loading);
     }

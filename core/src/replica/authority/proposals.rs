@@ -232,9 +232,13 @@ impl Proposals {
         overdue.map(with_outcome).collect()
     }
 
+    /// Returns the parts that have no outcome yet.
+    pub(super) fn parts(&self) -> impl Iterator<Item = &Part> {
+        self.assigned.values().chain(&self.queue)
+    }
+
     pub(super) fn next_deadline(&self) -> Option<Millis> {
-        let parts = self.assigned.values().chain(&self.queue);
-        parts.filter_map(Part::next_deadline).min()
+        self.parts().filter_map(Part::next_deadline).min()
     }
 
     /// Ends a part. Returns the outcome to send to the author, once all parts have ended.

@@ -76,6 +76,24 @@ impl Authority {
         Err(ErrorMessage::new(ErrorCode::Fenced, message))
     }
 
+    /// Checks a save again just before it is written. It has passed [`Self::may_put`], so it stays
+    /// valid when the lease has merely moved on to another sharing UI.
+    ///
+    /// # Errors
+    /// The buffer is closed, or the writer has been taken over.
+    pub fn may_finish_put(
+        &self,
+        writer: AttachmentId,
+        buffer: BufferId,
+        epoch: Epoch,
+    ) -> Result<(), ErrorMessage> {
+        let lease = self.node.log().lease(Shard::Buffer(buffer));
+        if lease.is_some_and(|lease| self.shares(lease.holder)) && self.shares(writer) {
+            return Ok(());
+        }
+        self.may_put(writer, buffer, epoch)
+    }
+
     /// Answers a request, unless its id is 0, which asks for no answer.
     pub fn reply(
         &self,

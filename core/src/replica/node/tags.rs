@@ -18,6 +18,7 @@ use crate::ids::{AttachmentId, BufferId, Shard, ViewId, WindowId};
 use crate::model::buffer::Buffer;
 use crate::model::entry::{BufferKind, BufferOp, WindowOp};
 use crate::model::records::{self, TAG_SEGMENT};
+use crate::replica::sharing;
 use crate::text::edit::{self, Splice};
 use crate::text::name;
 use crate::text::{Span, Text};
@@ -237,7 +238,10 @@ impl Node {
         };
         let tag = self.state.window(window).map(|window| window.tag);
         let is_it = |id: BufferId| shard == Shard::Buffer(id);
-        if (is_it(body) || tag.is_some_and(is_it)) && !self.leads(shard) {
+        // A sharing UI keeps the tag, and proposes the name once it is complete.
+        let is_lost =
+            tag.is_some_and(is_it) || is_it(body) && !sharing::shares(&self.state, self.attachment);
+        if is_lost && !self.leads(shard) {
             let name = self.name_in_hand();
             self.overtaken_names.extend(name);
             self.renaming = None;

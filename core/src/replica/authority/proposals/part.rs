@@ -131,7 +131,7 @@ impl Part {
         }
     }
 
-    pub(super) fn is_atomic(&self) -> bool {
+    pub(in crate::replica::authority) fn is_atomic(&self) -> bool {
         self.proposal.atomicity == Atomicity::All
     }
 
@@ -145,7 +145,7 @@ impl Part {
     }
 
     /// Returns the shards that its leader must hold, given the current state.
-    pub(super) fn shards(&self, node: &Node) -> impl Iterator<Item = Shard> {
+    pub(in crate::replica::authority) fn shards(&self, node: &Node) -> impl Iterator<Item = Shard> {
         let changes = self.proposal.changes.iter();
         changes.flat_map(|change| node.shards_of(change))
     }

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use apex_core::exec::{is_tool_command, sets_variables};
-use apex_core::ids::{AttachmentId, ConnectionId, ExecId, Millis, SERVER, Shard, ViewId};
+use apex_core::ids::{AttachmentId, ConnectionId, ExecId, Millis, SERVER, ViewId};
 use apex_core::limits;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{Exec, MetaOp};
@@ -65,6 +65,8 @@ pub(super) struct Router {
     running: BTreeMap<u64, Running>,
     /// The leader's connection, if it has not subscribed, and how long to wait for that.
     unsubscribed: Option<(ConnectionId, Millis)>,
+    /// The sharing UI that was asked for a sign of life on behalf of the queued commands.
+    pinged: Option<AttachmentId>,
     last_id: u64,
     pub(super) tools: ToolCalls,
 }
@@ -150,6 +152,7 @@ impl Router {
                 Err(error) => ctx.answer(&script, Err(error)),
             }
         }
+        self.pinged.take_if(|_| self.queue.is_empty());
         local
     }
 
@@ -164,8 +167,8 @@ impl Router {
                 return false;
             }
             let Some(ui) = &running.ui else { return true };
-            let (log, now) = (ctx.authority.node().log(), ctx.now());
-            if !log.is_held_by(Shard::Layout, ui.attachment) {
+            let now = ctx.now();
+            if !ctx.authority.can_lead(ui.attachment) {
                 running.deadline.get_or_insert(now.after(DISPLACED_MS));
             }
             let is_lost = !ctx.is_connected(ui) || running.deadline.is_some_and(|at| at <= now);
@@ -177,10 +180,22 @@ impl Router {
         local
     }
 
-    fn runner(&mut self, ctx: &Context) -> Option<Runner> {
+    /// Returns whether a sharing UI has yet to show that it is alive. A command cannot be taken
+    /// back from a frozen one.
+    fn is_in_doubt(&mut self, ctx: &mut Context, ui: AttachmentId) -> bool {
+        if ctx.authority.shares(ui) && self.pinged.replace(ui) != Some(ui) {
+            ctx.authority.ping(ctx.clock.now(), ui, &mut ctx.out);
+        }
+        ctx.authority.is_pinged(ui)
+    }
+
+    fn runner(&mut self, ctx: &mut Context) -> Option<Runner> {
         let leader = ctx.authority.layout_leader()?;
         if leader == SERVER {
             return Some(Runner::Daemon);
+        }
+        if self.is_in_doubt(ctx, leader) {
+            return None;
         }
         let (connection, now) = (ctx.authority.connection_of(leader)?, ctx.now());
         let mut subscribers = ctx.subscriptions.to(Topic::Commands);

@@ -70,9 +70,10 @@ impl Prepared {
         })
     }
 
-    /// Checks that the requester still leads the buffer.
+    /// Checks that the requester has not been taken over.
     pub(super) fn check_fence(&self, ctx: &Context) -> Result<(), ErrorMessage> {
         let Save { buffer, epoch, .. } = self.request;
-        ctx.authority.may_put(self.client.attachment, buffer, epoch)
+        ctx.authority
+            .may_finish_put(self.client.attachment, buffer, epoch)
     }
 }

@@ -1,0 +1,247 @@
+//! Coordinates the authority's parts when leases move between sharing UIs. `turns` decides whose
+//! turn it is, and `liveness` who has stopped answering.
+
+use alloc::collections::BTreeSet;
+use alloc::vec::Vec;
+
+use super::attachments::Role;
+use super::proposals::Part;
+use super::turns::Turn;
+use super::{Authority, Output};
+use crate::ids::{AttachmentId, BufferId, ConnectionId, Millis, SERVER, Shard};
+use crate::model::entry::MetaOp;
+use crate::model::proposal::{Atomicity, Change, Proposal};
+use crate::model::records::SHARING_UI;
+use crate::model::role;
+use crate::protocol::v2::ServerMessage;
+use crate::replica::sharing::{self, Tie};
+
+/// Requests.
+impl Authority {
+    /// Notes, before its `Hello`, that a connection's UI shares the session with other UIs.
+    pub fn share(&mut self, connection: ConnectionId) {
+        self.attachments.offer_sharing(connection);
+    }
+
+    /// Notes that the user of a sharing UI has acted, in the focused buffer if there is one.
+    pub fn note_activity(
+        &mut self,
+        now: Millis,
+        ui: AttachmentId,
+        buffer: Option<BufferId>,
+        out: &mut Vec<Output>,
+    ) {
+        if self.shares(ui) {
+            self.liveness.clear(ui);
+            self.turns.note_activity(now, ui, buffer);
+            self.settle(now, out);
+        }
+    }
+
+    /// Returns whether an attachment is a sharing UI.
+    #[must_use]
+    pub fn shares(&self, id: AttachmentId) -> bool {
+        sharing::shares(self.node.state(), id)
+    }
+
+    /// Returns whether a UI leads the session, or can have the lead whenever it needs it.
+    #[must_use]
+    pub fn can_lead(&self, ui: AttachmentId) -> bool {
+        self.node.log().is_held_by(Shard::Layout, ui) || self.is_shared() && self.is_available(ui)
+    }
+
+    /// Asks a sharing UI for a sign of life. It is suspended unless it gives one in time.
+    pub fn ping(&mut self, now: Millis, ui: AttachmentId, out: &mut Vec<Output>) {
+        self.liveness.note_ping(ui);
+        self.send_empty_proposal(ui, out);
+        self.settle(now, out);
+    }
+
+    /// Returns whether a UI has neither answered [`Self::ping`] nor been suspended yet.
+    #[must_use]
+    pub fn is_pinged(&self, ui: AttachmentId) -> bool {
+        self.liveness.is_pinged(ui)
+    }
+
+    /// Records that a UI shares, if it has offered to and is not a watcher.
+    pub(super) fn record_sharing(&mut self, ui: AttachmentId) {
+        let is_due = self.attachments.offers_sharing(ui) && !self.shares(ui);
+        if is_due && self.attachments.role(ui) == Some(Role::Ui) {
+            let (key, value) = SHARING_UI.at(ui).entry("");
+            let owner = Some((ui, value.clone()));
+            self.attachments.set_owner(key.clone(), owner);
+            let value = Some(value);
+            let appended = self.node.append_meta(MetaOp::Setting { key, value });
+            debug_assert!(appended.is_ok(), "a setting always applies");
+            self.journal_attachment(ui);
+        }
+    }
+
+    /// Gives the lead to a sharing UI that has just attached, if other UIs are there to share with.
+    /// Returns whether there are. Otherwise it has to take over.
+    pub(super) fn join_others(&mut self, now: Millis, ui: AttachmentId) -> bool {
+        let has_others = self.shares(ui) && self.is_shared() && self.has_ui_besides(ui);
+        if has_others {
+            // A UI that was alone has not reported where it is.
+            let was_alone = |_: &_| sharing::uis(self.node.state()).count() == 2;
+            if let Some(leader) = self.leading_ui().filter(was_alone) {
+                let focus = self.node.focus_view();
+                let buffer = focus.and_then(|view| self.node.state().buffer_of(view));
+                self.turns.note_activity(Millis::default(), leader, buffer);
+            }
+            self.turns.note_activity(now, ui, None);
+            self.turns.request(ui, [Shard::Layout]);
+        }
+        has_others
+    }
+
+    /// Returns whether no exclusive UI leads the session.
+    fn is_shared(&self) -> bool {
+        sharing::yields_lead(self.node.state(), self.leading_ui().unwrap_or(SERVER))
+    }
+
+    fn is_available(&self, ui: AttachmentId) -> bool {
+        self.shares(ui) && self.connection_of(ui).is_some() && !self.liveness.is_suspended(ui)
+    }
+
+    fn has_ui_besides(&self, ui: AttachmentId) -> bool {
+        sharing::uis(self.node.state()).any(|other| other != ui && self.is_available(other))
+    }
+
+    /// Sends a message that changes nothing, and that every client answers.
+    fn send_empty_proposal(&mut self, ui: AttachmentId, out: &mut Vec<Output>) {
+        if let Some(connection) = self.connection_of(ui) {
+            let proposal = Proposal {
+                author: SERVER,
+                id: self.node.new_proposal(),
+                atomicity: Atomicity::Each,
+                changes: Vec::new(),
+            };
+            out.push(Output::Send(connection, ServerMessage::Propose(proposal)));
+        }
+    }
+}
+
+/// Turns.
+impl Authority {
+    /// Gives a session without a leading UI to the sharing UI that was active last.
+    pub(super) fn fill_vacant_lead(&mut self, now: Millis) {
+        if self.leading_ui().is_some() {
+            return;
+        }
+        let all = sharing::uis(self.node.state());
+        let heir = (self.turns.by_recency().chain(all)).find(|ui| self.is_available(*ui));
+        if let Some(ui) = heir {
+            let (shards, is_requested) = ([Shard::Layout].into(), false);
+            let turn = Turn {
+                ui,
+                shards,
+                is_requested,
+            };
+            self.carry_out_turn(now, &turn);
+        }
+    }
+
+    /// Ends a turn whose transfers are complete, and starts the next. Returns whether it did.
+    pub(super) fn advance_turn(&mut self, now: Millis, out: &mut Vec<Output>) -> bool {
+        if self.leases.transfers().next().is_some() {
+            self.turns.pause();
+            return false;
+        }
+        if let Some(ui) = self.turns.finish() {
+            // A client acts between messages. This keeps its grants apart from the next request.
+            self.send_empty_proposal(ui, out);
+        }
+        let (node, leader) = (&self.node, self.leading_ui().unwrap_or(SERVER));
+        let holder = |shard| {
+            let holder = node.log().lease(shard)?.holder;
+            let shares = |id| sharing::shares(node.state(), id);
+            (shares(holder) && shares(leader)).then_some(holder)
+        };
+        let Some(turn) = self.turns.start(now, holder) else {
+            return false;
+        };
+        if self.is_shared() {
+            self.carry_out_turn(now, &turn);
+        }
+        true
+    }
+
+    fn carry_out_turn(&mut self, now: Millis, turn: &Turn) {
+        let mut shards = turn.shards.clone();
+        if shards.contains(&Shard::Layout) {
+            self.leases.set_leading_ui(turn.ui);
+            let (state, log) = (self.node.state(), self.node.log());
+            let occupied = self.turns.occupied(turn.ui);
+            shards.extend(log.shards().filter(|shard| {
+                let holder = log.lease(*shard).unwrap_or_default().holder;
+                let is_tied = match sharing::tie(state, *shard) {
+                    Tie::Lead => turn.is_requested || !occupied.contains(shard),
+                    Tie::Tag => !occupied.contains(shard),
+                    Tie::None => false,
+                };
+                holder == SERVER || is_tied && self.attachments.is_ui(holder)
+            }));
+        }
+        let shards = Vec::from_iter(shards);
+        self.change_leases(now, |leases| {
+            leases.request_for_ui(now, turn.ui, &shards, false);
+        });
+    }
+
+    /// Requests the shards of an atomic proposal for the leading UI, if several sharing UIs hold
+    /// them. Returns whether the proposal has to wait for that.
+    pub(super) fn gather(&mut self, part: &Part) -> bool {
+        let shown = part.proposal().changes.iter().filter_map(|it| match it {
+            Change::Show { buffer, .. } => Some(Shard::Buffer(*buffer)),
+            _ => None,
+        });
+        let shards: BTreeSet<Shard> = part.shards(&self.node).chain(shown).collect();
+        let leases = shards.iter().filter_map(|it| self.node.log().lease(*it));
+        let holders: BTreeSet<AttachmentId> = leases.map(|lease| lease.holder).collect();
+        let is_scattered =
+            part.is_atomic() && holders.len() > 1 && holders.iter().all(|id| self.shares(*id));
+        let leader = self.leading_ui();
+        let Some(leader) = leader.filter(|ui| is_scattered && self.shares(*ui)) else {
+            return false;
+        };
+        // During a transfer, it is too early to tell what will be missing.
+        if self.leases.transfers().next().is_none() && self.is_available(leader) {
+            self.turns.request(leader, shards);
+        }
+        true
+    }
+}
+
+/// Suspension.
+impl Authority {
+    /// Starts the deadlines of the sharing UIs that keep proposals waiting.
+    pub(super) fn watch_holders(&mut self, now: Millis) {
+        let mut awaited = BTreeSet::new();
+        for part in self.proposals.parts() {
+            let shards = part.shards(&self.node);
+            let leases = shards.filter_map(|shard| self.node.log().lease(shard));
+            let holders = leases.map(|lease| lease.holder);
+            awaited.extend(holders.filter(|id| self.is_impatient(part.origin().author, *id)));
+        }
+        self.liveness.set_awaited(now, awaited);
+    }
+
+    /// Returns whether an author's wait can cost a holder its leases. Tools and the daemon propose
+    /// all the time, so they wait for a slow UI, and for the only UI while it is offline.
+    fn is_impatient(&self, author: AttachmentId, holder: AttachmentId) -> bool {
+        let attached = self.node.state().meta().attachments.get(&author);
+        let is_user =
+            attached.is_some_and(|it| role::Role::of(it.kind, &it.name) != role::Role::Tool);
+        let is_abandoned = || self.connection_of(holder).is_none() && self.has_ui_besides(holder);
+        author != holder && (is_user || is_abandoned()) && self.shares(holder)
+    }
+
+    /// Takes the leases of the UIs that have not answered in time.
+    pub(super) fn suspend_silent(&mut self, now: Millis) {
+        for ui in self.liveness.expire(now) {
+            self.turns.forget(ui);
+            self.change_leases(now, |leases| leases.revoke_all(now, ui));
+        }
+    }
+}

@@ -1,0 +1,64 @@
+//! Notices a sharing UI that is dead or frozen while somebody waits for it.
+//!
+//! Silence alone costs a UI nothing, so it can go on editing offline. It is suspended, and loses
+//! its leases, only after it has kept someone waiting for [`limits::TRANSFER_MS`]. Its next message
+//! ends the suspension.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::vec::Vec;
+
+use crate::ids::{AttachmentId, Millis};
+use crate::limits;
+
+#[derive(Debug, Default)]
+pub(super) struct Liveness {
+    /// When each awaited UI will be suspended.
+    deadlines: BTreeMap<AttachmentId, Millis>,
+    /// The UIs that owe an answer to a ping.
+    pinged: BTreeSet<AttachmentId>,
+    suspended: BTreeSet<AttachmentId>,
+}
+
+impl Liveness {
+    /// Notes that a UI has sent a message, or has detached.
+    pub(super) fn clear(&mut self, ui: AttachmentId) {
+        self.deadlines.remove(&ui);
+        self.pinged.remove(&ui);
+        self.suspended.remove(&ui);
+    }
+
+    pub(super) fn note_ping(&mut self, ui: AttachmentId) {
+        self.pinged.insert(ui);
+    }
+
+    pub(super) fn is_pinged(&self, ui: AttachmentId) -> bool {
+        self.pinged.contains(&ui)
+    }
+
+    pub(super) fn is_suspended(&self, ui: AttachmentId) -> bool {
+        self.suspended.contains(&ui)
+    }
+
+    /// Sets the UIs that proposals are waiting for.
+    pub(super) fn set_awaited(&mut self, now: Millis, mut awaited: BTreeSet<AttachmentId>) {
+        awaited.extend(&self.pinged);
+        self.deadlines.retain(|ui, _| awaited.contains(ui));
+        for ui in awaited {
+            let deadline = now.after(limits::TRANSFER_MS);
+            self.deadlines.entry(ui).or_insert(deadline);
+        }
+    }
+
+    pub(super) fn next_deadline(&self) -> Option<Millis> {
+        self.deadlines.values().copied().min()
+    }
+
+    /// Suspends the UIs whose deadline has passed, and returns them.
+    pub(super) fn expire(&mut self, now: Millis) -> Vec<AttachmentId> {
+        let overdue = self.deadlines.extract_if(.., |_, at| *at <= now);
+        let overdue: Vec<AttachmentId> = overdue.map(|(ui, _)| ui).collect();
+        self.pinged.retain(|ui| !overdue.contains(ui));
+        self.suspended.extend(&overdue);
+        overdue
+    }
+}

@@ -1,0 +1,62 @@
+//! A sharing UI's side of leases: which ones it lacks, and asking for them.
+
+use alloc::collections::BTreeSet;
+use alloc::vec::Vec;
+
+use crate::ids::{AttachmentId, Shard};
+use crate::model::entry::AttachmentKind;
+use crate::protocol::features::Feature;
+use crate::protocol::v2::ClientMessage;
+use crate::replica::node::Node;
+use crate::replica::sharing::{self, Tie};
+
+/// Returns whether a node is a sharing UI's, and no exclusive UI leads or is taking over.
+pub(super) fn is_sharing(node: &Node) -> bool {
+    let lease = node.log.lease(Shard::Layout).unwrap_or_default();
+    node.daemon_features.has(Feature::Sharing)
+        && sharing::shares(&node.state, node.attachment)
+        && sharing::yields_lead(&node.state, lease.pending.unwrap_or(lease.holder))
+}
+
+/// Returns whether the node has the whole lead, and no other sharing UI holds one of `shards`.
+pub(super) fn has_lead(node: &Node, shards: &[Shard]) -> bool {
+    let others: Vec<AttachmentId> = sharing::uis(&node.state)
+        .filter(|ui| *ui != node.attachment)
+        .collect();
+    let is_missing = |shard: Shard| {
+        let lease = node.log.lease(shard).unwrap_or_default();
+        let is_needed = || shards.contains(&shard) || sharing::tie(&node.state, shard) == Tie::Lead;
+        // A lease that this node has released is still recorded as its own.
+        let is_elsewhere =
+            others.contains(&lease.holder) || lease.holder == node.attachment && !node.leads(shard);
+        lease.pending == Some(node.attachment) || is_elsewhere && is_needed()
+    };
+    let attached = node.state.meta().attachments.values();
+    let is_alone = attached.filter(|it| it.kind == AttachmentKind::Ui).count() == 1;
+    node.leads(Shard::Layout) && (is_alone || !node.log.shards().any(is_missing))
+}
+
+/// The shards that the client has requested since leases last moved.
+#[derive(Debug, Default)]
+pub(super) struct Requests(BTreeSet<Shard>);
+
+impl Requests {
+    /// Returns the request for these shards, unless they are on their way.
+    pub(super) fn request(&mut self, node: &Node, shards: &[Shard]) -> Option<ClientMessage> {
+        let is_coming = |shard| {
+            let lease = node.log.lease(shard).unwrap_or_default();
+            lease.pending == Some(node.attachment)
+        };
+        if shards.iter().all(|shard| self.0.contains(shard)) || node.log.shards().any(is_coming) {
+            return None;
+        }
+        self.0.extend(shards);
+        let (shards, steal) = (shards.to_vec(), false);
+        Some(ClientMessage::LeaseRequest { shards, steal })
+    }
+
+    /// Allows requests to be repeated, because they may have been served or dropped.
+    pub(super) fn forget(&mut self) {
+        self.0.clear();
+    }
+}
