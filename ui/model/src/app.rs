@@ -86,6 +86,7 @@ use self::sync::connection::{self, Connection};
 use self::sync::excerpt::Excerpt;
 use self::sync::exit;
 use self::sync::gate::Wait;
+use self::sync::lead::Lead;
 use self::sync::overdue::Overdue;
 use self::sync::pending::{self, Turn};
 use self::sync::receive::receive;
@@ -142,6 +143,7 @@ pub struct App {
     excerpt: Excerpt,
     awaited: Option<Awaited>,
     connection: Connection,
+    lead: Lead,
     overdue: Overdue,
     deferred: Deferred,
 }
@@ -168,6 +170,7 @@ impl App {
             excerpt: Excerpt::default(),
             startup: Startup::new(opening),
             connection: Connection::Up,
+            lead: Lead::default(),
             overdue: Overdue::default(),
             deferred: Deferred::Nothing,
         }
@@ -251,6 +254,10 @@ impl App {
         } else {
             Transport::Plain
         };
+        if features.has(Feature::Sharing) {
+            let share = Effect::Request(RequestId::default(), Request::Share);
+            ws.effects.push(share);
+        }
         if ws.session.is_attached() {
             let hello = self.rejoin();
             return self.ws.effects.push(Effect::Send(hello));
@@ -330,6 +337,7 @@ impl App {
             return self.ws.arrange();
         }
         loop {
+            self.lead.update(&mut self.ws, !self.startup.is_finished());
             self.router.resume_paste(&mut self.ws);
             self.router.recovery.restore(&mut self.ws);
             for open in self.startup.advance(&mut self.ws) {
@@ -397,6 +405,7 @@ impl App {
         // Before the first frame, a click has no meaning.
         let is_blank = !self.ws.session.is_attached() && self.excerpt.shown.is_none();
         if !(is_blank && matches!(input, Input::Mouse(_))) {
+            self.lead.note_input();
             self.router.accept(&mut self.ws, &mut self.startup, input);
         }
     }
@@ -662,6 +671,7 @@ impl App {
         if let Some(frame) = self.renderer.last_frame() {
             self.viewports.report(&mut self.ws, frame);
         }
+        self.lead.report(&mut self.ws);
         self.connection.flush(&mut self.ws.session)
     }
 

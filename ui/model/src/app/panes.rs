@@ -34,7 +34,7 @@ pub(super) fn split(ws: &mut Workspace, axis: Axis) -> Option<Intent> {
     }
     let view = ViewId::Body(active);
     let kind = ws.text(view)?.1.kind();
-    let can_copy = kind == BufferKind::File && ws.session.is_leading();
+    let can_copy = kind == BufferKind::File && ws.session.client.can_lead();
     if let Some(other) = panes.hidden(&ws.recent).filter(|_| !can_copy) {
         ws.geometry.panes.split(axis, other);
         focus(ws, other);

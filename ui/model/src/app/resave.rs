@@ -66,7 +66,7 @@ impl Resave {
             .take_if(|command| command.name() == name && command.tool == tools::name(ws, tool))?;
         let save = self.save.take()?;
         let has_changed = !unsaved(ws, save.only).is_subset(&save.covered);
-        (has_changed && ws.now < save.deadline && ws.session.is_leading())
+        (has_changed && ws.now < save.deadline && ws.session.client.can_lead())
             .then_some(save.invocation)
     }
 }

@@ -289,6 +289,8 @@ impl Router {
         if was_searching {
             self.observe_jumps(ws);
         }
+        let repeatable = matches!(input, Input::Action(_) | Input::Edit(Edit::Newline));
+        let (again, was_waiting) = (repeatable.then(|| input.clone()), ws.awaits_lead);
         match input {
             Input::Key(key) => self.route_key(ws, key),
             Input::Action(action) => self.call(ws, action),
@@ -299,6 +301,11 @@ impl Router {
                 self.route(ws, Some(intent));
             }
             Input::Edit(edit) => self.route_edit(ws, edit),
+        }
+        match again {
+            _ if was_waiting || !ws.awaits_lead => {}
+            Some(input) => self.follow_ups.push_front(input),
+            None => ws.info("another UI was using the layout; try again"),
         }
     }
 

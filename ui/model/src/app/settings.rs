@@ -31,7 +31,7 @@ pub(super) fn set(ws: &mut Workspace, key: &str, value: &str) {
     if let Some(warning) = value.and_then(|value| settings::value_warning(key, value)) {
         return ws.error(&warning);
     }
-    if !(ws.require_lead() && ws.require_connection()) {
+    if !(ws.require_full_ui() && ws.require_connection()) {
         return;
     }
     let op = Setting::new(key, value.map(Into::into)).into();

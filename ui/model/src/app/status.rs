@@ -2,6 +2,7 @@
 
 use apex_core::ids::{SERVER, TermId, ViewId};
 use apex_core::model::decoration::Kind;
+use apex_core::replica::sharing;
 use apex_core::text::Span;
 use unicode_width::UnicodeWidthStr as _;
 
@@ -75,7 +76,7 @@ fn urgent_status(
     if let Some(status) = warning.map(alarm).or(progress.map(plain)) {
         return Some(status);
     }
-    if !ws.session.is_leading() {
+    if !ws.session.client.can_lead() {
         return Some(alarm(ws.session.watching_message()));
     }
     let terminal = ws.focus.and_then(|view| ws.terminal(view));
@@ -108,10 +109,10 @@ fn focus_status(ws: &Workspace) -> Option<String> {
         return Some(terminal::status(ws, term));
     }
     let leader = ws.session.leader_of(ws.state().buffer_of(view)?);
-    if leader == SERVER {
+    if leader == SERVER && ws.session.is_leading() {
         return Some("this file is being read".into());
     }
-    (leader != ws.node().attachment()).then(|| {
+    (leader != ws.node().attachment() && !sharing::shares(ws.state(), leader)).then(|| {
         format!(
             "this buffer is led by {}; type to request it",
             ws.session.name_of(leader)

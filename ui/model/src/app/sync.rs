@@ -7,6 +7,7 @@ pub(super) mod connection;
 pub(super) mod excerpt;
 pub(super) mod exit;
 pub(super) mod gate;
+pub(super) mod lead;
 pub(super) mod overdue;
 pub(super) mod pending;
 pub(super) mod receive;

@@ -31,6 +31,7 @@ mod rows;
 mod screens;
 mod script;
 mod search;
+mod sharing;
 mod snippets;
 mod terminals;
 mod themes;
@@ -93,11 +94,18 @@ impl App {
 }
 
 /// A front end in memory.
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(super) struct Ui {
     model: Model,
     /// What the model has sent and the daemon has not received.
     to_daemon: Vec<ClientMessage>,
     requests: Vec<(RequestId, extension::Request)>,
+    /// Whether the daemon hears its offer to share. Otherwise it acts like a released UI.
+    shares: bool,
+    /// The buffers in its reports of activity that the daemon has not received.
+    activities: Vec<Option<BufferId>>,
+    /// Whether [`World::run`] neither delivers nor takes its messages.
+    is_frozen: bool,
     jobs: Vec<exec::Job>,
     spool: Vec<u8>,
     connection: ConnectionId,
@@ -163,10 +171,17 @@ impl World {
             piped: Vec::new(),
             slow: Vec::new(),
         };
-        world.join(width, height, Takeover::Transfer);
+        world.join_sharing(width, height);
         world
     }
 
+    /// Attaches a UI that shares the session, as the first one does.
+    pub(super) fn join_sharing(&mut self, width: u16, height: u16) {
+        self.add_ui(Size { width, height }, Takeover::Transfer, true);
+        self.run();
+    }
+
+    /// Attaches an exclusive UI.
     pub(super) fn join(&mut self, width: u16, height: u16, takeover: Takeover) {
         self.enter(width, height, takeover);
         self.run();
@@ -174,17 +189,24 @@ impl World {
 
     /// Has another UI say hello, and nobody hear more.
     fn enter(&mut self, width: u16, height: u16, takeover: Takeover) {
+        self.add_ui(Size { width, height }, takeover, false);
+    }
+
+    fn add_ui(&mut self, size: Size, takeover: Takeover, shares: bool) {
         let name = format!("ui{}", self.uis.len() + 1);
         let hello = ui_hello(SessionName::Label("main".into()), name, takeover);
         let connection = ConnectionId::new(self.uis.len() as u64 + 1);
         let seed = connection.raw() << 32;
-        let mut model = Model::new(hello, Opening::default(), Size { width, height }, seed);
+        let mut model = Model::new(hello, Opening::default(), size, seed);
         model.app.router.commands.has_workers = false;
         let (from_daemon, copied) = (VecDeque::new(), String::new());
         self.uis.push(Ui {
             model,
             to_daemon: Vec::new(),
             requests: Vec::new(),
+            shares,
+            activities: Vec::new(),
+            is_frozen: false,
             jobs: Vec::new(),
             spool: Vec::new(),
             connection,
@@ -499,6 +521,9 @@ impl World {
         loop {
             let mut is_quiet = true;
             for ui in 0..self.uis.len() {
+                if self.uis[ui].is_frozen {
+                    continue;
+                }
                 while let Some(message) = self.uis[ui].from_daemon.pop_front() {
                     is_quiet = false;
                     self.update(ui, Event::Message(message));
@@ -510,6 +535,7 @@ impl World {
                     is_quiet = false;
                     self.tell_daemon(ui, message);
                 }
+                is_quiet &= !self.report_activities(ui);
             }
             if let Some((place, _)) = self.authority.take_items().pop() {
                 self.sync_journal_to(place);

@@ -109,7 +109,7 @@ impl Themes {
             Ok(scheme) => scheme,
             Err(error) => return ws.error(&error),
         };
-        if !ws.require_lead() || !ws.require_connection() {
+        if !ws.require_full_ui() || !ws.require_connection() {
             return;
         }
         ws.info(match (&scheme.warning, self.required()) {

@@ -60,6 +60,8 @@ pub(super) struct Workspace {
     pub(super) lefts: BTreeMap<ViewId, u64>,
     /// The terminal view that is in copy mode.
     pub(super) copying: Option<ViewId>,
+    /// Whether input waits for the lead, which this UI has to request.
+    pub(super) awaits_lead: bool,
     /// Shown in the top row until the next input.
     pub(super) message: Status,
     /// The last message about a requested lease. It may have been replaced since.
@@ -91,6 +93,7 @@ impl Workspace {
             copying: None,
             scrolled_back: BTreeSet::new(),
             lefts: BTreeMap::new(),
+            awaits_lead: false,
             message: Status::default(),
             lease_request: None,
             miss: None,
@@ -364,12 +367,23 @@ impl Workspace {
         self.focus
     }
 
-    /// Returns whether this UI leads the session, and shows an error if not.
+    /// Returns whether this UI leads the session. A sharing UI otherwise requests the lead, and the
+    /// router then repeats the key. Any other UI shows an error.
     pub(super) fn require_lead(&mut self) -> bool {
-        if !self.session.is_leading() {
+        self.awaits_lead = self.session.client.awaits_lead(&[]);
+        if !self.awaits_lead && !self.session.is_leading() && self.require_full_ui() {
+            self.require_connection();
+        }
+        !self.awaits_lead && self.session.is_leading()
+    }
+
+    /// Returns whether this UI is neither watching nor displaced, and shows an error if it is.
+    pub(super) fn require_full_ui(&mut self) -> bool {
+        let can_lead = self.session.client.can_lead();
+        if !can_lead {
             self.error(&self.session.watching_message());
         }
-        self.session.is_leading()
+        can_lead
     }
 
     /// Returns whether the daemon is connected, and shows an error if not.

@@ -14,7 +14,8 @@ use crate::input::{Edit, Input};
 impl Router {
     /// Returns why input cannot be routed now.
     pub(crate) fn wait(&self, ws: &Workspace, startup: &Startup) -> Option<Wait> {
-        let is_busy = self.clipboard.deadline().is_some()
+        let is_busy = ws.awaits_lead
+            || self.clipboard.deadline().is_some()
             || ws.session.delivery.direct.busy_until(ws.now).is_some()
             || self.commands.busy_until(ws.now).is_some();
         let dialog = self.overlays.dialogs.is_waiting().then_some(Wait::Dialog);

@@ -28,7 +28,7 @@ impl ExitGuard {
         {
             // A Put in progress is awaited on the way out.
             let is_saving = engine.saving().any(|saved| saved == (id, buffer.version()));
-            if !is_saving && (ws.session.is_leading() || buffer.is_private()) {
+            if !is_saving && (ws.session.client.can_lead() || buffer.is_private()) {
                 count += 1;
                 is_new |= engine.warn_once(id, buffer.version());
                 names.extend((!buffer.is_private()).then_some(buffer.name()));

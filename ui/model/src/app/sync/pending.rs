@@ -5,6 +5,7 @@ use apex_core::exec::{Invocation, Kind, Ticket, kind_of};
 use apex_core::ids::{BufferId, SERVER, ViewId};
 use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::replica::pending::{Due, Notice};
+use apex_core::replica::sharing;
 use apex_core::text::Span;
 
 use crate::app::scroll::{Reveal, reveal};
@@ -105,7 +106,7 @@ pub(crate) fn admit_edit(ws: &mut Workspace, view: ViewId, edit: Edit) -> Option
     }
     // A displaced UI can still edit bodies, through proposals.
     let may_propose = matches!(view, ViewId::Body(_)) && !ws.session.is_watcher;
-    if !changes_text || ws.leads_text(view) || may_propose || ws.require_lead() {
+    if !changes_text || ws.leads_text(view) || may_propose || ws.require_full_ui() {
         push(ws, view, task);
     }
     None
@@ -137,7 +138,7 @@ pub(crate) fn admit_command(ws: &mut Workspace, mut invocation: Invocation) -> O
 /// Exit does not wait.
 fn admit_exit(ws: &mut Workspace, invocation: Invocation) -> Option<Invocation> {
     let may_wait =
-        ws.session.is_leading() && !ws.session.is_offline() && !has_command(ws, Kind::Exit);
+        ws.session.client.can_lead() && !ws.session.is_offline() && !has_command(ws, Kind::Exit);
     let Some(view) = command_views(ws).last().filter(|_| may_wait) else {
         return Some(invocation);
     };
@@ -222,6 +223,7 @@ fn show_notices(ws: &mut Workspace) {
                     SERVER => ws.info(
                         "this file is being read; your edits will be applied when it has loaded",
                     ),
+                    leader if sharing::shares(ws.state(), leader) => {}
                     leader => ws.show_lease_request(leader, "this buffer"),
                 }
             }

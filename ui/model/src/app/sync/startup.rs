@@ -93,6 +93,9 @@ impl Startup {
 
     /// Takes the next step. Returns the files to open once their time has come.
     pub(crate) fn advance(&mut self, ws: &mut Workspace) -> Vec<Invocation> {
+        if ws.awaits_lead {
+            return Vec::new();
+        }
         if !ws.session.is_leading() || ws.session.is_offline() {
             self.home = None;
             return Vec::new();
@@ -197,7 +200,7 @@ impl Startup {
         gate: &mut Gate,
         keymap: &Keymap,
     ) {
-        let (tally, is_leading) = (commands.tally(), ws.session.is_leading());
+        let (tally, is_leading) = (commands.tally(), ws.session.client.can_lead());
         if let Some(window) = self.unwanted.take_if(|_| tally.focused > 0)
             && (tally.failed < self.opened_count || self.has_address)
             && ws
@@ -216,7 +219,10 @@ impl Startup {
             && ws.focus.is_some_and(|view| !ws.leads_text(view));
         let is_working = is_leading
             && !ws.session.is_offline()
-            && (self.home.is_some() || commands.engine.is_opening() || awaits_address);
+            && (ws.awaits_lead
+                || self.home.is_some()
+                || commands.engine.is_opening()
+                || awaits_address);
         if is_working || self.deadline.is_none() {
             self.deadline = Some(ws.now.after(STALL_MS));
         }

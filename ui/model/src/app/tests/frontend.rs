@@ -34,10 +34,28 @@ impl World {
         std::mem::take(&mut self.uis[ui].to_daemon)
     }
 
+    /// Passes a UI's reports of activity to the daemon. Returns whether there were any.
+    pub(super) fn report_activities(&mut self, ui: usize) -> bool {
+        let (activities, mut out) = (std::mem::take(&mut self.uis[ui].activities), Vec::new());
+        if let Some(id) = self.authority.attachment_of(self.uis[ui].connection) {
+            for buffer in &activities {
+                (self.authority).note_activity(self.now, id, *buffer, &mut out);
+            }
+        }
+        self.deliver(out);
+        !activities.is_empty()
+    }
+
     /// Gives a UI a new connection, and returns the first message on it.
     pub(super) fn hello(&mut self, ui: usize) -> ClientMessage {
         self.uis[ui].to_daemon.clear();
         self.update(ui, Event::Connected(Features::ALL));
+        let own = &mut self.uis[ui];
+        own.requests
+            .retain(|(_, it)| *it != extension::Request::Share);
+        if own.shares {
+            self.authority.share(own.connection);
+        }
         self.uis[ui].to_daemon.remove(0)
     }
 
@@ -47,6 +65,9 @@ impl World {
             match ui.next_effect() {
                 Effect::Wait { .. } => return,
                 Effect::Send(message) => ui.to_daemon.push(message),
+                Effect::Request(_, extension::Request::Active(buffer)) => {
+                    ui.activities.push(buffer);
+                }
                 Effect::Request(id, request) => ui.requests.push((id, request)),
                 Effect::Job(job) => ui.jobs.push(job),
                 Effect::Spool(spool::Change::Append(frames)) => ui.spool.extend(frames),
