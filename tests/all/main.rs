@@ -26,3 +26,5 @@ mod term_grid;
 mod tidy;
 
 mod tools;
+
+mod web;

@@ -88,6 +88,8 @@ mod term;
 
 mod mcp;
 
+mod web;
+
 mod generate;
 
 mod tutor;
@@ -173,6 +175,7 @@ enum Command {
     Win(win::Arguments),
     Term(term::Arguments),
     Mcp(mcp::Arguments),
+    Web(web::Arguments),
     Tutor(tutor::Arguments),
     Doctor(doctor::Arguments),
     Daemon(daemon::Arguments),
@@ -207,16 +210,27 @@ pub fn main() -> ExitCode {
     ExitCode::from(error.exit_code())
 }
 
-/// Parses a command line. Without one of its own commands, `language` is the name of a file, as in
-/// earlier releases.
+/// Parses a command line. Without one of their own commands, `language` and `web` are the names of
+/// files, as in earlier releases.
 fn parse(words: &[OsString]) -> Result<Arguments, clap::Error> {
     Arguments::try_parse_from(words).or_else(|error| {
-        let without = Arguments::command().mut_subcommand(language::NAME, |it| it.name("\0"));
-        let matches = without.try_get_matches_from(words).ok();
-        let arguments = matches.and_then(|it| Arguments::from_arg_matches(&it).ok());
-        let arguments = arguments.filter(|it| language::is_file(&it.files));
-        arguments.ok_or(error)
+        let mut names = [language::NAME, web::NAME].into_iter();
+        names
+            .find_map(|name| parse_as_files(words, name))
+            .ok_or(error)
     })
+}
+
+/// Parses a command line whose first file has the name of a command, unless one of that command's
+/// subcommands follows.
+fn parse_as_files(words: &[OsString], name: &str) -> Option<Arguments> {
+    let mut command = Arguments::command().find_subcommand(name)?.clone();
+    command.build();
+    let without = Arguments::command().mut_subcommand(name, |it| it.name("\0"));
+    let arguments = Arguments::from_arg_matches(&without.try_get_matches_from(words).ok()?).ok()?;
+    let has_subcommand =
+        (arguments.files.get(1)).is_some_and(|it| command.find_subcommand(it).is_some());
+    (arguments.files.first()? == name && !has_subcommand).then_some(arguments)
 }
 
 fn has_unprintable_argument() -> bool {
@@ -272,7 +286,14 @@ async fn context(arguments: &Arguments) -> Result<Context, CliError> {
     let session = session_label(arguments.session.clone(), inherited)?;
     let mut context = match arguments.ssh.clone() {
         Some(destination) => {
-            Context::afar(Route::Ssh(Remote::find(destination).await), session).await?
+            let route = Route::Ssh(Remote::find(destination).await);
+            match &arguments.command {
+                // A gateway can be stopped while its session's machine is unreachable.
+                Some(Command::Web(web)) if !web.is_start() && !is_per_project => {
+                    Context::new(route, session, "/".into())
+                }
+                _ => Context::afar(route, session).await?,
+            }
         }
         None => {
             let route = Route::Socket(discovery::runtime_dir()?, Launch::of_process);
@@ -290,6 +311,7 @@ async fn context(arguments: &Arguments) -> Result<Context, CliError> {
             | Command::Replay(_),
         ) => return Ok(context),
         Some(Command::Tool(ref tool)) if tool.is_test() => return Ok(context),
+        Some(Command::Web(ref web)) if !web.is_start() => Missing::Fail,
         Some(Command::Ls(_) | Command::Status(_) | Command::Tool(_)) => Missing::Fail,
         _ => Missing::Start,
     };
@@ -340,6 +362,7 @@ async fn run_command(
         Command::Term(arguments) => Box::pin(term::run(context, &arguments, output)).await,
         Command::Win(arguments) => win::run(context, &arguments, output).await,
         Command::Mcp(arguments) => Box::pin(mcp::run(context, &arguments)).await,
+        Command::Web(arguments) => Box::pin(web::run(context, arguments, output)).await,
         Command::Tutor(_) => tutor::run(context, output).await,
         Command::Doctor(_) => doctor::run(context, output).await,
         Command::Completions(arguments) => generate::completions(&arguments, output),
@@ -408,6 +431,8 @@ mod tests {
             (&["a b", "ls"], &["a b", "ls"]),
             (&["--session", "x", "a:12"], &["a:12"]),
             (&["language"], &["language"]),
+            (&["web"], &["web"]),
+            (&["web", "a"], &["web", "a"]),
             (&["--private", "language", "a"], &["language", "a"]),
             (&[], &[]),
         ] {
@@ -442,6 +467,8 @@ mod tests {
             &["tool", "grant"],
             &["tool", "grant", "tidy", "--dev", "/x"],
             &["open"],
+            &["web", "start", "a"],
+            &["web", "start", "--cert", "a"],
             &["language", "add"],
             &["language", "ls", "a"],
             &["--private"],

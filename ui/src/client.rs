@@ -1,7 +1,7 @@
 //! Runs the UI model on this machine: it carries out the model's effects on the connection, files,
 //! threads and the desktop. The screen and the keyboard are behind [`Frontend`].
 
-mod browser;
+pub(crate) mod browser;
 pub(crate) mod desktop;
 pub(crate) mod headless;
 mod jobs;

@@ -46,7 +46,9 @@ fn run_stages(stages: &mut Stages, skipped: &Path, is_long: bool) -> Result<(), 
     stages.run("build the tools", guests::build)?;
     stages.run("build and lint the programs and tests", || {
         let build = workspace("build", is_long);
-        build.words("--bin apex --bin apexd --tests").run()
+        build
+            .words("--bin apex --bin apexd --bin apex-gateway --tests")
+            .run()
     })?;
     stages.run("API documentation", || check_documentation(is_long))?;
     if is_long {

@@ -44,7 +44,7 @@ pub(crate) fn run(filter: &str) -> Result<(), ChoreError> {
                 .run_quietly()?;
         }
         if ["all", "setup"].contains(suite) {
-            cargo("build -p apex-host -p apex-ui --bins").run()?;
+            cargo("build -p apex-host -p apex-ui -p apex-gateway --bins").run()?;
         }
         tests().run()?;
         has_run = true;

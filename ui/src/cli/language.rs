@@ -12,7 +12,6 @@ use std::path::Path;
 
 use apex_core::editing::language;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage, ToolOrder};
-use clap::Subcommand as _;
 use serde::{Deserialize, Serialize};
 
 use self::build::Workshop;
@@ -73,16 +72,6 @@ enum Source {
     Recipe(Box<Recipe>),
     /// The absolute path of a component.
     Package(String),
-}
-
-/// Returns whether these arguments are files to open, although the first is this command's name.
-pub(super) fn is_file(arguments: &[OsString]) -> bool {
-    let is_action = |word: &OsString| {
-        let mut actions = Action::augment_subcommands(clap::Command::new(NAME));
-        actions.build();
-        actions.find_subcommand(word).is_some()
-    };
-    arguments.first().is_some_and(|it| it == NAME) && !arguments.get(1).is_some_and(is_action)
 }
 
 pub(super) async fn run(

@@ -8,10 +8,10 @@ use tokio::task::JoinSet;
 
 /// The running openers. Each task returns its URL if no program could open it.
 #[derive(Default)]
-pub(super) struct Browser(JoinSet<Option<String>>);
+pub(crate) struct Browser(JoinSet<Option<String>>);
 
 impl Browser {
-    pub(super) fn open(&mut self, url: String) {
+    pub(crate) fn open(&mut self, url: String) {
         self.0.spawn(async move {
             let configured = std::env::var("BROWSER").unwrap_or_default();
             for opener in configured.split(':').chain(["xdg-open"]) {
@@ -24,7 +24,7 @@ impl Browser {
     }
 
     /// Waits for a URL that could not be opened. Safe to cancel.
-    pub(super) async fn failed(&mut self) -> Option<String> {
+    pub(crate) async fn failed(&mut self) -> Option<String> {
         loop {
             if let Ok(Some(url)) = self.0.join_next().await? {
                 return Some(url);

@@ -141,22 +141,37 @@ impl Remote {
         Err(self.explain(error, status, &lines(&said)))
     }
 
+    /// Returns the machine that this connects to.
+    pub(crate) const fn destination(&self) -> &Destination {
+        &self.destination
+    }
+
+    /// Returns the program and arguments that run a shell command on the other machine.
+    pub(crate) fn command_line(&self, command: &str) -> Vec<OsString> {
+        let arguments = self.arguments(command).map(OsString::from);
+        [self.program.clone()]
+            .into_iter()
+            .chain(arguments)
+            .collect()
+    }
+
+    fn arguments<'a>(&'a self, command: &'a str) -> impl Iterator<Item = &'a str> {
+        let batch = (!self.is_attended).then_some("-oBatchMode=yes");
+        let options = self.options.iter().map(String::as_str);
+        let rest = ["--", &self.destination.0, command];
+        batch.into_iter().chain(["-T"]).chain(options).chain(rest)
+    }
+
     fn spawn(&self, is_started: bool) -> io::Result<(UnixStream, Child, ChildStderr)> {
         let (ours, theirs) = std::os::unix::net::UnixStream::pair()?;
         ours.set_nonblocking(true)?;
-        let mut command = Command::new(&self.program);
-        if !self.is_attended {
-            command.arg("-oBatchMode=yes");
-        }
         let proxy = if is_started {
             "apex proxy"
         } else {
             "apex proxy --no-start"
         };
-        let mut child = command
-            .arg("-T")
-            .args(&self.options)
-            .args(["--", &self.destination.0, proxy])
+        let mut child = Command::new(&self.program)
+            .args(self.arguments(proxy))
             .stdin(OwnedFd::from(theirs.try_clone()?))
             .stdout(OwnedFd::from(theirs))
             .stderr(Stdio::piped())

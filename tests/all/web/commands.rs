@@ -1,0 +1,219 @@
+//! `apex web start`, `status`, `stop` and `revoke`.
+
+use std::fs;
+use std::io::Read as _;
+use std::net::TcpListener;
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::Path;
+
+use apex_core::ids::RequestId;
+use apex_core::protocol::v2::{Answer, ClientMessage, Query, ServerMessage};
+use apex_tests::harness::home::{Patience, text};
+use apex_tests::harness::sshd::Sshd;
+use apex_tests::harness::{Ended, Home};
+use serde_json::json;
+
+use super::client::{Link, User, own_headers, request};
+
+#[test]
+fn each_session_has_its_own_gateway_and_status_shows_no_secret() {
+    let user = User::new();
+    assert_eq!(user.status(), json!([]));
+    fs::create_dir(user.0.path().join("config/apex")).unwrap();
+    fs::write(user.0.path().join("config/apex/keys.toml"), "# mine").unwrap();
+    let link = user.start(&["--name", "Ada"]);
+    let login = link.log_in();
+    let (mut socket, greeting) = login.connect();
+    socket.ping();
+    assert_eq!(
+        [&greeting["session"], &greeting["name"], &greeting["keys"]],
+        ["main", "Ada", "# mine"]
+    );
+    let viewer = user.start(&["--read-only"]);
+    let status = user.0.ok(&["web", "status"]);
+    let rows: Vec<Vec<&str>> = status
+        .lines()
+        .map(|it| {
+            it.split("  ")
+                .map(str::trim)
+                .filter(|it| !it.is_empty())
+                .collect()
+        })
+        .collect();
+    assert_eq!(
+        rows[0],
+        [format!(
+            "session \"main\" is served at http://{}/",
+            link.host
+        )]
+    );
+    assert_eq!(rows[2], [&link.id, "Ada", "full", "30 days", "1 page open"]);
+    assert_eq!(
+        [rows[3][0], rows[3][2], rows[3][4]],
+        [&viewer.id, "read-only", "unused link"]
+    );
+
+    let other = user.start(&["--session", "other"]);
+    assert_ne!(other.host, link.host);
+    assert_eq!(link.post(&other.body()).status, 401);
+    let (_, cookie) = login.cookie.split_once('=').unwrap();
+    for secret in [&link.token, &viewer.token, &login.key, cookie] {
+        assert!(!user.status().to_string().contains(secret));
+        assert!(!has_file_with(&user.0, secret));
+    }
+    let stopped = user
+        .0
+        .json(&["--session", "other", "web", "stop", "--json"]);
+    assert_eq!(
+        stopped,
+        json!({ "stopped": [{ "session": "other", "ssh": null }] })
+    );
+    socket.ping();
+}
+
+#[test]
+fn the_browser_gets_a_private_file_in_place_of_the_token() {
+    let user = User::new();
+    user.0.add_program(
+        "browser",
+        "#!/bin/sh\necho \"$*\" > url.tmp && mv url.tmp url\n",
+    );
+    let link = Link::new(&user.run(&["start", "--json"], &[("BROWSER", "browser")]));
+    let (url, patience) = (user.0.files().join("url"), Patience::new());
+    while !url.exists() {
+        patience.check(|| "the browser was not started".into());
+    }
+    let url = fs::read_to_string(url).unwrap();
+    assert!(!url.contains(&link.token));
+    let page = Path::new(url.trim().strip_prefix("file://").unwrap());
+    assert!(fs::read_to_string(page).unwrap().contains(&link.token));
+    assert_eq!(page.metadata().unwrap().permissions().mode() & 0o777, 0o600);
+    link.log_in();
+    assert!(!page.exists());
+}
+
+#[test]
+fn files_are_compressed_validated_and_confined() {
+    let user = User::new();
+    let host = &user.start(&[]).host;
+    let get = |path: &str, more: &str| {
+        request(
+            host,
+            &format!("GET {path}"),
+            &(own_headers(host) + more),
+            "",
+        )
+    };
+    let (plain, packed) = (get("/", ""), get("/?x", "Accept-Encoding: br, gzip\r\n"));
+    let mut unpacked = Vec::new();
+    flate2::read::GzDecoder::new(&packed.body[..])
+        .read_to_end(&mut unpacked)
+        .unwrap();
+    assert_eq!(unpacked, plain.body);
+    let version = plain.header("etag").trim_start_matches("w/");
+    assert!(String::from_utf8(unpacked).unwrap().contains(version));
+    assert_eq!(
+        get("/", &format!("If-None-Match: W/{version}\r\n")).status,
+        304
+    );
+    assert_eq!(get("/", "If-None-Match: W/\"old\"\r\n").status, 200);
+    assert_eq!(
+        get("/", &format!("Cookie: a={}\r\n", "a".repeat(60_000))).status,
+        200
+    );
+    for path in [
+        "/../page/index.html",
+        "/%2e%2e/page/index.html",
+        "//index.html",
+        "/<b>",
+    ] {
+        assert!([400, 404].contains(&get(path, "").status), "{path}");
+    }
+    for response in [plain, get("/missing", "")] {
+        let policy = response.header("content-security-policy");
+        assert!(policy.starts_with("default-src 'none'; ") && !policy.contains("'unsafe-"));
+        assert!(policy.contains("frame-ancestors 'none'"));
+        assert_eq!(response.header("cross-origin-opener-policy"), "same-origin");
+        assert_eq!(
+            response.header("cross-origin-embedder-policy"),
+            "require-corp"
+        );
+    }
+}
+
+#[test]
+fn bad_options_are_explained_and_start_nothing() {
+    let user = User::new();
+    user.0.file("junk", b"junk");
+    let taken = TcpListener::bind("127.0.0.1:0").unwrap();
+    let port = taken.local_addr().unwrap().port().to_string();
+    for (options, expected) in [
+        (&["--address", "0.0.0.0"][..], "requires TLS"),
+        (&["--url", "http://box.example"], "expected https://"),
+        (&["--cert", "junk", "--key", "junk"], "not a certificate"),
+        (&["--cert", "none", "--key", "junk"], "cannot read"),
+        (&["--port", &port], "cannot listen on"),
+    ] {
+        let ended = user.run(&[&["start"], options].concat(), &[]);
+        assert_eq!(ended.code, Some(1), "{options:?}");
+        assert!(ended.stderr.contains(expected), "{}", ended.stderr);
+    }
+    let ended = user.run(&["start"], &[("APEX_WEB_ASSETS", "none")]);
+    assert!(
+        ended.stderr.contains("cargo xtask run web start"),
+        "{}",
+        ended.stderr
+    );
+    assert_eq!(user.status(), json!([]));
+    user.start(&[]);
+    let ended = user.run(&["start", "--port", &port], &[]);
+    assert!(
+        ended.stderr.contains("run `apex web stop` first"),
+        "{}",
+        ended.stderr
+    );
+}
+
+#[test]
+fn a_remote_session_is_served_through_ssh() {
+    let (user, there) = (User::new(), Home::new());
+    let sshd = Sshd::start(&there, "");
+    let (ssh, label) = (sshd.ssh(), "it's a \\ $(name)");
+    let run = |words: &[&str]| {
+        let words = [words, &["--ssh", Sshd::HOST, "--session", label, "--json"]].concat();
+        user.run(&words, &[("APEX_SSH", text(&ssh))])
+    };
+    let (mut socket, greeting) = Link::new(&run(&["start"])).log_in().connect();
+    assert_eq!(greeting["remote"], true);
+    let (request, query) = (RequestId::new(1), Query::Sessions);
+    socket.say(&ClientMessage::Query {
+        request,
+        session: None,
+        query,
+    });
+    let sessions = socket.wait(|message| match message {
+        ServerMessage::Reply {
+            answer: Ok(Answer::Sessions(sessions)),
+            ..
+        } => Some(sessions),
+        _ => None,
+    });
+    assert_eq!(sessions[0].label, label);
+    assert!(!user.0.socket().exists(), "no daemon runs on this side");
+    Link::new(&run(&["start", "--read-only"]))
+        .log_in()
+        .connect()
+        .0
+        .ping();
+    sshd.cut();
+    assert_eq!(socket.close_code(), 4502);
+    drop(sshd);
+    assert_eq!(run(&["stop"]).code, Some(0));
+    assert_eq!(user.status(), json!([]));
+}
+
+fn has_file_with(home: &Home, secret: &str) -> bool {
+    let [state, run] = ["state", "run"].map(|name| home.path().join(name));
+    let words = ["-rqF", "-D", "skip", secret, text(&state), text(&run)];
+    Ended::new(home.program(Path::new("grep"), &words).output().unwrap()).code == Some(0)
+}

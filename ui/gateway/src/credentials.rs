@@ -1,0 +1,355 @@
+//! Links, and the logins that they are exchanged for.
+//!
+//! 1. A login has two secrets. Browsers send the cookie to every port of the host, where another
+//!    user may listen. Only the page's own origin can read the key, but so could a script in it.
+//! 2. Without TLS, logins end with the gateway. Once its port is free, another user can listen
+//!    there and receive both secrets from a page that reconnects.
+
+use std::collections::VecDeque;
+use std::io;
+use std::net::IpAddr;
+use std::path::PathBuf;
+
+use apex_gateway_control::{Config, Link, LinkOptions};
+use apex_sys::private;
+use serde::{Deserialize, Serialize};
+
+use crate::error::GatewayError;
+use crate::limits::{
+    CREDENTIAL_COUNT_MAX, FAILURE_COUNT_MAX, FAILURE_HISTORY_MAX, FAILURE_SECONDS, LOGIN_SECONDS,
+};
+use crate::secret::{Hashed, random_hex};
+
+const FILE_VERSION: u32 = 1;
+const FILE_LEN_MAX: u64 = 1 << 20;
+
+/// The access that a link or a login gives.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct Grant {
+    pub(crate) id: String,
+    pub(crate) name: String,
+    pub(crate) read_only: bool,
+    /// The first second in which it is invalid. All times here are seconds since 1970.
+    pub(crate) expires: u64,
+}
+
+/// The result of a login, which is the only copy of its secrets.
+pub(crate) struct Secrets {
+    pub(crate) cookie: String,
+    pub(crate) key: String,
+    pub(crate) read_only: bool,
+}
+
+/// The reason why a login failed.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) enum Refusal {
+    /// The token is unknown, used, expired or revoked.
+    Invalid,
+    /// Too many logins from the address have failed.
+    Throttled,
+}
+
+/// The valid links and logins.
+#[derive(Default)]
+pub(crate) struct Credentials {
+    links: Vec<UnusedLink>,
+    logins: Vec<Login>,
+    /// The file that keeps the logins, if they survive a restart.
+    file: Option<PathBuf>,
+    /// The address and time of recent failed logins, oldest first.
+    failures: VecDeque<(IpAddr, u64)>,
+}
+
+struct UnusedLink {
+    grant: Grant,
+    token: Hashed,
+    _redirect: Option<Redirect>,
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+struct Login {
+    #[serde(flatten)]
+    grant: Grant,
+    cookie_blake3: Hashed,
+    key_blake3: Hashed,
+}
+
+#[derive(Serialize, Deserialize)]
+struct LoginFile {
+    version: u32,
+    logins: Vec<Login>,
+}
+
+impl Credentials {
+    /// Loads the logins of the previous run, if both runs use TLS.
+    pub(crate) fn open(config: &Config, warnings: &mut Vec<String>) -> Result<Self, GatewayError> {
+        let path = config.directory.logins();
+        if config.listen.tls.is_none() {
+            return match std::fs::remove_file(&path) {
+                Err(error) if error.kind() != io::ErrorKind::NotFound => {
+                    Err(GatewayError::file("remove", &path)(error))
+                }
+                _ => Ok(Self::default()),
+            };
+        }
+        let logins = private::read(&path, FILE_LEN_MAX).and_then(|bytes| parse(&bytes));
+        let logins = logins.unwrap_or_else(|error| {
+            if error.kind() != io::ErrorKind::NotFound {
+                let path = path.display();
+                warnings.push(format!(
+                    "cannot read {path}: {error}; browsers need new links"
+                ));
+            }
+            Vec::new()
+        });
+        Ok(Self {
+            logins,
+            file: Some(path),
+            ..Self::default()
+        })
+    }
+
+    /// Creates a link to the page at `url`.
+    pub(crate) fn add_link(
+        &mut self,
+        options: LinkOptions,
+        url: &str,
+        now: u64,
+    ) -> Result<Link, GatewayError> {
+        self.expire(now);
+        if self.links.len() + self.logins.len() >= CREDENTIAL_COUNT_MAX {
+            return Err(GatewayError::TooManyCredentials);
+        }
+        let (id, (secret, token)) = (random_hex::<4>(), Hashed::generate());
+        let link = format!("{url}#token={secret}");
+        let path = options
+            .redirect_directory
+            .map(|it| it.join(format!("web-{id}.html")));
+        let redirect = path.clone().map(|path| Redirect::write(path, &link));
+        self.links.push(UnusedLink {
+            grant: Grant {
+                id: id.clone(),
+                name: options.name,
+                read_only: options.read_only,
+                // The current second is partly over.
+                expires: now + u64::from(options.seconds) + 1,
+            },
+            token,
+            _redirect: redirect.transpose()?,
+        });
+        // Everyone on this machine has the same address, and must not lock the owner out.
+        self.failures.clear();
+        Ok(Link {
+            id,
+            link,
+            redirect: path,
+        })
+    }
+
+    /// Exchanges a link's token for a login. This replaces the secrets of the browser's earlier
+    /// login in the same role, whose cookie it is about to lose.
+    pub(crate) fn log_in(
+        &mut self,
+        token: &str,
+        cookies: &[&str],
+        peer: IpAddr,
+        now: u64,
+    ) -> Result<Secrets, Refusal> {
+        self.expire(now);
+        let failures = self.failures.iter().filter(|(from, _)| *from == peer);
+        if failures.count() >= FAILURE_COUNT_MAX {
+            return Err(Refusal::Throttled);
+        }
+        let Some(index) = self.links.iter().position(|it| it.token.matches(token)) else {
+            if self.failures.len() >= FAILURE_HISTORY_MAX {
+                self.failures.pop_front();
+            }
+            self.failures.push_back((peer, now));
+            return Err(Refusal::Invalid);
+        };
+        let mut grant = self.links.remove(index).grant;
+        let read_only = grant.read_only;
+        grant.expires = now + LOGIN_SECONDS;
+        self.logins
+            .retain(|it| it.grant.read_only != read_only || !it.has_cookie(cookies));
+        let ((cookie, cookie_blake3), (key, key_blake3)) = (Hashed::generate(), Hashed::generate());
+        self.logins.push(Login {
+            grant,
+            cookie_blake3,
+            key_blake3,
+        });
+        // On a full disk, the login still works until the gateway stops.
+        self.save().ok();
+        Ok(Secrets {
+            cookie,
+            key,
+            read_only,
+        })
+    }
+
+    /// Returns the login that has both this key and one of these cookies.
+    pub(crate) fn check(&self, cookies: &[&str], key: &str, now: u64) -> Option<&Grant> {
+        let mut logins = self.logins.iter();
+        let login = logins.find(|it| it.key_blake3.matches(key) && it.has_cookie(cookies))?;
+        Some(&login.grant).filter(|grant| now < grant.expires)
+    }
+
+    /// Removes the link or login with an id, or all of them, and returns their ids. They are
+    /// invalid even if the file cannot be updated.
+    pub(crate) fn revoke(&mut self, id: Option<&str>) -> Result<Vec<String>, GatewayError> {
+        let is_meant = |grant: &Grant| id.is_none_or(|id| id == grant.id);
+        let grants = self.links().chain(self.logins()).filter(|it| is_meant(it));
+        let ids = grants.map(|grant| grant.id.clone()).collect();
+        self.links.retain(|it| !is_meant(&it.grant));
+        self.logins.retain(|it| !is_meant(&it.grant));
+        self.save().map(|()| ids)
+    }
+
+    /// Forgets everything that has expired.
+    pub(crate) fn expire(&mut self, now: u64) {
+        self.links.retain(|it| now < it.grant.expires);
+        self.logins.retain(|it| now < it.grant.expires);
+        self.failures
+            .retain(|(_, time)| now < time + FAILURE_SECONDS);
+    }
+
+    pub(crate) fn links(&self) -> impl Iterator<Item = &Grant> {
+        self.links.iter().map(|it| &it.grant)
+    }
+
+    pub(crate) fn logins(&self) -> impl Iterator<Item = &Grant> {
+        self.logins.iter().map(|it| &it.grant)
+    }
+
+    fn save(&self) -> Result<(), GatewayError> {
+        let Some(path) = &self.file else {
+            return Ok(());
+        };
+        let file = LoginFile {
+            version: FILE_VERSION,
+            logins: self.logins.clone(),
+        };
+        let json = serde_json::to_vec_pretty(&file).expect("logins are valid JSON");
+        private::replace(path, &[&json, b"\n"]).map_err(|error| {
+            // The old file would bring revoked logins back.
+            std::fs::remove_file(path).ok();
+            GatewayError::file("write", path)(error)
+        })
+    }
+}
+
+impl Login {
+    fn has_cookie(&self, cookies: &[&str]) -> bool {
+        cookies.iter().any(|it| self.cookie_blake3.matches(it))
+    }
+}
+
+fn parse(bytes: &[u8]) -> io::Result<Vec<Login>> {
+    let LoginFile { version, logins } = serde_json::from_slice(bytes)?;
+    if version != FILE_VERSION {
+        return Err(io::Error::other(format!("unknown version {version}")));
+    }
+    Ok(logins)
+}
+
+/// A private page that redirects to a link, so that the token is not in the browser's command line.
+/// Dropping it deletes the file.
+struct Redirect(PathBuf);
+
+impl Redirect {
+    /// `link` needs no escaping, because a site's name has no special characters.
+    fn write(path: PathBuf, link: &str) -> Result<Self, GatewayError> {
+        let page = format!(
+            "<!doctype html>\n<meta charset=\"utf-8\">\n<title>apex</title>\n\
+             <meta http-equiv=\"refresh\" content=\"0;url={link}\">\n\
+             <a href=\"{link}\">Open apex</a>\n"
+        );
+        private::replace(&path, &[page.as_bytes()]).map_err(GatewayError::file("write", &path))?;
+        Ok(Self(path))
+    }
+}
+
+impl Drop for Redirect {
+    fn drop(&mut self) {
+        std::fs::remove_file(&self.0).ok();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const PEER: IpAddr = IpAddr::V4(std::net::Ipv4Addr::LOCALHOST);
+
+    fn token(credentials: &mut Credentials, read_only: bool) -> String {
+        let options = LinkOptions {
+            read_only,
+            name: "ada".into(),
+            seconds: 300,
+            redirect_directory: None,
+        };
+        let link = credentials.add_link(options, "", 0).unwrap().link;
+        link.strip_prefix("#token=").unwrap().into()
+    }
+
+    #[test]
+    fn links_and_logins_expire() {
+        let mut all = Credentials::default();
+        let (early, late) = (token(&mut all, false), token(&mut all, false));
+        let Secrets { cookie, key, .. } = all.log_in(&early, &[], PEER, 300).unwrap();
+        assert_eq!(
+            all.log_in(&late, &[], PEER, 301).err(),
+            Some(Refusal::Invalid)
+        );
+        assert!(all.check(&[&cookie], &key, 299 + LOGIN_SECONDS).is_some());
+        assert!(all.check(&[&cookie], &key, 300 + LOGIN_SECONDS).is_none());
+    }
+
+    #[test]
+    fn failures_block_only_their_address_and_only_for_a_minute() {
+        let mut all = Credentials::default();
+        let (first, second) = (token(&mut all, false), token(&mut all, false));
+        for _ in 0..FAILURE_COUNT_MAX {
+            assert_eq!(all.log_in("", &[], PEER, 0).err(), Some(Refusal::Invalid));
+        }
+        assert_eq!(
+            all.log_in(&first, &[], PEER, 59).err(),
+            Some(Refusal::Throttled)
+        );
+        assert!(all.log_in(&first, &[], [127, 0, 0, 2].into(), 59).is_ok());
+        assert!(all.log_in(&second, &[], PEER, 60).is_ok());
+    }
+
+    #[test]
+    fn a_new_login_replaces_only_the_same_browsers_login_in_the_same_role() {
+        let mut all = Credentials::default();
+        let mut log_in = |read_only, cookies: &[&str]| {
+            let token = token(&mut all, read_only);
+            all.log_in(&token, cookies, PEER, 0).unwrap()
+        };
+        let (old, other) = (log_in(false, &[]), log_in(false, &[]));
+        let viewer = log_in(true, &[&other.cookie]);
+        let new = log_in(false, &[&old.cookie, &viewer.cookie]);
+        let is_valid = |it: &Secrets| all.check(&[&it.cookie], &it.key, 0).is_some();
+        assert_eq!(
+            [&old, &other, &viewer, &new].map(is_valid),
+            [false, true, true, true]
+        );
+        assert!(all.check(&[&new.cookie], &viewer.key, 0).is_none());
+    }
+
+    #[test]
+    fn the_first_version_of_the_file_still_opens() {
+        let json = include_str!("../../../tests/data/web-logins-1.json");
+        let all = Credentials {
+            logins: parse(json.as_bytes()).unwrap(),
+            ..Credentials::default()
+        };
+        let grant = all.check(&[""], "abc", 1_800_000_000).unwrap();
+        assert_eq!(
+            (&*grant.id, &*grant.name, grant.read_only),
+            ("0badcafe", "Zoë", true)
+        );
+        assert!(parse(json.replace("\"version\": 1", "\"version\": 2").as_bytes()).is_err());
+    }
+}

@@ -1,0 +1,232 @@
+//! The response to each HTTP request.
+
+use std::cell::Cell;
+use std::net::IpAddr;
+
+use base64::Engine as _;
+use base64::prelude::BASE64_STANDARD;
+use http_body_util::{BodyExt as _, Full, Limited};
+use hyper::body::{Bytes, Incoming};
+use hyper::header::{self, HeaderName, HeaderValue};
+use hyper::{HeaderMap, Method, StatusCode};
+use ring::digest::{SHA1_FOR_LEGACY_USE_ONLY, digest};
+use serde::Deserialize;
+use tokio::time::timeout;
+
+use crate::credentials::{Refusal, Secrets};
+use crate::gateway::Gateway;
+use crate::limits::{BODY_LEN_MAX, LOGIN_SECONDS, REQUEST_TIME};
+use crate::relay::Upgrade;
+use crate::site::Origin;
+
+type Request = hyper::Request<Incoming>;
+type Response = hyper::Response<Full<Bytes>>;
+
+const COOKIE_PREFIX: &str = "apex-";
+/// The constant of the WebSocket handshake (RFC 6455, section 1.3).
+const WEBSOCKET_GUID: &str = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
+
+/// Allows the page's own files, WebAssembly, and pictures that the page made from bytes.
+const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; \
+    worker-src 'self'; style-src 'self'; img-src 'self' blob: data:; manifest-src 'self'; \
+    connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+/// The headers of every response.
+const HEADERS: [(&str, &str); 8] = [
+    ("content-security-policy", POLICY),
+    ("x-frame-options", "DENY"),
+    ("x-content-type-options", "nosniff"),
+    // With `no-referrer`, some browsers send `Origin: null` in the page's own requests.
+    ("referrer-policy", "same-origin"),
+    ("cross-origin-opener-policy", "same-origin"),
+    ("cross-origin-embedder-policy", "require-corp"),
+    ("cross-origin-resource-policy", "same-origin"),
+    ("cache-control", "no-cache"),
+];
+
+#[derive(Deserialize)]
+struct LoginBody {
+    token: String,
+}
+
+/// Answers a request. If it opens a WebSocket, that is left in `upgrade`.
+pub(crate) async fn respond(
+    request: Request,
+    peer: IpAddr,
+    gateway: &Gateway,
+    upgrade: &Cell<Option<Upgrade>>,
+) -> Response {
+    let mut response = route(request, peer, gateway, upgrade).await;
+    for (name, value) in HEADERS {
+        response
+            .headers_mut()
+            .entry(name)
+            .or_insert(HeaderValue::from_static(value));
+    }
+    response
+}
+
+async fn route(
+    request: Request,
+    peer: IpAddr,
+    gateway: &Gateway,
+    upgrade: &Cell<Option<Upgrade>>,
+) -> Response {
+    let headers = request.headers();
+    let host = single(headers, &header::HOST);
+    let Some(own) = host.and_then(|host| gateway.site.origin_of(host)) else {
+        let text = "Unknown host name. To use this address, pass it to `apex web start --url`.";
+        return error(StatusCode::FORBIDDEN, text);
+    };
+    let origin = single(headers, &header::ORIGIN).and_then(Origin::parse);
+    // Browsers leave the origin out only when they load files.
+    let path = request.uri().path();
+    let needs_origin = ["/login", "/ws"].contains(&path) || headers.contains_key(header::ORIGIN);
+    if needs_origin && origin.as_ref() != Some(&own) {
+        let text = "The request is from another origin. A reverse proxy must pass on Host.";
+        return error(StatusCode::FORBIDDEN, text);
+    }
+    match (request.method(), path) {
+        (&Method::POST, "/login") => log_in(request, peer, &own, gateway).await,
+        (&Method::GET, "/ws") => accept_websocket(request, upgrade),
+        (&Method::GET | &Method::HEAD, _) => asset(&request, gateway),
+        _ => error(StatusCode::METHOD_NOT_ALLOWED, "Method not allowed."),
+    }
+}
+
+async fn log_in(request: Request, peer: IpAddr, origin: &Origin, gateway: &Gateway) -> Response {
+    let (head, body) = request.into_parts();
+    let Ok(Ok(body)) = timeout(REQUEST_TIME, Limited::new(body, BODY_LEN_MAX).collect()).await
+    else {
+        return error(
+            StatusCode::PAYLOAD_TOO_LARGE,
+            "The request is too long or too slow.",
+        );
+    };
+    let token = serde_json::from_slice(&body.to_bytes()).map(|body: LoginBody| body.token);
+    let cookies: Vec<&str> = cookies(&head.headers).collect();
+    match gateway.log_in(&token.unwrap_or_default(), &cookies, peer) {
+        Ok(secrets) => welcome(&secrets, origin, gateway),
+        Err(Refusal::Invalid) => error(
+            StatusCode::UNAUTHORIZED,
+            "This link was already used, has expired or was revoked. Run `apex web start` for a \
+             new one.",
+        ),
+        Err(Refusal::Throttled) => error(
+            StatusCode::TOO_MANY_REQUESTS,
+            "Too many logins have failed. Wait a minute, or run `apex web start` for a new link.",
+        ),
+    }
+}
+
+fn welcome(secrets: &Secrets, origin: &Origin, gateway: &Gateway) -> Response {
+    let body = serde_json::json!({ "key": secrets.key, "readOnly": secrets.read_only });
+    // Cookies ignore ports, so each gateway and role needs its own name.
+    let owner = format!(
+        "{origin} {} {}",
+        gateway.config.directory.0.display(),
+        secrets.read_only
+    );
+    let name = blake3::hash(owner.as_bytes()).to_hex();
+    let cookie = format!(
+        "{COOKIE_PREFIX}{}={}; Path=/; Max-Age={LOGIN_SECONDS}; HttpOnly; SameSite=Strict{}",
+        &name[..8],
+        secrets.cookie,
+        if origin.is_https { "; Secure" } else { "" },
+    );
+    let headers = [
+        (header::CONTENT_TYPE, "application/json"),
+        (header::CACHE_CONTROL, "no-store"),
+        (header::SET_COOKIE, &cookie),
+    ];
+    response(StatusCode::OK, &headers, body.to_string().into())
+}
+
+fn accept_websocket(mut request: Request, upgrade: &Cell<Option<Upgrade>>) -> Response {
+    let headers = request.headers();
+    let protocol = single(headers, &header::UPGRADE).unwrap_or_default();
+    let is_websocket = protocol.eq_ignore_ascii_case("websocket")
+        && single(headers, &header::SEC_WEBSOCKET_VERSION) == Some("13");
+    let Some(key) = single(headers, &header::SEC_WEBSOCKET_KEY).filter(|_| is_websocket) else {
+        let text = "Expected a WebSocket. A reverse proxy must pass on Upgrade and Connection.";
+        return error(StatusCode::BAD_REQUEST, text);
+    };
+    let proof = digest(
+        &SHA1_FOR_LEGACY_USE_ONLY,
+        format!("{key}{WEBSOCKET_GUID}").as_bytes(),
+    );
+    upgrade.set(Some(Upgrade {
+        cookies: cookies(headers).map(Into::into).collect(),
+        may_start: request.uri().query() != Some("no-start"),
+        connection: hyper::upgrade::on(&mut request),
+    }));
+    let headers = [
+        (header::CONNECTION, "upgrade"),
+        (header::UPGRADE, "websocket"),
+        (header::SEC_WEBSOCKET_ACCEPT, &BASE64_STANDARD.encode(proof)),
+    ];
+    response(StatusCode::SWITCHING_PROTOCOLS, &headers, Bytes::new())
+}
+
+fn asset(request: &Request, gateway: &Gateway) -> Response {
+    let Some(asset) = gateway.assets.get(request.uri().path()) else {
+        return error(StatusCode::NOT_FOUND, "Not found.");
+    };
+    let lists = |name, item: &str| items(request.headers(), name, b',').any(|it| it == item);
+    let tag = format!("W/\"{}\"", gateway.assets.version);
+    let mut headers = vec![
+        (header::ETAG, tag.as_str()),
+        (header::VARY, "Accept-Encoding"),
+    ];
+    if lists(header::IF_NONE_MATCH, &tag) {
+        return response(StatusCode::NOT_MODIFIED, &headers, Bytes::new());
+    }
+    headers.push((header::CONTENT_TYPE, asset.content_type));
+    if !lists(header::ACCEPT_ENCODING, "gzip") {
+        return response(StatusCode::OK, &headers, asset.plain.clone());
+    }
+    headers.push((header::CONTENT_ENCODING, "gzip"));
+    response(StatusCode::OK, &headers, asset.gzipped.clone())
+}
+
+fn error(status: StatusCode, text: &'static str) -> Response {
+    response(
+        status,
+        &[(header::CONTENT_TYPE, "text/plain; charset=utf-8")],
+        text.into(),
+    )
+}
+
+fn response(status: StatusCode, headers: &[(HeaderName, &str)], body: Bytes) -> Response {
+    let builder = hyper::Response::builder().status(status);
+    let builder = headers.iter().fold(builder, |builder, (name, value)| {
+        builder.header(name, *value)
+    });
+    builder
+        .body(Full::new(body))
+        .expect("the headers are ASCII")
+}
+
+/// Returns the value of a header that occurs exactly once.
+fn single<'a>(headers: &'a HeaderMap, name: &HeaderName) -> Option<&'a str> {
+    let mut values = headers.get_all(name).iter();
+    values
+        .next()
+        .filter(|_| values.next().is_none())?
+        .to_str()
+        .ok()
+}
+
+/// Returns the values of the cookies that a gateway may have set.
+fn cookies(headers: &HeaderMap) -> impl Iterator<Item = &str> {
+    items(headers, header::COOKIE, b';')
+        .filter_map(|cookie| Some(cookie.strip_prefix(COOKIE_PREFIX)?.split_once('=')?.1))
+}
+
+/// Splits a list. An item that is not text, such as another server's cookie, spoils no other.
+fn items(headers: &HeaderMap, name: HeaderName, separator: u8) -> impl Iterator<Item = &str> {
+    let values = headers.get_all(name).into_iter();
+    values
+        .flat_map(move |value| value.as_bytes().split(move |byte| *byte == separator))
+        .filter_map(|item| str::from_utf8(item.trim_ascii()).ok())
+}
